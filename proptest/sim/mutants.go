@@ -14,9 +14,12 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file tests the simulator itself. A mutant is a deliberate bug in Usher, and a run "kills" it by failing a check. A job is one run:
+// a seed, or a script with a seed. A script names the mutants that it must kill in comments that begin with "# Kills:".
+
 const mutantsFile = "testdata/mutants.diff"
 
-// addMutants compiles all mutants (deliberate bugs, each behind a switch) into the build, and selects those that match the pattern.
+// addMutants compiles all mutants into the build, each behind a switch, and selects those that match the pattern.
 func (w *world) addMutants(root, pattern string, files map[string][]byte) error {
 	names, err := regexp.Compile(pattern)
 	if err != nil {

@@ -10,6 +10,10 @@ import (
 	"strings"
 )
 
+// This file makes Go deterministic for the simulator. It patches the runtime, and packages sync, net and syscall, so that scheduling,
+// time, randomness, the network and the disk all follow from a seed. The functions named sim… and Sim… that the patches call are in
+// testdata/overlay.
+
 // patch changes a copy of a file of Go's standard library. Go itself stays as it is: the compiler reads the copies through its
 // flag -overlay. docs/internals/simulator.md says what to do when a patch no longer applies.
 type patch struct {
@@ -18,12 +22,12 @@ type patch struct {
 	old, new string // old is a regular expression that must match. In new, $0 is the match
 }
 
-// first makes code the first statement of a function.
+// first returns a patch that makes code the first statement of a function.
 func first(file, function, code string) patch {
 	return patch{file, function, `\A.*\{\n`, "${0}" + code + "\n"}
 }
 
-// declare appends a declaration to a file.
+// declare returns a patch that appends a declaration to a file.
 func declare(file, code string) patch { return patch{file, "", `\z`, "\n" + code + "\n"} }
 
 // fileCall lets the simulated disk see a system call before it is made, and replace it. result is what the function then returns.

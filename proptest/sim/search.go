@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file runs many simulations in parallel, and reports on them. A job is one run: a random plan from a seed, or a script. A failure
+// is reduced to a script with fewer faults. "Rare paths" are counters that a long search must raise, to show that it still tests them.
+
 const (
 	// longRun is the number of runs from which a search fails unless it has reached all of plan.RarePaths.
 	longRun = 200
@@ -121,7 +124,7 @@ func indent(text string) string {
 	return "    " + strings.ReplaceAll(strings.TrimRight(text, "\n"), "\n", "\n    ")
 }
 
-// report prints a failure, and if asked a script with fewer faults that fails the same check.
+// report prints a failure. If reduced is set, it also finds and prints a script with fewer faults that fails the same check.
 func (w *world) report(ctx context.Context, j job, f *plan.Failure, reduced bool) {
 	fmt.Printf("\nFAIL %v: %s\n%s\n", j, f.Check, indent(f.Message))
 	if len(f.History) > 0 {

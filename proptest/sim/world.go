@@ -39,6 +39,8 @@ func buildWorld(ctx context.Context, mutantPattern string) (_ *world, err error)
 	if runtime.GOOS != "linux" {
 		return nil, errors.New("the simulator needs Linux")
 	}
+
+	// Find Go's sources and the repository, and prepare the patched files.
 	out, err := exec.CommandContext(ctx, "go", "env", "GOROOT", "GOMOD").Output()
 	paths := strings.Split(string(out), "\n")
 	if err != nil || len(paths) < 2 || filepath.Base(paths[1]) != "go.mod" {
@@ -55,6 +57,8 @@ func buildWorld(ctx context.Context, mutantPattern string) (_ *world, err error)
 			return nil, err
 		}
 	}
+
+	// Compile into a temporary directory.
 	dir, err := os.MkdirTemp("", "usher-sim-")
 	if err != nil {
 		return nil, err
@@ -81,6 +85,8 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 	if err := os.Mkdir(filepath.Join(dir, "tmp"), 0o700); err != nil {
 		return plan.Result{Failure: &plan.Failure{Check: crash, Message: err.Error()}}
 	}
+
+	// Run the binary with the plan on its standard input. At the time limit, SIGQUIT makes it print its goroutines' stacks.
 	ctx, cancel := context.WithTimeout(ctx, runLimit)
 	defer cancel()
 	var stderr bytes.Buffer
@@ -93,7 +99,7 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 		cmd.Stderr = os.Stderr
 	}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGQUIT) }
-	cmd.WaitDelay = 10 * time.Second // Go then prints the stacks
+	cmd.WaitDelay = 10 * time.Second
 	out, err := cmd.Output()
 	if s := cmd.ProcessState; s != nil {
 		w.cpu.Add(int64(s.UserTime() + s.SystemTime()))

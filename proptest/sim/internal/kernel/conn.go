@@ -12,6 +12,10 @@ import (
 	"time"
 )
 
+// This file simulates TCP connections for the simulator. All times here are "true time", the simulator's virtual clock as Now returns it.
+// Each process has its own clock, which may drift from that. Only one goroutine runs at a time, so nothing needs a lock.
+
+// never is the time of a deadline or an arrival that does not come.
 const never = time.Duration(math.MaxInt64)
 
 // conn is one end of a simulated TCP connection. Bytes arrive in order after a delay, and wait while their link is blocked.
@@ -24,13 +28,13 @@ type conn struct {
 	closed  bool
 	broken  bool // it was reset
 
-	readBy, writeBy time.Duration // the deadlines, in true time: that of Now, without a process's drift
+	readBy, writeBy time.Duration // the deadlines, in true time
 	reader, writer  *time.Timer   // each fires when a blocked call should check again
 }
 
-// packet has data, or the error that ends the connection.
+// packet carries data, or the error that ends the connection.
 type packet struct {
-	at   time.Duration
+	at   time.Duration // when it arrives; 0 for a reset, which passes even a blocked link
 	data []byte
 	err  error
 }
@@ -39,7 +43,7 @@ func newConn(p *Process, addr net.Addr) *conn {
 	return &conn{process: p, addr: addr, readBy: never, writeBy: never, reader: time.NewTimer(never), writer: time.NewTimer(never)}
 }
 
-// arm makes a timer fire at a true time.
+// arm makes a timer fire at a true time. A time of 0 fires it at once.
 func arm(t *time.Timer, at time.Duration) {
 	if at != never {
 		outside(func() { t.Reset(at - Now()) })
@@ -59,6 +63,7 @@ func (c *conn) isFull() bool { return c.unread >= config.SocketBuffer }
 
 func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
 
+// send queues data, or the end of the stream, at the peer.
 func (c *conn) send(data []byte, err error) {
 	to := c.peer
 	to.unread += len(data)
@@ -85,9 +90,12 @@ func (c *conn) Read(b []byte) (int, error) {
 
 // take reads the packets that have arrived.
 func (c *conn) take(b []byte) (n int, err error) {
+	// Wake the peer's writer, which may be waiting for the room that this read makes.
 	if c.isFull() {
 		arm(c.peer.writer, 0)
 	}
+
+	// Copy data up to the first packet that is late or carries an error.
 	for n < len(b) && Now() >= c.nextArrival() && c.inbox[0].err == nil {
 		p := &c.inbox[0]
 		copied := copy(b[n:], p.data)
@@ -141,7 +149,7 @@ func (c *conn) close() {
 	}
 }
 
-// reset breaks the connection at once. Its error packet has the arrival time 0, which nextArrival lets pass a blocked link.
+// reset breaks the connection at once, even across a blocked link.
 func (c *conn) reset() {
 	c.broken = true
 	c.inbox = []packet{{err: &net.OpError{Op: "read", Net: "tcp", Err: syscall.ECONNRESET}}}
@@ -153,7 +161,7 @@ func (c *conn) wake() {
 	arm(c.writer, 0)
 }
 
-// trueDeadline converts a deadline by the caller's clock. It ignores the drift until then.
+// trueDeadline converts a deadline on the caller's clock to true time. It ignores the drift until then.
 func trueDeadline(t time.Time) time.Duration {
 	if t.IsZero() {
 		return never

@@ -17,12 +17,14 @@ import (
 
 const sectorSize = 512
 
-// Disk simulates a disk with a directory of real files, so that bbolt can map them. The files stand for the page cache. Disk also
-// remembers the old content of all that is not synced, which a power loss may bring back: see power.go.
+// Disk simulates a disk with a directory of real files, so that bbolt can map them. The files stand for the page cache. Disk sees each
+// system call that changes a file, and first saves the sectors that it overwrites. An fsync drops the saved sectors, and a power loss may
+// bring them back: see power.go.
 type Disk struct {
 	Dir      string
 	SyncTime time.Duration // about how long an fsync takes
-	// The rest is set by faults.
+
+	// Injected faults set the remaining exported fields.
 	Delay      time.Duration // added to each fsync
 	HangsUntil time.Duration // no fsync ends before this time
 	FullUntil  time.Duration // each call that needs space fails before this time
@@ -39,11 +41,11 @@ type Disk struct {
 
 type inode = uint64
 
-// unsynced is what the disk has of a file, where that differs from the page cache.
+// unsynced records a file's durable state, where that differs from the page cache.
 type unsynced struct {
-	writer  *Process // of the first of these writes
-	size    int64
-	sectors map[int64][]byte // by offset
+	writer  *Process         // the process that made the first unsynced write
+	size    int64            // the durable size
+	sectors map[int64][]byte // the durable content of each overwritten sector, by offset
 	lost    map[int64]bool   // the sectors whose fsync has failed
 }
 
@@ -63,7 +65,7 @@ func (d *Disk) Wipe() {
 	})
 }
 
-// Inherited reports whether a file has writes of a dead process that only the page cache has.
+// Inherited reports whether a file has unsynced writes of a process that has died.
 func (d *Disk) Inherited(path string) bool {
 	var st syscall.Stat_t
 	if syscall.Stat(path, &st) != nil {
@@ -128,7 +130,8 @@ func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bo
 	return false, nil
 }
 
-// isFullFor reports whether a call fails for lack of space. Overwriting needs space too, as on a copy-on-write file system.
+// isFullFor reports whether a call fails for lack of space. Overwriting needs space too, as on a copy-on-write file system. Removing and
+// shrinking files need none.
 func (d *Disk) isFullFor(op string, fd int, path string, off int64) bool {
 	switch {
 	case Now() >= d.FullUntil && d.FillsAt == nil:
@@ -183,7 +186,7 @@ func stat(fd int) (st syscall.Stat_t) {
 	return st
 }
 
-// noteWrite remembers the sectors of a range as the disk has them.
+// noteWrite saves the durable content of the n bytes at off, before they are overwritten. With n of 0 it saves only the file's size.
 func (d *Disk) noteWrite(fd int, off, n int64) {
 	st := stat(fd)
 	if st.Mode&syscall.S_IFMT != syscall.S_IFREG {
@@ -197,6 +200,8 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 			d.caller.noteUnlinked(fd)
 		}
 	}
+
+	// Round the range out to whole sectors, and keep the oldest copy of each.
 	first := off / sectorSize * sectorSize
 	old := make([]byte, (off+n-first+sectorSize-1)/sectorSize*sectorSize)
 	if first < st.Size && n > 0 {
@@ -210,7 +215,7 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 	}
 }
 
-// readAt also reads a file that is only open for writing.
+// readAt reads from a file, even if fd is only open for writing.
 func readAt(fd int, b []byte, off int64) {
 	_, err := syscall.Pread(fd, b, off)
 	if err == syscall.EBADF {
@@ -222,6 +227,7 @@ func readAt(fd int, b []byte, off int64) {
 	must(err)
 }
 
+// noteTruncation saves what a truncation to size is about to cut off.
 func (d *Disk) noteTruncation(path string, size int64) {
 	fd, err := syscall.Open(path, syscall.O_RDONLY, 0)
 	if err != nil {
@@ -243,18 +249,23 @@ func (d *Disk) sync(fd int) (err error) {
 	for Now() < d.HangsUntil {
 		time.Sleep(d.HangsUntil - Now() + Between(0, d.SyncTime))
 	}
+
+	// A fault may kill the process at this moment, and the call then never returns.
 	if d.OnSync != nil {
 		outside(d.OnSync)
 		if current().Dead() {
 			select {}
 		}
 	}
+
+	// Drop the saved sectors, which are now durable. Sectors whose fsync has failed stay unsynced, whatever later fsyncs report.
 	outside(func() {
 		st := stat(fd)
 		u := d.files[st.Ino]
 		switch {
 		case d.SyncFails:
-			if err = syscall.EIO; u != nil {
+			err = syscall.EIO
+			if u != nil {
 				for at := range u.sectors {
 					u.lost[at] = true
 				}

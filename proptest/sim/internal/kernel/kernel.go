@@ -20,7 +20,7 @@ import (
 	"time"
 )
 
-// rt has the functions that the overlay adds to Go's runtime: see testdata/overlay in package sim.
+// rt holds the functions that the overlay adds to Go's runtime: see testdata/overlay in package sim.
 var rt struct {
 	run      func(seed uint64, f func())
 	now      func() int64
@@ -65,7 +65,7 @@ var Start = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 var (
 	config    Config
 	Outside   = &Host{Name: "outside", IP: "127.0.0.1"}
-	processes = []*Process{{Host: Outside}}
+	processes = []*Process{{Host: Outside}} // by id; process 0 stands for all goroutines outside any process
 )
 
 // Run runs f on virtual time, once in the life of the program. f must end the program: the goroutines of dead processes never end.
@@ -152,7 +152,7 @@ func current() *Process { return processes[rt.process()] }
 
 // outside calls f as if outside any process. f must not block.
 func outside(f func()) {
-	defer rt.enter(rt.process())
+	defer rt.enter(rt.process()) // the argument is evaluated now, so this returns to the caller's process
 	rt.enter(0)
 	f()
 }
@@ -207,8 +207,9 @@ func (p *Process) Boot() (string, time.Duration) {
 	return fmt.Sprint(p.Host.Name, "@", p.Host.booted), time.Minute + up + up*time.Duration(p.Host.Drift)/1e6
 }
 
-// onLock stands for preemption. A goroutine that holds a mutex does not sleep: its process could be killed meanwhile, and all
-// processes share the mutexes in global variables.
+// onLock is called before each Mutex.Lock, and stands in for preemption. held is the number of mutexes that the goroutine holds. A
+// goroutine that holds a mutex does not sleep: its process could be killed meanwhile, and all processes share the mutexes in global
+// variables.
 func onLock(held int32) {
 	if held == 0 && OneIn(config.StallEvery) {
 		time.Sleep(rand.N(time.Millisecond << rand.N(8)))
@@ -217,6 +218,7 @@ func onLock(held int32) {
 	}
 }
 
+// onPanic turns a panic into the death of its process, and never returns.
 func onPanic(value any) {
 	p := current()
 	rt.enter(0)

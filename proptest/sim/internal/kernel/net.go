@@ -12,7 +12,11 @@ import (
 	"time"
 )
 
-// link is the way from a host to another one. A fault blocks it silently, or like a firewall that rejects new connections.
+// This file simulates the network between hosts: listening, dialing, and faults that block or reset links. The simulator's patched Go
+// runtime sends net.Dial and net.Listen here, so no real socket is ever opened. conn.go has the connections themselves.
+
+// link is the one-way path to another host, with the way in which a fault blocks it: silently, or like a firewall that rejects new
+// connections.
 type link struct {
 	to     *Host
 	reject bool
@@ -36,6 +40,7 @@ func (h *Host) Block(to *Host, reject bool) (heal func()) {
 	}
 }
 
+// reaches reports whether packets from h arrive at another host now.
 func (h *Host) reaches(to *Host) bool {
 	return !h.off && !to.off && h.blocks[link{to, false}] == 0 && h.blocks[link{to, true}] == 0
 }
@@ -72,7 +77,7 @@ func closeSockets(p *Process) {
 	}
 }
 
-// dropUndelivered loses what a host has sent, but has not arrived yet.
+// dropUndelivered drops the data that a host has sent and that has not arrived yet.
 func dropUndelivered(h *Host) {
 	for _, c := range conns {
 		if c.peer.process.Host == h {
@@ -136,6 +141,8 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: ctx.Err()}
 		case <-time.After(wait):
 		}
+
+		// A silently blocked link gives no response. A firewall, a closed port or a full backlog refuses the connection.
 		l := listeners[address]
 		rejected := l != nil && from.Host.blocks[link{l.process.Host, true}] > 0
 		if l != nil && !rejected && !(from.Host.reaches(l.process.Host) && l.process.Host.reaches(from.Host)) {
@@ -144,6 +151,8 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 		if rejected || !l.isOpen() || len(l.backlog) == cap(l.backlog) {
 			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 		}
+
+		// Connect the two ends, and hand one to the listener.
 		nextPort++
 		client, server := newConn(from, &net.TCPAddr{IP: net.ParseIP(from.Host.IP), Port: nextPort}), newConn(l.process, l.addr)
 		client.peer = server

@@ -14,14 +14,18 @@ import (
 	"syscall"
 )
 
-// directory has the listings that a power loss can leave a directory with, besides the current one. Directories are independent
-// of each other, and within one the changes survive in their order.
+// This file simulates a power loss. Until a directory is synced, its recent changes may be lost, and so may a file's unsynced sectors.
+// After the loss, the disk is rebuilt from one possible listing of each directory, with some sectors of each file reverted. The "attic"
+// keeps a hard link to each file, so that a deleted file can come back.
+
+// directory holds the listings that a power loss can leave a directory with, besides the current one. Directories are independent of each
+// other, and within one the changes survive in their order.
 type directory struct {
 	fd       int       // keeps the inode's number from being used again
 	versions []listing // as of the last fsync, then some later ones
 }
 
-// listing is sorted by name.
+// listing is the content of a directory at one moment, sorted by name.
 type listing []entry
 
 type entry struct {
@@ -33,7 +37,8 @@ type entry struct {
 // attic returns the path of the extra hard link that each listed file gets, so that a power loss can undo its removal.
 func (d *Disk) attic(file inode) string { return fmt.Sprintf("%s.attic/%d", d.Dir, file) }
 
-// directory returns what is known of the directory at path, or nil if there is none. One that was never synced may be empty.
+// directory returns the record of the directory at path, or nil if it does not exist. A directory that was never synced may be empty
+// after a power loss.
 func (d *Disk) directory(path string) *directory {
 	var st syscall.Stat_t
 	if syscall.Stat(path, &st) != nil {
@@ -47,6 +52,7 @@ func (d *Disk) directory(path string) *directory {
 	return d.dirs[st.Ino]
 }
 
+// list returns a directory's current listing, and links each new file into the attic.
 func (d *Disk) list(dir *directory) (l listing) {
 	entries, _ := os.ReadDir(pathOf(dir.fd)) // a removed directory is empty
 	for _, e := range entries {
@@ -74,12 +80,13 @@ func (d *Disk) noteNames(path string) {
 	}
 }
 
+// syncNames makes a directory's current listing the only one that a power loss can leave.
 func (d *Disk) syncNames(path string) {
 	dir := d.directory(path)
 	dir.versions = []listing{d.list(dir)}
 }
 
-// losePower replaces the files by what the disk has.
+// losePower replaces the files by what has survived, all of which is then durable.
 func (d *Disk) losePower() {
 	rebuilt := d.Dir + ".rebuilt"
 	d.rebuild(d.directory(d.Dir), rebuilt, d.Dir)
@@ -107,6 +114,7 @@ func (d *Disk) forget() {
 
 // rebuild creates a version of a directory at the path to. name is its path in the trace.
 func (d *Disk) rebuild(dir *directory, to, name string) {
+	// Choose the listing of the last fsync, any recorded one, or the current one.
 	now := d.list(dir)
 	version := []listing{dir.versions[0], dir.versions[rand.N(len(dir.versions))], now}[rand.N(3)]
 	if !slices.Equal(version, now) {

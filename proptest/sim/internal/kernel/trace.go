@@ -10,6 +10,9 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
+// The trace is the log of a simulated run. Its lines and all network packets also go into one hash, so that two runs of a seed can be
+// shown to be identical.
+
 var (
 	// TraceTo gets every line of the trace, unless it is nil.
 	TraceTo io.Writer

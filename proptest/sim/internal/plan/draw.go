@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// This file lists the faults that the simulator can inject, and draws a random Plan from a seed. The order of the random draws must stay
+// as it is, or known seeds would no longer replay.
+
 // Kind is a kind of fault.
 type Kind string
 
@@ -58,8 +61,8 @@ const (
 // kindRule says how a kind of fault is drawn.
 type kindRule struct {
 	kind    Kind
-	weight  int
-	targets string // a regular expression
+	weight  int    // how likely it is, relative to the other kinds
+	targets string // a regular expression that matches its valid targets
 }
 
 const (
@@ -123,6 +126,8 @@ func Draw(seed uint64) Plan {
 			}
 		}
 	}
+
+	// Draw the faults and their times.
 	var at time.Duration
 	for range oneOf(r, 5, 10, 20) {
 		// A fault often follows another closely, so that it hits the recovery.
@@ -133,6 +138,8 @@ func Draw(seed uint64) Plan {
 		p.Faults = append(p.Faults, p.drawFault(r, oneOf(r, pool...), at.Round(ms)))
 	}
 	slices.SortStableFunc(p.Faults, byTime)
+
+	// A run with a backup may end in a disaster.
 	if p.Backup {
 		p.Disaster = oneOf(r, "", Rehearsal, MeetAtNodes)
 		if p.Gateway && r.IntN(2) == 0 { // few plans have both

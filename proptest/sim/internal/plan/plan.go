@@ -18,8 +18,8 @@ type Plan struct {
 
 	Nodes, Voters, Groups int
 	LogStore              string
-	SnapshotEntries       int // a group takes a snapshot after so many entries,
-	TrailingLogs          int // and keeps so many behind it
+	SnapshotEntries       int // a group takes a snapshot after this many entries
+	TrailingLogs          int // the entries that the log keeps behind a snapshot
 	SegmentKiB            int
 
 	SyncTime, Latency      time.Duration // the duration of an fsync; the delay added to each packet
@@ -107,7 +107,12 @@ func (w Want) String() string {
 }
 
 // Holds reports whether the counter's value is within the bound.
-func (w Want) Holds(value int) bool { return value == w.N || w.AtMost == (value < w.N) }
+func (w Want) Holds(value int) bool {
+	if w.AtMost {
+		return value <= w.N
+	}
+	return value >= w.N
+}
 
 // Default returns the settings that a script does not mention.
 func Default() Plan {

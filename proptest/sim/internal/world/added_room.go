@@ -17,11 +17,12 @@ import (
 )
 
 // This workload adds a waiting room to an event and to a series while their buyers claim and pay. Each buyer wants other seats, so
-// only a room can be the reason for a rejection.
+// only a room can be the reason for a rejection. A claim that begins after the room is known must need an admission, and a hold from
+// before the room must stay usable. fail ends the run, and count records that a rare path was reached.
 
 const rushBuyers = 24
 
-// rush is the nights that get one room.
+// rush is a set of events ("nights") that get one waiting room together.
 type rush struct {
 	nights  []*event
 	addIn   time.Duration // from the start of the sale
@@ -66,6 +67,7 @@ func runRushes() {
 	}
 }
 
+// add adds the room at the planned time, and checks that every night has it.
 func (r *rush) add() {
 	time.Sleep(r.addIn)
 	r.begun = true
@@ -81,7 +83,7 @@ func (r *rush) add() {
 }
 
 // addRoom adds a room to the first night, and thereby to the others.
-func addRoom(nights []*event, room engine.WaitingRoom) span {
+func addRoom(nights []*event, room engine.WaitingRoom) callTimes {
 	c := engine.EventChange{EventID: nights[0].id, IfVersion: 1, IdempotencyKey: "add-room"}
 	c.Change = func(spec *engine.EventSpec) error {
 		spec.WaitingRoom = new(room)
@@ -156,7 +158,7 @@ func claimInBothRushes(seat int) {
 }
 
 // useEarlyHold checks that a hold without an admission is from before the room, and that the room changes nothing for its buyer.
-func (r *rush) useEarlyHold(b *buyer, claimed span) {
+func (r *rush) useEarlyHold(b *buyer, claimed callTimes) {
 	if claimed.start >= r.knownAt {
 		fail("added room", "%s's claim began at %v and needed no admission, but the room was known at %v", b.holder, claimed.start, r.knownAt)
 	}

@@ -14,10 +14,12 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// audit compares the cluster and the services around it with what the clients were told. It begins when the faults have ended and
-// all clients have left.
+// audit compares the cluster and the services around it with what the simulated buyers were told. It begins when the faults have ended
+// and all buyers have left. eventually retries a check while background work catches up, and fails the run if it never passes.
 func audit() {
 	note("the audit begins")
+
+	// Settle the calls whose outcome a buyer could not know, and retry a few claims.
 	for _, b := range buyers {
 		switch {
 		case b.resolve != nil:
@@ -30,6 +32,8 @@ func audit() {
 			b.retryLate()
 		}
 	}
+
+	// Check each seat's history, each node's state, the money, and what shops can read.
 	checkLinearizability()
 	for _, n := range members() {
 		eventually("acknowledged writes", func() error { return inspect(n, checkState) })
@@ -39,6 +43,8 @@ func audit() {
 	for _, s := range feedShops {
 		eventually("feed", s.checkFeed)
 	}
+
+	// Check the optional workloads.
 	if script.Room {
 		checkDraw()
 	}
@@ -107,7 +113,7 @@ func checkState(ctx context.Context, e *engine.Engine) error {
 	return errors.Join(checkRevocations(ctx, e), enginetest.Check(e))
 }
 
-// seatsIn returns the seats of some parts in an event, sorted.
+// seatsIn returns the sorted ids of the seats that a hold or booking with these parts has in one event.
 func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 	for _, p := range parts {
 		if p.EventID == ev.id {
@@ -118,10 +124,11 @@ func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 	return ids
 }
 
-// compare checks a seat map against what the buyers have. The lawn has only short holds, which must have expired.
+// compare checks a seat map against what the buyers have. The area "lawn" gets only short holds, which must have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
+	// Build the expected map. The presale's seats are blocked unless a buyer has them.
 	want := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
-	standing := map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}} // then by area
+	standing := map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}} // places, by status and area
 	for no := firstClubSeat; ev == requestEvent && no < seatCount; no++ {
 		want[no] = engine.SeatBlocked
 	}

@@ -21,6 +21,9 @@ import (
 	"github.com/usherhq/usher/raftfsm"
 )
 
+// This file tests the continuous backup in the simulator. Faults delete or corrupt its objects during the sale. Afterwards the audit
+// restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut through all groups.
+
 const restoredName = "restored"
 
 // bucket is the object store of the continuous backup.
@@ -68,7 +71,8 @@ func checkBackupAlarm(line string) {
 	if !strings.Contains(line, "continuous backup has") {
 		return
 	}
-	if strings.Contains(line, "no vector clock") || !backupFaulted && (strings.Contains(line, "corrupt backup") || strings.Contains(line, "has lost")) {
+	reportsLoss := strings.Contains(line, "corrupt backup") || strings.Contains(line, "has lost")
+	if strings.Contains(line, "no vector clock") || reportsLoss && !backupFaulted {
 		fail("backup", "%s", line)
 	}
 }
@@ -93,11 +97,14 @@ func checkPromises(ctx context.Context, store *storetest.Memory, status engine.B
 
 // checkRestores restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut.
 func checkRestores() {
-	var moments []time.Time // by the wall clock of whichever node shipped
+	// Choose some moments of the sale. They are wall-clock times of whichever node wrote the backup, so none is used if clocks jump.
+	var moments []time.Time
 	for at := saleEnd - script.Length + kernel.Between(0, 5*time.Second); at < kernel.Now() && len(moments) < 8 && !hasFault(plan.ClockJump); at += 5 * time.Second {
 		moments = append(moments, kernel.Start.Add(at))
 	}
 	rand.Shuffle(len(moments), func(i, j int) { moments[i], moments[j] = moments[j], moments[i] })
+
+	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps.
 	var store *storetest.Memory
 	var status engine.BackupStatus
 	eventually("backup", func() error {
@@ -111,6 +118,8 @@ func checkRestores() {
 			return checkPromises(ctx, store, status, moments)
 		})
 	})
+
+	// Stop the cluster, and restore the latest moment, and then one earlier moment that the backup covers.
 	for _, n := range members() {
 		n.stayDown()
 	}
@@ -175,6 +184,8 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 	missing := map[string]*buyer{}  // by event, the booking that was acknowledged first of those that the restore lacks
 	var kept []*buyer
 	var created []*event
+
+	// Collect the booked seats from the bookings.
 	for _, ev := range events {
 		if _, err := e.Event(ctx, ev.id); errors.Is(err, engine.ErrUnknownEvent) { // the cut may be from before the sale
 			continue
@@ -191,6 +202,8 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			}
 		}
 	}
+
+	// The seat maps must show exactly those seats as booked.
 	for _, ev := range created {
 		m, err := ev.seatMap(ctx, e)
 		if err != nil {
@@ -202,6 +215,8 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 			}
 		}
 	}
+
+	// Sort the buyers' bookings into kept and missing. No kept booking may be later than the moment, or than a missing one.
 	for _, b := range customers() {
 		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
 		case err == nil:

@@ -20,13 +20,14 @@ import (
 // effect even if its node dies meanwhile.
 type provider struct {
 	payment.Provider
-	charges map[string]bool // the keys of all that it was asked to authorize
+	charges map[string]bool // the key of every charge that it was asked to authorize
 }
 
 var bank = &provider{payment.NewSandbox(0), map[string]bool{}}
 
 var errLost = errors.New("the connection to the provider was lost")
 
+// remote makes a call to the provider across the unreliable network. The call runs outside the node's process.
 func remote(ctx context.Context, f func(context.Context) (payment.Payment, error)) (payment.Payment, error) {
 	var p payment.Payment
 	done := make(chan error, 1)
@@ -73,8 +74,8 @@ func (b *provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	return remote(ctx, func(ctx context.Context) (payment.Payment, error) { return b.Provider.Refund(ctx, c) })
 }
 
-// checkMoney checks that the provider has kept, of each booking's payments, exactly what its ledger says and what its tickets
-// cost, and nothing of any other payment.
+// checkMoney checks that the provider has kept, of each booking's payments, exactly what its ledger says and what its tickets cost, and
+// nothing of any other payment. It first adds up what the provider has kept, and then crosses off each booking's payments.
 func checkMoney() error {
 	kept := map[string]int64{} // by payment id
 	for _, key := range slices.Sorted(maps.Keys(bank.charges)) {

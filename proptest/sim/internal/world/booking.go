@@ -14,15 +14,19 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This file has the steps of a simulated buyer from payment on: booking, moving and cancelling. Each step calls the cluster, and records
+// in the seats' histories what it was told, with the start and end of the call. The audit later checks those histories. b.parts is what
+// the buyer has in each event, and an end of never means "at some later time".
+
 // paymentOutcomes are the outcomes that buyers request from the sandbox provider. The eight empty ones mean success.
 var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pending", "late")
 
 // pay books the hold, and reports whether the buyer has a booking to keep.
 func (b *buyer) pay() bool { return b.payWith(oneOf(paymentOutcomes)) }
 
-// payWith is pay with one of paymentOutcomes.
+// payWith books the hold with one of paymentOutcomes, and reports whether the buyer has a booking to keep.
 func (b *buyer) payWith(outcome string) bool {
-	b.countTaken(-1)
+	b.countTaken(mayBeFreed)
 	booking, s, err := b.sendPayment(outcome)
 	switch outcome {
 	case "decline":
@@ -41,8 +45,10 @@ func (b *buyer) payWith(outcome string) bool {
 		b.recordOp(free, s.start, never)
 		return false
 	}
+
+	// The payment has succeeded. Record the booking and its seats.
 	expect(b.holder+"'s payment", err)
-	b.countTaken(1)
+	b.countTaken(stillTaken)
 	b.status = engine.SeatBooked
 	b.update(booking)
 	b.recordOp(book, s.start, s.end)
@@ -63,10 +69,10 @@ func (b *buyer) payWith(outcome string) bool {
 	return true
 }
 
-func (b *buyer) sendPayment(outcome string) (engine.Booking, span, error) {
+func (b *buyer) sendPayment(outcome string) (engine.Booking, callTimes, error) {
 	r := engine.BookRequest{HoldID: b.hold.HoldID, PaymentMethod: "bank", PaymentOptions: paymentOptions(outcome), IdempotencyKey: b.holder + "-book"}
 	r.Email = b.email()
-	booking, s, err := call(b.holder+" pays "+outcome, as(b, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) }))
+	booking, s, err := call(b.holder+" pays "+outcome, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.Book(ctx, r) }))
 	b.booked = s
 	return booking, s, err
 }
@@ -82,7 +88,7 @@ func paymentOptions(outcome string) []byte {
 func (b *buyer) awaitAllNights() {
 	for _, p := range b.parts {
 		eventually("multi-event booking", func() error {
-			m := read(b.holder+" reads "+p.EventID, eventByID(p.EventID).seatMap)
+			m := mustRead(b.holder+" reads "+p.EventID, eventByID(p.EventID).seatMap)
 			if status := m.Status(seatNumber(p.SeatIDs[0])); status != engine.SeatBooked {
 				return fmt.Errorf("%s has booked %s of %s, but it is %s", b.holder, p.SeatIDs[0], p.EventID, status)
 			}
@@ -139,9 +145,9 @@ func (b *buyer) changeTickets() {
 	}
 }
 
-func (b *buyer) cancel(r engine.CancelRequest) (engine.Booking, span) {
+func (b *buyer) cancel(r engine.CancelRequest) (engine.Booking, callTimes) {
 	r.BookingID = b.booking.BookingID
-	b.countTaken(-1)
+	b.countTaken(mayBeFreed)
 	response, s := mustCall(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.CancelBooking(ctx, r) })
 	eventByID(response.EventID).acknowledge(response.Version)
 	return response, s
@@ -160,7 +166,7 @@ func (b *buyer) cancelAll() {
 func (b *buyer) cancelFirstSeat(r engine.CancelRequest) {
 	response, s := b.cancel(r)
 	b.giveUp(b.parts[0].SeatIDs[0], s)
-	b.countTaken(1)
+	b.countTaken(stillTaken)
 	b.update(response)
 }
 
@@ -170,6 +176,7 @@ func (b *buyer) cancelNight() {
 	count("night cancelled")
 }
 
+// cancelSeat cancels the buyer's first seat. The organizer may keep its price at first, and refund it in a second call.
 func (b *buyer) cancelSeat() {
 	seat := b.parts[0].SeatIDs[0]
 	r := engine.CancelRequest{SeatIDs: []string{seat}, KeepAll: kernel.OneIn(2), IdempotencyKey: b.holder + "-cancel-seat"}
@@ -183,14 +190,15 @@ func (b *buyer) cancelSeat() {
 	}
 }
 
-func (b *buyer) giveUp(seat string, s span) {
+// giveUp records that a call has freed one seat of the buyer's first part.
+func (b *buyer) giveUp(seat string, s callTimes) {
 	p := &b.parts[0]
 	eventByID(p.EventID).record([]string{seat}, operation{holder: b.holder, verb: free, start: s.start, end: s.end})
 	p.SeatIDs = slices.DeleteFunc(slices.Clone(p.SeatIDs), func(id string) bool { return id == seat })
 }
 
 // take records that a change of the booking has added a seat to its first part.
-func (b *buyer) take(seat string, s span) {
+func (b *buyer) take(seat string, s callTimes) {
 	ev := eventByID(b.parts[0].EventID)
 	ev.record([]string{seat}, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
 	ev.record([]string{seat}, operation{holder: b.holder, verb: book, start: s.start, end: s.end})
@@ -206,7 +214,7 @@ func (b *buyer) move() {
 		return
 	}
 	r := engine.MoveRequest{BookingID: b.booking.BookingID, Seats: map[string]string{from: to}, PaymentMethod: "bank", IdempotencyKey: b.holder + "-move"}
-	b.tryMove = func() (span, error) {
+	b.tryMove = func() (callTimes, error) {
 		moved, s, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable)
 		if err != nil {
@@ -224,6 +232,8 @@ func (b *buyer) move() {
 		b.update(moved)
 		return s, nil
 	}
+
+	// If the move is rejected while an earlier attempt may still win, the audit sends it again.
 	if s, err := b.tryMove(); err != nil && s.unsure {
 		b.unsureMove = s.start
 	}

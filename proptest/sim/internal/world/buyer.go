@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This file is the simulator's ordinary buyer. Each call to the cluster is retried until it has a final response. The buyer records what
+// it was told in the history of each seat, which the audit checks for linearizability, and keeps in parts what it has in each event.
+// script is the run's plan, fail ends the run, and count records that a rare path was reached.
+
 const (
 	// hotSeats is how many seats, from the first, most buyers want.
 	hotSeats = 4
@@ -29,26 +33,26 @@ type buyer struct {
 	request engine.HoldRequest
 	hold    engine.Hold    // zero if the claim was rejected
 	booking engine.Booking // as last changed; zero without one
-	booked  span
+	booked  callTimes
 
-	// Who makes the calls. With neither field, the caller is trusted.
+	// These fields say who makes the calls. With neither, the caller is trusted.
 	guestToken string
-	usesKey    bool // of the second organizer
+	usesKey    bool // the buyer calls with the second organizer's API key
 
-	// What the buyer has in the end.
+	// These fields say what the buyer has now, and the audit expects in the end.
 	parts     []engine.HoldItem
 	status    engine.SeatStatus
-	earlySeat string          // has an early-bird ticket, as long as it is in parts
+	earlySeat string          // the seat with an early-bird ticket, as long as it is in parts
 	earlyIn   string          // the event of that seat
 	forSale   []engine.Ticket // listed for resale, and not sold yet
 
-	// A rejected claim or move that began at this time may have taken effect all the same; see span.unsure.
+	// If not zero, a rejected claim or move that began at this time may have taken effect all the same, through a delayed attempt.
 	unsureClaim, unsureMove time.Duration
-	tryMove                 func() (span, error) // sends the move, and records its result
-	resolve                 func()               // if not nil, the audit first calls it to undo what a delayed attempt may have done
+	tryMove                 func() (callTimes, error) // sends the move, and records its result
+	resolve                 func()                    // if not nil, the audit first calls it to undo what a delayed attempt may have done
 
-	stays       [][]string // the places that the buyer has had before each change of a stay, and has asked for in it
-	erasure     string     // its id
+	stays       [][]string // for each change of a multi-night stay: the places before it, and those asked for
+	erasure     string     // the id of the erasure of the buyer's data, if there was one
 	usedTicket  string     // the id of the ticket that was checked in
 	takesBack   bool       // has tried to withdraw a ticket from resale
 	changedLate bool       // has begun to change a booking of a past event
@@ -83,7 +87,7 @@ func runBuyers() {
 	wg.Wait()
 }
 
-// shop makes one of the claims that the plan has, and goes on with the hold or the waiting list.
+// shop makes a random claim of a kind that the plan allows, and goes on with the hold or the waiting list.
 func (b *buyer) shop(ev *event) {
 	var held bool
 	switch {
@@ -109,7 +113,7 @@ func think() { time.Sleep(rand.N(400 * time.Millisecond)) }
 
 func pair(first int) []string { return []string{seatID(first), seatID(first + 1)} }
 
-// randomClaim returns a claim of two places, mostly with a child's ticket, as at a real on-sale.
+// randomClaim returns a random claim, usually of two places and with a child's ticket, as at a real on-sale.
 func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 	r := engine.HoldRequest{EventID: ev.id, TTL: time.Hour}
 	switch kind := rand.N(10); {
@@ -138,18 +142,19 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 }
 
 // send makes a claim, through the gateway or at the nodes.
-func (b *buyer) send(r engine.HoldRequest) (engine.Hold, span, error) {
+func (b *buyer) send(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	what := fmt.Sprint(r.IdempotencyKey, " claims ", r.EventID, r.SeatIDs)
-	if script.Gateway && len(r.Items) == 0 && r.Best == nil && r.Package == "" && r.Through == "" && kernel.OneIn(3) {
+	gatewayCanSend := len(r.Items) == 0 && r.Best == nil && r.Package == "" && r.Through == ""
+	if script.Gateway && gatewayCanSend && kernel.OneIn(3) {
 		return retry(what, func() (engine.Hold, string, error) {
 			h, err := withSecret(b, func(secret string) (engine.Hold, error) { return holdAtGateway(r, secret) })
 			return h, gateway.Name, err
 		})
 	}
-	return call(what, as(b, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))
+	return call(what, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))
 }
 
-// claim reports whether the buyer has got a hold.
+// claim sends a claim, records the response, and reports whether the buyer has a hold to go on with.
 func (b *buyer) claim(r engine.HoldRequest) bool {
 	r.HolderID, r.IdempotencyKey = b.holder, b.holder
 	if r.EventID != "" && r.AdmissionToken == "" {
@@ -160,6 +165,8 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 	if err != nil && s.unsure {
 		b.unsureClaim = s.start
 	}
+
+	// Some rejections are expected. Any other error fails the run.
 	if errors.Is(err, engine.ErrTicketTypeSoldOut) {
 		count("ticket type sold out")
 		return false
@@ -176,8 +183,10 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 		return false
 	}
 	expect(b.holder+"'s claim", err)
+
+	// Record the hold. A short hold is left to expire.
 	b.hold = h
-	b.got(h, s.start, s.end)
+	b.recordHold(h, s.start, s.end)
 	for _, p := range b.parts {
 		eventByID(p.EventID).acknowledge(p.Version)
 	}
@@ -188,13 +197,14 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 	return r.TTL != shortTTL
 }
 
-func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
+// rejected checks that a rejection is not stale, and records the status that it shows for each seat.
+func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s callTimes) {
 	if b.request.AnyOf || b.request.SameSeats { // the rejection is about several events
 		return
 	}
 	if b.request.Through != "" {
 		count("span contested")
-		if b.request.Best != nil { // likewise
+		if b.request.Best != nil { // a search over a span is about several events too
 			return
 		}
 	}
@@ -212,7 +222,7 @@ func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s span) {
 	}
 }
 
-// partsOf returns what a hold or a booking has in each event.
+// partsOf returns what a hold or a booking has in each event: its items if it has several events, and otherwise single.
 func partsOf(items []engine.HoldItem, single engine.HoldItem) []engine.HoldItem {
 	if len(items) > 0 {
 		return items
@@ -225,7 +235,7 @@ func holdParts(h engine.Hold) []engine.HoldItem {
 }
 
 func (b *buyer) readHold(id string) engine.Hold {
-	return read(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.HoldByID(ctx, id) })
+	return mustRead(b.holder+" reads the hold", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.HoldByID(ctx, id) })
 }
 
 func places(areas []engine.AreaRequest) (n int) {
@@ -235,8 +245,8 @@ func places(areas []engine.AreaRequest) (n int) {
 	return n
 }
 
-// got records a hold that was granted between two times.
-func (b *buyer) got(h engine.Hold, start, end time.Duration) {
+// recordHold records a hold that was granted between two times, and checks that no area, ticket type or voucher is oversold.
+func (b *buyer) recordHold(h engine.Hold, start, end time.Duration) {
 	b.status = engine.SeatHeld
 	if t := b.request.Tickets; len(t) > 0 && t[0].Type == earlyBird {
 		b.earlySeat = t[0].SeatID
@@ -278,8 +288,14 @@ func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	}
 }
 
-// countTaken updates the counts of standing places, early-bird tickets and vouchers that are certainly taken. Call it with -1 before a call that
-// may free the buyer's, and with 1 for what is left after it.
+// These are the signs for countTaken.
+const (
+	mayBeFreed = -1 // before a call that may free what the buyer has
+	stillTaken = 1  // after that call, for what the buyer has left
+)
+
+// countTaken updates the events' counts of standing places, early-bird tickets and vouchers that are certainly taken. It subtracts or
+// adds what the buyer has, according to sign.
 func (b *buyer) countTaken(sign int) {
 	for _, p := range b.parts {
 		ev := eventByID(p.EventID)
@@ -337,8 +353,8 @@ func (b *buyer) exceedLimit() {
 }
 
 func (b *buyer) release() {
-	b.countTaken(-1)
-	_, s := mustCall(b.holder+" releases", as(b, func(ctx context.Context, e *engine.Engine) (any, error) {
+	b.countTaken(mayBeFreed)
+	_, s := mustCall(b.holder+" releases", asBuyer(b, func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, IdempotencyKey: b.holder + "-release"})
 	}))
 	b.recordOp(free, s.start, s.end)
@@ -353,7 +369,7 @@ func (b *buyer) resolveClaim() {
 	if err != nil {
 		return
 	}
-	b.got(h, b.unsureClaim, never)
+	b.recordHold(h, b.unsureClaim, never)
 	if b.request.TTL == shortTTL {
 		b.abandon(b.unsureClaim)
 	}

@@ -50,14 +50,14 @@ func withSecret[T any](b *buyer, try func(secret string) (T, error)) (T, error) 
 	return v, err
 }
 
-// as makes a call of the engine on behalf of the buyer's caller.
-func as[T any](b *buyer, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
+// asBuyer wraps a call of the engine, so that it is made with the buyer's token or key.
+func asBuyer[T any](b *buyer, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	return func(ctx context.Context, e *engine.Engine) (T, error) {
 		return withSecret(b, func(secret string) (T, error) { return authenticated(secret, f)(ctx, e) })
 	}
 }
 
-// authenticated makes a call with a token or key, as package transport does.
+// authenticated wraps a call of the engine, so that it first authenticates a token or key, as package transport does.
 func authenticated[T any](secret string, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	if secret == "" {
 		return f

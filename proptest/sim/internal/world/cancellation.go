@@ -47,6 +47,7 @@ func cancelEvent() {
 	}
 }
 
+// buyBeforeCancellation claims and pays for a seat of the event, unless the cancellation comes first.
 func (b *buyer) buyBeforeCancellation(seat string) {
 	r := engine.HoldRequest{HolderID: b.holder, IdempotencyKey: b.holder, TTL: time.Hour}
 	r.Items = []engine.ItemRequest{{EventID: cancelledEvent.id, SeatIDs: []string{seat}}}

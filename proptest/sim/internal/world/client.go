@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file is how simulated clients call the cluster. An attempt is one try at one node, and may time out or lose its node. A call
+// repeats attempts until it has a final response, as Usher's real clients do.
+
 var (
 	errRefused    = errors.New("connection refused")
 	errNoResponse = errors.New("no response")
@@ -64,8 +67,8 @@ func attempt[T any](n *node, f func(context.Context, *engine.Engine) (T, error))
 	return v, errNoResponse
 }
 
-// span is the time of a call, with all its attempts.
-type span struct {
+// callTimes records when a call began, when its last attempt began, and when it ended.
+type callTimes struct {
 	start, lastAttempt, end time.Duration
 	// unsure means that an attempt may yet take effect, or did so although the last one was rejected. Usher does not remember
 	// rejections, so a delayed attempt can win after its retry has lost.
@@ -73,8 +76,8 @@ type span struct {
 }
 
 // retry repeats a call, with backoff, until it has a final response. A write must have an idempotency key.
-func retry[T any](what string, try func() (v T, where string, err error)) (T, span, error) {
-	s := span{start: kernel.Now()}
+func retry[T any](what string, try func() (v T, where string, err error)) (T, callTimes, error) {
+	s := callTimes{start: kernel.Now()}
 	w := wait(what)
 	for backoff := 100 * time.Millisecond; ; backoff = min(2*backoff, 2*time.Second) {
 		s.lastAttempt = kernel.Now()
@@ -94,8 +97,8 @@ func retry[T any](what string, try func() (v T, where string, err error)) (T, sp
 	}
 }
 
-// call is retry for a call of the engine, each time at a random node.
-func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, span, error) {
+// call calls the engine until it has a final response, each time at a random node.
+func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, callTimes, error) {
 	return retry(what, func() (T, string, error) {
 		n := anyNode()
 		v, err := attempt(n, f)
@@ -103,15 +106,15 @@ func call[T any](what string, f func(context.Context, *engine.Engine) (T, error)
 	})
 }
 
-// mustCall is call for a request that must succeed.
-func mustCall[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, span) {
+// mustCall calls the engine with retries, and fails the run if the final response is an error.
+func mustCall[T any](what string, f func(context.Context, *engine.Engine) (T, error)) (T, callTimes) {
 	v, s, err := call(what, f)
 	expect(what, err)
 	return v, s
 }
 
-// read is mustCall for a linearizable read.
-func read[T any](what string, f func(context.Context, *engine.Engine) (T, error)) T {
+// mustRead makes a linearizable read with retries, and fails the run if the final response is an error.
+func mustRead[T any](what string, f func(context.Context, *engine.Engine) (T, error)) T {
 	v, _ := mustCall(what, linearizable(f))
 	return v
 }

@@ -24,6 +24,10 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
+// This file runs the nodes of the simulated cluster. Each is a real engine in a process of the simulated kernel, and is started again
+// whenever it ends. The file also checks that a node stops only for a reason that an injected fault explains, and that all replicas of a
+// group have the same digest. script is the run's plan.
+
 const (
 	maxNodes = 6
 	// closeLimit is how long Engine.Close may take. It may wait for a hung disk, or a slow one.
@@ -34,9 +38,9 @@ const (
 type server struct {
 	*kernel.Host
 	process  *kernel.Process
-	keptDown int // how many faults keep it from starting
-	poweroff int // how many faults keep its power off
-	gone     bool
+	keptDown int  // how many faults keep it from starting
+	poweroff int  // how many faults keep its power off
+	gone     bool // it was removed from the cluster, and never starts again
 }
 
 // supervise runs a program until the server is gone. When the program returns, its process ends.
@@ -66,7 +70,7 @@ type node struct {
 	engine *engine.Engine     // of the process; nil while it opens
 	stop   context.CancelFunc // SIGTERM
 
-	lowDisk      int             // how many faults take its free space
+	lowDisk      int             // how many faults keep its free space at zero
 	stalledUntil time.Duration   // a fault may have made a write hang until then
 	corrupt      bool            // its files may be corrupt, through no fault of Usher's
 	flippedUnder *kernel.Process // its latest process at the time of the last flipped bit
@@ -174,6 +178,8 @@ func (n *node) serve(p *kernel.Process) {
 	n.stop = stop
 	// A dead process keeps its lock. Unlike that of bbolt, this one does not pass through package syscall.
 	_ = os.Remove(filepath.Join(n.dataDir(), disk.LockFile))
+
+	// Run the engine until it is stopped or stops itself, and then close it.
 	e, err := engine.Start(ctx, n.config(p))
 	if err == nil {
 		n.checkSynced()
@@ -207,7 +213,7 @@ func (n *node) checkSynced() {
 
 var errPanic = errors.New("the process has crashed")
 
-// stopped checks that a process had a reason to end with err.
+// stopped checks that a process had a reason to end with err: its removal, a failed or stalled disk, or corrupt files.
 func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 	if err == nil {
 		note("%s has stopped", n.Name)
@@ -216,13 +222,19 @@ func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 	note("%s has stopped: %s", n.Name, firstLine(err.Error()))
 	crashed := errors.Is(err, errPanic)
 	says := func(text string) bool { return !crashed && strings.Contains(err.Error(), text) } // some libraries keep only the text
+	diskFailed := p.DiskFailed && (says(syscall.ENOSPC.Error()) || says(syscall.EIO.Error()))
+	diskStalled := started < n.stalledUntil && says("the disk is stalled")
+
+	// A start verifies all files, and must say that one is corrupt. But bbolt may panic at a page that changes after that.
+	reportsCorruption := says(engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged)
+	metFlippedBit := p == n.flippedUnder && (n.engine == nil || crashed)
+
 	switch {
 	case n.leaving && errors.Is(err, engine.ErrNodeRemoved):
 		n.gone = true
-	case p.DiskFailed && (says(syscall.ENOSPC.Error()) || says(syscall.EIO.Error())), started < n.stalledUntil && says("the disk is stalled"):
+	case diskFailed, diskStalled:
 		count("node stopped itself")
-	// A start verifies all files, and must say that one is corrupt. But bbolt may panic at a page that changes after that.
-	case n.corrupt && (says(engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged) || p == n.flippedUnder && (n.engine == nil || crashed)):
+	case n.corrupt && (reportsCorruption || metFlippedBit):
 		count("corruption detected")
 		n.keptDown++
 		kernel.Go(func() { replaceCorruptDisk(n) })
@@ -270,12 +282,13 @@ type nodeDigest struct {
 	digest uint64
 }
 
-// digests has the first digest that any replica had at a position.
+// digests holds the first digest that any replica had at a position.
 var digests = map[logPosition]nodeDigest{}
 
 // digestEvery is the number of entries between comparisons of digests. A divergence persists, so the next comparison finds it.
 const digestEvery = 8
 
+// compareDigest fails the run if a replica's state differs from another replica's after the same entry.
 func (n *node) compareDigest(group int, index uint64, m machine.Machine) {
 	if index%digestEvery != 0 || n.restored {
 		return

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// A simulated run may end in a disaster: the backup is restored on one machine, and then the old cluster comes back. Once the two meet,
+// at the nodes or at a gateway, the old cluster must stop selling, unless the restore was only a rehearsal. A "probe" is one attempt to
+// hold a place.
+
 // afterDisaster stops the seat map watchers, whose checks do not allow for a restore.
 var afterDisaster bool
 
@@ -42,6 +46,8 @@ func checkDisaster(store *storetest.Memory) {
 		if err := probe(first, nights[0]); errors.Is(err, engine.ErrOtherCluster) {
 			fail("replacement", "the restored node has yielded: %v", err)
 		}
+
+		// The old nodes must remember that across a restart, without the restored node.
 		first.stayDown()
 		for _, n := range old {
 			n.restart(0)
@@ -63,6 +69,7 @@ func (n *node) stayDown() {
 	n.process.Kill()
 }
 
+// boot lets nodes that are kept down start, each within two seconds.
 func boot(all []*node) {
 	for _, n := range all {
 		time.AfterFunc(kernel.Between(0, 2*time.Second), func() { n.keptDown-- })

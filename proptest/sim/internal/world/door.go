@@ -13,12 +13,15 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This simulated workload checks tickets in at the door. Each ticket must admit exactly once, whatever happens to the nodes. fail ends
+// the run, and count records that a rare path was reached.
+
 // checkIn presents a ticket at two doors at once. Exactly one door must admit it. A buyer with a pass shows it at the second door.
 func (b *buyer) checkIn() {
 	ticket := oneOf(b.tickets())
 	codes := []string{ticket.TicketID, ticket.TicketID}
 	if b.hold.Package != "" || b.isStay() {
-		passes := read(b.holder+"'s pass", func(ctx context.Context, e *engine.Engine) ([]engine.Pass, error) {
+		passes := mustRead(b.holder+"'s pass", func(ctx context.Context, e *engine.Engine) ([]engine.Pass, error) {
 			return e.Passes(ctx, b.booking.BookingID)
 		})
 		codes[1] = passes[0].PassID

@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This simulated workload erases buyers' personal data. The audit then searches every node's files for their email addresses.
+
 func (b *buyer) email() string { return b.holder + "@buyers.example" }
 
 func (b *buyer) erase() {
@@ -23,15 +25,15 @@ func (b *buyer) erase() {
 	b.erasure = erasure.ErasureID
 }
 
-// checkErasures waits until all erasures are done. No file of any node may then have an erased address, and each node's files must
-// have the other addresses, or the search would prove nothing.
+// checkErasures waits until all erasures are done. No file of any node may then contain an erased address. Each node's files must contain
+// the other addresses, or the search would prove nothing.
 func checkErasures() {
 	for _, b := range buyers {
 		if b.erasure == "" {
 			continue
 		}
 		eventually("erasure", func() error {
-			erasure := read("the erasure of "+b.holder, func(ctx context.Context, e *engine.Engine) (engine.Erasure, error) { return e.Erasure(ctx, b.erasure) })
+			erasure := mustRead("the erasure of "+b.holder, func(ctx context.Context, e *engine.Engine) (engine.Erasure, error) { return e.Erasure(ctx, b.erasure) })
 			if erasure.Status != engine.ErasureDone {
 				return fmt.Errorf("the erasure of %s is not done: %+v", b.holder, erasure)
 			}
@@ -53,7 +55,7 @@ func checkErasures() {
 	}
 }
 
-// addressesIn returns the buyers' addresses in the files below dir, each with one of these files.
+// addressesIn maps each buyer's address that occurs in a file below dir to one such file.
 func addressesIn(dir string) map[string]string {
 	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
 	must(err)

@@ -17,7 +17,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// The hall, which all events share. Seats are numbered in chart order.
+// This file creates the events that the simulator sells, according to the plan in script, and holds what clients have learned about each.
+// It also has the "probes", single attempts to sell a place, which measure when nodes sell again after faults.
+
+// These constants describe the hall, which all events share. Seats are numbered in chart order.
 const (
 	seatsPerRow     = 10
 	seatCount       = 80
@@ -50,7 +53,8 @@ func seatNumber(id string) (no int) {
 type event struct {
 	id    string
 	seats [seatCount]seatHistory
-	// acknowledged has the versions that writes have returned, rising in both time and version.
+
+	// acknowledged lists the versions that writes have returned, rising in both time and version.
 	acknowledged []versionAt
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
 	lastRead     time.Duration     // the end of the last read of the map in the seats' histories
@@ -62,8 +66,8 @@ type event struct {
 }
 
 var (
-	events []*event // the nights, and then those of the optional workloads
-	nights []*event // without a waiting room
+	events []*event // the nights, and then the events of the optional workloads
+	nights []*event // the basic events, which have no waiting room
 	series []*event // none unless the plan has exchanges or packages
 
 	roomEvent, requestEvent, cancelledEvent *event // nil unless the plan has that workload
@@ -96,7 +100,8 @@ func seatPrices(cents int64) map[string]engine.Money {
 
 func euros(cents int64) engine.Money { return engine.Money{Amount: cents, Currency: "EUR"} }
 
-// createEvents creates at least one night in each group, since the directory spreads them.
+// createEvents stores the chart, and creates the events of all workloads. Each group gets at least one night, since the directory spreads
+// them.
 func createEvents() {
 	hall := enginetest.Chart(enginetest.Layout{
 		Seats: seatCount, PerRow: seatsPerRow,
@@ -146,6 +151,7 @@ func createEvents() {
 	}
 }
 
+// createEvent creates an event in the hall, and adds it to events. change, if not nil, adjusts its settings first.
 func createEvent(change func(*engine.EventSpec)) *event {
 	spec := engine.EventSpec{
 		VenueID: fmt.Sprint("v", len(events)+1), EventDate: "2099-12-31", ChartID: "hall", IdempotencyKey: fmt.Sprint("event-", len(events)),

@@ -24,16 +24,23 @@ const (
 	pastBuyers = 10
 )
 
-// archiveAfter has the values of Config.ArchiveAfter, one for each node: at once, never, with the later events in the middle of the
-// sale, only the earlier event, and with that one in the middle of the sale.
-var archiveAfter = [maxNodes]time.Duration{time.Second, -1, day + 20*time.Second, day * 3 / 2, 2*day + 15*time.Second, time.Hour}
+// archiveAfter gives each node another Config.ArchiveAfter, so that they evict at different times.
+var archiveAfter = [maxNodes]time.Duration{
+	time.Second,            // all past events at once
+	-1,                     // never
+	day + 20*time.Second,   // the later events in the middle of the sale
+	day * 3 / 2,            // only the earlier event
+	2*day + 15*time.Second, // the earlier event in the middle of the sale
+	time.Hour,
+}
 
 var (
 	beforeHoliday bool
 	lastSeason    []*event
 	pastCustomers []*buyer
 	subscribers   []*buyer // the past customers with a package
-	// evicted has the ids of each replica's evicted events, as of its last entry.
+
+	// evicted lists the ids of each replica's evicted events, as of its last entry.
 	evicted = map[replica][]string{}
 )
 
@@ -76,6 +83,7 @@ func sellPastEvents() {
 	skipHoliday()
 }
 
+// buyPastEvent makes the purchase of past buyer i: the gala with a future night, the gala alone, or last season's package.
 func (b *buyer) buyPastEvent(gala *event, i int) {
 	switch {
 	case i < 2:
@@ -100,6 +108,7 @@ func (b *buyer) payBeforeHoliday() {
 	b.request = engine.HoldRequest{} // its idempotency key expires, so it must not be retried
 }
 
+// skipHoliday stops all nodes, moves their clocks past the holiday, and starts them again.
 func skipHoliday() {
 	awaitReady()
 	upsets = append(upsets, kernel.Now())
@@ -136,6 +145,7 @@ func changePastBookings() {
 	wg.Wait()
 }
 
+// changeLate changes a booking of a past event during the sale, when some nodes may have evicted that event.
 func (b *buyer) changeLate() {
 	time.Sleep(kernel.Between(script.Length/6, script.Length))
 	b.changedLate = true

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This simulated workload exchanges tickets between the two nights of a series. A buyer's parts are what it has on each night. Each step
+// records what it was told in the seats' histories, which the audit checks. fail ends the run, and count records that a rare path was
+// reached.
+
 // exchangeTargets is how many seats exchanges compete for. Half of them are premium seats.
 const exchangeTargets = 12
 
@@ -34,6 +38,7 @@ func (b *buyer) changeNights() {
 
 // exchange asks for seats on the other night, for some tickets of the buyer's first part.
 func (b *buyer) exchange(key string) {
+	// Choose the tickets and their new seats. Give up if the buyer already has one of those seats.
 	from := b.parts[0]
 	to := series[1-slices.Index(series, eventByID(from.EventID))]
 	r := engine.MoveRequest{
@@ -48,7 +53,9 @@ func (b *buyer) exchange(key string) {
 			return
 		}
 	}
-	b.tryMove = func() (span, error) {
+
+	// The call is kept as a function, because the audit repeats it if its outcome is uncertain.
+	b.tryMove = func() (callTimes, error) {
 		defer b.watchBooking(b.checkHasTwoTickets)()
 		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		if isAny(err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut) {
@@ -59,6 +66,8 @@ func (b *buyer) exchange(key string) {
 		if b.unsureMove != 0 {
 			s.start = b.unsureMove
 		}
+
+		// The new seats were held, and then booked, or freed if the payment was declined.
 		outcome := book
 		if err == nil {
 			b.exchanged(moved, to, wanted, s)
@@ -70,16 +79,16 @@ func (b *buyer) exchange(key string) {
 		to.record(wanted, operation{holder: b.holder, verb: outcome, start: s.start, end: s.end})
 		return s, nil
 	}
-	b.countTaken(-1)
+	b.countTaken(mayBeFreed)
 	if s, err := b.tryMove(); err != nil && s.unsure {
 		b.unsureMove = s.start
 	} else {
-		b.countTaken(1)
+		b.countTaken(stillTaken)
 	}
 }
 
 // exchanged records that the first seats of the buyer's first part have become these seats of another night.
-func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s span) {
+func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s callTimes) {
 	from := b.parts[0]
 	there := engine.HoldItem{EventID: to.id, SeatIDs: append(seatsIn(to, b.parts), seats...)}
 	for i, old := range from.SeatIDs[:len(seats)] {

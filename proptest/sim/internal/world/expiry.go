@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file checks in the simulator that a short hold expires neither too early nor too late. The allowed window depends on the faults in
+// the run's plan (script), since they make clocks drift and entries arrive late.
+
 // timeMayJump reports whether a group's time may jump. A node has only its wall clock to tell how long it was off.
 func timeMayJump() bool {
 	return hasFault(plan.ClockJump) &&
@@ -42,7 +45,7 @@ func (b *buyer) abandon(claimed time.Duration) {
 }
 
 // checkExpiry reads a hold of shortTTL shortly before it may expire, and again when it must have expired.
-func (b *buyer) checkExpiry(claimed span) {
+func (b *buyer) checkExpiry(claimed callTimes) {
 	isOverAt := func(at time.Duration) bool {
 		time.Sleep(at - kernel.Now())
 		h := b.readHold(b.hold.HoldID)

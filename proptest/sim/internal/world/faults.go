@@ -20,10 +20,14 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file injects the faults of the simulator's plan (script), each at its time and in its own goroutine. Package plan describes the
+// kinds. A server is a node of the cluster, or the gateway.
+
 var (
 	// outages counts the faults that keep each outside service down.
 	outages = map[plan.Kind]int{}
-	// faulted has a server once for each fault that it is under.
+
+	// faulted lists a server once for each fault that it is under.
 	faulted []*server
 )
 
@@ -59,6 +63,7 @@ func hasFault(kinds ...plan.Kind) bool {
 	return slices.ContainsFunc(script.Faults, func(f plan.Fault) bool { return slices.Contains(kinds, f.Kind) })
 }
 
+// announce counts a fault that begins, and adds it to the history.
 func announce(f plan.Fault, target string) {
 	count(plan.Faults)
 	upsets = append(upsets, kernel.Now())
@@ -74,7 +79,9 @@ func targets(target string) (all []*server) {
 	role, group, _ := strings.Cut(target, ":")
 	for _, n := range members() {
 		leads := leaders[group] == n.Name
-		if target == "all" || target == n.Name || role == "leader" && leads || role == "follower" && !leads && all == nil {
+		isNamed := target == "all" || target == n.Name
+		isFirstFollower := role == "follower" && !leads && all == nil
+		if isNamed || role == "leader" && leads || isFirstFollower {
 			all = append(all, &n.server)
 		}
 	}
@@ -92,6 +99,7 @@ func nodeOf(s *server) *node {
 
 // harm applies a fault to a server, and returns when it has ended.
 func harm(s *server, f plan.Fault) {
+	// A fault that destroys data is skipped unless the cluster can afford it now.
 	switch f.Kind {
 	case plan.FlipBit, plan.FlipInSnapshot, plan.LoseDisk, plan.Leave:
 		if !beginRisk(nodeOf(s), f.Kind) {
@@ -125,6 +133,8 @@ func (s *server) harmNetwork(f plan.Fault) {
 		others = []*server{others[rand.N(len(others))]}
 		note("the link between %s and %s is cut", s.Name, others[0].Name)
 	}
+
+	// Reset or block the links, in one direction or both. Block returns the function that heals a link, which runs when the fault ends.
 	reject := f.Kind == plan.Firewall
 	for _, o := range others {
 		if f.Kind == plan.Reset || reject {
@@ -157,6 +167,12 @@ func (s *server) harmProcess(f plan.Fault) {
 	time.Sleep(f.For)
 }
 
+// These are the ways in which a server crashes.
+const (
+	byKill      = false
+	byPowerLoss = true
+)
+
 // crash kills the server's process without blocking. The function that it returns waits for d, and then lets the server start.
 func (s *server) crash(power bool, d time.Duration) (await func()) {
 	s.keptDown++
@@ -181,6 +197,7 @@ func (s *server) crash(power bool, d time.Duration) (await func()) {
 // stall records that the node's writes may take longer for d, so that it may stop as for a hung disk.
 func (n *node) stall(d time.Duration) { n.stalledUntil = max(n.stalledUntil, kernel.Now()+d) }
 
+// harm applies a fault that only a node can have, and returns when it has ended.
 func (n *node) harm(f plan.Fault) {
 	d := n.Disk
 	switch f.Kind {
@@ -189,7 +206,7 @@ func (n *node) harm(f plan.Fault) {
 	case plan.KillInSync, plan.PowerInSync:
 		n.crashInSync(f.Kind == plan.PowerInSync, 8, min(f.For/2, time.Second), f.For/2)
 	case plan.CrashInInstall:
-		n.crash(false, f.For)()
+		n.crash(byKill, f.For)()
 		received := make(chan struct{})
 		n.onInstall = sync.OnceFunc(func() { close(received) })
 		select {
@@ -225,13 +242,13 @@ func (n *node) harm(f plan.Fault) {
 	case plan.FlipBit:
 		n.flipAnyBit()
 		time.Sleep(f.For)
-		n.crash(false, 0)()
+		n.crash(byKill, 0)()
 	case plan.FlipInSnapshot:
-		await := n.crash(false, f.For)
+		await := n.crash(byKill, f.For)
 		n.flipSnapshotNumber()
 		await()
 	case plan.LoseDisk:
-		await := n.crash(true, f.For)
+		await := n.crash(byPowerLoss, f.For)
 		replaceDisk(n)
 		await()
 	case plan.Leave:
@@ -250,7 +267,8 @@ func (n *node) harm(f plan.Fault) {
 	}
 }
 
-// crashInSync makes each fsync crash the node with a chance of 1 in oneIn, for the time within. After a crash it waits for down.
+// crashInSync makes each fsync crash the node with a chance of 1 in oneIn, during the time within. After a crash, the node stays down for
+// the time down.
 func (n *node) crashInSync(power bool, oneIn int, within, down time.Duration) {
 	await := func() {}
 	n.Disk.OnSync = func() {

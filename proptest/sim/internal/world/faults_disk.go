@@ -17,7 +17,7 @@ import (
 
 // This file aims full disks and flipped bits at the moments and the bytes that chance would rarely hit.
 
-// writeKinds match a system call and its file, as Disk.FillsAt gets them.
+// writeKinds are patterns for a system call and its file, such as "write n1/data/LOCK".
 var writeKinds = []string{
 	`.`, `^write .*(\.wal|log\.db)`, `^(open|allocate|truncate) .*(\.wal|\.db)`, `wal-meta\.db`, `stable\.db`,
 	`/snapshots/`, `meta\.json`, `/archive`,
@@ -48,6 +48,7 @@ func (n *node) fillAt(pattern, counter string) {
 	}
 }
 
+// fill makes the node's disk full for d.
 func (n *node) fill(d time.Duration) { n.Disk.FullUntil = max(n.Disk.FullUntil, kernel.Now()+d) }
 
 // fillInTruncation isolates a leader for d, so that it has entries that its successor lacks. Its disk fills up while it removes them.
@@ -64,7 +65,7 @@ func (n *node) fillInTruncation(d time.Duration) {
 	case <-truncates:
 		time.Sleep(500 * time.Millisecond)
 		n.Disk.FillsAt = nil
-		n.crash(false, 0)()
+		n.crash(byKill, 0)()
 	case <-time.After(6 * time.Second): // it had no such entries
 		n.onTruncate = nil
 	}

@@ -22,6 +22,9 @@ import (
 	gateways "github.com/usherhq/usher/transport/gateway"
 )
 
+// This file runs a gateway in the simulator, with its two kinds of clients: claims over HTTP, and watchers that follow seat maps over
+// websockets. fail ends the run, and count records that a rare path was reached.
+
 const gatewayIP = "127.0.0.2"
 
 var (
@@ -43,7 +46,7 @@ func startGateway() {
 	})
 }
 
-// rejections has the engine's errors for the codes that a claim may get.
+// rejections maps the error codes that a claim may get to the engine's errors.
 var rejections = map[string]error{
 	"ticket_type_sold_out": engine.ErrTicketTypeSoldOut,
 	"voucher_used_up":      engine.ErrVoucherUsedUp,
@@ -56,6 +59,7 @@ var rejections = map[string]error{
 
 // holdAtGateway makes one attempt of a claim over HTTP, and converts the response to what Engine.Hold would return.
 func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err error) {
+	// Build the request. A claim at the gateway is for standing places, or for a pair of seats.
 	fields := map[string]any{"event_id": r.EventID, "holder_id": r.HolderID, "ttl_seconds": r.TTL.Seconds()}
 	if len(r.Areas) > 0 {
 		fields["areas"] = r.Areas
@@ -76,6 +80,8 @@ func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err erro
 	if r.AdmissionToken != "" {
 		header.Set("Admission-Token", r.AdmissionToken)
 	}
+
+	// Send it, and return a granted hold.
 	status, body, err := post("/v1/reservations", header, fields)
 	if err != nil {
 		return h, fmt.Errorf("%w: %w", errNoResponse, err)
@@ -84,6 +90,8 @@ func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err erro
 		count("claim through gateway")
 		return h, json.Unmarshal(body, &h)
 	}
+
+	// Convert a problem document into the engine's error.
 	var problem struct {
 		Code, Outcome string
 		Retryable     bool
@@ -167,7 +175,9 @@ func (w *watcher) follow() error {
 	if err := ws.WriteJSON(map[string]any{"id": 1, "subscribe": subscribe}); err != nil {
 		return err
 	}
-	for w.live.Stale, w.live.Recovered = false, false; ; {
+	w.live.Stale = false
+	w.live.Recovered = false
+	for {
 		_, frame, err := ws.ReadMessage()
 		if err != nil || afterDisaster {
 			return err
@@ -184,6 +194,8 @@ func (w *watcher) follow() error {
 		if response.ID != 0 && response.Snapshot != nil { // a lagging server may restart the subscription at an older version
 			w.live.Version = 0
 		}
+
+		// Apply the frame, and check that the map is the same that everybody else has seen at this version.
 		before := w.live
 		if err := w.live.Apply(frame); err != nil {
 			fail("watchers", "the watcher of %s: %v: %s", w.event.id, err, frame)
@@ -201,7 +213,7 @@ func (w *watcher) follow() error {
 // checkWatchers checks that each watcher has ended with its event's map, and knows that it is current.
 func checkWatchers() error {
 	for _, w := range watchers {
-		m := read("the map of "+w.event.id, w.event.seatMap)
+		m := mustRead("the map of "+w.event.id, w.event.seatMap)
 		if w.live.Version != m.Version || !bytes.Equal(w.live.Seats, m.Packed) || w.live.Stale {
 			return fmt.Errorf("the watcher of %s has %+v, but version %d is %v", w.event.id, w.live, m.Version, m.Packed)
 		}

@@ -14,13 +14,15 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
-// The guests of one network claim places of one event and join the lobby of another, each at a random node. They never pay or leave,
-// so the sum of what they were granted must stay within the network's share, whatever happens to the nodes.
+// In this simulated workload, many guests (buyers without accounts) from one IP address claim places of one event, and join the lobby
+// of another, each at a random node. Usher limits the share that one network may have. The guests never pay or leave, so the sum of
+// what they were granted must stay within that share, whatever happens to the nodes.
 
 const (
 	greedyGuests = 16
 	greedyParty  = 10
-	// The shares of anonymous guests: half of 1 % of the hall, and half of the smallest share of a line.
+
+	// These are the shares of anonymous guests: half of 1 % of the hall, and half of the smallest share of a line.
 	greedyPlaces, greedyEntries = 50, 7
 )
 
@@ -86,6 +88,7 @@ func joinGreedily(name string, token guest.Token, eventID string) int {
 	return 1
 }
 
+// fromGreedyAddress wraps a call of the engine, so that it comes from this guest at greedyAddress.
 func fromGreedyAddress[T any](token guest.Token, f func(context.Context, *engine.Engine) (T, error)) func(context.Context, *engine.Engine) (T, error) {
 	return authenticated(token.Token, func(ctx context.Context, e *engine.Engine) (T, error) {
 		caller := engine.CallerFrom(ctx)

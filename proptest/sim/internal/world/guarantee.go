@@ -15,8 +15,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This workload sells a small cellar behind a room with a guarantee, while its counter takes whatever it can get. Each admitted buyer
-// claims all that was promised, seat by seat, and must never be refused. Some keep a seat, so that the stock runs low.
+// This simulated workload sells a small event, the cellar, behind a waiting room with a guarantee, which promises seats to each buyer
+// whom it admits. Meanwhile the box office counter takes whatever it can get. Each admitted buyer claims all that was promised, seat by
+// seat, and must never be refused. Some buyers keep a seat, so that the stock runs low.
 
 const (
 	cellarSeats  = 8
@@ -63,7 +64,7 @@ func createCellar() *cellar {
 }
 
 // claimSeat completes a claim of any one seat, and sends it.
-func (c *cellar) claimSeat(r engine.HoldRequest) (engine.Hold, span, error) {
+func (c *cellar) claimSeat(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 	r.EventID = c.id
 	r.Best = &engine.BestRequest{Quantity: 1}
 	return call(r.IdempotencyKey+" claims", func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) })
@@ -93,6 +94,7 @@ func (c *cellar) visit(holder string) {
 	})
 }
 
+// usePromise checks that an admitted buyer's promise is covered, claims every promised seat, and releases all or all but one.
 func (c *cellar) usePromise(holder string, position engine.Place) {
 	promise := *position.Guaranteed
 	if promise < 1 || promise > cellarLimit || c.kept+c.promised+promise > cellarSeats {

@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This file checks that the simulated cluster is linearizable. Clients record for each seat what every call did or saw, with the call's
+// start and end. Some order of these operations, consistent with their times, must be possible for a single seat. Each response must also
+// be at least as new as every write that was acknowledged before its request.
+
 // never is the end of an operation that takes effect at an unknown time after its start.
 const never = time.Duration(math.MaxInt64)
 
@@ -66,7 +70,8 @@ func (s seatState) step(o operation) (seatState, bool) {
 	own := s.holder == o.holder
 	switch o.verb {
 	case hold:
-		return seatState{engine.SeatHeld, o.holder, max(s.token, o.token)}, s.status == engine.SeatAvailable && (o.token == 0 || o.token > s.token)
+		tokenRises := o.token == 0 || o.token > s.token
+		return seatState{engine.SeatHeld, o.holder, max(s.token, o.token)}, s.status == engine.SeatAvailable && tokenRises
 	case book:
 		return seatState{engine.SeatBooked, s.holder, s.token}, own && s.status == engine.SeatHeld
 	case free:
@@ -162,7 +167,7 @@ func (ev *event) acknowledge(version uint64) {
 	}
 }
 
-// checkFresh checks that a response has all writes that were acknowledged before its request.
+// checkFresh checks that a response reflects all writes that were acknowledged before its request.
 func (ev *event) checkFresh(what string, version uint64, requested time.Duration) {
 	before := ev.acknowledged[:sort.Search(len(ev.acknowledged), func(i int) bool { return ev.acknowledged[i].at >= requested })]
 	if n := len(before); n > 0 && before[n-1].version > version {
@@ -190,7 +195,7 @@ func (ev *event) readAt(n *node) {
 	}
 	ev.checkFresh(what, m.Version, start)
 	ev.sawMap(n.Name, m.Version, m.Packed)
-	if start < ev.lastRead { // the time of the check doubles with each read that overlaps the others
+	if start < ev.lastRead { // skip overlapping reads, since each doubles the time of the linearizability check
 		return
 	}
 	ev.lastRead = kernel.Now()

@@ -13,10 +13,13 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// leaders has the node that has won each group's latest election.
+// The simulator reads the servers' logs. They go into the trace, and some messages tell it who leads a group, which rare paths were
+// reached, and when to inject a fault.
+
+// leaders maps each group to the node that has won its latest election.
 var leaders = map[string]string{}
 
-// rareMessages maps a part of a log message to the counter of its rare path.
+// rareMessages pairs a phrase of a log message with the counter of its rare path.
 var rareMessages = [][2]string{
 	{"Installed remote snapshot", "snapshot installed"},
 	{"restored from snapshot", "snapshot restored"},
@@ -71,12 +74,16 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 	if strings.Contains(line, "0x") {
 		line = addresses.ReplaceAllString(line, "0x…")
 	}
+
+	// Count rare paths, and check for false alarms.
 	for _, m := range rareMessages {
 		if strings.Contains(r.Message, m[0]) {
 			count(m[1])
 		}
 	}
 	checkBackupAlarm(line)
+
+	// React to the messages of raft that the simulator waits for, and write every line to the trace.
 	if r.Message == "snapshot network transfer progress" && h.node.onInstall != nil {
 		h.node.onInstall()
 	}

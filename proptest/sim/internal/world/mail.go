@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file is the simulator's mail server, and checks what buyers are mailed. Each must get a message with their final tickets. A buyer
+// may get the same message twice only if a lost reply or a failover explains it.
+
 // wrongMoment is how close to a fault or an election a message must have been sent for a second copy to be excused.
 const wrongMoment = 2 * time.Second
 
@@ -32,8 +35,8 @@ type letter struct {
 
 	at         time.Duration
 	from       *kernel.Process
-	elections  int // how many there had been
-	underFault bool
+	elections  int  // the number of elections before it was sent
+	underFault bool // some server was under a fault when it was sent
 	replyLost  bool
 }
 
@@ -103,6 +106,7 @@ func addressee(to string) *buyer {
 
 // checkRepeat checks that a buyer is told the same twice only if the first sender could not record its success.
 func checkRepeat(to string, l *letter) {
+	// Find the latest earlier message with the same content, and look for an excuse.
 	for _, first := range slices.Backward(mailboxes[to]) {
 		switch {
 		case first.forResale > l.forResale && addressee(to).takesBack: // the order may be as it was before the resale
@@ -130,6 +134,7 @@ func (l *letter) mayBeOverwritten(mailbox []*letter) bool {
 	})
 }
 
+// atWrongMoment reports whether the message was sent during a fault, or close to the start of one or to an election.
 func (l *letter) atWrongMoment() bool {
 	return l.underFault || slices.ContainsFunc(upsets, func(at time.Duration) bool { return (at - l.at).Abs() < wrongMoment })
 }

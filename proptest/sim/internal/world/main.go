@@ -65,9 +65,12 @@ func main() {
 	}, run)
 }
 
+// run is the whole simulation. It never returns.
 func run() {
 	var faults, clients sync.WaitGroup
 	stuck := time.AfterFunc(script.Length+settleLimit, failStuck)
+
+	// Start the cluster, and create the events.
 	beforeHoliday = script.Eviction
 	startServices()
 	startCluster()
@@ -75,6 +78,8 @@ func run() {
 		faults.Go(injectFaults)
 	}
 	createEvents()
+
+	// Sell, while the faults strike.
 	saleEnd = kernel.Now() + script.Length
 	kernel.Counters[plan.Elections] = 0
 	note("the sale begins")
@@ -84,6 +89,8 @@ func run() {
 	startClients(&clients)
 	faults.Wait()
 	note("the faults have ended")
+
+	// The cluster must recover, and the clients must finish. Then check everything.
 	stuck.Reset(script.Length + settleLimit)
 	checkRecovery()
 	clients.Wait()
@@ -124,6 +131,7 @@ func startClients(clients *sync.WaitGroup) {
 	start(slices.ContainsFunc(script.Wants, func(w plan.Want) bool { return w.Counter == plan.LongestPause }), measurePauses)
 }
 
+// count records that the run has reached a rare path.
 func count(counter string) { kernel.Counters[counter]++ }
 
 // note adds a line to the trace, and to the history that a failure shows.
@@ -153,7 +161,7 @@ func must(err error) {
 	}
 }
 
-// waiting has a description of each wait that has begun. Those that have ended are empty.
+// waiting holds a description of each wait that has begun. The description of a wait that has ended is empty.
 var waiting []*string
 
 // wait registers a wait for the report of failStuck. The caller keeps the description up to date, and empties it in the end.

@@ -23,7 +23,8 @@ func mayChange(except *node) bool {
 	return saleEnd > 0 && !operatorBusy && !slices.ContainsFunc(nodes, func(n *node) bool { return n.corrupt && n != except })
 }
 
-// beginRisk reports whether a fault may now corrupt, wipe or remove the node, and records that it does.
+// beginRisk reports whether a fault may now corrupt, wipe or remove the node, and records that it does. Wiping and removing need the
+// operator at once. Corruption needs the operator only when the node detects it.
 func beginRisk(n *node, kind plan.Kind) bool {
 	if !mayChange(n) || kind == plan.Leave && (len(members()) <= script.Voters || n.corrupt) {
 		return false
@@ -60,6 +61,7 @@ func (n *node) id() string {
 	return fmt.Sprint(n.Name, ".", n.replaced+1)
 }
 
+// join starts a new node, and has the operator add it to the cluster.
 func join(f plan.Fault) {
 	if !mayChange(nil) || len(nodes) == maxNodes {
 		return
@@ -80,6 +82,7 @@ func join(f plan.Fault) {
 	}()
 }
 
+// remove has the operator remove a node, and waits until the cluster has settled.
 func remove(n *node) {
 	n.leaving = true
 	operate("remove "+n.Name, func(ctx context.Context, e *engine.Engine) error {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file is the simulator's own price list, with taxes, a capped "early-bird" ticket type and a voucher. It computes what each buyer
+// must have paid, independently of the engine, and checks the engine's counts against what buyers have.
+
 const (
 	earlyBird    = "early"
 	earlyBirdCap = 2  // in each event
@@ -67,6 +70,7 @@ func withPricing(spec *engine.EventSpec) {
 	spec.Fees["service"] = fee
 }
 
+// earlyBirdsIn returns how many early-bird tickets the buyer has in an event: 0 or 1.
 func (b *buyer) earlyBirdsIn(ev *event) int {
 	if b.earlyIn == ev.id && slices.Contains(seatsIn(ev, b.parts), b.earlySeat) {
 		return 1
@@ -93,6 +97,7 @@ func (ev *event) checkEarlyBirds(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
+// vouchersIn returns how many uses of an event's voucher the buyer has: 0 or 1.
 func (b *buyer) vouchersIn(ev *event) int {
 	if b.request.Voucher != "" && b.request.EventID == ev.id && b.parts != nil {
 		return 1

@@ -17,8 +17,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
-// This workload sells an event by requests: first in a presale for a club, which has the last row, and then to everybody. As
-// a ballot, its offers last long, and are announced by mail.
+// This simulated workload sells an event by requests: a buyer says what they want while they wait, and on admission gets an "offer", a
+// hold of matching seats. The sale begins with a presale for a club, which has the last row and a line of its own, and then opens to
+// everybody. If the plan makes it a ballot, offers last long, and are announced by mail.
 
 const (
 	askerCount    = 28
@@ -30,7 +31,7 @@ const (
 type asker struct {
 	*buyer
 	member   bool
-	position engine.Place // the latest
+	position engine.Place // the latest state of its queue ticket
 	// wanted is the request that was acknowledged last. It is nil if a delayed attempt may have replaced it.
 	wanted *engine.SeatRequest
 }
@@ -79,6 +80,7 @@ func randomRequest() *engine.SeatRequest {
 	return r
 }
 
+// visit is an asker's whole life: it joins, waits, uses its offer if it gets one, and leaves.
 func (a *asker) visit() {
 	time.Sleep(rand.N(lobbyTime))
 	joined := a.join()
@@ -86,6 +88,8 @@ func (a *asker) visit() {
 	if script.Ballot && joined.unsure {
 		a.resolve = a.leaveAllLines
 	}
+
+	// Wait for the turn, and sometimes change the request.
 	elections := kernel.Counters[plan.Elections]
 	for (a.position.State == engine.QueueLobby || a.position.State == engine.QueueWaiting) && !a.position.NothingLeft {
 		a.poll()
@@ -93,6 +97,8 @@ func (a *asker) visit() {
 			a.changeRequest()
 		}
 	}
+
+	// The room must have served the request that it acknowledged last.
 	if a.wanted != nil && !reflect.DeepEqual(a.position.Request, a.wanted) {
 		fail("requests", "%s has asked for %+v, but the place has %+v", a.holder, a.wanted, a.position.Request)
 	}
@@ -107,7 +113,7 @@ func (a *asker) visit() {
 	a.leave()
 }
 
-func (a *asker) join() (s span) {
+func (a *asker) join() (s callTimes) {
 	r := engine.JoinRequest{EventID: requestEvent.id, HolderID: a.holder, Request: randomRequest()}
 	if a.member {
 		r.ChannelKey = clubKey
@@ -124,7 +130,7 @@ func (a *asker) join() (s span) {
 
 func (a *asker) poll() {
 	time.Sleep(kernel.Between(time.Second/4, time.Second))
-	a.position = read(a.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
+	a.position = mustRead(a.holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.QueuePlace(ctx, a.position.Ticket)
 	})
 }
@@ -211,6 +217,8 @@ func (a *asker) checkOffer() {
 	if early {
 		count("offer in a presale")
 	}
+
+	// The seats must be neighbours that fit the request, and must have been on sale to this buyer at the time.
 	fits := len(a.hold.SeatIDs) == a.position.Request.Quantity
 	allowed := !admitted.Before(presaleAt) && (a.member || !early)
 	for i, id := range a.hold.SeatIDs {
@@ -221,6 +229,8 @@ func (a *asker) checkOffer() {
 	if !fits || !allowed {
 		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.position.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
 	}
+
+	// Within one line, offers must have been made in the order of the draw.
 	for _, b := range askers {
 		if b.inClubLine() == a.inClubLine() && b.hold.HoldID != "" && (b.position.Drawn < a.position.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
 			fail("requests", "%s at place %d and %s at place %d were served out of order", a.holder, a.position.Drawn, b.holder, b.position.Drawn)
@@ -229,9 +239,9 @@ func (a *asker) checkOffer() {
 }
 
 // useOffer accepts the hold, or leaves, or waits until the admission has expired.
-func (a *asker) useOffer(joined span) {
+func (a *asker) useOffer(joined callTimes) {
 	a.hold = a.readHold(a.position.HoldID)
-	a.got(a.hold, joined.start, kernel.Now())
+	a.recordHold(a.hold, joined.start, kernel.Now())
 	a.checkOffer()
 	if script.Ballot && script.Mail && !joined.unsure && kernel.OneIn(3) {
 		a.awaitMail()
@@ -257,6 +267,8 @@ func (a *asker) useOffer(joined span) {
 		}
 		return
 	}
+
+	// The offer was not accepted, so its seats must be free again.
 	a.recordOp(free, joined.start, kernel.Now())
 	if h := a.readHold(a.hold.HoldID); h.Status == engine.HoldHeld {
 		fail("requests", "%s's admission has ended, but its offer is still held by %s", a.holder, h.HolderID)

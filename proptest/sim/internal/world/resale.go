@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This simulated workload lists tickets for resale. The seat goes on sale again, and its seller is refunded once another buyer has paid
+// for it. Each step records what it was told in the seat's history, which the audit checks.
+
 // resell lists the ticket of the buyer's first seat for resale, and may try to take it back. Other buyers find the seat by chance.
 func (b *buyer) resell() {
 	ev := eventByID(b.parts[0].EventID)
@@ -25,7 +28,7 @@ func (b *buyer) resell() {
 	b.forSale = []engine.Ticket{ticket}
 	ev.sellers[seatNumber(seat)] = b
 	r := engine.ResaleRequest{BookingID: b.booking.BookingID, TicketIDs: []string{ticket.TicketID}, IdempotencyKey: b.holder + "-resell"}
-	_, s := mustCall(r.IdempotencyKey, as(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.GiveBack(ctx, r) }))
+	_, s := mustCall(r.IdempotencyKey, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.GiveBack(ctx, r) }))
 	b.giveUp(seat, s)
 
 	time.Sleep(rand.N(2 * time.Second))
@@ -36,11 +39,12 @@ func (b *buyer) resell() {
 	}
 }
 
+// takeBack tries to withdraw a ticket from resale. If the outcome is uncertain, the audit calls tryMove again.
 func (b *buyer) takeBack(ticket engine.Ticket) {
 	r := engine.ResaleRequest{BookingID: b.booking.BookingID, TicketIDs: []string{ticket.TicketID}, IdempotencyKey: b.holder + "-take-back"}
 	b.takesBack = true
-	b.tryMove = func() (span, error) {
-		_, s, err := call(r.IdempotencyKey, as(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.TakeBack(ctx, r) }))
+	b.tryMove = func() (callTimes, error) {
+		_, s, err := call(r.IdempotencyKey, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.TakeBack(ctx, r) }))
 		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable, engine.ErrNotForResale)
 		if err != nil {
 			return s, err
@@ -76,7 +80,7 @@ func (ev *event) sold(to *buyer, seatIDs ...string) {
 // awaitResale waits until the seller's listing has ended. If the next buyer cancelled before the capture, it would be on sale again.
 func (b *buyer) awaitResale() {
 	eventually("resale", func() error {
-		resale := read(b.holder+"'s resale", func(ctx context.Context, e *engine.Engine) (engine.Resale, error) {
+		resale := mustRead(b.holder+"'s resale", func(ctx context.Context, e *engine.Engine) (engine.Resale, error) {
 			return e.Resale(ctx, b.booking.BookingID)
 		})
 		if resale.Items[0].Status == engine.ResaleOnSale {

@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This simulated workload sends buyers ("fans") through a waiting room. Fans who join before the opening are ordered by a draw. The
+// checks are that positions are unique and never change, that nobody is admitted out of turn or beyond the room's size, and that the draw
+// can be repeated from its public data.
+
 const (
 	fanCount  = 24
 	maxActive = 4
@@ -27,13 +31,13 @@ const (
 // fan is a buyer who goes through the waiting room.
 type fan struct {
 	*buyer
-	position engine.Place // the latest
+	position engine.Place // the latest state of its queue ticket
 }
 
 var (
 	fans       []*fan
-	commitment string // to the draw's seed, from before anybody has joined
-	lobbyUsed  bool
+	commitment string // the hash of the draw's seed, read before anybody has joined
+	lobbyUsed  bool   // some fan has joined before the opening
 	// lastAdmitted is the highest position that a fan has been told is admitted. All before it are admitted too.
 	lastAdmitted int
 	inside       int // fans that are certainly admitted
@@ -45,7 +49,7 @@ func withRoom(spec *engine.EventSpec) {
 }
 
 func readDraw() engine.Draw {
-	return read("the draw", func(ctx context.Context, e *engine.Engine) (engine.Draw, error) { return e.DrawOf(ctx, roomEvent.id) })
+	return mustRead("the draw", func(ctx context.Context, e *engine.Engine) (engine.Draw, error) { return e.DrawOf(ctx, roomEvent.id) })
 }
 
 // runFans lets fans join around the opening, and returns when all have left.
@@ -60,6 +64,7 @@ func runFans() {
 	wg.Wait()
 }
 
+// visit is a fan's whole life: it joins, waits for its admission, shops and leaves.
 func (f *fan) visit() {
 	time.Sleep(rand.N(lobbyTime * 3 / 2))
 	f.join()
@@ -112,7 +117,7 @@ func (f *fan) join() {
 
 func (f *fan) poll() {
 	admitted := lastAdmitted
-	p := read(f.holder+" polls", func(ctx context.Context, e *engine.Engine) (p engine.Place, err error) {
+	p := mustRead(f.holder+" polls", func(ctx context.Context, e *engine.Engine) (p engine.Place, err error) {
 		if !f.usesBatches() {
 			return e.QueuePlace(ctx, f.position.Ticket)
 		}
@@ -149,7 +154,9 @@ func checkDraw() {
 	if !draw.Done && !lobbyUsed { // faults have delayed all joins beyond the opening
 		return
 	}
-	list := read("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
+
+	// Read the list of entrants without its header, and repeat the draw.
+	list := mustRead("the entrants", func(ctx context.Context, e *engine.Engine) ([][]string, error) {
 		var text bytes.Buffer
 		if err := e.WriteEntrants(ctx, roomEvent.id, &text); err != nil {
 			return nil, err
@@ -165,6 +172,8 @@ func checkDraw() {
 	if sum := sha256.Sum256(seed); hex.EncodeToString(sum[:]) != commitment || hex.EncodeToString(digest[:]) != draw.Digest {
 		fail("waiting room", "the draw %+v does not match its entrants, or the commitment %s", draw, commitment)
 	}
+
+	// Each entrant must have its drawn position, and every other fan a later one.
 	drawn := map[string]int{}
 	for i, row := range list {
 		drawn[row[0]] = int(entrants[i].Ordinal)
@@ -180,16 +189,16 @@ func checkDraw() {
 	}
 }
 
-// checkDrawChunk looks the fans up as their clients would: the document and the chunk may come from different nodes. drawn has the
-// positions by entrant.
+// checkDrawChunk looks up the fans' positions as browsers do, in the room's progress document and a chunk of the draw, which may come
+// from different nodes. drawn maps each entrant to its expected position.
 func checkDrawChunk(drawn map[string]int) {
-	doc := read("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
+	doc := mustRead("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
 		return e.Progress(ctx, roomEvent.id)
 	})
 	if doc.DrawID == "" { // that node is behind
 		return
 	}
-	chunk := read("a chunk of the draw", func(ctx context.Context, e *engine.Engine) ([]byte, error) {
+	chunk := mustRead("a chunk of the draw", func(ctx context.Context, e *engine.Engine) ([]byte, error) {
 		return e.DrawChunk(ctx, roomEvent.id, doc.DrawID, 0)
 	})
 	for _, f := range fans {

@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file has the steps that the workloads of added rooms, tours and guarantees share.
+// This file has the steps that three workloads of the simulator share: rooms that are added during a sale, tours with a limit over
+// several nights, and rooms with a guarantee. mustCall and mustRead retry a call at random nodes, and fail the run if it is rejected.
 
 // firstOwnSeat begins the seats that a workload divides among its buyers.
 const firstOwnSeat = 20
@@ -43,7 +44,8 @@ func createNights(name string, change func(*engine.EventSpec)) (created []*event
 	return created
 }
 
-// wideRoom returns a room for so many nights whose limits keep nobody waiting. Its admissions outlast the run, and any jump of a clock.
+// wideRoom returns a room for the given number of nights, whose limits keep nobody waiting. Its admissions outlast the run, and any jump
+// of a clock.
 func wideRoom(nights int) engine.WaitingRoom {
 	room := engine.WaitingRoom{MaxActive: 1000, NewPerMinute: 6000, FirstUseSeconds: 3600, SessionSeconds: 3600}
 	if nights > 1 {
@@ -53,7 +55,7 @@ func wideRoom(nights int) engine.WaitingRoom {
 }
 
 func readEvent(id string) engine.Event {
-	return read("read "+id, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.Event(ctx, id) })
+	return mustRead("read "+id, func(ctx context.Context, e *engine.Engine) (engine.Event, error) { return e.Event(ctx, id) })
 }
 
 // awaitTurn joins a queue, and returns the holder's position when it no longer waits, or at the deadline.
@@ -67,12 +69,12 @@ func awaitTurn(holder, eventID string, deadline time.Duration) engine.Place {
 			count("line held by a guarantee")
 		}
 		time.Sleep(kernel.Between(time.Second/2, time.Second))
-		position = read(holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.QueuePlace(ctx, ticket) })
+		position = mustRead(holder+" polls", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.QueuePlace(ctx, ticket) })
 	}
 	return position
 }
 
-// admit returns an admission token of an event's wideRoom.
+// admit waits in an event's queue, and returns the admission token. The room must be a wideRoom.
 func admit(holder string, ev *event) string {
 	position := awaitTurn(holder, ev.id, never)
 	if position.State != engine.QueueAdmitted {
@@ -93,7 +95,7 @@ func claimOfNights(nights []*event, seat int) (r engine.HoldRequest) {
 }
 
 // claimOwnSeats claims seats that nobody else wants, and records the hold. It leaves a rejection to the caller.
-func (b *buyer) claimOwnSeats(r engine.HoldRequest) (span, error) {
+func (b *buyer) claimOwnSeats(r engine.HoldRequest) (callTimes, error) {
 	r.HolderID = cmp.Or(r.HolderID, b.holder)
 	r.IdempotencyKey = b.holder
 	r.TTL = time.Hour
@@ -101,7 +103,7 @@ func (b *buyer) claimOwnSeats(r engine.HoldRequest) (span, error) {
 	h, s, err := b.send(r)
 	if err == nil {
 		b.hold = h
-		b.got(h, s.start, s.end)
+		b.recordHold(h, s.start, s.end)
 	}
 	return s, err
 }

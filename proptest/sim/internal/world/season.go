@@ -15,7 +15,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This workload sells a series as a package, and renews the packages of last season.
+// This simulated workload sells a package, which is the same seat on every night of a series. It also renews last season's packages:
+// each subscriber gets a long hold of their old seat, unless another buyer has taken it. fail ends the run, and count records that a
+// rare path was reached.
 
 const (
 	packageName = "season"
@@ -68,7 +70,7 @@ func renew() {
 	r := renewal.Request{EventID: series[0].id, Package: packageName, FromEventID: lastSeason[0].id, Deadline: "2027-01-15", IdempotencyKey: "renew"}
 	status, started := mustCall("start the renewals", func(ctx context.Context, e *engine.Engine) (renewal.Report, error) { return e.StartRenewals(ctx, r) })
 	eventually("renewals", func() error {
-		status = read("the renewals", func(ctx context.Context, e *engine.Engine) (renewal.Report, error) {
+		status = mustRead("the renewals", func(ctx context.Context, e *engine.Engine) (renewal.Report, error) {
 			return e.Renewals(ctx, renewal.Query{EventID: r.EventID, Package: packageName})
 		})
 		if status.Status != renewal.Done {
@@ -77,6 +79,7 @@ func renew() {
 		return nil
 	})
 
+	// Each subscriber must have exactly one renewal, which is held or was missed for a good reason.
 	var wg sync.WaitGroup
 	for _, subscriber := range subscribers {
 		own := slices.DeleteFunc(slices.Clone(status.Items), func(it renewal.Item) bool { return it.FromBookingID != subscriber.booking.BookingID })
@@ -95,9 +98,9 @@ func renew() {
 	wg.Wait()
 }
 
-func (b *buyer) useRenewal(holdID, seat string, started span) {
+func (b *buyer) useRenewal(holdID, seat string, started callTimes) {
 	b.hold = b.readHold(holdID)
-	b.got(b.hold, started.start, kernel.Now())
+	b.recordHold(b.hold, started.start, kernel.Now())
 	b.checkPackage(series, seat)
 	count("renewal held")
 	b.proceed()

@@ -19,6 +19,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file simulates shops that mirror the cluster's bookings, from the feed or from webhooks. Whatever happens to the nodes, a shop
+// must end up with the latest state of every booking that it may see, and with no other.
+
 const receiverAddr = "127.0.0.1:9000"
 
 // shop is the database of a shop that follows docs/reference/feed.md: for each booking it keeps the change with the highest id.
@@ -39,6 +42,7 @@ func newShop(name string, scope *access.Identity) *shop {
 	return &shop{name: name, scope: scope, bookings: map[string]engine.FeedItem{}}
 }
 
+// maySee reports whether a booking is within the shop's scope. A shop with a scope sees no multi-event bookings.
 func (s *shop) maySee(b engine.Booking) bool {
 	return s.scope == nil || len(b.Items) == 0 && slices.Contains(s.scope.Venues, access.VenueOf(b.EventID))
 }

@@ -15,12 +15,14 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This workload sells spans of a series, and extends, shortens and shifts them. The ordinary buyers take single nights and a package
-// of the same series.
+// This simulated workload sells stays at an inn. A stay is a span: the same place on consecutive nights of a series. Buyers extend,
+// shorten and shift their stays, while ordinary buyers take single nights and a package of the same series. A buyer's parts are what it
+// has on each night. Each step records what it was told in the seats' histories, which the audit checks.
 
 const (
 	innNights = 5
-	// firstRoom is the first of the seats that guests compete for. Half of them are premium seats.
+
+	// firstRoom is the first of the seats, the inn's rooms, that buyers compete for. Half of them are premium seats.
 	firstRoom = firstPremium - rooms/2
 	rooms     = 6
 	pastStays = 3
@@ -158,6 +160,7 @@ func (c *stayChange) counter() string {
 	return "stay shifted"
 }
 
+// changeStay asks for other nights, with a payment that may be declined.
 func (b *buyer) changeStay(key string) {
 	c := b.pickStayChange()
 	r := engine.MoveRequest{
@@ -168,7 +171,9 @@ func (b *buyer) changeStay(key string) {
 		r.EventID = c.wanted[0].id
 	}
 	b.stays = append(b.stays, placeNames(b.parts), placeNames(b.samePlaceOn(c.wanted)))
-	b.tryMove = func() (span, error) {
+
+	// The call is kept as a function, because the audit repeats it if its outcome is uncertain.
+	b.tryMove = func() (callTimes, error) {
 		defer b.watchBooking(b.checkStayIsWhole)()
 		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		if errors.Is(err, engine.ErrSeatsUnavailable) {
@@ -186,23 +191,23 @@ func (b *buyer) changeStay(key string) {
 		b.stayChanged(c, moved, s)
 		return s, nil
 	}
-	b.countTaken(-1)
+	b.countTaken(mayBeFreed)
 	if s, err := b.tryMove(); err != nil && s.unsure {
 		b.unsureMove = s.start
 	} else {
-		b.countTaken(1)
+		b.countTaken(stillTaken)
 	}
 }
 
 // recordOn records an operation on the buyer's seat, on some nights.
-func (b *buyer) recordOn(nights []*event, v verb, s span) {
+func (b *buyer) recordOn(nights []*event, v verb, s callTimes) {
 	for _, ev := range nights {
 		ev.record(b.parts[0].SeatIDs, operation{holder: b.holder, verb: v, start: s.start, end: s.end})
 	}
 }
 
 // stayChanged records a change that has succeeded. The nights that stay must have kept their tickets.
-func (b *buyer) stayChanged(c stayChange, moved engine.Booking, s span) {
+func (b *buyer) stayChanged(c stayChange, moved engine.Booking, s callTimes) {
 	before := b.tickets()
 	b.recordOn(c.added, book, s)
 	b.recordOn(c.dropped, free, s)

@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This workload sells two nights with one limit per holder. Each holder gets two seats, and later makes three claims of two more at
-// once. Nobody gives seats back, so exactly one of the three must win, even if attempts are delayed.
+// This simulated workload sells a tour: two nights whose waiting room has one limit per holder for both. Each holder gets two seats, and
+// later makes three claims of two more at once. Nobody gives seats back, so exactly one of the three must win, even if attempts are delayed.
 
 const (
 	tourLimit   = 4
@@ -78,6 +78,7 @@ func claimFirstPair(holder string, firstSeat int) {
 	}
 }
 
+// raceForLastPair makes the holder's three simultaneous claims, around the time of a fault.
 func raceForLastPair(holder string, firstSeat int) {
 	token := admit(holder, oneOf(tour))
 	saleStart := saleEnd - script.Length

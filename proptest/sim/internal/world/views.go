@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file compares the tickets and the money in each view of a booking with what its buyer has. The feed and the webhooks are in
-// shop.go, mail is in mail.go, and the door is in door.go.
+// This file compares the tickets and the money in each view of a booking with what its simulated buyer has: b.parts lists the buyer's
+// places in each event. The feed and the webhooks are in shop.go, mail is in mail.go, and the door is in door.go.
 
 // checkViews checks what a shop can read about each event and booking.
 func checkViews(ctx context.Context, e *engine.Engine) error {
@@ -181,7 +181,7 @@ func describe(tickets []engine.Ticket, text func(engine.Ticket) string) (texts [
 // placeOf names a ticket's event, and its seat or area.
 func placeOf(t engine.Ticket) string { return t.EventID + "/" + t.SeatID + t.AreaID }
 
-// placeNames names each seat and standing place as placeOf does, sorted.
+// placeNames returns "event/seat" or "event/area" for each place in the parts, sorted.
 func placeNames(parts []engine.HoldItem) (names []string) {
 	for _, p := range parts {
 		if p.Status != "" { // the night has ended

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
+// This simulated workload joins an event's waiting list, and may get an "offer": a hold of seats that have become free. Offers must fit
+// what was asked for, and come in the order of joining.
+
 // maxParties bounds the parties that wait at once. An offer's time is known only roughly, which slows the linearizability check.
 const maxParties = 3
 
@@ -20,8 +23,8 @@ const maxParties = 3
 type party struct {
 	*buyer
 	wanted engine.WaitRequest
-	entry  engine.WaitlistEntry // the latest
-	joined span
+	entry  engine.WaitlistEntry // the latest state of its entry
+	joined callTimes
 }
 
 var (
@@ -83,7 +86,7 @@ func (p *party) join() bool {
 }
 
 func (p *party) poll() {
-	p.entry = read(p.holder+" reads the entry", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
+	p.entry = mustRead(p.holder+" reads the entry", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
 		return e.WaitlistEntry(ctx, p.entry.EntryID)
 	})
 }
@@ -104,7 +107,7 @@ func (p *party) leave() {
 // recordOffer checks that the offer fits the party, and that no party of the same size has overtaken another.
 func (p *party) recordOffer() {
 	p.hold = p.readHold(p.entry.HoldID)
-	p.got(p.hold, p.joined.start, kernel.Now())
+	p.recordHold(p.hold, p.joined.start, kernel.Now())
 	if len(p.hold.SeatIDs) != p.wanted.Quantity || slices.ContainsFunc(p.hold.SeatIDs, func(id string) bool { return seatNumber(id) >= hotSeats }) {
 		fail("waiting list", "%s waits for %d front seats, and is offered %v", p.holder, p.wanted.Quantity, p.hold.SeatIDs)
 	}
@@ -116,6 +119,7 @@ func (p *party) recordOffer() {
 	}
 }
 
+// overtook reports whether p joined after other, but got its offer first.
 func (p *party) overtook(other *party) bool {
 	return other.joined.end < p.joined.start && p.hold.FencingToken < other.hold.FencingToken
 }
