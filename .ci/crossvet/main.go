@@ -62,6 +62,8 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 	if !ok {
 		return nil, 0, fmt.Errorf("want GOOS/GOARCH")
 	}
+
+	// Load and type-check the packages for that platform. own is the path prefix of this module's files.
 	own := dir + string(filepath.Separator)
 	roots, err := packages.Load(&packages.Config{
 		Mode:       packages.LoadAllSyntax | packages.NeedModule,
@@ -85,6 +87,7 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 		return nil, 0, fmt.Errorf("no package matches %q", patterns)
 	}
 
+	// Report type errors only for this module's files.
 	for p := range packages.Postorder(roots) {
 		for _, e := range p.Errors {
 			if e.Kind == packages.ListError || strings.HasPrefix(e.Pos, own) {
@@ -96,6 +99,8 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 		p.TypeErrors = nil
 		p.IllTyped = false
 	}
+
+	// Run vet's analyzers only on code that compiles.
 	if len(findings) == 0 {
 		findings, err = analyze(roots, own)
 	}

@@ -19,14 +19,19 @@ var (
 // stall sometimes stops the thread that runs gp, as the kernel does when other programs need the CPU.
 func stall(gp *g) {
 	mp := getg().m
-	if stallMode == "" || mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "" || cheaprandn(8) != 0 {
+	isUnsafe := mp.locks != 0 || mp.mallocing != 0 || mp.preemptoff != "" // the runtime is in a critical section
+	if stallMode == "" || isUnsafe || cheaprandn(8) != 0 {
 		return
 	}
+
+	// Spare a thread that has stalled recently, and in the background mode a test's own goroutine.
 	now := nanotime()
 	until := &threadRunsUntil[uint8(mp.id)]
 	if now < *until || stallMode == "background" && funcname(findfunc(gp.gopc)) == "testing.(*T).Run" {
 		return
 	}
+
+	// Most stalls last a few milliseconds, and a few about a tenth of a second. The thread then runs for three times as long.
 	micros := 1_000 + cheaprandn(9_000)
 	if percent := cheaprandn(100); percent < 3 {
 		micros = 60_000 + cheaprandn(60_000)

@@ -17,7 +17,10 @@ import (
 	"strings"
 )
 
-// printPending prints the tests that are no line of ran. It fails if a minimum is for a test that does not exist.
+// This file finds the tests that no step of CI has run. It compares the tests that the source declares with the list of tests that have
+// run. Both name a test as "package test".
+
+// printPending prints each test that is not listed in ran. It also fails if a minimum number of rounds names a test that does not exist.
 func printPending(out io.Writer, tests []string, ran string, minimums []minimum) error {
 	for _, m := range minimums {
 		if !slices.ContainsFunc(tests, m.covers) {
@@ -47,6 +50,8 @@ func declaredTests(root string, tags []string, everywhere bool) (tests []string,
 		}
 		dir := filepath.Dir(file)
 		name := entry.Name()
+
+		// Work out each directory's import path, and skip the directories that the go command would not test.
 		if entry.IsDir() {
 			importPaths[file] = path.Join(importPaths[dir], name)
 			goMod, _ := os.ReadFile(filepath.Join(file, "go.mod")) // most directories have none

@@ -12,7 +12,10 @@ import (
 	"strings"
 )
 
-// slowSeconds is the time from which the report names a test, to show what a tier spends its time on.
+// This file turns the events of `go test -json` into a short report. It collects the results by package while they arrive, and at the end
+// prints every problem: failed, skipped and unfinished tests, data races, and timeouts.
+
+// slowSeconds is the duration from which the report names a test, to show where the time goes.
 const slowSeconds = 5
 
 // event is one line of `go test -json`; see `go doc test2json`.
@@ -34,6 +37,7 @@ type pkg struct {
 	timeout          strings.Builder // the panic of go test's timeout, with the goroutine dump
 }
 
+// report collects the results of all packages.
 type report struct {
 	out      io.Writer
 	minimums []minimum
@@ -61,6 +65,8 @@ func (r *report) read(events io.Reader) error {
 			r.take(e)
 		}
 	}
+
+	// The input has ended. Judge each package, and print the totals.
 	tests := 0
 	subtests := 0
 	for _, name := range slices.Sorted(maps.Keys(r.packages)) {
@@ -79,6 +85,7 @@ func (r *report) read(events io.Reader) error {
 	return in.Err()
 }
 
+// take records one event.
 func (r *report) take(e event) {
 	p := r.packages[e.Package]
 	if p == nil {
@@ -118,6 +125,7 @@ func (p *pkg) noteTimeout(line string) {
 	}
 }
 
+// endTest records the result of a test or subtest, and checks that a property test has played enough rounds.
 func (r *report) endTest(p *pkg, e event) {
 	delete(p.running, e.Test)
 	test := e.Package + " " + e.Test
@@ -161,6 +169,7 @@ func (r *report) endPackage(p *pkg, e event) {
 	fmt.Fprintf(r.out, "  %-5s %s: %d tests, %d subtests, %.1f s\n", verdict, e.Package, p.passed, p.subtests, e.Elapsed)
 }
 
+// judge reports all problems of a package.
 func (r *report) judge(name string, p *pkg) {
 	if p.ended == "pass" && p.passed+len(p.skipped) == 0 {
 		r.complain("%s has test files, but ran no test", name)
@@ -193,8 +202,8 @@ func (r *report) judge(name string, p *pkg) {
 // testLine matches a line that a test itself logged. Output of processes in the log is indented more.
 var testLine = regexp.MustCompile(`^ {4,}\w+_test\.go:\d+: `)
 
-// outputOf returns the last lines of a test's output. From the lines before them it keeps those that the test itself
-// logged, because logs of a cluster's nodes at the end may fill all of the last lines.
+// outputOf returns the last lines of a test's output. It also keeps earlier lines that the test itself logged, because the logs of a
+// cluster's nodes may fill all of the last lines.
 func (p *pkg) outputOf(test string) string {
 	const most = 80
 	lines := p.output[test]

@@ -8,7 +8,10 @@ import (
 	"strings"
 )
 
-// minimum is a line of .ci/rounds.
+// A property test repeats itself for a number of random rounds, and logs that number. The file .ci/rounds lists a minimum for each such
+// test, so that CI notices a test that has become shorter.
+
+// minimum is a line of .ci/rounds. measure names what is counted: an environment variable, or "rapid".
 type minimum struct {
 	dir, test, measure string
 	rounds             int
@@ -17,6 +20,7 @@ type minimum struct {
 // covers reports whether the line is about a test, given as "package test".
 func (m minimum) covers(test string) bool { return strings.HasSuffix(test, "/"+m.dir+" "+m.test) }
 
+// readRounds reads the minimums from a file. An empty name means that there are none.
 func readRounds(file string) (all []minimum, err error) {
 	if file == "" {
 		return nil, nil
@@ -39,11 +43,14 @@ func readRounds(file string) (all []minimum, err error) {
 // roundsLine matches what property.FromEnv and rapid log.
 var roundsLine = regexp.MustCompile(`\.go:\d+: (USHER_PROPTEST_\w+)=(\d+)$|\[(rapid)\] OK, passed (\d+) tests`)
 
+// noteRounds records the number of rounds if an event's output states one.
 func (p *pkg) noteRounds(e event) {
 	m := roundsLine.FindStringSubmatch(strings.TrimSpace(e.Output))
 	if m == nil {
 		return
 	}
+
+	// Only one alternative of the pattern has matched, so the groups of the other are empty.
 	test, _, _ := strings.Cut(e.Test, "/")
 	n, _ := strconv.Atoi(m[2] + m[4])
 	p.rounds[test+" "+m[1]+m[3]] = n

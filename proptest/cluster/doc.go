@@ -1,14 +1,17 @@
 // Package cluster has tests of real processes. It exports nothing. Partitions, pauses and failing disks are left to the
 // simulator in package sim.
 //
-// Clusters of nodes run on loopback addresses. Their clients call every node, half of them over one websocket, and may retry a call at another one with the
-// same idempotency key. A history has the beginning, the end and the result of each call: done, refused, not applied, or
+// Clusters of nodes run on loopback addresses. Their clients call every node, half of them over one websocket, and may retry a
+// call at another node with the same idempotency key.
+//
+// A history records the beginning, the end and the result of each call: done, refused, not applied, or
 // unknown. At the end porcupine looks for an order of each seat's calls that explains all responses. (A call of unknown outcome
 // may take effect at any time. A refusal that names the seat is a read of it.) Every node is asked for every hold and
 // booking, all nodes have to show the same seats, `usher check` verifies each directory, and all directories are compared at an
 // entry that all of them have.
 //
-// In these tests up to TestClusterGrowsAndShrinks, and in the upgrade from a release that has the box office, one event is a real on-sale (onsale_test.go).
+// In the first four tests below, and in the upgrade from a release that has the box office, one event is a real on-sale
+// (onsale_test.go).
 // Its claims show an admission, have ticket types, a fee and a voucher, and name seats or ask for the best ones. Each hold must
 // have the right price, and no holder's limit and no voucher's uses may be exceeded at any time.
 //

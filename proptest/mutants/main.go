@@ -1,4 +1,5 @@
-// Command mutants checks that the model tests kill their mutants. Run it in the root of the repository:
+// Command mutants checks that the model tests kill their mutants. A mutant is a deliberate bug, and a test kills it by failing.
+// Run the command in the root of the repository:
 //
 //	go run ./proptest/mutants [PATTERN]
 //
@@ -30,6 +31,7 @@ func main() {
 	}
 }
 
+// sweep runs every mutant that matches the pattern against its suite, and fails unless all are killed.
 func sweep(pattern *regexp.Regexp) error {
 	dir, err := os.MkdirTemp("", "mutants")
 	if err != nil {

@@ -12,12 +12,15 @@ import (
 	"github.com/usherhq/usher/proptest/internal/mutation"
 )
 
+// This file builds and runs the suites of model tests with their mutants. A mutant is a deliberate bug, and a suite kills it by failing.
+// The suite plays random seeds in batches until it fails, and the same batch must then pass without the mutant, as a control.
+
 // suite is the tests of one model, which must kill its mutants.
 type suite struct {
 	name  string
 	dir   string // of its package, below proptest
 	tests string // a pattern. None of them uses rapid, which would spend time on shrinking
-	seeds int    // a mutant that passes so many has survived. With the tag slow, the first of the tests plays as many
+	seeds int    // a mutant that passes this many seeds has survived. With the tag slow, the first of the tests plays as many
 	batch int    // seeds per process, so that several tests take turns, and the control plays few
 }
 
@@ -108,6 +111,7 @@ func (r *runner) kill(m mutation.Mutant) (how string, err error) {
 	return "", fmt.Errorf("it has survived %d seeds", r.seeds)
 }
 
+// control checks that the batch of seeds that begins at first passes without any mutant.
 func (r *runner) control(first int) error {
 	if r.passed[first] {
 		return nil

@@ -23,7 +23,7 @@ var client = &http.Client{Timeout: RequestTimeout, Transport: &http.Transport{Ma
 type API struct {
 	Base    string   // http://host:port
 	Sockets *Sockets // if not nil, calls with JSON go over websockets
-	Secret  string   // of requests that have none, and of the websockets
+	Secret  string   // the API key for requests that have none, and for the websockets
 }
 
 // Request is a request to the API.
@@ -31,7 +31,7 @@ type Request struct {
 	Method, Path, Body string
 	MediaType          string            // of Body; empty means JSON
 	Key                string            // the idempotency key, with which the request can be retried
-	Secret             string            // of the caller's API key
+	Secret             string            // the caller's API key
 	Admission          string            // the token from a waiting room
 	Header             map[string]string // further headers; only over HTTP
 }
@@ -121,7 +121,7 @@ func (a API) Expect(status int, w Request, into any) (Response, error) {
 	return res, err
 }
 
-// Must is [API.Expect] for the test's own goroutine. It fails the test on an error.
+// Must sends a request, and fails the test unless the response has the status. Only the test's own goroutine may call it.
 func (a API) Must(t testing.TB, status int, w Request, into any) Response {
 	t.Helper()
 	res, err := a.Expect(status, w, into)
@@ -153,7 +153,8 @@ func (a API) Seats(event string) ([]SeatStatus, error) {
 // ErrBadBatch means that a server accepted a batch, but did not return one response for each call.
 var ErrBadBatch = errors.New("the response to a batch is malformed")
 
-// Batch sends requests as one batch. It always returns one response for each: that of the batch, if it was refused as a whole.
+// Batch sends requests as one batch. It always returns one response for each request. If the batch is refused as a whole, each of them is
+// that refusal.
 func (a API) Batch(requests []Request) ([]Response, error) {
 	calls := make([]map[string]any, len(requests))
 	answers := make([]Response, len(requests))
@@ -183,8 +184,7 @@ func (a API) Batch(requests []Request) ([]Response, error) {
 	return answers, nil
 }
 
-// Identity returns the part of a response that has to be the same each time; server_time and
-// similar fields may differ.
+// Identity returns the fields of a response that must be the same in each retry. Other fields, such as server_time, may differ.
 func (a Response) Identity() string {
 	var v struct {
 		HoldID    string   `json:"hold_id"`

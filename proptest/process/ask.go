@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// These helpers let a test ask a cluster of real processes about its state, over HTTP or with the usher command, and create API keys.
+
 // Groups returns the state of a node's replicas. It fails if the node is not ready.
 func (c *Cluster) Groups(n *Node) ([]engine.GroupStatus, error) {
 	var v struct {
@@ -82,7 +84,7 @@ type Key struct {
 	File string // for --key-file
 }
 
-// CreateKey creates a key that is named after its role. flags are further ones of usher key create.
+// CreateKey creates an API key that is named after its role, and writes it to a file. flags are added to usher key create.
 func (c *Cluster) CreateKey(role string, flags ...string) (k Key) {
 	c.T.Helper()
 	out, err := c.Usher(append([]string{"key", "create", "--admin", c.Running()[0].Ops, "--name", role, "--role", role, "--json"}, flags...)...)

@@ -20,7 +20,7 @@ type Certs struct {
 	ca   *peertls.CA
 	dir  string
 	Life time.Duration            // of the next certificate
-	now  map[string]*peertls.Pair // by node
+	now  map[string]*peertls.Pair // the current certificate of each node
 }
 
 // NewCerts returns a new CA, whose certificates are valid for 100 days.
@@ -39,7 +39,7 @@ func NewCerts(t testing.TB) *Certs {
 
 func (s *Certs) file(name string) string { return filepath.Join(s.dir, name) }
 
-// Issue makes a new certificate for a node, in place of the one it has.
+// Issue replaces a node's certificate by a new one.
 func (s *Certs) Issue(t testing.TB, id string) {
 	t.Helper()
 	pair, err := s.ca.Issue(peertls.Request{NodeID: id, Life: s.Life})

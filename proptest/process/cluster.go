@@ -18,9 +18,9 @@ type Config struct {
 	Shards int                      // groups of events; 0 means 2, few enough that heartbeats do not keep the machine busy
 	Certs  *Certs                   // for TLS between the nodes
 	Peers  func(id string) []string // used if Certs is nil: flags by which a node authenticates the others
-	Flags  []string                 // of the first nodes
+	Flags  []string                 // further flags for the initial nodes
 	Disks  map[string]string        // by node: the parent of its data directory, if not the cluster's directory
-	Binary string                   // of the first nodes
+	Binary string                   // the binary of the nodes; empty means one built from this source
 }
 
 // Cluster is a cluster of real processes on loopback addresses.

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// StartGateway starts a gateway in front of nodes or other gateways, and waits until it has reached one of them. Its clients
-// have the Secret of the first upstream's.
+// StartGateway starts a gateway in front of nodes or other gateways, and waits until it has reached one of them. The gateway calls them
+// with key. Tests call the gateway with the same Secret as its first upstream.
 func (c *Cluster) StartGateway(key Key, upstreams ...*Node) *Node {
 	c.T.Helper()
 	return c.StartGatewayWith(nil, key, upstreams...)
 }
 
-// StartGatewayWith is StartGateway with further flags.
+// StartGatewayWith starts a gateway with further flags, and waits until it has reached an upstream.
 func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) *Node {
 	c.T.Helper()
 	var urls []string

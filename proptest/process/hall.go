@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// The hall that tests sell.
+// These are the dimensions of the hall that tests sell.
 const (
 	Rows  = 30
-	Seats = 40 // a row
+	Seats = 40 // in each row
 )
 
 // Events are three evenings in the hall.
@@ -43,7 +43,7 @@ func CreateEvent(id, more string) Request {
 // Seat returns the id of a seat.
 func Seat(row, n int) string { return fmt.Sprintf("%d-%d", row, n) }
 
-// GroupOf returns the group of events that a hold is in. The first byte of the hold's id is the group.
+// GroupOf returns the group of events that a hold is in. That is the first byte of the hold's id, which is written in base 32.
 func GroupOf(hold string) int {
 	const digits = "0123456789abcdefghjkmnpqrstvwxyz"
 	text := strings.TrimPrefix(hold, "hold_")

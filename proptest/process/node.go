@@ -26,7 +26,7 @@ type Node struct {
 	Raft   string   // host:port that it listens on for other nodes; empty: no cluster
 	peers  []string // flags by which nodes authenticate each other
 	Flags  []string
-	Secret string // of the key with which Public calls
+	Secret string // the API key with which Public calls
 
 	cmd  *exec.Cmd
 	done chan struct{} // closed when the process has ended; err is the reason

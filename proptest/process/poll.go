@@ -24,7 +24,7 @@ func Poll(check func() error) error {
 	}
 }
 
-// Eventually is [Poll] for the test's own goroutine. It fails the test on a timeout.
+// Eventually calls check until it returns nil, and fails the test after [Timeout]. Only the test's own goroutine may call it.
 func Eventually(t testing.TB, check func() error) {
 	t.Helper()
 	if err := Poll(check); err != nil {

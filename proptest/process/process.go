@@ -92,7 +92,7 @@ func Patched(t testing.TB, file, old, new string) string {
 // Released returns the paths of the released binaries, the newest last. It builds those that are not cached.
 func Released(t testing.TB) []string { return released(t) }
 
-// NewestRelease is like Released, for the newest release alone.
+// NewestRelease returns the path of the newest released binary. It builds that unless it is cached.
 func NewestRelease(t testing.TB) string { return released(t, "newest")[0] }
 
 func released(t testing.TB, args ...string) []string {

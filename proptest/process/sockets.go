@@ -13,7 +13,8 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// Sockets has a websocket to each server. All clients share it, so many calls are in flight on each.
+// Sockets sends API calls over websockets, and keeps one open to each server. All clients share it, so many calls are in flight on each
+// websocket. A response finds its call by the frame's id.
 type Sockets struct {
 	mu   sync.Mutex
 	open map[string]*socket // by address of the API
@@ -23,9 +24,9 @@ type Sockets struct {
 type socket struct {
 	ws *websocket.Conn
 
-	mu      sync.Mutex // also held while a frame is written
-	last    uint64
-	waiting map[uint64]chan Response // closed if the connection breaks; nil when it has broken
+	mu      sync.Mutex               // also held while a frame is written
+	last    uint64                   // the id of the last call
+	waiting map[uint64]chan Response // by id; a break of the connection closes the channels, and sets the map to nil
 }
 
 // do makes a call. As with HTTP, a net.OpError of a dial means that the call was not made. After any other error it may
@@ -96,7 +97,7 @@ func (c *socket) broken() bool {
 	return c.waiting == nil
 }
 
-// send sends a call, and returns where its response will come.
+// send sends a call, and returns the channel on which its response will arrive.
 func (c *socket) send(frame map[string]any) (<-chan Response, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -110,6 +111,7 @@ func (c *socket) send(frame map[string]any) (<-chan Response, error) {
 	return answer, c.ws.WriteJSON(frame)
 }
 
+// read delivers responses to their calls until the connection breaks, and then fails the calls that still wait.
 func (c *socket) read() {
 	for {
 		var a struct {

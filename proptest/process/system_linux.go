@@ -12,7 +12,7 @@ const (
 	Continue = syscall.SIGCONT
 )
 
-// needLinux skips a test on other systems.
+// needLinux does nothing here. On other systems it skips the test.
 func needLinux(testing.TB) {}
 
 // Tie lets a process that has not started yet die with the thread that starts it. If a test ends by a panic or a timeout, no

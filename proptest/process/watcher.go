@@ -12,7 +12,7 @@ import (
 type LiveMap struct {
 	Epoch     string
 	Version   uint64
-	Seats     []byte // two bits for each
+	Seats     []byte // the status of each seat, in two bits
 	Stale     bool
 	Recovered bool  // the subscription was resumed without a snapshot
 	Err       error // why the subscription has ended
@@ -72,11 +72,12 @@ func (w *Watcher) Map() LiveMap {
 	return m
 }
 
+// liveFrame is a frame from the server. One of its fields is set.
 type liveFrame struct {
 	Snapshot *LiveMap
 	Delta    *struct {
 		From, To uint64
-		Seats    [][2]int
+		Seats    [][2]int // pairs of a seat's index and its new status
 	}
 	Recovered, Stale, Fresh, Error any
 }

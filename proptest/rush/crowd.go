@@ -14,6 +14,9 @@ import (
 	"time"
 )
 
+// This file simulates the crowd that rushes a shop behind a gate (usher protect). Visitors arrive at a steady rate that is 20 times what
+// the shop can serve. A visitor whom the gate sends to the queue waits there, and browses once admitted.
+
 // A visit has this many requests, about a second apart. The visitor then goes idle.
 const (
 	visitRequests     = 10
@@ -24,7 +27,7 @@ const (
 type crowd struct {
 	gate      string // its URL
 	transport *http.Transport
-	line      chan *visitor // those who wait, in order
+	line      chan *visitor // the visitors who wait, in order
 	failures  atomic.Int64
 }
 
@@ -32,7 +35,7 @@ type visitor struct {
 	client  *http.Client
 	address string // for X-Forwarded-For, so that each visitor has a network of their own
 	ticket  string // set when the gate sends the visitor to the queue page
-	event   string // likewise
+	event   string // the waiting room's event, set together with ticket
 	token   string // a guest's, with which the page reads the position
 }
 
@@ -89,6 +92,7 @@ func (c *crowd) fail(ctx context.Context, err error) {
 	}
 }
 
+// awaitGate waits for up to 20 s until the gate responds.
 func (c *crowd) awaitGate(ctx context.Context) (err error) {
 	for range 100 {
 		if err = c.send(ctx, c.newVisitor(0), "GET", "/", "", nil); err == nil {
@@ -99,6 +103,7 @@ func (c *crowd) awaitGate(ctx context.Context) (err error) {
 	return err
 }
 
+// arrive starts the visitors, at a steady rate.
 func (c *crowd) arrive(ctx context.Context) {
 	start := time.Now()
 	for n := 1; n <= visitors && ctx.Err() == nil; n++ {
@@ -107,6 +112,7 @@ func (c *crowd) arrive(ctx context.Context) {
 	}
 }
 
+// visit browses the shop, unless the gate sends the visitor to the queue.
 func (c *crowd) visit(ctx context.Context, v *visitor) {
 	for range visitRequests {
 		if err := c.send(ctx, v, "GET", "/", "", nil); err != nil {
@@ -138,6 +144,7 @@ func (c *crowd) followLine(ctx context.Context) {
 	}
 }
 
+// awaitTurn polls the visitor's position as the queue page does, until they no longer wait.
 func (c *crowd) awaitTurn(ctx context.Context, v *visitor) error {
 	const api = "/.usher/queue/v1"
 	var guest struct{ Token string }

@@ -19,11 +19,11 @@ import (
 )
 
 const (
-	capacity = 50 // requests a second
-	slow     = time.Second
-	period   = 10 * time.Second
-	settling = 2 * time.Minute
-	duration = 4 * time.Minute
+	capacity = 50               // how many requests the shop serves a second
+	slow     = time.Second      // a response that takes less is fast
+	period   = 10 * time.Second // between two lines of the report
+	settling = 2 * time.Minute  // how long the pace may take to settle, before it is judged
+	duration = 4 * time.Minute  // of the whole measurement
 )
 
 func main() {
@@ -48,6 +48,7 @@ func run(usher string) error {
 	address := free.Addr().String()
 	free.Close()
 
+	// Start the shop, and the gate in front of it, with limits so high that only the automatic pace matters.
 	shop := new(shop)
 	site := httptest.NewServer(shop)
 	defer site.Close()
@@ -93,6 +94,7 @@ func watch(shop *shop, crowd *crowd) error {
 	return nil
 }
 
+// responses counts the shop's responses, and how many of them were fast.
 type responses struct{ all, fast float64 }
 
 func (r responses) percentFast() float64                { return 100 * r.fast / max(r.all, 1) }
@@ -122,6 +124,7 @@ func (s *shop) ServeHTTP(http.ResponseWriter, *http.Request) {
 	}
 }
 
+// take returns the counts since its last call.
 func (s *shop) take() responses {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -8,7 +8,11 @@ import (
 	"strings"
 )
 
-// kind is a kind of code in a mutant. before and after complete the code to a file that can be parsed.
+// This file parses the code of a mutant, a deliberate bug that is written as old code and new code. Such code is only a fragment: an
+// expression, or a list of statements, of switch cases, or of a literal's elements. Go's parser needs a whole file, so each kind of
+// fragment is wrapped in one.
+
+// kind is a kind of fragment. before and after complete the fragment to a file, and list extracts its nodes from the parsed file.
 type kind struct {
 	name, before, after string
 	list                func(*ast.File) []ast.Node
@@ -91,6 +95,7 @@ func (b Mutant) parse() (all []pair, err error) {
 	return all, nil
 }
 
+// pair is a mutant's old code (is) and new code (becomes), parsed as one kind.
 type pair struct {
 	kind        string
 	is, becomes *code

@@ -8,6 +8,9 @@ import (
 	"strings"
 )
 
+// This file finds where a mutant, a deliberate bug, applies. It searches by syntax, so that the mutant survives changes of layout, moves
+// and renames: code matches if it has the same form, even with some other names.
+
 // location is a stretch of the source that matches a mutant's code.
 type location struct {
 	file  *file
@@ -53,14 +56,15 @@ func list(all []location) string {
 	return strings.Join(where, " and ")
 }
 
-// bestMatches returns the best matches.
+// bestMatches returns the best matches of a mutant's code, by the rules that find describes.
 func (m *Module) bestMatches(files []*file, function string, p pair) []location {
+	// Search the function that the mutant names.
 	var here, elsewhere, moved []location
-	there := false // the function exists
+	functionExists := false
 	for _, f := range files {
 		for _, d := range f.decls {
 			if strings.EqualFold(d.name, function) {
-				there = true
+				functionExists = true
 				here = append(here, m.matches(f, d, p, 1)...)
 			}
 		}
@@ -68,6 +72,8 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 	if len(here) > 0 {
 		return mostNames(here)
 	}
+
+	// Search everywhere. The code has moved if all its names are equal, apart from the function's.
 	for _, f := range files {
 		for _, d := range f.decls {
 			elsewhere = append(elsewhere, m.matches(f, d, p, 0)...)
@@ -78,12 +84,13 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 			moved = append(moved, p)
 		}
 	}
-	if there {
+	if functionExists {
 		return moved
 	}
 	return mostNames(elsewhere)
 }
 
+// mostNames returns the matches with the highest number of equal names.
 func mostNames(all []location) (found []location) {
 	for _, p := range all {
 		if len(found) > 0 && p.names.same > found[0].names.same {
@@ -96,8 +103,8 @@ func mostNames(all []location) (found []location) {
 	return found
 }
 
-// matches returns the matches of some code in a declaration. same is 1 if the declaration's name is equal,
-// else 0.
+// matches returns the matches of a mutant's code in a declaration. The declaration's name counts as one of the names: same is 1 if it is
+// the name that the mutant gives, and otherwise 0.
 func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 	try := func(nodes []ast.Node) {
 		names := names{imports: f.imports, all: 1, same: same}
@@ -126,6 +133,7 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 	return all
 }
 
+// locationOf returns the location of some matching nodes, with the edit that puts the new code in their place.
 func (m *Module) locationOf(f *file, d decl, p pair, nodes []ast.Node, names names) location {
 	text, err := names.rename(p.becomes)
 	from := nodes[0].Pos()

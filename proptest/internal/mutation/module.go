@@ -14,6 +14,9 @@ import (
 	"strings"
 )
 
+// This file reads a module's source, and applies mutants to it. A mutant is a deliberate bug, given as old code and new code. The files
+// on disk stay as they are: Apply returns their changed content.
+
 // Module is the source code of a Go module, without its tests. It must not be used concurrently.
 type Module struct {
 	root string // absolute
@@ -21,6 +24,7 @@ type Module struct {
 	dirs map[string][]*file // the files below each directory that was searched
 }
 
+// file is a parsed source file.
 type file struct {
 	path    string // absolute
 	text    []byte
@@ -156,12 +160,13 @@ func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
 	return changed, nil
 }
 
-// edit replaces the bytes from…to-1 with text.
+// edit replaces the bytes from offset from up to, but not including, offset to with text.
 type edit struct {
 	from, to int
 	text     string
 }
 
+// apply makes the edits in text. It fails if two of them overlap.
 func apply(text []byte, edits []edit) ([]byte, error) {
 	slices.SortFunc(edits, func(a, b edit) int { return cmp.Compare(a.from, b.from) })
 	var out bytes.Buffer

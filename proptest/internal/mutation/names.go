@@ -9,16 +9,21 @@ import (
 	"strings"
 )
 
-// names maps the names in a mutant's code to the names at one place of the source.
+// This file compares the syntax of a mutant (a deliberate bug) with the source, and tolerates renames. While it compares, it records
+// which name in the source each name of the mutant stands for. rename then writes the mutant's new code with the source's names.
+
+// names maps the names in a mutant's code to the names at one location of the source.
 type names struct {
-	imports   map[string]bool
-	all, same int // number of names, and how many of them are equal, ignoring the case of letters
-	now       map[string]string
+	imports   map[string]bool   // the names of the packages that the source file imports
+	all, same int               // number of names, and how many of them are equal, ignoring the case of letters
+	now       map[string]string // the source's name for each of the mutant's; keys of fields and methods begin with "."
 }
 
-// ambiguous marks a name that matches different names at one place.
+// ambiguous marks a name of the mutant that matches different names of the source.
 const ambiguous = " "
 
+// note records that the mutant's name was stands for is in the source. role is "." for a field or method, and otherwise empty. last is
+// the text that must equal was for the name to count as unchanged, which leaves out a package that the source has added.
 func (m *names) note(role, was, is, last string) {
 	m.all++
 	if strings.EqualFold(was, last) {
@@ -73,7 +78,7 @@ func withoutParens(n ast.Node) ast.Node {
 	}
 }
 
-// ident matches a name with another one, or with one of another package. Predeclared identifiers match only
+// ident matches a name of the mutant with a name of the source, which may be qualified by a package. Predeclared identifiers match only
 // themselves.
 func (m *names) ident(role string, code *ast.Ident, src ast.Node) bool {
 	switch s := src.(type) {
@@ -109,7 +114,9 @@ func (m *names) fields(a, b reflect.Value) bool {
 		y := b.Field(i)
 		switch {
 		case f.Type == posType:
-			if (f.Name == "Ellipsis" || f.Name == "Assign") && x.Int() > 0 != (y.Int() > 0) {
+			// Positions are ignored, except for two whose presence means something: the dots in f(x...), and the = of an alias.
+			isMarker := f.Name == "Ellipsis" || f.Name == "Assign"
+			if isMarker && (x.Int() > 0) != (y.Int() > 0) {
 				return false
 			}
 		case f.Type == reflect.TypeFor[*ast.CommentGroup]():
@@ -143,6 +150,8 @@ func (m *names) fields(a, b reflect.Value) bool {
 func (m *names) rename(c *code) (string, error) {
 	var edits []edit
 	var wrong error
+
+	// put replaces a name by what the first known key stands for, and reports whether any key was known.
 	put := func(from, to token.Pos, name string, keys ...string) bool {
 		for _, key := range keys {
 			now, ok := m.now[key]

@@ -8,14 +8,17 @@ import (
 	"path/filepath"
 )
 
+// This file compiles many mutants, which are deliberate bugs, into one binary. An environment variable then switches one of them on,
+// which saves a build for each.
+
 // Switch is the environment variable that names the active mutant, in a program that was built with ApplySwitched.
 const Switch = "USHER_MUTANT"
 
 // ErrNotSwitchable means that a mutant needs a build of its own.
 var ErrNotSwitchable = errors.New("only functions and variables can be switched, with one change each")
 
-// ApplySwitched is like Apply, but each mutant is off unless Switch has its name, so one build serves all of them. A changed function
-// begins by calling a changed copy of its body, and a changed variable is assigned again at the start.
+// ApplySwitched returns the changed files by absolute path, with every mutant in them but off unless Switch has its name. A changed
+// function begins by calling a changed copy of its body, and a changed variable is assigned again at the start.
 func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	// Both maps are keyed by path, since a file is read again for each directory that mutants name.
 	files := map[string]*file{}
@@ -35,6 +38,8 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 			files[p.file.path] = p.file
 		}
 	}
+
+	// Insert the copies, and give each changed package the variable activeMutant.
 	changed := map[string][]byte{}
 	for path, f := range files {
 		changed[path], _ = apply(f.text, edits[path]) // insertions cannot overlap
@@ -52,9 +57,13 @@ func (m *Module) switched(p location, name string) edit {
 		from, to := span(n)
 		return string(text[from:p.edit.from]) + p.edit.text + string(text[p.edit.to:to])
 	}
+
+	// A variable is assigned again in an init function.
 	if v, ok := p.in.node.(*ast.ValueSpec); ok {
 		return edit{len(text), len(text), fmt.Sprintf("func init() { if activeMutant == %q { %s = %s } }\n", name, p.in.name, changed(v.Values[0]))}
 	}
+
+	// A function gets a first statement that runs the changed body as a closure, and returns its results.
 	f := p.in.node.(*ast.FuncDecl)
 	from, _ := span(f.Body)
 	_, results := span(f.Type.Params)

@@ -18,7 +18,7 @@ func Snapshot(frozen io.WriterTo) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// Freezer keeps frozen states while a [Run] goes on, as a replica does until it has written a snapshot.
+// Freezer checks that a frozen state, the copy from which a snapshot is written, does not change while a [Run] goes on.
 type Freezer struct {
 	frozen []io.WriterTo
 	want   [][]byte

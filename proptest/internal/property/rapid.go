@@ -7,6 +7,9 @@ import (
 	"pgregory.net/rapid"
 )
 
+// This file runs property tests with the library rapid, which chooses the actions and the random numbers, and shrinks a failing run to a
+// short one.
+
 // rapidDice implements Dice with rapid.
 type rapidDice struct{ *rapid.T }
 

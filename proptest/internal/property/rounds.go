@@ -7,6 +7,9 @@ import (
 	"testing"
 )
 
+// This file decides how long property tests run, and with which seeds. Plain `go test` plays few rounds, the build tag slow plays many,
+// and environment variables override both.
+
 // SeedVariable is the environment variable that moves all models from their fixed seeds to others.
 const SeedVariable = "USHER_PROPTEST_SEED"
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Run is a simulation that runs beside its model.
+// Run is one random test: real code and its model side by side, with the actions that change both.
 type Run interface {
 	Dice
 	Actions() map[string]func() error
@@ -64,9 +64,11 @@ func Fuzz[R Run](f *testing.F, open func(Dice) (R, error)) {
 // Tally counts how often each case has occurred, to show that a generator reaches it.
 type Tally map[string]int
 
-// Seeds plays the seeds from [FirstSeed] on, and adds up their tallies. Their number is that of [Rounds]
-// for USHER_PROPTEST_SEEDS. With at least many seeds, each case of reach must occur at least as often as reach says. That holds
-// only for the fixed seeds: others may miss a rare case by chance.
+// Seeds calls play for consecutive seeds from [FirstSeed] on, and adds up the tallies. It plays few seeds, or many with the build tag
+// slow, unless USHER_PROPTEST_SEEDS gives the number.
+//
+// reach says how often each case must occur at least. That is checked only with at least many seeds, and only for the fixed ones: other
+// seeds may miss a rare case by chance.
 func Seeds(t *testing.T, few, many int, reach Tally, play func(d Dice) (Tally, error)) {
 	t.Helper()
 	first := FirstSeed(t)

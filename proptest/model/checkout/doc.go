@@ -1,6 +1,6 @@
-// Package checkout tests payments for the seats of a small house.
+// Package checkout tests payments for the seats of a small venue.
 //
-// A [Run] has the checkouts of package shard, the decisions of engine/saga, and a simulated provider that
+// A [Run] combines the checkouts of package shard, the decisions of engine/saga, and a simulated provider that
 // does no more than the contract of payment.Provider says. Calls get lost, are executed without a response,
 // arrive late or twice, or are refused. A buyer pays after a decline; provider webhooks come late, twice, or not at
 // all. Buyers dispute payments. The leader may crash between any two steps, or may not know that another node leads. The provider's

@@ -1,4 +1,5 @@
-// Package gate tests usher protect as a process, between a site and its visitors. [CheckVisits] has what must hold with every proxy,
+// Package gate tests usher protect, the "gate" that puts a waiting room in front of any site, as a real process. This file starts the
+// gate and a small site, and has a browser that visits them. [CheckVisits] checks what must hold with every proxy,
 // and .ci/proxies runs it with nginx, Caddy and Traefik.
 package gate
 
@@ -155,12 +156,14 @@ func (b *browser) get(target string) page {
 	return b.send("GET", target, "")
 }
 
+// reaches fails the test unless a GET of target gets through the gate to the site.
 func (b *browser) reaches(target string) {
 	b.t.Helper()
 	equal(b.t, "the page", b.get(target).text, "GET "+target)
 }
 
-// waits returns the browser's queue ticket, and the target at which it comes back.
+// waits fails the test unless a GET of target leads to the queue. It returns the browser's queue ticket, and the URL to which the queue
+// page sends it back.
 func (b *browser) waits(target string) (ticket, back string) {
 	b.t.Helper()
 	got := b.get(target)
@@ -171,7 +174,7 @@ func (b *browser) waits(target string) (ticket, back string) {
 	return ticket, strings.TrimPrefix(got.Request.URL.Query().Get("return_url"), b.origin)
 }
 
-// comesBack reloads an entrance until it leads to the target.
+// comesBack reloads back, the URL that waits has returned, until the browser is admitted. It must then arrive at target.
 func (b *browser) comesBack(back, target string) {
 	b.t.Helper()
 	var got page

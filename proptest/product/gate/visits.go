@@ -8,7 +8,8 @@ import (
 // VisitFlags are the flags that CheckVisits expects of the gate.
 var VisitFlags = []string{"--guard", "/buy", "--except", "/static", "--done", "/buy/thanks"}
 
-// CheckVisits takes visitors through a gate whose room has one place, to the site of StartSite.
+// CheckVisits takes visitors through a gate (usher protect) at origin, which must guard the site of StartSite and admit one visitor at a
+// time.
 func CheckVisits(t *testing.T, origin string) {
 	const target = "/buy?size=9&size=10&q=a%2Bb"
 	long := "/buy?q=" + strings.Repeat("%2Bb", 1700)
@@ -28,6 +29,7 @@ func CheckVisits(t *testing.T, origin string) {
 	equal(t, "the queue", refused.Header.Get("Usher-Queue"), origin+"/.usher/enter?to=Lw")
 	equal(t, "caching", refused.Header.Get("Cache-Control"), "no-store")
 
+	// Ada is admitted at once, and her requests arrive unchanged.
 	ada := newBrowser(t, origin)
 	ada.reaches(target)
 	for _, size := range []int{5, 500_000} {
@@ -35,7 +37,7 @@ func CheckVisits(t *testing.T, origin string) {
 		equal(t, "a POST", ada.send("POST", "/buy", body).text, "POST /buy"+body)
 	}
 
-	// Bob waits in two tabs, and Eve opens his link.
+	// Bob waits in two tabs until Ada is done. Somebody else who opens his link must wait, and so must Ada when she returns.
 	bob := newBrowser(t, origin)
 	ticket, back := bob.waits(target)
 	again, backToLong := bob.waits(long)

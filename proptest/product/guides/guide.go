@@ -50,8 +50,8 @@ type Guide struct {
 	read   int // how much of out belongs to earlier blocks
 }
 
-// Open reads a page, given by its path in the repository. Each address of this machine that the page names becomes
-// a free one. instead has more pairs of texts: one in the page's commands, and what is typed in its place.
+// Open reads a page, given by its path in the repository. Each address of this machine that the page names is replaced by a free one.
+// instead lists further replacements in pairs: a text in the page's commands, and what is typed in its place.
 func Open(t *testing.T, page string, instead ...string) *Guide {
 	t.Helper()
 	root := process.Repository(t)
@@ -63,6 +63,8 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 	if !slices.ContainsFunc(g.blocks, func(b block) bool { return b.file == "" }) {
 		t.Fatalf("%s has no commands to follow", page)
 	}
+
+	// Replace the build by the binary that the tests already have, and the page's addresses by free ones.
 	g.typed = append(instead, "go build -o usher ./cmd/usher", "ln -s "+process.Binary(t)+" usher")
 	for _, shown := range append(regexp.MustCompile(`127\.0\.0\.1:\d+`).FindAllString(string(text), -1), API, Operations) {
 		if g.Address(shown) == shown {
@@ -74,6 +76,7 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 	// Commands name the server in what they propose, unless it is at the usual address.
 	g.shown = append([]string{" --server http://" + g.Address(API), ""}, g.shown...)
 
+	// Make the working directory look like a clone of the repository.
 	entries, err := os.ReadDir(root)
 	if err != nil {
 		t.Fatal(err)
@@ -187,7 +190,7 @@ func (g *Guide) run(i int, b *block) string {
 // enter gives the shell a line, and returns what was printed until it was done, and its exit status.
 func (g *Guide) enter(line string) (out, status string) {
 	g.t.Helper()
-	const done = "\x00done "
+	const done = "\x00done " // a marker that the shell prints after the line, with its exit status
 	if _, err := fmt.Fprintf(g.shell, "%s\nprintf '\\0done %%d\\n' $?\n", line); err != nil {
 		g.t.Fatal(err)
 	}
@@ -222,7 +225,7 @@ type output struct {
 	json bool
 }
 
-// match reports whether this was printed.
+// match reports whether printed is what the page shows, in which "…" stands for anything.
 func (o *output) match(printed string) bool {
 	want := strings.TrimSpace(o.text)
 	printed = strings.TrimSpace(printed)
