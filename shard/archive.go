@@ -11,14 +11,17 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Events that no longer change are evicted: their frames go to an Archive in compressed blocks, and an archivedEvent of a
-// few hundred bytes stays. Reads load the event from there, and the first command that changes it reloads it
-// permanently. So no result or digest depends on what is archived, and each replica decides for itself.
+// Events that no longer change are evicted from memory. An evicted, or "archived", event is serialized into frames (the records of a
+// snapshot), which a frame.Archive stores in compressed blocks: a head with the event's settings and totals, and a body with the
+// rest. Only an archivedEvent of a few hundred bytes stays in memory.
+//
+// Reads load the event from the archive, and the first command that changes the event brings it back into memory. No result or
+// digest depends on what is archived, so each replica decides for itself what to evict.
 //
 // archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back.
 
-// archiveVersion is the snapshot version of the frames in an archive. A state with archived events is written in it or a later one:
-// its feed has begun, and some of its sales have an end.
+// archiveVersion is the snapshot version of the frames in an archive. A state with archived events needs at least this version,
+// because its feed has begun and some of its sales have an end time.
 const archiveVersion = 7
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
@@ -36,7 +39,7 @@ type eventSummary struct {
 	digest      uint64
 	first, last uint64 // the lowest and highest feed position of its bookings; 0: it has none
 	cancelled   uint32 // how many of its bookings are cancelled
-	linked      bool   // see frame.Linked
+	linked      bool   // whether it has multi-event bookings; see frame.Linked
 }
 
 func summarize(e *inventory.Event) eventSummary {
@@ -63,6 +66,7 @@ func countCancelled(e *inventory.Event) (count uint32) {
 // HolderHash returns the hash of a holder in the result of HolderIndex. It is in snapshots, and never changes.
 func HolderHash(holder []byte) uint32 { return uint32(frame.MixBytes(0, holder)) }
 
+// indexHolders builds the index that finds an event's bookings by the hash of their holder.
 func indexHolders(e *inventory.Event) frame.Index {
 	hashes := make([]uint32, e.Bookings())
 	for n := range e.Bookings() {
@@ -74,7 +78,7 @@ func indexHolders(e *inventory.Event) frame.Index {
 // HolderIndex returns the frame.Index of the holders of an archived event's bookings; nil if it has no bookings.
 func (s *State) HolderIndex(no uint32) frame.Stored { return s.archive.get(no).holders }
 
-// EventFacts are in memory for all events.
+// EventFacts are the properties of an event that stay in memory even while the event is archived.
 type EventFacts struct {
 	ID        string
 	Epoch     [16]byte
@@ -121,7 +125,7 @@ func (s *State) CancelledBookings(no uint32) uint32 {
 	return countCancelled(s.events[no])
 }
 
-// Head returns the settings and totals of event no, which must exist. Of an archived event it reads about a kilobyte.
+// Head returns the settings and totals of event no, which must exist. For an archived event, it reads about a kilobyte.
 func (s *State) Head(no uint32) inventory.Head {
 	if e := s.events[no]; e != nil {
 		return e
@@ -129,7 +133,7 @@ func (s *State) Head(no uint32) inventory.Head {
 	return s.loadHead(no)
 }
 
-// Meta returns the Meta of event no, which must exist, from its Head.
+// Meta returns the metadata of event no, which must exist. It reads only the event's head.
 func (s *State) Meta(no uint32) []byte { return s.Head(no).Meta() }
 
 // Archived reports whether event no is archived. Then its sale is over, it has no holds, and nothing is scheduled for
@@ -150,10 +154,10 @@ func (s *State) ArchivedEvents() []uint32 {
 	return list
 }
 
-// archive is a state's part that is not in memory.
+// archive keeps track of a state's evicted events.
 type archive struct {
 	to     frame.Archive
-	events []*archivedEvent // by number; nil for those in memory; it may be shorter than State.events
+	events []*archivedEvent // by event number, and nil for an event in memory; it may be shorter than State.events
 	count  int
 	last   uint64 // no archived booking has a later position in the feed
 
@@ -170,12 +174,12 @@ func (a *archive) get(no uint32) *archivedEvent {
 	return nil
 }
 
-// grow makes room for this many events.
+// grow extends a.events to the given length.
 func (a *archive) grow(events int) {
 	a.events = append(a.events, make([]*archivedEvent, events-len(a.events))...)
 }
 
-// at returns an event that exists, for reading.
+// at returns event no, which must exist, for reading. It loads an archived event.
 func (s *State) at(no uint32) *inventory.Event {
 	if e := s.events[no]; e != nil {
 		return e
@@ -235,18 +239,20 @@ func archiveReader(r io.Reader) *frame.Reader {
 	return f
 }
 
+// planOf returns a PlanFinder that always finds the seating plan of the archived event.
 func (s *State) planOf(a *archivedEvent) inventory.PlanFinder {
 	plan := s.plans[a.charts.Value()[1]]
 	return func([32]byte, uint32) (*seating.Plan, error) { return plan, nil }
 }
 
+// wantDigest fails the reader if the parsed event's digest differs from the digest recorded at eviction.
 func (a *archivedEvent) wantDigest(f *frame.Reader, e *inventory.Event) {
 	if f.Err == nil && e.Digest() != a.digest {
 		f.Fail("the digest is %016x, recomputed %016x", a.digest, e.Digest())
 	}
 }
 
-// reload makes an archived event one in memory again, for a command that changes it.
+// reload brings an archived event back into memory, for a command that changes it.
 func (s *State) reload(no uint32) *inventory.Event {
 	e := s.load(no)
 	s.events[no] = e
@@ -284,7 +290,7 @@ func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
 	s.archive.to.ForgetParsed() // the cache may have the event with its old head
 }
 
-// watchFreed is Event.WatchFreed for an event that may be archived, now or later.
+// watchFreed makes an event report its freed seats to s.freed. The choice is remembered, so that it survives eviction and reload.
 func (s *State) watchFreed(no uint32) {
 	if s.archive.watched == nil {
 		s.archive.watched = make(map[uint32]struct{})
@@ -301,7 +307,7 @@ func (s *State) SetArchive(to frame.Archive) { s.archive.to = to }
 // ArchiveTo returns what SetArchive has set.
 func (s *State) ArchiveTo() frame.Archive { return s.archive.to }
 
-// AppendStored appends what the state still needs of its archive. Some elements may be nil. Read-only.
+// AppendStored appends the archive's blocks that the state still refers to. Some elements may be nil. Read-only.
 func (s *State) AppendStored(list []frame.Stored) []frame.Stored {
 	for _, a := range s.archive.events {
 		if a != nil {

@@ -8,13 +8,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// bookingsAtOnce ends the list of EvictableEvents, because it reads all their bookings while commands wait.
+// This file moves finished events from memory to the archive on disk. It takes three steps, so that commands need not wait for the
+// disk: EvictableEvents picks the events, Eviction.Store writes each of them, and Evict drops them from memory.
+
+// bookingsAtOnce bounds the work of EvictableEvents, which reads every booking of its events while commands wait. It adds no more
+// events once they have this many bookings in total.
 const bookingsAtOnce = 1 << 16
 
 // Eviction is an event that may be archived, as it was when EvictableEvents returned it.
 type Eviction struct {
-	was  *inventory.Event
-	into *archivedEvent
+	was  *inventory.Event // the event in memory
+	into *archivedEvent   // what will replace the event; nil until Store has succeeded
 }
 
 // EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is
@@ -65,7 +69,7 @@ func (l *Eviction) Store(to frame.Archive) error {
 	return err
 }
 
-// encodeFrames returns frames of an event as an archive has them.
+// encodeFrames returns the frames that write produces, in the archive's snapshot version.
 func encodeFrames(write func(*frame.Writer)) []byte {
 	return frame.Encode(frameTrailer, func(f *frame.Writer) {
 		f.Version = archiveVersion
@@ -73,8 +77,8 @@ func encodeFrames(write func(*frame.Writer)) []byte {
 	})
 }
 
-// Evict removes stored events from memory, except for those that have changed since EvictableEvents returned them, or whose tour is on
-// sale again. It returns how many it removed.
+// Evict removes the stored events from memory, and returns how many it removed. It skips an event that has changed since
+// EvictableEvents returned it, or whose tour (the events that share a per-holder limit with it) is on sale again.
 func (s *State) Evict(list []Eviction) (done int) {
 	a := &s.archive
 	a.events = slices.Clone(a.events) // a Frozen may still read them
@@ -85,6 +89,8 @@ func (s *State) Evict(list []Eviction) (done int) {
 			done++
 		}
 	}
+
+	// Shrink the feed's lists: drop the superseded notifications, and the positions of evicted bookings.
 	if done > 0 {
 		s.feed.notifications.list = slices.Clone(slices.Collect(s.feed.notifications.live(s.feed.notifications.list))) // without room to spare
 		s.feed.order = slices.Clone(slices.DeleteFunc(s.feed.order, func(p feedPosition) bool { return s.events[p.event] == nil }))
@@ -92,7 +98,7 @@ func (s *State) Evict(list []Eviction) (done int) {
 	return done
 }
 
-// evict replaces an event in memory by what stays of it.
+// evict replaces an event in memory by its archivedEvent.
 func (s *State) evict(no uint32, into *archivedEvent) {
 	s.archive.events[no] = into
 	s.events[no] = nil

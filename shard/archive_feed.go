@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the part of the feed that is in archived events. The feed's order has only the bookings in memory.
+// The feed lists a group's bookings in the order of their last change, and seq is a position in that list. The feed's own index,
+// feed.order, covers only the bookings in memory. This file finds the changes of archived events, which must be parsed from disk.
 
 // LastArchivedChange returns the highest feed position of an archived event's bookings, without reading the archive. ok is false
 // if the event is in memory. Read-only.
@@ -21,8 +22,9 @@ func (s *State) LastArchivedChange(no uint32) (seq uint64, ok bool) {
 	return 0, false
 }
 
-// PastChanges has the changes of archived events for one page of the feed. It lets a reader parse these events without the group's
-// lock: call Prepare under the lock, Load without it if Prepare returns false, and then Prepare again. The zero value is ready.
+// PastChanges collects the changes of archived events for one page of the feed. It lets a reader parse these events without the
+// group's lock: call Prepare under the lock, Load without the lock if Prepare returns false, and then Prepare again. The zero value
+// is ready.
 type PastChanges struct {
 	page    pastPage
 	sources []pastSource // for Load
@@ -30,21 +32,23 @@ type PastChanges struct {
 	err     *frame.ArchiveError
 }
 
-// pastPage identifies a page, and the archived events that it is of.
+// pastPage identifies a page of the feed, and the state of the archive for which the page was collected.
 type pastPage struct {
-	state   *Writes // a restored state has new ones
+	state   *Writes // identifies the State: a restored state has another pointer
 	changes uint64  // archive.changes
 	seq     uint64
 	limit   int
 }
 
+// pastSource is an archived event that may have changes for the page.
 type pastSource struct {
 	*archivedEvent
 	no    uint32
 	parse func([]byte) (*inventory.Event, error)
 }
 
-// Prepare reports whether p has what State.FeedWith needs for these arguments. events must be the same in all calls, but may grow.
+// Prepare reports whether p holds the changes that State.FeedWith needs for these arguments. If not, it lists the events for Load to
+// parse. events must be the same set in all calls, but the set may grow.
 func (p *PastChanges) Prepare(s *State, events EventSet, seq uint64, limit int) (ready bool) {
 	if page := (pastPage{s.writes, s.archive.changes, seq, limit}); p.page != page {
 		*p = PastChanges{page: page, sources: s.pastSources(events, seq, limit)}
@@ -74,11 +78,13 @@ func (p *PastChanges) Load() {
 	})
 }
 
-// collect finds the first changes of the page, in order.
+// collect loads the listed events, and leaves their earliest changes in p.found, in order and at most one page of them.
 func (p *PastChanges) collect(load func(pastSource) (any, error)) {
 	sources := p.sources
 	limit := p.page.limit
 	p.sources = nil
+
+	// Visit the events in the order of their earliest change, so that the rest can be skipped once the page is full.
 	slices.SortFunc(sources, func(x, y pastSource) int { return cmp.Compare(x.first, y.first) })
 	for _, from := range sources {
 		before := uint64(math.MaxUint64)
@@ -88,6 +94,8 @@ func (p *PastChanges) collect(load func(pastSource) (any, error)) {
 		if from.first > before {
 			return // all changes of this event and the next ones come later
 		}
+
+		// Add the event's changes that fall within the page, and cut the result to the page's size.
 		parsed, err := load(from)
 		if err != nil {
 			p.err = &frame.ArchiveError{Err: fmt.Errorf("%s: %w", from.ID, err)}
@@ -104,7 +112,8 @@ func (p *PastChanges) collect(load func(pastSource) (any, error)) {
 	}
 }
 
-// entries returns the first changes after seq of archived bookings, at most limit, in order. It parses what Load has not.
+// entries returns the first changes of archived bookings after seq, at most limit, in order. It parses the events itself if Load has
+// not done so, and panics with a *frame.ArchiveError if the archive cannot be read.
 func (p *PastChanges) entries(s *State, events EventSet, seq uint64, limit int) []inventory.FeedEntry {
 	if !p.Prepare(s, events, seq, limit) {
 		p.collect(func(from pastSource) (any, error) { return s.load(from.no), nil })

@@ -9,14 +9,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// From HistoryVersion on, a snapshot has an evicted event as its summary and its compressed blocks. Writing and restoring the
-// snapshot then only copy the event. Check verifies what is in the blocks.
+// This file writes evicted events to snapshots, and reads them back. From cluster version HistoryVersion on, a snapshot holds an
+// evicted event as a summary and the compressed blocks of the archive, so writing and restoring only copy bytes. The contents of the
+// blocks are verified by State.Check.
 
-// historyAge is how long after the end of its sale an event is written as blocks even though it is in memory, in ms. It is the time
-// after which a node evicts by default, so such a node can copy the history of one that evicts later or never.
+// historyAge is how long after the end of its sale an event is written as blocks even though it is in memory, in ms. It equals the
+// default age for eviction, so a node with the default can copy the history from a node that evicts later or never.
 const historyAge = 30 * 24 * 60 * 60 * 1000
 
-// CopiesHistory reports whether the state's snapshots have blocks. Releases before HistoryVersion cannot read them.
+// CopiesHistory reports whether the state's snapshots may contain blocks. Releases before HistoryVersion cannot read them.
 func (s *State) CopiesHistory() bool {
 	return s.version >= HistoryVersion && s.archive.to != nil && s.feed.begun
 }
@@ -27,14 +28,15 @@ func (s *State) IsHistory(no uint32) bool {
 	return e == nil || e.OffsaleAt() != 0 && e.OffsaleAt() <= s.now-historyAge
 }
 
-// inBlocks reports whether the snapshot has an event as blocks. nil stands for an archived event.
+// inBlocks reports whether the snapshot stores an event as blocks. A nil event stands for an archived event.
 func (z *Frozen) inBlocks(e *inventory.Event) bool {
 	return z.archive != nil && (e == nil || evictable(e, z.now-historyAge))
 }
 
-// hasBlocks reports whether the snapshot has any event as blocks.
+// hasBlocks reports whether the snapshot stores any event as blocks.
 func (z *Frozen) hasBlocks() bool { return slices.ContainsFunc(z.events, z.inBlocks) }
 
+// writeEvent writes event no, which may be archived or in memory, either as blocks or as ordinary frames.
 func (z *Frozen) writeEvent(f *frame.Writer, no int) {
 	switch e := z.events[no]; {
 	case e == nil && z.inBlocks(e):
@@ -96,6 +98,8 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	if f.Err != nil {
 		return 0
 	}
+
+	// The blocks go to the archive, unless this replica keeps the event in memory.
 	to := s.archive.to
 	staysArchived := a.OffsaleAt <= endedBefore
 	if !staysArchived {
@@ -109,7 +113,7 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 		return 0
 	}
 
-	// A tombstone is indexed by its secret, which the summary lacks.
+	// Register the event. A deleted event must be parsed too: its tombstone is indexed by its secret, which the summary lacks.
 	if !staysArchived || a.Deleted {
 		e, err := s.parse(a)
 		if err != nil {
@@ -127,6 +131,7 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	return f.Read()
 }
 
+// readSummary reads and validates the summary of an evicted event, and decodes the event's seating plan.
 func (s *State) readSummary(f *frame.Reader) eventSummary {
 	var a storedSummary
 	if err := fields.Read(f.Str(maxFrame), &a); err != nil {
@@ -151,7 +156,7 @@ func (s *State) readSummary(f *frame.Reader) eventSummary {
 	return a.eventSummary
 }
 
-// parse returns the event that will have the next number, without the archive's cache.
+// parse decodes an archived event as the state's next event, bypassing the archive's cache.
 func (s *State) parse(a *archivedEvent) (*inventory.Event, error) {
 	body, err := a.body.Load()
 	if err != nil {
@@ -160,7 +165,7 @@ func (s *State) parse(a *archivedEvent) (*inventory.Event, error) {
 	return s.parser(uint32(len(s.events)), a)(body)
 }
 
-// addArchived is addRestored for an event that was not parsed.
+// addArchived gives the next event number to a restored event that was not parsed, and indexes its ID.
 func (s *State) addArchived(f *frame.Reader, a *archivedEvent) {
 	if _, twice := s.byID[a.ID]; twice {
 		f.Fail("event %s twice", a.ID)

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file defines the commands that take seats off general sale. Blocked seats are sold to nobody. Allotted seats belong to a
+// channel, and are sold only to buyers who know the channel's key, as in a presale.
+
 // Block takes seats off sale, or with Unblock puts them back on sale: all of them or none.
 type Block struct {
 	Event   uint32
@@ -62,7 +65,8 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
-// refuseOffSale returns inventory.ErrPromised if the promises of a waiting room need some seats to stay on general sale.
+// refuseOffSale returns inventory.ErrPromised if the seats must stay on general sale, because a waiting room has guaranteed tickets
+// to the buyers that it admitted.
 func (s *State) refuseOffSale(now int64, e *inventory.Event, seats []uint32, out *Result) error {
 	if !e.Guarantees(now) {
 		return nil
@@ -78,7 +82,7 @@ type Allot struct {
 	Seats  []uint32 // strictly ascending, 1…MaxBlockSeats
 	Name   []byte   // 1…MaxChannelName
 	Hash   [16]byte // of the channel's key; not zero
-	Reason []byte   // as in Block
+	Reason []byte   // ≤ MaxReasonLen
 	Key    inventory.Key
 }
 
@@ -126,13 +130,13 @@ type Restrict struct {
 	Seats   []uint32 // strictly ascending, at most MaxBlockSeats
 	Places  []uint32 // area codes, ascending; there are seats or places
 	Unblock bool
-	// Label has the channel that gets the seats and places, if any, the reason, and the end. With Unblock it only says which places
-	// are meant: see [inventory.Lots.Release].
+	// Label holds the channel that gets the seats and places (if any), the reason, and the end time. With Unblock, it only selects
+	// the places to release: see [inventory.Lots.Release].
 	Label inventory.Label
 	Hash  [16]byte // of the channel's new key; zero: the channel exists, and keeps its key
 	Key   inventory.Key
 
-	Override bool // as in inventory.Terms
+	Override bool // take the seats even if a waiting room has promised them to admitted buyers
 }
 
 var (
@@ -172,6 +176,8 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	if !ok {
 		return
 	}
+
+	// Check the request against the current seats, after ending the holds that have expired.
 	e = s.endAllExpired(now, e)
 	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
 	version := e.Version()
@@ -180,6 +186,8 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	if out.Err != nil {
 		return
 	}
+
+	// Release, block or allot the seats and places.
 	e = s.own(c.Event)
 	if c.Unblock {
 		out.Count = e.Unblock(c.Seats) + e.ReleasePlaces(c.Places, c.Label)
@@ -197,16 +205,21 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
+// refuse returns the reason why the command cannot be applied, or nil. hash is the hash of the key that the channel would have.
 func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Result) error {
 	allots := !c.Unblock && c.Label.Channel != ""
+	isEmpty := len(c.Seats)+len(c.Places) == 0
+	endHasPassed := !c.Unblock && c.Label.Until != 0 && c.Label.Until <= now
 	switch {
-	case len(c.Seats)+len(c.Places) == 0 || len(c.Label.Reason) > inventory.MaxReasonLen || !c.Unblock && c.Label.Until != 0 && c.Label.Until <= now:
+	case isEmpty || len(c.Label.Reason) > inventory.MaxReasonLen || endHasPassed:
 		return inventory.ErrBadRequest
 	case allots && hash == [16]byte{}:
 		return inventory.ErrUnknownChannel
 	case allots && !e.CanAllot([]byte(c.Label.Channel), hash):
 		return inventory.ErrBadRequest
 	}
+
+	// Check that the seats and places can be changed.
 	if len(c.Seats) > 0 {
 		if err := e.RefuseBlock(now, c.Seats, &out.Outcome); err != nil {
 			return err
@@ -215,13 +228,16 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 	if err := e.RefusePlaces(c.Places, c.Unblock, &out.Outcome); err != nil {
 		return err
 	}
+
+	// What leaves general sale must not have been promised by a waiting room.
 	if c.Unblock || c.Override {
 		return nil
 	}
 	return e.RefusePromised(now, nil, e.GeneralAmong(c.Seats, "")+e.GeneralAmong(c.Places, ""), &out.Outcome)
 }
 
-// Preview sets out as applying the command would, and reports whether it would change anything, if only a reason. Read-only.
+// Preview sets out as applying the command would, and reports whether the command would change anything, even just a reason.
+// Read-only.
 func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes bool) {
 	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
 	version := e.Version()
@@ -231,12 +247,16 @@ func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes 
 	if out.Err != nil {
 		return false
 	}
+
+	// Count the seats that would leave general sale or return to it, and look for labels that would change.
 	for _, seat := range c.Seats {
 		if (e.Status(seat) == inventory.Blocked) == c.Unblock {
 			out.Count++
 		}
 		changes = changes || !c.Unblock && c.Label != inventory.Label{Channel: e.KeptFor(seat), Reason: e.Reason(seat), Until: e.Until(seat)}
 	}
+
+	// Count the places likewise. Unblocking releases no more than the free places of the channel's lots in the area.
 	for _, code := range c.Places {
 		area, places, _ := inventory.SplitCode(code)
 		if c.Unblock {

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file creates, cancels and lists bookings. A bundle is a reservation over several events, with one hold or booking record in
+// each; callers see only its first record. Sales that involve a payment provider go through Pay and Settle instead of Book.
+
 // Book sells a hold's seats to its holder.
 type Book struct {
 	Event    uint32
@@ -16,9 +19,8 @@ type Book struct {
 	Amount   int64   // minor units
 	Currency [3]byte // zero: no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
-	// Parts has the price of each hold of a bundle (a reservation over several events), in the bundle's order. The first hold
-	// always costs Amount, and other holds without an element are free. Surplus elements are ignored here, but not by Pay,
-	// the only command with which the engine sells.
+	// Parts lists the price of each hold of a bundle, in the bundle's order. The first hold always costs Amount, and a hold without
+	// an element is free. Book ignores surplus elements. Pay, the only command with which the engine sells, does not.
 	Parts []int64
 	Key   inventory.Key
 }
@@ -85,6 +87,8 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// The hold must be active, its token must match, and no payment for it may be in progress.
 	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() {
 		out.Err = inventory.ErrTokenRequired
 		return
@@ -98,6 +102,8 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 	if out.Err = s.checkNotPaying(e, c.Hold, out); out.Err != nil {
 		return
 	}
+
+	// Sell the hold and the rest of its bundle, and publish the booking in the feed.
 	e = s.own(c.Event)
 	n := s.sell(now, e, c.Hold, c.sale())
 	s.sellRest(now, e, c)
@@ -121,8 +127,7 @@ func (c *Book) valid() bool {
 	return len(c.Payment) <= inventory.MaxPaymentLen && c.Amount >= 0 && len(c.Parts) <= MaxAmounts
 }
 
-// apply frees the booking's seats. It is idempotent. It refunds the money only if a checkout sold the booking, as
-// CancelSeats does.
+// apply frees the booking's seats. It is idempotent. If the booking was paid through a checkout, the money is refunded too.
 func (c *Cancel) apply(s *State, now int64, out *Result) {
 	e, ok := s.startCommand(now, c.Event, &c.Key, out)
 	if !ok {
@@ -169,7 +174,7 @@ type BookingScan struct {
 	After  uint32                 // start after this number; ScanBookings sets it to the last number it scanned
 	Holder string                 // empty: any holder
 	State  inventory.BookingState // 0: any
-	Parts  bool                   // also bookings that only take part in a bundle
+	Parts  bool                   // also return the booking records of a bundle that callers do not otherwise see
 	Look   int                    // the largest number of bookings to scan; ScanBookings counts it down
 	Most   int                    // how many bookings to return, at most
 }
@@ -183,7 +188,8 @@ func (s *State) ScanBookings(c *BookingScan, buf []uint32) []uint32 {
 	}
 	for found := 0; c.After < e.Bookings() && c.Look > 0 && found < c.Most; c.Look-- {
 		c.After++
-		if c.State != 0 && e.Booking(c.After).State != c.State || c.Holder != "" && string(e.BookingHolder(c.After)) != c.Holder {
+		wrongState := c.State != 0 && e.Booking(c.After).State != c.State
+		if wrongState || c.Holder != "" && string(e.BookingHolder(c.After)) != c.Holder {
 			continue
 		}
 		if c.Parts && s.PaidFor(c.Event, c.After) == 0 || s.bookingIsShown(e, c.After) {
@@ -207,7 +213,7 @@ type Import struct {
 	Holder []byte   // 1…MaxHolderLen
 	Sale   inventory.Sale
 
-	Override bool // as in inventory.Terms
+	Override bool // take the seats even if a waiting room has promised them to admitted buyers
 }
 
 // Valid reports whether everything but the seats is within its limits.
@@ -216,8 +222,8 @@ func (c *Import) Valid() bool {
 		c.Sale.Amount >= 0 && len(c.Sale.Payment) <= inventory.MaxPaymentLen
 }
 
-// Import books seats that another system has sold, and returns the booking's number. Neither the event's rules nor its times
-// of sale count: the seats are sold. If they are not free here, the error is ErrSeatsUnavailable, and out.Conflicts has them.
+// Import books seats that another system has sold, and returns the booking's number. It ignores the event's rules and times of sale,
+// because the sale has already happened. If the seats are not free, the error is ErrSeatsUnavailable, and out.Conflicts lists them.
 func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32, error) {
 	e := s.at(event)
 	if e.Guarantees(now) {
@@ -227,6 +233,8 @@ func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32,
 	if err := e.RefuseSold(now, c.Seats, &t, &out.Outcome); err != nil {
 		return 0, err
 	}
+
+	// Every booking needs a hold, so grant a hold and sell it at once.
 	s.beginFeed()
 	e = s.own(event)
 	s.endExpiredOn(e, now, c.Seats)

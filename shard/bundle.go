@@ -6,10 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// A bundle ties the holds of one reservation over several events together. Its home group, the group of the
-// first event, decides about it. Callers extend, book and release the first hold in the home group, and the
-// same happens to all others. Every other group that takes part stores a bundle, too, which names the home.
-// Its holds neither expire nor end until the home group has decided.
+// A bundle ties together the holds of one reservation over several events. Each hold is a "part" of the bundle. The events may be in
+// different Raft groups; the group of the first event is the bundle's "home", and decides its fate. Callers extend, book and release
+// the first hold in the home group, and the other holds follow.
+//
+// Every other group with a part stores a bundle record too, which names the home. The holds there neither expire nor end until the
+// home group says so. This file defines the stored record and its indexes; bundle_decide.go has the protocol between the groups.
 
 // BundleState is the state of a bundle.
 type BundleState uint8
@@ -26,7 +28,7 @@ const (
 // Part is one hold of a bundle.
 type Part struct {
 	Group   uint16   // 0: this group
-	End     NightEnd // only in a split bundle
+	End     NightEnd // why the night has ended; only in a split bundle
 	Event   uint32   // in its group
 	Hold    uint32
 	Booking uint32 // set once booked, for parts of this group
@@ -41,8 +43,8 @@ type BundleInfo struct {
 	At      uint32   // the bundle's number in the home group
 	Parts   []Part   // in the home group: all parts, the home's own first; elsewhere: this group's parts
 	Pending []uint16 // groups that have not yet acknowledged the bundle's state
-	Since   int64    // of an open bundle, unix ms: in the home group when it may be aborted, elsewhere when it began
-	Split   Split
+	Since   int64    // unix ms, while the bundle is open. In the home group: when it may be aborted. Elsewhere: when it began
+	Split   Split    // set if the bundle is booked and its nights can be changed independently
 }
 
 // bundle is the stored record; BundleInfo explains its fields. Its slices are replaced, never changed in place.
@@ -59,7 +61,7 @@ type bundle struct {
 	pending []uint16 // groups that have not yet acknowledged the bundle's state
 }
 
-// bundles has the bundles of a group. Booked ones are kept forever, like bookings.
+// bundles stores the bundles of a group. Booked bundles are kept forever, like bookings.
 type bundles struct {
 	bundleTable
 	busy  map[uint32]struct{} // numbers of the bundles for which busy is true; derived
@@ -112,6 +114,7 @@ func (b *bundles) reindex(n uint32, r *bundle) {
 // busy reports whether the bundle is undecided, or some group has not yet been notified of its state.
 func (r *bundle) busy() bool { return r.state == BundleOpen || len(r.pending) > 0 }
 
+// Sum returns the contribution of bundle n to the state's digest. An unused record contributes 0.
 func (r *bundle) Sum(n uint32) uint64 {
 	if r.state == 0 {
 		return 0
@@ -135,7 +138,8 @@ func (r *bundle) Sum(n uint32) uint64 {
 	return h
 }
 
-// KeptUntil returns when the record may be forgotten, in unix ms; never: not yet.
+// KeptUntil returns when the record may be forgotten, in unix ms. It returns never until the bundle has ended and all groups know
+// it.
 func (r *bundle) KeptUntil() int64 {
 	if r.state != BundleEnded || len(r.pending) > 0 {
 		return never
@@ -145,7 +149,7 @@ func (r *bundle) KeptUntil() int64 {
 
 func (b *bundles) unindex(_ uint32, r *bundle) { delete(b.index, Txn{r.home, r.at}) }
 
-// Bundle returns bundle n; false if there is none or it was forgotten.
+// Bundle returns bundle n. It returns false if the bundle does not exist or was forgotten.
 func (s *State) Bundle(n uint32) (BundleInfo, bool) {
 	r := s.bundles.Get(n)
 	if r == nil {
@@ -167,8 +171,8 @@ func (s *State) BusyBundles(buf []BundleInfo) []BundleInfo {
 	return buf
 }
 
-// markUndecided marks conflicts with open bundles, whose seats may be free again in a moment. c is the claim
-// that the conflicts' Item refers to; nil: all conflicts are of out.Event.
+// markUndecided flags the conflicts in out whose seats are held by an open bundle, because these seats may be free again in a
+// moment. c is the claim whose items the conflicts refer to. If c is nil, all conflicts are in the event out.Event.
 func (s *State) markUndecided(c *Claim, out *Result) {
 	if s.bundles.Last == 0 {
 		return

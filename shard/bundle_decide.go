@@ -9,7 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A bundle (see bundle.go) over events of several groups is a two-phase commit. Its home group, that of the first event, coordinates:
+// A bundle is the holds of one reservation over several events; each hold is a "part". If the events are in several Raft groups, the
+// bundle is made by a two-phase commit. Its home group, the group of the first event, coordinates:
 //
 //  1. The home group logs Begin.
 //  2. Every group that takes part reserves its seats with a Claim that names the Txn.
@@ -50,9 +51,10 @@ type Decide struct {
 	Bundle uint32
 	Commit bool
 	Late   bool   // abort only if the bundle's Wait is over
-	TTL    int64  // of a commit: milliseconds, MinTTL…MaxLongTTL
-	Parts  []Part // of a commit: all parts, the home's first
-	// Life, of a commit, is the shortest maximum lifetime of holds among the events of other groups. It may be zero if none sets one.
+	TTL    int64  // with Commit: how long the holds last, in milliseconds, MinTTL…MaxLongTTL
+	Parts  []Part // with Commit: all parts, beginning with the home event's
+	// Life, with Commit, is the shortest maximum lifetime of holds among the events of other groups. It may be zero if no event sets
+	// one.
 	Life inventory.Life
 }
 
@@ -95,8 +97,8 @@ func partFields(f *fields.Fields, p *Part) {
 type Resolve struct {
 	Txn      Txn
 	State    BundleState // BundleHeld, BundleEnded, BundleBooked or BundleCancelled
-	Expired  bool        // of BundleEnded: the holds expired
-	Currency [3]byte     // of BundleBooked, like the fields below
+	Expired  bool        // with BundleEnded: the holds expired
+	Currency [3]byte     // with BundleBooked, like the fields below
 	Payment  []byte
 	Parts    []Part // the amount of each hold
 }
@@ -143,6 +145,8 @@ func (c *Begin) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// A retry finds the bundle that the first attempt has opened.
 	if n := s.bundles.keys[key.Hash]; n != 0 {
 		out.Number = n
 		out.Bundle = BundleOpen
@@ -169,11 +173,14 @@ func (c *Begin) valid() bool {
 	return c.Wait > 0 && c.Wait <= inventory.MaxTTL
 }
 
-// ReplayTxn writes the result of a transaction's claim that was already granted, or that arrives after the decision.
+// ReplayTxn reports whether a claim that belongs to a bundle needs no work, because it was already granted or comes too late. It
+// then writes the claim's result to out.
 func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 	if c.Txn == (Txn{}) {
 		return false
 	}
+
+	// Find the bundle. Outside the home group, it does not exist until its claim is granted.
 	n := c.Txn.Bundle
 	if c.Txn.Home != 0 {
 		n = s.bundles.index[c.Txn]
@@ -189,6 +196,8 @@ func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 		out.Err = ErrBundleEnded
 		return true
 	}
+
+	// If the bundle has holds in this group, the claim was granted before: return the same holds.
 	own := r.ownParts()
 	if len(own) == 0 {
 		return false
@@ -249,10 +258,10 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 	case r.state == BundleOpen && c.Commit:
 		out.Err = s.commit(now, c, *r, out)
 	case r.state == BundleOpen && (!c.Late || r.since <= now):
-		s.giveUp(now, c.Bundle, false)
+		s.giveUp(now, c.Bundle, false) // an abort; r.since is the end of the bundle's Wait
 	case c.Commit && r.state == BundleEnded:
 		out.Err = ErrBundleEnded
-	case c.Commit:
+	case c.Commit: // a retried commit
 		p := r.parts[0]
 		out.Number = p.Hold
 		out.Token = s.at(p.Event).Token(p.Hold)
@@ -279,6 +288,8 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	if err := e.RefuseKey(&r.key); err != nil {
 		return err
 	}
+
+	// Record the decision. The idempotency key moves from the bundle to the home event, which remembers the result below.
 	key := r.key
 	r.state = BundleHeld
 	r.key = inventory.Key{}
@@ -286,6 +297,8 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	r.parts = slices.Clone(c.Parts)
 	r.life = c.Life
 	s.putBundle(c.Bundle, r)
+
+	// The holds had no expiry while the bundle was open, and get one now.
 	until := now + c.TTL
 	if !inventory.IsLong(c.TTL) {
 		until = min(until, s.ExtendableUntil(home.Event, home.Hold, false))
@@ -297,7 +310,8 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	return nil
 }
 
-// samePartsHere reports whether the parts of this group (Group 0) are exactly those that were claimed here, and include parts[0].
+// samePartsHere validates the parts that a commit lists. The parts of this group (Group 0) must be exactly the holds that were
+// claimed here, and must include the first part. Any other part must be in a group that Begin has named.
 func (r *bundle) samePartsHere(parts []Part) bool {
 	own := r.ownParts()
 	for i, p := range parts {
@@ -319,7 +333,7 @@ func (r *bundle) samePartsHere(parts []Part) bool {
 	return len(parts) > 0 && len(own) == 0
 }
 
-// giveUp ends a bundle and its holds in this group.
+// giveUp ends a bundle and its holds in this group. The holds count as expired if expired is set, and otherwise as released.
 func (s *State) giveUp(now int64, n uint32, expired bool) {
 	r := *s.bundles.Get(n)
 	end := inventory.HoldReleased
@@ -368,7 +382,7 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 	out.Bundle = s.bundles.Get(n).state
 }
 
-// apply removes a group from those that must still be notified, unless the bundle is open or has another state by now.
+// apply removes a group from the list of groups to notify, unless the bundle is open or has another state by now.
 func (c *Ack) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
 	p := s.bundles.Get(c.Bundle)

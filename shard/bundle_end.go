@@ -6,9 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file extends, ends, books and cancels a bundle: the holds of one reservation over several events. Callers act on its first
-// hold. The other holds of this group (Part.Group 0) follow in the same command, and those of other groups when these are
-// notified. The home group is the one that has the first hold.
+// This file extends, ends, books and cancels a bundle: the holds of one reservation over several events, each of which is a "part".
+// Callers act on the first hold, whose Raft group is the bundle's home. The other holds in this group (Part.Group is 0) follow in
+// the same command. Holds in other groups follow when their group is notified; the bundle lists these groups as pending.
 
 // holdIsShown reports whether a caller may use hold n directly. Of a bundle's holds only the first one in the home
 // group may be used, and only once the bundle is complete.
@@ -24,17 +24,20 @@ func (s *State) holdIsShown(e *inventory.Event, n uint32) bool {
 	return r.isFirst(e.No(), n)
 }
 
+// isFirst reports whether a hold is the first part of a decided bundle whose home is this group.
 func (r *bundle) isFirst(event, hold uint32) bool {
 	return r.home == 0 && r.state != BundleOpen && len(r.parts) > 0 && r.parts[0].Event == event && r.parts[0].Hold == hold
 }
 
+// bookingIsShown reports whether callers may use booking record n directly. That excludes the later records of a bundle, and extra
+// payments: records that only hold the money paid for changing another booking.
 func (s *State) bookingIsShown(e *inventory.Event, n uint32) bool {
 	b := e.Booking(n)
 	if b.Bundle == 0 {
 		return s.PaidFor(e.No(), n) == 0
 	}
 	r := s.bundles.Get(b.Bundle)
-	return r != nil && (r.isFirst(e.No(), b.Hold) || r.split.Sold > 0 && r.parts[0].Event == e.No()) // a move gives it another hold
+	return r != nil && (r.isFirst(e.No(), b.Hold) || r.split.Sold > 0 && r.parts[0].Event == e.No()) // in a split bundle, whose nights change independently, a move can change the first hold
 }
 
 // moveExpiry sets the expiry of a hold, and of all other holds of its bundle in this group.

@@ -9,15 +9,20 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file cancels bookings, and records what must be refunded. It calls no payment provider: a refund is added to the booking's
+// checkout (the record of its payment), and the leader then sends it. The journal records the reason for each refund, and any money
+// that the organizer keeps. A bundle is a booking over several events, or nights, with one booking record in each.
+
 // CancelSeats cancels a booking, or some of its seats, and refunds some of the money.
 type CancelSeats struct {
 	Event   uint32
 	Booking uint32
-	Seats   []uint32 // as in Hold; none: all remaining seats, also of a bundle
+	Seats   []uint32 // ascending seats and area codes; empty cancels all remaining seats, and the whole bundle
 	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: all but Keep is refunded
 	Keep    int64    // how much of the price of these seats is not refunded, see State.Keep
 	Key     inventory.Key
-	// KeepByNight divides Keep among the parts of a bundle that is cancelled as a whole. Without it, they give the money in their order.
+	// KeepByNight divides Keep among the nights of a bundle that is cancelled as a whole. Without it, Keep is taken from the nights
+	// in their order.
 	KeepByNight []int64
 }
 
@@ -88,8 +93,8 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// cancelSeats cancels a booking, or reduces it to the seats in left if there are any. A booking with seats for resale
-// outlasts its last seat, because they are refunded only when they are sold.
+// cancelSeats cancels a booking, or reduces it to the seats in left if there are any. A booking that has offered seats for resale
+// stays booked even without seats, because the offered seats are refunded only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
 	undivided := c.Keep - s.keepByNight(now, c)
@@ -101,7 +106,7 @@ func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	s.trim(now, e, c, left)
 }
 
-// checkoutStateOf returns the state of the booking's checkout; 0 if it has none or it was forgotten.
+// checkoutStateOf returns the state of the booking's checkout, or 0 if there is no checkout or it was forgotten.
 func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 	e := s.at(c.Event)
 	if c.Booking == 0 || c.Booking > e.Bookings() {
@@ -113,7 +118,7 @@ func (s *State) checkoutStateOf(c *CancelSeats) CheckoutState {
 	return 0
 }
 
-// seatsKept returns the seats that the booking keeps; nil: all are cancelled.
+// seatsKept validates a cancellation, and returns the seats that the booking keeps. It returns nil if all seats are cancelled.
 func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) {
 	if c.Keep != 0 && (c.Keep < 0 || s.version < TicketsVersion) {
 		return nil, inventory.ErrBadRequest
@@ -157,7 +162,9 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	if paidFor := s.PaidFor(e.No(), n); paidFor != 0 && e.Booking(paidFor).State == inventory.BookingBooked {
 		why = RefundForMove // the change that it paid for was not made
 	}
-	if s.splitOf(&b) != nil { // these go first, so that each refunds the night that it was made for
+	if s.splitOf(&b) != nil {
+		// The nights of this bundle change independently. The extra payments for such changes are cancelled first, so that each refunds
+		// the night that it was made for.
 		for _, extra := range s.ExtraPayments(e.No(), n) {
 			s.cancelPayment(now, e, extra, why)
 		}
@@ -165,15 +172,19 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	s.cancelPayment(now, e, n, why)
 }
 
-// cancelPayment is cancelAndRefund for a record that is booked.
+// cancelPayment cancels booking record n, which must be booked, with its bundle. It refunds or voids the record's payment.
 func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why RefundReason) {
 	b := *e.Booking(n)
 	left := s.refundable(e, n)
-	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 { // the payment stands, and is not voided
+
+	// The payment cannot be voided if another system took the money, or if the organizer keeps some of it. Refund the rest.
+	if b.Money == inventory.MoneyElsewhere || s.journaled(e, n, JournalKept) > 0 {
 		s.refundRecord(now, e, n, left, why, everyNight)
 		s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
 		return
 	}
+
+	// Void the payment if it is not yet captured, and otherwise refund it.
 	money := inventory.MoneyReturning
 	number := b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided
@@ -187,6 +198,8 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		money = inventory.MoneyReturned
 		s.finishWithoutRefund(now, b.Checkout)
 	}
+
+	// Mark the records that share the payment, and free their seats.
 	for _, part := range s.bookedTogether(e, n) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
 			b.Money = money
@@ -208,7 +221,7 @@ func (s *State) refundable(e *inventory.Event, n uint32) int64 {
 	return max(left-s.journaled(e, n, JournalKept)-s.covered(e, n), 0)
 }
 
-// Refunding returns how much of the money of a booking record and its bundle its provider has yet to refund. Read-only.
+// Refunding returns how much the payment provider has yet to refund for a booking record and its bundle. Read-only.
 func (s *State) Refunding(b *inventory.Booking) int64 {
 	switch r := s.checkouts.Get(b.Checkout); {
 	case r == nil:
@@ -220,7 +233,8 @@ func (s *State) Refunding(b *inventory.Booking) int64 {
 	}
 }
 
-// record adds an entry to the journal, unless its amount is 0.
+// record adds an entry to the journal, unless its amount is 0 or the cluster version has no journal. An entry for every night is
+// divided into one entry per night.
 func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
 	entry.At = now
 	switch {
@@ -263,8 +277,8 @@ func (s *State) finishWithoutRefund(now int64, n uint32) {
 	}
 }
 
-// addRefund adds amount to the booking's refunds, after any current one. It returns the checkout that makes the
-// refund; false if the amount is 0, or if another system has taken the money, and now owes it.
+// addRefund queues a refund of amount on the booking's checkout, behind any refund in progress, and returns the checkout's number.
+// It returns false if the amount is 0, or if another system has taken the money and so has to refund it.
 func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
 	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
 	if elsewhere && why != RefundOfKept { // the other system may have taken less than the tickets are worth here
@@ -274,6 +288,8 @@ func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64,
 	if amount == 0 || elsewhere {
 		return 0, false
 	}
+
+	// Queue the refund. A captured checkout is soon forgotten, so it may have to be rebuilt first.
 	number = e.Booking(n).Checkout
 	r := s.checkouts.Get(number)
 	if r == nil {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file stores charts (seat maps) in a group's state. A chart's document can be too large for one log entry, so it arrives in
+// chunks, and is usable once it is complete and its checksum matches.
+
 // Chart is a seat map in the log, as an opaque document. The state machine needs only its number of seats.
 type Chart struct {
 	Sum   [32]byte // identity: SHA-256 of the canonical document
@@ -24,7 +27,7 @@ type Chart struct {
 // Complete reports whether all bytes have arrived and were verified.
 func (c *Chart) Complete() bool { return len(c.Data) == int(c.Size) }
 
-// Charts has the charts of a log, in the order of their first chunks.
+// Charts stores the charts of a log, in the order of their first chunks.
 type Charts struct {
 	list  []*Chart
 	bySum map[[32]byte]int
@@ -81,6 +84,8 @@ func (c *Charts) Put(p *ChartChunk) error {
 	if p.Seats > seating.MaxSeats || p.Size == 0 || p.Size > MaxChartBytes || uint64(p.Offset)+uint64(len(p.Data)) > uint64(p.Size) {
 		return inventory.ErrBadRequest
 	}
+
+	// Find the chart that the chunk belongs to.
 	old := c.Get(p.Sum)
 	if old != nil && old.Complete() {
 		return nil
@@ -89,6 +94,8 @@ func (c *Charts) Put(p *ChartChunk) error {
 		// A new chart, or the same chart packed by another version of Usher: start over.
 		old = &Chart{Sum: p.Sum, Blob: p.Blob, Seats: p.Seats, Size: p.Size}
 	}
+
+	// Ignore a duplicate, and refuse a chunk that does not continue the document.
 	have := uint32(len(old.Data))
 	if p.Offset+uint32(len(p.Data)) <= have && have > 0 {
 		return nil
@@ -96,6 +103,8 @@ func (c *Charts) Put(p *ChartChunk) error {
 	if p.Offset != have || p.Size != old.Size || p.Seats != old.Seats {
 		return ErrBadChunk
 	}
+
+	// Append the chunk, and verify the document if this was its last chunk.
 	next := *old
 	next.Data = append(old.Data, p.Data...) // a Frozen may be reading the bytes before these
 	if next.Complete() && sha256.Sum256(next.Data) != next.Blob {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file verifies that the records of a state agree with each other. Two terms recur. An archived event has been evicted to disk,
+// and must be parsed to be checked. A bundle is a reservation over several events; its "parts" are its holds, one in each event.
+
 // Check verifies every invariant of the whole state and returns the first violation. It reads everything, so it is for tests, for
 // `usher check`, and for the verification of a backup. It parses the archived events one after the other.
 func (s *State) Check() error {
@@ -19,17 +22,17 @@ func (s *State) Check() error {
 	return c.check()
 }
 
-// CheckLive is Check without the archived events, and without what other records say about them.
+// CheckLive verifies the invariants without reading the archive. It skips the archived events, and the records that refer to them.
 func (s *State) CheckLive() error { return (&checker{State: s}).check() }
 
 // checker is one run of Check or CheckLive.
 type checker struct {
 	*State
-	deferred  map[uint32][]func() error // by archived event: see about; nil in CheckLive
+	deferred  map[uint32][]func() error // the checks that wait for each archived event to be parsed; nil in CheckLive
 	positions positionSet               // of the bookings and notifications that were checked
 }
 
-// skips reports whether an event is left out.
+// skips reports whether this run leaves an event out, which CheckLive does for archived events.
 func (c *checker) skips(event uint32) bool { return c.deferred == nil && c.Archived(event) }
 
 // about runs a check that reads an event. If the event is archived, the check waits until checkEvents has parsed it. Records of
@@ -168,6 +171,7 @@ func (c *checker) checkBundles() error {
 	return nil
 }
 
+// checkBundle verifies that bundle n is in the right indexes, and that its list of parts is well-formed.
 func (s *State) checkBundle(n uint32, r *bundle) error {
 	if _, busy := s.bundles.busy[n]; busy != r.busy() {
 		return fmt.Errorf("it is wrongly listed or not listed as busy (listed: %v)", busy)
@@ -222,6 +226,7 @@ var holdStates = map[BundleState][]inventory.HoldState{
 	BundleBooked: {inventory.HoldBooked}, BundleCancelled: {inventory.HoldBooked},
 }
 
+// checkPart verifies that part k of bundle n agrees with its booking record and its hold.
 func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	part := r.parts[k]
 	if part.Event >= uint32(len(s.events)) {
@@ -231,7 +236,9 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	if sold := r.state == BundleBooked || r.state == BundleCancelled; sold != (part.Booking != 0) || part.Booking > e.Bookings() {
 		return fmt.Errorf("its booking is %d of %d, but the bundle is in state %d", part.Booking, e.Bookings(), r.state)
 	}
-	if r.split.Sold > 0 { // its records may have other holds by now
+
+	// Check the booking. The nights of a split bundle change independently, so their original holds no longer matter.
+	if r.split.Sold > 0 {
 		b := e.Booking(part.Booking)
 		if b.Bundle != n || (b.State == inventory.BookingBooked) != (r.state == BundleBooked) || part.End != 0 && len(e.BookingSeats(part.Booking)) > 0 {
 			return fmt.Errorf("its booking %d is in state %d, of bundle %d, with the end %d", part.Booking, b.State, b.Bundle, part.End)
@@ -243,6 +250,8 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 			return fmt.Errorf("its booking %d belongs to hold %d", n, b.Hold)
 		}
 	}
+
+	// Check that the hold names the bundle, and is in a matching state.
 	h, ok := e.Hold(part.Hold)
 	if !ok {
 		if r.state == BundleOpen || r.state == BundleHeld {
@@ -262,6 +271,8 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	if h.State() != inventory.HoldHeld {
 		return nil
 	}
+
+	// An active hold has no expiry while the bundle is open or another group decides it. Otherwise all holds expire together.
 	undecided := r.state == BundleOpen || r.home != 0
 	if undecided != (h.Expires() == never) {
 		return fmt.Errorf("the hold expires at %d, but the bundle is in state %d and decided by group %d", h.Expires(), r.state, r.home)
@@ -274,7 +285,8 @@ func (s *State) checkPart(n uint32, r *bundle, k int) error {
 	return nil
 }
 
-// checkLinks verifies that every bundle that a hold or booking of an event names also has it as a part.
+// checkLinks verifies that the bundles that an event's bookings name exist, and that the bundles that its holds name list these
+// holds.
 func (s *State) checkLinks(e *inventory.Event) error {
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		if b := e.Booking(n).Bundle; b != 0 && s.bundles.Get(b) == nil {
@@ -295,7 +307,7 @@ func (s *State) checkLink(e *inventory.Event, hold, bundle uint32, st inventory.
 	}
 	r := s.bundles.Get(bundle)
 	if r == nil && st != inventory.HoldHeld && bundle <= s.bundles.Last {
-		return nil
+		return nil // the hold has ended, and its bundle was forgotten
 	}
 	if r != nil {
 		for _, p := range r.parts {

@@ -9,7 +9,8 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file has the invariants of checkouts and of the money of bookings.
+// This file verifies the invariants of checkouts and of the money of bookings. A checkout is the record of one attempt to pay for a
+// hold; it goes on to track the capture and any refunds. It is "busy" while the payment provider must still be called.
 
 // moneyStates lists, for each state of a checkout, the money states that its bookings may have.
 var moneyStates = [CheckoutUncollected + 1][]inventory.MoneyState{
@@ -44,26 +45,38 @@ func (c *checker) checkPaying(e *inventory.Event) error {
 	return nil
 }
 
+// checkMoney verifies that booking n, whose record is b, agrees with its checkout.
 func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) error {
 	if b.Checkout > s.checkouts.Last || b.Money > inventory.MoneyElsewhere || b.Refunded < 0 || b.Refunded > b.Amount {
 		return fmt.Errorf("its money is in state %d, its checkout is %d of %d, and %d of %d was refunded", b.Money, b.Checkout, s.checkouts.Last, b.Refunded, b.Amount)
 	}
+
+	// Without a checkout, no capture or refund can be pending. The same goes for the later nights of a split bundle, whose records
+	// do not follow the payment.
 	r := s.checkouts.Get(b.Checkout)
-	if r == nil || s.splitOf(b) != nil && !s.bookingIsShown(e, n) { // a later night does not follow the payment
+	if r == nil || s.splitOf(b) != nil && !s.bookingIsShown(e, n) {
 		if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
 			return fmt.Errorf("its money is in state %d, but it has no checkout", b.Money)
 		}
 		return nil
 	}
+
+	// The checkout must be for this booking, or for another booking of the same bundle.
 	paidBooking := s.at(r.event).Booking(max(r.booking, 1))
-	if r.booking == 0 || (r.event != e.No() || r.booking != n) && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
+	isOtherBooking := r.event != e.No() || r.booking != n
+	if r.booking == 0 || isOtherBooking && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
 		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
 	}
+
+	// The states of the money and of the booking must fit the state of the checkout.
 	if !slices.Contains(moneyStates[r.state], b.Money) {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}
 	mayKeep := s.version >= TicketsVersion // a cancelled booking can have money that is not refunded
-	if isBooked := b.State == inventory.BookingBooked; isBooked != slices.Contains(bookedStates, r.state) && (isBooked || r.state != CheckoutRefunding && !mayKeep) {
+	isBooked := b.State == inventory.BookingBooked
+	checkoutAllowsBooked := slices.Contains(bookedStates, r.state)
+	mustBeBooked := checkoutAllowsBooked && r.state != CheckoutRefunding && !mayKeep
+	if isBooked && !checkoutAllowsBooked || !isBooked && mustBeBooked {
 		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
 	}
 	return nil
@@ -76,6 +89,8 @@ func (c *checker) checkCheckouts() error {
 	keyed := 0
 	newest := make(map[holdRef]uint32)
 	var failures failureIndex
+
+	// Check each checkout and its links to the other attempts for the same hold, and recompute the indexes along the way.
 	for n, r := range t.All() {
 		failures.count(r, 1)
 		err := c.about(r.event, func() error {
@@ -103,6 +118,8 @@ func (c *checker) checkCheckouts() error {
 			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, t.keys[r.pending.key.Hash])
 		}
 	}
+
+	// Compare the stored indexes with the recomputed ones.
 	if err := table.Check(&t.checkoutTable); err != nil {
 		return fmt.Errorf("checkouts: %w", err)
 	}
@@ -125,7 +142,7 @@ func (c *checker) checkCheckouts() error {
 	return nil
 }
 
-// problem describes what is wrong with a record; "" means that its values are in range.
+// problem describes what is wrong with a checkout of event e. It returns "" if all values are in range.
 func (r *checkout) problem(e *inventory.Event) string {
 	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
 	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
@@ -169,6 +186,7 @@ func (p *pendingPayment) problem(r *checkout) string {
 	return ""
 }
 
+// checkCheckout verifies that checkout n agrees with the hold that it pays, and with its booking.
 func (s *State) checkCheckout(n uint32, r *checkout) error {
 	if int(r.event) >= len(s.events) {
 		return ErrUnknownEvent

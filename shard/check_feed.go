@@ -7,9 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the invariants of the feed.
+// This file verifies the invariants of the feed, which lists a group's bookings and notifications in the order of their last change.
+// Each has a position of its own, its Seq. A subscriber, such as a webhook, stores the position up to which it has been served.
 
-// positionSet is a set of positions in the feed. It takes a few bits for each, since it may have those of all history.
+// positionSet is a set of feed positions, as a sparse bitmap of 64 positions per word. It must be compact, because it may hold the
+// positions of all history.
 type positionSet map[uint64]uint64
 
 func (x positionSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }
@@ -49,6 +51,9 @@ func (c *checker) checkFeed() error {
 	if err := c.checkOrder(); err != nil {
 		return err
 	}
+
+	// A dead letter, which is a change that a subscriber has rejected, must still be the newest change of its subject. CheckLive has
+	// not seen the archived bookings, so it accepts any position that may belong to them.
 	isNewest := func(seq uint64) bool { return c.positions.has(seq) || c.deferred == nil && seq <= c.archive.last }
 	for i, h := range f.subscribers {
 		if h.id == [16]byte{} || h.seq > f.seq || slices.ContainsFunc(f.subscribers[:i], func(o subscriber) bool { return o.id == h.id }) {
@@ -61,7 +66,7 @@ func (c *checker) checkFeed() error {
 	return nil
 }
 
-// checkOrder verifies that the order is ascending, and has every booking in memory.
+// checkOrder verifies that feed.order is ascending, and lists every booking that is in memory.
 func (s *State) checkOrder() error {
 	missing := 0
 	for _, e := range s.events {

@@ -10,6 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// A checkout is the record of one attempt to pay for a hold. It follows the payment from its authorization through its capture to
+// any refunds. This file defines the record, its indexes and the methods that read it; pay.go creates checkouts, and settle.go
+// advances them. A finished checkout is eventually forgotten. Fields marked "derived" are not in snapshots, and are rebuilt on
+// restore.
+
 // CheckoutState is the state of a checkout. docs/internals/architecture.md has a diagram of the transitions.
 type CheckoutState uint8
 
@@ -38,7 +43,7 @@ type CheckoutInfo struct {
 	Try       uint32 // which attempt to pay the hold this is: 0 is the first, later ones have higher numbers
 	Amount    int64
 	Currency  [3]byte
-	Parts     []int64 // as in Pay, until the seats are sold or can no longer be sold
+	Parts     []int64 // the amount for each event's hold, until the seats are sold or can no longer be sold
 	Method    string
 	Options   []byte         // while the state is CheckoutPaying or CheckoutLapsed
 	Payment   string         // the provider's id without the provider's name; empty while unknown
@@ -67,8 +72,8 @@ func (st CheckoutState) busy() bool {
 	return false
 }
 
-// pendingPayment has the fields that a checkout needs only until its payment has a result. A declined checkout keeps
-// its parts, because it may still be paid late. The record is replaced, never changed in place.
+// pendingPayment holds the fields that a checkout needs only until its payment has a result. A declined checkout keeps its parts,
+// because it may still be paid late. The record is replaced, never changed in place.
 type pendingPayment struct {
 	ends    int64 // when the hold would have expired without the payment
 	parts   []int64
@@ -98,8 +103,10 @@ type checkout struct {
 	method    string
 	payment   string
 	reason    string
-	seller    string          // as in Pay; the box office stores it with the booking
-	pending   *pendingPayment // set while the seats may still be sold; some providers find a payment only by its options. A kept decline has only its key
+	seller    string // through whom the seats are sold; the box office stores it with the booking
+	// pending is set while the seats may still be sold; some providers find a payment only by its options. After a decline that left
+	// the hold in place, pending holds only the idempotency key.
+	pending *pendingPayment
 }
 
 // refundable returns how much of the amount can still be refunded.
@@ -125,6 +132,7 @@ func (r *checkout) unwind(reason string) {
 	r.next = 0
 }
 
+// Sum returns the contribution of checkout n to the state's digest. An unused record contributes 0.
 func (r *checkout) Sum(n uint32) uint64 {
 	if r.state == 0 {
 		return 0
@@ -178,10 +186,10 @@ func (r *checkout) info(n uint32) CheckoutInfo {
 // holdRef identifies a hold of the group.
 type holdRef struct{ event, hold uint32 }
 
-// adjacentTries has the numbers of the previous and the next stored checkout of the same hold; 0: none.
+// adjacentTries holds the numbers of the previous and the next stored checkout of the same hold, or 0 where there is none.
 type adjacentTries struct{ older, newer uint32 }
 
-// checkouts has a group's checkouts. Once one is forgotten, its booking has everything that is still needed.
+// checkouts stores a group's checkouts. Once a checkout is forgotten, its booking holds everything that is still needed.
 type checkouts struct {
 	checkoutTable
 	busy     int                      // how many checkouts are busy; derived
@@ -205,9 +213,9 @@ func (s *State) newCheckout(r checkout) uint32 {
 	return n
 }
 
-// nextTry returns the Try of checkout n: 0 for a hold's first, else the previous + 1, or n if that may be
-// forgotten. The Try is part of the provider's key for a charge, and no two charges of a hold may have the
-// same key.
+// nextTry returns the attempt number of checkout n: 0 for a hold's first attempt, and otherwise the previous number plus 1. If the
+// previous checkout may have been forgotten, it returns n. The number goes into the provider's idempotency key for the charge, so no
+// two attempts for a hold may share it.
 func (s *State) nextTry(r *checkout, n uint32) uint32 {
 	if h, ok := s.at(r.event).Hold(r.hold); !ok || h.HeldAt()+inventory.Retention <= r.began {
 		return n // the newest may be forgotten while an older one is still stored
@@ -235,6 +243,8 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	if r.refused && (r.state != was.state || r.returned != was.returned) {
 		r.refused = false // the refund that was refused has ended
 	}
+
+	// Take the old record out of the indexes, and put the new record in.
 	if was.usesKey() {
 		delete(s.checkouts.keys, was.pending.key.Hash)
 	}
@@ -243,6 +253,8 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	}
 	s.checkouts.failures.count(was, -1)
 	s.checkouts.indexState(n, table.Put(&s.checkouts.checkoutTable, n, r, s.gen))
+
+	// Tell the leader's jobs and the box office about the change.
 	s.changes.add(n)
 	if s.extra.followed[n] {
 		s.extra.changed = append(s.extra.changed, n)
@@ -255,6 +267,7 @@ func (t *checkouts) reindex(n uint32, r *checkout) {
 	t.indexHold(n, r)
 }
 
+// indexState adds a checkout to the indexes that depend on its state.
 func (t *checkouts) indexState(n uint32, r *checkout) {
 	if t.index == nil {
 		t.index = make(map[holdRef]uint32)
@@ -317,7 +330,7 @@ func (t *checkouts) unindex(n uint32, r *checkout) {
 	t.failures.count(r, -1)
 	t.link(b.older, b.newer)
 	switch {
-	case b.newer != 0:
+	case b.newer != 0: // the hold's newest checkout stays the same
 	case b.older != 0:
 		t.index[k] = b.older
 	default:
@@ -325,7 +338,7 @@ func (t *checkouts) unindex(n uint32, r *checkout) {
 	}
 }
 
-// EventOfCheckout returns the event of checkout n, more cheaply than Checkout; false if there is no such checkout.
+// EventOfCheckout returns the event of checkout n, more cheaply than Checkout. It returns false if there is no such checkout.
 func (s *State) EventOfCheckout(n uint32) (uint32, bool) {
 	if r := s.checkouts.Get(n); r != nil {
 		return r.event, true
@@ -333,7 +346,7 @@ func (s *State) EventOfCheckout(n uint32) (uint32, bool) {
 	return 0, false
 }
 
-// Checkout returns checkout n; false if there is none or it was forgotten.
+// Checkout returns checkout n. It returns false if the checkout does not exist or was forgotten.
 func (s *State) Checkout(n uint32) (CheckoutInfo, bool) {
 	r := s.checkouts.Get(n)
 	if r == nil {
@@ -367,7 +380,7 @@ func (s *State) OpenCheckouts(after uint32) iter.Seq[CheckoutInfo] {
 		for n := after; n < t.Last; n++ {
 			p := t.Pages.At(n / table.RecordsInPage)
 			if p == nil || p.Due != never {
-				n |= table.RecordsInPage - 1 // no checkout on this page is busy
+				n |= table.RecordsInPage - 1 // no checkout on this page is busy, so skip to the page's end
 			} else if r := &p.Recs[n%table.RecordsInPage]; r.state.busy() && !yield(s.describe(n+1, r)) {
 				return
 			}
@@ -405,7 +418,7 @@ type eventMinute struct {
 	minute int64 // counted from 1970
 }
 
-// failureIndex counts the stored checkouts that have failed, by when they ended. It has no entries that are zero.
+// failureIndex counts the stored checkouts that have failed, by event and by the minute in which they ended. It has no zero entries.
 type failureIndex map[eventMinute]Failures
 
 // count adds a checkout to the index with by = 1, or takes it out with -1, if it has failed.

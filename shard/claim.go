@@ -9,26 +9,29 @@ import (
 )
 
 // Claim is the general command that asks for seats. [Hold] is its fast path, for exactly the named seats of one event; both result
-// in holds. Only a Claim can search for seats, use a channel's key, require versions, or cover several events of this group. It
-// grants all items, as a bundle (see bundle.go) if there are several, or with Any the first that can be granted.
+// in holds. Only a Claim can search for seats, use a channel's key, require versions, or cover several events of this group.
+//
+// A claim has one item for each event. It grants all items or none, and ties several holds together as a bundle. With Any, the items
+// are alternatives instead, and the first that can be granted wins.
 type Claim struct {
 	Items    []inventory.Item // 1…MaxItems, one per event; the first is the home event, which stores the idempotency key
 	Any      bool             // grant only the first item that can be granted
 	Same     bool             // the same seats on all events, chosen by the first item's Best
-	Lease    bool             // as in Hold
-	Admitted bool             // as in Hold
-	Buyer    bool             // as in Hold
+	Lease    bool             // Book, Pay and Release must show the fencing token
+	Admitted bool             // the holder has an admission from the waiting room
+	Buyer    bool             // the caller is a buyer, who may hold only a limited number of seats at a time
 	ByLine   bool             // as in inventory.Terms
 	Override bool             // as in inventory.Terms
-	Mark     network.Mark     // as in Hold
+	Mark     network.Mark     // with Buyer: identifies a guest's network, which may hold only a share of the seats
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
 	Holder   []byte           // 1…MaxHolderLen
 	Txn      Txn              // set if the claim is this group's part of a reservation over several groups
 	Key      inventory.Key
-	// Adjacent, with Same, has the events just before and just after a span. The search prefers seats that are taken in these
-	// events. It needs SpansVersion.
+	// Adjacent, with Same, lists the events just before and just after a span of consecutive events, such as a hotel stay. The
+	// search prefers seats that are taken in the adjacent events. It needs SpansVersion.
 	Adjacent []uint32
-	// Skip has a bit for each item that a claim with Any leaves out, but not for all. It is not in the log: each replica derives it.
+	// Skip is a bit mask of the items that a claim with Any leaves out; at least one item must remain. It is not in the log: each
+	// replica derives it.
 	Skip uint64
 }
 
@@ -109,6 +112,7 @@ const (
 	cachedSearchWork = 16
 )
 
+// Work estimates the cost of applying the claim, in units of one Hold command.
 func (c *Claim) Work() int {
 	n := 0
 	for i := range c.Items {
@@ -132,7 +136,7 @@ func (c *Claim) Work() int {
 	return n
 }
 
-// pick has the seats that were chosen for an item.
+// pick holds the seats that were chosen for an item.
 type pick struct {
 	item  int
 	seats []uint32
@@ -145,12 +149,16 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	if out.Err = s.checkClaim(c); out.Err != nil {
 		return
 	}
+
+	// A retry gets the result of the first attempt.
 	home := s.at(c.Items[0].Event)
 	out.Event = home.No()
 	out.Version = home.Version()
 	if s.replayClaim(now, c, out) || s.ReplayTxn(c, out) {
 		return
 	}
+
+	// End the expired holds first wherever they could affect the decision.
 	for i := range c.Items {
 		if e := s.at(c.Items[i].Event); c.Buyer || e.MustSweepFirstFor(&c.Items[i]) {
 			s.endAllExpired(now, e)
@@ -158,6 +166,8 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	}
 	home = s.at(home.No())
 	out.Version = home.Version()
+
+	// Choose the seats of all items before granting any, so that a refusal leaves nothing to undo.
 	s.picks = s.picks[:0]
 	s.chooseSeats(now, c, out)
 	if out.Err != nil {
@@ -171,8 +181,9 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	s.own(home.No()).Remember(now, &c.Key, &out.Outcome)
 }
 
-// RefuseClaim is RefuseHold for a Claim. It never searches for seats: a claim for the best ones is refused only if too few are
-// available, or if the same search has failed on this replica and no seat has become free since.
+// RefuseClaim reports whether applying c would reject it or replay its first result; out is then that result. The leader uses it to
+// keep lost claims out of the log. It never searches for seats: a claim for the best seats is refused only if too few are available,
+// or if the same search has failed on this replica and no seat has become free since.
 func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	out.Reset(now)
 	if out.Err = s.checkClaim(c); out.Err != nil {
@@ -184,6 +195,8 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	if s.replayClaim(now, c, out) {
 		return true
 	}
+
+	// Leave to the log the claims that cannot be judged item by item, or without a write.
 	if c.Txn != (Txn{}) || c.Same || len(c.Items) > 1 && c.Any {
 		return false
 	}
@@ -196,6 +209,8 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 			return false
 		}
 	}
+
+	// Check the items in the order in which apply would, so that the refusal is the same.
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
 		it := &c.Items[i]
@@ -241,6 +256,7 @@ func (c *Claim) terms(it *inventory.Item) inventory.Terms {
 
 // checkClaim returns an error if the claim is malformed.
 func (s *State) checkClaim(c *Claim) error {
+	// Check that the options fit together.
 	if len(c.Items) == 0 || len(c.Items) > MaxItems || c.Any && c.Same || c.Same && c.Items[0].Best == nil {
 		return inventory.ErrBadRequest
 	}
@@ -250,6 +266,8 @@ func (s *State) checkClaim(c *Claim) error {
 	if c.Txn != (Txn{}) && (c.Any || !c.Key.IsZero() || c.Txn.Bundle == 0 || c.Txn.Home > MaxGroups) {
 		return inventory.ErrBadRequest
 	}
+
+	// Check the items: each names another event, and together they do not ask for too many seats.
 	total := uint32(0)
 	for i := range c.Items {
 		it := &c.Items[i]
@@ -276,6 +294,7 @@ func (s *State) checkClaim(c *Claim) error {
 // grantAll creates a hold for each pick. A bundle ties them together if there are several, or if another
 // command decides whether they stay (Txn).
 func (s *State) grantAll(now int64, c *Claim, out *Result) {
+	// All holds get the same TTL, within the shortest maximum lifetime among their events.
 	t := c.terms(&c.Items[0])
 	for i := range s.picks {
 		t.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLife().Cut(t.TTL)
@@ -287,6 +306,8 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	} else if len(s.picks) > 1 {
 		bundleNo = s.newBundle(bundle{state: BundleHeld})
 	}
+
+	// Grant the holds. The result's own fields describe the first hold.
 	out.Granted = s.grants.take(len(s.picks))
 	for i := range s.picks {
 		k := &s.picks[i]
@@ -324,8 +345,9 @@ func (s *State) HoldParts(event, hold uint32) []Part {
 	return []Part{{Event: event, Hold: hold}}
 }
 
-// ReplaceParts ends a hold that is held, with its bundle, which must be all in this group. First it calls replace n times, to put a hold
-// of a new bundle (0 if n is 1) in place of one of the old ones. The others are released.
+// ReplaceParts replaces an active hold, and its bundle if it has one, by n new holds. The old bundle must be entirely in this group.
+// replace is called for each new hold, and puts it in place of an old hold; it gets the number of the new bundle, which is 0 if n is
+// 1. The remaining old holds are released.
 func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(i int, bundle uint32) Part) {
 	_, old, _ := s.at(event).HoldState(hold)
 	next := uint32(0)
@@ -365,6 +387,9 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 			return
 		}
 	}
+
+	// Choose seats item by item. Without Any, the first failure refuses the claim. With Any, the first success ends the search, and
+	// the first failure is reported if all items fail.
 	var firstErr error
 	var firstCount, firstNumber uint32 // the details of firstErr
 	for i := range c.Items {
@@ -408,6 +433,7 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 	}
 }
 
+// markItem records that the conflicts belong to item i of the claim.
 func markItem(list []inventory.Conflict, i int) {
 	for k := range list {
 		list[k].Item = uint16(i)
@@ -420,6 +446,8 @@ func markItem(list []inventory.Conflict, i int) {
 func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error) {
 	first := s.at(c.Items[0].Event)
 	policy := seating.OrphansAllow
+
+	// Check each item, and intersect the free seats of the events.
 	for i := range c.Items {
 		it := &c.Items[i]
 		e := s.at(it.Event)

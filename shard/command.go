@@ -45,8 +45,8 @@ type Result struct {
 	inventory.Outcome
 	More   bool        // Expire: the limit was reached, and there may be more to do
 	Bundle BundleState // Decide, Resolve, Begin, Ack: the bundle's state after the command
-	// Checkout is the checkout's state after the command: Pay (Number is the checkout's number), and
-	// Settle, EndPayment and CancelSeats (Number is the booking's number).
+	// Checkout is the checkout's state after Pay, Settle, EndPayment or CancelSeats. Number is the checkout's number after Pay, and
+	// the booking's number after the others.
 	Checkout CheckoutState
 }
 
@@ -65,13 +65,14 @@ func (r *Result) PricedAtSettings() uint32 { return r.Count + 1 }
 // HolderSeats returns how many seats the holder already has, if the error is inventory.ErrLimitExceeded.
 func (r *Result) HolderSeats() int { return int(r.Count) }
 
-// HoldLife returns the hold's maximum lifetime in seconds, with inventory.ErrNotExtendable; 0: it is a waiting list's offer.
+// HoldLife returns the hold's maximum lifetime in seconds, if the error is inventory.ErrNotExtendable. It is 0 for an offer from a
+// waiting list.
 func (r *Result) HoldLife() int { return int(r.Count) }
 
 // Declined reports whether the idempotency key of a Pay or Book belongs to a payment that was declined.
 func (r *Result) Declined() bool { return r.Count == 1 }
 
-// PendingMove returns the number of the move that waits for its payment after a boxoffice.MoveBooking; 0: the move is complete.
+// PendingMove returns the number of the move that waits for its payment after a boxoffice.MoveBooking, or 0 if the move is complete.
 func (r *Result) PendingMove() uint32 { return r.Count }
 
 // Reset makes r the empty result of a command at the time now. It keeps the memory of Conflicts.

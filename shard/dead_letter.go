@@ -12,7 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// AsideStep says what to do with a dead letter ("aside" in names): a change in the feed that a subscriber has rejected.
+// A subscriber, such as a webhook, receives the changes of bookings from the feed, in order. If it keeps rejecting a change, the
+// change becomes a dead letter ("aside" in names), so that later changes can be delivered. An operator can then retry or drop it.
+
+// AsideStep says what SetAside does with a dead letter.
 type AsideStep uint8
 
 // The steps. Numbers are in logs: they never change.
@@ -88,6 +91,7 @@ func (c *SetAside) valid() bool {
 	return false
 }
 
+// addDeadLetter applies AsideSet. at is the subscriber's index, or -1 for a new subscriber.
 func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 	var list []aside
 	deliveredUpTo := uint64(0)
@@ -102,10 +106,14 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// Move the subscriber past the change.
 	at, out.Err = s.subscribe(c.Subscriber, c.Seq)
 	if out.Err != nil {
 		return
 	}
+
+	// Update or append the dead letter. The lists are copied, because a snapshot may be reading them.
 	next := aside{seq: c.Seq, at: now, status: c.Status}
 	switch {
 	case again:
@@ -126,7 +134,8 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 func (s *State) amendDeadLetters(at int, c *SetAside) (n uint32) {
 	var list []aside
 	for _, a := range s.feed.subscribers[at].aside {
-		if meant := c.Seq == 0 || c.Seq == a.seq; meant && (c.Step == AsideDrop || !a.retry) {
+		selected := c.Seq == 0 || c.Seq == a.seq
+		if selected && (c.Step == AsideDrop || !a.retry) {
 			n++
 			a.retry = true
 			if c.Step == AsideDrop {

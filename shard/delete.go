@@ -7,7 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records.
+// This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records. A
+// deleted event leaves a tombstone: an empty event under the same number, by which retries of its creation and of its deletion are
+// recognized. The event's "placement" is a value from the deleting command that tells it from other events with the same ID.
 
 var (
 	// ErrEventInUse means that an event cannot be deleted. The error that wraps it says why.
@@ -41,7 +43,7 @@ func (s *State) Deleted(no uint32) bool {
 	return int(no) < len(s.events) && s.events[no].Deleted()
 }
 
-// Live is Event for commands: it returns nil for a deleted event too.
+// Live returns event no for reading, or nil if the event does not exist or was deleted.
 func (s *State) Live(no uint32) *inventory.Event {
 	if e := s.Event(no); e != nil && !e.Deleted() {
 		return e
@@ -73,6 +75,8 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 	if e.LastHold() == 0 {
 		return nil
 	}
+
+	// Records of money must not lose their event: manually ended payments, disputes, and checkouts that are still kept.
 	for _, r := range s.endings.All() {
 		if r.event == event {
 			return ErrHasEndings
@@ -88,6 +92,8 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 			return ErrHasPayments
 		}
 	}
+
+	// Other events depend on this event through its active multi-event holds.
 	for _, h := range e.Holds() {
 		if h.State() == inventory.HoldHeld && h.Bundle() != 0 {
 			return ErrHasBundles
@@ -96,8 +102,8 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 	return nil
 }
 
-// DeleteEvent replaces an event by a tombstone, which RefuseDeletion has allowed. Its id is free afterwards. The tombstone
-// has placement as its epoch, and meta.
+// DeleteEvent replaces an event by a tombstone, and frees its ID. The caller has checked RefuseDeletion. The tombstone stores
+// placement as its epoch, and meta as its metadata.
 func (s *State) DeleteEvent(now int64, event uint32, placement [16]byte, meta []byte) {
 	t := s.own(event).Tombstone(now, placement, meta)
 	s.events[event] = t

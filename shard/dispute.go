@@ -9,10 +9,11 @@ import (
 
 // RecordDispute records a chargeback, or its outcome.
 //
-// Cancellations, moves and resales know nothing of disputes: they add their refunds to the payment's checkout. The checkout's
-// driver, the leader's job that calls the provider, sends no refund while CheckoutInfo.Disputes withholds it. If the dispute is
-// won, the refund is sent. If it is lost, the driver makes sure that the refund was not sent before, and reports ReportCovered:
-// the chargeback then covers, that is replaces, the refund up to its amount.
+// A chargeback returns money to the buyer without a refund, so the same money must not be refunded too. Cancellations, moves and
+// resales know nothing of disputes: they add their refunds to the payment's checkout. The checkout's driver, which is the leader's
+// job that calls the provider, sends no refund while CheckoutInfo.Disputes withholds it. If the organizer wins the dispute, the
+// refund is sent. If the organizer loses, the driver makes sure that the refund was not sent before, and reports ReportCovered. The
+// chargeback then "covers" the refund: it replaces the refund, up to the disputed amount.
 type RecordDispute struct {
 	dispute.Report
 	Cancel bool // if the report adds or changes a dispute, cancel the booking too
@@ -42,6 +43,8 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 		if n != 0 && !r.ChangedBy(&c.Report) {
 			return
 		}
+
+		// Create or update the dispute. If it now covers less than before, the difference must be refunded after all.
 		s.beginFeed()
 		if n == 0 {
 			r.OpenedAt = now
@@ -60,6 +63,8 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 		if at := s.checkoutOfPayment(c.Payment); s.checkouts.Get(at) != nil {
 			s.changes.add(at) // for its driver
 		}
+
+		// Publish the change in the feed, if the payment has a booking.
 		if c.Booking == 0 {
 			return
 		}
@@ -77,6 +82,8 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 	case !s.hasPayment(c.Payment), c.Booking != 0 && !s.bookingIsShown(e, s.shownBooking(c.Payment)):
 		return inventory.ErrUnknownBooking
 	}
+
+	// A report that names no booking must wait if the payment has a booking by now, or may still get one.
 	if r := s.checkouts.Get(s.checkoutOfPayment(c.Payment)); c.Booking == 0 && r != nil &&
 		(r.booking != 0 || r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined) {
 		return ErrPaymentOpen
@@ -95,7 +102,7 @@ func (s *State) hasPayment(p dispute.Payment) bool {
 	return p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
 }
 
-// shownBooking returns the booking that a payment is for; 0: it has none.
+// shownBooking returns the booking that a payment is for, or 0 if there is none. For an extra payment, that is the changed booking.
 func (s *State) shownBooking(p dispute.Payment) uint32 {
 	if paidFor := s.PaidFor(p.Event, p.Booking); paidFor != 0 {
 		return paidFor
@@ -142,7 +149,7 @@ func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	return max(amount-s.Refunding(e.Booking(n)), 0)
 }
 
-// coverRefund lets lost disputes replace the current refund, as far as they reach. It ignores reports about an earlier state.
+// coverRefund lets lost disputes replace the current refund, up to their amount. It ignores reports about an earlier state.
 func (s *State) coverRefund(t *step) {
 	key := t.r.disputeKey()
 	r := &t.r
@@ -154,6 +161,8 @@ func (s *State) coverRefund(t *step) {
 		s.changes.add(t.n)
 		return
 	}
+
+	// Reduce the current refund. If nothing is left of it, begin the next refund or finish the checkout.
 	covered := s.disputes.Cover(key, r.refunding, s.gen)
 	s.record(t.now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalCovered, Amount: covered, From: r.returned})
 	r.refunding -= covered
@@ -180,6 +189,8 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 	if amount == 0 || r == nil && p.Booking == 0 || r != nil && r.state == CheckoutUnwinding {
 		return
 	}
+
+	// A payment without a booking is unwanted as a whole, so its checkout unwinds again.
 	if p.Booking == 0 {
 		next := *r
 		next.unwind(r.reason)
@@ -187,6 +198,8 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		s.putCheckout(n, next)
 		return
 	}
+
+	// Otherwise queue a refund on the booking's checkout, which may have to be rebuilt first.
 	if r == nil {
 		n = s.reviveCheckout(now, e, p.Booking, amount)
 		r = s.checkouts.Get(n)
@@ -203,6 +216,8 @@ func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amoun
 		next.refunding = amount
 	}
 	s.putCheckout(n, next)
+
+	// Point the booking's records at the checkout.
 	for _, part := range s.bookedTogether(e, p.Booking) {
 		s.own(part.Event).Amend(part.Booking, func(b *inventory.Booking) {
 			b.Checkout = n

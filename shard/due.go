@@ -2,20 +2,21 @@ package shard
 
 import "math"
 
-// This file tells a group's leader when it next has work, without reading the events on which nothing happens.
+// This file tells a group's leader when it next has timed work, such as an expiring hold, without reading every event.
 //
-// The state counts its [Writes], and the leader keeps a [DueCache]. Commands read neither, so no replicated state depends on them.
+// The state counts the [Writes] to each block of events, and the leader keeps a [DueCache], which reads a block again only if its
+// count has changed or its time has come. Commands read neither, so no replicated state depends on them.
 
 // blockSize is how many events with consecutive numbers are counted and cached together.
 const blockSize = 16
 
-// DueTimes has a time for each part of a group, in unix ms, before which nothing is due in it.
+// DueTimes holds the times, in unix ms, before which nothing is due in a group's seats, its waiting rooms and its box office.
 type DueTimes struct{ Seats, Rooms, Office int64 }
 
 // NeverDue means that nothing is scheduled.
 var NeverDue = DueTimes{math.MaxInt64, math.MaxInt64, math.MaxInt64}
 
-// Min returns the earlier time of each part.
+// Min returns the earlier time for each field.
 func (t DueTimes) Min(u DueTimes) DueTimes {
 	return DueTimes{min(t.Seats, u.Seats), min(t.Rooms, u.Rooms), min(t.Office, u.Office)}
 }
@@ -37,19 +38,21 @@ type DueCache struct {
 	blocks []block
 }
 
+// block caches the earliest due times of blockSize events.
 type block struct {
 	DueTimes
-	writes uint64
-	readAt int64 // unix ms
+	writes uint64 // the block's count of writes when the times were read
+	readAt int64  // unix ms
 }
 
-// isValid is false once a time is imminent, and after the clock has gone back: whether a room admits depends on the time too.
+// isValid reports whether the cached times can still be used. They cannot after a write, once a time is imminent, or after the clock
+// has gone back, because whether a waiting room admits buyers also depends on the time.
 func (b *block) isValid(writes uint64, now int64) bool {
 	return b.writes == writes && b.readAt <= now && now+1 < min(b.Seats, b.Rooms, b.Office)
 }
 
-// Earliest returns the minimum of read for the events 0…events-1. A time after now+1 that read returns must hold until the event's
-// next write.
+// Earliest returns the earliest due times of the events 0…events-1. read returns the due times of one event. A time later than now+1
+// is cached, so it must stay true until the event's next write.
 func (c *DueCache) Earliest(w *Writes, events int, now int64, read func(event uint32) DueTimes) DueTimes {
 	if c.of != w {
 		*c = DueCache{of: w}

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file lets an operator end a checkout (the record of a payment) whose refund or void the payment provider does not complete.
+// Each such intervention leaves an "ending": an audit record of who ended which payment, and why.
+
 // EndPayment records an operator's statement that the money of a checkout was handled without its provider:
 // it was returned in another way, or written off. Usher then stops asking the provider. No seat changes.
 type EndPayment struct {
@@ -52,8 +55,8 @@ type EndingInfo struct {
 	Reason   string
 }
 
-// endedAs returns the provider's report that an operator's EndPayment replaces in this state; 0: there is
-// nothing to end. It is also 0 while wantsMoney is true.
+// endedAs returns the provider's report that an operator's EndPayment stands in for in the checkout's state. It returns 0 if there
+// is nothing to end, which includes the states in which wantsMoney is true.
 func (r *checkout) endedAs() Report {
 	switch {
 	case r.state == CheckoutLapsed, r.state == CheckoutUnwinding && !r.taken:
@@ -95,9 +98,12 @@ func (c *EndPayment) valid() bool {
 }
 
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
+	// Advance the checkout as if the provider had sent the report.
 	report := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}
 	was := s.describe(c.Checkout, &r)
 	effects[r.state][report.Word](s, &step{now: now, n: c.Checkout, r: r, settle: &report})
+
+	// Record in the booking's journal that the refund was paid out by hand, except for what the journal already shows as paid out.
 	if r.booking != 0 && report.Word == ReportRefunded {
 		from := r.returned
 		for e := range s.office.Journal(r.event, r.booking) {
@@ -107,12 +113,15 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 		}
 		s.record(now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalPayout, Amount: r.returned + was.Owes() - from, From: from, By: string(c.By)})
 	}
+
+	// Store the audit record.
 	table.Put(&s.endings, table.Add(&s.endings, s.gen), ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,
 		amount: was.Owes(), currency: r.currency, method: r.method, payment: r.payment, by: string(c.By), reason: string(c.Reason),
 	}, s.gen)
 }
 
+// ending is the stored audit record. EndingInfo explains its fields.
 type ending struct {
 	at       int64
 	step     int64
@@ -263,8 +272,8 @@ func (p Cursor) Compare(q Cursor) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.Number, q.Number))
 }
 
-// OwedSince returns since when the provider owes a response, in unix ms: when the busy checkout began, or its booking
-// last changed. The money may have been captured long before a refund began.
+// OwedSince returns since when a busy checkout has been waiting for the provider, in unix ms. That is the later of the checkout's
+// beginning and its booking's last change, because a refund may begin long after the capture.
 func (s *State) OwedSince(c *CheckoutInfo) int64 {
 	if c.Booking == 0 {
 		return c.Began

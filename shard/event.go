@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file creates events, and changes them as a whole: after a restore from a backup, or when they get another chart. A chart is
+// the document of a seat map, and a plan is its geometry for seat searches. Both are identified by checksums ("sums"), and must have
+// reached the group before an event can use them.
+
 // CreateEvent adds an event to the group. All its settings are in the log entry, so that replicas agree.
 type CreateEvent inventory.Spec
 
@@ -85,6 +89,8 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// Recognize a retry, whether the event still exists or not.
 	if _, wasDeleted := s.deleted[incarnation{c.ID, markOf(c.Secret)}]; wasDeleted {
 		out.Err = ErrEventDeleted
 		return
@@ -98,6 +104,8 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		}
 		return
 	}
+
+	// Find the chart and the plan.
 	chart := s.Charts.Get(c.Chart)
 	switch {
 	case chart == nil || !chart.Complete():
@@ -112,6 +120,8 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 		out.Err = err
 		return
 	}
+
+	// Build the event, and add it once its channels are known to be valid.
 	e := inventory.New(spec, uint32(len(s.events)), chart.Seats, plan, now, s.gen)
 	if out.Err = e.RefuseChannels(c.Channels, &out.Outcome); out.Err != nil {
 		return
@@ -120,9 +130,10 @@ func (c *CreateEvent) apply(s *State, now int64, out *Result) {
 	out.Event = e.No()
 	out.Version = e.Version()
 	s.addEvent(e)
-	s.own(out.Event)
+	s.own(out.Event) // lists the event as changed
 }
 
+// addEvent appends an event or a tombstone to the state, and indexes it.
 func (s *State) addEvent(e *inventory.Event) {
 	s.events = append(s.events, e)
 	e.WatchHolds(s.holdEnded)
@@ -168,10 +179,12 @@ func (s *State) plan(sum [32]byte) (*seating.Plan, error) {
 	return p, nil
 }
 
-// BeginEra begins a new era of every event, with a new epoch. Call it on a state from a backup, before its
-// first use. seed must be random and new for each restore; at is the current time in unix milliseconds. On an
-// error (inventory.ErrNoEras) nothing has changed. Archived events stay archived: an era changes only their heads.
+// BeginEra gives every event a new era and epoch, so that versions and fencing tokens from after the backup are not confused with
+// new ones. Call it on a state from a backup, before its first use. seed must be random and new for each restore; at is the current
+// time in unix milliseconds. On an error (inventory.ErrNoEras) nothing has changed. Archived events stay archived: only their heads
+// change.
 func (s *State) BeginEra(seed [32]byte, at int64) error {
+	// Do the step that can fail for all events, before changing any.
 	bases := make([]uint64, len(s.events))
 	for no, e := range s.events {
 		if e == nil {
@@ -203,9 +216,9 @@ func (s *State) BeginEra(seed [32]byte, at int64) error {
 	return nil
 }
 
-// ChangeChart moves an event to another chart, whose document and plan the group already has. It sets c.Plan. The
-// error is inventory.ErrSeatsUnavailable if a seat that the chart lacks is held, booked or one of forResale, which are listed as in
-// Hold. Nothing has changed then.
+// ChangeChart moves an event to another chart, whose document and plan the group already has. It sets c.Plan. forResale lists the
+// seats and area codes that are offered for resale. If the new chart lacks a seat that is held, booked or for resale, the error is
+// inventory.ErrSeatsUnavailable, and nothing has changed.
 func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, forResale []uint32, out *Result) error {
 	chart := s.Charts.Get(c.Chart)
 	if chart == nil || !chart.Complete() {
@@ -244,8 +257,8 @@ func (s *State) RefuseChart(event uint32, plan *seating.Plan, forResale []uint32
 	return nil
 }
 
-// lacking returns those of the seats and places for resale that a plan has no room for. They count as booked, because their
-// buyers can take them back.
+// lacking returns a conflict for each seat or area in forResale that the plan has no room for. Seats for resale count as booked,
+// because their buyers can take them back.
 func lacking(e *inventory.Event, plan *seating.Plan, forResale []uint32) (conflicts []inventory.Conflict) {
 	for _, code := range forResale {
 		no, places, inArea := inventory.SplitCode(code)

@@ -29,7 +29,8 @@ func (s *State) NextDue() int64 {
 	return due
 }
 
-// EventDue is NextDue for one event, which must exist. Nothing is due for an archived one.
+// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist. Nothing is due in an archived
+// event.
 func (s *State) EventDue(no uint32) int64 {
 	if e := s.events[no]; e != nil {
 		return min(e.Due(), e.RenewalsDue())
@@ -37,7 +38,7 @@ func (s *State) EventDue(no uint32) int64 {
 	return never
 }
 
-// GroupDue is NextDue for the records that belong to no single event: checkouts, and bundles (reservations over several events).
+// GroupDue returns a time before which no checkout and no bundle (a reservation over several events) can be forgotten.
 func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
 
 // apply goes through events and holds in the order of their numbers, so that replicas end the same holds
@@ -59,6 +60,8 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 		s.endDependents(now, e)
 		left -= s.endRenewals(now, e, left, out)
 	}
+
+	// Spend the rest of the limit on forgetting old bundles and checkouts.
 	if left > 0 && s.bundles.Due <= now {
 		left -= table.Forget(&s.bundles.bundleTable, now, left, s.bundles.unindex)
 	}
@@ -68,8 +71,8 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 	out.More = left <= 0 && s.NextDue() <= now
 }
 
-// endAllExpired ends all expired holds of an event, so that the stored state is the current one. It visits only what is
-// due, and each hold expires once. The limit of a tour depends on all its nights, so it ends their holds too.
+// endAllExpired ends all expired holds of an event, and returns the event as it is afterwards. It is cheap, because it visits only
+// what is due, and each hold expires once. If the event shares a per-holder limit with others (a tour), their expired holds end too.
 func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	if e.InTour(now) {
 		s.endExpiredInTour(now, e.No())
@@ -82,7 +85,8 @@ func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	return s.at(e.No())
 }
 
-// Sweep is Expire for one event, without its renewals. It returns how much of the limit it has used.
+// Sweep ends the expired holds of one event and forgets its old records, but leaves its renewals alone. It returns how much of the
+// limit it has used.
 func (s *State) Sweep(now int64, event uint32, limit int) int {
 	if e := s.events[event]; limit <= 0 || e == nil || e.Due() > now {
 		return 0
@@ -108,8 +112,8 @@ func (s *State) lifeOf(e *inventory.Event, h inventory.Hold) inventory.Life {
 	return life
 }
 
-// ExtendableUntil returns how far a buyer, or somebody else, can extend a hold, which must exist. The time is in unix
-// milliseconds; math.MaxInt64: there is no limit. A hold may already last longer. Read-only.
+// ExtendableUntil returns the latest expiry to which a hold, which must exist, can be extended, in unix milliseconds. A buyer has
+// another limit than other callers. The result is math.MaxInt64 if there is no limit. A hold may already last longer. Read-only.
 func (s *State) ExtendableUntil(event, hold uint32, buyer bool) int64 {
 	e := s.at(event)
 	h, _ := e.Hold(hold)

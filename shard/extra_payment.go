@@ -7,20 +7,21 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is a booking record of its
-// own, so that it is captured and refunded like any other, under the provider's id of this payment. But it belongs to
-// the booking that is moved, and callers see only that one. It has the new seats until it is captured; then package
-// boxoffice gives them to the booking.
+// An extra payment is what a buyer pays when a booking is moved to more expensive seats. It is stored as a booking record of its
+// own, so that it is captured and refunded like any other payment, under its own ID at the provider. But callers see only the
+// booking that is moved. The extra payment holds the new seats until it is captured; then package boxoffice gives them to the
+// booking. Only the box office's records say which payments are extra, so a snapshot of the seats does not.
 //
-// The box office's records say which payments are extra. They are therefore in no snapshot of the seats.
+// A booking can thus have several payments, and this file also divides refunds and kept money among them. A "night" is one event of
+// a booking, and the journal is the list of what became of each payment's money.
 
 // extraPayments notifies the box office of the checkouts that pay for moves.
 type extraPayments struct {
 	followed map[uint32]bool // checkouts that TakeFollowed reports
-	changed  []uint32        // those of them that have changed
+	changed  []uint32        // the followed checkouts that have changed
 }
 
-// PaidFor returns the booking that an extra payment is for; 0: the record is not an extra payment. Read-only.
+// PaidFor returns the booking that an extra payment is for, or 0 if the record is not an extra payment. Read-only.
 func (s *State) PaidFor(event, booking uint32) uint32 { return s.office.PaidFor(event, booking) }
 
 // ExtraPayments returns the extra payments for the seats of a booking, the oldest first. Read-only.
@@ -46,8 +47,7 @@ func (s *State) FollowCheckout(n uint32, follow bool) {
 	}
 }
 
-// TakeFollowed returns one of the checkouts that have changed, in the order of their changes, and forgets it; false: there is
-// no other.
+// TakeFollowed removes and returns the followed checkout that changed first. It returns false if no change is left.
 func (s *State) TakeFollowed() (n uint32, ok bool) {
 	x := &s.extra
 	if len(x.changed) == 0 {
@@ -117,7 +117,7 @@ func (s *State) Refundable(event, booking uint32) int64 {
 	return left
 }
 
-// RefundableOf is Refundable for one payment of a booking. Read-only.
+// RefundableOf returns how much of a single payment is neither refunded nor kept. Read-only.
 func (s *State) RefundableOf(event, payment uint32) int64 { return s.refundable(s.at(event), payment) }
 
 // Refund refunds an amount of one night of a booking, at most RefundableFor.
@@ -153,6 +153,7 @@ func (s *State) Keep(now int64, event, booking uint32, amount int64) {
 	}
 }
 
+// keep records in the journal that the organizer keeps amount of a night's money, divided among the night's payments.
 func (s *State) keep(now int64, at Night, amount int64) {
 	if amount == 0 {
 		return
@@ -186,8 +187,8 @@ func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
 	s.refundRecord(now, e, payment, amount, RefundOfKept, everyNight)
 }
 
-// apportion divides an amount among the refundable money of some payments, in their order: first the money that is disputed, or
-// first the money that is not. rest is what they cannot cover.
+// apportion divides an amount among the refundable money of some payments, in their order. It makes two rounds, one over the
+// disputed money and one over the undisputed money; disputedFirst says which comes first. rest is what the payments cannot cover.
 func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, disputedFirst bool) (shares []int64, rest int64) {
 	shares = make([]int64, len(payments))
 	for _, disputed := range [...]bool{disputedFirst, !disputedFirst} {
@@ -205,6 +206,7 @@ func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, d
 	return shares, amount
 }
 
+// refundRecord queues a refund of one payment, and updates the booking records that share the payment.
 func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason, night uint8) {
 	n, ok := s.addRefund(now, e, booking, amount, why, night)
 	if !ok {

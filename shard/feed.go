@@ -12,9 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The feed lists a group's bookings in the order of their last change. A reader sees each booking at least
-// once after its newest change, and can resume where it stopped. A booking's position in the feed is the Seq of its
+// The feed lists a group's bookings in the order of their last change. A reader sees each booking at least once after its newest
+// change, and can resume where it stopped. Changes are numbered, and a booking's position in the feed is the number, or Seq, of its
 // last change. Earlier changes are not stored, so the feed never has to be truncated.
+//
+// A subscriber, such as a webhook, is a reader whose position is stored in the log. The feed also carries notifications about events
+// (notification.go). The end of this file covers the feed's key, which hides Seq from readers, and its eras, which restores begin.
 
 // Deliver records that a subscriber has received all changes up to Seq.
 type Deliver struct {
@@ -83,7 +86,7 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 	})
 }
 
-// noteChangeAll is noteChange for a booking and the others of its bundle in this group.
+// noteChangeAll changes a booking and the records that share its payment, and moves them to the feed's end. change may be nil.
 func (s *State) noteChangeAll(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	if e.Booking(n).Bundle == 0 { // the usual case needs no list
 		s.noteChange(now, s.own(e.No()), n, kind, change)
@@ -94,8 +97,8 @@ func (s *State) noteChangeAll(now int64, e *inventory.Event, n uint32, kind inve
 	}
 }
 
-// bookedTogether returns the records that have the state of a payment: booking n and, unless its bundle is split, the others of
-// that in this group.
+// bookedTogether returns the booking records in this group that share the payment of booking n: all parts of its bundle, or only
+// booking n if it has no bundle or the bundle is split into independent nights.
 func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
 	if r := s.bundles.Get(e.Booking(n).Bundle); r != nil && r.split.Sold == 0 {
 		return r.ownParts()
@@ -103,7 +106,7 @@ func (s *State) bookedTogether(e *inventory.Event, n uint32) []Part {
 	return []Part{{Event: e.No(), Booking: n}}
 }
 
-// feedEnd returns what FeedEnd will return once the feed has begun.
+// feedEnd returns the Seq of the newest change. Before the feed has begun, it returns the Seq that beginFeed would reach.
 func (s *State) feedEnd() uint64 {
 	if s.feed.begun {
 		return s.feed.seq
@@ -120,18 +123,19 @@ func (s *State) Feed(seq uint64, limit int, buf []inventory.FeedEntry) []invento
 	return s.FeedOf(nil, seq, limit, buf)
 }
 
-// EventSet says, by number, which of a group's events are in a set. nil has all events.
+// EventSet says, by number, which of a group's events are in a set. The nil set contains all events.
 type EventSet []bool
 
 func (x EventSet) has(no uint32) bool { return x == nil || int(no) < len(x) && x[no] }
 
-// FeedOf is Feed for the changes of some events. It reads nothing of the others, in memory or in the archive: each of their
-// changes costs one comparison.
+// FeedOf appends up to limit changes of some events after seq, in order. It reads nothing of the other events, in memory or in the
+// archive: each of their changes costs one comparison.
 func (s *State) FeedOf(events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	return s.FeedWith(new(PastChanges), events, seq, limit, buf)
 }
 
-// FeedWith is FeedOf for a reader that may have loaded the changes of archived events beforehand.
+// FeedWith appends up to limit changes of some events after seq, in order. It merges three sorted lists: the bookings in memory, the
+// bookings of archived events, which the reader may have loaded into past beforehand, and the notifications.
 func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
 	end := len(buf) + limit
 	notifications := s.feed.notifications.after(seq)
@@ -153,6 +157,8 @@ func (s *State) FeedWith(past *PastChanges, events EventSet, seq uint64, limit i
 			}
 		}
 	}
+
+	// Walk the bookings in memory, skipping the positions that a later change has made stale.
 	for _, p := range positionsAfter(s.feed.order, seq) {
 		if len(buf) >= end {
 			return buf
@@ -194,12 +200,12 @@ func (s *State) FeedEra() uint64 {
 // feed is the state of a group's feed. Each booking stores its own last change.
 type feed struct {
 	begun         bool
-	seq           uint64
-	era           uint64
+	seq           uint64 // the Seq of the newest change
+	era           uint64 // changes with each restore from a backup
 	past          *PastEra
 	key           FeedKey
-	subscribers   []subscriber // in the order in which they were added; replaced, never changed in place
-	order         []feedPosition
+	subscribers   []subscriber   // in the order in which they were added; replaced, never changed in place
+	order         []feedPosition // the positions of the bookings in memory, ascending; some may be stale
 	notifications notifications
 }
 
@@ -394,7 +400,7 @@ func (f *feed) changeTime(now, before int64) int64 {
 	return min(max(now, before+1), maxStamp)
 }
 
-// venuePrefix begins the ids of the subscribers that venues have. Those of others are hashes.
+// venuePrefix begins the ID of each subscriber that belongs to a venue. The IDs of other subscribers are hashes.
 const venuePrefix = "venue:"
 
 // VenueSubscriber returns the subscriber of a venue's webhook.
@@ -403,7 +409,7 @@ func VenueSubscriber(webhook [10]byte) (id [16]byte) {
 	return id
 }
 
-// IsVenueSubscriber reports whether VenueSubscriber has made an id.
+// IsVenueSubscriber reports whether a subscriber belongs to a venue.
 func IsVenueSubscriber(id [16]byte) bool { return bytes.HasPrefix(id[:], []byte(venuePrefix)) }
 
 // hasRoomFor reports whether a new subscriber fits. With a key, the subscribers of venues have a limit of their own.
@@ -423,7 +429,7 @@ func (f *feed) hasRoomFor(id [16]byte) bool {
 	return len(f.subscribers)-ofVenues < MaxSubscribers
 }
 
-// firstSubscribers returns the subscribers that the feed's own frame has room for.
+// firstSubscribers returns the subscribers that a snapshot stores in the feed's own frame. Each later subscriber gets a frame.
 func (f *feed) firstSubscribers() []subscriber {
 	return f.subscribers[:min(len(f.subscribers), MaxSubscribers)]
 }
@@ -472,8 +478,9 @@ func (k *FeedKey) mix(h uint64) uint64 {
 	return frame.Mix(frame.MixBytes(h, k.Secret[:]), k.After)
 }
 
-// PastEra is an era of a feed that a restore has ended, with those before it. The id of a change depends on the era in which it was
-// made, so that it survives restores, and no later change gets the id of a lost one. A PastEra never changes; nil is an empty list.
+// PastEra is a linked list of the feed's earlier eras, newest first. An era ends when the group is restored from a backup. The ID of
+// a change depends on the era in which it was made, so that the ID survives restores, and no later change gets the ID of a lost
+// change. A PastEra never changes; nil is the empty list.
 type PastEra struct {
 	era   uint64
 	last  uint64 // the Seq of its last change that the backup had
@@ -491,7 +498,7 @@ func (p *PastEra) EraOf(seq, current uint64) uint64 {
 	return current
 }
 
-// end returns the Seq of the last change in the list's eras; 0: there is none.
+// end returns the Seq of the last change in the list's eras, or 0 if the list is empty.
 func (p *PastEra) end() uint64 {
 	if p == nil {
 		return 0

@@ -10,10 +10,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file defines the commands that create, extend and release a hold. The event itself, in package inventory, decides whether
+// seats are free. The commands add what involves other events of the group: bundles (holds over several events), and tours (events
+// that share one limit per holder).
+
 // Hold is the command that claims exactly these seats of one event: all of them or none. [Claim] is for all other claims.
 type Hold struct {
 	Event    uint32
-	Mark     network.Mark // with Buyer: that of a guest, whose network may hold only a share of the seats
+	Mark     network.Mark // with Buyer: identifies a guest's network, which may hold only a share of the seats
 	Seats    []uint32     // strictly ascending: seats, then places in areas (inventory.AreaCode); 1…MaxSeatsPerHold
 	TTL      int64        // milliseconds, MinTTL…MaxLongTTL
 	Holder   []byte       // 1…MaxHolderLen
@@ -98,9 +102,13 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 		out.Err = ErrUnknownEvent
 		return
 	}
+
+	// A retry gets the result of the first attempt.
 	if e.Replay(now, &c.Key, &out.Outcome) {
 		return
 	}
+
+	// Check the claim, after ending the expired holds if they could affect the decision.
 	if c.Buyer || e.MustSweepFirst(c.Seats) {
 		e = s.endAllExpired(now, e)
 	}
@@ -116,6 +124,8 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 			return
 		}
 	}
+
+	// Grant the seats, which expired holds may still occupy, and remember the result for retries.
 	e = s.own(c.Event)
 	if e.Due() <= now {
 		s.endExpiredOn(e, now, c.Seats)
@@ -246,6 +256,8 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 	if out.Err = s.checkNotPaying(e, c.Hold, out); out.Err != nil {
 		return
 	}
+
+	// Compute the new expiry, and move all holds of the bundle to it.
 	h, _ := e.Hold(c.Hold)
 	limit := s.ExtendableUntil(c.Event, c.Hold, c.BuyerTTL != 0)
 	out.Expires, out.Err = c.expiry(now, h.Expires(), limit)
@@ -313,6 +325,8 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrAlreadyBooked
 		return
 	}
+
+	// End the hold, unless it has ended before.
 	e = s.own(c.Event)
 	if h.State() == inventory.HoldHeld {
 		end := inventory.HoldReleased
@@ -346,7 +360,8 @@ func (s *State) CheckUsable(now int64, no, n uint32, token uint64) error {
 	return e.CheckUsable(now, n, token)
 }
 
-// checkUsable is CheckUsable, and also ends the hold if it has expired, so that the state agrees with the result.
+// checkUsable returns an error unless hold n is active and has this token. It also ends the hold if it has expired, so that the
+// state agrees with the result.
 func (s *State) checkUsable(now int64, e *inventory.Event, n uint32, token uint64, out *Result) error {
 	err := s.CheckUsable(now, e.No(), n, token)
 	if h, _ := e.Hold(n); err == inventory.ErrHoldExpired && h.State() == inventory.HoldHeld {

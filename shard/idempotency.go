@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file makes retries safe. A command may carry an idempotency key, which consists of a hash that identifies the request and a
+// fingerprint (Print) of its contents. Each event remembers the results of recent keys in a table of limited size, and "replays" the
+// stored result to a retry.
+
 // Keyed is a command with an idempotency key.
 type Keyed interface {
 	// RequestKey returns the idempotency key, and the event that remembers the result.
@@ -24,8 +28,8 @@ func keyField(f *fields.Fields, k *inventory.Key) {
 	}
 }
 
-// startCommand finds the event, and replays the result of a known key from the idempotency table. It returns false if
-// out is complete.
+// startCommand finds the event, replays the result of a known key, and checks that there is room for a new key. It returns false if
+// the command must stop, in which case out holds the replayed result or the error.
 func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
 	e, ok := s.startOrReplay(now, no, key, out)
 	if !ok {
@@ -38,7 +42,7 @@ func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Resu
 	return e, true
 }
 
-// refusePaymentKey is RefuseKey for a command that sells a hold.
+// refusePaymentKey returns an error if the event has no room for the key of a command that sells a hold.
 func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
 	if s.version < network.Since {
 		return e.RefuseKey(key)
@@ -46,7 +50,8 @@ func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
 	return e.RefusePaymentKey(key)
 }
 
-// startOrReplay is startCommand for a caller that checks by itself whether there is room for the key.
+// startOrReplay finds the event, and replays the result of a known key. It returns false if out is complete. The caller must check
+// that there is room for a new key.
 func (s *State) startOrReplay(now int64, no uint32, key *inventory.Key, out *Result) (*inventory.Event, bool) {
 	out.Reset(now)
 	e := s.Live(no)
@@ -62,15 +67,15 @@ func (s *State) startOrReplay(now int64, no uint32, key *inventory.Key, out *Res
 	return e, true
 }
 
-// Replay copies the event's result for a known key into out; false: the key is unknown at the time now. Read-only.
+// Replay copies the event's result for a known key into out. It returns false if the key is unknown at the time now. Read-only.
 func (s *State) Replay(now int64, event uint32, k *inventory.Key, out *Result) bool {
 	out.Reset(now)
 	e := s.Event(event)
 	return e != nil && e.Replay(now, k, &out.Outcome)
 }
 
-// Recall is Replay that also knows the requests whose payment has no result yet. out.Number is then the checkout, and
-// out.Checkout its state. Read-only.
+// Recall writes what is known about a key to out, and returns false if nothing is. Besides the stored results, it finds requests
+// whose payment has no result yet: out.Number is then the checkout, and out.Checkout its state. Read-only.
 func (s *State) Recall(now int64, event uint32, k *inventory.Key, out *Result) bool {
 	if s.Replay(now, event, k, out) {
 		return true
@@ -128,8 +133,8 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 // this change has another hash than before, its former one. These functions ensure that the retry still gets the first
 // result, in whichever order the two arrive.
 
-// ApplyRetried applies a command that may have been applied before with the hash former. apply applies it, with the key *k,
-// which ApplyRetried may replace.
+// ApplyRetried runs a command that may have been applied before under the hash former. It may replace the command's key *k by the
+// known key, and then calls apply.
 func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [16]byte, out *Result, apply func()) {
 	own := *k
 	*k = s.KnownKey(now, event, own, &former)

@@ -8,9 +8,9 @@ import (
 
 // This file defines the entries that record what became of a booking's money after its sale.
 //
-// A payment is a booking record: that of the sale, or an extra payment for a change. The record has the payment's amount,
-// time and method, and its checkout has the progress of its refunds. The journal has only what these cannot tell, so an
-// ordinary sale has no entry. Entries are never changed or removed.
+// A payment is stored as a booking record: either the record of the sale, or an extra payment for a later change. The record holds
+// the payment's amount, time and method, and its checkout tracks the progress of its refunds. The journal holds only what these two
+// cannot tell, so an ordinary sale has no entry. Entries are never changed or removed.
 //
 // This package writes entries wherever it moves money, package boxoffice stores them with their event, and package
 // engine/internal/boxoffice/account combines them with the records into the ledger that callers see.
@@ -30,10 +30,10 @@ const (
 	JournalTender  JournalKind = 5 // the payment was made in cash or by card, whatever its record says. From cluster version 17 on
 	JournalTax     JournalKind = 6 // a change of tickets has changed the tax: see boxoffice.JournalRecord. From TaxVersion on
 
-	// These are only for split bookings, see nights.go.
-	JournalShare       JournalKind = 7 // this part of an extra payment is for the night
+	// The remaining kinds occur only in split bookings: bookings of several events ("nights") that can be changed independently.
+	JournalShare       JournalKind = 7 // this share of an extra payment is for the night
 	JournalTransferOut JournalKind = 8 // an exchange takes money from the night. Payment is the sale
-	JournalTransferIn  JournalKind = 9 // and gives it to another
+	JournalTransferIn  JournalKind = 9 // an exchange gives money to the night
 )
 
 // RefundReason says why money is refunded or kept, or how it was paid out.
@@ -82,6 +82,8 @@ func (e *JournalEntry) Valid() bool {
 	if e.Kind == JournalTax {
 		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, Night: e.Night, At: e.At}
 	}
+
+	// Each reason belongs to certain kinds of entries. The reasons that the switch omits belong to refunds and to kept money.
 	reasonFits := e.Kind == JournalRefund || e.Kind == JournalKept
 	switch e.Reason {
 	case 0:
@@ -94,7 +96,7 @@ func (e *JournalEntry) Valid() bool {
 	return e.Kind != 0 && e.Amount > 0 && e.From >= 0 && reasonFits && len(e.By) <= MaxJournalName
 }
 
-// NamesTender reports whether the entry says how money has changed hands.
+// NamesTender reports whether the entry says how the money was paid: in cash or by card.
 func (e *JournalEntry) NamesTender() bool { return e.Reason == TenderCash || e.Reason == TenderCard }
 
 // JournalSum adds up the entries of one kind. Money that was kept and then refunded counts only as a JournalRefund.

@@ -7,10 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again
-// and sold at once; otherwise the payment is refunded. Seats of several events may be in several groups. The driver of
-// the checkout (engine/internal/boxoffice/checkout) then reserves them again, and reports the result in Settle.Anew or
-// Settle.Gone.
+// A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again and sold at
+// once; otherwise the payment is refunded. The functions here take a step: the provider's report (t.settle), with a copy of the
+// payment's checkout record (t.r).
+//
+// A hold over several events may span several groups, so it cannot be granted again here. The checkout's driver, which is the
+// leader's job that calls the provider, reserves these seats again, and reports the result in Settle.Anew or Settle.Gone.
 
 // sellLate books the seats again, or starts the refund.
 func (s *State) sellLate(t *step) {
@@ -54,6 +56,8 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	case h.Bundle() != 0:
 		return s.findReplacement(t, h)
 	}
+
+	// Check that the seats are free, and that the holder's limits, the voucher and the ticket types still allow the sale.
 	seats := slices.Clone(h.Seats())
 	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: t.r.channel}
 	again.MaxSeats = s.allowed(e, again.Holder)
@@ -80,7 +84,7 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 	return out.Number, ""
 }
 
-// whyNotGranted has, for each error of RefuseAgain, the reason that the checkout records.
+// whyNotGranted maps each error of RefuseAgain to the reason that the checkout records.
 var whyNotGranted = map[error]string{
 	inventory.ErrSaleOver:         "paid after the hold had ended, and the event's sale is over",
 	inventory.ErrTooManyHolds:     "paid after the event's hold numbers were used up",
@@ -106,8 +110,8 @@ func (s *State) findReplacement(t *step, ended inventory.Hold) (hold uint32, why
 // the same events, and in this group also the same seats.
 func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, newHold uint32) bool {
 	h, ok := e.Hold(newHold)
-	if !ok || h.State() != inventory.HoldHeld || h.Expires() <= now || h.Paying() || h.Bundle() == 0 || !s.holdIsShown(e, newHold) ||
-		!bytes.Equal(ended.Holder(), h.Holder()) {
+	isPayable := ok && h.State() == inventory.HoldHeld && h.Expires() > now && !h.Paying()
+	if !isPayable || h.Bundle() == 0 || !s.holdIsShown(e, newHold) || !bytes.Equal(ended.Holder(), h.Holder()) {
 		return false
 	}
 	old, next := s.bundles.Get(ended.Bundle()), s.bundles.Get(h.Bundle())

@@ -9,10 +9,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The feed also has notifications that are not about one booking: about an event, or about an entry of its waiting
-// list. Like a booking, each subject has one position in the feed, that of its newest notification.
+// The feed lists a group's bookings in the order of their last change, which Seq numbers. It also carries notifications ("news" in
+// names), which are about an event or about an entry of its waiting list. Like a booking, each such subject has one position in the
+// feed: the position of its newest notification.
 
-// maxNotifications is the maximum number of subjects in a snapshot: one for each event, and those of the waiting lists.
+// maxNotifications is the maximum number of subjects in a snapshot, counting events and entries of waiting lists.
 const maxNotifications = 64 << 20
 
 // subject is what a notification is about.
@@ -20,10 +21,13 @@ type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
+// notifications stores the feed's notifications.
 type notifications struct {
-	list   []inventory.FeedEntry // ascending by Seq; old positions stay until there are many. Snapshots share it: it only grows, or is replaced
-	newest map[subject]uint64    // Seq of the subject's newest notification; derived
-	sum    uint64                // of the newest ones
+	// list is ascending by Seq. Superseded notifications stay until they are the majority. Snapshots share the list, so it only
+	// grows or is replaced.
+	list   []inventory.FeedEntry
+	newest map[subject]uint64 // Seq of the subject's newest notification; derived
+	sum    uint64             // the digest of the newest notification of each subject
 
 	admitted map[uint32]bool // the events with an inventory.NewsAdmitted; derived
 }
@@ -63,6 +67,7 @@ func (s *State) ForgetOffers(event uint32) {
 // HasAdmissionNews reports whether the feed has an inventory.NewsAdmitted of an event. Read-only.
 func (s *State) HasAdmissionNews(event uint32) bool { return s.feed.notifications.admitted[event] }
 
+// add appends a notification, which supersedes any earlier notification about its subject.
 func (w *notifications) add(f inventory.FeedEntry) {
 	if w.newest == nil {
 		w.newest = make(map[subject]uint64)
@@ -100,7 +105,7 @@ func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 // isNewest reports whether there is no newer notification about the subject.
 func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
 
-// live returns those entries of a piece of the list that are the newest about their subjects.
+// live yields the entries that are the newest about their subjects.
 func (w *notifications) live(entries []inventory.FeedEntry) iter.Seq[inventory.FeedEntry] {
 	return func(yield func(inventory.FeedEntry) bool) {
 		for i := range entries {
@@ -180,7 +185,7 @@ func (s *State) checkNotifications(seen *positionSet) error {
 	return nil
 }
 
-// NewestNews returns the newest notification about an event itself; the zero value: there is none. Read-only.
+// NewestNews returns the newest notification about an event itself, or the zero value if there is none. Read-only.
 func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 	w := &s.feed.notifications
 	if seq := w.newest[subject{event: event}]; seq != 0 {
@@ -189,7 +194,8 @@ func (s *State) NewestNews(event uint32) inventory.FeedEntry {
 	return inventory.FeedEntry{}
 }
 
-// NewestPosition returns the newest position in the feed of what an entry is about; 0: it has none. Read-only.
+// NewestPosition returns the newest feed position of the booking or subject that an entry is about, or 0 if there is none.
+// Read-only.
 func (s *State) NewestPosition(f *inventory.FeedEntry) uint64 {
 	if f.Kind.IsNews() {
 		return s.feed.notifications.newest[subjectOf(f)]

@@ -6,13 +6,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file is the interface between the seats and package boxoffice: what the State asks of the box office (Office), and the
-// methods that box office commands call. See bundle.go for bundles, and extra_payment.go for extra payments.
+// This file is the interface between the seats and package boxoffice, which keeps prices, tickets, resale and waiting lists. Office
+// is what the State asks of the box office, and the methods after it are what the box office's commands call.
+//
+// A bundle is a reservation over several events, with one hold or booking record in each. An extra payment is a booking record that
+// only holds the money paid for changing another booking.
 
 // Office provides what a sale must know of the box office. It is replicated by the same log as the state, and locked
 // with it.
 type Office interface {
-	// PaidFor returns the booking that a record is an extra payment for; 0: it is none.
+	// PaidFor returns the booking that a record is an extra payment for, or 0 if the record is not an extra payment.
 	PaidFor(event, record uint32) uint32
 	// PaymentsOf returns the extra payments of a booking, the oldest first.
 	PaymentsOf(event, booking uint32) []uint32
@@ -108,7 +111,8 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 	}
 }
 
-// Accept gives a hold with inventory.HoldPending to its holder, if the holder's limits allow that. The caller has ended expired holds.
+// Accept gives a hold that is marked inventory.HoldPending to a holder, if the holder's limits allow that. The caller has ended
+// expired holds.
 func (s *State) Accept(now int64, event, hold uint32, holder []byte, out *inventory.Outcome) error {
 	e := s.own(event)
 	h, _ := e.Hold(hold)
@@ -172,7 +176,7 @@ func (s *State) sell(now int64, e *inventory.Event, hold uint32, c *inventory.Sa
 // called after each command.
 func (s *State) WatchFreed(event uint32) { s.watchFreed(event) }
 
-// TakeFreed returns one of the events with seats that have come back on sale, and forgets it; false: there is no other.
+// TakeFreed removes and returns one of the events whose seats have come back on sale. It returns false if no such event is left.
 func (s *State) TakeFreed() (event uint32, ok bool) {
 	last := len(s.freed) - 1
 	if last < 0 {
@@ -182,20 +186,22 @@ func (s *State) TakeFreed() (event uint32, ok bool) {
 	return event, true
 }
 
-// Trim is CancelSeats for a caller that has checked the seats and the refund.
+// Trim cancels seats of a booking without validating the command. The caller has checked the seats and the refund.
 func (s *State) Trim(now int64, c *CancelSeats) {
 	left, _ := inventory.Without(s.at(c.Event).BookingSeats(c.Booking), c.Seats)
 	s.beginFeed()
 	s.cancelSeats(now, c, left)
 }
 
-// RefuseMore returns inventory.ErrLimitExceeded, as a claim does, if a holder may not have so many more seats and places. Read-only.
+// RefuseMore returns inventory.ErrLimitExceeded if more additional places would take a holder beyond the per-holder limit.
+// Read-only.
 func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *inventory.Outcome) error {
 	e := s.Event(event)
 	return e.RefuseLimit(&inventory.Terms{Holder: holder, MaxSeats: s.allowed(e, holder)}, more, out)
 }
 
-// RefuseReplacement is inventory.Event.RefuseReplacement with the holder's own limit. Read-only.
+// RefuseReplacement returns why a hold's seats cannot be replaced by the item's, or nil. It applies the holder's own limit.
+// Read-only.
 func (s *State) RefuseReplacement(now int64, hold uint32, it *inventory.Item, t *inventory.Terms, out *Result) error {
 	e := s.at(it.Event)
 	t.MaxSeats = s.allowed(e, t.Holder)

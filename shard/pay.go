@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file begins a checkout: the record of one attempt to pay for a hold. The leader then calls the payment provider, and logs
+// each response as a Settle command (settle.go), which books the seats or ends the attempt.
+
 // Pay begins the checkout of a hold. It postpones the hold's expiry by Grace, within the hold's maximum lifetime. Meanwhile the
 // hold can be neither extended nor paid in another way. The limits for buyers apply if Key names a buyer.
 type Pay struct {
@@ -17,7 +20,7 @@ type Pay struct {
 	Token    uint64        // 0: not checked
 	Amount   int64         // minor units
 	Currency [3]byte       // zero: no amount
-	Parts    []int64       // as in Book, but their sum is Amount. From SeasonsVersion on, one more element is Split.Fees
+	Parts    []int64       // the price of each hold of a multi-event reservation, adding up to Amount. From SeasonsVersion on, a surplus element is the fees
 	Method   []byte        // name of the provider, 1…MaxMethodLen
 	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
 	Grace    int64         // milliseconds, 0…MaxTTL
@@ -25,8 +28,8 @@ type Pay struct {
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
-// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and the fees per booking. Only a span of MaxItems
-// events has so many, so older nodes never get more than MaxItems.
+// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and the fees per booking. Only a span of MaxItems events
+// reaches this length, so older nodes never get more than MaxItems amounts.
 const MaxAmounts = MaxItems + 1
 
 var (
@@ -83,6 +86,8 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// A retry may know the request under another key. Continue with the original key, on a copy of the command.
 	if key := e.FollowLink(now, c.Key); key != c.Key {
 		linked := *c
 		c = &linked
@@ -97,6 +102,8 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	if out.Err = s.checkRemembered(e, c); out.Err != nil {
 		return
 	}
+
+	// Create the checkout, and keep the hold alive while it is being paid.
 	s.beginFeed()
 	e = s.own(c.Event)
 	h, _ := e.Hold(c.Hold)
@@ -119,9 +126,12 @@ func (c *Pay) valid() bool {
 		}
 		total += part
 	}
-	return len(c.Method) > 0 && len(c.Method) <= MaxMethodLen && !bytes.ContainsRune(c.Method, ':') &&
-		len(c.Options) <= MaxOptionsLen && len(c.Seller) <= MaxJournalName && len(c.Parts) <= MaxAmounts && (len(c.Parts) == 0 || total == c.Amount) &&
-		c.Amount >= 0 && (c.Amount == 0 || c.Currency != [3]byte{}) && c.Grace >= 0 && c.Grace <= inventory.MaxTTL
+	validMethod := len(c.Method) > 0 && len(c.Method) <= MaxMethodLen && !bytes.ContainsRune(c.Method, ':')
+	validSizes := len(c.Options) <= MaxOptionsLen && len(c.Seller) <= MaxJournalName && len(c.Parts) <= MaxAmounts
+	partsAddUp := len(c.Parts) == 0 || total == c.Amount
+	validAmount := c.Amount >= 0 && (c.Amount == 0 || c.Currency != [3]byte{})
+	validGrace := c.Grace >= 0 && c.Grace <= inventory.MaxTTL
+	return validMethod && validSizes && partsAddUp && validAmount && validGrace
 }
 
 // checkPayable returns an error if the hold cannot be paid. If the same request is already paying it,
@@ -140,6 +150,8 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 	if err == nil {
 		return s.checkParts(e, c)
 	}
+
+	// The hold is being paid. That is an error unless this command is a retry of the same payment.
 	r := s.checkouts.Get(out.Number)
 	if c.Key.IsZero() || r.pending.key.Hash != c.Key.Hash {
 		return err
@@ -154,7 +166,7 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 	return nil
 }
 
-// checkParts refuses more Parts than there are holds: the money of the others would be in no booking.
+// checkParts refuses a payment with more Parts than holds, because the surplus money would belong to no booking.
 func (s *State) checkParts(e *inventory.Event, c *Pay) error {
 	holds := 1
 	if h, _ := e.Hold(c.Hold); h.Bundle() != 0 {
@@ -180,8 +192,8 @@ func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) err
 	return ErrPaymentOpen
 }
 
-// assuredTries is how often a buyer can try to pay for a hold while others have filled the idempotency table. Each attempt is stored,
-// and a full table does not count it.
+// assuredTries is how many attempts to pay for a hold a buyer gets even while others have filled the idempotency table. It must be
+// bounded, because each attempt stores a checkout that the full table does not count.
 const assuredTries = 5
 
 // checkRemembered refuses an idempotency key that another checkout uses, or for which the event's table has no room.
@@ -201,6 +213,7 @@ func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
 	return nil
 }
 
+// record returns the new checkout for the payment. ends is when the hold would expire without the payment.
 func (c *Pay) record(now, ends int64) checkout {
 	return checkout{
 		state: CheckoutPaying, event: c.Event, hold: c.Hold, amount: c.Amount, currency: c.Currency,

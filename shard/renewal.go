@@ -2,6 +2,9 @@ package shard
 
 import "github.com/usherhq/usher/shard/inventory"
 
+// A renewal is a long hold that keeps a season subscriber's seats for the next season, until a deadline. It has one hold, or "part",
+// in each event, and a bundle ties several holds together.
+
 // GrantRenewal holds free seats of some events for a subscriber, whatever the rules and the times of their sales. It returns the
 // holds in the order of the items. The caller has ended expired holds.
 func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []byte, channel string) []Part {
@@ -20,7 +23,8 @@ func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []
 	return parts
 }
 
-// MoveDeadline sets when a renewal that is held expires. A payment in progress keeps its time, and restores this expiry if it fails.
+// MoveDeadline sets when an active renewal expires. If the renewal is being paid, it lasts at least as long as the payment was
+// promised, and falls back to the new deadline if the payment fails.
 func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	e := s.own(event)
 	if h, _ := e.Hold(hold); h.Paying() {
@@ -35,7 +39,8 @@ func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	s.moveExpiry(e, hold, until)
 }
 
-// endRenewals ends expired renewals of an event. It returns how many holds that were, with those of their other nights.
+// endRenewals ends expired renewals of an event, until limit is reached. It returns how many holds have ended, including the
+// renewals' holds in other events.
 func (s *State) endRenewals(now int64, e *inventory.Event, limit int, out *Result) (done int) {
 	if limit <= 0 || e.RenewalsDue() > now {
 		return 0

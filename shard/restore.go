@@ -8,15 +8,16 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// Restore reads a snapshot. It verifies each frame's checksum and order and the range of every number, compares the
-// digest with the recomputed one, and calls CheckLive. Checksums alone are not enough: they detect
-// corruption, but a bug writes valid ones. Restore returns the state that was frozen, or an error that wraps
-// ErrBadSnapshot and says where the fault is.
+// Restore reads a snapshot, which is a sequence of checksummed records called frames. It verifies each frame's checksum and order
+// and the range of every number, compares the stored digest with the recomputed digest, and calls CheckLive. Checksums alone are not
+// enough: they detect corruption, but a bug writes valid checksums. Restore returns the state that was frozen, or an error that
+// wraps ErrBadSnapshot and says where the fault is.
 //
-// Events whose sales ended endedFor ms before the state's time go to the archive one by one, so that they are never in memory
-// together. Those that the snapshot has as blocks are only copied. With a negative endedFor all events stay in memory. So they do
-// with a nil archive, but then the snapshot must have no blocks.
+// Events whose sales ended at least endedFor ms before the state's time go to the archive to, one by one, so that they are never in
+// memory together. Events that the snapshot stores as the archive's compressed blocks are only copied. All events stay in memory if
+// endedFor is negative or the archive is nil; with a nil archive, the snapshot must have no blocks.
 func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
+	// Read the header. The reader keeps its first error in f.Err.
 	f := frame.NewReader(r, maxFrame, ErrBadSnapshot)
 	if f.Read() != frameHeader || string(f.Take(8)) != "USHERSNP" {
 		f.Fail("this is not a snapshot")
@@ -33,6 +34,8 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	if charts > MaxEvents || events > MaxEvents {
 		f.Fail("%d charts, %d events", charts, events)
 	}
+
+	// Read the sections in their fixed order. Most are optional, and each returns the kind of the frame that follows it.
 	s.readCharts(f, charts)
 	kind, hasBlocks := s.readEvents(f, endedFor)
 	if f.Err == nil && kind == frameBundles {
@@ -65,6 +68,8 @@ func Restore(r io.Reader, to frame.Archive, endedFor int64) (*State, error) {
 	if f.Err == nil && kind != frameTrailer {
 		f.Fail("a frame of kind %d where an event or the end was expected", kind)
 	}
+
+	// Verify the restored state against the header and the trailer, and check its invariants.
 	want := f.U64()
 	f.Done()
 	if f.Err == nil && len(s.events) != int(events) {
@@ -113,7 +118,8 @@ func (s *State) readCharts(f *frame.Reader, n uint32) {
 	}
 }
 
-// readEvents reads all events, and returns the kind of the frame after them. endedFor is as for Restore.
+// readEvents reads all events, and archives the events whose sales ended at least endedFor ms ago. It returns the kind of the frame
+// after them, and whether any event was stored as blocks.
 func (s *State) readEvents(f *frame.Reader, endedFor int64) (kind frame.Kind, hasBlocks bool) {
 	endedBefore := s.now - endedFor
 	if endedFor < 0 || s.archive.to == nil {
@@ -154,7 +160,7 @@ func (s *State) addRestored(f *frame.Reader, e *inventory.Event) {
 	s.addEvent(e)
 }
 
-// archiveRead archives an event that was just read. It checks the event first, because Restore does so only for those in memory.
+// archiveRead archives an event that was just read. It checks the event first, because Restore checks only the events in memory.
 func (s *State) archiveRead(f *frame.Reader, e *inventory.Event) {
 	if err := e.Check(); err != nil {
 		f.Fail("event %s: %v", e.ID(), err)
@@ -194,6 +200,8 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	r.since, r.endedAt = f.I64(), f.I64()
 	copy(r.key.Hash[:], f.Take(16))
 	copy(r.key.Print[:], f.Take(32))
+
+	// Read the parts, and then the groups that have yet to acknowledge the bundle's state.
 	n := f.U32()
 	if n > MaxItems || r.state < BundleOpen || r.state > BundleCancelled || r.home > MaxGroups {
 		f.Fail("a bundle in state %d of group %d with %d holds", r.state, r.home, n)
@@ -210,6 +218,8 @@ func (s *State) readBundle(f *frame.Reader, r *bundle) {
 	for range n {
 		r.pending = append(r.pending, f.U16())
 	}
+
+	// A split bundle, whose nights change independently, has more fields. It must be booked, and entirely in this group.
 	if flags&bundleIsSplit != 0 {
 		r.split = Split{Sold: f.U8(), Fees: f.I64(), Refunded: f.I64()}
 		for i := range r.parts {

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file is the state machine of a checkout, the record of one attempt to pay for a hold. The leader calls the payment provider
+// or gets its webhooks, and logs each outcome as a Settle command. The table effects then picks a transition by the checkout's state
+// and the provider's report. A checkout "unwinds" when its money is unwanted, and must be voided or refunded.
+
 // Report is what a provider reports about a payment.
 type Report uint8
 
@@ -39,9 +43,9 @@ type Settle struct {
 	Currency [3]byte // of Amount; zero: no amount
 	Step     int64   // of the reports about a refund: CheckoutInfo.Returned when the refund was requested
 	Reason   []byte  // of a refusal: human-readable text, ≤ MaxReasonLen
-	// Anew and Gone are for money that arrives after the holds of several events have ended. The
-	// seats must then be reserved again before they can be sold. Anew is the hold that has them all now;
-	// Gone means that some are taken. With neither, the checkout waits as CheckoutLapsed.
+	// Anew and Gone are for money that arrives after the holds of several events have ended. The seats must then be reserved again
+	// before they can be sold. Anew is the new hold on all of them; Gone means that some are taken. With neither, the checkout waits
+	// as CheckoutLapsed.
 	Anew uint32
 	Gone bool
 	Key  inventory.Key // of the provider's webhook, so that each delivery counts once; zero: not from a webhook
@@ -80,13 +84,13 @@ func (c *Settle) Fields(f *fields.Fields) {
 // step is one provider report for one checkout.
 type step struct {
 	now    int64
-	n      uint32
+	n      uint32   // the checkout's number
 	r      checkout // a copy of the checkout; putCheckout stores it
 	settle *Settle
 }
 
-// effects has the function that applies a report to a checkout in a state; none: the report changes nothing.
-// docs/internals/architecture.md has a diagram.
+// effects maps a checkout's state and a provider's report to the function that applies the report. Without a function, the report
+// changes nothing. docs/internals/architecture.md has a diagram.
 var effects = [CheckoutUncollected + 1][lastReport + 1]func(*State, *step){
 	CheckoutPaying: {
 		ReportAuthorized: (*State).sellPaid, ReportCaptured: (*State).sellPaid,
@@ -156,7 +160,7 @@ func (c *Settle) valid() bool {
 		(len(c.Payment) > 0 || !money) && c.Amount >= 0 && c.Step >= 0 && len(c.Reason) <= inventory.MaxReasonLen
 }
 
-// isOtherPayment reports whether payment differs from the one whose money the checkout has.
+// isOtherPayment reports whether the checkout is already tied to a payment with another ID.
 func (r *checkout) isOtherPayment(payment []byte) bool {
 	switch r.state {
 	case CheckoutLapsed, CheckoutBooked, CheckoutCaptured, CheckoutUnwinding, CheckoutRefunding, CheckoutRefunded, CheckoutUncollected:
@@ -231,6 +235,8 @@ func (s *State) sellPaid(t *step) {
 func (s *State) bookPaid(t *step, hold uint32) {
 	r := &t.r
 	t.notePayment()
+
+	// Sell the hold and the rest of its bundle. The booking stores its payment as "provider:id".
 	b := r.book(hold, append(append(append(make([]byte, 0, 96), r.method...), ':'), r.payment...))
 	key := r.pending.rememberResult()
 	e := s.own(r.event)
@@ -238,6 +244,8 @@ func (s *State) bookPaid(t *step, hold uint32) {
 	b.Amount += fees
 	r.booking = s.sell(t.now, e, hold, b.sale())
 	s.sellRest(t.now, e, b)
+
+	// Advance the checkout, and publish the booking in the feed.
 	kind, money := inventory.ChangeBooked, inventory.MoneyReserved
 	if r.taken {
 		kind, money = inventory.ChangeCaptured, inventory.MoneyTaken
@@ -252,16 +260,20 @@ func (s *State) bookPaid(t *step, hold uint32) {
 		b.Money = money
 		b.Checkout = t.n
 	})
+
+	// Fees for the booking as a whole are stored in its bundle, which must be split for that.
 	if fees > 0 {
 		s.SplitBooking(r.event, r.booking)
 		s.changeBundle(e.Booking(r.booking).Bundle, func(r *bundle) { r.split.Fees = fees })
 	}
+
+	// Remember the booking as the result of the buyer's request.
 	var answer inventory.Outcome
 	e.AnswerBooking(r.booking, &answer)
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
 }
 
-// bookingFees returns the surplus element of Pay.Parts, or 0.
+// bookingFees returns the fees for the booking as a whole, or 0. Pay.Parts lists them after the prices of the bundle's holds.
 func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
 	if last := len(c.Parts) - 1; last > 1 {
 		h, _ := e.Hold(c.Hold)
@@ -306,6 +318,8 @@ func (s *State) releaseDeclined(t *step) {
 		s.keepHold(t)
 		return
 	}
+
+	// Finish the checkout. It keeps the prices of its parts, because the payment may still succeed late.
 	key := t.r.pending.key
 	ends := t.r.pending.ends
 	parts := t.r.pending.parts
@@ -316,10 +330,12 @@ func (s *State) releaseDeclined(t *step) {
 	}
 	s.putCheckout(t.n, t.r)
 	s.endHold(t, inventory.HoldReleased)
+
+	// Remember the decline as the result of the buyer's request.
 	var answer inventory.Outcome
 	e := s.own(t.r.event)
 	e.AnswerHold(t.r.hold, 0, &answer)
-	answer.Count = 1
+	answer.Count = 1 // see Result.Declined
 	if key.Mark() != 0 && e.RefuseKey(&key) != nil {
 		return // declined payments must not take guests past their share. A retry then finds the hold released
 	}

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file writes snapshots of a State, and computes the digest by which replicas compare their states. A snapshot is a sequence of
+// checksummed records called frames; their kinds are listed near the end of the file. Restore, in restore.go, reads a snapshot, with
+// the readers for the feed and the checkouts that stand here beside their writers.
+
 // snapshotVersion is the newest version. A state is written in the oldest version that can hold it, so that older
 // releases can read as many snapshots as possible; versionFor chooses. What each version can hold:
 //
@@ -32,7 +36,7 @@ type Frozen struct {
 	version  uint32
 	removals uint64
 	charts   []*Chart
-	events   []*inventory.Event // nil: it is in archived
+	events   []*inventory.Event // nil for an event that is in archived
 
 	archived  []*archivedEvent
 	archive   frame.Archive // nil: the snapshot has no blocks
@@ -43,8 +47,8 @@ type Frozen struct {
 	feed      feed
 }
 
-// Freeze copies only a pointer for each event and for each page of records: the data is shared, and copied
-// before its next change.
+// Freeze returns the state as it is now, for writing a snapshot. It copies only a pointer for each event and for each page of
+// records: the data is shared, and copied before its next change.
 func (s *State) Freeze() *Frozen {
 	s.gen++
 	z := &Frozen{
@@ -59,6 +63,7 @@ func (s *State) Freeze() *Frozen {
 
 // WriteTo writes the snapshot. Equal states produce the same bytes, unless they have evicted different events.
 func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
+	// Write the header, the charts and the events.
 	f := frame.NewWriter(w)
 	f.Begin(frameHeader)
 	f.Raw([]byte("USHERSNP"))
@@ -80,6 +85,8 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	for no := range z.events {
 		z.writeEvent(f, no)
 	}
+
+	// Write the group's own records. A section that the state does not use is left out.
 	if z.bundles.Last > 0 {
 		f.Begin(frameBundles)
 		f.U32(z.bundles.Last) // written first, because the newest pages may have been dropped
@@ -100,6 +107,8 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 	writeVersion(f, z.version)
 	writeRemovals(f, z.removals)
 	z.disputes.Write(f, frameDisputes)
+
+	// End with the digest, which Restore compares with that of the restored state.
 	f.Begin(frameTrailer)
 	f.U64(z.disputes.Mix(mixVersion(digest(z.now, z.charts, z.events, z.archived, &z.bundles, &z.checkouts, &z.endings, &z.feed), z.version, z.removals)))
 	f.End()
@@ -109,7 +118,7 @@ func (z *Frozen) WriteTo(w io.Writer) (int64, error) {
 // Flags in the state byte of a stored bundle (see bundle.go).
 const (
 	bundleHasLife = 0x80 // its maximum lifetime follows
-	bundleIsSplit = 0x40 // it ends with its Split and the ends of its nights
+	bundleIsSplit = 0x40 // the record ends with its Split and the ends of its nights
 )
 
 func (r *bundle) Write(f *frame.Writer) {
@@ -357,7 +366,7 @@ const (
 	frameNotifications frame.Kind = 13 // only if there are notifications, which releases without the box office cannot read
 	frameVersion       frame.Kind = 14 // only after an Upgrade
 	frameFeedKey       frame.Kind = 25 // only after a KeyFeed
-	frameSubscriber    frame.Kind = 26 // one of those for which frameFeed has no room
+	frameSubscriber    frame.Kind = 26 // a subscriber for which frameFeed has no room
 	framePastEra       frame.Kind = 70 // one for each era of the feed that a restore has ended
 	frameRemovals      frame.Kind = 71 // only after a NoteRemoval
 	frameDisputes      frame.Kind = 65 // only if there are disputes

@@ -6,9 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// State has the events, bundles, checkouts and feed of one group. The zero value is not usable; see [New].
+// State holds the events, bundles (reservations over several events), checkouts (payments) and feed of booking changes of one Raft
+// group. Fields marked "derived" are not in snapshots. The zero value is not usable; see [New].
 type State struct {
-	gen    uint64 // a Frozen may read pages of a lower generation: copy them before writing
+	gen    uint64 // the copy-on-write generation. A snapshot (Frozen) may read pages of a lower generation: copy them before writing
 	now    int64  // unix milliseconds; never goes back
 	Charts Charts
 	events []*inventory.Event
@@ -18,7 +19,7 @@ type State struct {
 
 	deleted map[incarnation]uint32 // tombstones, by their epochs and by their secrets; derived
 
-	version  uint32 // see Upgrade
+	version  uint32 // the cluster version; see Upgrade
 	removals uint64 // see NoteRemoval
 
 	archive archive // evicted events: they are nil in events
@@ -58,15 +59,15 @@ func New() *State {
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with
 // it. Commands and reads call it.
 type Allowances interface {
-	// SeatsAllowed returns the maximum number of seats and places that a holder may have in an event; 0: there is no limit
-	// of its own.
+	// SeatsAllowed returns the maximum number of seats and places that a holder may have in an event, or 0 if the holder has no
+	// limit of their own.
 	SeatsAllowed(event uint32, holder []byte) uint32
 }
 
 // SetAllowances sets the source of per-holder limits. It is consulted only for gated events with Rules.PerHolder.
 func (s *State) SetAllowances(a Allowances) { s.allowances = a }
 
-// allowed returns the MaxSeats for a claim's terms.
+// allowed returns a holder's own limit on seats in an event, for inventory.Terms.MaxSeats. It returns 0 if there is none.
 func (s *State) allowed(e *inventory.Event, holder []byte) uint32 {
 	if r := e.Rules(); r.PerHolder == 0 || !r.Gated || s.allowances == nil {
 		return 0
@@ -140,8 +141,8 @@ const changesKept = 4096
 // changeLog counts the changes of checkouts and of the feed on this replica.
 type changeLog struct {
 	count uint64
-	ring  []uint32 // ring[m % changesKept] is the checkout that change m was about; 0: the feed
-	from  uint64   // the ring has the changes after this one
+	ring  []uint32 // ring[m % changesKept] is the checkout that change m was about, or 0 for the feed
+	from  uint64   // the count at which the ring began; it lists only later changes
 
 	retries uint64 // see RetryCount
 }
@@ -156,8 +157,8 @@ func (m *changeLog) add(n uint32) {
 	m.ring[m.count%changesKept] = n
 }
 
-// restart sets the count far above any earlier one. The digest's bits make it differ, nearly always, from
-// the count of another state of the same time.
+// restart sets the count far above any earlier count, after a restore. The digest's bits make the count differ, nearly always, from
+// the count of another state with the same time.
 func (m *changeLog) restart(now int64, digest uint64) {
 	m.count = uint64(now)<<16 | digest&0xffff
 	m.from = m.count
@@ -167,8 +168,8 @@ func (m *changeLog) restart(now int64, digest uint64) {
 // begins far higher, so that ChangedCheckouts returns false for counts from before.
 func (s *State) ChangeCount() uint64 { return s.changes.count }
 
-// ChangedCheckouts appends the checkouts that changed after ChangeCount returned since, in the order of the changes,
-// some perhaps repeatedly. It returns false if there are too many: the caller must scan all checkouts.
+// ChangedCheckouts appends the checkouts that have changed since an earlier result of ChangeCount, in the order of the changes, some
+// perhaps repeatedly. It returns false if there are too many: the caller must then scan all checkouts.
 func (s *State) ChangedCheckouts(since uint64, buf []uint32) ([]uint32, bool) {
 	m := &s.changes
 	switch {

@@ -6,11 +6,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A tour is the events of a waiting room that has one limit per holder for all of them. It has no counts of its own: a check adds up
-// those of its nights, which follow from their holds and bookings. So it does not matter when the room was added, or whether a
-// night is evicted.
+// A tour is a set of events, its "nights", that share a waiting room with one limit per holder for all of them. A tour keeps no
+// counts of its own: each check adds up the holder's held and booked places at the nights. So it does not matter when the room was
+// added, or whether a night is evicted.
 
-// Tour describes such a limit. The zero value means that there is none.
+// Tour describes the limit that some events share. The zero value means that there is none.
 type Tour struct {
 	Limit  uint32   // most seats and places that one holder may have, held plus booked
 	Nights []uint32 // events; callers must not change them
@@ -74,12 +74,12 @@ func (s *State) CountInTour(tour Tour, placesAt func(night *inventory.Event) uin
 	return places
 }
 
-// refuseSeatsInTour is RefuseTour for a new hold of one event.
+// refuseSeatsInTour checks the tour's limit for a new hold of one event.
 func (s *State) refuseSeatsInTour(event uint32, holder []byte, seats []uint32, out *inventory.Outcome) error {
 	return s.RefuseTour(event, holder, out, Gain{event, int(inventory.People(seats))})
 }
 
-// refuseItemInTour is RefuseTour for item i of a claim, together with the items that the claim takes before it.
+// refuseItemInTour checks the tour's limit for item i of a claim, together with the items that the claim takes before it.
 func (s *State) refuseItemInTour(c *Claim, i int, out *inventory.Outcome) error {
 	items := c.Items[:i+1]
 	if c.Any {
@@ -105,7 +105,8 @@ func (s *State) tourIsDue(now int64, event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && s.events[no].Due() <= now })
 }
 
-// tourIsOnSale reports whether claims still read an event's counts. The event then stays in memory, since each of them would load it.
+// tourIsOnSale reports whether any night of an event's tour is still on sale. The event must then stay in memory, because every
+// claim for that night would load it.
 func (s *State) tourIsOnSale(event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && !s.events[no].SaleOver(s.now) })
 }
