@@ -6,8 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Cluster versions, named for the rules and encodings that they introduce. No release had those below 16, but they are part of the
-// log's format. Code that proposes commands checks only raftfsm.Version16.
+// A cluster version numbers a set of rules and encodings. Nodes of two releases can share a log during an upgrade, so each group
+// records the version that it follows, and new behavior waits for it. This file names the versions and defines the Upgrade command.
+// It also counts the removals of personal data, which a snapshot stores beside the version.
+
+// Cluster versions, named for the rules and encodings that they introduce. No release had a version below 16, but these versions are
+// part of the log's format. Code that proposes commands checks only raftfsm.Version16.
 const (
 	IsolationVersion        = 10 // bounds on what one caller can take from the others; the first that a group records
 	TicketsVersion          = 11 // individual tickets, and a ledger for each booking
@@ -18,7 +22,7 @@ const (
 	MergedCategoriesVersion = 16 // waiting parties follow a category that is merged into another
 )
 
-// LineageVersion is the cluster version from which a restored cluster records where it comes from, and an erasure what it has found.
+// LineageVersion is the cluster version from which a restored cluster records its origin, and an erasure records what it has found.
 const LineageVersion = 17
 
 // GuestVersion is the cluster version that has guests, mail, the profiles of venues and the staff list.
@@ -30,7 +34,7 @@ const TaxVersion = 17
 // RequestsVersion is the cluster version with requests in waiting rooms, and presales.
 const RequestsVersion = 17
 
-// SeasonsVersion is the cluster version in which the nights of a booking change alone, and that has packages and renewals.
+// SeasonsVersion is the cluster version with packages and renewals, in which each night of a booking can be changed independently.
 const SeasonsVersion = 17
 
 // CapturedResaleVersion is the cluster version in which a resale awaits the capture of its buyer's payment.
@@ -46,7 +50,7 @@ const KeptDeclineVersion = 18
 // GuaranteeVersion is the cluster version in which commands can override the guarantee of a waiting room.
 const GuaranteeVersion = 18
 
-// HistoryVersion is the cluster version in which snapshots have evicted events as compressed blocks.
+// HistoryVersion is the cluster version in which snapshots store evicted events as compressed blocks.
 const HistoryVersion = 18
 
 // PartialSearchVersion is the cluster version in which the search for a request's offer stops between two nights when the budget of
@@ -91,7 +95,8 @@ func (c *Upgrade) MinVersion() uint32 { return c.Version }
 
 func (c *Upgrade) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
-	uncounted := s.version < RecoveryVersion && s.feed.seq > 0 // details of its bookings may have been removed
+	// Before RecoveryVersion, removals were not counted, so a group with bookings must assume that there was one.
+	uncounted := s.version < RecoveryVersion && s.feed.seq > 0
 	s.version = max(s.version, c.Version)
 	if uncounted {
 		s.NoteRemoval()

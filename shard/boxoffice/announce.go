@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// AnnounceBooking puts a booking into the feed again, because another group has changed the tickets of one of its parts.
+// AnnounceBooking moves a booking to the end of the feed, the list of changed bookings that webhooks follow. It is for a booking
+// over several events, after another Raft group has changed the tickets in one of them.
 type AnnounceBooking struct {
 	Event, Booking uint32
 	Key            inventory.Key

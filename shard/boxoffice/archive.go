@@ -12,22 +12,23 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// When an event is evicted, its file (all box office records about it) is archived too. Reads load it from there, and the first
-// command that changes it reloads it permanently. So no result or digest depends on what is archived.
+// An event's "file" is all of the box office's records about it. When an ended event is evicted from memory to the archive on disk,
+// its file follows. Reads load the file from there, and the first command that changes it brings it back into memory. So no result
+// or digest depends on what is archived.
 
 // archivedFile is what stays in memory of an archived file. It never changes.
 type archivedFile struct {
 	fileSummary
-	stored frame.Stored
-	header frame.Stored // its header once more; nil: it has no past settings, and is not cancelled
-	words  frame.Stored // a frame.Index of the words of its orders; nil: it has none
+	stored frame.Stored // the whole file
+	header frame.Stored // a second copy of the header, for cheap reads; nil if the event has no past settings and is not cancelled
+	words  frame.Stored // a frame.Index of the searchable words of its orders; nil if there are none
 }
 
-// fileSummary has enough of a file for the questions that are asked about all events.
+// fileSummary holds enough of a file to answer the queries that visit all events.
 type fileSummary struct {
 	digest       uint64
 	version      uint32 // of the settings
-	vouchers     uint32 // see VoucherEntries
+	vouchers     uint32 // the number of entries in the voucher list
 	cancelled    bool
 	hasExtras    bool // some of the event's booking records are extra payments
 	hasParties   bool // its waiting list has records
@@ -35,16 +36,16 @@ type fileSummary struct {
 	*rareSummary      // noRareSummary for most files
 }
 
-// rareSummary is the part of a fileSummary that most files lack.
+// rareSummary holds the fields of a fileSummary that are empty for most files.
 type rareSummary struct {
-	pastCharts shard.Sums    // of its past settings, with their plans, except for the present ones
-	issued     []uint32      // see TicketsIssued
+	pastCharts shard.Sums    // the charts and plans of the past settings, except for the present chart and plan
+	issued     []uint32      // the number of tickets of each capped type
 	inSeries   *archivedUses // nil: no voucher of a series was used
 }
 
 var noRareSummary = new(rareSummary)
 
-// shared returns r, or noRareSummary if r is empty.
+// shared returns r, or the shared noRareSummary if r is empty, which saves memory.
 func (r *rareSummary) shared() *rareSummary {
 	if r.pastCharts == nil && r.issued == nil && r.inSeries == nil {
 		return noRareSummary
@@ -73,14 +74,14 @@ func (o *Office) load(event uint32, a *archivedFile) *file {
 	return frame.Parsed(a.stored, o.seats.Facts(event).ID, a.parse)
 }
 
-// headerOf returns the header of an event's file. Of an archived file it reads nothing else.
+// headerOf returns the header of an event's file. For an archived file, it reads only the header.
 func (o *Office) headerOf(event uint32) *header {
 	a := o.slot(event).archived
 	if a == nil {
 		return &o.read(event).header
 	}
 	if a.header == nil {
-		return &header{settings: settings{Changes: a.version - 1}}
+		return &header{settings: settings{Changes: a.version - 1}} // the summary says all that there is
 	}
 	h := new(header)
 	id := o.seats.Facts(event).ID
@@ -107,6 +108,7 @@ func (o *Office) Archived(event uint32) bool {
 // IsLinked implements frame.Linked.
 func (f *file) IsLinked() bool { return f.linked }
 
+// parse decodes the archived file, and verifies its digest.
 func (a *archivedFile) parse(data []byte) (*file, error) {
 	r := frame.NewReader(bytes.NewReader(data), maxFrame, ErrBadSnapshot)
 	if r.Read() != frameFile {
@@ -125,18 +127,21 @@ func (o *Office) evictable(f *file) bool {
 	if !o.seats.Archived(f.event) || f.isBusy() {
 		return false
 	}
+
+	// The file stays in memory while another group has yet to cancel one of the event's bookings.
 	return !slices.ContainsFunc(f.header.cancellation.Elsewhere, func(n uint32) bool {
 		return o.seats.Event(f.event).Booking(n).State == inventory.BookingBooked
 	})
 }
 
+// isBusy reports whether work is scheduled for the file, or a resale in it awaits a payment.
 func (f *file) isBusy() bool { return f.due() != never || len(f.resale.awaiting) > 0 }
 
 // Eviction is a file that may be archived, as it was when EvictableFiles returned it.
 type Eviction struct {
 	was   *frozenFile
 	into  archivedFile
-	event frame.Loader // not nil if Evict reads the file's event
+	event frame.Loader // set if Evict will read the file's event; Store then loads the event into the archive's cache
 }
 
 // EvictableFiles returns up to limit files that can follow their events to the archive. It counts as a write. Store

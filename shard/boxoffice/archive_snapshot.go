@@ -11,8 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// If shard.State.CopiesHistory, a snapshot has an archived file as its summary and its compressed blocks. Writing and restoring the
-// snapshot then only copy the file. Check verifies what is in the blocks.
+// An event's "file" is all of the box office's records about it, and the file of an ended event is evicted to an archive of
+// compressed blocks. The code here writes such files to snapshots, and reads them back. If shard.State.CopiesHistory is true, a
+// snapshot holds an archived file as a summary and its blocks, so writing and restoring only copy bytes. Office.Check verifies the
+// blocks' contents.
 
 // freezeFile returns the function that writes an event's file, which must exist, as it is now.
 func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
@@ -27,6 +29,8 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	case !withBlocks || !o.isHistory(f):
 		return f.freeze().write
 	}
+
+	// The file is in memory, but so old that other replicas would evict it. Compress it while the snapshot is written.
 	ended := Eviction{was: s.file.freeze(), into: archivedFile{fileSummary: o.summarize(s.file)}}
 	scratch := o.seats.ArchiveTo().InMemory()
 	return func(w *frame.Writer) {
@@ -36,8 +40,8 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	}
 }
 
-// isHistory reports whether a file in memory is written as blocks. That is for replicas which keep old events in memory. The file of
-// an archived event is not, because summarize may have to parse that event.
+// isHistory reports whether a file in memory is written as blocks, which happens on replicas that keep old events in memory. It is
+// false for the file of an archived event, because summarize might have to parse that event.
 func (o *Office) isHistory(f *file) bool {
 	return !o.seats.Archived(f.event) && o.seats.IsHistory(f.event) && !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
 }
@@ -72,7 +76,7 @@ func (a *fileSummary) Fields(f *fields.Fields) {
 	}
 }
 
-// storedUses is an archivedUses with sorted lists in place of its maps.
+// storedUses is the snapshot form of an archivedUses, with sorted lists in place of its maps.
 type storedUses struct {
 	digest   uint64
 	vouchers []storedVoucher
@@ -96,7 +100,7 @@ func listStoredUses(f *fields.Fields, v *storedVoucher) {
 	})
 }
 
-// stored returns the zero value for nil.
+// stored converts the uses to their snapshot form. It returns the zero value if a is nil.
 func (a *archivedUses) stored() (s storedUses) {
 	if a == nil {
 		return s
@@ -123,6 +127,7 @@ func (s *storedUses) archived() *archivedUses {
 // readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
 // The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
 func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
+	// Read and validate the summary.
 	a := &archivedFile{fileSummary: fileSummary{rareSummary: new(rareSummary)}}
 	event := r.U32()
 	words := r.U64()
@@ -135,6 +140,8 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	if r.Err != nil {
 		return 0
 	}
+
+	// Copy the blocks. They go to the archive only if the summary and the index of words can be used as they are.
 	to := o.seats.ArchiveTo()
 	staysArchived := o.seats.Archived(event) && words == wordsVersion && !o.hasStaleUses(event, a)
 	if !staysArchived {
@@ -153,6 +160,8 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 		o.setSlot(event, slot{archived: a})
 		return r.Read()
 	}
+
+	// Otherwise parse the file, and add it like any other restored file.
 	data, err := a.stored.Load()
 	var f *file
 	if err == nil {

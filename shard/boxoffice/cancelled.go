@@ -12,9 +12,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// An event is cancelled in one entry of the log, which also ends its sale, so that claims need no check of their own.
-// Step then releases the holds and cancels the bookings, a few at a time, so that other events of the group can sell
-// meanwhile. Package engine starts the refunds, as for every booking that is cancelled.
+// An event is cancelled in one entry of the log, which also ends its sale, so that claims need no check of their own. The Step
+// command then releases the holds and cancels the bookings, a few at a time, so that other events of the group can sell meanwhile.
+// Package engine starts the refunds, as for every booking that is cancelled.
+//
+// A booking over several events, or "nights", is a bundle. It is cancelled as a whole, unless all its nights belong to one series;
+// then only this night is "called off". A bundle that another Raft group decides must be cancelled by that group.
 
 // ErrEventCancelled means that an event was cancelled.
 var ErrEventCancelled = errors.New("usher: the event was cancelled")
@@ -48,7 +51,7 @@ type CancelEvent struct {
 	// by one or the command is sent again with Refund.
 	Refund bool
 
-	// Series has the events of its series, ascending. A booking of only such events loses just this night.
+	// Series lists the events of the event's series, ascending. A booking whose events are all in this list loses only this night.
 	Series []uint32
 }
 
@@ -83,6 +86,8 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 		out.Version = e.Version()
 		return
 	}
+
+	// Record the cancellation, with the last hold and booking that it must end.
 	if first {
 		r = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
 	}
@@ -97,16 +102,18 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 		o.publishEnded(now, c.Event, inventory.NewsEventCancelled)
 		o.changed = append(o.changed, c.Event)
 	}
+
+	// Do the first batch of the work at once.
 	o.endCancelled(now, f, cancelledAtOnce)
 	out.Version = o.seats.Event(c.Event).Version()
 }
 
 // cancellation records that an event was cancelled, and the progress of ending its holds and bookings.
 type cancellation struct {
-	At     int64 // unix ms; 0: it was not
+	At     int64 // unix ms; 0 if the event is not cancelled
 	Reason string
 	Refund bool
-	// Holds up to DoneHold of LastHold have been processed, and with Refund bookings up to DoneBooking of LastBooking.
+	// The holds up to DoneHold have been processed, and the work ends at LastHold. With Refund, the same goes for the bookings.
 	DoneHold, LastHold       uint32
 	DoneBooking, LastBooking uint32
 	Elsewhere                []uint32 // bookings that another group must cancel, or has cancelled
@@ -175,8 +182,8 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
-// callOffSales refunds the nights that were sold after their event's cancellation, even if that keeps earlier bookings. All nights
-// of the sales must have been recorded.
+// callOffSales refunds the nights that were sold after their event's cancellation, even if the cancellation left earlier bookings in
+// place. All nights of the sales must have been recorded.
 func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	for _, s := range sales {
 		if KeepsOtherNights(o.read(s.Event).header.cancellation.Series, new(o.seats.BundleOf(s.Event, s.Booking))) {
@@ -189,7 +196,8 @@ func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 // scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	r := f.header.cancellation
-	// A long hold, such as a renewal, keeps the seats of its other nights. callOffSales refunds this one if the hold is paid.
+	// Release the holds. A long hold, such as a renewal, stays so that it keeps the seats of its other nights. If it is paid,
+	// callOffSales refunds this night.
 	stays := func(h inventory.Hold) bool {
 		if len(r.Series) > 0 && h.Paying() && len(h.Seats()) == 0 {
 			return true // it may pay for a change of another night
@@ -199,10 +207,12 @@ func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 	}
 	for ; done < limit && r.DoneHold < r.LastHold; done++ {
 		r.DoneHold = o.seats.ReleaseNextUnless(now, f.event, r.DoneHold, stays)
-		if r.DoneHold == 0 {
+		if r.DoneHold == 0 { // no hold is left
 			r.DoneHold = r.LastHold
 		}
 	}
+
+	// Cancel the bookings, and list the bookings that another group must cancel.
 	for ; done < limit && r.DoneBooking < r.LastBooking; done++ {
 		r.DoneBooking++
 		if b := o.seats.BundleOf(f.event, r.DoneBooking); KeepsOtherNights(r.Series, &b) {
@@ -219,7 +229,7 @@ func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
 
 // Cancellation says that an event was cancelled.
 type Cancellation struct {
-	At     int64 // unix ms; 0: it was not
+	At     int64 // unix ms; 0 if the event is not cancelled
 	Reason string
 	Refund bool // all bookings are cancelled and refunded
 	Done   bool // no holds or bookings are left to end here; refunds may be in progress

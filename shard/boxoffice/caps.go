@@ -20,8 +20,8 @@ var (
 	ErrTypeSoldOut = errors.New("usher: too few tickets of the type are left")
 )
 
-// refuseTypes returns why a hold or a booking that has some tickets cannot have the wanted ones instead, or nil. Only the tickets
-// that it gains are checked, and their dates only if dated is set. Read-only.
+// refuseTypes returns why a hold or a booking cannot replace the tickets that it has by the wanted tickets, or nil. Only the tickets
+// that it gains are checked. The types' dates of sale are checked only if dated is set. Read-only.
 func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, dated bool, out *inventory.Outcome) error {
 	if len(wanted) == 0 {
 		return nil
@@ -50,8 +50,8 @@ func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, false, new(inventory.Outcome)) != nil
 }
 
-// availableTypes returns as many of the wanted tickets as can have their types now. It returns none if it would lack one that
-// others need, because the state machine cannot check ticket rules.
+// availableTypes returns as many of the wanted tickets as are available with their types now. If it would have to drop a type that
+// other types depend on, it returns none, because the state machine cannot check the rules between types.
 func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (types []TicketType) {
 	for _, t := range wanted {
 		var out inventory.Outcome
@@ -82,7 +82,7 @@ func (o *Office) TicketsIssued(event uint32) []uint32 {
 	}
 }
 
-// setLimits gives an event new limits. It counts the tickets again only if other types are limited.
+// setLimits gives an event new limits. It recounts the tickets only if the list of limited types has changed.
 func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
 	before := e.TypeLimits()
 	l.Offers = l.Offers.After(e.HoldLimits().Offers, nil)
@@ -97,7 +97,7 @@ func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
 type issued struct {
 	office    *Office
 	file      *file
-	limits    inventory.TypeLimits    // only their names are current
+	limits    inventory.TypeLimits    // only the names are kept current; the caps and dates may be outdated
 	total     []uint32                // by index in limits
 	byBooking map[uint32][]TicketType // what each booking has added to total
 }
@@ -148,17 +148,20 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 	}
 }
 
-// ofBooking returns the tickets of a booking that count. Those that a positional command has cancelled (see positional.go) count until
-// the booking's next change, since only the engine knows their types.
+// ofBooking returns the tickets of a booking that count against the caps. Tickets that one of the old commands in positional.go has
+// cancelled count until the booking's next change, because only the engine knows their types.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
+	// A cancelled booking or night has no tickets, and an unchanged booking has the tickets that its hold was made with.
 	b := e.Booking(booking)
 	paid := c.file.paid.of(booking)
 	switch {
-	case b.State != inventory.BookingBooked, b.Bundle != 0 && paid.Tickets.Revision == 0 && len(e.BookingSeats(booking)) == 0: // or a cancelled night
+	case b.State != inventory.BookingBooked, b.Bundle != 0 && paid.Tickets.Revision == 0 && len(e.BookingSeats(booking)) == 0:
 		return nil
 	case paid.Tickets.Revision == 0 && !paid.Listed:
 		return c.file.terms.typesOf(b.Hold)
 	}
+
+	// Otherwise count the stored tickets, and any further tickets that an exchange is being paid for.
 	types := paid.Tickets.List.types()
 	move := c.office.moves.get(c.office.moves.open[bookingRef{e.No(), booking}])
 	if move != nil && move.Revision == paid.Tickets.Revision && paid.Tickets.List.Accepts(move.Changes) { // a snapshot may be corrupt
@@ -166,6 +169,8 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 			types = withTickets(types, t.Name, t.Count-min(countOf(types, t.Name), t.Count))
 		}
 	}
+
+	// Add the places that are stored in the older form, and the tickets that are up for resale.
 	for _, p := range paid.Places {
 		types = withTickets(types, p.Type, 1)
 	}
@@ -214,13 +219,14 @@ func (o *Office) BookingChanged(event, booking uint32) {
 	}
 }
 
-// counting returns an event's file if its counts must follow a change that has just been made, and otherwise nil.
+// counting is called after a change to an event. It returns the event's file if the caller must update its counts, and otherwise
+// nil.
 func (o *Office) counting(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.issued != nil:
 		return s.file
 	case s.archived != nil && s.archived.issued != nil:
-		o.write(event) // counts from scratch
+		o.write(event) // reloads the file, which counts from scratch and so includes the change
 	}
 	return nil
 }
@@ -252,6 +258,7 @@ func withTickets(types []TicketType, name string, n uint32) []TicketType {
 	return append(types, TicketType{Name: name, Count: n})
 }
 
+// countOf returns how many tickets in the list are of the named type.
 func countOf(types []TicketType, name string) (n uint32) {
 	for i := range types {
 		if types[i].Name == name {

@@ -13,6 +13,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file cancels, exchanges, resells and reissues individual tickets of a booking. The engine reads the booking, computes the
+// change and its price, and proposes a ChangeTickets. The code here checks that nothing has changed meanwhile, and then carries the
+// change out. A booking's tickets are stored only from their first change on; their revision is 0 until then, and grows with each
+// change.
+
 // ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
 var ErrBookingChanged = errors.New("usher: the booking has changed")
 
@@ -35,7 +40,8 @@ type ChangeTickets struct {
 	Action         Action
 	Settings       uint32 // the version of the event's settings that the change was worked out with
 	Hold           uint32 // the hold that the booking had then
-	// From has the revision of the booking's tickets. With revision 0 it also has the tickets, because the office cannot compute prices.
+	// From holds the revision of the booking's tickets. With revision 0 it also holds the tickets, because the office cannot compute
+	// prices.
 	From    Tickets
 	Changes []TicketChange // all actions but ActionTakeBack
 	Resales []uint32       // ActionTakeBack: the numbers of the listings, ascending
@@ -45,11 +51,12 @@ type ChangeTickets struct {
 	// Override lets the holder exceed its limits and take promised places, and lifts the dates of ticket types. Only the log can check these.
 	Override bool
 	Key      inventory.Key
-	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of them it was priced with.
+	// Channel is the name of a channel whose seats and places an exchange may take. FromChannel is how many of the new places the
+	// engine has priced as that channel's.
 	Channel     string
 	FromChannel uint32
-	// Tax says how the change alters the booking's tax; empty: not at all, or the booking ends. It is opaque to the state machine,
-	// which puts it into the journal when the money moves.
+	// Tax describes how the change alters the booking's tax. It is empty if the tax stays the same or the booking ends. The state
+	// machine does not interpret it, and puts it into the journal when the money moves.
 	Tax string
 }
 
@@ -91,7 +98,8 @@ func (c *ChangeTickets) MinVersion() uint32 {
 // number of the move if it has to be paid, else 0. The errors are those of RefuseChange, and ErrOffering.
 func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
-		if c.Action == ActionExchange || c.Action == ActionTakeBack { // these take seats, like a claim
+		// An exchange or a withdrawal from resale takes seats, like a claim, so the waiting list comes first.
+		if c.Action == ActionExchange || c.Action == ActionTakeBack {
 			o.seats.EndExpired(now, c.Event)
 			if out.Err = o.BeforeClaim(now, c.Event); out.Err != nil {
 				return
@@ -100,6 +108,8 @@ func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = o.RefuseChange(now, c, out); out.Err != nil {
 			return
 		}
+
+		// A change that costs more waits for its payment. Any other change is made now.
 		before := c.before(o)
 		if c.Payment.Amount > 0 {
 			c.beginPayment(o, now, before, out)
@@ -141,6 +151,8 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	if c.Action != ActionGiveBack { // its money moves when a ticket is resold
 		o.recordTax(now, c.Event, c.Booking, JournalRecord{Tax: c.Tax})
 	}
+
+	// Move the seats and the money.
 	switch c.Action {
 	case ActionCancel:
 		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Keep: c.Keep})
@@ -159,13 +171,15 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 		}
 		c.take(o, now, after, take)
 	}
+
+	// Store the new tickets.
 	o.write(c.Event).paid.setTickets(o.gen, c.Booking, before.next(after))
 	if c.Action == ActionReissue {
 		o.countReissue(c.Event, c.Booking)
 	}
 }
 
-// take gives the booking the places of its new tickets. take has those that it lacked.
+// take gives the booking the places of its new tickets. The argument take lists the places that the booking did not have before.
 func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint32) {
 	o.reseat(now, c.Event, c.Booking, after)
 	e := o.seats.Own(c.Event)
@@ -195,7 +209,7 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		return inventory.ErrUnknownBooking
 	}
 	switch b := o.seats.BundleOf(c.Event, c.Booking); {
-	case b.Number == 0 || c.Action == ActionReissue:
+	case b.Number == 0 || c.Action == ActionReissue: // a booking of one event, or a reissue
 		if err := c.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return err
 		}
@@ -204,13 +218,13 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		}
 		holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 		return o.refuseByRooms(now, holder, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
-	case b.IsSplit(): // it takes a ChangeNights now
+	case b.IsSplit(): // the nights of this booking now change independently, which takes a ChangeNights
 		return ErrBookingChanged
 	}
 	return inventory.ErrBadRequest
 }
 
-// refuseTickets is the part of RefuseChange that follows refuseBooking.
+// refuseTickets checks the tickets before and after the change. refuseBooking has accepted the booking.
 func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
 	before := c.before(o).List
@@ -220,6 +234,8 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	if err := c.refuseUsed(o, before, out); err != nil {
 		return err
 	}
+
+	// The resulting tickets must be valid, and the refund must be covered.
 	after := c.After(o, now, before)
 	if seats := after.Seats(); len(seats) > 0 {
 		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
@@ -244,6 +260,9 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	case c.Action != ActionTakeBack:
 		return e.UnavailableIn(c.Channel, now, take, &out.Outcome)
 	}
+
+	// What remains is a withdrawal from resale. Its seats must not be held or awaiting a buyer's payment, and the holder's limit
+	// applies.
 	out.Conflicts = e.HeldOf(take, out.Conflicts)
 	if len(out.Conflicts) > 0 { // blocked seats can be taken back too
 		return inventory.ErrSeatsUnavailable
@@ -299,10 +318,12 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before Tic
 func (c *ChangeTickets) refuseMalformed(before TicketList) error {
 	pays := c.Payment.Amount != 0
 	refunds := c.Refund != 0
-	switch {
-	case c.Action == 0, !before.Accepts(c.Changes), c.Refund < 0, c.Payment.Amount < 0, pays && refunds,
-		pays && c.Action != ActionExchange, refunds && c.Action != ActionExchange && c.Action != ActionCancel,
-		(c.Action == ActionTakeBack) != (len(c.Changes) == 0), c.Action != ActionTakeBack && len(c.Resales) > 0:
+	takesBack := c.Action == ActionTakeBack
+	badMoney := c.Refund < 0 || c.Payment.Amount < 0 || pays && refunds
+	mayRefund := c.Action == ActionExchange || c.Action == ActionCancel
+	moneyMisfits := pays && c.Action != ActionExchange || refunds && !mayRefund
+	listsMisfit := takesBack != (len(c.Changes) == 0) || !takesBack && len(c.Resales) > 0
+	if c.Action == 0 || !before.Accepts(c.Changes) || badMoney || moneyMisfits || listsMisfit {
 		return inventory.ErrBadRequest
 	}
 	return nil

@@ -11,37 +11,43 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file gives an event another chart (seat map). A plan is the chart's geometry, with the numbers of its seats; a new plan must
+// continue the numbering of the old plan, so that holds and bookings stay valid. Bookings whose seats get other names are moved to
+// the end of the feed, so that its readers see the new names.
+
 // ErrChartChanged means that an event has another plan than the one that a command continues.
 var ErrChartChanged = errors.New("usher: the event's chart was changed concurrently")
 
 // ChangeChart moves an event to another chart while it is on sale. The event's group already has the chart and the plan.
 type ChangeChart struct {
 	Event     uint32
-	IfVersion uint32   // as in ChangeEvent, like Meta, Priced and Key
+	IfVersion uint32   // the version that the event's settings must have, or 0 for any
 	From      [32]byte // hash of the plan that the new one continues; zero: the event has none
-	Chart     [32]byte // Chart, Plan and Epoch are Chart, Sum and Epoch of inventory.ChartChange
-	Plan      [32]byte
+	Chart     [32]byte // hash of the new chart
+	Plan      [32]byte // hash of the new plan
 	Epoch     [16]byte
-	Meta      []byte
-	Priced    bool
+	Meta      []byte // the event's new settings
+	Priced    bool   // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
-	// Renamed has the seats and areas, as inventory.AreaCode with the quantity 1, that get other ids, labels or categories,
-	// ascending. With RenamedMany there are more than MaxRenamed, and it is empty. The feed shows their bookings again.
+	// Renamed lists the seats and areas that get other IDs, labels or categories, ascending. An area is an inventory.AreaCode with
+	// the quantity 1. RenamedMany means that there are more than MaxRenamed; Renamed is then empty, and every seat counts as
+	// renamed.
 	Renamed     []uint32
 	RenamedMany bool
-	// RenamedBits has the seats if Renamed cannot list them, which then has only the areas. Bit n%8 of byte n/8 stands for the
-	// seats whose numbers, shifted right by RenamedShift, are n.
+	// RenamedBits is a bitmap of the renamed seats, for when Renamed is too short for them. Renamed then lists only the areas. Bit
+	// n%8 of byte n/8 stands for the seats whose numbers, shifted right by RenamedShift, are n.
 	RenamedBits  []byte
 	RenamedShift uint8
-	// Merged has the renamed categories that could not keep their numbers. Parties who wait for one then wait for the other.
+	// Merged lists the renamed categories that could not keep their numbers. Waiting parties follow their category to its new
+	// number.
 	Merged []MergedCategory
-	// Offers replace those of the event's inventory.HoldLimits.
+	// Offers replaces the rules for offers in the event's inventory.HoldLimits.
 	Offers *inventory.OfferRules
-	// Override is as in inventory.ChartChange.
+	// Override lets the change remove places that a waiting room has promised to buyers.
 	Override bool
 }
 
-// MergedCategory has the numbers of a category before and after a chart change, as in Wish.
+// MergedCategory holds the numbers of a category before and after a chart change. Categories are numbered from 1.
 type MergedCategory struct{ From, Into uint32 }
 
 // MaxMerged is the maximum length of ChangeChart.Merged, which fits in MaxCommand beside the longest of the other fields.
@@ -50,8 +56,8 @@ const MaxMerged = 256
 // MaxRenamed is the maximum length of ChangeChart.Renamed.
 const MaxRenamed = 4096
 
-// maxRenamedBits is the maximum length of ChangeChart.RenamedBits in bytes, which fits in MaxCommand beside the longest settings
-// and all areas. Up to 163,840 seats, each has its own bit. In the largest plan, eight share one.
+// maxRenamedBits is the maximum length of ChangeChart.RenamedBits in bytes, which fits in MaxCommand beside the longest settings and
+// all areas. With up to 163,840 seats, each seat has its own bit. In the largest plan, eight seats share a bit.
 const (
 	maxRenamedBits  = 20 << 10
 	maxRenamedShift = 3
@@ -63,6 +69,8 @@ func (c *ChangeChart) SetRenamed(codes []uint32) {
 		c.Renamed = codes
 		return
 	}
+
+	// Put the seats, which sort before the areas, into a bitmap that is just coarse enough to fit.
 	n, _ := slices.BinarySearch(codes, inventory.AreaCode(0, 1)) // not 0, since a plan has fewer areas than MaxRenamed
 	last := codes[n-1]
 	for last>>c.RenamedShift/8 >= maxRenamedBits {
@@ -154,6 +162,7 @@ func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
 // the event has another plan than From, and inventory.ErrSeatsUnavailable with the conflicts if a seat cannot be taken out.
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+		// Check the request, and move the seats to the new chart.
 		f := o.read(c.Event)
 		r := f.header.settings
 		out.Count = r.version()
@@ -173,6 +182,8 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err != nil {
 			return
 		}
+
+		// Store the new settings, publish the renamed bookings, and let offers and waiting parties follow merged categories.
 		e = o.seats.Own(c.Event)
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, r)

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file records the scans of tickets at the doors: entries, exits and their undoing. A ticket has a key, which never changes,
+// and a code, which is printed on it and is replaced when the ticket is changed or reissued. Scans are stored under the key. Doors
+// may be offline and report their scans late, so a scan is judged by its time among the ticket's other scans (door_scans.go).
+
 // MaxDoor is the maximum size in bytes of a door's name.
 const MaxDoor = 256
 
@@ -29,7 +33,7 @@ var (
 // TicketRef names a ticket of a booking.
 type TicketRef struct {
 	Event, Booking uint32
-	// Code is one that the ticket has or had. In a Checkin, and to look one up, it is Ticket.Key.
+	// Code is a code that the ticket has or had. In a stored Checkin, and in lookups of check-ins, it is the ticket's key.
 	Code uint32
 }
 
@@ -67,12 +71,12 @@ func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 	return found, known
 }
 
-// Checkin records a scan of a ticket. Office.CheckinOf finds the one with which its holder first came in.
+// Checkin records a scan of a ticket.
 type Checkin struct {
 	Ticket TicketRef
 	At     int64 // when the ticket was scanned, unix ms
 	Door   string
-	Undone int64    // when the check-in was undone, unix ms; 0: it counts
+	Undone int64    // when the check-in was undone, unix ms; 0 while it counts
 	Once   [16]byte // idempotency key of the request that made it
 	Kind   ScanKind
 }
@@ -99,13 +103,13 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins has an event's scans. Its maps are nil until the first scan, to keep small events small.
+// checkins stores an event's scans. Its maps are nil until the first scan, to keep small events small.
 type checkins struct {
 	ledger[Checkin]
-	byOnce map[[16]byte]uint32
-	scans  map[TicketRef]ScanTimeline // those that are not undone
+	byOnce map[[16]byte]uint32        // record numbers by idempotency key
+	scans  map[TicketRef]ScanTimeline // each ticket's scans that are not undone
 
-	// These follow from scans.
+	// The remaining fields are derived from scans.
 	byTicket map[TicketRef]uint32 // the number of each ticket's first entry
 	doors    map[string]uint32    // how many tickets first entered at each door
 	inside   int
@@ -126,8 +130,9 @@ func (c *checkins) init() {
 	}, func(_ uint32, r *Checkin) { delete(c.byOnce, r.Once) })
 }
 
-// reindex changes the timeline of a ticket, and what follows from it.
+// reindex applies change to the timeline of a ticket, and updates the derived indexes.
 func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTimeline, s Scan) {
+	// Take out what the old timeline has contributed.
 	scans := c.scans[t]
 	if first, came := scans.Arrival(); came {
 		delete(c.byTicket, t)
@@ -139,6 +144,8 @@ func (c *checkins) reindex(t TicketRef, change func(ScanTimeline, Scan) ScanTime
 	if scans.Inside() {
 		c.inside--
 	}
+
+	// Add what the new timeline contributes.
 	scans = change(scans, s)
 	if len(scans) == 0 {
 		delete(c.scans, t)
@@ -161,7 +168,8 @@ func (c *checkins) take(n uint32) Checkin {
 	return r
 }
 
-// record stores a new scan, and returns its number.
+// record stores a new scan, and returns its number. An exit can turn a later duplicate into a valid re-entry. If the ticket has too
+// many scans, an old scan is undone.
 func (c *checkins) record(gen uint64, now int64, r Checkin) uint32 {
 	n := c.add(gen, r)
 	if r.Kind == ScanExit {
@@ -214,6 +222,9 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	if !ok {
 		return
 	}
+
+	// A retry gets its first result. Only a stored duplicate is judged again, because the entry that it conflicted with may be
+	// undone.
 	known := &o.read(r.Ticket.Event).checkins
 	n := known.byOnce[c.Once]
 	if n != 0 {
@@ -224,6 +235,8 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 	}
+
+	// Look for an entry that rules this scan out. A new scan has no number yet, and sorts after stored scans with the same time.
 	other, conflicts := known.scans[r.Ticket].Conflict(r.Scan(cmp.Or(n, math.MaxUint32)))
 	switch {
 	case conflicts && n != 0: // a retry of a stored duplicate
@@ -253,15 +266,18 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 // refusal says why a code does not admit, regardless of the ticket's scans.
 type refusal struct {
 	err      error
-	replaced bool // the ticket has another code
+	replaced bool // the scanned code has been replaced by another
 }
 
-// resolve returns the record for a scan. ok is false if the command has failed.
+// resolve returns the record for a scan, and any reason why its code does not admit. ok is false if the command has failed.
 func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (r Checkin, why refusal, ok bool) {
 	if o.find(c.Ticket.Event, out) == nil {
 		return r, why, false
 	}
 	out.Event = c.Ticket.Event
+
+	// The record names the ticket by its key. An offline scan of an old code that still counts is judged as a scan of the current
+	// code.
 	found, _ := o.findTicket(c.Ticket)
 	r = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
 	scanned := c.Ticket
@@ -272,6 +288,8 @@ func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result
 	if c.At > 0 && c.At < now {
 		r.At = c.At
 	}
+
+	// An idempotency key must not be reused for another ticket or another direction.
 	known := &o.read(c.Ticket.Event).checkins
 	if n := known.byOnce[c.Once]; n != 0 {
 		if first := known.get(n); first.Ticket != r.Ticket || (first.Kind == ScanExit) != (kind == ScanExit) {
@@ -356,7 +374,7 @@ func (o *Office) CheckinOf(t TicketRef) (c Checkin, ok bool) {
 	return o.Checkin(t.Event, o.read(t.Event).checkins.byTicket[t])
 }
 
-// HasCheckinWith reports whether the CheckIn with this Once has made a check-in. Read-only.
+// HasCheckinWith reports whether a scan was recorded with this idempotency key. Read-only.
 func (o *Office) HasCheckinWith(event uint32, once [16]byte) bool {
 	return o.read(event).checkins.byOnce[once] != 0
 }

@@ -7,12 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// CorrectLedger corrects how a payment was made (cash or card), or refunds money that the organizer kept at a cancellation. The
-// booking may be cancelled.
+// CorrectLedger corrects the record of a booking's money: it changes how a payment was made (cash or card), or refunds money that
+// the organizer kept at a cancellation. The booking may be cancelled.
 type CorrectLedger struct {
 	Event, Booking uint32
-	// Entries are ascending by payment, and their At is ignored. Each is a shard.JournalTender, or a refund with shard.RefundOfKept, whose
-	// From is what the caller has read as shard.State.Kept.
+	// Entries lists the corrections, ascending by payment; their At is ignored. Each is either a shard.JournalTender, or a refund
+	// with the reason shard.RefundOfKept. In a refund, From is the kept amount that the caller has read, so that a concurrent change
+	// is noticed.
 	Entries []shard.JournalEntry
 	Key     inventory.Key
 }
@@ -49,6 +50,7 @@ func (c *CorrectLedger) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
+// refuse returns why the corrections cannot be made, or nil. Each must be about the booking's sale, or one of its extra payments.
 func (c *CorrectLedger) refuse(o *Office) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
@@ -57,7 +59,7 @@ func (c *CorrectLedger) refuse(o *Office) error {
 		switch {
 		case !e.Valid(), i > 0 && e.Payment <= c.Entries[i-1].Payment, e.Payment != c.Booking && o.PaidFor(c.Event, e.Payment) != c.Booking:
 			return inventory.ErrBadRequest
-		case e.Kind == shard.JournalTender:
+		case e.Kind == shard.JournalTender: // needs no further check
 		case e.Reason != shard.RefundOfKept || e.Amount > e.From:
 			return inventory.ErrBadRequest
 		case e.From != o.seats.Kept(c.Event, e.Payment):

@@ -33,6 +33,8 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	if out.Replayed {
 		return
 	}
+
+	// Check that nothing depends on the event.
 	event, found := o.seats.Find(c.ID)
 	out.Event = event
 	if !found {
@@ -44,11 +46,13 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 	for _, h := range o.seats.Event(event).Holds() {
-		if h.Renewal() && h.State() == inventory.HoldHeld { // that of a package's last night has no bundle
+		if h.Renewal() && h.State() == inventory.HoldHeld { // a renewal of a package's last night has no bundle, but counts as one
 			out.Err = shard.ErrHasBundles
 			return
 		}
 	}
+
+	// Delete the event with its notifications and its file, and then the charts that only it needed.
 	charts := o.appendCharts(nil, event)
 	o.seats.DeleteEvent(now, event, c.Placement, c.Key[:])
 	if o.slot(event) != (slot{}) {
@@ -96,7 +100,7 @@ func (c *DropCharts) apply(o *Office, _ int64, _ *shard.Result) {
 // UnusedCharts returns the hashes of the group's charts and plans that no event uses now. Read-only.
 func (o *Office) UnusedCharts() shard.Sums { return o.unused(o.seats.Charts.Sums()) }
 
-// unused removes from sums those that an event needs.
+// unused returns the hashes in sums that no event needs. It reuses the memory of sums.
 func (o *Office) unused(sums shard.Sums) shard.Sums {
 	used := make(map[[32]byte]bool)
 	var buf shard.Sums

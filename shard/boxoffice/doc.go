@@ -6,9 +6,9 @@
 //
 // # Shape
 //
-// An [Office] has a file for each event about which there is something to store. A file has a ledger for each kind of
-// record. A ledger stores records by number, in pages that snapshots share, and keeps its own indexes. When an ended
-// event is evicted, its file follows it to the archive.
+// An [Office] keeps a "file" for each event about which there is something to store. A file has a "ledger" for each kind of record:
+// a table that stores records by number, in pages that snapshots share, with its own indexes. When an ended event is evicted, its
+// file follows it to the archive.
 //
 // Its commands are defined as package opcode describes. They have variable-length fields, so a new field can be added at the end.
 //

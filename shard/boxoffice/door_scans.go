@@ -28,7 +28,7 @@ type Scan struct {
 	Door   string
 }
 
-// ScanTimeline has the scans of a ticket, oldest first.
+// ScanTimeline lists the scans of a ticket, oldest first.
 type ScanTimeline []Scan
 
 // indexFor returns the index that a scan has, or would get.

@@ -10,8 +10,8 @@ import (
 // MaxEnded is how many events one EndEvents can name.
 const MaxEnded = 1_000
 
-// EndEvents notifies readers of the feed that events have ended. It takes a command, because an event's end is in its settings,
-// which are opaque to the state machine.
+// EndEvents notifies readers of the feed, such as webhooks, that events have ended. A command is needed for this, because an event's
+// end is in its settings, which the state machine does not interpret.
 type EndEvents struct{ Events []uint32 }
 
 var opEndEvents = opcode.Define[EndEvents](opcode.Op{Number: 4, Since: 8, Office: true})

@@ -9,23 +9,24 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// file has all that the office stores about one event, in memory: a header, and a ledger (a numbered table) for each kind of record.
+// file holds all that the office stores about one event, in memory: a header, and a ledger (a numbered table) for each kind of
+// record.
 type file struct {
 	event     uint32
 	header    header // changed only by setHeader
-	headerSum uint64 // its share of the digest
+	headerSum uint64 // the header's contribution to the digest
 
-	terms    terms
-	orders   orders
-	paid     paid
-	waitlist waitlist
-	resale   resale
-	checkins checkins
-	vouchers vouchers
-	journal  entries
-	sellers  sellers
-	mail     mailLogs
-	ledgers  []anyLedger // the ledgers of those above, in the order of their frames
+	terms    terms       // the ticket types and vouchers of holds and bookings
+	orders   orders      // what shops store with bookings
+	paid     paid        // the changed tickets and extra payments of bookings
+	waitlist waitlist    // the parties who wait for seats
+	resale   resale      // the seats that buyers have given back
+	checkins checkins    // the scans at the doors
+	vouchers vouchers    // the event's voucher list
+	journal  entries     // what became of payments after the sale
+	sellers  sellers     // through whom bookings were sold
+	mail     mailLogs    // what buyers were told by mail
+	ledgers  []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
 
 	office *Office        // nil unless the file is in memory
 	used   *voucherCounts // derived; nil unless the file is in memory, and a voucher was used
@@ -71,7 +72,7 @@ func (f *file) setHeader(c header) {
 	f.header = c
 }
 
-// due returns a time, in unix ms, before which Step has nothing to do in the file.
+// due returns a time, in unix ms, before which the Step command has no background work in the file. It is 0 if work is waiting.
 func (f *file) due() int64 {
 	if f.header.cancellation.open() || f.waitlist.interrupted() {
 		return 0
@@ -85,7 +86,8 @@ func (f *file) due() int64 {
 
 func (f *file) digest() uint64 { return digestOf(f.headerSum, f.ledgers) }
 
-// freeze returns the file as it is now, for digest and write. The office must begin a new generation.
+// freeze returns the file as it is now, for a snapshot or the archive. The office must then begin a new generation, so that later
+// changes copy the shared pages.
 func (f *file) freeze() *frozenFile {
 	return &frozenFile{event: f.event, header: f.header, digest: f.digest(), ledgers: freezeAll(f.ledgers)}
 }

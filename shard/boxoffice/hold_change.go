@@ -13,8 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A hold's seats and terms never change: a payment may have been computed from them, and a fencing token vouches for them. So a
-// change replaces the hold by a new one in one step. Whatever still names the old hold, such as a payment in flight, is rejected.
+// This file changes a hold. A hold's seats and terms (its ticket types and voucher) never change in place: a payment may have been
+// computed from them, and a fencing token vouches for them. So a change replaces the hold by a new hold in one step. Whatever still
+// names the old hold, such as a payment in flight, is rejected.
 
 // ErrNotChangeable means that a hold is of a kind that does not allow the change. The errors that wrap it say why.
 var ErrNotChangeable = errors.New("usher: the hold cannot be changed in this way")
@@ -28,26 +29,26 @@ var (
 	ErrChangeOfChannel  = fmt.Errorf("%w: it would have seats of two channels", ErrNotChangeable)
 )
 
-// ChangeHold replaces a hold by one with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
+// ChangeHold replaces a hold by a hold with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
 type ChangeHold struct {
 	Hold    uint32
 	Token   uint64   // 0: not checked, unless the hold is a lease
-	Seats   []uint32 // all that the new hold has, as in shard.Hold
-	Channel [16]byte // as in inventory.Item; only seats that are added need it
+	Seats   []uint32 // all seats and area codes of the new hold, ascending
+	Channel [16]byte // hash of a channel's key; only seats that are added need it
 	Terms   EventTerms
-	Buyer   bool // as in shard.Hold
+	Buyer   bool // the caller is a buyer, who may hold only a limited number of seats
 	Long    bool // the caller may hold seats for longer than inventory.MaxTTL
-	// Admitted is as in shard.Hold, and needed only if seats are added. Room and Ticket are the admission's waitroom.TicketRef, if an
-	// event's own waiting room has given it.
+	// Admitted means that the holder has an admission from the waiting room, which is needed only if seats are added. Room and
+	// Ticket identify the admission's queue ticket, if the event's own waiting room has given it.
 	Admitted     bool
 	Room, Ticket uint32
 	Key          inventory.Key
-	// Shrink means that the change only gives seats and places back. The others keep their prices and their voucher, so of Terms only
-	// Event, Settings and Types count.
+	// Shrink means that the change only gives seats and places back. The remaining places keep their prices and their voucher, so
+	// only the fields Event, Settings and Types of Terms are used.
 	Shrink       bool
 	AllowOrphans bool // with Shrink
 	ByLine       bool // as in inventory.Terms
-	Override     bool // as in inventory.Terms
+	Override     bool // staff may take places that a waiting room has promised to others
 }
 
 var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard.CheckoutVersion, Office: true})
@@ -89,7 +90,7 @@ func (c *ChangeHold) MinVersion() uint32 {
 	return c.Terms.minVersion()
 }
 
-// apply sets out as a shard.Hold does. The errors are those of a claim and of an extension, and ErrNotChangeable.
+// apply describes the new hold in out. The errors are those of a claim and of an extension, and ErrNotChangeable.
 func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 	event := c.Terms.Event
 	o.seats.Once(now, event, &c.Key, out, func(*inventory.Event) {
@@ -115,7 +116,7 @@ func (c *ChangeHold) newTerms() *EventTerms {
 	return &t
 }
 
-// replace makes a change that refuse has accepted. bundle is that of the new hold; 0: none.
+// replace makes a change that refuse has accepted. bundle is the number of the new hold's multi-event bundle, or 0.
 func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
 	event := c.Terms.Event
 	party := o.read(event).waitlist.byHold[c.Hold]
@@ -132,6 +133,8 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 		o.storeTerms(now, out.Number, c.newTerms())
 		return
 	}
+
+	// The hold was an offer from the waiting list, so the party's record must follow it.
 	p := *f.waitlist.get(party)
 	delete(f.waitlist.byHold, p.Hold)
 	p.Hold = out.Number
@@ -157,7 +160,7 @@ func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
 	return r
 }
 
-// refuseShrink is the rest of refuse for a Shrink.
+// refuseShrink returns why a change with Shrink cannot be made, or nil.
 func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 	switch event := c.Terms.Event; {
 	case o.IsCancelled(event):
@@ -175,6 +178,8 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 	if err := o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
+
+	// Check that this kind of hold allows this kind of change. Added seats go to the waiting list first.
 	h, _ := o.seats.Event(t.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(h.Seats, c.Seats)
 	switch {
@@ -190,6 +195,8 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 			return err
 		}
 	}
+
+	// Check the new terms and seats as for a claim.
 	if err := o.refuseTerms(now, t, c.Hold, &out.Outcome); err != nil {
 		return err
 	}
@@ -202,8 +209,8 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 	return err
 }
 
-// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. asPackage says whether it would be a
-// ChangePackageHold. Read-only.
+// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. asPackage says whether the change would be a
+// ChangePackageHold, which the hold of a package needs and no other hold allows. Read-only.
 func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64, asPackage bool) error {
 	if err := o.seats.CheckUsable(now, event, hold, token); err != nil {
 		return err
@@ -236,7 +243,7 @@ func (t *terms) noteReplacement(gen uint64, now int64, old, by uint32) {
 	t.put(gen, n, r)
 }
 
-// ReplacedBy returns the hold that a ChangeHold has put in place of this one; 0: none. Read-only.
+// ReplacedBy returns the hold that a ChangeHold has put in place of this hold, or 0. Read-only.
 func (o *Office) ReplacedBy(event, hold uint32) uint32 {
 	if r := o.read(event).terms.of(hold); r != nil {
 		return r.more().ReplacedBy

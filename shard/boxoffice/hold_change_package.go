@@ -9,13 +9,14 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// ChangePackageHold is ChangeHold for all nights of a package at once. A rejected change leaves each of them as it is.
+// ChangePackageHold changes the hold of a package: several events, or nights, that are sold together. Such a hold is a bundle with
+// one part, a hold, in each night. The command replaces all parts at once, and a rejected change leaves each of them as it is.
 type ChangePackageHold struct {
 	Event, Hold uint32 // of the first night, which remembers the key
 	Token       uint64
 	Key         inventory.Key
-	// Nights has a change for each night that stays, in the order of the bundle. The others are released. Token and Key of these
-	// changes do not count.
+	// Nights lists a change for each night that stays, in the order of the bundle. The other nights are released. The Token and Key
+	// of these changes are ignored.
 	Nights []ChangeHold
 }
 
@@ -29,7 +30,7 @@ func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	f.U64(&c.Token)
 	key(f, &c.Key)
 	fields.List(f, &c.Nights, shard.MaxItems, func(f *fields.Fields, night *ChangeHold) {
-		f.Limit(night.Hold != 0) // the length of an empty one could be cut off with the zeros at the end
+		f.Limit(night.Hold != 0) // an empty element's length could be trimmed with the trailing zeros
 		f.Nested(night, MaxCommand)
 	})
 }
@@ -45,7 +46,7 @@ func (c *ChangePackageHold) MinVersion() (version uint32) {
 // Work implements [opcode.Costly].
 func (c *ChangePackageHold) Work() int { return 1 + 2*len(c.Nights) }
 
-// apply sets out as the ChangeHold of Nights[0] does. With an error, out.Event is the night that it concerns.
+// apply describes the new hold of the first night in out. With an error, out.Event is the night that it concerns.
 func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if out.Err = c.refuse(o, now, out); out.Err != nil {
@@ -63,8 +64,10 @@ func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
+// refuse returns why the change cannot be made, or nil.
 func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) error {
-	if err := o.RefuseHoldChangeAs(now, c.Event, c.Hold, c.Token, true); err != nil {
+	const asPackage = true
+	if err := o.RefuseHoldChangeAs(now, c.Event, c.Hold, c.Token, asPackage); err != nil {
 		return err
 	}
 	parts := o.seats.HoldParts(c.Event, c.Hold)
@@ -76,6 +79,8 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 			return err
 		}
 	}
+
+	// Match each change with a part, in order, and check it.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		at := slices.IndexFunc(parts, func(p shard.Part) bool { return p.Event == night.Terms.Event && p.Hold == night.Hold })
@@ -101,8 +106,8 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 	return nil
 }
 
-// ReplacementOf is ReplacedBy for a hold that may be of a package, whose new hold begins with a later night if the first has passed.
-// Read-only.
+// ReplacementOf returns the event and the number of the hold that has replaced a hold; newHold is 0 if there is none. For a package,
+// the new hold begins with a later night if the first night has passed. Read-only.
 func (o *Office) ReplacementOf(event, hold uint32) (newEvent, newHold uint32) {
 	for _, p := range o.seats.HoldParts(event, hold) {
 		if p.Group == 0 && o.ReplacedBy(p.Event, p.Hold) != 0 {

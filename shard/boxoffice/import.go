@@ -21,13 +21,13 @@ type ImportBookings struct {
 	Items []ImportedBooking
 }
 
-// ImportedBooking is a booking as the other system knows it. Its number there, Order.Reference, shows whether it was
-// imported before.
+// ImportedBooking is a booking as the other system knows it. Order.Reference is its number in that system, by which a repeated
+// import is recognized.
 type ImportedBooking struct {
 	shard.Import
 	BookedAt int64 // unix ms
 	Order    Order
-	Places   []Place // what was paid for each place, ascending; none: unknown
+	Places   []Place // what was paid for each place, ascending; empty if unknown
 }
 
 var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since: 8, Office: true})
@@ -45,7 +45,7 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 		f.Bytes(&b.Sale.Payment, inventory.MaxPaymentLen)
 		b.Order.list(f)
 	})
-	for i := range c.Items { // at the end, where the log leaves them out if there are none
+	for i := range c.Items { // newer fields come last, where the log leaves them out if they are empty
 		listPlaces(f, &c.Items[i].Places)
 	}
 	for i := range c.Items {
@@ -97,8 +97,8 @@ const (
 	ImportPromised = 3 // its places are promised to buyers of a waiting room; Version is then how many it could have had
 )
 
-// apply sets out.Granted to one entry for each item, and reuses its fields: Token is one of the values above, and Hold is the
-// booking's number, or 0 if the item's seats are taken. Those seats are then in out.Conflicts.
+// apply reports on each item in an element of out.Granted, whose fields it reuses: Token is one of the values above, and Hold is the
+// booking's number, or 0 if the item's seats are taken. The taken seats are then in out.Conflicts.
 func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 	if o.find(c.Event, out) == nil {
 		return
@@ -107,12 +107,16 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 		out.Err = ErrEventCancelled
 		return
 	}
+
+	// Validate all items before importing any.
 	for i := range c.Items {
 		if b := &c.Items[i]; b.Order.Reference == "" || !b.Order.Fits() || !b.Valid() || !b.placesFit() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
 	}
+
+	// Import each item that is not known yet. An item whose seats are unavailable does not stop the others.
 	granted := make([]inventory.Granted, len(c.Items))
 	for i := range c.Items {
 		b := &c.Items[i]
@@ -133,7 +137,7 @@ func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
 			g.Token = ImportPromised
 			g.Version = uint64(out.Count)
 		case err != nil:
-			out.Err = err // also for all later ones; a retried import resumes here
+			out.Err = err // the later items fail too; a retried import resumes here
 			return
 		default:
 			g.Hold = n
@@ -153,7 +157,7 @@ func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
 	return e.Booking(booking).Kind == inventory.ChangeImported && !slices.Equal(e.BookingSeats(booking), b.Seats)
 }
 
-// Known returns the booking that was imported with b's Order.Reference (0: none), and ImportNew, ImportKnown or ImportOther.
+// Known returns the booking that was imported with b's Order.Reference, or 0. what is ImportNew, ImportKnown or ImportOther.
 // Read-only.
 func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what uint64) {
 	booking = o.read(event).orders.imported(b.Order.Reference)
@@ -166,7 +170,7 @@ func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what u
 	return booking, ImportKnown
 }
 
-// imported returns the booking that was imported with this number, 0 if there is none.
+// imported returns the booking that was imported with this reference, or 0 if there is none.
 func (s *orders) imported(reference string) uint32 {
 	for _, booking := range s.words.find(newWord(ofReference, joined(reference))) {
 		if r := s.of(booking); r.Imported && r.Order.Reference == reference {

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores two things about an event's money. The journal lists what became of payments after their sale: refunds, kept
+// money, payouts and changes of tax. A payment is identified by its booking record, which is either the sale itself or an extra
+// payment for a later change. The table of sellers, at the end of the file, says through whom each payment was taken.
+
 // PayOut records that refunds of a booking were paid out by the shop, or by the system that it was imported from. Only the
 // caller knows which payment methods these are, so it works out the entries.
 type PayOut struct {
@@ -56,6 +60,7 @@ func (c *PayOut) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
+// refuse returns why the payouts cannot be recorded, or nil.
 func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
@@ -65,6 +70,8 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 			p.Amount > o.seats.PaidAmount(e.Booking(p.Payment))-p.From {
 			return inventory.ErrBadRequest
 		}
+
+		// A payout covers a range of the payment's refunds, and no two ranges may overlap.
 		overlaps := func(q shard.JournalEntry) bool {
 			return q.Kind == shard.JournalPayout && q.Payment == p.Payment && q.From < p.From+p.Amount && p.From < q.From+q.Amount
 		}
@@ -83,13 +90,13 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 // maxTaxNote is the maximum size in bytes of JournalRecord.Tax.
 const maxTaxNote = 64 << 10
 
-// JournalRecord is an entry in its table. A shard.JournalTax has one of the other fields. It precedes the entries for the money
-// that its change refunds or keeps. Its Payment is the extra payment for the change, or else the booking. An entry that
-// gives a night money has the Tax of that money.
+// JournalRecord is a stored journal entry, with details about tax. An entry of kind shard.JournalTax has either Tax or Resold set.
+// It precedes the entries for the money that its change refunds or keeps, and its Payment is the extra payment for the change, or
+// else the booking. In an entry that gives money to a night of a booking, Tax describes the tax in that money.
 type JournalRecord struct {
 	shard.JournalEntry
-	Tax    string // as in ChangeTickets
-	Resold uint32 // as Resale.Ticket
+	Tax    string // opaque to the state machine
+	Resold uint32 // 1 + the index of the ticket that was resold
 }
 
 // Fields lists the fields of the record.
@@ -172,7 +179,7 @@ func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 			return fmt.Errorf("journal entry %d is %+v", n, r.JournalEntry)
 		}
 		if t.byPayment[r.Payment][0] != n {
-			continue
+			continue // check each payment only once, at its first entry
 		}
 		b := e.Booking(r.Payment)
 		kept, paidOut := shard.JournalSum(t.of(r.Payment), shard.JournalKept), shard.JournalSum(t.of(r.Payment), shard.JournalPayout)
@@ -198,11 +205,12 @@ func (r *sellerRun) Fields(f *fields.Fields) {
 
 func (r *sellerRun) keptUntil() int64 { return never }
 
-// sellers has these runs, ascending by From.
+// sellers stores an event's runs of sellers, ascending by From.
 type sellers struct{ ledger[sellerRun] }
 
 func (t *sellers) init() { t.ledger = newLedger(frameSellers, func(uint32, *sellerRun) {}, nil) }
 
+// of returns the seller of a booking, or "" if unknown. It tries the newest run first.
 func (t *sellers) of(booking uint32) string {
 	n := t.last()
 	if n > 0 && t.get(n).From > booking {
@@ -232,5 +240,5 @@ func (o *Office) noteSeller(sale shard.Sale) {
 	}
 }
 
-// Seller returns through whom a booking was sold, or an extra payment taken; empty: unknown. Read-only.
+// Seller returns through whom a booking was sold, or an extra payment was taken. It returns "" if that is unknown. Read-only.
 func (o *Office) Seller(event, payment uint32) string { return o.read(event).sellers.of(payment) }

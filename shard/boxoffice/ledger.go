@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file implements the tables in which the box office keeps all its records. A table stores records by number, in copy-on-write
+// pages that snapshots share; gen is the current generation of these pages. It also maintains a digest, the hash by which replicas
+// compare their states. The helpers at the end maintain the sorted lists of record numbers that indexes consist of.
+
 const never = math.MaxInt64
 
 // maxRecord is the maximum size in bytes of the fields of a record.
@@ -45,7 +49,7 @@ type ledger[R any] interface {
 
 // anyLedger is a ledger of any kind.
 type anyLedger interface {
-	last() uint32 // the number of the newest record; 0: there never was one
+	last() uint32 // the number of the newest record, or 0 if there never was one
 	digest(h uint64) uint64
 	freeze() anyLedger
 	write(f *frame.Writer)
@@ -57,33 +61,33 @@ type anyLedger interface {
 	forget(now int64, limit int) (done int)
 }
 
-// pagedLedger is a ledger in a table.
+// pagedLedger implements ledger with a table.Table.
 type pagedLedger[R any, P record[R]] struct {
 	kind    frame.Kind
 	table   table.Table[cell[R, P], *cell[R, P]]
-	index   func(n uint32, r *R) // for each record that is put or read; it may be called repeatedly for one
-	unindex func(n uint32, r *R) // for each record that is forgotten; nil: nothing to do
-	hasher  *hasher[R, P]        // see cell
+	index   func(n uint32, r *R) // called for each record that is stored or read from a snapshot, perhaps repeatedly
+	unindex func(n uint32, r *R) // called for each record that is forgotten; may be nil
+	hasher  *hasher[R, P]        // reused once the ledger has more than fewRecords
 }
 
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) ledger[R] {
 	return &pagedLedger[R, P]{kind: kind, table: table.Table[cell[R, P], *cell[R, P]]{Due: never}, index: index, unindex: unindex}
 }
 
-// cell is a record in its table.
+// cell is a record together with its contribution to the digest.
 type cell[R any, P record[R]] struct {
 	r   R
-	sum uint64 // 0: there is no record
+	sum uint64 // 0 in an empty cell
 }
 
-// hasher makes cells. It keeps the memory that computing a record's share of the digest needs. The zero value is ready.
+// hasher makes cells. It keeps the scratch memory for computing a record's contribution to the digest. The zero value is ready.
 type hasher[R any, P record[R]] struct {
 	record R
 	fields fields.Fields
 	buf    []byte
 }
 
-// maxHasherBytes is the largest buffer that a hasher keeps: every event has several.
+// maxHasherBytes is the largest buffer that a hasher keeps, since every event has several hashers.
 const maxHasherBytes = 1 << 10
 
 func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
@@ -108,7 +112,7 @@ func (c *cell[R, P]) Write(f *frame.Writer) { f.Str(fields.Append(nil, P(&c.r)))
 // fewRecords is how many records a ledger can have without keeping its hasher. Most ledgers of most events are nearly empty.
 const fewRecords = 16
 
-// cell makes a cell.
+// cell makes the cell for record n.
 func (l *pagedLedger[R, P]) cell(n uint32, r R) cell[R, P] {
 	h := l.hasher
 	if h == nil {
@@ -234,8 +238,8 @@ func freezeAll(ledgers []anyLedger) []anyLedger {
 	return frozen
 }
 
-// readAll reads those of the ledgers that come next in a snapshot. kind is that of the frame that has already been read, and the
-// result that of the frame after them.
+// readAll reads the ledgers that come next in a snapshot; empty ledgers are not stored. kind is the kind of the frame that has
+// already been read. The result is the kind of the frame after the ledgers.
 func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64) frame.Kind {
 	for _, b := range ledgers {
 		if r.Err == nil && b.frameKind() == kind {
@@ -254,7 +258,7 @@ func checkAll(ledgers []anyLedger) error {
 	return nil
 }
 
-// with returns an ascending list with a number in it. It may change the list.
+// with adds n to an ascending list, unless the list contains it. It may change the list in place.
 func with(list []uint32, n uint32) []uint32 {
 	if i, ok := slices.BinarySearch(list, n); !ok {
 		return slices.Insert(list, i, n)
@@ -262,7 +266,7 @@ func with(list []uint32, n uint32) []uint32 {
 	return list
 }
 
-// without returns an ascending list without a number. It moves the shorter side, because most lists are served from the front.
+// without removes n from an ascending list, in place. It moves the shorter side, because most lists are served from the front.
 func without(list []uint32, n uint32) []uint32 {
 	switch i, ok := slices.BinarySearch(list, n); {
 	case !ok:
@@ -278,7 +282,7 @@ func without(list []uint32, n uint32) []uint32 {
 // addTo adds a number to one of the ascending lists of an index, unless it is in it.
 func addTo[K comparable](index map[K][]uint32, k K, n uint32) { index[k] = with(index[k], n) }
 
-// removeFrom removes a number from one of the lists of an index, and a list that is then empty from the index.
+// removeFrom removes a number from one of the lists of an index. It deletes a list that becomes empty.
 func removeFrom[K comparable](index map[K][]uint32, k K, n uint32) {
 	if list := without(index[k], n); len(list) > 0 {
 		index[k] = list

@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The office stores no messages, only what each buyer was last told. A message is due while that differs from the booking. The
-// engine compares the two whenever the booking appears in the feed.
+// This file tracks the mail that buyers get about their bookings. The office stores no messages, only hashes of what each buyer was
+// last told. A message is due while that differs from the booking. The engine compares the two whenever the booking appears in the
+// feed of changed bookings.
 
 // Limits of mail.
 const (
@@ -53,7 +54,7 @@ func (m *Mail) list(f *fields.Fields) {
 	f.I64(&m.At)
 }
 
-// MailedNight has hashes of what a buyer was told about one night of a booking. Only the first night has Passes.
+// MailedNight holds hashes of what a buyer was told about one night of a booking. Passes is set only for the first night.
 type MailedNight struct{ Tickets, Date, Event, Passes uint32 }
 
 func listMailedNights(f *fields.Fields, nights *[]MailedNight) {
@@ -65,15 +66,15 @@ func listMailedNights(f *fields.Fields, nights *[]MailedNight) {
 	})
 }
 
-// MailLog has the messages about one booking.
+// MailLog records the messages about one booking.
 type MailLog struct {
 	Booking  uint32
 	Resends  uint32        // how often staff have asked for the tickets to be sent again
-	Accepted uint32        // how many messages were accepted, including those that Mails no longer has
+	Accepted uint32        // how many messages were accepted, including messages that have dropped out of Mails
 	Mails    []Mail        // oldest first, never with two rejections in a row; replaced, never changed in place
 	Nights   []MailedNight // of the last message that was accepted
-	Mark     network.Mark  // that of a guest who has paid nothing for the booking, and against whose network its mail counts
-	// LocalDates is a hash of the local dates and show times in the last message that was accepted; 0: they are unknown.
+	Mark     network.Mark  // set if a guest has paid nothing for the booking; its mail then counts against the guest's network
+	// LocalDates is a hash of the local dates and show times in the last message that was accepted, or 0 if they are unknown.
 	LocalDates uint64
 }
 
@@ -93,7 +94,7 @@ func (r *MailLog) keptUntil() int64 { return never }
 // IsZero reports whether no message was sent or asked for.
 func (r *MailLog) IsZero() bool { return r.Resends == 0 && len(r.Mails) == 0 }
 
-// Told returns the content of the last message that was accepted; false if there is none.
+// Told returns the content of the last message that was accepted. It returns false if there is none.
 func (r *MailLog) Told() (MailContent, bool) {
 	for _, m := range slices.Backward(r.Mails) {
 		if m.Reply == 0 {
@@ -147,9 +148,13 @@ func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 		if told, ok := r.Told(); ok && told == m.Content || o.Order(c.Event, c.Booking).Email == "" {
 			return
 		}
+
+		// The message replaces a rejection before it, if it is a rejection too or a successful retry.
 		if last := r.Rejected(); last != nil && (m.Reply != 0 || last.Content == m.Content) {
 			r.Mails = r.Mails[:len(r.Mails)-1]
 		}
+
+		// Append the message, and drop the oldest if the log is full.
 		m.At = now
 		if m.Reply == 0 {
 			r.Accepted++
@@ -218,7 +223,7 @@ func (o *Office) eraseMail(event, booking uint32) {
 	}
 }
 
-// mailLogs has the mail logs of an event's bookings.
+// mailLogs stores the mail logs of an event's bookings.
 type mailLogs struct {
 	ledger[MailLog]
 	byBooking recordNumbers

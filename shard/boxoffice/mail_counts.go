@@ -9,9 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A visitor can type anybody's address. So each message that a visitor causes without paying is counted for a day: against the
-// visitor's network, and against that network and the recipient together. A stranger in another network uses up nothing of the
-// recipient's own. The engine sends all counts of one network to the same group, whatever their events are.
+// This file limits mail abuse. A visitor can type anybody's address, so each message that a visitor causes without paying is counted
+// for a day: against the visitor's network (an IP address or prefix), and against that network and the recipient together. A
+// stranger in another network therefore cannot use up the recipient's own allowance. The engine sends all counts of one network to
+// the same Raft group, whatever their events are.
 
 // CountMail counts a message, unless it is past a limit. It is idempotent for a day.
 type CountMail struct {
@@ -40,8 +41,9 @@ const mailsInWork = 64
 // Work implements [opcode.Costly]. A network at its limit has the most messages to scan, and can ask again and again.
 func (c *CountMail) Work() int { return 16 + int(c.PerNetwork/mailsInWork) }
 
-// apply fails with network.ErrMail.
+// apply counts the message, or fails with network.ErrMail if a limit is reached.
 func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
+	// Count the network's messages of the last day, newest first.
 	inAll, toRecipient := uint32(0), uint32(0)
 	for _, n := range slices.Backward(o.mailed.byNetwork[c.Network]) {
 		earlier := o.mailed.get(n)
@@ -53,7 +55,7 @@ func (c *CountMail) apply(o *Office, now int64, out *shard.Result) {
 			continue
 		}
 		if earlier.Message == c.Message {
-			return
+			return // a retry of a message that was counted
 		}
 		toRecipient++
 	}
@@ -81,7 +83,7 @@ func (r *countedMail) Fields(f *fields.Fields) {
 
 func (r *countedMail) keptUntil() int64 { return r.At + day }
 
-// mailCounts has the counted messages of the last day, and some older ones, since records are forgotten by the page.
+// mailCounts stores the counted messages of the last day. Some older messages stay too, since records are forgotten by the page.
 type mailCounts struct {
 	ledger[countedMail]
 	byNetwork map[network.ID][]uint32 // record numbers, ascending
@@ -94,7 +96,8 @@ func (m *mailCounts) init() {
 		func(n uint32, r *countedMail) { removeFrom(m.byNetwork, r.Network, n) })
 }
 
-// noteFreeSale stores the mark of a guest who has booked without paying and given an address, because the hold is soon forgotten.
+// noteFreeSale copies a guest's network mark from the hold, which is soon forgotten, to the booking's mail log. It does so only if
+// the guest has given an address and paid nothing.
 func (o *Office) noteFreeSale(sale shard.Sale) {
 	e := o.seats.Event(sale.Event)
 	h, known := e.Hold(sale.Hold)

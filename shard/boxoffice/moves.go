@@ -9,19 +9,20 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An exchange that costs the same or less takes one command, which also begins the refund. Otherwise it is a move that the
-// buyer pays first: the new seats are held and paid like any others, see shard.State.ExtraPayments. The booking keeps its tickets
-// until the command that records the capture completes the move. If they have changed meanwhile, the payment is refunded.
+// An exchange of tickets that costs the same or less takes one command, which also begins the refund. An exchange that costs more is
+// a "move", which this file tracks. The buyer pays first: the new seats are held, and paid through a checkout like any others. That
+// makes an "extra payment", a hidden booking record for the money. The booking keeps its tickets until the command that records the
+// capture completes the move. If the tickets have changed meanwhile, the payment is refunded.
 
 // Payment says how the difference of an exchange is paid.
 type Payment struct {
-	Amount   int64 // minor units; 0: nothing is paid. Currency to Grace are as in shard.Pay
+	Amount   int64 // minor units; 0 if nothing is paid
 	Currency [3]byte
-	Method   []byte
-	Options  []byte
-	Grace    int64
+	Method   []byte // name of the payment provider
+	Options  []byte // the provider's own fields
+	Grace    int64  // milliseconds by which the payment postpones the hold's expiry
 	TTL      int64  // milliseconds that the buyer has to pay
-	Seller   string // as in shard.Pay
+	Seller   string // through whom the payment is taken
 }
 
 func (p *Payment) list(f *fields.Fields) {
@@ -78,7 +79,7 @@ type MoveInfo struct {
 	State          MoveState
 }
 
-// MovePaidBy returns the move that a checkout pays for; false: there is none. Read-only.
+// MovePaidBy returns the move that a checkout pays for. It returns false if there is none. Read-only.
 func (o *Office) MovePaidBy(checkout uint32) (MoveInfo, bool) {
 	if n := o.moves.byCheckout[checkout]; n != 0 {
 		return o.Move(n)
@@ -86,7 +87,7 @@ func (o *Office) MovePaidBy(checkout uint32) (MoveInfo, bool) {
 	return MoveInfo{}, false
 }
 
-// Move returns a move; false: there is none, or it was forgotten. Read-only.
+// Move returns move n. It returns false if the move does not exist or was forgotten. Read-only.
 func (o *Office) Move(n uint32) (MoveInfo, bool) {
 	r := o.moves.get(n)
 	if r == nil {
@@ -95,20 +96,24 @@ func (o *Office) Move(n uint32) (MoveInfo, bool) {
 	return MoveInfo{r.Event, r.Booking, r.Checkout, r.State}, true
 }
 
+// moveRecord is a stored move. Three commands can begin a move, and each uses its own fields.
 type moveRecord struct {
 	Event, Booking uint32
-	Checkout       uint32 // that the buyer pays with
+	Checkout       uint32 // the checkout with which the buyer pays
 	State          MoveState
-	EndedAt        int64 // unix ms; 0: still in progress
-	Exchange             // of a MoveBooking
-	// Of a ChangeTickets:
-	Revision uint32 // that the booking's tickets must still have; 0: the move is a MoveBooking
+	EndedAt        int64 // unix ms; 0 while the move is in progress
+
+	// This field is set by MoveBooking.
+	Exchange
+
+	// These fields are set by ChangeTickets.
+	Revision uint32 // the revision that the booking's tickets must still have; 0 for the other commands
 	Changes  []TicketChange
 	Tax      string
 
-	// Of a ChangeNights:
+	// These fields are set by ChangeNights.
 	Nights *ChangeNights // without its key and its payment's details
-	Holds  []uint32      // of the seats that each of its changes takes; 0: none
+	Holds  []uint32      // for each of its changes, the hold on the new seats, or 0
 }
 
 // Fields lists the fields of the record.
@@ -131,7 +136,7 @@ func (r *moveRecord) Fields(f *fields.Fields) {
 	}
 }
 
-// keptUntil is later than that of the checkout, which a late payment could still revive.
+// keptUntil keeps an ended move for longer than its checkout, which a late payment could still revive.
 func (r *moveRecord) keptUntil() int64 {
 	if r.EndedAt == 0 {
 		return never
@@ -141,7 +146,7 @@ func (r *moveRecord) keptUntil() int64 {
 
 type bookingRef struct{ event, booking uint32 }
 
-// moves has the moves that have to be paid.
+// moves stores the moves of a group.
 type moves struct {
 	ledger[moveRecord]
 	byCheckout map[uint32]uint32
@@ -169,7 +174,7 @@ func (m *moves) init(seats *shard.State) {
 // isPaying reports whether a change of any night of a booking is being paid.
 func (o *Office) isPaying(event, booking uint32) bool { return o.OpenMove(event, booking) != 0 }
 
-// OpenMove returns the move of any night of a booking that is being paid; 0: there is none. Read-only.
+// OpenMove returns the move that is being paid for any night of a booking, or 0 if there is none. Read-only.
 func (o *Office) OpenMove(event, booking uint32) uint32 {
 	at := o.seats.NightOf(event, booking)
 	return o.moves.open[bookingRef{at.Event, at.Booking}]
@@ -191,6 +196,7 @@ func (o *Office) followPayments(now int64) {
 	}
 }
 
+// followMove advances move n after its checkout has changed.
 func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 	r := *o.moves.get(n)
 	if paid.Booking != 0 {
@@ -224,9 +230,10 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
 	e := o.seats.Event(r.Event)
 	tickets := o.Tickets(r.Event, r.Booking)
+	canMove := r.State == MovePaying && e.Booking(r.Booking).State == inventory.BookingBooked && !e.HoldsUsedUp()
 	switch {
-	case r.State != MovePaying || e.Booking(r.Booking).State != inventory.BookingBooked || e.HoldsUsedUp() ||
-		tickets.Revision != r.Revision || r.Revision == 0 && !r.fits(e.BookingSeats(r.Booking)): // some of its tickets were cancelled, for example
+	case !canMove || tickets.Revision != r.Revision || r.Revision == 0 && !r.fits(e.BookingSeats(r.Booking)):
+		// The booking has changed since the move began: some of its tickets were cancelled, for example.
 		r.State = MoveNotNeeded
 		r.EndedAt = now
 		o.seats.CancelRecord(now, r.Event, paid.Booking)
@@ -258,6 +265,7 @@ func (o *Office) checkNights(f *file) error {
 	return nil
 }
 
+// checkMoves verifies that each move agrees with its booking and its checkout. Moves of archived events need withHistory.
 func (o *Office) checkMoves(withHistory bool) error {
 	for f := range o.inMemory() {
 		if err := o.checkNights(f); err != nil {

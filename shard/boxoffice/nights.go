@@ -9,26 +9,30 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// ChangeNights changes the tickets of some nights of a booking, all or none. It splits the booking: see shard/nights.go.
+// This file changes a booking of several events, or "nights", such as a season ticket or a hotel stay. The booking is a bundle with
+// one booking record in each night. Its first change "splits" it: from then on each night has its own share of the money, and can be
+// changed or cancelled independently. An "arrival" is a night that gains new tickets in an exchange or in a change of a stay.
+
+// ChangeNights changes the tickets of some nights of a booking, all or none.
 type ChangeNights struct {
 	Event, Booking uint32 // the first record, whose event remembers Key
 
-	// Nights has a change for each night, without a key, and with only the Amount of its Payment. An ActionCancel without Changes
-	// cancels its night, with what is for resale.
+	// Nights lists a change for each night, without a key, and with only the Amount of its Payment. An ActionCancel without Changes
+	// cancels the whole night, including its tickets that are up for resale.
 	Nights []ChangeTickets
 
-	// To is set for an exchange for another night. Nights then has the one ActionCancel that ends the old tickets.
+	// To is set for an exchange for another night. Nights then holds only the ActionCancel that ends the old tickets.
 	To *Arrival
 
 	Keep    int64   // if no night is left: how much to keep of the booking's remaining money
 	Payment Payment // of all nights
 	Key     inventory.Key
 
-	// Revisions has, by the index of a night, the Tickets.Revision that the change was priced with; 0: any. It is for nights whose
-	// tickets share a voucher with those that change, and needs shard.OriginsVersion.
+	// Revisions lists, by the index of a night, the Tickets.Revision that the change was priced with, or 0 for any. It is for nights
+	// whose tickets share a voucher with the changed tickets, and needs shard.OriginsVersion.
 	Revisions []uint32
 
-	// Revision is the Office.RevisionOfNights that the change was worked out with; 0: any. It needs shard.SpansVersion.
+	// Revision is the Office.RevisionOfNights that the change was worked out with, or 0 for any. It needs shard.SpansVersion.
 	Revision uint32
 	Stay     *Stay // set if a span is extended, shortened or shifted
 }
@@ -81,9 +85,9 @@ func (c *ChangeNights) Fields(f *fields.Fields) {
 	}
 }
 
-// listNight lists a change with its length, so that it can get further fields.
+// listNight encodes or decodes a change, preceded by its length so that it can get further fields.
 func listNight(f *fields.Fields, c *ChangeTickets) {
-	f.Limit(c.Action != 0) // the length of an empty one could be cut off with the zeros at the end
+	f.Limit(c.Action != 0) // an empty element's length could be trimmed with the trailing zeros
 	f.Nested(c, opcode.MaxBytes)
 }
 
@@ -100,7 +104,7 @@ func (c *ChangeNights) arrivals() (all []*Arrival) {
 	return all
 }
 
-// all returns the changes of all nights, and last those of the arrivals.
+// all returns the changes in Nights, followed by the changes of the arrivals.
 func (c *ChangeNights) all() (all []*ChangeTickets) {
 	for i := range c.Nights {
 		all = append(all, &c.Nights[i])
@@ -111,13 +115,16 @@ func (c *ChangeNights) all() (all []*ChangeTickets) {
 	return all
 }
 
-// apply has the results of ChangeTickets.apply. With an error, out.Event is the night that has caused it.
+// apply makes the change, or begins its payment. out.Number is the booking, and out.Count is the number of the pending move if there
+// is something to pay. With an error, out.Event is the night that has caused it.
 func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if o.seats.Version() < shard.SeasonsVersion {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
+
+		// A night that takes seats must let its waiting list go first.
 		for _, night := range c.all() {
 			if o.seats.Live(night.Event) != nil && (night.Action == ActionExchange || night.Action == ActionTakeBack) {
 				o.seats.EndExpired(now, night.Event)
@@ -137,7 +144,7 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// RefuseNights is RefuseChange for a ChangeNights. Read-only.
+// RefuseNights returns why the nights cannot be changed at now, or nil. The errors are those of RefuseChange. Read-only.
 func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) error {
 	out.Event = c.Event
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
@@ -171,11 +178,14 @@ func (c *ChangeNights) isOutdated(o *Office) bool {
 	return b.Number != 0 && !b.InOneGroup() || c.Revision != o.RevisionOfNights(c.Event, c.Booking)
 }
 
-// refuse is RefuseNights for a booking that exists. paying says whether another change is being paid.
+// refuse runs the checks that are repeated after a payment. The booking must exist. paying says whether another change is being
+// paid.
 func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Result) error {
 	if err := c.refuseMalformed(o); err != nil {
 		return err
 	}
+
+	// Check each night that the booking has.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		out.Event = night.Event
@@ -192,6 +202,8 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 			return err
 		}
 	}
+
+	// Check the nights that it gains.
 	var err error
 	switch {
 	case paying && (c.To != nil || c.Stay != nil):
@@ -218,6 +230,9 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 	all := c.all()
 	due := c.Payment.Amount
 	records := len(b.Parts)
+
+	// Each change must name another event: a night of the booking or, for an arrival, a new night. due is the payment not yet
+	// accounted for.
 	for i, night := range all {
 		at := slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == night.Event })
 		isNew := i >= len(c.Nights) && night.Booking == 0
@@ -241,8 +256,8 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 	return nil
 }
 
-// carryOut makes a change that was accepted. If it had to be paid, extra is the record of its payment, and aside has the holds that
-// have kept the new seats, in the order of the method all.
+// carryOut makes a change that was accepted. If the change had to be paid, extra is the booking record of its payment, and aside
+// lists the holds that have kept the new seats meanwhile, in the order of c.all().
 func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint32) {
 	if len(c.all()) == 0 || o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
 		return // there is nothing to cancel or to take back
@@ -256,12 +271,14 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 		c.changeStay(o, now, extra, aside)
 		return
 	}
+
+	// Give each night its share of the payment, and then change its tickets.
 	for _, night := range c.Nights {
 		o.recordForNight(now, o.seats.NightOf(night.Event, night.Booking), extra, shard.JournalShare, night.Payment.Amount, night.Tax)
 	}
 	for _, night := range c.Nights {
 		if night.Payment.Amount > 0 {
-			night.Tax = "" // its share has it
+			night.Tax = "" // the entry for the night's share has recorded the tax
 		}
 		if night.Action == ActionCancel {
 			night.cancel(o, now)
@@ -272,7 +289,7 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 	o.cancelIfEmpty(now, c.Event, c.Booking, c.Keep)
 }
 
-// cancel ends some tickets of a night, and the night with the last of them.
+// cancel ends some tickets of a night. If no ticket is left, it ends the night too.
 func (c *ChangeTickets) cancel(o *Office, now int64) {
 	before := c.before(o)
 	after := before.List.End(c.Changes)
@@ -295,12 +312,18 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 	if f.cancelled() {
 		end = shard.NightCalledOff
 	}
-	if e := o.seats.Event(event); o.Tickets(event, booking).Revision == 0 && f.terms.of(e.Booking(booking).Hold) == nil { // nothing else has its seats
+
+	// Store the seats that were sold, if no other record will remember them.
+	if e := o.seats.Event(event); o.Tickets(event, booking).Revision == 0 && f.terms.of(e.Booking(booking).Hold) == nil {
 		f.terms.add(o.gen, termsRecord{Hold: e.Booking(booking).Hold, Booking: booking, rest: &moreTerms{Seats: slices.Clone(e.BookingSeats(booking))}})
 	}
+
+	// Refund the night, and free its seats.
 	o.seats.Refund(now, event, booking, o.seats.RefundableFor(event, booking), shard.RefundForCancellation)
 	o.seats.Shrink(now, event, booking, nil, inventory.ChangeTrimmed)
 	o.seats.SetNightEnd(event, booking, end)
+
+	// End its listings for resale, and its tickets.
 	for _, n := range f.resale.openOf(booking) {
 		r := *f.resale.get(n)
 		r.Status = ResaleCancelled

@@ -9,15 +9,18 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Arrival is the part of an exchange that concerns the new night.
+// This file exchanges tickets of a booking for tickets of another event, or "night". The old tickets end, their money is transferred
+// in the journal, and new tickets "arrive" in the booking's record for the new night, which is added if the booking lacks it.
+
+// Arrival describes the new night's side of an exchange.
 type Arrival struct {
-	// Night is an ActionExchange whose Changes are the new tickets, in the order of the old ones. Its Booking is 0 if the booking has
-	// no record in that event yet. Its Tax is that of its Payment.
+	// Night is an ActionExchange whose Changes are the new tickets, in the order of the old tickets. Its Booking is 0 if the booking
+	// has no record in that event yet. Its Tax is the tax in its Payment.
 	Night ChangeTickets
 
-	Transfer int64        // the money of the old tickets that pays for the new ones
-	Tax      string       // in Transfer, at the rates of the new night
-	Counter  *CounterSale // the fees of a new record
+	Transfer int64        // how much of the old tickets' money pays for the new tickets
+	Tax      string       // the tax in Transfer, at the rates of the new night
+	Counter  *CounterSale // set if a new record has the fees of a sale at the counter
 	Origins  []Origin     // the sales of the new tickets; none before shard.OriginsVersion
 }
 
@@ -29,7 +32,7 @@ func (a *Arrival) list(f *fields.Fields) {
 	listOrigins(f, &a.Origins)
 }
 
-// tickets returns those of the new night before and after the exchange.
+// tickets returns the booking's tickets for the new night, before and after the exchange.
 func (a *Arrival) tickets(o *Office) (before Tickets, after TicketList) {
 	if a.Night.Booking != 0 {
 		before = a.Night.before(o)
@@ -49,7 +52,7 @@ func (c *ChangeNights) refuseExchange(o *Office, now int64, out *shard.Result) e
 	return c.To.refuse(o, now, c, out)
 }
 
-// refuseToLeave returns why the tickets that the command ends cannot make way for those of another night, or nil.
+// refuseToLeave returns why the tickets that the command ends cannot be exchanged for another night, or nil.
 func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 	if o.Cancellation(c.Event).Refund {
 		return ErrEventCancelled
@@ -81,6 +84,8 @@ func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.R
 	case c.Action != ActionExchange, len(c.Changes) == 0, a.Transfer < 0, after.Check() != nil:
 		return inventory.ErrBadRequest
 	}
+
+	// The origins must name the new tickets, and nights that the booking will have.
 	nights := max(len(o.seats.BundleOf(whole.Event, whole.Booking).Parts), 1)
 	if whole.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
 		nights += whole.Stay.NewRecordsThrough(c.Event)
@@ -88,6 +93,8 @@ func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.R
 	if checkOrigins(a.Origins, len(before.List), len(after), nights) != nil {
 		return inventory.ErrBadRequest
 	}
+
+	// The new places must be available as they were priced, within the caps of their types and the holder's limit.
 	if err := e.CheckSeats(after.Seats(), seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
@@ -104,7 +111,8 @@ func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.R
 	return o.seats.RefuseMore(c.Event, o.seats.Event(whole.Event).BookingHolder(whole.Booking), inventory.People(take), &out.Outcome)
 }
 
-// exchange is carryOut with To.
+// exchange carries out an accepted exchange. If it had to be paid, extra is the booking record of the payment, and aside is the hold
+// that has kept the new seats.
 func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	from := &c.Nights[0]
 	old := from.before(o)
@@ -112,12 +120,14 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	to := c.recordFor(o, now, c.To, aside)
 	target := o.seats.NightOf(to.Event, to.Booking)
 
+	// Move the money: the surcharge and the value of the old tickets go to the new night.
 	o.recordForNight(now, target, extra, shard.JournalShare, to.Payment.Amount, to.Tax)
 	transfer := min(c.To.Transfer, o.seats.RefundableFor(from.Event, from.Booking)) // imported tickets may be worth more than was paid
 	o.recordTax(now, from.Event, from.Booking, JournalRecord{Tax: from.Tax})
 	o.recordForNight(now, source, c.Booking, shard.JournalTransferOut, transfer, "")
 	o.recordForNight(now, target, c.Booking, shard.JournalTransferIn, transfer, c.To.Tax)
 
+	// End the old tickets, and issue the new tickets.
 	from.leave(o, now, shard.NightExchanged)
 	if len(c.To.Origins) > 0 {
 		o.recordDepartures(from)
@@ -126,6 +136,7 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	first := c.To.arrive(o, now, &to)
 	arrived := o.Tickets(to.Event, to.Booking).List[first:]
 
+	// Move the attendees' names to the new tickets.
 	r := o.read(c.Event).orders.of(c.Booking)
 	if len(r.Order.Names) == 0 {
 		return
@@ -142,8 +153,8 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	o.write(c.Event).orders.store(o.gen, r)
 }
 
-// recordFor returns an arrival's Night with the booking's record in that event, which it adds if there is none. aside is the hold that
-// has kept the new seats during a payment; 0: none.
+// recordFor returns an arrival's Night with Booking set to the booking's record in that event. It adds the record if there is none.
+// aside is the hold that has kept the new seats during a payment, or 0.
 func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32) ChangeTickets {
 	to := a.Night
 	if to.Booking != 0 {
@@ -162,7 +173,7 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 	return to
 }
 
-// leave refunds and ends tickets that make way for those of another night. With the last of them, the night ends for a reason.
+// leave refunds and ends tickets that are exchanged for another night. If no ticket is left, the night ends, with end as the reason.
 func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
 	old := c.before(o)
 	left := old.List.End(c.Changes)

@@ -7,8 +7,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A ChangeNights that costs more is a move, see moves.go. Its payment belongs to the booking's first event, and so has no seats.
-// Holds keep the new ones aside in their own events. The capture releases these, and checks and makes the change in the same command.
+// ChangeNights changes a booking of several events, or "nights". If the change costs more, it waits for its payment as a "move"
+// (moves.go). The payment belongs to the booking's first event, and has no seats itself. Instead, a hold in each night keeps the new
+// seats "aside". The command that records the capture releases these holds, checks the change again, and makes it.
 
 // clone returns a copy whose nights can be changed.
 func (c *ChangeNights) clone() *ChangeNights {
@@ -24,6 +25,7 @@ func (c *ChangeNights) clone() *ChangeNights {
 	return &d
 }
 
+// beginPayment stores the change as a move, begins its checkout, and holds the new seats. out.PendingMove is then the move's number.
 func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	r := moveRecord{Event: c.Event, Booking: c.Booking, Nights: c.clone(), Holds: make([]uint32, len(c.all()))}
 	r.Nights.Key = inventory.Key{}
@@ -35,6 +37,8 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	if o.seats.BundleOf(c.Event, c.Booking).Number != 0 { // only a split bundle can have a second payment in its ledger
 		o.seats.SplitBooking(c.Event, c.Booking)
 	}
+
+	// Hold each night's new seats for as long as the buyer has to pay.
 	r = *o.moves.get(out.PendingMove())
 	paid, _ := o.seats.Checkout(r.Checkout)
 	r.Holds = nil
@@ -50,7 +54,8 @@ func (c *ChangeNights) beginPayment(o *Office, now int64, out *shard.Result) {
 	o.moves.put(o.gen, out.PendingMove(), r)
 }
 
-// holdAside holds the seats and the ticket types that a night gains, and returns the hold; 0: it can gain none.
+// holdAside holds the seats and the ticket types that a night gains, and returns the hold. It returns 0 unless the change is an
+// exchange.
 func (c *ChangeTickets) holdAside(o *Office, now int64, before, after TicketList, until int64) uint32 {
 	if c.Action != ActionExchange {
 		return 0
@@ -66,7 +71,7 @@ func (c *ChangeTickets) holdAside(o *Office, now int64, before, after TicketList
 	return r.Hold
 }
 
-// keepAsideUntil is shard.State.KeepAsideUntil for the holds of a move.
+// keepAsideUntil makes the holds of a move expire at until.
 func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 	for i, hold := range r.Holds {
 		if hold != 0 {
@@ -75,8 +80,10 @@ func (o *Office) keepAsideUntil(now int64, r *moveRecord, until int64) {
 	}
 }
 
-// completeNights is completeMove for a ChangeNights.
+// completeNights makes a change whose payment has been captured. While the payment is only authorized, it keeps the seats held. If
+// the change is no longer possible, it cancels and refunds the payment.
 func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
+	// The change is still wanted if the booking and its tickets are as they were.
 	wanted := r.State == MovePaying && o.seats.Event(r.Event).Booking(r.Booking).State == inventory.BookingBooked
 	c := r.Nights.clone()
 	wanted = wanted && (c.Stay == nil || !c.isOutdated(o)) // a stay depends on the nights that it leaves as they are
@@ -90,13 +97,16 @@ func (o *Office) completeNights(now int64, r *moveRecord, paid *shard.CheckoutIn
 		o.keepAsideUntil(now, r, now+inventory.MaxLongTTL)
 		return
 	}
+
+	// Release the held seats, so that the change can take them, and check it as if it were new.
 	keptAside := o.keepsAside(r)
 	o.keepAsideUntil(now, r, now)
 	for _, night := range c.all() {
 		o.seats.EndExpired(now, night.Event)
 	}
 	r.EndedAt = now
-	if !wanted || c.refuse(o, now, false, new(shard.Result)) != nil || !o.roomsAllowPaid(now, r, keptAside) {
+	const anotherIsPaying = false
+	if !wanted || c.refuse(o, now, anotherIsPaying, new(shard.Result)) != nil || !o.roomsAllowPaid(now, r, keptAside) {
 		r.State = MoveNotNeeded
 		o.seats.CancelRecord(now, r.Event, paid.Booking)
 		return

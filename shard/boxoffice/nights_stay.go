@@ -9,18 +9,19 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A change of a stay is an exchange with any number of nights on each side. The nights that it drops put their money into one pool,
-// from which the nights that it adds take theirs. A surcharge pays what the pool lacks, and what the pool does not need is refunded.
+// This file changes a stay: a booking of consecutive events, or "nights", with one booking record in each. The change is an exchange
+// with any number of nights on each side. The dropped nights put their money into one pool, from which the added nights take theirs.
+// A surcharge pays what the pool lacks, and what the pool does not need is refunded.
 
-// Stay is the part of a ChangeNights that extends, shortens or shifts a span. It needs shard.SpansVersion.
+// Stay holds the details of a ChangeNights that extends, shortens or shifts a stay. It needs shard.SpansVersion.
 //
-// ChangeNights.Nights then has an ActionCancel with all valid tickets for each night that is dropped. It has an ActionExchange for each
-// night that stays and takes over a part of a voucher.
+// For each night that is dropped, ChangeNights.Nights then has an ActionCancel with all valid tickets. For each night that stays and
+// takes over a share of a voucher, it has an ActionExchange.
 type Stay struct {
 	Added     []AddedNight
 	Transfers []int64 // for each of ChangeNights.Nights: how much of its money pays for added nights
 	Fees      int64   // the first night's fees per booking, if they are not shard.Split.Fees yet
-	Issue     uint32  // of the booking's passes
+	Issue     uint32  // the serial number of the booking's current passes
 
 	Vouchers []StayVoucher // in the order of Added
 }
@@ -34,8 +35,8 @@ type AddedNight struct {
 
 // Model says what a new ticket has in common with a ticket of AddedNight.Model.
 type Model struct {
-	Key  uint32 // of that ticket, whose name the new ticket gets
-	Pass uint32 // 1 + the Pass.Place that stands for the new ticket; 0: no pass does
+	Key  uint32 // the model ticket's key; the new ticket gets its attendee's name
+	Pass uint32 // 1 + the Pass.Position of the pass that stands for the new ticket, or 0 if no pass does
 }
 
 func (s *Stay) list(f *fields.Fields) {
@@ -82,6 +83,8 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 	if c.Stay.Fees > o.seats.RefundableFor(c.Event, c.Booking) {
 		return shard.ErrRefundTooHigh
 	}
+
+	// Each dropped night must be unused, afford its transfer, and be left without tickets.
 	for i := range c.Nights {
 		night := &c.Nights[i]
 		if night.Action != ActionCancel {
@@ -98,6 +101,8 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 			return ErrBookingChanged
 		}
 	}
+
+	// Each added night must be on sale and have the places.
 	for i := range c.Stay.Added {
 		added := &c.Stay.Added[i]
 		out.Event = added.Night.Event
@@ -167,7 +172,8 @@ func (a *AddedNight) refuseByDates(o *Office, now int64) error {
 	return nil
 }
 
-// changeStay is carryOut with Stay.
+// changeStay carries out an accepted change of a stay. If it had to be paid, extra is the booking record of the payment, and aside
+// lists the holds that have kept the new seats, in the order of c.all().
 func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []uint32) {
 	o.seats.AddSplitFees(c.Event, c.Booking, c.Stay.Fees)
 	end := shard.NightExchanged
@@ -188,7 +194,7 @@ func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []ui
 		o.countArrivals(night.Event, night.Booking)
 	}
 
-	// The added nights empty it.
+	// The added nights empty the pool.
 	for i := range c.Stay.Added {
 		added := &c.Stay.Added[i]
 		to := c.recordFor(o, now, &added.Arrival, aside[len(c.Nights)+i])
@@ -201,6 +207,7 @@ func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []ui
 		c.copyNames(o, added, target, o.Tickets(to.Event, to.Booking).List[first:])
 	}
 
+	// The nights that stay get their new prices.
 	for i := range c.Nights {
 		if night := &c.Nights[i]; night.Action == ActionExchange {
 			night.carryOut(o, now, night.before(o))
@@ -234,8 +241,8 @@ func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []M
 	paid.store(o.gen, r)
 }
 
-// OnPasses returns, by Pass.Place, 1 + the index of the ticket that a change of the stay has given a record for that pass; 0: none.
-// Callers must not change the result. Read-only.
+// OnPasses maps each Pass.Position to 1 + the index of the ticket that a change of the stay has given a record for that pass, or to
+// 0. Callers must not change the result. Read-only.
 func (o *Office) OnPasses(event, booking uint32) []uint32 {
 	return o.read(event).paid.of(booking).OnPasses
 }

@@ -7,12 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// A stay that grows takes more of a voucher for a percentage. Such tickets count on the night that they are added to, as if they had
-// been sold there: the booking's record in that event gets the voucher, and their Origin names that night.
+// A stay is a booking of consecutive events, or "nights", with one booking record in each. If a stay with a percentage voucher is
+// extended, it uses the voucher for more tickets. This file checks and records that. The new tickets count on the night that they
+// are added to, as if they had been sold there: the booking's record in that event gets the voucher, and their Origin names that
+// night.
 
-// StayVoucher says that some new tickets of an added night use its voucher. Tickets that replace dropped ones are not among them.
+// StayVoucher says that some new tickets of an added night use its voucher. Tickets that replace dropped tickets do not count.
 type StayVoucher struct {
-	Event, Booking uint32 // as in the night's Arrival
+	Event, Booking uint32 // the added night, and the booking's record in it; Booking is 0 if there is none yet
 	Tickets        uint32
 	Voucher        Voucher // as the event has it. InSettings is set unless it is from the event's list
 }
@@ -22,7 +24,7 @@ func listStayVouchers(f *fields.Fields, list *[]StayVoucher) {
 		f.U32(&use.Event)
 		f.U32(&use.Booking)
 		f.U32(&use.Tickets)
-		f.Limit(use.Voucher.Code != "") // the length of an empty one could be cut off with the zeros at the end
+		f.Limit(use.Voucher.Code != "") // an empty element's length could be trimmed with the trailing zeros
 		f.Nested(&use.Voucher, maxRecord)
 	})
 }
@@ -76,7 +78,7 @@ func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	return true
 }
 
-// termsOfRecord returns the terms that a booking's record was sold on; nil: it has none, or booking is 0.
+// termsOfRecord returns the terms that a booking's record was sold on. It returns nil if there are none, or booking is 0.
 func (o *Office) termsOfRecord(event, booking uint32) *termsRecord {
 	if booking == 0 {
 		return nil
@@ -84,7 +86,7 @@ func (o *Office) termsOfRecord(event, booking uint32) *termsRecord {
 	return o.read(event).terms.of(o.SoldAs(event, booking))
 }
 
-// useVoucher makes a record that has got its new tickets a use of its night's voucher, if Vouchers says so.
+// useVoucher records that a night's new tickets use its voucher, if s.Vouchers lists the night.
 func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	at := slices.IndexFunc(s.Vouchers, func(use StayVoucher) bool { return use.Event == to.Event })
 	if at < 0 {
@@ -96,6 +98,7 @@ func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	paid.Granted += use.Tickets
 	f.paid.store(o.gen, paid)
 
+	// Put the voucher into the record's terms.
 	old := o.termsOfRecord(to.Event, to.Booking)
 	if old == nil || old.more().Voucher != "" { // the booking has had this night with the voucher before
 		return

@@ -12,16 +12,19 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// Office has what the box office knows about the events of one group. One goroutine writes; reads may run together with each
-// other, but not together with a write.
+// Office holds what the box office knows about the events of one group. Most of it is in "files", one for each event about which
+// there is something to store. The file of an ended event can be evicted to the archive on disk.
+//
+// One goroutine writes. Reads may run together with each other, but not together with a write.
 type Office struct {
-	gen    uint64 // a Frozen may read pages of a lower generation
+	gen    uint64 // the copy-on-write generation; a snapshot (Frozen) may read pages of a lower generation
 	seats  *shard.State
 	queues Queues
 
-	slots []slot // by event; later events have no file
+	slots []slot // by event number; events beyond the end have no file
 
-	// These two refer to checkouts, which are numbered per group, so they are in no event's file. Their records are soon forgotten.
+	// These two tables refer to checkouts, which are numbered per group, so they are in no event's file. Their records are soon
+	// forgotten.
 	unpaid unpaidOrders
 	moves  moves
 
@@ -37,7 +40,7 @@ type Office struct {
 	scratch inventory.Scratch
 }
 
-// slot has an event's file, which is all that the office stores about it: in memory, in the archive, or none.
+// slot holds an event's file, either in memory or in the archive. Both fields are nil if the event has no file.
 type slot struct {
 	file     *file
 	archived *archivedFile
@@ -110,7 +113,7 @@ func (o *Office) write(event uint32) *file {
 	return f
 }
 
-// install makes a file the one of its event, in memory.
+// install makes f the file of its event, in memory, and rebuilds what is derived from it.
 func (o *Office) install(f *file) {
 	f.used = o.countVouchers(f)
 	f.office = o
@@ -155,6 +158,8 @@ func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 // be called after each command that may have sold seats, or put some back on sale.
 func (o *Office) After(now int64) {
 	o.followRenewals()
+
+	// Record each new booking, and collect the bookings of cancelled nights of a series.
 	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
@@ -181,6 +186,8 @@ func (o *Office) After(now int64) {
 		}
 		o.noteResold(now, f, sale.Booking, e.BookingSeats(sale.Booking))
 	}
+
+	// Follow up on everything else. The waiting lists come last, because the other steps may free seats.
 	o.callOffSales(now, tooLate)
 	o.followPayments(now)
 	o.followQueues(now)
@@ -196,7 +203,7 @@ func (o *Office) NextDue() int64 {
 	return due
 }
 
-// EventDue is NextDue for one event.
+// EventDue returns a time, in unix ms, before which Step has nothing to do for one event.
 func (o *Office) EventDue(event uint32) int64 {
 	if f := o.slot(event).file; f != nil {
 		return f.due()
@@ -204,7 +211,7 @@ func (o *Office) EventDue(event uint32) int64 {
 	return never
 }
 
-// GroupDue is NextDue for what belongs to no event.
+// GroupDue returns a time, in unix ms, before which Step has nothing to do for the records that belong to no event.
 func (o *Office) GroupDue() int64 { return min(o.unpaid.due(), o.moves.due(), o.mailed.due()) }
 
 // Step does work that is due. The group's leader proposes it when NextDue has passed.
@@ -221,10 +228,14 @@ func (c *Step) Fields(f *fields.Fields) { f.U32(&c.Limit) }
 func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 	o.continueRounds(now)
 	o.unpaid.empty(o.gen, now)
+
+	// Forget the group's old records. left is what remains of the limit.
 	left := int(c.Limit)
 	left -= o.unpaid.forget(now, left)
 	left -= o.moves.forget(now, left)
 	left -= o.mailed.forget(now, left)
+
+	// In each file that is due, continue a cancellation, which has a budget of its own, and forget old records.
 	toEnd := min(int(c.Limit), cancelledAtOnce)
 	for f := range o.inMemory() {
 		if f.due() > now {

@@ -19,7 +19,7 @@ const (
 	MaxOrderValue     = 512 // of a metadata field
 	MaxTermsURL       = 512
 	MaxLanguage       = 35
-	// MaxOrder is for the names on tickets, the metadata fields and the terms of an order together.
+	// MaxOrder limits the total size of an order's names on tickets, metadata fields and terms.
 	MaxOrder = 32 << 10
 )
 
@@ -27,23 +27,23 @@ const (
 type Order struct {
 	Reference string // the shop's own number
 	Email     string
-	Names     []SeatName   // by Part and Seat
+	Names     []SeatName   // sorted by Part and Seat
 	Free      []OrderField // metadata, sorted by Key
 
-	// listLater encodes the remaining fields.
+	// The remaining fields were added later, so they are encoded at the end of a command or record: see listLater.
 
 	BuyerName string
 	Terms     []string // URLs of the terms and conditions that the buyer has accepted, ascending
 	TermsAt   int64    // when the log got them, unix ms; 0 in a command
 
-	Language string // of the buyer's mail, as a BCP 47 tag. It is encoded after those
+	Language string // of the buyer's mail, as a BCP 47 tag; encoded after the fields of listLater
 }
 
 // SeatName is the name of the person who will use a ticket.
 type SeatName struct {
-	Part uint32 // the event's place in a booking over several events, from 0
+	Part uint32 // the index of the ticket's event in a booking over several events
 	Seat uint32 // Ticket.Key
-	Name string // in a change, empty: remove it
+	Name string // in an OrderChange, an empty name removes the entry
 }
 
 // OrderField is a metadata field.
@@ -78,8 +78,8 @@ func (r *Order) list(f *fields.Fields) {
 	})
 }
 
-// listLater encodes or decodes the fields that need shard.CheckoutVersion. New fields must come last in a command or record, and
-// list is called in the middle of those.
+// listLater encodes or decodes the fields that need shard.CheckoutVersion. They cannot be in list, which is called in the middle of
+// commands and records, because new fields must come last.
 func (r *Order) listLater(f *fields.Fields) {
 	f.Text(&r.BuyerName, MaxOrderName)
 	fields.List(f, &r.Terms, shard.MaxItems, func(f *fields.Fields, address *string) { f.Text(address, MaxTermsURL) })
@@ -100,7 +100,7 @@ func (r *Order) MinVersion() uint32 {
 	return 0
 }
 
-// NameOn returns the name on a ticket, as SeatName identifies it; empty: it has none.
+// NameOn returns the name on the ticket with this key in this part of the booking, or "" if there is none.
 func (r *Order) NameOn(part int, key uint32) string {
 	if i, ok := slices.BinarySearchFunc(r.Names, SeatName{Part: uint32(part), Seat: key}, CompareSeats); ok {
 		return r.Names[i].Name
@@ -138,7 +138,7 @@ func (r *Order) equal(s *Order) bool {
 		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms) && r.Language == s.Language
 }
 
-// keepsAllOf reports whether the order has every text of an earlier one.
+// keepsAllOf reports whether the order still contains every text of an earlier order, so that no personal data was removed.
 func (r *Order) keepsAllOf(was *Order) bool {
 	return (was.Reference == "" || was.Reference == r.Reference) && (was.Email == "" || was.Email == r.Email) &&
 		(was.BuyerName == "" || was.BuyerName == r.BuyerName) &&
@@ -210,8 +210,8 @@ func CompareSeats(a, b SeatName) int {
 
 func compareKeys(a, b OrderField) int { return cmp.Compare(a.Key, b.Key) }
 
-// merge returns a new list of old, with those elements replaced, removed or added that changes has. Both are in order
-// afterwards.
+// merge returns a sorted copy of the sorted list old, with the changes applied. A change replaces an equal element or is inserted,
+// unless removed reports that it stands for a removal.
 func merge[T any](old, changes []T, compare func(a, b T) int, removed func(T) bool) []T {
 	list := slices.Clone(old)
 	for _, c := range changes {

@@ -9,17 +9,21 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
+// This file finds bookings by their orders: the reference, e-mail address, names and metadata that a shop stores with them. Each
+// event has an inverted index from hashed words to bookings. A search takes the candidates for the query's rarest word, and compares
+// their orders with the query. It runs in bounded steps, because it holds the group's lock.
+
 // OrderQuery finds bookings by their orders. All fields that are set must match. Case and whitespace are ignored.
 type OrderQuery struct {
 	Reference string
 	Email     string
 	Name      string // each word of it must be in the same name, the buyer's or a ticket's, in any spelling: see package spelling
-	Key       string // the key of a metadata field; empty: any
+	Key       string // the key of a metadata field that must have Value; if empty, metadata is ignored
 	Value     string // of the metadata field; numbers and bools as in JSON
-	// Reaches reports whether to search the event with this id; nil: all events.
+	// Reaches reports whether to search the event with this ID. If it is nil, all events are searched.
 	Reaches func(eventID string) bool
-	// After is the booking after which to start; the zero value: at the beginning. FindOrders sets it to the last booking
-	// that it scanned, and Done when there are no more.
+	// After is the booking after which to start; the zero value starts at the beginning. FindOrders sets After to the last booking
+	// that it scanned, and sets Done when there are no more.
 	After  OrderAt
 	Done   bool
 	Budget int // the largest number of bookings to scan
@@ -85,12 +89,14 @@ func (o *Office) OrderMatches(q *OrderQuery, at OrderAt) bool {
 }
 
 func (q *OrderQuery) matches(r *Order, name spelling.Query) bool {
-	if q.Reference != "" && joined(r.Reference) != joined(q.Reference) || q.Email != "" && joined(r.Email) != joined(q.Email) {
+	if q.Reference != "" && joined(r.Reference) != joined(q.Reference) {
 		return false
 	}
-	if q.Key != "" && !slices.ContainsFunc(r.Free, func(d OrderField) bool {
-		return d.Key == q.Key && joined(d.Value) == joined(q.Value)
-	}) {
+	if q.Email != "" && joined(r.Email) != joined(q.Email) {
+		return false
+	}
+	isWantedField := func(d OrderField) bool { return d.Key == q.Key && joined(d.Value) == joined(q.Value) }
+	if q.Key != "" && !slices.ContainsFunc(r.Free, isWantedField) {
 		return false
 	}
 	return q.Name == "" || r.BuyerName != "" && name.Matches(r.BuyerName) ||
@@ -153,7 +159,7 @@ func (r *Order) words(yield func(word) bool) {
 	}
 }
 
-// anyOf has words of which an order must have at least one.
+// anyOf lists words of which an order must contain at least one.
 type anyOf []word
 
 // needs returns what an order must have to match.
@@ -175,10 +181,10 @@ func (q *OrderQuery) needs(name spelling.Query) (all []anyOf) {
 	return all
 }
 
-// candidates has lists of bookings, each ascending.
+// candidates holds lists of bookings, each ascending.
 type candidates [][]uint32
 
-// after returns the first booking after this one in any of the lists; 0: there is none.
+// after returns the lowest number above booking in any of the lists, or 0 if there is none.
 func (c candidates) after(booking uint32) (next uint32) {
 	for _, list := range c {
 		if i, _ := slices.BinarySearch(list, booking+1); i < len(list) && (next == 0 || list[i] < next) {
@@ -188,8 +194,8 @@ func (c candidates) after(booking uint32) (next uint32) {
 	return next
 }
 
-// wordIndex has, for each word, the bookings whose orders have it, ascending. Most words are in one order only, and
-// such a word takes no list. Words depend on Unicode's tables, so the index is in no digest: see wordsVersion.
+// wordIndex maps each word to the bookings whose orders contain it, ascending. Most words are in only one order, and are kept in
+// single, without a list. Words depend on Unicode's tables, so the index is in no digest: see wordsVersion.
 type wordIndex struct {
 	single map[word]uint32
 	lists  map[word][]uint32
@@ -206,7 +212,7 @@ func (x *wordIndex) find(w word) []uint32 {
 	return x.lists[w]
 }
 
-// rarest returns the candidates for the most selective of the needs: the one that the fewest bookings meet.
+// rarest returns the candidates for the most selective need, which is the need that the fewest bookings meet.
 func (x *wordIndex) rarest(needs []anyOf) (best candidates) {
 	fewest := 0
 	for i, words := range needs {

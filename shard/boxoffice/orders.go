@@ -11,12 +11,16 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// An order is what a shop stores with a booking: its own reference, an e-mail address, names and metadata. This file has the
+// commands that attach and change orders, and each event's table of them. An order arrives with the payment, and is kept as an
+// "unpaid order" until the checkout has made its booking.
+
 // PayOrder begins a checkout, and stores the order for the booking that it may make.
 type PayOrder struct {
 	Pay   shard.Pay
 	Order Order
-	// CopiedFrom is the hold's holder if Order has details from that holder's earlier booking. If an erasure has replaced the holder
-	// since those were read, the order is stored without personal data.
+	// CopiedFrom names the hold's holder if Order contains details from that holder's earlier booking. If an erasure has replaced
+	// the holder since the details were read, the order is stored without personal data.
 	CopiedFrom string
 }
 
@@ -56,7 +60,7 @@ func (c *PayOrder) MinVersion() uint32 {
 // bounds what a buyer can store: an order is kept for a month even if it is never paid.
 const orderBytesPerKey = 1 << 10
 
-// apply is Pay for a hold with an order.
+// apply begins the checkout with the results of shard.Pay, and stores the order as unpaid.
 func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 	if !c.Order.Fits() {
 		out.Err = inventory.ErrBadRequest
@@ -69,7 +73,8 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 			o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
 		}
 		if h, ok := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold); ok && c.CopiedFrom != "" && c.CopiedFrom != string(h.Holder()) {
-			o.EraseUnpaidOrder(out.Number, true)
+			const keepReference = true
+			o.EraseUnpaidOrder(out.Number, keepReference)
 		}
 	}
 }
@@ -147,7 +152,7 @@ func (o *Office) EraseOrder(event, booking uint32, reference string) bool {
 type orderRecord struct {
 	Booking uint32
 	Order   Order
-	// Of an imported booking:
+	// These fields are set for a booking that was imported from another system.
 	Imported bool
 	BookedAt int64 // in the other system, unix ms
 }
@@ -164,15 +169,15 @@ func (r *orderRecord) Fields(f *fields.Fields) {
 
 func (r *orderRecord) keptUntil() int64 { return never }
 
-// orders has the orders of an event's bookings.
+// orders stores the orders of an event's bookings.
 type orders struct {
 	ledger[orderRecord]
 	byBooking recordNumbers
 	words     wordIndex
 }
 
-// recordNumbers has the numbers of records by booking; 0: there is none. Bookings are numbered in order, so pages take less
-// memory than an entry for each, and the newest page stays in the CPU's cache.
+// recordNumbers maps bookings to the numbers of their records, or to 0. Bookings are numbered in order, so pages take less memory
+// than a map entry for each, and the newest page stays in the CPU's cache.
 type recordNumbers map[uint32]*[numbersInPage]uint32
 
 const numbersInPage = 32
@@ -242,14 +247,14 @@ type OrderInfo struct {
 	BookedAt int64 // of an imported booking: when the other system sold it, unix ms
 }
 
-// Order returns the order of a booking; the zero value: it has none. Callers must not change its lists. Read-only.
+// Order returns the order of a booking, or the zero value if it has none. Callers must not change its lists. Read-only.
 func (o *Office) Order(event, booking uint32) OrderInfo {
 	r := o.read(event).orders.of(booking)
 	return OrderInfo{r.Order, r.Imported, r.BookedAt}
 }
 
-// NameOn returns the attendee's name on a ticket; empty: it has none. A booking over several events has its names with
-// the first event, so they are not found if that is in another group. Read-only.
+// NameOn returns the attendee's name on a ticket, or "" if there is none. A booking over several events stores its names with the
+// first event, so they are not found if that event is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
 	first := OrderAt{t.Event, t.Booking}
 	part := 0

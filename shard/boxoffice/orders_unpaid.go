@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
+// An order (the shop's reference, and the buyer's details) arrives with a payment, before there is a booking to attach it to. This
+// file keeps such orders by the number of their checkout, the record of the payment, until the booking is made or they expire.
+
 const (
 	day = 24 * 3_600_000 // ms
 	// unpaidKept is how long the order of a checkout that has made no booking is kept, because its payment may succeed
@@ -34,8 +37,8 @@ func (r *unpaidOrder) Fields(f *fields.Fields) {
 
 func (r *unpaidOrder) keptUntil() int64 { return r.Until }
 
-// unpaidOrders has the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page
-// may take long to fill. So this ledger empties its records as soon as they are due: they contain personal data.
+// unpaidOrders stores the orders of checkouts that have made no booking yet. Records are forgotten by the page, and a page may take
+// long to fill. The records contain personal data, so each is emptied as soon as it is due.
 type unpaidOrders struct {
 	ledger[unpaidOrder]
 	byCheckout map[uint32]uint32 // record numbers
@@ -91,7 +94,7 @@ func (u *unpaidOrders) check() error {
 	return nil
 }
 
-// UnpaidOrder returns the order of a checkout that has made no booking; nil: it has none. Callers must not change it. Read-only.
+// UnpaidOrder returns the order of a checkout that has made no booking, or nil. Callers must not change it. Read-only.
 func (o *Office) UnpaidOrder(checkout uint32) *Order {
 	if r := o.unpaid.get(o.unpaid.byCheckout[checkout]); r != nil {
 		return &r.Order

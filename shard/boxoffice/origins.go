@@ -9,9 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An exchange for another night ends a ticket, and makes a new ticket in that night's event. This file records which sale the new
-// ticket belongs to, so that the sale's voucher, channel and fees follow it. The record is stored with the new night, which can
-// therefore be read while the night of the sale is evicted. Exchanges from before shard.OriginsVersion have no such record.
+// A booking can have tickets for several events, or "nights", with one booking record in each. An exchange for another night ends a
+// ticket, and makes a new ticket "arrive" in that night's record. This file records which sale the new ticket descends from, so that
+// the sale's voucher, channel and fees follow it. That origin is stored with the new night, which can therefore be read while the
+// night of the sale is evicted. Exchanges from before shard.OriginsVersion have no origin.
 
 // maxFeesNote is the maximum size in bytes of Origin.Fees.
 const maxFeesNote = 32 << 10
@@ -25,14 +26,17 @@ type Origin struct {
 	Fees    string
 	Tickets []Descent
 
-	// Live counts those of Tickets that are valid or for resale. The state machine sets it, and commands leave it 0.
+	// Live counts the Tickets that are valid or for resale. The state machine sets it, and commands leave it 0.
 	Live uint32
 }
 
 // Descent links a ticket to the ticket that was sold.
 type Descent struct {
 	Index uint32 // in the TicketList of the new night
-	Sold  uint32 // 1 + the index in the TicketList of Origin.Night; 0 if a stay has added the ticket, or an earlier exchange has not recorded it, or no night has sold it
+
+	// Sold is 1 + the index of the sold ticket in the TicketList of Origin.Night. It is 0 if a change of a stay has added the
+	// ticket, if an earlier exchange has not recorded it, or if no night has sold it.
+	Sold uint32
 
 	// A change of a stay adds tickets that no night has sold. Once such a ticket is exchanged, these fields name the ticket that was added.
 	AddedOn uint8  // the index of its night among the parts of the booking
@@ -66,7 +70,7 @@ func (o *Office) Origins(event, booking uint32) (received []Origin, departed []u
 	return r.Origins, r.Departed
 }
 
-// checkOrigins verifies that origins name only the tickets with the indexes from first until before end, and only nights that exist.
+// checkOrigins verifies that origins name only tickets with first ≤ index < end, and only nights that exist.
 func checkOrigins(origins []Origin, first, end, nights int) error {
 	for _, origin := range origins {
 		if int(origin.Night) >= nights || int(origin.Live) > len(origin.Tickets) {
@@ -84,7 +88,7 @@ func checkOrigins(origins []Origin, first, end, nights int) error {
 	return nil
 }
 
-// recordDepartures stores that the tickets which from ends have made way for tickets of other nights.
+// recordDepartures records that the tickets which the change ends were exchanged for tickets of other nights.
 func (o *Office) recordDepartures(from *ChangeTickets) {
 	source := &o.write(from.Event).paid
 	left := source.of(from.Booking)
@@ -95,7 +99,7 @@ func (o *Office) recordDepartures(from *ChangeTickets) {
 	source.store(o.gen, left)
 }
 
-// recordOrigins stores where the new tickets of the record that to names come from.
+// recordOrigins stores the origins of the new tickets of a booking record.
 func (o *Office) recordOrigins(to *ChangeTickets, origins []Origin) {
 	if len(origins) == 0 {
 		return
@@ -111,13 +115,15 @@ func (o *Office) recordOrigins(to *ChangeTickets, origins []Origin) {
 }
 
 // countArrivals must be called when tickets that a record has received from other nights may have ended. A voucher's tickets are
-// counted in the night of the sale, so it tells that night how many of them are still in use here. It is idempotent.
+// counted in the night of the sale, so that night must be told how many of them are still in use here. It is idempotent.
 func (o *Office) countArrivals(event, booking uint32) {
 	f := o.read(event)
 	r := f.paid.of(booking)
 	if len(r.Origins) == 0 {
 		return
 	}
+
+	// Recount the live tickets of each origin. A ticket that is listed for resale has ended, but is still live.
 	listed := make(map[uint32]bool) // by the index of the ticket
 	for _, n := range f.resale.openOf(booking) {
 		listed[f.resale.get(n).Ticket-1] = true
@@ -136,6 +142,7 @@ func (o *Office) countArrivals(event, booking uint32) {
 	}
 	o.write(event).paid.store(o.gen, r)
 
+	// Forward the differences to the nights that sold the tickets with a voucher.
 	nights := o.seats.BundleOf(event, booking).Parts
 	for i, origin := range r.Origins {
 		if origin.Voucher == "" || origin.Live == before[i].Live || int(origin.Night) >= len(nights) {

@@ -10,12 +10,15 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file stores the tickets of bookings, and what was paid for them. A sale stores nothing here, because its tickets follow
-// from its seats and its hold's terms. They are "listed", that is stored one by one, when they first change.
+// This file stores the tickets of bookings, and what was paid for them. A sale stores nothing here, because its tickets follow from
+// its seats and from its hold's terms (the ticket types and the voucher). The tickets are "listed", that is stored one by one, when
+// they first change. Imports and the old commands of positional.go store a simpler list instead, of the price of each Place.
+//
+// The same record lists a booking's extra payments: the hidden booking records that hold the money paid for its exchanges.
 
 // Tickets are the listed tickets of a booking.
 type Tickets struct {
-	Revision uint32 // grows with each change; 0: they are not listed
+	Revision uint32 // grows with each change; 0 while the tickets are not listed
 	SoldAs   uint32 // the hold whose terms they were sold on
 	List     TicketList
 }
@@ -75,7 +78,7 @@ type Place struct {
 	Seat   uint32 // code of the seat, or of a place in an area (inventory.AreaCode with its ordinal, from 1, as quantity)
 	Type   string // of ticket; empty: none
 	Amount int64  // minor units
-	Off    int64  // how much less than its usual price the place has cost, e.g. for a voucher; a move keeps that
+	Off    int64  // the discount on the place's usual price, for example by a voucher; an exchange keeps it
 }
 
 func (p *Place) list(f *fields.Fields) {
@@ -89,7 +92,8 @@ func listPlaces(f *fields.Fields, list *[]Place) {
 	fields.List(f, list, seating.MaxSeatsPerHold, func(f *fields.Fields, p *Place) { p.list(f) })
 }
 
-// merged sorts results of TicketPlace, and returns them in their memory as a list of seats, with one code for each area.
+// merged converts single places, as TicketPlace returns them, to a booking's list of seats: sorted, and with one code for each area,
+// whose low bits count its places. It reuses the memory of places.
 func merged(places []uint32) []uint32 {
 	slices.Sort(places)
 	codes := places[:0]
@@ -111,14 +115,14 @@ func inArea(code uint32) bool {
 // paidRecord is what the office keeps about the tickets and the money of a booking.
 type paidRecord struct {
 	Booking  uint32
-	Listed   bool     // Places has the prices, rather than the terms of the booking's hold; unrelated to Tickets
+	Listed   bool     // the prices are in Places, not in the terms of the booking's hold; unrelated to Tickets
 	Places   []Place  // ascending; places that were cancelled since are still in it
 	Payments []uint32 // the extra payments, see shard.State.ExtraPayments
-	Tickets  Tickets  // in place of Places, once they are listed
-	Unspent  []uint32 // those of Payments that have no seats, and whose exchange was not made
+	Tickets  Tickets  // replaces Places, once the tickets are listed
+	Unspent  []uint32 // the Payments that have no seats, and whose exchange was not made
 	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
 
-	// These follow tickets through exchanges for other nights: see origins.go.
+	// These fields follow tickets through exchanges for other nights: see origins.go.
 	Origins  []Origin // of the tickets that have arrived
 	Departed []uint32 // the indexes of the tickets that have left
 	Away     uint32   // how many tickets with the voucher of this record's sale are live as arrivals, here or on other nights
@@ -145,7 +149,7 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 
 func (r *paidRecord) keptUntil() int64 { return never }
 
-// paid has the paidRecords of an event's bookings.
+// paid stores the paidRecords of an event's bookings.
 type paid struct {
 	ledger[paidRecord]
 	byBooking map[uint32]uint32 // record numbers
@@ -195,6 +199,7 @@ func (m *paid) setTickets(gen uint64, booking uint32, t Tickets) {
 	m.store(gen, r)
 }
 
+// addPayment adds an extra payment to a booking, once. A payment without seats counts as unspent until spend is called.
 func (m *paid) addPayment(gen uint64, booking, extra uint32, seatless bool) {
 	r := m.of(booking)
 	if slices.Contains(r.Payments, extra) {
@@ -214,8 +219,8 @@ func (m *paid) spend(gen uint64, booking, extra uint32) {
 	m.store(gen, r)
 }
 
-// Places returns what was paid for each place that a booking has, in a new list, after an import or a positional command. ok is
-// false if that follows from the terms of the booking's hold, or if its tickets are listed. Read-only.
+// Places returns a new list of what was paid for each place of a booking, as an import or a command of positional.go has stored it.
+// ok is false if the prices follow from the terms of the booking's hold, or if its tickets are listed. Read-only.
 func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 	r := o.read(event).paid.of(booking)
 	if !r.Listed {
@@ -225,14 +230,14 @@ func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 	return slices.DeleteFunc(slices.Clone(r.Places), func(p Place) bool { return !hasPlace(seats, p.Seat) }), true
 }
 
-// hasPlace reports whether a booking's seats have a place, given as in Place.Seat.
+// hasPlace reports whether a booking's seats include a place: a seat, or the nth place in an area.
 func hasPlace(seats []uint32, code uint32) bool {
 	i, found := slices.BinarySearch(seats, code)
 	_, ordinal, inArea := inventory.SplitCode(code)
 	return found || inArea && ordinal > 0 && i < len(seats) && TicketPlace(seats[i]) == TicketPlace(code)
 }
 
-// extras returns the ledger in which an event's extra payments are, without reading the archive if it has none.
+// extras returns the table that lists an event's extra payments. It does not read the archive if the event has none.
 func (o *Office) extras(event uint32) *paid {
 	if a := o.slot(event).archived; a != nil && !a.hasExtras {
 		return &noFile.paid

@@ -10,13 +10,16 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// A season pass is one code for a place on all nights of a package. It has no record. It names the place and an issue, and stands
-// for the place's ticket on each night where Ticket.Reissue is that issue, so a door reads no other night's tickets. Passes are
-// sold with issue 0. Replacing them gives all tickets one new even issue, and a ticket that is reissued alone gets an odd one.
+// A season pass is one code for the same place on all nights (events) of a package. This file encodes passes, and replaces them.
+//
+// A pass has no record. It names the place and an "issue", the serial number that a ticket's code gets when it is reissued. On each
+// night, the pass stands for the place's ticket if Ticket.Reissue equals the pass's issue, so a door reads no other night's tickets.
+// Passes are sold with issue 0. Replacing them gives all tickets the same new even issue. A ticket that is reissued alone gets an
+// odd issue, and so leaves its pass.
 
 // Pass names a season pass within its booking.
 type Pass struct {
-	Position int // from 0, the same on all nights
+	Position int // which of the booking's places it is for, from 0; the same on all nights
 	Issue    uint32
 }
 
@@ -29,7 +32,7 @@ func PassWith(code uint32) (p Pass) {
 	return p
 }
 
-// IsPassIssue reports whether a pass has or had this Ticket.Reissue or Ticket.Revoked.
+// IsPassIssue reports whether an issue can belong to a pass, rather than to a ticket that was reissued alone.
 func IsPassIssue(issue uint32) bool { return issue%2 == 0 }
 
 // CodeFor returns the code of ticket i that a scan of its pass is recorded with. If the ticket has left the pass, that is a
@@ -49,9 +52,9 @@ type ReissueScope uint8
 
 // The scopes. The numbers are in the log and never change.
 const (
-	ReissueNamed  ReissueScope = 0 // those in SeasonNight.Changes
-	ReissueNights ReissueScope = 1 // the valid ones
-	ReissuePasses ReissueScope = 2 // the valid ones, and those for resale, which may return. The passes are replaced
+	ReissueNamed  ReissueScope = 0 // the tickets in SeasonNight.Changes
+	ReissueNights ReissueScope = 1 // all valid tickets
+	ReissuePasses ReissueScope = 2 // all valid tickets, and the tickets for resale, which may return. The passes are replaced
 )
 
 // ReissueSeason reissues tickets of a package's booking on several nights, all or none.
@@ -62,7 +65,8 @@ type ReissueSeason struct {
 	Key            inventory.Key
 }
 
-// SeasonNight is one night of a ReissueSeason. The fields are as in ChangeTickets.
+// SeasonNight is one night of a ReissueSeason. Hold and From are the hold and the tickets that the engine has read, and must be
+// current.
 type SeasonNight struct {
 	Event, Booking, Hold uint32
 	From                 Tickets
@@ -93,7 +97,8 @@ func (c *ReissueSeason) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// apply has the result and the errors of ChangeTickets.
+// apply gives the chosen tickets of all nights new codes with one issue. out.Number is the booking. The errors are those of
+// ChangeTickets.
 func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		var before []Tickets
@@ -142,6 +147,8 @@ func (c *ReissueSeason) plan(o *Office, now int64, first *inventory.Event) (befo
 		}
 		before = append(before, tickets)
 	}
+
+	// Make the issue even if the passes are replaced, and odd otherwise.
 	if IsPassIssue(issue) != (c.Scope == ReissuePasses) {
 		issue++
 	}

@@ -12,9 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in an area. The commands in this
-// file and in positional_move.go change such tickets. They are in old logs, and the engine sends them while a cluster has older
-// nodes, so what they do never changes. They reject a booking whose tickets ChangeTickets has listed.
+// Before shard.TicketsVersion a ticket was only a position: a seat, or the nth place of a booking in a standing area. The commands
+// in this file cancel such tickets, give them back for resale, and take them back; positional_move.go exchanges them. The commands
+// are in old logs, and the engine sends them while a cluster has older nodes, so what they do never changes. They reject a booking
+// whose tickets the newer ChangeTickets has stored individually.
 
 // RefusePositional implements shard.Office.
 func (o *Office) RefusePositional(event, booking uint32) error {
@@ -24,8 +25,8 @@ func (o *Office) RefusePositional(event, booking uint32) error {
 	return nil
 }
 
-// CancelPlaces is shard.CancelSeats for a booking whose places in one area have different prices. It cancels the last
-// of them first, so the refund is right only as long as the booking has the places that it was computed for.
+// CancelPlaces cancels places of a booking whose places in one area have different prices. The last places of the area go first, so
+// the refund is right only as long as the booking has the places that it was computed for.
 type CancelPlaces struct {
 	Cancel shard.CancelSeats
 	Has    []uint32 // the booking's seats and places, as in shard.Hold
@@ -63,7 +64,7 @@ type GiveBack struct {
 	Event   uint32
 	Booking uint32
 	Seats   []uint32 // as in shard.Hold
-	Has     []Place  // all that the booking has, by the terms of its hold; not used if the office has a list of its own
+	Has     []Place  // all places of the booking with their prices; ignored if the office has stored the prices itself
 	Key     inventory.Key
 }
 
@@ -87,6 +88,8 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, e); out.Err != nil {
 			return
 		}
+
+		// Find what was paid for each place.
 		places, listed := o.Places(c.Event, c.Booking)
 		if !listed {
 			places = c.Has
@@ -95,6 +98,8 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrBookingChanged
 			return
 		}
+
+		// Divide the places into kept and given. A place that is given back must be unused.
 		left, _ := inventory.Without(e.BookingSeats(c.Booking), c.Seats)
 		var kept, given []Place
 		for _, p := range places {
@@ -110,6 +115,8 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 			p.Seat = TicketPlace(p.Seat)
 			given = append(given, p)
 		}
+
+		// List the given places for resale, and put them on sale.
 		f := o.write(c.Event)
 		if o.isolated() {
 			f.resale.supersede(o.gen, c.Booking, given)
@@ -177,6 +184,8 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = o.RefusePositional(c.Event, c.Booking); out.Err != nil {
 			return
 		}
+
+		// Find the seats to take back. They must be listed by this booking, and unsold.
 		open := o.read(c.Event).resale.openOf(c.Booking)
 		unsold := o.read(c.Event).resale.SeatsOf(open)
 		seats := c.Seats
@@ -193,6 +202,8 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrNotForResale
 			return
 		}
+
+		// The booking gets a new hold, and nobody else may be holding or paying for the seats.
 		if out.Err = cmp.Or(o.refuseNewHold(e, c.Booking), o.refuseWhileOffering(now, c.Event)); out.Err != nil {
 			return
 		}
@@ -206,6 +217,8 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err != nil {
 			return
 		}
+
+		// Withdraw the listings, and return their places to the booking.
 		f := o.write(c.Event)
 		places, _ := o.Places(c.Event, c.Booking)
 		bySeat := make(map[uint32][]uint32)
@@ -214,7 +227,7 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 		}
 		for _, seat := range seats {
 			records := bySeat[TicketPlace(seat)]
-			records = records[len(records)-int(inventory.People([]uint32{seat})):] // the last ones have the worst chance to be sold
+			records = records[len(records)-int(inventory.People([]uint32{seat})):] // the newest listings are the least likely to be sold
 			f.resale.withdraw(o.gen, now, records)
 			for _, n := range records {
 				places, _ = WithPlace(places, f.resale.get(n).Place)

@@ -12,9 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file has MoveBooking, which old logs have in place of ChangeTickets. It names tickets by their places: see positional.go.
+// This file defines MoveBooking, the predecessor of ChangeTickets for exchanging seats, which old logs contain. It names a ticket by
+// its place: a seat's number, or the code of the nth place that the booking has in a standing area. What it does must never change.
 
-// Pair is a place that a booking has, and the one that it gets for that. Both are as in Place.Seat.
+// Pair is a place that a booking gives up, and the place that it gets instead.
 type Pair struct{ From, To uint32 }
 
 // Exchange is what a move does to a booking's places.
@@ -31,9 +32,9 @@ func (x *Exchange) list(f *fields.Fields) {
 	listPlaces(f, &x.Places)
 }
 
-// Seats returns what the booking gives back, and what it gets and does not have yet, both as in shard.Hold.
+// Seats returns the net effect of the exchange: the seats and area codes that the booking frees, and those that it takes.
 func (x *Exchange) Seats() (free, take []uint32) {
-	more := make(map[uint32]int) // by seat, or by one place in an area
+	more := make(map[uint32]int) // the net gain, by seat or area
 	for _, p := range x.Pairs {
 		more[TicketPlace(p.From)]--
 		more[TicketPlace(p.To)]++
@@ -176,8 +177,8 @@ func (o *Office) rebook(now int64, event, booking uint32, x *Exchange) {
 	o.seats.NoteChange(now, event, booking, inventory.ChangeMoved, nil)
 }
 
-// LastOf returns the index of a seat, or of the last place in the same area; -1: there is none. Of the places in an area, a
-// booking gives back the last one first.
+// LastOf returns the index of a seat, or of the last place in the same area, or -1 if there is none. Of the places in an area, a
+// booking gives back the last place first.
 func LastOf(places []Place, code uint32) int {
 	for i, p := range slices.Backward(places) {
 		if TicketPlace(p.Seat) == TicketPlace(code) {
@@ -199,7 +200,8 @@ func WithPlace(places []Place, p Place) ([]Place, uint32) {
 	return slices.Insert(places, at, p), p.Seat
 }
 
-// SeatsOf returns places in the form of a list of seats; nil if places of an area are not numbered from 1.
+// SeatsOf converts places to a booking's list of seats, with one code for each area. It returns nil if the places of an area are not
+// numbered consecutively from 1.
 func SeatsOf(places []Place) (codes []uint32) {
 	for _, p := range places {
 		area, ordinal, ok := inventory.SplitCode(p.Seat)
@@ -223,7 +225,7 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 		if i := slices.IndexFunc(pairs, func(p Pair) bool { return p.From == n.Seat }); i >= 0 {
 			n.Seat = pairs[i].To
 		} else if slices.ContainsFunc(pairs, func(p Pair) bool { return p.To == n.Seat }) {
-			continue // the name is of an earlier time when the booking had this seat
+			continue // the name is left over from an earlier time when the booking had this seat
 		}
 		if _, _, inArea := inventory.SplitCode(n.Seat); !inArea {
 			names = append(names, n)
@@ -236,13 +238,14 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 	}
 }
 
-// move transfers the check-ins of a booking's tickets to their replacements, so that those cannot be used to enter
-// again.
+// move transfers the check-ins of a booking's tickets to their replacements, so that the replacements cannot be used to enter again.
 func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pair) {
 	type moving struct {
 		n uint32
 		r Checkin
 	}
+
+	// Take all moving scans out before putting any back, because a place may be both given up and taken.
 	var all []moving
 	for _, p := range pairs {
 		for _, s := range slices.Clone(c.scans[TicketRef{event, booking, p.From}]) {
@@ -253,7 +256,7 @@ func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pa
 	}
 	for _, p := range pairs {
 		for _, s := range slices.Clone(c.scans[TicketRef{event, booking, p.To}]) {
-			c.undo(gen, now, s.Number) // it is of an earlier time when the booking had this seat
+			c.undo(gen, now, s.Number) // the scan is left over from an earlier time when the booking had this seat
 		}
 	}
 	for _, m := range all {

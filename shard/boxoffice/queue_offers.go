@@ -8,7 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// lotsInWork is how many lots an offer scans per unit of entryWork, in all its passes.
+// A buyer in a waiting room can leave a request for seats. When the room admits the buyer, this file makes an "offer": a hold that
+// meets the request. It finds seats in the same way as the waiting list does, and shares the list's budget of work per log entry,
+// entryWork.
+
+// lotsInWork is how many lots (blocked or allotted places of an area) an offer scans per unit of work, counting all its scans.
 const lotsInWork = 64
 
 // BeforeQueueOffers ends the expired holds of some events, and serves their waiting lists, as far as the budgets of the log entry allow.
@@ -31,27 +35,28 @@ func (o *Office) BeforeQueueOffers(now int64, events []uint32) bool {
 	return !slices.ContainsFunc(events, offering)
 }
 
-// QueueOffer is an offer for the request of a buyer whom a waiting room admits. It finds its seats as the waiting list does.
+// QueueOffer describes the request of a buyer whom a waiting room admits, and receives the result of OfferToQueue.
 type QueueOffer struct {
-	Event      uint32 // which has inventory.OfferRules and a plan
-	Party      Wish   // without categories
-	Categories []uint32
+	Event      uint32   // must have inventory.OfferRules and a plan
+	Party      Wish     // how many places, and of which kind; without categories
+	Categories []uint32 // the acceptable categories, the preferred first; empty for any
 	Types      []TicketType
 	MaxPrice   *int64
 	Channel    string // of the buyer's line
 	Holder     []byte
-	Mark       network.Mark // that of a guest, for whose network the caller has checked that it may hold the seats
+	Mark       network.Mark // set for a guest; the caller has checked that the guest's network may hold the seats
 	TTL        int64        // ms
 
-	// The results.
+	// OfferToQueue sets the remaining fields.
 	Hold         uint32
-	TypesLost    bool // as in Party
+	TypesLost    bool // some ticket types were unavailable, and were dropped from Types
 	TooExpensive bool // there is no hold because every category costs more than MaxPrice
 	Work         int  // in the unit of entryWork
 }
 
-// OfferToQueue makes a hold with inventory.HoldPending. The errors are those of a claim.
+// OfferToQueue holds seats for a request, and marks the hold as inventory.HoldPending. The errors are those of a claim.
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
+	// Narrow the request to the ticket types that are available, and to the categories that the buyer can afford.
 	e := o.seats.Event(q.Event)
 	if o.refuseTypes(now, q.Event, q.Types, nil, true, new(inventory.Outcome)) != nil {
 		q.Types = o.availableTypes(now, q.Event, q.Types)
@@ -62,6 +67,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	if !ok {
 		return inventory.ErrSeatsUnavailable
 	}
+
+	// Claim seats that suit it, among the seats that the buyer's line may reach.
 	key := e.KeyOf(q.Channel)
 	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
@@ -75,6 +82,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	if err != nil {
 		return err
 	}
+
+	// Mark the hold, and store what its price depends on.
 	o.seats.Own(q.Event).MarkPending(q.Hold)
 	o.seats.Own(q.Event).MarkHold(q.Hold, q.Mark)
 	if len(q.Types) > 0 || byLine {
@@ -83,7 +92,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	return nil
 }
 
-// Wish returns Party with those categories that are within MaxPrice, in a plan with so many; false: there is none.
+// Wish restricts Party to the acceptable categories that are within MaxPrice. categories is the number of categories in the event's
+// plan. It returns false if none is left.
 func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish, bool) {
 	w, ranked := q.Party, q.Categories
 	if q.MaxPrice != nil {
@@ -94,14 +104,16 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 			typed += t.Count
 		}
 		if typed < w.Quantity {
-			types = append(types, "")
+			types = append(types, "") // the remaining tickets have the standard price
 		}
+
+		// affordable is a bit mask, in which bit 0 stands for category 1.
 		affordable := rules.Affordable(new(rules.List(q.Channel)), types, *q.MaxPrice)
 		ranked = slices.DeleteFunc(slices.Clone(ranked), func(c uint32) bool { return affordable>>(c-1)&1 == 0 })
 		if affordable == 0 || len(ranked) == 0 && len(q.Categories) > 0 {
 			return w, false
 		}
-		if len(ranked) == 0 && affordable != 1<<categories-1 { // otherwise it shares the search of those without a maximum
+		if len(ranked) == 0 && affordable != 1<<categories-1 { // if all are affordable, share the search of buyers without a maximum
 			w.Among = affordable
 		}
 	}

@@ -12,8 +12,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// A renewal is a long hold of a package for one of last season's bookings. Its record outlives the hold, so that nothing is held
-// again that was paid or declined. It has no personal data: that stays with last season's booking. renewals_hold.go makes the holds.
+// A renewal is a long hold that keeps the seats of one of last season's bookings in this season's package of events, until the
+// subscriber pays, declines or misses the deadline. A campaign makes the renewals for one package; each request to run it is a
+// round.
+//
+// This file stores campaigns and renewals, and follows what becomes of their holds; renewals_hold.go makes the holds. A renewal's
+// record outlives its hold, so that nothing is held again that was paid or declined. It has no personal data, which stays with last
+// season's booking.
 
 // maxRenewalName bounds the names of packages and places in these records.
 const maxRenewalName = 1 << 10
@@ -31,7 +36,7 @@ const (
 // Campaign is the latest request for the renewals of a package.
 type Campaign struct {
 	Package              string
-	Nights               []uint32 // of the package. They tell it from packages of the same name in other series
+	Nights               []uint32 // the package's events. They tell it from packages of the same name in other series
 	FromGroup, FromEvent uint32
 	FromPackage, Channel string
 	Deadline             int64  // unix ms
@@ -66,7 +71,7 @@ const (
 	RenewalExpired  RenewalStatus = 4
 )
 
-// Subscription is the first record of one of last season's bookings.
+// Subscription identifies one of last season's bookings, by its first booking record.
 type Subscription struct{ Group, Event, Booking uint32 }
 
 func (s *Subscription) list(f *fields.Fields) {
@@ -84,9 +89,9 @@ type Renewal struct {
 	Places          uint32 // how many the subscriber had
 	Missed          []MissedPlace
 	TypesDropped    bool
-	Channel         string // whose seats its hold may have
+	Channel         string // the channel whose seats the hold may include
 
-	// The remaining fields are of the hold's first night, and zero if nothing was ever held.
+	// The remaining fields describe the hold's first night. They are zero if nothing was ever held.
 
 	FirstEvent, FirstHold uint32 // the hold that the subscriber's link names
 	Event, Hold           uint32 // the latest hold
@@ -127,7 +132,7 @@ type subscriberRef struct {
 	from     Subscription
 }
 
-// renewals has the campaigns and renewals of a group. They span events, and are kept like the bundles that they become.
+// renewals stores the campaigns and renewals of a group. They span events, so they are in no event's file, and are kept forever.
 type renewals struct {
 	ledger[Renewal]
 	campaigns    ledger[Campaign]
@@ -226,7 +231,7 @@ func (o *Office) RenewalFor(campaign uint32, from Subscription) *Renewal {
 	return o.Renewal(o.renewals.bySubscriber[subscriberRef{campaign, from}])
 }
 
-// RenewalOfHold returns the renewal that has a hold, or had it before a ChangeHold; nil: there is none.
+// RenewalOfHold returns the renewal that has a hold, or had it before a ChangeHold. It returns nil if there is none.
 func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
 	for ; hold != 0; event, hold = o.ReplacementOf(event, hold) {
 		if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
@@ -253,7 +258,7 @@ func (o *Office) RenewalOfBooking(event, booking uint32) *Renewal {
 	return o.Renewal(o.renewals.byBooking[bookingRef{event, booking}])
 }
 
-// RenewalChannel returns the channel whose seats a renewal's hold may have; empty: none.
+// RenewalChannel returns the channel whose seats a renewal's hold may include, or "" if there is none.
 func (o *Office) RenewalChannel(event, hold uint32) string {
 	if r := o.RenewalOfHold(event, hold); r != nil {
 		return r.Channel
@@ -268,7 +273,7 @@ func (o *Office) RefuseRenewalGrowth(event, hold uint32, seats []uint32) error {
 		return ErrChangeOfLongHold
 	}
 	if _, added := inventory.Difference(r.Seats, seats); len(added) > 0 && o.Campaign(r.Campaign).Status == CampaignRunning {
-		return ErrOffering // they may be those of a subscriber whose turn is yet to come
+		return ErrOffering // the added seats may belong to a subscriber whose turn is yet to come
 	}
 	return nil
 }
@@ -289,7 +294,7 @@ func (o *Office) followRenewals() {
 			r.Hold = next
 		}
 		switch h, _ := o.seats.Event(r.Event).HoldInfo(r.Hold); h.State {
-		case inventory.HoldHeld:
+		case inventory.HoldHeld: // the hold was replaced by a changed hold
 			r.Places = max(r.Places, inventory.People(h.Seats))
 			r.Seats = h.Seats
 		case inventory.HoldBooked:

@@ -11,7 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// MaxRenew is the most subscribers in a Renew.
+// This file makes renewals: long holds that keep last season's seats for their subscribers, on every night (event) of the new
+// season's package. A campaign makes the renewals of one package, and each run of it is a round. The leader reads last season's
+// bookings, and proposes them in batches as Renew commands. A place is held only if it is free on all nights.
+
+// MaxRenew is the maximum number of subscribers in a Renew.
 const MaxRenew = 256
 
 // RenewalSubject is added to a renewal's number in the feed, to tell it from a waiting list's parties and from queue tickets.
@@ -47,10 +51,10 @@ func (m *MissedPlace) list(f *fields.Fields) {
 	f.U32(&m.Event)
 }
 
-// WantedPlace is a place of a Subscriber. It has a Reason if the engine has found one.
+// WantedPlace is a place that a subscriber had last season. Its Reason is set if the engine already knows that it cannot be held.
 type WantedPlace struct {
 	MissedPlace
-	Codes []uint32 // for each night, as TicketPlace returns them
+	Codes []uint32 // the place's number in each night's chart, as TicketPlace returns it
 	Type  string
 }
 
@@ -66,7 +70,7 @@ type Subscriber struct {
 type Renew struct {
 	Campaign, Round uint32
 	Subscribers     []Subscriber
-	Status          CampaignStatus // afterwards
+	Status          CampaignStatus // the campaign's status after this step
 	Terms           Terms          // for each night to hold, without ticket types
 }
 
@@ -110,6 +114,7 @@ func (c *Renew) apply(o *Office, now int64, out *shard.Result) {
 	o.renewals.campaigns.put(o.gen, c.Campaign, campaign)
 }
 
+// refuse returns ErrSettingsChanged if the command is outdated, and inventory.ErrBadRequest if it is malformed.
 func (c *Renew) refuse(o *Office, now int64) error {
 	campaign := o.Campaign(c.Campaign)
 	nights := c.Terms.Events
@@ -146,6 +151,8 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, s *Subscriber) {
 			return // its payment may still succeed
 		}
 	}
+
+	// Bring the renewal up to this round. The feed is notified only of a new hold or a new deadline.
 	r.Channel = cmp.Or(campaign.Channel, r.Channel)
 	isNews := r.Status != RenewalHeld || r.Deadline != campaign.Deadline
 	r.Round = c.Round
@@ -160,7 +167,7 @@ func (c *Renew) renew(o *Office, now int64, campaign *Campaign, s *Subscriber) {
 	}
 }
 
-// hold holds those of a subscriber's places that are free on all nights.
+// hold holds the subscriber's places that are free on all nights, and records the result in r.
 func (c *Renew) hold(o *Office, now int64, channel string, s *Subscriber, r *Renewal) {
 	var free []WantedPlace
 	free, r.Missed = c.choose(o, now, channel, s.Places)
@@ -170,6 +177,8 @@ func (c *Renew) hold(o *Office, now int64, channel string, s *Subscriber, r *Ren
 	if len(free) == 0 {
 		return
 	}
+
+	// Grant one hold in each night, with its ticket types.
 	r.TypesDropped = c.dropSoldOutTypes(o, free) || s.TypesDropped
 	items := make([]inventory.Item, len(c.Terms.Events))
 	for night := range items {
@@ -190,7 +199,9 @@ func (c *Renew) hold(o *Office, now int64, channel string, s *Subscriber, r *Ren
 	}
 }
 
+// choose divides the wanted places into those that can be held on all nights, and those that cannot.
 func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlace) (free []WantedPlace, missed []MissedPlace) {
+	// sortOut appends a place to free, or to missed with the reason that why gives for the first night that fails.
 	sortOut := func(p WantedPlace, why func(e *inventory.Event, night int) MissReason) {
 		for night := 0; p.Reason == 0 && night < len(p.Codes); night++ {
 			p.Event = c.Terms.Events[night].Event
@@ -202,12 +213,16 @@ func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlac
 			missed = append(missed, p.MissedPlace)
 		}
 	}
+
+	// First check that each place is available, together with the places accepted before it.
 	for _, p := range wanted {
 		with := append(free, p)
 		sortOut(p, func(e *inventory.Event, night int) MissReason {
 			return whyMissed(e, now, channel, seatsOn(night, with))
 		})
 	}
+
+	// Then drop the seats that would split a table or box that is sold whole.
 	wanted = free
 	free = nil
 	for _, p := range wanted {
@@ -221,7 +236,7 @@ func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlac
 	return free, missed
 }
 
-// whyMissed returns why some seats, of which all but one are known to be free, cannot be held.
+// whyMissed returns why some seats cannot be held, or 0 if they can. All but one of the seats are known to be free.
 func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) MissReason {
 	var out inventory.Outcome
 	switch {
@@ -255,6 +270,7 @@ func (c *Renew) dropSoldOutTypes(o *Office, places []WantedPlace) (dropped bool)
 	return dropped
 }
 
+// seatsOn returns the places as a hold on one night lists them.
 func seatsOn(night int, places []WantedPlace) []uint32 {
 	codes := make([]uint32, len(places))
 	for i := range places {
@@ -263,6 +279,7 @@ func seatsOn(night int, places []WantedPlace) []uint32 {
 	return merged(codes)
 }
 
+// typesOn returns the ticket types of the places on one night.
 func typesOn(night int, places []WantedPlace) (types []TicketType) {
 	for _, p := range places {
 		t := TicketType{Name: p.Type, Count: 1, Seat: p.Codes[night], OfSeat: true}

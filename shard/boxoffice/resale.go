@@ -10,17 +10,18 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Buyers can give seats back for resale. The seats leave the booking and are on sale again, but the buyer is refunded
-// for a seat only when it has been sold again and paid: see resale_capture.go. Until it is sold, the buyer can take it back.
+// Buyers can give seats back for resale, which makes a "listing" for each. The seats leave the booking and are on sale again, but
+// the buyer is refunded for a seat only when it has been sold again and paid: see resale_capture.go. Until it is sold, the buyer can
+// take it back.
 //
-// Places in a standing area have no numbers, so a rule decides whose place a buyer gets. The organizer's own places are sold
-// first, and then those that were given back, oldest first. A listing therefore counts as sold when the area has fewer
-// unsold places than open listings.
+// Places in a standing area have no numbers, so a rule decides whose place a new buyer gets. The organizer's own places are sold
+// first, and then the listed places, oldest first. A listing therefore counts as sold when the area has fewer unsold places than
+// open listings.
 
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")
 
-// noteResold sells the listings of seats that were given back, when the booking record buyer takes them.
+// noteResold sells the listings of the seats that a booking record has just taken. buyer is the number of that record.
 func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	if len(f.resale.open) == 0 {
 		return
@@ -28,10 +29,12 @@ func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	e := o.seats.Event(f.event)
 	for _, seat := range seats {
 		unsold := o.onSale(now, f, TicketPlace(seat))
+
+		// left is how many of the listings stay open. For a seat that is none.
 		left := 0
 		if no, sold, inArea := inventory.SplitCode(seat); inArea {
 			left = int(e.UnsoldPlaces(no))
-			if len(e.Lots()) > 0 { // places that were given back may be blocked now, and those are not sold
+			if len(e.Lots()) > 0 { // listed places may be blocked now, and a blocked place is not sold
 				left = max(left, len(unsold)-int(sold))
 			}
 		}
@@ -41,7 +44,7 @@ func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	}
 }
 
-// onSale returns the listings of a seat or an area that can be bought, oldest first. It ends those of cancelled bookings.
+// onSale returns the listings of a seat or an area that can be bought, oldest first. It ends the listings of cancelled bookings.
 func (o *Office) onSale(now int64, f *file, place uint32) (listings []uint32) {
 	for _, n := range slices.Clone(f.resale.open[place]) {
 		if o.isBooked(f.event, f.resale.get(n).Booking) {
@@ -92,10 +95,10 @@ type Resale struct {
 	GivenAt  int64 // unix ms
 	EndedAt  int64 // unix ms; 0: it is on sale
 	Status   ResaleStatus
-	Ticket   uint32 // 1 + its index in the booking's tickets; 0: the older command GiveBack made the record
-	Code     uint32 // that the ticket had, if Ticket is set
+	Ticket   uint32 // 1 + the ticket's index in the booking's list; 0 if the older command GiveBack made the record
+	Code     uint32 // the code that the ticket had, if Ticket is set
 	Taxed    bool   // its sale adds a shard.JournalTax
-	Buyer    uint32 // the booking record whose payment it awaits, or has awaited; 0: none
+	Buyer    uint32 // the booking record whose payment the listing awaits or has awaited, or 0
 }
 
 // Fields lists the fields of the record.
@@ -142,7 +145,7 @@ func (o *Office) Resells(event, booking uint32) bool {
 	return len(o.read(event).resale.openOf(booking)) > 0
 }
 
-// resale has the seats of an event that were given back. Its maps are nil until the first record, to keep small events small.
+// resale stores the listings of an event. Its maps are nil until the first record, to keep small events small.
 type resale struct {
 	ledger[Resale]
 	byBooking map[uint32][]uint32 // record numbers, ascending
@@ -196,7 +199,7 @@ func (t *resale) areOpen(booking uint32, records []uint32) bool {
 	return true
 }
 
-// restore returns a booking's tickets with those of some open records valid again.
+// restore returns a booking's tickets with the tickets of some open listings valid again.
 func (t *resale) restore(tickets TicketList, records []uint32) TicketList {
 	var indexes []int
 	var others []Ticket
@@ -214,7 +217,7 @@ func (t *resale) restore(tickets TicketList, records []uint32) TicketList {
 func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 	seats := make(map[uint32]bool)
 	for _, n := range records {
-		if seat := t.get(n).Seat; !seats[seat] { // an area's list may be long, so they leave it in one pass
+		if seat := t.get(n).Seat; !seats[seat] { // an area's list may be long, so remove all its records in one scan
 			seats[seat] = true
 			t.open[seat] = slices.DeleteFunc(t.open[seat], func(n uint32) bool {
 				if n < records[0] || n > records[len(records)-1] {
@@ -234,7 +237,7 @@ func (t *resale) withdraw(gen uint64, now int64, records []uint32) {
 // maxTakenBack is how many records of seats that a booking has taken back remain when it gives back others.
 const maxTakenBack = seating.MaxSeatsPerHold
 
-// supersede empties a booking's ResaleTakenBack records for the places that it gives back again, and its oldest ones beyond
+// supersede empties a booking's ResaleTakenBack records for the places that it gives back again, and its oldest such records beyond
 // maxTakenBack. No money has moved for them, and giving back and taking back repeatedly would otherwise pile them up.
 func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	again := make(map[uint32]int)
@@ -257,12 +260,12 @@ func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
 	}
 }
 
-// openOf returns the records of what a booking has given back and is still unsold, in the order in which it was given.
+// openOf returns the numbers of a booking's open listings, oldest first.
 func (t *resale) openOf(booking uint32) []uint32 {
 	return slices.DeleteFunc(slices.Clone(t.byBooking[booking]), func(n uint32) bool { return t.get(n).Status != ResaleOpen })
 }
 
-// unsold returns all seats and places that their buyers can still take back, as in shard.Hold.
+// unsold returns all seats and area codes that their buyers can still take back, ascending.
 func (t *resale) unsold(e *inventory.Event) (codes []uint32) {
 	for _, r := range t.all() {
 		if _, _, inArea := inventory.SplitCode(r.Seat); inArea && r.Buyer != 0 {

@@ -11,8 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Seats are booked before their payment is captured, and the capture can fail. So a listing whose seat is booked again stays open,
-// and awaits the payment of its Buyer. It is sold with the capture. If the buyer's booking ends first, it is on sale again.
+// A listing is a seat or a standing place that its owner has given back for resale. The owner is refunded when it is sold again. But
+// seats are booked before their payment is captured, and the capture can fail. So a listing whose seat is booked again stays open,
+// and awaits the payment of its Buyer, the new booking record. It is sold with the capture. If the buyer's booking ends first, the
+// listing is on sale again.
 
 // sellTo sells listing n to a booking record, or makes it await that record's payment. buyer is 0 if the record is not known.
 func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
@@ -26,7 +28,7 @@ func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
 	o.followBuyer(f.event, buyer)
 }
 
-// checkoutOf returns the checkout that pays for a booking record; 0 if this group has none.
+// checkoutOf returns the checkout that pays for a booking record, or 0 if this group has none.
 func (o *Office) checkoutOf(event, record uint32) uint32 {
 	first := o.seats.NightOf(event, record)
 	return o.seats.Event(first.Event).Booking(first.Booking).Checkout
@@ -37,12 +39,13 @@ func (o *Office) isPaidElsewhere(event, record uint32) bool {
 	return o.seats.BundleOf(event, record).Home != 0
 }
 
+// mayBeUncaptured reports whether a booking record's payment is only authorized, or is in another group and so unknown here.
 func (o *Office) mayBeUncaptured(event, record uint32) bool {
 	paid, _ := o.seats.Checkout(o.checkoutOf(event, record))
 	return paid.State == shard.CheckoutBooked || o.isPaidElsewhere(event, record)
 }
 
-// followBuyer has followResales called when the payment of a booking record changes.
+// followBuyer arranges for followResales to be called when the payment of a booking record changes.
 func (o *Office) followBuyer(event, record uint32) {
 	if checkout := o.checkoutOf(event, record); checkout != 0 {
 		o.seats.FollowCheckout(checkout, true)
@@ -89,6 +92,7 @@ func (o *Office) relist(now int64, f *file, n uint32) {
 	r.Buyer = 0
 	f.resale.put(o.gen, n, r)
 
+	// If the place is not free any more, the listing goes straight to whoever has it now.
 	e := o.seats.Event(f.event)
 	area, _, inArea := inventory.SplitCode(r.Seat)
 	switch {

@@ -7,6 +7,8 @@ import "github.com/usherhq/usher/shard/inventory"
 func (o *Office) HasOwnUnsold(event uint32) bool {
 	e := o.seats.Event(event)
 	listings := &o.read(event).resale
+
+	// In each standing area, compare the unsold places with the listings.
 	for no := range e.Areas() {
 		area := e.Area(no)
 		unsold := int(area.Free() + area.Held)
@@ -14,6 +16,8 @@ func (o *Office) HasOwnUnsold(event uint32) bool {
 			return true
 		}
 	}
+
+	// Do the same for the seats.
 	counts := e.Counts()
 	unsold := int(counts.Available + counts.Held)
 	if unsold > len(listings.open) {

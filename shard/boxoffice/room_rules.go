@@ -5,11 +5,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file applies two rules of waiting rooms to changes of holds and bookings: the limit of a tour (shard/tour.go), and the promises of a
-// guarantee (shard/inventory/promises.go). The changes have passed all other checks.
+// This file applies two rules of waiting rooms to changes of holds and bookings that have passed all other checks. A tour is a set
+// of events, or "nights", that share one limit on a holder's places (shard/tour.go). A guarantee promises places to admitted buyers,
+// so that others must not take them (shard/inventory/promises.go). A change with Override is exempt from both for a booking.
 
-// refuseGrowthInTours returns inventory.ErrTourLimit if a hold, with the others of its bundle, may not be replaced by those of nights.
+// refuseGrowthInTours returns inventory.ErrTourLimit if replacing a hold, in all its events, by the new holds in nights would take
+// the holder beyond a tour's limit.
 func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, out *shard.Result) error {
+	// The old holds count as losses, and the new holds as gains.
 	var gains []shard.Gain
 	for _, part := range o.seats.HoldParts(event, hold) {
 		if old, known := o.seats.Event(part.Event).Hold(part.Hold); known && old.State() == inventory.HoldHeld {
@@ -54,7 +57,7 @@ func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange
 }
 
 // refuseByRooms returns inventory.ErrTourLimit, inventory.ErrPromised or nil. mustPay means that the booking keeps its old places
-// beside the new ones until a payment succeeds.
+// beside the new places until a payment succeeds.
 func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, mustPay bool, out *shard.Result) error {
 	if err := o.refuseByTours(holder, changes, out); err != nil {
 		return err
@@ -68,6 +71,7 @@ func (o *Office) refuseByRooms(now int64, holder []byte, changes []placeChange, 
 	return nil
 }
 
+// refuseByTours checks the tour's limit for each night that gains places.
 func (o *Office) refuseByTours(holder []byte, changes []placeChange, out *shard.Result) error {
 	var gains []shard.Gain
 	for _, c := range changes {
@@ -85,6 +89,7 @@ func (o *Office) refuseByTours(holder []byte, changes []placeChange, out *shard.
 	return nil
 }
 
+// refusePromised returns inventory.ErrPromised if the change takes more places from general sale than the guarantee leaves.
 func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *shard.Result) error {
 	e := o.seats.Event(c.Event)
 	if c.Override || !e.Guarantees(now) {
@@ -97,7 +102,8 @@ func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *sha
 	return e.RefusePromised(now, nil, places, &out.Outcome)
 }
 
-// keepsAside reports whether the holds of a move still keep its new places from being promised.
+// keepsAside reports whether the holds that keep a move's new places during its payment are all still active. A move is a change
+// that has to be paid first.
 func (o *Office) keepsAside(r *moveRecord) bool {
 	for i, night := range r.Nights.all() {
 		if r.Holds[i] == 0 {
@@ -110,7 +116,8 @@ func (o *Office) keepsAside(r *moveRecord) bool {
 	return true
 }
 
-// roomsAllowPaid checks a move again when it has been paid. Places that were kept aside have not counted for their holder meanwhile.
+// roomsAllowPaid checks a move again when it has been paid. The tour's limit is always checked, because places that were kept aside
+// have not counted for their holder meanwhile. The guarantee matters only if the places were not kept aside throughout.
 func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
 	changes := r.Nights.placeChanges(o, now)
 	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)

@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// An event's settings are its Meta, a document that is opaque to the state machine. The event has the current settings. The office
-// keeps earlier ones, because holds and bookings keep the prices that they were made with.
+// This file changes an event's settings. The settings, which include its prices, are the document Meta, which the state machine does
+// not interpret. The event stores the current settings. The office counts their versions, and keeps earlier settings, because holds
+// and bookings keep the prices that they were made with.
 
 // ErrSettingsChanged means that an event's settings are not of the version that a command requires.
 var ErrSettingsChanged = errors.New("usher: the event's settings have changed")
@@ -30,8 +31,8 @@ var ErrTooManySettings = errors.New("usher: the event's prices were changed too 
 // ChangeEvent replaces an event's settings. Holds and bookings keep the prices that they were made with.
 type ChangeEvent struct {
 	Event     uint32
-	IfVersion uint32 // the version that the settings must have; 0: any
-	Meta      []byte // as in inventory.Spec, like the next three
+	IfVersion uint32 // the version that the settings must have, or 0 for any
+	Meta      []byte // the new settings
 	OnsaleAt  int64
 	OffsaleAt int64
 	Rules     inventory.Rules
@@ -44,7 +45,7 @@ type ChangeEvent struct {
 	DropOverrides bool
 	Vouchers      []Voucher   // changes of the voucher list, made after that
 	Override      bool        // Channels may take places that a waiting room has promised
-	Room          *RoomChange // nil: the waiting room stays as it is, and so must Rules.Gated
+	Room          *RoomChange // if nil, the waiting room stays as it is, and so must Rules.Gated
 }
 
 var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Office: true})
@@ -119,7 +120,8 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// LimitHolds gives an event from an earlier cluster version the limits on holds that follow from its settings, which stay as they are.
+// LimitHolds gives an event its limits on holds, if it was created in a cluster version that did not store them. The limits follow
+// from the event's settings, which stay as they are.
 type LimitHolds struct {
 	Event     uint32
 	IfVersion uint32 // of the settings
@@ -175,7 +177,7 @@ type settings struct {
 type PastSettings struct {
 	LastHold uint32 // number of the last hold that was made with them
 	Meta     []byte
-	Chart    [32]byte // that the event had then, and its plan
+	Chart    [32]byte // the hashes of the event's chart and plan at that time
 	Plan     [32]byte
 }
 
@@ -192,8 +194,8 @@ func (r *settings) list(f *fields.Fields) {
 // version is 1 for the settings that an event was created with.
 func (r *settings) version() uint32 { return r.Changes + 1 }
 
-// keep adds the event's present settings to the past ones, unless no hold was made with them. It returns false if there is
-// no room.
+// keep adds the event's present settings to the past settings, unless no hold was made with them. It returns false if there is no
+// room.
 func (r *settings) keep(e *inventory.Event) bool {
 	before := uint32(0)
 	if n := len(r.Past); n > 0 {
@@ -236,8 +238,8 @@ func (o *Office) SettingsVersion(event uint32) uint32 {
 	return 1
 }
 
-// NoteSettings adds to the result of a claim how often the settings of its event had been changed when it was granted,
-// as out.Count. The caller then knows the hold's price without another read. Read-only.
+// NoteSettings sets out.Count, in the result of a granted claim, to how often the event's settings had been changed. The caller then
+// knows the hold's price without another read. Read-only.
 func (o *Office) NoteSettings(event uint32, out *shard.Result) {
 	if out.Err == nil && !out.Replayed {
 		out.Count = o.SettingsVersion(event) - 1
@@ -258,7 +260,7 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 	return out.Err != nil
 }
 
-// refuseChannels is the read-only part of refusesChannels.
+// refuseChannels returns why the event cannot have the change's channels, or nil. Read-only.
 func (c *ChangeEvent) refuseChannels(e *inventory.Event, now int64, out *shard.Result) error {
 	if err := e.RefuseChannels(c.Channels, &out.Outcome); err != nil {
 		return err

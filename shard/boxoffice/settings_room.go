@@ -8,14 +8,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// RoomChange is the part of a ChangeEvent that adds a waiting room, or changes one. It applies to all events of the room in the same
-// command, so no night of a series is ever gated without a room, or left open beside one.
+// RoomChange holds the details of a ChangeEvent that adds or changes a waiting room. It applies to all events of the room in the
+// same command, so no event of a series is ever gated (requires an admission) without a room, or left open beside a room.
 //
-// The settings of 64 events do not fit into a command. So it has the room's part of them once, and says where that goes in each.
+// An event's settings are a document, its Meta, and the settings of 64 events do not fit into a command. So the command carries the
+// room's section of the document once, and says which bytes it replaces in each event.
 type RoomChange struct {
 	Open   []byte      // a packed waitroom.OpenRoom, which package group applies to each event
 	Others []RoomEvent // the room's other events
-	Text   []byte      // the room's part of an event's Meta
+	Text   []byte      // the room's section of an event's Meta
 }
 
 // RoomEvent is the change to one of a room's other events.
@@ -23,7 +24,7 @@ type RoomEvent struct {
 	Event     uint32
 	IfVersion uint32 // the version that its settings must have
 	From, To  uint32 // the bytes of its Meta that RoomChange.Text replaces
-	PerHolder uint32 // as in inventory.Rules
+	PerHolder uint32 // the event's new limit on places per holder
 }
 
 func listRoomChange(f *fields.Fields, change **RoomChange) {
@@ -83,7 +84,7 @@ func (c *RoomChange) ChangeOthers(o *Office, now int64) {
 	}
 }
 
-// Meta returns the event's new settings, given its present ones and RoomChange.Text.
+// Meta returns the event's new settings, given its present settings and RoomChange.Text.
 func (c *RoomEvent) Meta(present, text []byte) []byte {
 	return slices.Concat(present[:c.From], text, present[c.To:])
 }

@@ -8,10 +8,12 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file keeps searches from parsing evicted events that have no match, and from reading the archive under the group's lock.
+// This file keeps searches for bookings from parsing evicted events that have no match, and from reading the archive under the
+// group's lock. Beside each evicted event, the archive stores two small indexes: the hashes of its bookings' holders, and of the
+// words of its orders. A Sieve reads these indexes first.
 
-// wordsVersion identifies the function from an order to its words. A snapshot has it with each index of words, and a release with
-// another one makes the index again. Change the number whenever Order.words or package spelling yields other words.
+// wordsVersion identifies the function from an order to its words. A snapshot stores it with each index of words, and a release with
+// another version rebuilds the index. Change the number whenever Order.words or package spelling yields other words.
 var wordsVersion = frame.MixBytes(1, []byte(spelling.Tables))
 
 // words returns the index of the words of the file's orders.
@@ -41,17 +43,17 @@ const (
 	Wait                 // leave the lock, call Sieve.Load, and continue with this event
 )
 
-// indexesAtOnce is for how many events a Sieve reads the indexes between two locks.
+// indexesAtOnce is how many events' indexes a Sieve reads each time that it leaves the lock.
 const indexesAtOnce = 256
 
 // A Sieve belongs to one scan of events in ascending order. It decides from their indexes which evicted events can match, and loads
-// those one at a time. Only the tests need the group's lock. Call Close after the scan. Not for concurrent use.
+// these events one at a time. Only Test and TestIndexes need the group's lock. Call Close after the scan. Not for concurrent use.
 type Sieve struct {
 	holder  string
 	needs   []anyOf
 	reaches func(eventID string) bool
 
-	matches map[frame.Stored]bool // by index; an event that changes gets new ones
+	matches map[frame.Stored]bool // whether each index that was read may match; an event that changes gets new indexes
 	unread  []unreadIndex
 
 	toLoad  []frame.Loader
@@ -69,7 +71,7 @@ type eventIn struct {
 	event  uint32
 }
 
-// NewSieve returns the sieve for bookings that have a holder, unless that is empty, and match a query, which may be zero.
+// NewSieve returns a sieve for the bookings of a holder that match a query. An empty holder or a zero query matches all.
 func NewSieve(holder string, q *OrderQuery) *Sieve {
 	return &Sieve{holder: holder, needs: q.needs(spelling.NewQuery(q.Name)), reaches: q.Reaches}
 }
@@ -88,7 +90,7 @@ func (s *Sieve) Test(o *Office, event uint32) Verdict {
 	return verdict
 }
 
-// TestIndexes is Test for a caller that loads the events itself. Read-only.
+// TestIndexes returns the verdict for an event from its indexes alone, for a caller that loads the events itself. Read-only.
 func (s *Sieve) TestIndexes(o *Office, event uint32) Verdict {
 	indexes, canMatch := s.indexesOf(o, event)
 	if !canMatch {
@@ -129,7 +131,7 @@ func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch
 	return list, true
 }
 
-// listIndexes lists the indexes of an event and those after it for Load.
+// listIndexes tells Load to read the indexes of the event first, and of the events after it.
 func (s *Sieve) listIndexes(o *Office, first uint32) {
 	s.unread = nil
 	for event := first; event < min(first+indexesAtOnce, uint32(o.seats.Events())); event++ {
@@ -158,7 +160,8 @@ func (s *Sieve) Load() {
 	}
 }
 
-// mayMatch is true for an index that cannot be read, because the event itself may be intact.
+// mayMatch reads an index, and reports whether its event may match. It returns true if the index cannot be read, because the event
+// itself may be intact.
 func (s *Sieve) mayMatch(x unreadIndex) bool {
 	data, err := x.stored.Load()
 	if err != nil {

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// This file writes, restores and checks snapshots of the box office. A snapshot is a sequence of checksummed frames: first the
+// ledgers (tables of records) of the whole group, and then the "file" of each event, which is a header and the event's own ledgers.
+// The digest at the end is the hash by which replicas compare their states.
+
 // Kinds of frames, in the order in which a snapshot has them. The numbers never change.
 const (
 	frameHeader       frame.Kind = 1
@@ -38,7 +42,7 @@ const Magic = "USHERBOX"
 
 const snapshotVersion = 1
 
-// maxFrame is the maximum size in bytes of a frame, which has a page of records.
+// maxFrame is the maximum size in bytes of a frame, which holds a page of records.
 const maxFrame = 1 << 30
 
 // ErrBadSnapshot is wrapped by the errors of Restore, which say what is wrong and where.
@@ -66,7 +70,7 @@ func (o *Office) Digest() uint64 {
 // Frozen is an office at one moment. One goroutine may read it and write it out while the original changes.
 type Frozen struct {
 	ledgers []anyLedger
-	files   []func(*frame.Writer) // each writes one
+	files   []func(*frame.Writer) // each function writes one event's file
 	digest  uint64
 }
 
@@ -170,8 +174,8 @@ func (o *Office) addRestored(r *frame.Reader, f *file) {
 
 // Check verifies every invariant and returns the first violation. It reads everything.
 //
-// A seat that is offered for resale is not booked, unless its payment is awaited. A ticket has at most one valid check-in. A booking's valid tickets are for
-// exactly its places, and no two share a code.
+// Among the invariants: a seat that is offered for resale is not booked, unless its payment is awaited. A ticket has at most one
+// valid check-in. A booking's valid tickets are for exactly its places, and no two share a code.
 func (o *Office) Check() error {
 	for event, s := range o.slots {
 		if s.archived == nil {
@@ -188,7 +192,8 @@ func (o *Office) Check() error {
 	return o.checkInMemory(true)
 }
 
-// CheckLive is Check without the archived files, and without what other records say about archived events.
+// CheckLive verifies the invariants without reading the archive. It skips the archived files, and the records that refer to archived
+// events.
 func (o *Office) CheckLive() error { return o.checkInMemory(false) }
 
 func (o *Office) checkInMemory(withHistory bool) error {

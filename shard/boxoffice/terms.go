@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// The terms of a claim are what determines its price besides the seats: its ticket types, its voucher, its channel, and whether it
+// is a counter sale or a night of a package. The engine validates and prices them. This file encodes terms, checks the limits that
+// only the log can enforce, such as a voucher's uses, and stores the terms with the hold so that its price can be computed again.
+
 // Limits of the terms of a claim.
 const (
 	MaxTypeName    = MaxTicketType // bytes of a ticket type's name
@@ -30,16 +34,16 @@ var (
 
 // Terms say what a claim's seats are to cost. Claims of seats at their usual prices have none.
 type Terms struct {
-	Events []EventTerms // each for another event of the claim
+	Events []EventTerms // at most one element for each event of the claim
 }
 
 // EventTerms are the terms for the seats of one event.
 type EventTerms struct {
 	Event    uint32
-	Settings uint32 // the version that the event's settings must have, because these terms were checked with it; 0: any
+	Settings uint32 // the version of the event's settings that these terms were checked with, and that must be current; 0 for any
 	HoldTerms
 	VoucherUses uint32 // how many holds and bookings may use the voucher at a time; 0: any number
-	Instead     uint32 // the ended hold, already paid, that the new one is to replace at the same price; 0: none
+	Instead     uint32 // an ended hold, already paid, that the new hold replaces at the same price; 0 if there is none
 	Limits      VoucherLimits
 	Tickets     uint32 // how many seats and places the claim is for; 0 unless Limits counts them
 	OtherNights uint32 // with Limits.Series: how many tickets of the claim's other events have the voucher
@@ -57,7 +61,7 @@ func (t *EventTerms) SetTickets(n uint32) {
 type HoldTerms struct {
 	Types    []TicketType
 	Voucher  string        // empty: none
-	Discount Discount      // of the voucher. The method list leaves it out, like the next two, because they are encoded last
+	Discount Discount      // of the voucher. This and the next two fields are encoded last, and not by the method list
 	Counter  *CounterSale  // nil: the fees are those of an online sale
 	Package  *PackageShare // nil: the hold has the prices of single tickets
 }
@@ -71,7 +75,7 @@ type PackageShare struct {
 	Nights uint64 // of a package: a bit for each of its nights that is sold with it
 	First  bool   // this night has the fees per booking
 
-	Off   int64 // of a span: this night's part of a voucher with a fixed amount, in minor units
+	Off   int64 // of a span: this night's share of a voucher with a fixed amount, in minor units
 	Total int64 // of a span's first night: the discounted prices of all nights; 0 unless a fee per booking depends on it
 }
 
@@ -124,7 +128,8 @@ type CounterSale struct {
 	Waived []string // names of fees, ascending
 }
 
-// listRare lists the terms that few holds have. A set of flags comes first, so that all other holds pay one byte for them.
+// listRare encodes or decodes the terms that few holds have. A set of flags comes first, so that all other holds pay one byte for
+// them.
 func listRare(f *fields.Fields, sale **CounterSale, share **PackageShare, series *uint64, otherNights *uint32) {
 	const hasSale, hasShare, hasSeries = 1, 2, 4
 	var flags uint8
@@ -169,8 +174,8 @@ func (t *EventTerms) hasRare() bool {
 type TicketType struct {
 	Name  string
 	Count uint32
-	// Seat, with OfSeat, is the one seat that is meant, or an area (inventory.AreaCode with quantity 0) whose places are.
-	// Otherwise any of the hold's places may be of this type.
+	// With OfSeat, the type applies to the seat Seat, or to places in the area that Seat names (an inventory.AreaCode with quantity
+	// 0). Otherwise any of the hold's places may be of this type.
 	Seat   uint32
 	OfSeat bool
 }
@@ -187,6 +192,8 @@ func (t *Terms) Fields(f *fields.Fields) {
 	if f.AtEnd() { // as for most claims
 		return
 	}
+
+	// The fields that were added later follow, each for all events, in the order in which they were added.
 	for i := range t.Events {
 		t.Events[i].Discount.list(f)
 	}
@@ -199,7 +206,7 @@ func (t *Terms) Fields(f *fields.Fields) {
 	}
 }
 
-// MinVersion returns the cluster version that the terms need; 0: that of their command.
+// MinVersion returns the cluster version that the terms need, or 0 if they need nothing newer than their command does.
 func (t *Terms) MinVersion() (version uint32) {
 	for i := range t.Events {
 		version = max(version, t.Events[i].minVersion())
@@ -247,8 +254,8 @@ func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	return false
 }
 
-// RefusesAfterOffers is Refuses for terms that were valid before BeforeClaim, whose offers may have used their voucher or
-// their ticket types. Read-only.
+// RefusesAfterOffers checks terms again that were valid before BeforeClaim, whose offers to the waiting list may have used up their
+// voucher or their ticket types. It reports whether the claim must be rejected, and then writes the rejection to out. Read-only.
 func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
 		if e := &t.Events[i]; (e.Voucher != "" || len(e.Types) > 0) && o.read(e.Event).waitlist.last() > 0 {
@@ -258,8 +265,8 @@ func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool
 	return false
 }
 
-// refuseTerms returns why a new hold cannot have these terms, or nil. What the hold replaced (0: none) has does not count. With
-// an error it sets out.Number and out.Count.
+// refuseTerms returns why a new hold cannot have these terms, or nil. replaced is the hold that the new hold replaces, or 0; its own
+// voucher and tickets do not count against the limits. With an error, refuseTerms sets out.Number and out.Count.
 func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inventory.Outcome) (err error) {
 	out.Number = 0
 	out.Count, err = o.refuseVoucher(now, t, replaced)
@@ -273,7 +280,8 @@ func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inv
 	return o.refuseTypes(now, t.Event, t.Types, has, t.Instead == 0, out)
 }
 
-// refuseVoucher is refuseTerms without the ticket types. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
+// refuseVoucher returns why a new hold cannot have the voucher of these terms, or nil. It also checks the version of the settings.
+// With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
 func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	switch {
 	case o.seats.Event(t.Event) == nil:
@@ -321,9 +329,12 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 	}
 }
 
+// storeTerms stores the terms of a new hold.
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
 	r := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
+
+	// Allocate the optional fields only if the hold needs them.
 	hasVoucherOrInstead := t.Voucher != "" || t.Discount != (Discount{}) || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0
 	switch {
 	case !hasVoucherOrInstead && t.Package.IsPlainSpan() && t.Counter == nil && t.Limits.Series == 0 && t.OtherNights == 0:
@@ -339,6 +350,8 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 			r.RecheckAt = min(h.Expires(), now+inventory.MaxLongTTL) + recheckDelay
 		}
 	}
+
+	// A hold that replaces an ended hold keeps that hold's prices. Any other hold records which of its seats belong to a channel.
 	if ended := f.terms.of(t.Instead); ended != nil {
 		m := r.change()
 		m.Channel = ended.more().Channel
@@ -353,8 +366,8 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	o.addTerms(f, r)
 }
 
-// ChannelSeats are those seats of a hold that were kept for a channel when it was made. A hold keeps them with its terms, because
-// a channel can have prices of its own, and can end.
+// ChannelSeats are the seats of a hold that were kept for a channel when the hold was made. A hold keeps them with its terms,
+// because a channel can have prices of its own, and can end.
 type ChannelSeats struct {
 	Name  string
 	Seats []uint32 // ascending; each place of an area has a code of its own, with its ordinal as the quantity
@@ -391,7 +404,7 @@ func channelOf(e *inventory.Event, hold uint32) (c ChannelSeats) {
 type PriceTerms struct {
 	HoldTerms
 	Hold    uint32   // the price is what it was when this hold was made
-	Seats   []uint32 // all that were sold, also those that were cancelled since; nil: see the hold or booking
+	Seats   []uint32 // all seats that were sold, even if cancelled since; if nil, the hold or booking lists them
 	Channel ChannelSeats
 }
 

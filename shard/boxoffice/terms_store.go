@@ -13,35 +13,39 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file stores the terms of an event's holds: the ticket types, voucher and channel that determine their prices. The terms of a
+// hold that becomes a booking are kept forever. The others are checked again after a while, and emptied once their hold is
+// forgotten.
+
 // recheckDelay is the time, in ms, after which the office checks whether a hold's terms are still needed. A hold that
 // has ended is remembered that long.
 const recheckDelay = inventory.Retention + inventory.MaxTTL
 
-// termsRecord has the pricing terms (ticket types, voucher) of a hold, and then of its booking. It is zeroed when no longer needed.
+// termsRecord holds the terms of a hold, and then of its booking. It is zeroed when no longer needed.
 type termsRecord struct {
 	Hold      uint32
-	Booking   uint32 // that the hold became; 0: none yet
-	RecheckAt int64  // when to check whether they are still needed, unix ms; 0: never
+	Booking   uint32 // the booking that the hold became, or 0
+	RecheckAt int64  // when to check whether the record is still needed, unix ms; 0 for never
 	Types     []TicketType
-	rest      *moreTerms // nil: all zero; see more and change
+	rest      *moreTerms // nil if all its fields are zero; use the methods more and change
 }
 
-// moreTerms is the part of a termsRecord that few new holds have. Without it, a record takes a third of the memory.
+// moreTerms holds the fields of a termsRecord that few new holds need. Without them, a record takes a third of the memory.
 type moreTerms struct {
-	Voucher     string // as in HoldTerms, like the next three
+	Voucher     string // the voucher's code
 	Discount    Discount
 	Counter     *CounterSale
 	Package     *PackageShare
 	Seats       []uint32 // of the booking, when it was made
 	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0: none
-	VoucherUses uint32   // as in EventTerms
+	VoucherUses uint32   // how many holds and bookings may use the voucher at a time
 	Channel     ChannelSeats
 
-	VoucherTickets uint32 // EventTerms.Limits.Tickets
-	Tickets        uint32 // as in EventTerms
+	VoucherTickets uint32 // how many tickets may have the voucher at a time
+	Tickets        uint32 // how many places the hold was for, if the voucher counts them
 	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0: none
-	OtherNights    uint32 // as in EventTerms
-	Series         uint64 // EventTerms.Limits.Series
+	OtherNights    uint32 // how many tickets of the claim's other events have the voucher
+	Series         uint64 // identifies the series over which the voucher counts
 }
 
 // Records share these values, since change makes a copy.
@@ -112,7 +116,7 @@ func (r *termsRecord) keptUntil() int64 {
 	return never
 }
 
-// terms has the terms of an event's holds and bookings.
+// terms stores the terms of an event's holds and bookings.
 type terms struct {
 	ledger[termsRecord]
 	byHold    table.DenseMap                // record numbers
@@ -149,7 +153,7 @@ func (t *terms) note(n uint32, r *termsRecord) {
 	}
 }
 
-// of returns the terms of a hold; nil: it has none.
+// of returns the terms of a hold, or nil if it has none.
 func (t *terms) of(hold uint32) *termsRecord { return t.get(t.byHold.Get(uint64(hold))) }
 
 // typesOf returns the ticket types of a hold.
@@ -174,8 +178,8 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	t.put(gen, n, r)
 }
 
-// refuseUse returns why too little is left of a voucher for a claim with these terms, or nil. The other values are as for
-// Office.refuseVoucher.
+// refuseUse returns an error if too little is left of a voucher for a claim with these terms. The use by the hold replaced, if not
+// 0, does not count. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
 func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	var used Usage
 	most := t.Limits.Tickets
@@ -239,12 +243,16 @@ func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int
 			continue
 		}
 		done++
+
+		// Look again later if the hold is still active, or still remembered.
 		if h, there := e.Hold(r.Hold); there && (h.State() == inventory.HoldHeld || h.Expires()+inventory.Retention > now) {
 			again := *r
 			again.RecheckAt = now + inventory.MaxTTL
 			t.put(gen, next.n, again)
 			continue
 		}
+
+		// Otherwise take the record out of the indexes, and empty it.
 		t.byHold.Set(uint64(r.Hold), 0)
 		removeFrom(t.byVoucher, r.more().Voucher, next.n)
 		t.countInSeries(r.more(), -1)

@@ -10,13 +10,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file has the tickets of a booking as individuals: each has a place, a type and a price of its own, also in a
-// standing area.
+// This file represents the individual tickets of a booking. Each has a place, a type and a price of its own, even in a standing
+// area.
 //
-// A ticket always keeps its index in the booking's [TicketList], and those from other nights are appended. What changes is its code, which
-// is part of the printed ticket id. A ticket is sold with the code of its place. Every change that outdates the printed
-// ticket gives it a code that no ticket of the booking has had, so an old code never admits again, and still says which ticket
-// has replaced it.
+// A ticket always keeps its index in the booking's [TicketList]; tickets that are exchanged from other nights are appended. What
+// changes is its code, which goes into the printed ticket ID. A ticket is sold with the code of its place. Every change that
+// outdates the printed ticket gives it a code that no ticket of the booking has had. So an old code never admits again, but still
+// identifies its ticket.
 
 // MaxTicketType is the maximum size in bytes of a ticket type's name.
 const MaxTicketType = inventory.MaxTypeName
@@ -26,14 +26,15 @@ type Ticket struct {
 	// Key never changes. The ticket's name and check-in are stored under it. It is the ticket's first code.
 	Key    uint32
 	Code   uint32 // the only code that admits
-	Seat   uint32 // as TicketPlace returns it
+	Seat   uint32 // a seat's number, or the code that all places of an area share: see TicketPlace
 	Type   string // empty: none
 	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
 	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
-	Ended  bool   // it was cancelled, or given back for resale. Only an unsold one can become valid again
+	Ended  bool   // it was cancelled, or given back for resale. It becomes valid again only if it is taken back unsold
 
-	// A ticket's codes are numbered by "issue". Those below Reissue were revoked at ReissuedAt, in unix ms, and those below
-	// Revoked by an earlier reissue. 0: none were.
+	// A ticket's codes have serial numbers, called issues. The codes with an issue below Reissue were revoked at ReissuedAt, in unix
+	// ms. The codes with an issue below Revoked had been revoked by an earlier reissue. The fields are 0 if there was no such
+	// reissue.
 	Revoked    uint32
 	Reissue    uint32
 	ReissuedAt int64
@@ -43,7 +44,7 @@ type Ticket struct {
 // booking has in an area, it is inventory.AreaCode with the quantity n.
 func SoldTicket(code uint32) Ticket { return Ticket{Key: code, Code: code, Seat: TicketPlace(code)} }
 
-// TicketPlace returns the same code for all places of an area, and a seat's own.
+// TicketPlace maps all places of an area to one code, the area's code with quantity 1. It returns a seat's number unchanged.
 func TicketPlace(code uint32) uint32 {
 	if area, _, inArea := inventory.SplitCode(code); inArea {
 		return inventory.AreaCode(area, 1)
@@ -60,7 +61,8 @@ func (t *Ticket) InArea() bool {
 // Arrived reports whether the ticket was exchanged for one of another night, and so was not part of this night's sale.
 func (t *Ticket) Arrived() bool { return issueOf(t.Key) > 0 }
 
-// A later code, one that a change has issued, is the bits 01, the ticket's index and the issue. It lies between seats and area codes.
+// A "later" code is a code that a change has issued. From the top, it consists of the bits 01, the ticket's index and the issue. Its
+// value therefore lies between the seat numbers and the area codes.
 const (
 	laterCode = 1 << 30
 	issueBits = 19
@@ -73,7 +75,7 @@ var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{} // fails to compile if Ma
 
 func codeOf(index int, issue uint32) uint32 { return laterCode | uint32(index)<<issueBits | issue }
 
-// split returns the parts of a later code; ok is false for the code of a place, whose issue is 0.
+// split returns the ticket's index and the issue in a later code. ok is false for the code of a place, whose issue is 0.
 func split(code uint32) (index int, issue uint32, ok bool) {
 	if code>>30 != 1 {
 		return 0, 0, false
@@ -86,14 +88,14 @@ func issueOf(code uint32) uint32 {
 	return issue
 }
 
-// CountsScan reports whether an entry with one of the ticket's codes, made at a door that was offline, uses the ticket up. It
-// does unless the code had been revoked by then. Only the time of the last reissue is known, so a code that an earlier one
-// has revoked never counts: it must not lock the owner out. at is in unix ms.
+// CountsScan reports whether an entry with one of the ticket's codes, made at a door that was offline, uses the ticket up. It does
+// unless the code had been revoked by then. Only the time of the last reissue is known, so a code that an earlier reissue has
+// revoked never counts: it must not lock the owner out. at is in unix ms.
 func (t *Ticket) CountsScan(code uint32, at int64) bool {
 	return issueOf(code) >= t.Reissue || issueOf(code) >= t.Revoked && at < t.ReissuedAt
 }
 
-// TicketList has all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
+// TicketList holds all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
 type TicketList []Ticket
 
 // Fields lists the fields of the tickets.
@@ -112,7 +114,7 @@ func (l *TicketList) Fields(f *fields.Fields) {
 	})
 }
 
-// Find returns the index of the ticket that has or had a code; -1: there is none.
+// Find returns the index of the ticket that has or had a code, or -1 if there is none.
 func (l TicketList) Find(code uint32) int {
 	i, issue, later := split(code)
 	switch {
@@ -143,7 +145,7 @@ func (l TicketList) Valid() TicketList {
 func (l TicketList) Seats() (codes []uint32) {
 	for _, t := range l.Valid() {
 		if last := len(codes) - 1; last >= 0 && t.InArea() && TicketPlace(codes[last]) == t.Seat {
-			codes[last]++
+			codes[last]++ // one more place in the same area
 		} else {
 			codes = append(codes, t.Seat)
 		}
@@ -157,8 +159,9 @@ func (l TicketList) Check() error {
 	for i, t := range l {
 		keyIndex, _, laterKey := split(t.Key)
 		index, issue, later := split(t.Code)
-		if keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key ||
-			t.Seat != TicketPlace(t.Seat) || t.Amount < 0 || t.Off < 0 || t.Revoked > t.Reissue || t.Reissue > issue {
+		ambiguous := keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key
+		impossible := t.Seat != TicketPlace(t.Seat) || t.Amount < 0 || t.Off < 0 || t.Revoked > t.Reissue || t.Reissue > issue
+		if ambiguous || impossible {
 			return fmt.Errorf("ticket %d is %+v", i, t)
 		}
 		keys[t.Key] = true

@@ -8,13 +8,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file computes a booking's list of tickets after a change. Each exported method returns a new list. A ticket keeps its index
+// and its Key forever; its Code, which is printed on it, is replaced whenever the printed ticket must stop admitting.
+
 // TicketChange names a ticket by its index in a booking's TicketList. For Exchange it also says what the ticket becomes.
 type TicketChange struct {
 	Index uint32
 	// Unused means that the ticket was picked from several because it was unused, so it must still be.
 	Unused bool
 
-	Seat   uint32 // these four as in Ticket
+	// The ticket's new place, type, price and discount.
+	Seat   uint32
 	Type   string
 	Amount int64
 	Off    int64
@@ -110,6 +114,8 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 	for _, i := range indexes {
 		l[i].Ended = false
 	}
+
+	// Give each appended ticket a key that no other ticket has: its place's code if possible.
 	keys := make(map[uint32]bool, len(l))
 	for _, t := range l {
 		keys[t.Key] = true
@@ -129,7 +135,8 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 	return l
 }
 
-// Receive returns the list with new tickets for those of another night. It ignores the indexes of the changes.
+// Receive returns the list with new tickets appended, in exchange for tickets of another night. It ignores the indexes of the
+// changes.
 func (l TicketList) Receive(changes []TicketChange, step IssueStep) TicketList {
 	l = slices.Clone(l)
 	for _, c := range changes {
@@ -151,7 +158,7 @@ func (l TicketList) CodesUsedUp() bool {
 
 // TicketDifference returns the places that a booking frees and those that it takes when its tickets change, both as a booking lists them.
 func TicketDifference(before, after TicketList) (free, take []uint32) {
-	more := make(map[uint32]int) // by Ticket.Seat
+	more := make(map[uint32]int) // the net gain, by Ticket.Seat
 	for _, t := range before.Valid() {
 		more[t.Seat]--
 	}

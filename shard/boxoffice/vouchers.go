@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Vouchers are in two places. A few can be in an event's settings, which are opaque to the state machine. Any number are in its
-// voucher list, kept here, which overrides the settings and can withdraw their vouchers. A hold with a voucher of the list stores
-// the discount in its terms, so changing the list affects no existing hold.
+// This file manages an event's voucher list. Vouchers are stored in two ways. A few can be in the event's settings, which the state
+// machine does not interpret. Any number can be in the voucher list, which overrides the settings and can withdraw their vouchers. A
+// hold with a voucher from the list stores a copy of the discount, so changing the list affects no existing hold.
 
 // MaxVoucherChanges is the maximum number of vouchers in one command.
 const MaxVoucherChanges = 1000
@@ -28,7 +28,7 @@ type Voucher struct {
 	Amount   int64 // minor units of Currency, if Percent is 0
 	Currency [3]byte
 	Percent  uint32 // in hundredths
-	Uses     uint32 // as EventTerms.VoucherUses
+	Uses     uint32 // how many holds and bookings may use the voucher at a time; 0 for any number
 	Limits   VoucherLimits
 	// InSettings means that the event's settings have the code too. Only then does the list keep a withdrawn voucher.
 	InSettings bool
@@ -53,8 +53,8 @@ type VoucherLimits struct {
 	Until   int64  // from then on no hold gets the voucher, unix ms
 	Tickets uint32 // how many tickets may have it at a time, see Usage
 	PerUse  uint32 // how many tickets a hold with it may have
-	// Series identifies the events over which the uses and the tickets count; 0: only this one. It needs shard.SeasonsVersion, and
-	// the method list leaves it out.
+	// Series identifies the events over which the uses and the tickets count; 0 means only this event. It needs
+	// shard.SeasonsVersion, and the method list does not encode it.
 	Series uint64
 }
 
@@ -64,7 +64,7 @@ func (l *VoucherLimits) list(f *fields.Fields) {
 	f.U32(&l.PerUse)
 }
 
-// versionOf returns the cluster version that changes of vouchers need; 0: that of their command.
+// versionOf returns the cluster version that changes of vouchers need, or 0 if they need nothing newer than their command does.
 func versionOf(list []Voucher) uint32 {
 	if slices.ContainsFunc(list, func(v Voucher) bool { return v.Limits.Series != 0 }) {
 		return shard.SeasonsVersion
@@ -96,7 +96,7 @@ func (v *Voucher) Discount() Discount { return Discount{true, v.Amount, v.Percen
 // Discount is what a voucher of the list takes off. The zero value means that the discount, if any, is in the event's settings.
 type Discount struct {
 	Listed  bool
-	Amount  int64 // as in Voucher, like the next one
+	Amount  int64 // minor units, if Percent is 0
 	Percent uint32
 }
 
@@ -106,10 +106,10 @@ func (d *Discount) list(f *fields.Fields) {
 	f.U32(&d.Percent)
 }
 
-// listVouchers lists changes of vouchers. Each has its length, so that it can get further fields.
+// listVouchers encodes or decodes changes of vouchers. Each is preceded by its length, so that it can get further fields.
 func listVouchers(f *fields.Fields, list *[]Voucher) {
 	fields.List(f, list, MaxVoucherChanges, func(f *fields.Fields, v *Voucher) {
-		f.Limit(v.Code != "") // the length of an empty one could be cut off with the zeros at the end
+		f.Limit(v.Code != "") // an empty element's length could be trimmed with the trailing zeros
 		f.Nested(v, maxRecord)
 	})
 }
@@ -129,7 +129,7 @@ func (l *vouchers) init() {
 	}, nil)
 }
 
-// find returns the entry for a code; nil: there is none.
+// find returns the entry for a code, or nil if there is none.
 func (l *vouchers) find(code string) *Voucher { return l.get(l.byCode[code]) }
 
 // change applies a change, and reports whether it has made an unknown code valid, or a valid one unknown.
@@ -147,7 +147,8 @@ func (l *vouchers) change(gen uint64, v Voucher) bool {
 	default:
 		l.put(gen, n, v)
 	}
-	return wasValid == v.Withdrawn
+	isValid := !v.Withdrawn
+	return wasValid != isValid
 }
 
 func (l *vouchers) remove(gen uint64, code string) {
@@ -157,7 +158,7 @@ func (l *vouchers) remove(gen uint64, code string) {
 	}
 }
 
-// hasRoomFor reports whether the list can take the new codes among these.
+// hasRoomFor reports whether the new codes among the changes fit within limit entries.
 func (l *vouchers) hasRoomFor(list []Voucher, limit uint32) bool {
 	fresh := 0
 	for i := range list {
@@ -226,8 +227,8 @@ func (c *ChangeVouchers) MinVersion() uint32 { return versionOf(c.List) }
 // Work implements [opcode.Costly].
 func (c *ChangeVouchers) Work() int { return 1 + len(c.List) }
 
-// apply sets out.Count to the number of codes that were added or withdrawn. A change of a voucher that is in the settings counts as
-// a change of these.
+// apply sets out.Count to the number of codes that were added or withdrawn. Changing a voucher that is also in the event's settings
+// counts as a new version of the settings.
 func (c *ChangeVouchers) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		switch {

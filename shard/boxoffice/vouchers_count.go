@@ -7,13 +7,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file counts the uses of vouchers in one event. The counts are derived from the records. They are kept up to date, because
-// anybody can repeat a claim with a used-up voucher at no cost.
+// This file counts the uses of vouchers in one event. The counts are derived from the event's "file" of box office records, mainly
+// from the terms (voucher and ticket types) that are stored for each hold and booking. They are kept up to date rather than computed
+// on demand, because anybody can repeat a claim with a used-up voucher at no cost.
 
 // Usage is how much of a voucher is in use.
 type Usage struct {
 	Uses    uint32 // holds and bookings
-	Tickets uint32 // their seats and places, with those that are for resale and can still be taken back
+	Tickets uint32 // their seats and places, including any that are for resale and can still be taken back
 }
 
 // addUsage adds uses and tickets to one element of a map, or takes them away if they are negative. It returns the new value.
@@ -48,7 +49,7 @@ func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
 	return voucherUse{}
 }
 
-// voucherCounts has the uses of an event's vouchers.
+// voucherCounts holds the uses of an event's vouchers.
 type voucherCounts struct {
 	byCode    map[string]Usage
 	byRecord  map[uint32]voucherUse // what each record of terms has added to byCode
@@ -75,7 +76,7 @@ func (o *Office) countVouchers(f *file) *voucherCounts {
 	return c
 }
 
-// set replaces what record n has added, and returns that.
+// set replaces the use that record n of the terms contributes, and returns its previous use.
 func (c *voucherCounts) set(n uint32, r *termsRecord, use voucherUse) (was voucherUse) {
 	if r.Booking != 0 {
 		addTo(c.byBooking, r.Booking, n)
@@ -108,7 +109,7 @@ func (f *file) recountUse(n uint32, r *termsRecord) {
 	}
 }
 
-// recountUsesOf is recountUse for the records of a booking.
+// recountUsesOf updates the counts after a booking has changed.
 func (f *file) recountUsesOf(booking uint32) {
 	if f.used == nil {
 		return
@@ -118,13 +119,14 @@ func (f *file) recountUsesOf(booking uint32) {
 	}
 }
 
-// countingVouchers is Office.counting for the uses of vouchers.
+// countingVouchers is called after a change to an event. It returns the event's file if the caller must update its voucher counts,
+// and otherwise nil.
 func (o *Office) countingVouchers(event uint32) *file {
 	switch s := o.slot(event); {
 	case s.file != nil && s.file.used != nil:
 		return s.file
 	case s.archived != nil && s.archived.inSeries != nil:
-		o.write(event) // counts from scratch
+		o.write(event) // reloads the file, which counts from scratch and so includes the change
 	}
 	return nil
 }
@@ -142,7 +144,8 @@ func (o *Office) recountBookingsUse(event, booking uint32) {
 	}
 }
 
-// usage returns what uses a voucher in an event, except for one hold; 0: none. Only an archived file is counted for it.
+// usage returns how much of a voucher is in use in an event, leaving out the hold except unless that is 0. A file in memory has the
+// counts ready; for an archived file they are computed.
 func (o *Office) usage(event uint32, code string, except uint32) Usage {
 	f := o.read(event)
 	if len(f.terms.byVoucher[code]) == 0 {

@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file counts a voucher's uses over a series. The state does not know which events form one, so each use carries
-// VoucherLimits.Series, and the office adds up the uses in all its files.
+// This file counts a voucher's uses over a series of events, or "nights". The state does not know which events form a series, so
+// each use carries an identifier, VoucherLimits.Series, and the office adds up the uses in the records of all events, in memory or
+// archived. A bundle, which is one reservation over several nights, counts as one use.
 
 // seriesVoucher identifies a voucher of a series.
 type seriesVoucher struct {
@@ -21,7 +22,7 @@ func (r *termsRecord) seriesVoucher() seriesVoucher {
 	return seriesVoucher{r.more().Series, r.more().Voucher}
 }
 
-// seriesCounts has the uses of the group's vouchers of series, in memory and in the archive.
+// seriesCounts holds the uses of all series vouchers of the group.
 type seriesCounts struct {
 	total    map[seriesVoucher]Usage // a bundle is one use
 	byBundle map[bundleVoucher]Usage // each of the bundle's events is one use
@@ -45,14 +46,15 @@ func (c seriesCounts) add(v seriesVoucher, u voucherUse, sign int) {
 	tickets := sign * int(u.tickets)
 	if u.bundle != 0 {
 		nights := addUsage(c.byBundle, bundleVoucher{v, u.bundle}, sign, tickets).Uses
-		if sign > 0 && nights > 1 || sign < 0 && nights > 0 { // another night stands for the bundle
+		hasOtherNight := sign > 0 && nights > 1 || sign < 0 && nights > 0
+		if hasOtherNight { // the bundle is counted already, or still counts
 			uses = 0
 		}
 	}
 	addUsage(c.total, v, uses, tickets)
 }
 
-// addSlot is add for all uses in an event's file.
+// addSlot adds all uses in an event's file (sign 1), or takes them away (sign -1).
 func (c seriesCounts) addSlot(s slot, sign int) {
 	switch {
 	case s.file != nil && s.file.used != nil:
@@ -104,14 +106,14 @@ func (t *terms) countInSeries(r *moreTerms, sign int) {
 	}
 }
 
-// archivedUses has the uses in an archived file, so that a claim does not load the nights that have passed.
+// archivedUses holds the uses in an archived file, so that a claim does not load the nights that have passed.
 type archivedUses struct {
 	bounds map[seriesVoucher]seriesBound
 	uses   map[seriesVoucher][]voucherUse
 	digest uint64 // of the event, whose bookings can be cancelled while its file stays in the archive
 }
 
-// archiveUses returns nil if the file has no uses.
+// archiveUses collects the uses of series vouchers in a file that is about to be archived. It returns nil if there are none.
 func (o *Office) archiveUses(f *file) *archivedUses {
 	if len(f.terms.inSeries) == 0 {
 		return nil
@@ -147,7 +149,8 @@ func (o *Office) SeriesUsage(series uint64, code string) Usage {
 	return o.series.total[seriesVoucher{series, code}]
 }
 
-// seriesUsageWithout is SeriesUsage without a hold of an event, and without the rest of its bundle; 0: none.
+// seriesUsageWithout returns a voucher's usage in its series, leaving out one hold of an event and the rest of its bundle. hold may
+// be 0.
 func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 	e := o.seats.Event(event)
 	f := o.read(event)
@@ -156,6 +159,8 @@ func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 	if ofBundle, uses := o.series.byBundle[bundleVoucher{v, bundle}]; uses {
 		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
 	}
+
+	// Subtract the hold's own use, unless it was subtracted with its bundle above.
 	r := f.terms.of(hold)
 	if r == nil || r.seriesVoucher() != v {
 		return used
@@ -178,13 +183,16 @@ func (o *Office) sumOfBounds(v seriesVoucher) (most seriesBound) {
 	return most
 }
 
-// refuseSeriesUse is refuseUse for the whole series. covered is the share of t.Event in the tickets that are left.
+// refuseSeriesUse returns an error if too little is left of a voucher in its series for a claim with these terms. With
+// ErrVoucherTooSmall, covered is the share of t.Event in the tickets that are left.
 func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
 	v := seriesVoucher{t.Limits.Series, t.Voucher}
 	wanted := int(t.Tickets) + int(t.OtherNights)
 	noUseLeft := func(uses int) bool { return t.VoucherUses > 0 && uses >= int(t.VoucherUses) }
 	tooFewTickets := func(used int) bool { return t.Limits.Tickets > 0 && used+max(wanted, 1) > int(t.Limits.Tickets) }
-	if o.seats.Version() < shard.LiveVouchersVersion { // the bounds lack a package whose first night was deleted
+	// Older cluster versions accept the claim if the upper bounds allow it, although these miss a package whose first night was
+	// deleted.
+	if o.seats.Version() < shard.LiveVouchersVersion {
 		if most := o.sumOfBounds(v); !noUseLeft(most.uses) && !tooFewTickets(most.tickets) {
 			return 0, nil
 		}

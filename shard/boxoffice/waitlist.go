@@ -13,12 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The waiting list of an event has parties who want seats of a sold-out event. Seats that come back are offered to them
-// before any claim can see them: see waitlist_rounds.go. An offer is a hold like any other.
+// This file stores an event's waiting list: the parties who want seats of a sold-out event, each with its criteria, a Wish. Seats
+// that come back are offered to the parties before any claim can see them: see waitlist_rounds.go. An offer is a hold like any
+// other.
 //
-// After a round of offers, no waiting party could be served from the free seats. The exceptions are parties at their seat limit
-// or their network's, guests who may no longer buy, parties behind the event's waiting room, and events that forbid orphans, where
-// a claim can make the remaining seats suitable.
+// After a round of offers, the free seats suit no waiting party, with these exceptions: parties at their own seat limit or their
+// network's, guests who may no longer buy, parties that must wait for the event's waiting room, and events that forbid leaving
+// single seats (orphans), where a claim can make the remaining seats suitable.
 
 // Errors of waiting lists.
 var (
@@ -51,8 +52,8 @@ type JoinWaitlist struct {
 	Invitation string
 	Terms      Terms // for the offer; at most those of Event
 	Contact    Contact
-	MaxPrice   *int64       // from which Wish got its categories, in minor units; it is only shown. nil: none
-	Mark       network.Mark // that of a guest, see waitlist_networks.go
+	MaxPrice   *int64       // the price limit from which Wish got its categories, in minor units, or nil; it is only displayed
+	Mark       network.Mark // set for a guest, whose network may have only a share of the list
 }
 
 var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8, Office: true})
@@ -91,13 +92,13 @@ func (c *JoinWaitlist) MinVersion() uint32 {
 	return 0
 }
 
-// Work is that of the search for seats that suit the party.
+// Work estimates the cost of the command, which is that of searching for seats that suit the party.
 func (c *JoinWaitlist) Work() int {
 	return len(c.Wish.choices()) * (&shard.Claim{Items: []inventory.Item{{Best: c.Wish.best()}}}).Work()
 }
 
-// apply sets out.Number to the party's number. With ErrAlreadyWaiting that is the party that the holder has, and with
-// ErrLimitExceeded and ErrVoucherTooSmall out is as for a claim.
+// apply sets out.Number to the party's number. With ErrAlreadyWaiting, it is the number of the holder's existing party. With
+// ErrLimitExceeded and ErrVoucherTooSmall, out has the same details as for a claim.
 func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
@@ -115,6 +116,7 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
+// refuse returns why the party cannot join, or nil.
 func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *shard.Result) error {
 	switch {
 	case e.Plan() == nil:
@@ -126,6 +128,8 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	case e.SaleOver(now):
 		return inventory.ErrSaleOver
 	}
+
+	// The holder must not be waiting already, and the list must have room.
 	w := &o.read(c.Event).waitlist
 	if n := w.byHolder[string(c.Holder)]; n != 0 {
 		if st := w.get(n).status(e, now); st == PartyWaiting || st == PartyOffered {
@@ -142,6 +146,8 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if w.hasShareOf(c.Mark, e) {
 		return network.ErrParties
 	}
+
+	// Nobody may wait for seats that could be claimed right now.
 	o.seats.EndExpired(now, c.Event)
 	o.serveFreed(now) // earlier parties have the first choice
 	if err := o.refuseWhileOffering(now, c.Event); err != nil {
@@ -164,6 +170,8 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 			return err
 		}
 	}
+
+	// An invitation can set a lower limit than the event's.
 	switch {
 	case invited > 0 && invited < limit && current+c.Wish.Quantity > invited:
 		out.Number = invited
@@ -223,8 +231,8 @@ func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
 	}
 }
 
-// EraseParty gives a party another holder, and removes its contact and its mark. A party that still waits leaves the list, because nobody could
-// take its offer.
+// EraseParty gives a party another holder, and removes its contact and its network's mark. A party that still waits leaves the list,
+// because nobody could take its offer.
 func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	was := o.read(event).waitlist.get(party)
 	if was == nil {
@@ -246,28 +254,28 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	o.wake(now, event)
 }
 
-// LastParty returns the number of an event's newest party; 0: there was none. Read-only.
+// LastParty returns the number of an event's newest party, or 0 if there never was a party. Read-only.
 func (o *Office) LastParty(event uint32) uint32 { return o.read(event).waitlist.last() }
 
 // partyRecord is a party that is or was on a waiting list.
 type partyRecord struct {
 	Wish      Wish
 	Holder    []byte
-	Offer     int64 // ms
+	Offer     int64 // how long an offer to the party lasts, ms
 	JoinedAt  int64 // unix ms, like the next two
-	LeftAt    int64 // 0: it did not leave
+	LeftAt    int64 // 0 unless the party has left
 	OfferedAt int64
 	LastHold  uint32 // number of the event's newest hold when the party joined
-	Hold      uint32 // that it was offered; 0: none yet
-	Booking   uint32 // that the hold became; 0: none
-	Behind    uint32 // the newest ticket of the event's queue when the party joined, see Queues.HoldsUp
-	OwnTicket uint32 // its holder's ticket then; 0: none
+	Hold      uint32 // the hold that the party was offered, or 0
+	Booking   uint32 // the booking that the hold became, or 0
+	Behind    uint32 // the newest queue ticket of the event's waiting room when the party joined, see Queues.HoldsUp
+	OwnTicket uint32 // the holder's own queue ticket at that time, or 0
 
-	Salt []byte // as in Party
+	Salt []byte // set by EndEra
 
-	Terms       Terms // as in JoinWaitlist. Its voucher is not used before the offer
+	Terms       Terms // the ticket types and voucher for the offer. The voucher is not used before the offer
 	VoucherLost bool  // the voucher could not be used for the offer
-	TypesLost   bool  // as in Party
+	TypesLost   bool  // some ticket types were not available for the offer
 	Contact     Contact
 	MaxPrice    *int64 // as in JoinWaitlist, like Mark
 	Mark        network.Mark
@@ -315,14 +323,14 @@ func (r *partyRecord) keptUntil() int64 {
 
 func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 
-// waitlist has the parties of an event. Its maps are nil until the first party, to keep small events small.
+// waitlist stores the parties of an event. Its maps are nil until the first party, to keep small events small.
 type waitlist struct {
 	ledger[partyRecord]
 	byHolder  map[string]uint32       // a holder's newest party
 	byHold    map[uint32]uint32       // by the hold that was offered
 	waiting   []uint32                // the parties who wait, ascending
-	queues    map[Wish][]uint32       // the same by their criteria
-	byNetwork map[network.ID][]uint32 // those of them whose network is known; nil until there is one
+	queues    map[Wish][]uint32       // the waiting parties, by their criteria
+	byNetwork map[network.ID][]uint32 // the waiting parties whose network is known; nil until there is such a party
 	rounds    ledger[round]
 }
 
@@ -358,7 +366,7 @@ func (w *waitlist) unindex(n uint32, r *partyRecord) {
 	delete(w.byHold, r.Hold)
 }
 
-// merge gives the waiting parties of some categories other ones, all at once. They keep their turns, which follow from their numbers.
+// merge moves the waiting parties of some categories to other categories. They keep their turns, which follow from their numbers.
 func (w *waitlist) merge(gen uint64, into map[uint32]uint32) {
 	clear(w.queues) // filling them in order is faster than inserting into them
 	for _, n := range w.waiting {
@@ -401,16 +409,16 @@ type Party struct {
 	Holder    string
 	Status    PartyStatus
 	JoinedAt  int64  // unix ms
-	Hold      uint32 // that it was offered; 0: none
+	Hold      uint32 // the hold that the party was offered, or 0
 	Expires   int64  // PartyOffered: when the offer ends, unix ms
-	Booking   uint32 // that it has made; 0: none
+	Booking   uint32 // the booking that the party has made, or 0
 	Ahead     int    // PartyWaiting: how many parties joined earlier and still wait
 	FirstHold uint32 // the first hold after the party joined would have at least this number
-	// Salt is that of the era in which the party joined, if FirstHold does not tell the era; otherwise nil. Callers must not
-	// change it.
+	// Salt identifies the era (the time between two restores) in which the party joined, if FirstHold does not tell the era.
+	// Otherwise it is nil. Callers must not change it.
 	Salt []byte
 
-	Terms       HoldTerms // that it has asked for; callers must not change them
+	Terms       HoldTerms // the terms that the party has asked for; callers must not change them
 	VoucherLost bool      // its offer has no voucher, although Terms has one
 	TypesLost   bool      // some ticket types were not available for its offer, and are no longer in Terms
 	Contact     Contact
@@ -466,7 +474,7 @@ func (o *Office) saltParties(event uint32) {
 	}
 }
 
-// Party returns one of an event's parties by its number; false if there is none, or it was forgotten. Read-only.
+// Party returns one of an event's parties by its number. It returns false if the party does not exist or was forgotten. Read-only.
 func (o *Office) Party(event, n uint32) (Party, bool) {
 	w := &o.read(event).waitlist
 	r := w.get(n)
@@ -489,13 +497,13 @@ func (o *Office) Party(event, n uint32) (Party, bool) {
 	return p, true
 }
 
-// PartyOf returns the number of a holder's newest party; 0: there is none, or it was forgotten. Read-only.
+// PartyOf returns the number of a holder's newest party, or 0 if there is none or it was forgotten. Read-only.
 func (o *Office) PartyOf(event uint32, holder string) uint32 {
 	return o.read(event).waitlist.byHolder[holder]
 }
 
-// PartyStamp returns a number that changes with party n, and how many are ahead of it if it waits. It is much cheaper than Party.
-// Read-only.
+// PartyStamp returns a number that changes whenever party n does and, if the party waits, how many parties are ahead of it. It is
+// much cheaper than Party. Read-only.
 func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int) {
 	w := &o.read(event).waitlist
 	r := w.get(n)

@@ -11,14 +11,16 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// The guests of one network may have only a share of the parties that wait for an event. Their offers count as any hold of theirs.
+// This file keeps one network (an IP address or prefix) from filling an event's waiting list. Guests, who are buyers without an
+// account, carry the mark of their network, and the guests of one network may make up only a share of the waiting parties. The seats
+// offered to them count against the network's share of holds, like any other hold.
 
 // networkShare returns how many parties of one network may wait.
 func (w *waitlist) networkShare(e *inventory.Event) network.Share {
 	return e.HoldLimits().Guests.Share(uint32(len(w.waiting)), network.LeastEntries)
 }
 
-// hasShareOf reports whether a guest's network has as many waiting parties as it may.
+// hasShareOf reports whether a guest's network already has as many waiting parties as it may.
 func (w *waitlist) hasShareOf(m network.Mark, e *inventory.Event) bool {
 	return uint32(len(w.byNetwork[m.Network()])) >= w.networkShare(e).For(m)
 }
@@ -29,8 +31,9 @@ func (r *partyRecord) mayBeOffered(e *inventory.Event) bool {
 	return e.HoldLimits().Guests.Allow(r.Mark) && e.RefuseNetwork(&inventory.Terms{Holder: r.Holder, Mark: r.Mark}, r.Wish.Quantity) == nil
 }
 
-// wakeNetworkOf has serveFreed begin a round if parties wait in the network of a hold that was sold. The sale frees no seats, but it
-// frees a part of the share for which they may have been passed over. Holds have no network before network.Since.
+// wakeNetworkOf triggers a round of offers if parties wait in the network of a hold that was sold. The sale frees no seats, but it
+// frees some of the network's share of holds, for lack of which the parties may have been skipped. Holds have no network before
+// network.Since.
 func (w *waitlist) wakeNetworkOf(seats *shard.State, sale shard.Sale) {
 	h, known := seats.Event(sale.Event).Hold(sale.Hold)
 	if known && len(w.byNetwork[h.Mark().Network()]) > 0 {

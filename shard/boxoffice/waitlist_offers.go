@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file makes the offer to one party of a waiting list. An offer is a hold on seats that meet the party's criteria (its Wish),
+// with the terms (ticket types and voucher) that the party has asked for. waitlist_rounds.go decides whose turn it is.
+
 // suits reports whether there are free seats for a party. All expired holds of the event have ended.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
 	return slices.ContainsFunc(w.items(e, inventory.Reach{}), func(it inventory.Item) bool {
@@ -24,7 +27,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	p := *f.waitlist.get(party)
 	e := o.seats.Event(f.event)
 	if !p.mayBeOffered(e) {
-		return inventory.ErrLimitExceeded // the party is passed over, and keeps its place
+		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
 	}
 	hold, work, err := p.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {
 		o.seats.Offer(now, it, p.Holder, offerTTL(now, e, p.Offer), out)
@@ -40,7 +43,7 @@ func (o *Office) offer(now int64, f *file, party uint32) error {
 	return err
 }
 
-// offerTTL returns how long an offer lasts that is to last ttl ms: at most until the sale ends.
+// offerTTL returns the duration of an offer in ms: ttl, but not beyond the end of the sale, and within the limits of a hold.
 func offerTTL(now int64, e *inventory.Event, ttl int64) int64 {
 	if end := e.OffsaleAt(); end != 0 {
 		ttl = min(ttl, end-now)
@@ -80,7 +83,7 @@ func (o *Office) noteOffer(now int64, f *file, party uint32, p partyRecord) {
 	o.seats.Notify(now, f.event, inventory.NewsOffered, party)
 }
 
-// terms returns the terms that the party has asked for; the zero value: none.
+// terms returns the terms that the party has asked for, or the zero value.
 func (r *partyRecord) terms() (t EventTerms) {
 	if len(r.Terms.Events) > 0 {
 		t = r.Terms.Events[0]
@@ -89,7 +92,7 @@ func (r *partyRecord) terms() (t EventTerms) {
 	return t
 }
 
-// refusePartyTerms returns why a party cannot ask for these terms now, or nil. It sets out as refuseTerms does.
+// refusePartyTerms returns why a party cannot ask for these terms now, or nil. With an error, it sets out.Number and out.Count.
 func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *partyRecord, out *shard.Result) error {
 	if len(terms.Events) == 0 {
 		return nil
@@ -105,8 +108,8 @@ func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *part
 	return o.refuseTerms(now, &t, p.Hold, &out.Outcome)
 }
 
-// distrustSettings is called when vouchers in the event's settings are rewritten. The state machine cannot read their new limits,
-// so it marks the vouchers of waiting parties as Listed: an offer then gets one only if the voucher list has it.
+// distrustSettings is called when vouchers in the event's settings are rewritten. The state machine cannot read their new limits, so
+// it marks the vouchers of waiting parties as Listed: an offer then gets its voucher only if the event's voucher list has it.
 func (w *waitlist) distrustSettings(gen uint64) {
 	for _, n := range w.waiting {
 		p := *w.get(n)
@@ -161,6 +164,8 @@ func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 			f.waitlist.put(o.gen, c.Party, p)
 			return
 		}
+
+		// The party has an offer, which gets a new hold.
 		delete(f.waitlist.byHold, p.Hold)
 		p.Hold = o.seats.OfferAgain(now, c.Event, p.Hold)
 		o.noteOffer(now, f, c.Party, p)

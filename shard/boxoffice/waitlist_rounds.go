@@ -10,9 +10,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Whenever seats come back, a round offers the free seats to the parties that they suit, in the order in which the parties
-// joined. Parties with equal criteria form a queue. Nearly every round ends in the command that began it. One that uses up the
-// work budget of its log entry is continued by Step, and until it ends nobody else gets seats of the event.
+// Whenever seats come back, a round offers the free seats to the parties of the waiting list that they suit, in the order in which
+// the parties joined. Parties with equal criteria (an equal Wish) form a queue. Nearly every round ends in the command that began
+// it. A round that uses up the work budget of its log entry is continued by the Step command, and until it ends nobody else gets
+// seats of the event.
 
 // ErrOffering means that seats of the event are still being offered to its waiting list. Nothing has changed, and the command
 // can be proposed again in a moment.
@@ -35,8 +36,8 @@ const (
 type round struct {
 	State roundState
 	Next  uint32 // the first party that has not had its turn
-	// Passed has the queues in which a party was passed over because of its holder. In any other queue with a party before Next,
-	// the search has failed.
+	// Passed lists the queues in which a party was skipped because of its holder. In any other queue with a party before Next, the
+	// search has failed.
 	Passed []Wish
 }
 
@@ -45,7 +46,7 @@ type roundState uint8
 // The states of a round. The numbers are in snapshots and never change.
 const (
 	roundInterrupted roundState = 1 // Step continues it
-	roundBehindQueue roundState = 2 // it begins again when the event's queue no longer holds up party Next
+	roundBehindQueue roundState = 2 // the round begins again when the event's waiting room no longer holds up party Next
 )
 
 // Fields lists the fields of the record.
@@ -95,8 +96,8 @@ func (o *Office) isAwaited(now int64, event uint32) bool {
 	return f != nil && len(f.waitlist.queues) > 0 && !o.seats.Event(event).SaleOver(now)
 }
 
-// BeforeClaim offers seats whose holds have expired to those who wait for them, so that the claim does not get them. It
-// must be called before each claim, which must be rejected if the error is ErrOffering.
+// BeforeClaim offers the seats of expired holds to the waiting list, so that the claim does not get them. It must be called before
+// each claim, which must be rejected if the error is ErrOffering.
 func (o *Office) BeforeClaim(now int64, event uint32) error {
 	if !o.isAwaited(now, event) {
 		return nil
@@ -127,6 +128,8 @@ func (o *Office) serveFreed(now int64) {
 		}
 		o.seats.EndExpired(now, event) // or the search for one party would free seats for the next
 		f := o.write(event)
+
+		// Serve the round now if the entry has work to spare, and otherwise leave it to Step.
 		r := round{State: roundInterrupted}
 		if !o.isolated() || !f.waitlist.interrupted() && o.worked < entryWork {
 			r = o.serve(now, f, round{}, entryWork-o.worked)
@@ -155,9 +158,9 @@ func (o *Office) continueRounds(now int64) {
 	}
 }
 
-// serve continues a round for so much work, but for at least one turn, and returns its new state. A search that fails for one
-// party fails for all with the same criteria, so the number of failed searches depends on the number of queues, and not on
-// their lengths.
+// serve continues a round until it has used the given work, but for at least one turn, and returns the round's new state. A search
+// that fails for one party fails for all with the same criteria, so the number of failed searches depends on the number of queues,
+// and not on their lengths.
 func (o *Office) serve(now int64, f *file, r round, work int) round {
 	w := &f.waitlist
 	passed := make(map[Wish]bool, len(r.Passed))
@@ -165,6 +168,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		passed[wish] = true
 	}
 	r.Passed = slices.Clone(r.Passed)
+
+	// Give each party its turn, the earliest first. next holds the first remaining party of each queue.
 	next := o.firstInQueues(f, r.Next, passed)
 	limit := o.worked + work
 	for first := true; len(next) > 0; first = false {
@@ -194,6 +199,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 			delete(passed, wish)
 			continue
 		}
+
+		// The queue is still worth trying, so its next party gets a turn.
 		queue := w.queues[wish]
 		if i, _ := slices.BinarySearch(queue, n+1); i < len(queue) {
 			heap.Push(&next, queue[i])
@@ -202,7 +209,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 	return round{}
 }
 
-// firstInQueues returns, for each queue that the free seats may suit, its first party with a number of at least from.
+// firstInQueues returns, for each queue that the free seats may suit, its first party with a number of at least from. It leaves out
+// the queues whose search has failed earlier in the round.
 func (o *Office) firstInQueues(f *file, from uint32, passed map[Wish]bool) (next turns) {
 	e := o.seats.Event(f.event)
 	w := &f.waitlist
@@ -246,8 +254,8 @@ func (t *turns) Pop() any {
 // Queues is what waiting lists must know of the waiting rooms. It is replicated by the same log as the office, and locked with
 // it. An event without a room sets no conditions.
 type Queues interface {
-	// RefuseParty returns why a holder with this invitation code may not join the event's queue, or nil. seats is the limit
-	// that the holder's invitations then set; 0: none.
+	// RefuseParty returns why a holder with this invitation code may not join the event's waiting room, or nil. seats is the limit
+	// that the holder's invitations then set, or 0 if there is none.
 	RefuseParty(event uint32, holder []byte, code string) (seats uint32, err error)
 	// AddParty uses the code, which RefuseParty has accepted. It returns the room's newest queue ticket and the holder's own.
 	AddParty(now int64, event uint32, entrant [16]byte, holder []byte, code string) (newest, own uint32)
@@ -256,7 +264,7 @@ type Queues interface {
 	// HoldsUp reports whether the room is paused or closed, or a queue ticket up to newest, other than own, still waits for
 	// the event or is admitted.
 	HoldsUp(event, newest, own uint32) bool
-	// TakeMoved returns an event for which HoldsUp may have become false, and forgets it; false: there is no other.
+	// TakeMoved removes and returns an event for which HoldsUp may have become false. It returns false if no such event is left.
 	TakeMoved() (event uint32, ok bool)
 }
 
@@ -277,19 +285,19 @@ func (o *Office) isBehindQueue(event uint32, p *partyRecord) bool {
 	return o.isolated() && o.queues.HoldsUp(event, p.Behind, p.OwnTicket)
 }
 
-// isUninvited reports whether a party's holder has lost the invitation, or never had one. The party keeps its place.
+// isUninvited reports whether a party's holder has lost the invitation, or never had one. The party keeps its position.
 func (o *Office) isUninvited(event uint32, p *partyRecord) bool {
 	return o.isolated() && !o.queues.IsInvited(event, p.Holder)
 }
 
-// followQueues wakes the waiting lists whose queues have moved.
+// followQueues wakes the waiting lists whose waiting rooms have advanced.
 func (o *Office) followQueues(now int64) {
 	for event, ok := o.queues.TakeMoved(); ok; event, ok = o.queues.TakeMoved() {
 		o.wake(now, event)
 	}
 }
 
-// wake has serveFreed begin a round if the last one stopped at a party that is no longer held up.
+// wake triggers a new round if the last round stopped at a party that is no longer held up.
 func (o *Office) wake(now int64, event uint32) {
 	if !o.isAwaited(now, event) {
 		return

@@ -10,16 +10,16 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Wish has the criteria of a party on a waiting list or in a waiting room. An offer is a hold that meets them. Seats must be side by
-// side, unless Apart.
+// Wish holds the criteria of a party on a waiting list or in a waiting room. An offer is a hold that meets them: either seats, which
+// must be side by side unless Apart is set, or places in one standing area.
 type Wish struct {
 	Quantity   uint32 // 1…MaxParty, with Accessible and Companion
-	Category   uint32 // as in seating.Best
-	Accessible uint32
-	Companion  uint32
+	Category   uint32 // the preferred category, numbered from 1; 0 for any
+	Accessible uint32 // how many of the seats must be accessible seats
+	Companion  uint32 // how many must be companion seats
 	Apart      bool
 	Fallbacks  [3]uint32 // the categories to try after Category, in order; 0 ends the list
-	Among      uint64    // as in seating.Best
+	Among      uint64    // if not 0, a bit mask of the categories that "any" stands for; bit 0 is category 1
 }
 
 func (w *Wish) list(f *fields.Fields) {
@@ -57,7 +57,7 @@ func (w *Wish) choices() []uint32 {
 	return all
 }
 
-// accepts reports whether a category is acceptable as one of the choices.
+// accepts reports whether a category satisfies one of the choices. The choice 0 accepts any category in Among.
 func (w *Wish) accepts(choice, category uint32) bool {
 	return choice == category || choice == 0 && (w.Among == 0 || w.Among>>(category-1)&1 != 0)
 }
@@ -99,8 +99,8 @@ func (w *Wish) Possible(p *seating.Plan) bool {
 	})
 }
 
-// items returns the claims that would meet the criteria, the best one first. For each category these are its seats, then places in
-// its first area with enough of them. It leaves out what cannot succeed.
+// items returns the claims that would meet the criteria, the best first. For each category, these are a search for its seats, and
+// then places in its first area that has enough. It leaves out claims that cannot succeed.
 func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []inventory.Item) {
 	places := e.PlacesByArea(reach)
 	for _, choice := range w.choices() {
@@ -117,7 +117,8 @@ func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []invento
 	return items
 }
 
-// hold claims the items until one is granted, and returns its hold. work is in the unit of entryWork.
+// hold tries the claims that would meet the criteria until one is granted, and returns its hold. work is the cost of the attempts,
+// in the unit of entryWork, the budget of a log entry.
 func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, claim func(inventory.Item, *shard.Result)) (hold uint32, work int, err error) {
 	work = len(w.choices()) * (e.Areas() / talliedInWork)
 	err = inventory.ErrSeatsUnavailable
@@ -135,8 +136,8 @@ func (w *Wish) hold(e *inventory.Event, reach inventory.Reach, claim func(invent
 // supply summarizes an event's free seats and places, so that most parties can be ruled out without a search.
 type supply struct {
 	seats  uint32
-	tally  seating.Tally     // nil: the seats were not counted by kind
-	places map[uint32]uint32 // the most in one area, by Wish.Category
+	tally  seating.Tally     // nil if the seats were not counted by kind
+	places map[uint32]uint32 // the most free places in any one area, by category; 0 stands for any category
 }
 
 func supplyOf(e *inventory.Event) supply {
