@@ -28,7 +28,7 @@ var (
 // ID stands for a key in the log. 0 means that a command has no caller with a key.
 type ID uint64
 
-// Of returns the ID of the key with this key_id; 0 for "". Key ids are random, so nobody can choose two with one ID.
+// Of returns the ID of the key with this key_id, or 0 for "". Key IDs are random, so nobody can choose two keys with the same ID.
 func Of(keyID string) ID {
 	if keyID == "" {
 		return 0
@@ -56,10 +56,11 @@ type Expiring struct {
 	Until int64
 }
 
-// MaxExpiring is how many credentials a RevokeExpiring may have.
+// MaxExpiring is the maximum number of credentials in a RevokeExpiring.
 const MaxExpiring = 1000
 
-// RevokeExpiring is Revoke for sessions. Everybody who signs out adds one, so the group also forgets those that are over.
+// RevokeExpiring revokes credentials that end by themselves, such as sessions. Every sign-out adds a revocation, so the command also
+// makes the group forget the revocations that have expired.
 type RevokeExpiring struct {
 	Keys []Expiring
 	At   int64 // unix ms of the proposer's wall clock, by which credentials expire

@@ -10,11 +10,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Revoked is a set of revoked keys. The zero value is empty. A copy is not affected by later changes, so it serves as a frozen
-// state. Only admins revoke keys, and each takes 8 bytes, so none is ever forgotten. Sessions are, once they have expired.
+// Revoked is a set of revoked API keys and sessions. The zero value is empty. A copy is not affected by later changes, so it serves
+// as a frozen state for snapshots. Only admins revoke keys, and each takes 8 bytes, so no key is ever forgotten. A session is
+// forgotten once it has expired.
 type Revoked struct {
 	ids   []ID         // ascending; replaced, never changed
-	until map[ID]int64 // for those of ids that expire; replaced, never changed
+	until map[ID]int64 // the expiry of each session in ids, unix ms; replaced, never changed
 }
 
 // Has reports whether a key is revoked.
@@ -55,6 +56,8 @@ func (r *Revoked) AddExpiring(now int64, c *RevokeExpiring) {
 			until[e.Key] = e.Until
 		}
 	}
+
+	// Restore the order, and drop what has expired.
 	slices.Sort(ids)
 	r.until = until
 	r.ids = slices.DeleteFunc(slices.Compact(ids), func(key ID) bool {
@@ -85,9 +88,9 @@ func (r *Revoked) Digest() (h uint64) {
 const Magic = "USHERKEY"
 
 const (
-	frameKeys frame.Kind = 1 // the only one
+	frameKeys frame.Kind = 1 // the snapshot is a single frame
 	maxFrame             = 64 << 20
-	withEnds             = 1 << 31 // in the count: each key is followed by its Until, or by 0
+	withEnds             = 1 << 31 // a flag in the count of keys: each key is followed by its expiry, or by 0
 )
 
 // ErrBadSnapshot is wrapped by the errors of Restore.

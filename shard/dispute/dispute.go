@@ -68,8 +68,10 @@ const MaxAmount = 1 << 50
 
 // Valid reports whether the report's values are in range.
 func (r *Report) Valid() bool {
-	return r.Status >= Open && r.Status <= Lost && r.ID != "" && r.Amount > 0 && r.Amount <= MaxAmount && r.RespondBy >= 0 &&
-		(r.Booking == 0) != (r.Hold == 0) && (r.Hold != 0 || r.Try == 0) && max(len(r.ID), len(r.Reason), len(r.Method), len(r.PaymentID)) <= MaxText
+	inRange := r.Status >= Open && r.Status <= Lost && r.Amount > 0 && r.Amount <= MaxAmount && r.RespondBy >= 0
+	namesOnePayment := (r.Booking == 0) != (r.Hold == 0) && (r.Hold != 0 || r.Try == 0)
+	textsFit := max(len(r.ID), len(r.Reason), len(r.Method), len(r.PaymentID)) <= MaxText
+	return r.ID != "" && inRange && namesOnePayment && textsFit
 }
 
 // Record is a dispute.
@@ -118,7 +120,7 @@ func (r *Record) Write(f *frame.Writer) { f.Str(fields.Append(nil, r)) }
 
 // Totals sums up the disputes of a payment.
 type Totals struct {
-	Open    bool  // one of them is open
+	Open    bool  // at least one dispute is open
 	Credit  int64 // the lost amount that has not yet replaced a refund
 	Covered int64 // the lost amount that has replaced refunds
 }
@@ -126,7 +128,7 @@ type Totals struct {
 // Withholds reports whether no refund may be sent.
 func (t Totals) Withholds() bool { return t.Open || t.Credit > 0 }
 
-// Table has the disputes of a group. Use New.
+// Table stores the disputes of a group. Create it with New.
 type Table struct {
 	records   table.Table[Record, *Record]
 	byPayment map[Payment][]uint32 // record numbers, ascending; derived
@@ -140,7 +142,7 @@ func New() Table {
 // All returns all disputes with their numbers, the oldest first. Callers must not change them.
 func (t *Table) All() iter.Seq2[uint32, *Record] { return t.records.All() }
 
-// Of returns the disputes of a payment, as All does.
+// Of returns the disputes of a payment with their numbers, the oldest first. Callers must not change them.
 func (t *Table) Of(p Payment) iter.Seq2[uint32, *Record] {
 	return func(yield func(uint32, *Record) bool) {
 		for _, n := range t.byPayment[p] {
@@ -151,7 +153,7 @@ func (t *Table) Of(p Payment) iter.Seq2[uint32, *Record] {
 	}
 }
 
-// Find returns a copy of a payment's dispute, and its number; 0: there is none with this id.
+// Find returns the number and a copy of a payment's dispute. The number is 0 if there is no dispute with this ID.
 func (t *Table) Find(p Payment, id string) (uint32, Record) {
 	for n, r := range t.Of(p) {
 		if r.ID == id {
@@ -186,7 +188,7 @@ func (t *Table) index(n uint32, r *Record) {
 	t.byPayment[r.Payment] = append(t.byPayment[r.Payment], n)
 }
 
-// Cover uses up to amount of a payment's credit, and returns how much it has used.
+// Cover lets a payment's lost disputes replace up to amount of its refunds, and returns how much they have replaced.
 func (t *Table) Cover(p Payment, amount int64, gen uint64) (used int64) {
 	for n, r := range t.Of(p) {
 		share := min(amount-used, r.Lost()-r.Covered)

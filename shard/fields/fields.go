@@ -1,9 +1,9 @@
 // Package fields writes and reads the fields of commands and records. One function of a type lists its fields for both
 // directions, so that they cannot differ.
 //
-// Numbers take as few bytes as they need. A zero value is written as zero bytes, and zero bytes at the end are left out. A
-// type can therefore get a new field at its end: what was written before reads with a zero there, and a value that does not
-// use the field is written as before.
+// Numbers take as few bytes as they need. A zero value is encoded as bytes that are 0, and such bytes are trimmed from the end. A
+// type can therefore get a new field at its end: what was written before reads with a zero there, and a value that does not use the
+// field is written as before.
 //
 // Commands outside the box office have fixed-width fields instead: see fixed.go.
 package fields
@@ -24,17 +24,17 @@ type Value interface{ Fields(f *Fields) }
 // Fields writes or reads the fields of one value. Writing never stores to a field, because snapshots and the state share records.
 type Fields struct {
 	buf     []byte // written so far, or still to read
-	read    bool
-	whole   bool // the input was not trimmed, so it is truncated if it ends before a field does
-	variant uint8
+	read    bool   // the direction: true while reading
+	whole   bool   // the input was not trimmed, so it is truncated if it ends before a field does
+	variant uint8  // see Variant
 	err     error
-	text    string // the last that was read: the next is often the same, such as a ticket type, and then shares its memory
+	text    string // the last string read; the next is often the same, such as a ticket type, and then shares its memory
 }
 
 // Append appends the fields of v to buf. It only reads v.
 func Append(buf []byte, v Value) []byte { return new(Fields).Append(buf, v) }
 
-// Append is the function Append for callers that keep a Fields, to save its allocation.
+// Append appends the fields of v to buf. A caller that keeps f saves the allocation of the function Append.
 func (f *Fields) Append(buf []byte, v Value) []byte {
 	*f = Fields{buf: buf}
 	f.appendTrimmed(v)
@@ -54,13 +54,14 @@ func (f *Fields) appendTrimmed(v Value) {
 // Read sets the fields of v, which must be zero, from what Append wrote. The value shares no memory with data.
 func Read(data []byte, v Value) error { return new(Fields).Read(data, v) }
 
-// Read is the function Read for callers that keep a Fields.
+// Read sets the fields of v, which must be zero, from data. A caller that keeps f saves the allocation of the function Read.
 func (f *Fields) Read(data []byte, v Value) error {
 	*f = Fields{read: true, text: f.text}
 	f.readAll(data, v)
 	return f.err
 }
 
+// readAll reads v from trimmed data, which it must use up.
 func (f *Fields) readAll(data []byte, v Value) {
 	whole := f.whole
 	f.buf = data
@@ -72,7 +73,7 @@ func (f *Fields) readAll(data []byte, v Value) {
 	f.whole = whole
 }
 
-// Fail ends reading with an error. The first one is kept.
+// Fail ends reading with an error. Only the first error is kept.
 func (f *Fields) Fail(format string, args ...any) {
 	if f.err == nil {
 		f.err = fmt.Errorf("%w: %s", ErrCorrupt, fmt.Sprintf(format, args...))
@@ -83,7 +84,8 @@ func (f *Fields) Fail(format string, args ...any) {
 // AtEnd reports whether Read has used up its input, so that all further fields are zero.
 func (f *Fields) AtEnd() bool { return f.read && !f.whole && len(f.buf) == 0 }
 
-// number writes v, or reads a number, as a uvarint of at most limit. This is the fast path for a single byte.
+// number writes v, or reads a number, as a uvarint of at most limit. It handles a single byte itself, and leaves the rest to
+// longNumber.
 func (f *Fields) number(v, limit uint64) uint64 {
 	switch n, short := len(f.buf), min(limit, 0x7f); {
 	case !f.read:
@@ -94,7 +96,7 @@ func (f *Fields) number(v, limit uint64) uint64 {
 		}
 	case n == 0:
 		if !f.whole {
-			return 0
+			return 0 // the zero was trimmed
 		}
 	case uint64(f.buf[0]) <= short:
 		v = uint64(f.buf[0])
@@ -193,12 +195,13 @@ func (f *Fields) Raw(v []byte) {
 	copy(v, f.take(len(v)))
 }
 
+// take reads n bytes, padded with zeros if the input was trimmed.
 func (f *Fields) take(n int) []byte {
 	if n > len(f.buf) {
 		if f.whole {
 			f.Fail("a field is truncated")
 		}
-		// Zeros at the end were left out, also those of a text.
+		// Trailing zeros were trimmed, even within a text.
 		b := make([]byte, n)
 		copy(b, f.buf)
 		f.buf = nil

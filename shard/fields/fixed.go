@@ -8,16 +8,17 @@ import (
 	"slices"
 )
 
-// The calls in this file write fixed-width, little-endian fields. Nothing is left out, so a command needs no length in front of
-// it, and input that ends early is corrupt.
+// The calls in this file write and read fixed-width, little-endian fields. Each call works in both directions, so a type lists its
+// fields only once. Unlike in fields.go, no trailing zeros are trimmed, so a command needs no length in front of it, and input that
+// ends early is corrupt.
 
 // ErrLimit is the error of a value that exceeds one of its limits. Written anyway, it might be misread by every replica.
 var ErrLimit = errors.New("usher: a field exceeds its limit")
 
 var errTruncated = fmt.Errorf("%w: the input is truncated", ErrCorrupt)
 
-// Encode appends all fields of v to buf, for Decode. Variant returns variant meanwhile. If v exceeds a limit, the error is
-// ErrLimit. Encode only reads v.
+// Encode appends all fields of v to buf, for Decode. variant selects one of the type's encodings, and v.Fields reads it with
+// Variant. If v exceeds a limit, the error is ErrLimit. Encode only reads v.
 func (f *Fields) Encode(buf []byte, v Value, variant uint8) ([]byte, error) {
 	*f = Fields{buf: buf, variant: variant}
 	v.Fields(f)
@@ -26,7 +27,7 @@ func (f *Fields) Encode(buf []byte, v Value, variant uint8) ([]byte, error) {
 	return buf, f.err
 }
 
-// EncodeNested is Encode for a value that is Nested.
+// EncodeNested appends v to buf as Nested writes it: trimmed, and preceded by its length, which must not exceed limit.
 func (f *Fields) EncodeNested(buf []byte, v Value, limit int) ([]byte, error) {
 	*f = Fields{buf: buf}
 	f.Nested(v, limit)
@@ -237,7 +238,7 @@ func (f *Fields) Seats(list *[]uint32, limit int) {
 func (f *Fields) Nested(v Value, limit int) {
 	n := f.length(Len32, 0)
 	if !f.read {
-		at := len(f.buf)
+		at := len(f.buf) // the length before this offset is filled in below
 		f.appendTrimmed(v)
 		f.Limit(len(f.buf)-at <= limit)
 		binary.LittleEndian.PutUint32(f.buf[at-4:], uint32(len(f.buf)-at))

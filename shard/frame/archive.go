@@ -5,6 +5,10 @@ import (
 	"fmt"
 )
 
+// This file defines the archive: the store on disk to which a replica evicts the data of ended events, so that they take no memory.
+// The state machines use it only through these interfaces. Their reads have no way to return an error, so a failure to read the
+// archive is a panic with an *ArchiveError.
+
 // Archive stores what belongs to ended events outside of memory, as compressed blocks. Its methods may run at the same time.
 type Archive interface {
 	// Store compresses and stores a copy of data.
@@ -17,7 +21,7 @@ type Archive interface {
 	ForgetParsed()
 }
 
-// Stored is something in an Archive. It can be read for as long as it is referenced.
+// Stored is a handle to data in an Archive. It can be read for as long as it is referenced.
 type Stored interface {
 	// Load returns the data.
 	Load() ([]byte, error)
@@ -25,7 +29,7 @@ type Stored interface {
 	Block() ([]byte, error)
 	// Parsed returns what parse makes of the data. It may return the value of an earlier call, also to several callers at once.
 	Parsed(parse func(data []byte) (any, error)) (any, error)
-	// Pin calls Parsed, and keeps its value for all calls until release. It leaves errors to these calls.
+	// Pin parses the data, and caches the value for all calls of Parsed until release is called. These calls report any error.
 	Pin(parse func(data []byte) (any, error)) (release func())
 }
 
@@ -50,8 +54,8 @@ func Must(err error, owner string) {
 	}
 }
 
-// Linked is implemented by parsed values. One that reports true belongs to an event with multi-event bookings. Reading such a booking
-// needs all its events, so a cache must have room for them.
+// Linked is implemented by parsed values. IsLinked is true if the value belongs to an event with multi-event bookings. Reading such
+// a booking needs all its events, so a cache must have room for them.
 type Linked interface{ IsLinked() bool }
 
 // A Loader parses something in an archive, and keeps the result in memory until release. It is made under the lock of a state, and
@@ -73,7 +77,8 @@ func Encode(end Kind, write func(*Writer)) []byte {
 	return data.Bytes()
 }
 
-// CopyFrames writes stored frames, which are from Encode, to a snapshot.
+// CopyFrames copies stored frames, which Encode has produced, to a snapshot. It leaves out the empty frame that Encode adds at the
+// end.
 func CopyFrames(f *Writer, from Stored, owner string) {
 	data, err := from.Load()
 	f.FailArchive(err, owner)

@@ -2,11 +2,11 @@ package frame
 
 import "encoding/binary"
 
-// This file copies the compressed blocks of an archive into a snapshot and back. A block is split into frames of blockFrameBytes,
-// whose checksums protect it. Its last frame is shorter, and may be empty.
+// This file copies the compressed blocks of an archive, which holds evicted events, into a snapshot and back. A block is split into
+// frames of blockFrameBytes, whose checksums protect it. The last frame is shorter, and may be empty, which marks the block's end.
 
 const (
-	// kindBlock is the kind of a block's frames in all parts of a snapshot.
+	// kindBlock is the kind of a block's frames in all sections of a snapshot.
 	kindBlock Kind = 250
 
 	blockFrameBytes = 256 << 10

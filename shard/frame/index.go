@@ -8,7 +8,7 @@ import (
 )
 
 // Index is a set of hashes that is stored beside an archived value, so that a search need not parse the values that cannot match.
-// It has the low 32 bits of each hash, ascending, in four bytes each. So Has may be true by chance.
+// It stores the low 32 bits of each hash, ascending, in four bytes each, so Has may be true by chance.
 type Index []byte
 
 // NewIndex returns the index of some hashes. It sorts them.
@@ -37,7 +37,7 @@ func (x Index) Store(to Archive) (Stored, error) {
 	return to.Store(x)
 }
 
-// IsIn reports whether Store has stored the same index. It panics as Load does.
+// IsIn reports whether stored holds exactly this index. It panics with an *ArchiveError if stored cannot be read.
 func (x Index) IsIn(stored Stored, owner string) bool {
 	if stored == nil {
 		return len(x) == 0

@@ -9,7 +9,7 @@ import (
 
 // Reader reads frames and their fields. It keeps the first error; after an error every field reads as zero.
 type Reader struct {
-	Version uint16 // of the snapshot; set by the package that reads the header, for those that read the parts
+	Version uint16 // the snapshot's version; the package that reads the header sets it for the packages that read the rest
 	Err     error
 	r       io.Reader
 	limit   uint32
@@ -17,7 +17,7 @@ type Reader struct {
 	off     int64 // offset of the current frame
 	next    int64 // offset of the next frame
 	kind    Kind
-	last    uint64 // see InOrder
+	last    uint64 // the kind and number of the last frame given to InOrder
 	buf     []byte // unread rest of the payload
 	all     []byte // the whole payload and its CRC
 	block   []byte // the buffer of Block
@@ -44,6 +44,8 @@ func (f *Reader) Read() Kind {
 	if f.Err != nil {
 		return 0
 	}
+
+	// Read the kind and the length.
 	f.off = f.next
 	var head [5]byte
 	if _, err := io.ReadFull(f.r, head[:]); err != nil {
@@ -55,6 +57,8 @@ func (f *Reader) Read() Kind {
 		f.Fail("a frame of %d bytes", n)
 		return 0
 	}
+
+	// Read the payload, and verify the CRC that follows it.
 	if !f.fill(int(n) + 4) {
 		return 0
 	}
@@ -171,8 +175,8 @@ func (f *Reader) U32s(limit int) []uint32 {
 	return v
 }
 
-// InOrder fails unless this frame, number no of its kind, comes after all others since Restart. So each state
-// has only one valid snapshot, and no frame can overwrite another's data.
+// InOrder fails unless the current frame sorts after all frames since Restart, by its kind and then by no, its number within the
+// kind. So each state has only one valid snapshot, and no frame can overwrite another's data.
 func (f *Reader) InOrder(no uint32) {
 	at := uint64(f.kind)<<32 | uint64(no)
 	if at <= f.last {

@@ -5,10 +5,9 @@ import (
 	"math/bits"
 )
 
-// A digest is the sum, modulo 2^64, of one hash for each record. To update it, subtract the record's old hash
-// and add the new one. The digest finds accidents, such as a flipped bit or replicas that differ. It does not
-// protect against attackers: the log's connections are authenticated for that. The hash folds 128-bit
-// products, like wyhash.
+// Replicas compare their states by a digest, which is the sum, modulo 2^64, of one hash for each record. To update it, subtract the
+// record's old hash and add the new hash. The digest finds accidents, such as a flipped bit or replicas that differ. It does not
+// protect against attackers: the log's connections are authenticated for that. The hash folds 128-bit products, like wyhash.
 
 const (
 	k0 = 0xa0761d6478bd642f

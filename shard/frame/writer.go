@@ -8,7 +8,7 @@ import (
 
 // Writer writes frames. After the first error it writes nothing more.
 type Writer struct {
-	Version uint16 // of the snapshot; set by the package that writes the header, for those that write the parts
+	Version uint16 // the snapshot's version; the package that writes the header sets it for the packages that write the rest
 	Err     error
 	w       io.Writer
 	n       int64

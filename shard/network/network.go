@@ -5,7 +5,7 @@
 //
 //	unpaid places         shard/inventory/network_share.go
 //	idempotency records   shard/inventory/key_share.go
-//	places in a queue     waitroom/deferred.go
+//	queue positions       waitroom/deferred.go
 //	waiting list entries  shard/boxoffice/waitlist_networks.go
 //	mail                  shard/boxoffice/mail_counts.go
 //
@@ -58,8 +58,9 @@ func (m *Mark) List(f *fields.Fields) { f.U32((*uint32)(m)) }
 
 // Rules are what the log must know of an event's settings for guests. The zero value has the defaults.
 type Rules struct {
-	Percent uint32 // a network's share, 1…100; 0: DefaultPercent. With 100 there is no bound
-	// The engine checks the next two before it proposes a claim. But an offer is made long after its guest has joined.
+	Percent uint32 // a network's share, 1…100, or 0 for DefaultPercent. With 100 there is no bound
+	// The next two fields exclude guests who have not confirmed an e-mail address, and all guests. The engine checks them before it
+	// proposes a claim. The log needs them too, because it makes offers long after their guests have joined.
 	NoAnonymous bool
 	NoGuests    bool
 }
@@ -116,7 +117,7 @@ func (s Share) For(m Mark) uint32 {
 	return uint32(s)
 }
 
-// ErrShareUsed is wrapped by the errors below, which say of what the network has used its share.
+// ErrShareUsed is wrapped by the errors below, which say which share the network has used up.
 var ErrShareUsed = errors.New("usher: the caller's network has used its share")
 
 // Reasons for refusing a guest.

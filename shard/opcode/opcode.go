@@ -1,6 +1,6 @@
-// Package opcode says what a command of the log is, and knows each one by its number.
+// Package opcode defines what a command of the Raft log is, and registers each encoding of a command, an Op, under its number.
 //
-// A command is a struct of the state machine that applies it. Everything about it stands beside the struct:
+// A command is a struct in the package of the state machine that applies it. Everything about it stands beside the struct:
 //
 //	var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: true})
 //
@@ -24,16 +24,16 @@ const MaxBytes = 100 << 10
 
 // Command is a change that all replicas of a group apply.
 type Command interface {
-	// Op returns how the log stores the command. If the type has several ops, it is the oldest one that can hold the fields
-	// that are set, so that older releases can read as many logs as possible.
+	// Op returns how the log stores the command. If the type has several ops, it returns the oldest op that can hold the fields that
+	// are set, so that older releases can read as many logs as possible.
 	Op() *Op
 	// Fields lists the command's fields, with their limits.
 	fields.Value
 }
 
-// Versioned is a command of which some values need a newer cluster version than its op.
+// Versioned is implemented by a command whose values may need a newer cluster version than its op does.
 type Versioned interface {
-	// MinVersion returns the cluster version that the values need; 0: that of the op.
+	// MinVersion returns the cluster version that the values need, or 0 if the op's version is enough.
 	MinVersion() uint32
 }
 
@@ -43,8 +43,8 @@ type Costly interface {
 	Work() int
 }
 
-// Reusable is a frequent command. A replica decodes all commands of the type into one value, so applying one must keep
-// nothing of it.
+// Reusable is implemented by frequent commands. A replica decodes all commands of the type into one value, so applying a command
+// must keep no reference to it.
 type Reusable interface {
 	Command
 	// Reset zeroes the command. It may keep the capacity of lists.
@@ -57,7 +57,7 @@ type Op struct {
 	// Since is the cluster version that introduced the op. A replica halts at an op that it does not know, so the op is not
 	// proposed before all nodes have that version.
 	Since        uint32
-	Office       bool // a command of the box office: those are numbered separately, and follow PrefixOffice
+	Office       bool // a command of the box office, which has its own numbers, and follows PrefixOffice in the log
 	LeaderOnly   bool // the leader does not accept the command from other nodes
 	SnapshotOnly bool // the command occurs in snapshots of the directory, and cannot be proposed
 
@@ -73,7 +73,7 @@ const (
 	PrefixAPIKey    = 71 // the API key of the following command's caller
 )
 
-// These are written only while packages are initialised.
+// These tables are written only while packages are initialised.
 var (
 	defined             []*Op
 	plainOps, officeOps [256]*Op

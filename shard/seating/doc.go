@@ -1,6 +1,6 @@
-// Package seating has the geometry of a chart, and finds the best of its free seats.
+// Package seating describes the geometry of a chart, and finds the best of its free seats.
 //
-// A [Plan] has a chart's seats with their rows, aisles, categories and coordinates, and its standing areas.
+// A [Plan] holds a chart's seats with their rows, aisles, categories and coordinates, and its standing areas.
 // It never changes, so all events of a chart share one. [PlanSpec.Encode] writes a plan as a document,
 // [DecodePlan] reads it.
 //

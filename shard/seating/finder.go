@@ -7,6 +7,10 @@ import (
 	"slices"
 )
 
+// This file speeds up repeated searches for the best seats during a sale. A "group" is a run of adjacent free seats for one party,
+// and a party that may be split gets several smaller groups, or "pieces". A "ranking" keeps the best group for one kind of request
+// up to date as seats change. A "plain" search reads the whole plan instead.
+
 // Limits of a Finder. They decide what a search costs, never what it finds.
 const (
 	maxRankings     = 1024    // enough for each party size in each section of a stadium
@@ -14,12 +18,12 @@ const (
 	maxCounted      = 2048    // criteria whose searches are counted
 	maxFailures     = 64      // failed searches that are remembered
 
-	// maxRankedApart is the largest party that may be split up with the help of rankings. It needs one for each size of a piece,
-	// and all of them must fit into maxRankingBytes, even for MaxSeats.
+	// maxRankedApart is the largest party that may be split up with the help of rankings. It needs a ranking for each size of a
+	// piece, and all of them must fit into maxRankingBytes, even for MaxSeats.
 	maxRankedApart = 12
 
-	// Building a ranking costs several plain searches, which does not pay for a request that comes only once or twice, such
-	// as one near a certain seat. In a plan of up to smallPlan seats either takes only microseconds.
+	// Building a ranking costs several plain searches, which does not pay for a request that comes only once or twice, such as a
+	// request near a certain seat. In a plan of up to smallPlan seats, both take only microseconds.
 	searchesBeforeRanking = 3
 	smallPlan             = 1024
 
@@ -28,15 +32,16 @@ const (
 )
 
 // Finder searches a set of free seats that changes little from one search to the next. Its results are exactly those of
-// [Plan.FindBest] and [Plan.Substitute]. It keeps a ranking for each kind of request that comes often, so a search costs as much
-// as the changes since the last one of its kind, whatever the size of the plan.
+// [Plan.FindBest] and [Plan.Substitute]. It keeps a ranking for each kind of request that comes often, so the cost of a search
+// depends on the changes since the last search of its kind, and not on the size of the plan.
 //
 // Seats are named by their numbers. Only the methods that are marked read-only may run concurrently, with each other.
 type Finder struct {
 	plan *Plan
 	free SeatSet // by position: a seat's index in the chart, see Numbers
 
-	// Changes are passed on to the rankings a word at a time. These are the ones that have not been passed on yet.
+	// Changes are forwarded to the rankings one 64-seat word at a time. changed marks the seats of changedWord that are still to be
+	// forwarded.
 	changedWord int
 	changed     uint64
 
@@ -47,7 +52,7 @@ type Finder struct {
 	searches   uint64             // the clock for ranking.used
 	freed      uint64             // 1 + how often seats have become free
 	taken      []uint32           // the result
-	failures   []failure          // of plain searches, since the last change of a seat
+	failures   []failure          // the plain searches that have failed since the last change of a seat
 }
 
 type failure struct {
@@ -97,6 +102,7 @@ func (f *Finder) SetAll(free SeatSet) {
 
 func (f *Finder) flip(position uint32) { f.flipInWord(int(position>>6), 1<<(position&63)) }
 
+// flipInWord toggles the seats of word w that are set in positions.
 func (f *Finder) flipInWord(w int, positions uint64) {
 	if w != f.changedWord {
 		f.forwardChanges()
@@ -106,6 +112,7 @@ func (f *Finder) flipInWord(w int, positions uint64) {
 	f.changed |= positions
 }
 
+// forwardChanges tells all rankings which seats have changed.
 func (f *Finder) forwardChanges() {
 	if f.changed == 0 {
 		return
@@ -118,13 +125,13 @@ func (f *Finder) forwardChanges() {
 	f.changed = 0
 }
 
-// Substitute is [Plan.Substitute] for the finder's free seats.
+// Substitute finds replacements for wanted seats among the finder's free seats, by the rules of [Plan.Substitute].
 func (f *Finder) Substitute(wanted []uint32, o Orphans, s *Buffers) ([]uint32, bool) {
 	return f.plan.substituteByPosition(wanted, f.free, o, s)
 }
 
-// FindBest is [Plan.FindBest] for the finder's free seats, which it leaves as they are. The result is valid until the finder's next
-// search.
+// FindBest returns the best of the finder's free seats, by the rules of [Best]. The seats stay free. The result is valid until the
+// finder's next search.
 func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
 	if !q.Fits(f.plan) {
 		return nil, false
@@ -133,6 +140,8 @@ func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
 	if !f.worthRanking(c, q.Apart, s) {
 		return f.searchPlainly(q, c, s)
 	}
+
+	// Try one group for the whole party, and then pieces, if they are allowed.
 	f.taken = f.taken[:0]
 	switch {
 	case f.takeGroup(c, s):
@@ -145,8 +154,8 @@ func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
 	return f.taken, true
 }
 
-// searchPlainly searches without rankings, unless the same search has failed and no seat has changed since. A line with a fragmented
-// house has many requests that fail in the same way.
+// searchPlainly searches without rankings, unless the same search has failed and no seat has changed since. When only scattered
+// seats are left, many waiting buyers' requests fail in the same way.
 func (f *Finder) searchPlainly(q *Best, c criteria, s *Buffers) ([]uint32, bool) {
 	s.plainSearches = max(s.plainSearches-1, 0)
 	search := failure{c, q.Apart}
@@ -189,8 +198,8 @@ func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
 	return true
 }
 
-// rankPieces reports whether takePieces has the rankings that it may need, and otherwise may build one more. An offer may search 64 times,
-// and building all of them at once would make it several times as long.
+// rankPieces reports whether all rankings exist that takePieces may need. If not, it may build one more. An offer may search 64
+// times, and building all rankings at once would make it take several times as long.
 func (f *Finder) rankPieces(c criteria, s *Buffers) bool {
 	for size := uint16(1); f.plan.Seats() > smallPlan && size <= c.size-c.accessible-c.companion; size++ {
 		if piece := f.plan.piece(c, size, 0, 0); f.byCriteria[piece] == nil {
@@ -212,6 +221,8 @@ func (f *Finder) takePieces(c criteria, s *Buffers) bool {
 		}
 		return f.takeGroup(f.plan.piece(c, size, accessible, companion), s)
 	}
+
+	// The accessible and companion seats form the first piece. Each further piece is as large as possible.
 	special := c.accessible + c.companion
 	ok := special == 0 || take(special, c.accessible, c.companion)
 	for ok && len(f.taken) < int(c.size) {
@@ -221,6 +232,8 @@ func (f *Finder) takePieces(c criteria, s *Buffers) bool {
 		}
 		ok = size > 0
 	}
+
+	// A search leaves the free seats as they were.
 	for _, position := range f.taken[:removed] {
 		f.flip(position)
 	}
@@ -281,6 +294,8 @@ func (f *Finder) Check(free, pending SeatSet) error {
 			return fmt.Errorf("the free seats from place %d on are %016x, the finder has %016x", w<<6, want, f.free[w])
 		}
 	}
+
+	// Check copies of the rankings that have seen the pending changes, because Check must not write.
 	passedOn := Finder{changedWord: f.changedWord, changed: f.changed}
 	for _, r := range f.rankings {
 		c := *r

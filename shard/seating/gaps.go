@@ -1,11 +1,11 @@
 package seating
 
-// FindBestInSpan is FindBest for a span of consecutive events, such as the nights of a stay. It keeps long gaps whole, so that
-// long stays remain possible. adjacent has the free seats of the events just before and just after the span, if there are any.
+// FindBestInSpan finds the best seats for a span of consecutive events, such as the nights of a hotel stay. free is the seats that
+// are free in all events of the span. adjacent holds the free seats of the events just before and just after it, if there are any.
 //
-// Among the groups that fit the request and the orphan policy, it prefers those that are taken in all adjacent events, and then
-// those that are taken in one. Distance decides only within these ranks. A request that names a seat or a point to be near to has no
-// such preference.
+// To keep long gaps whole, so that long stays remain possible, it prefers seats that are taken in all adjacent events, and then
+// seats that are taken in at least one. Distance decides only within these ranks, and the request and the orphan policy apply as
+// usual. A request that names a seat or a point to be near to has no such preference.
 func (p *Plan) FindBestInSpan(q *Best, free SeatSet, adjacent []SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	if len(adjacent) == 0 || q.NearSeat != 0 || q.NearPoint {
 		return p.FindBest(q, free, o, s)
@@ -28,8 +28,8 @@ func (p *Plan) FindBestInSpan(q *Best, free SeatSet, adjacent []SeatSet, o Orpha
 	return seats, found
 }
 
-// mostPreferred returns those groups of n that lie within the first preferred set that has any. If no set has one, it returns all
-// groups. The result may be in f.spare.
+// mostPreferred narrows groups, the first seats of runs of n adjacent free seats, to the runs that lie within the first preferred
+// set that contains any. If no set does, it returns all groups. The result may be in f.spare.
 func (f *search) mostPreferred(groups SeatSet, n uint32) SeatSet {
 	for _, seats := range f.preferred {
 		copy(f.spare, seats)

@@ -1,10 +1,12 @@
 package seating
 
-// These steps of a search find groups (n adjacent seats, see Best) on bit sets, a word of 64 seats at a time. A group is
-// represented by its first seat, and lies within one span: a row, or its part between aisles.
+// These steps of a search find groups, which are n adjacent seats for one party. They work on bit sets, a word of 64 seats at a
+// time. A group is represented by its first seat, and lies within one "span": a row, or its run between aisles. Each step narrows
+// the result of the step before: qualify fills f.fit, findGroups and keepExact fill f.groups, and findClean fills f.clean.
 
-// qualify finds the seats that may be in a group with so many accessible and companion seats.
+// qualify sets f.fit to the free seats that may be in a group with these numbers of accessible and companion seats.
 func (f *search) qualify(accessible, companion uint16) {
+	// Keep the seats of the requested section and categories.
 	p := f.plan
 	from := f.free
 	if f.request.Section > 0 {
@@ -18,6 +20,8 @@ func (f *search) qualify(accessible, companion uint16) {
 	} else {
 		copy(f.fit, from)
 	}
+
+	// Drop the accessible and companion seats, unless the party asks for them.
 	fit := f.fit
 	plain := p.plain[:len(f.fit)]
 	if accessible == 0 && companion == 0 {
@@ -46,11 +50,11 @@ func (f *search) changedAround(first, n uint32) window {
 	return window{int(first-min(first, n+1)) >> 6, min(int(first+n+1)>>6+1, len(f.fit))}
 }
 
-// reach returns the end of the words that the window's groups of n reach into, at most words.
+// reach returns the end of the range of words that the window's groups of n extend into, but at most words.
 func (w window) reach(n uint32, words int) int { return min(w.to+int(n>>6)+1, words) }
 
-// findGroups finds the first seats of all groups of n within the window: qualifying seats, followed by n−1 others
-// that begin no span. It reports whether there are any, inside or outside the window.
+// findGroups finds the first seats of all groups of n within the window: each is a qualifying seat, followed by n−1 qualifying seats
+// that begin no span. It reports whether there are any groups, inside or outside the window.
 func (f *search) findGroups(n uint32, in window) bool {
 	groups := f.groups[in.from:in.to]
 	copy(groups, f.fit[in.from:])
@@ -90,8 +94,7 @@ func (f *search) keepExact(n uint32, accessible, companion uint16) bool {
 	}
 }
 
-// keepTouching keeps the groups of n with at least one seat of the set, so that keepExact has fewer groups to count
-// in.
+// keepTouching keeps the groups of n with at least one seat of the set, so that keepExact has fewer groups to check.
 func (f *search) keepTouching(set SeatSet, n uint32) {
 	copy(f.spare, set)
 	f.spare.dilate(n)

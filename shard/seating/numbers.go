@@ -13,14 +13,14 @@ import (
 // This file converts between the two. Searches work on positions.
 type Numbers struct {
 	Count uint32 // how many numbers there are, with unused ones
-	Runs  []Run  // together as many as the plan has seats, in their order
+	Runs  []Run  // the seats' numbers in the order of the chart, run-length encoded
 	Memo  []byte // opaque data of the plan's creator. Callers must not write to it
 }
 
 // Run is a series of seats whose numbers are consecutive.
 type Run struct{ First, Seats uint32 }
 
-// NumbersOf returns the Numbers for seats with these numbers. The memo is missing.
+// NumbersOf returns the Numbers for seats with these numbers, without a memo.
 func NumbersOf(count uint32, seats []uint32) *Numbers {
 	n := &Numbers{Count: count}
 	for _, seat := range seats {
@@ -88,7 +88,7 @@ func (m *numbering) seats() (n uint64) {
 	return n
 }
 
-// positionOf returns the position of a seat; false: the number is unused.
+// positionOf returns the position of a seat. It returns false if the number is unused.
 func (m *numbering) positionOf(number uint32) (uint32, bool) {
 	i := sort.Search(len(m.byNumber), func(i int) bool { return m.byNumber[i].First > number }) - 1
 	if i < 0 || number >= m.byNumber[i].First+m.byNumber[i].Seats {
@@ -97,7 +97,7 @@ func (m *numbering) positionOf(number uint32) (uint32, bool) {
 	return m.byNumber[i].position + number - m.byNumber[i].First, true
 }
 
-// positions returns the positions of seats, ascending; false: one of the numbers is unused.
+// positions returns the positions of seats, ascending. It returns false if one of the numbers is unused.
 func (m *numbering) positions(numbers []uint32) ([]uint32, bool) {
 	positions := make([]uint32, len(numbers))
 	for i, n := range numbers {
@@ -125,7 +125,7 @@ func (m *numbering) toNumbers(positions []uint32) {
 	slices.Sort(positions)
 }
 
-// positionSet converts a set of numbers to one of positions.
+// positionSet converts a set of numbers to a set of positions.
 func (m *numbering) positionSet(numbers SeatSet, seats uint32) SeatSet {
 	set := NewSeatSet(seats)
 	position := uint32(0)
@@ -151,8 +151,8 @@ func (m SeatSet) copyBits(to uint32, other SeatSet, from, n uint32) {
 	}
 }
 
-// Numbers returns the numbers of the plan's seats in an event whose chart has changed; nil: the seats are numbered by
-// their positions. Callers must not change it.
+// Numbers returns the numbers of the plan's seats in an event whose chart has changed, or nil if the seats are numbered by their
+// positions. Callers must not change the result.
 func (p *Plan) Numbers() *Numbers {
 	if p.numbers == nil {
 		return nil
@@ -160,8 +160,7 @@ func (p *Plan) Numbers() *Numbers {
 	return p.numbers.Numbers
 }
 
-// Count returns how many numbers the seats of an event with this plan have. It is the number of seats, and of those that
-// were taken out of the event's chart.
+// Count returns how many seat numbers an event with this plan has, including the numbers of seats that were taken out of its chart.
 func (p *Plan) Count() uint32 {
 	if p.numbers == nil {
 		return p.Seats()
@@ -177,7 +176,7 @@ func (p *Plan) Has(number uint32) bool {
 	return number < p.numbers.Count && p.numbers.used.Has(number)
 }
 
-// positionOf returns the position of a seat; false: the number is unused.
+// positionOf returns the position of a seat. It returns false if the number is unused.
 func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	if p.numbers == nil {
 		return number, true
@@ -185,7 +184,7 @@ func (p *Plan) positionOf(number uint32) (uint32, bool) {
 	return p.numbers.positionOf(number)
 }
 
-// positionSet converts a set of numbers to one of positions. The result may be the same memory.
+// positionSet converts a set of numbers to a set of positions. The result may be the same memory.
 func (p *Plan) positionSet(numbers SeatSet) SeatSet {
 	if p.numbers == nil {
 		return numbers
@@ -200,7 +199,7 @@ func (p *Plan) toNumbers(positions []uint32) {
 	}
 }
 
-// placed returns the request with the position of its NearSeat.
+// placed returns a copy of the request whose NearSeat refers to a position instead of a number.
 func (p *Plan) placed(q *Best) Best {
 	placed := *q
 	if q.NearSeat > 0 {
@@ -213,7 +212,7 @@ func (p *Plan) placed(q *Best) Best {
 	return placed
 }
 
-// findBestByPosition is FindBest for a set of free positions.
+// findBestByPosition finds the best seats in a set of free positions, and returns their numbers.
 func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	placed := p.placed(q)
 	seats, ok := p.findBest(&placed, free, o, s)
@@ -221,7 +220,7 @@ func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) 
 	return seats, ok
 }
 
-// substituteByPosition is Substitute for a set of free positions.
+// substituteByPosition finds substitutes for wanted seats in a set of free positions. wanted and the result are numbers.
 func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
 	if p.numbers != nil {
 		wanted, ok = p.numbers.positions(wanted)
@@ -234,7 +233,7 @@ func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, o Orphans, s 
 	return seats, ok
 }
 
-// newOrphansByNumber is NewOrphans for a plan with Numbers.
+// newOrphansByNumber finds the orphans that a claim would leave, for a plan whose numbers differ from its positions.
 func (p *Plan) newOrphansByNumber(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	positions, ok := p.numbers.positions(taken)
 	if !ok {

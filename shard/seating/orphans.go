@@ -1,7 +1,7 @@
 package seating
 
-// Orphans is an event's policy about orphans. An orphan is a free seat without a free neighbour in its
-// stretch (its part of the row between aisles), of any category. The policy is only about orphans that a claim would cause.
+// Orphans is an event's policy about orphans. An orphan is a free seat without a free neighbour of any category in its stretch (its
+// run of the row between aisles). The policy is only about orphans that a claim would cause.
 type Orphans uint8
 
 // The policies. Numbers are in the log: they never change.
@@ -11,10 +11,12 @@ const (
 	OrphansForbid Orphans = 2 // refuse every claim that leaves an orphan
 )
 
-// NewOrphans returns, in the memory of buf, the orphans that a claim of exactly these seats would leave
-// against the policy; none if the claim is allowed. taken must be ascending, and all its seats free. With
-// OrphansAvoid, an orphan is unavoidable if the claim takes all other seats of a run of free seats within a
-// stretch. Every other orphan is avoidable. free is asked only about seats near the taken ones.
+// NewOrphans returns the orphans that a claim of exactly the seats in taken would leave against the policy, in the memory of buf.
+// The result is empty if the claim is allowed. taken must be ascending, and all its seats free. free is asked only about seats near
+// them.
+//
+// With OrphansAvoid, an orphan is unavoidable if the claim takes all other seats of a run of free seats within a stretch. Every
+// other orphan is avoidable.
 func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	if p.numbers != nil {
 		return p.newOrphansByNumber(free, taken, o, buf)
@@ -22,6 +24,7 @@ func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, o Orphans
 	return p.newOrphans(free, taken, o, buf)
 }
 
+// newOrphans finds the orphans by the seats' positions in the chart, one run of free seats at a time.
 func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
 	buf = buf[:0]
 	if o == OrphansAllow {
@@ -29,7 +32,8 @@ func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, o Orp
 	}
 	for len(taken) > 0 {
 		from, to, n := p.freeRun(free, taken)
-		if left := int(to-from) - n; o == OrphansForbid || left != 1 {
+		left := int(to-from) - n // a single seat left in the run is unavoidable
+		if o == OrphansForbid || left != 1 {
 			buf = appendOrphans(from, to, taken[:n], buf)
 		}
 		taken = taken[n:]
@@ -37,9 +41,8 @@ func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, o Orp
 	return buf
 }
 
-// freeRun returns the run of free neighbours, from ≤ s < to, that the first taken seat belongs to, and how many taken
-// seats it has. It cuts the run after two seats that stay free: they are not orphans, and make every orphan of the run
-// avoidable.
+// freeRun returns the run of adjacent free seats, from ≤ s < to, that contains taken[0], and the number n of taken seats in the run.
+// It cuts the run short after two seats that stay free: they are not orphans, and make every orphan of the run avoidable.
 func (p *Plan) freeRun(free func(position uint32) bool, taken []uint32) (from, to uint32, n int) {
 	for from = taken[0]; taken[0]-from < 2 && p.besidePrevious(from) && free(from-1); {
 		from--

@@ -2,6 +2,10 @@ package seating
 
 import "slices"
 
+// This file defines the plan: the geometry of a seat map, in the form that searches for the best seats need. Seats are indexed by
+// their position in the chart, row by row. Besides each seat's properties, a plan holds bit sets of the seats of each kind, and
+// bounding boxes around its rows, with which a search skips distant seats.
+
 // Limits of a plan, and of a search in it.
 const (
 	MaxSeats        = 1_000_000
@@ -37,9 +41,9 @@ type PlanSpec struct {
 	Seats                []PlanSeat
 	Areas                []PlanArea
 	FocalX, FocalY       int32 // the best seats are near this point, unless a request names another
-	// Numbers are those of the Seats in an event whose chart has changed. Its Areas, Categories and Sections are in the
-	// order of their numbers, with those that were taken out.
-	Numbers *Numbers // nil: the seats are numbered by their positions
+	// Numbers gives the Seats their numbers in an event whose chart has changed. Areas, Categories and Sections are then in the
+	// order of their numbers too, and include any that were taken out of the chart.
+	Numbers *Numbers // nil if the seats are numbered by their positions
 }
 
 // Plan is the geometry of a chart, as far as the state machine needs it. It never changes, so all events of
@@ -48,11 +52,12 @@ type Plan struct {
 	categories, sections uint16
 	focal                point
 	areas                []PlanArea
-	numbers              *numbering // nil: a seat's number is its position, which is its index in the chart
+	numbers              *numbering // nil if each seat's number is its position
 	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
-	inWhole              SeatSet    // their seats; nil: there are none
+	inWhole              SeatSet    // the seats of these rows; nil if there are none
 
-	positions []point
+	// These four slices are indexed by the seats' positions.
+	positions []point // the seats' coordinates
 	category  []uint16
 	section   []uint16
 	traits    []trait
@@ -108,7 +113,7 @@ func (p *Plan) Areas() []PlanArea { return p.areas }
 // Focal returns the point that the best seats are near to.
 func (p *Plan) Focal() (x, y int32) { return p.focal.x, p.focal.y }
 
-// Category returns a seat's category, from 0. Like all methods with a single seat, it takes the seat's place in the chart,
+// Category returns a seat's category, from 0. Like all methods that take a single seat, it takes the seat's position in the chart,
 // and panics unless seat < Seats().
 func (p *Plan) Category(seat uint32) uint16 { return p.category[seat] }
 
@@ -128,14 +133,15 @@ func (p *Plan) Seat(seat uint32) PlanSeat {
 	}
 }
 
-// besidePrevious reports whether a seat and the one before it are neighbours in a stretch. It accepts Seats(), which
-// has no neighbour.
+// besidePrevious reports whether a seat and the seat before it are neighbours in a stretch. It accepts Seats(), which has no
+// neighbour.
 func (p *Plan) besidePrevious(seat uint32) bool {
 	return seat < p.Seats() && !p.stretches.starts.Has(seat)
 }
 
-// build derives the fields that searches need from those that were in the document.
+// build derives the fields that searches need from the fields that were decoded.
 func (p *Plan) build() *Plan {
+	// Divide the seats into rows and stretches.
 	p.rows = p.divide(isRow)
 	for i := range p.whole {
 		at, _ := slices.BinarySearch(p.rows.first, p.whole[i].First)
@@ -145,6 +151,8 @@ func (p *Plan) build() *Plan {
 	if slices.ContainsFunc(p.traits, func(t trait) bool { return t&isAisle != 0 }) {
 		p.stretches = p.divide(isRow | isAisle)
 	}
+
+	// Collect the seats of each kind, category and section.
 	accessible, companion := NewSeatSet(p.Seats()), NewSeatSet(p.Seats())
 	p.plain = NewSeatSet(p.Seats())
 	for i, t := range p.traits {
@@ -167,9 +175,9 @@ func (p *Plan) build() *Plan {
 // tractSpans is the number of consecutive spans in a tract.
 const tractSpans = 32
 
-// spans divides a plan's seats into rows or into stretches. Seats with near numbers are mostly near each
-// other in the building, too. So boxes around spans, and around tracts of consecutive spans, soon rule out
-// most seats of a search.
+// spans divides a plan's seats into "spans", which are either rows or stretches. Seats with near positions are mostly near each
+// other in the building too. So bounding boxes around spans, and around "tracts" of consecutive spans, soon rule out most seats of a
+// search.
 type spans struct {
 	starts SeatSet  // the first seat of each span
 	first  []uint32 // the same, ascending, then the number of seats
@@ -177,7 +185,7 @@ type spans struct {
 	tracts []box    // tracts[t] is around the spans from tractSpans·t on
 }
 
-// divide divides the seats into spans. Each seat with one of these traits begins one.
+// divide divides the seats into spans. Each seat with one of the traits in at begins a span.
 func (p *Plan) divide(at trait) spans {
 	s := spans{starts: NewSeatSet(p.Seats())}
 	for i, t := range p.traits {

@@ -7,11 +7,14 @@ import (
 	"slices"
 )
 
-// maxRankedSize is the size of the largest group (adjacent seats for one party, see Best) that is ranked. A group and the two
-// seats after it must span at most two 64-bit words of a SeatSet.
+// A ranking keeps the best group for one kind of request up to date while seats are sold and freed. A group is a run of adjacent
+// free seats for one party, and is represented by its first seat. An orphan is a free seat that a sale would leave without a free
+// neighbour. Sets of seats are bit sets, and are processed in words of 64 seats.
+
+// maxRankedSize is the size of the largest group that is ranked. A group and the two seats after it must span at most two words.
 const maxRankedSize = 62
 
-// criteria are what decides the order of groups.
+// criteria are the fields of a request that decide which groups qualify, and their order.
 type criteria struct {
 	among                       uint64
 	near                        point
@@ -30,7 +33,7 @@ func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
 	}
 }
 
-// piece returns the criteria for one piece of a party.
+// piece returns the criteria for one piece of a party that is split up.
 func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
 	c.size = size
 	c.accessible = accessible
@@ -39,8 +42,8 @@ func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
 	return c
 }
 
-// rank orders groups as [Best] does, the best one lowest: those that leave no orphan first, then by distance, then by first seat.
-// It is distance·MaxSeats + first seat, which is below leavesOrphan because a squared distance is at most 2^43.
+// rank orders groups, the best lowest: first the groups that leave no orphan, then by distance, then by first seat. It is
+// distance·MaxSeats + first seat, plus the flag leavesOrphan. The sum is below the flag, because a squared distance is at most 2^43.
 type rank uint64
 
 const (
@@ -51,9 +54,9 @@ const (
 // fanOut is the number of children of a node in a ranking's tree: one cache line of ranks.
 const fanOut = 8
 
-// ranking knows the best group for some criteria. It is a tournament tree with a leaf for each word of 64 seats, which has the
-// rank of the best group that begins there. A change of seats only marks leaves as stale, and the next search recomputes them.
-// It takes 17 bytes for each word from the first to the last one in which a group can begin.
+// ranking knows the best group for some criteria. It is a tournament tree with a leaf for each word of 64 seats, which holds the
+// rank of the best group that begins there. A change of seats only marks leaves as stale, and the next search recomputes them. It
+// takes 17 bytes for each word, from the first to the last word in which a group can begin.
 type ranking struct {
 	criteria
 	from     int     // the word of leaf 0
@@ -63,12 +66,14 @@ type ranking struct {
 	inner    int     // number of nodes before leaf 0
 
 	used        uint64 // Finder.searches at the last search
-	exhaustedAt uint64 // Finder.freed when a search last found no group at all; 0: none did
+	exhaustedAt uint64 // Finder.freed when a search last found no group at all, or 0
 }
 
 // newRanking returns a ranking whose leaves are all stale.
 func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
 	r := &ranking{criteria: c}
+
+	// Leave out the words at both ends in which no group can ever begin.
 	groups := p.possibleGroups(c, s)
 	for len(groups) > 0 && groups[0] == 0 {
 		groups = groups[1:]
@@ -79,7 +84,7 @@ func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
 	}
 	r.possible = slices.Clone(groups)
 	r.stale = fullSet(nil, uint32(len(groups)))
-	r.inner = (len(groups) + fanOut - 3) / (fanOut - 1)
+	r.inner = (len(groups) + fanOut - 3) / (fanOut - 1) // the fewest inner nodes with room for all leaves
 	r.tree = slices.Repeat([]rank{noGroup}, r.inner*fanOut+1)
 	return r
 }
@@ -114,6 +119,7 @@ func (r *ranking) invalidate(first, last int) {
 
 // best returns the first seat of the best group that the orphan policy allows.
 func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
+	// Recompute the stale leaves. The root then holds the best rank.
 	for i, stale := range r.stale {
 		for ; stale != 0; stale &= stale - 1 {
 			leaf := i<<6 + bits.TrailingZeros64(stale)
@@ -128,7 +134,7 @@ func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
 	return uint32(top &^ leavesOrphan % MaxSeats), true
 }
 
-// put sets a leaf, and the nodes above it.
+// put sets a leaf, and updates its ancestors for as long as their lowest rank changes.
 func (r *ranking) put(leaf int, to rank) {
 	for i := r.inner + leaf; r.tree[i] != to; {
 		was := r.tree[i]
@@ -138,8 +144,8 @@ func (r *ranking) put(leaf int, to rank) {
 		}
 		i = (i - 1) / fanOut
 		switch {
-		case to < r.tree[i]:
-		case was == r.tree[i]:
+		case to < r.tree[i]: // the child has become the lowest
+		case was == r.tree[i]: // the child was the lowest, and another may be now
 			to = r.lowestChild(i)
 		default:
 			return
@@ -152,8 +158,9 @@ func (r *ranking) lowestChild(node int) rank {
 	return min(c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7])
 }
 
-// bestInLeaf computes a leaf.
+// bestInLeaf returns the rank of the best group that begins in a leaf's word, or noGroup.
 func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
+	// Find the groups whose seats are all free.
 	w := r.from + leaf
 	n := uint32(r.size)
 	groups := r.possible[leaf] & free[w]
@@ -163,6 +170,8 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 	if groups == 0 {
 		return noGroup
 	}
+
+	// Prefer the groups that leave no orphan.
 	class := rank(0)
 	if r.orphans != OrphansAllow {
 		if clean := groups &^ p.leaveOrphan(free, w, n); clean != 0 {
@@ -175,13 +184,13 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 	return class | rank(distance*MaxSeats+uint64(w<<6+i))
 }
 
-// nearestInWord returns the nearest of up to 64 groups, and its distance. Group i reaches from firsts[i] to lasts[i]. A sale by
-// best available spends most of its time here. Inlined, the loop would not keep its variables in registers.
+// nearestInWord returns the distance and the index of the nearest of up to 64 groups. Group i reaches from firsts[i] to lasts[i]. A
+// sale by best available spends most of its time here. Inlined, the loop would not keep its variables in registers.
 //
 //go:noinline
 func nearestInWord(groups uint64, firsts, lasts []point, near centre) (distance uint64, i int) {
 	firsts = firsts[:len(lasts)]
-	best := uint64(math.MaxUint64)
+	best := uint64(math.MaxUint64) // the distance, with the index in the low six bits
 	for ; groups != 0; groups &= groups - 1 {
 		i := bits.TrailingZeros64(groups)
 		best = min(best, uint64(firsts[i].middle(lasts[i]).distance(near))<<6|uint64(i))

@@ -5,14 +5,17 @@ import (
 	"sort"
 )
 
-// search is one search for the best seats; Best defines "group" and "piece". It first works on words of 64 seats: which seats
-// qualify, which of them begin a group, which groups leave no orphan. It ranks only the remaining groups.
+// search is one search for the best seats. A "group" is a run of adjacent free seats for the party, represented by its first seat. A
+// party that may be split gets several smaller groups, or "pieces". An "orphan" is a free seat without a free neighbour.
+//
+// The search first works on bit sets, in words of 64 seats (groups.go): which seats qualify, which of them begin a group, and which
+// groups leave no orphan. It then compares the distances of only the remaining groups.
 type search struct {
 	*Buffers
 	plan    *Plan
 	request *Best
 	orphans Orphans
-	spans   *spans // rows, or their parts between aisles; a group must be within one
+	spans   *spans // rows, or their runs between aisles; a group must lie within one span
 	near    centre
 
 	longest uint32 // no further piece can be larger, because taking seats only shortens groups
@@ -55,11 +58,13 @@ func (f *search) takeGroup(size, accessible, companion uint16) bool {
 
 // takePieces seats a party in several smaller groups, for Best.Apart.
 func (f *search) takePieces() bool {
-	f.plan.removeWhole(f.free) // a piece is never a part of a table
+	f.plan.removeWhole(f.free) // a row that is sold whole cannot be split into pieces
 	special := f.request.Accessible + f.request.Companion
 	if special > 0 && !f.takeGroup(special, f.request.Accessible, f.request.Companion) {
 		return false
 	}
+
+	// Find the largest group that exists by binary search, and seat the rest of the party in pieces that are as large as possible.
 	f.qualify(0, 0)
 	left := uint32(f.request.Quantity - special)
 	f.longest = uint32(sort.Search(int(left), func(n int) bool { return !f.findGroups(uint32(n)+1, f.wholePlan()) }))
@@ -73,9 +78,9 @@ func (f *search) takePieces() bool {
 	return true
 }
 
-// takeLargest takes the best group of the largest possible size, at most size, and returns its size; 0 if there is
-// none. If orphans are forbidden, all groups of a size may be ruled out. The loop still ends after a few sizes, because of two
-// neighbouring seats at most one is a position where a piece must not end.
+// takeLargest takes the best group of the largest possible size, at most size, and returns its size, or 0 if there is none. If
+// orphans are forbidden, all groups of a size may be ruled out. The loop still ends after a few sizes, because of two neighbouring
+// seats at most one is a position where a piece must not end.
 func (f *search) takeLargest(size uint32) uint32 {
 	for ; size > 0; size-- {
 		in := f.wholePlan()
@@ -122,13 +127,13 @@ type closest struct {
 	distance int64 // squared distance of its centre, in doubled coordinates
 }
 
-// mayLoseTo reports whether a group can be better that is at least this far away, and begins at first or later.
+// mayLoseTo reports whether b could be beaten by a group that is at least this far away, and begins at first or later.
 func (b *closest) mayLoseTo(distance int64, first uint32) bool {
 	return distance < b.distance || distance == b.distance && first < b.first
 }
 
-// nearest returns the first seat of the best group of n, out of the first seats of all. It begins with the
-// nearest tract (a block of consecutive spans with a bounding box) that has a group, because it can then skip most others.
+// nearest returns the first seat of the nearest group of n among groups. It begins with the nearest tract (a block of consecutive
+// spans with a bounding box) that has a group, because it can then skip most other tracts.
 func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
 	b := closest{distance: math.MaxInt64}
 	start := 0
@@ -152,12 +157,12 @@ func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
 	return b.first, true
 }
 
-// compareInTract compares the groups in those spans of a tract that may have a better one than b.
+// compareInTract updates b with the groups of tract t. It skips the spans that are too far away to have a better group.
 func (f *search) compareInTract(groups SeatSet, t int, n uint32, b *closest) {
 	from, to := f.spans.tract(t)
 	first := f.spans.first
 	for s, group := t*tractSpans, groups.next(from, to); group < to; group = groups.next(first[s+1], to) {
-		for first[s+1] <= group { // in a fragmented house most spans have no group
+		for first[s+1] <= group { // when few seats are left, most spans have no group
 			s++
 		}
 		if b.mayLoseTo(f.spans.box[s].distance(f.near), first[s]) {

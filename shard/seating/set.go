@@ -14,7 +14,7 @@ type SeatSet []uint64
 // NewSeatSet returns an empty set for this number of seats.
 func NewSeatSet(seats uint32) SeatSet { return make(SeatSet, wordsOf(seats)) }
 
-// AllSeats returns the set that has all of this number of seats.
+// AllSeats returns the set of the seats 0…seats-1.
 func AllSeats(seats uint32) SeatSet { return fullSet(nil, seats) }
 
 func wordsOf(seats uint32) int { return int(seats+63) >> 6 }
@@ -91,7 +91,7 @@ func (m SeatSet) next(from, to uint32) uint32 {
 	return to
 }
 
-// erode keeps the seats i for which all of i…i+n−1 are in the set.
+// erode keeps the seats i for which all of i…i+n−1 are in the set. It doubles the verified length of the runs in each step.
 func (m SeatSet) erode(n uint32) {
 	for have, left := uint32(1), true; have < n && left; {
 		step := min(have, n-have, 63)
@@ -158,8 +158,8 @@ func (c *countedSet) countUpTo(seat uint32) int {
 	return int(c.before[w]) + bits.OnesCount64(c.SeatSet[w]<<(63-seat&63))
 }
 
-// classSets has the seats of each category, or of each section. It stores only the words with such seats, because
-// a full SeatSet for each would need too much memory.
+// classSets stores the seats of each "class": each category, or each section. It stores only the words that contain seats of a
+// class, because a full SeatSet for each class would need too much memory.
 type classSets []classWord // sorted by class, then by word
 
 type classWord struct {
@@ -200,7 +200,7 @@ func (s classSets) keepClass(dst, src SeatSet, class uint16) {
 	}
 }
 
-// keepClasses is keepClass for a bit set of the classes below 64.
+// keepClasses sets dst to the seats of src whose class is in a bit mask. Only the classes below 64 can be selected.
 func (s classSets) keepClasses(dst, src SeatSet, classes uint64) {
 	clear(dst)
 	for i := 0; i < len(s) && classes>>s[i].class != 0; i++ {

@@ -2,18 +2,17 @@ package seating
 
 import "slices"
 
-// Substitute finds seats for a claim that accepts others in place of wanted seats that are not free. wanted
-// must be ascending, without duplicates, and of this plan. If all wanted seats are free, they are the result,
-// whatever the orphan policy.
+// Substitute finds seats for a claim that accepts other seats if the wanted seats are not free. wanted must be ascending, without
+// duplicates, and of this plan. The result is ascending, and belongs to the caller. It returns false if no seats are found.
 //
-// Otherwise the party first keeps its free seats. For each missing one, in ascending order, it gets the
-// nearest free seat next to the party in its stretch (of equals, the lowest) with the same category,
-// accessible and companion traits. This succeeds if all missing seats are replaced and no orphan is left
-// against the policy.
+// If all wanted seats are free, they are the result, whatever the policy on orphans (free seats without a free neighbour).
 //
-// Otherwise the whole party moves to the best group, as in [Best], near the middle of the wanted seats. These
-// must be of one category, and none an accessible or companion seat. The result is ascending and belongs to
-// the caller; false: there is none.
+// Otherwise the party first keeps its free seats. For each missing seat, in ascending order, it gets the nearest free seat that is
+// next to the party without an aisle between, and has the same category, accessible and companion traits. The lowest number breaks
+// ties. This succeeds if all missing seats are replaced and no orphan is left against the policy.
+//
+// Otherwise the whole party moves to the best adjacent seats near the middle of the wanted seats. That requires wanted seats of one
+// category, without accessible or companion seats.
 func (p *Plan) Substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
 	return p.substituteByPosition(wanted, p.positionSet(free), o, s)
 }
@@ -31,6 +30,7 @@ func (p *Plan) substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) 
 
 // replaceTaken keeps the wanted seats that are free, and replaces the others with seats next to them.
 func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
+	// Keep the wanted seats that are free.
 	d := party{plan: p, Buffers: s}
 	s.taken = s.taken[:0]
 	s.border = s.border[:0]
@@ -50,6 +50,8 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 	if slices.ContainsFunc(wanted, func(seat uint32) bool { _, whole := p.wholeWith(seat); return whole }) {
 		return nil, false // the rest of a table cannot be sold
 	}
+
+	// Replace each missing seat by a neighbour of the party.
 	p.removeWhole(s.free)
 	d.findBorder()
 	for _, seat := range wanted {
@@ -57,6 +59,8 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 			return nil, false
 		}
 	}
+
+	// The result must leave no orphan against the policy.
 	slices.Sort(s.taken)
 	s.border = p.newOrphans(free.Has, s.taken, o, s.border)
 	if len(s.border) > 0 {
@@ -65,8 +69,7 @@ func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers
 	return slices.Clone(s.taken), true
 }
 
-// requestNearby asks for a group of the same size near the middle of the wanted seats; false if the party cannot
-// move.
+// requestNearby returns a request for as many seats near the middle of the wanted seats. It returns false if the party cannot move.
 func (p *Plan) requestNearby(wanted []uint32) (Best, bool) {
 	if len(wanted) == 0 || len(wanted) > MaxSeatsPerHold {
 		return Best{}, false
@@ -87,8 +90,8 @@ func (p *Plan) requestNearby(wanted []uint32) (Best, bool) {
 	}, true
 }
 
-// party is a group of seats under construction. Its seats are in taken and no longer in free. border has the
-// free seats next to them; some may appear twice.
+// party is a group of seats under construction. Its seats are in taken, and no longer in free. border lists the free seats next to
+// them; some may appear twice.
 type party struct {
 	*Buffers
 	plan *Plan
@@ -109,7 +112,7 @@ func (d *party) addNeighbours(seat uint32) {
 	}
 }
 
-// replace takes the nearest suitable seat of the border in place of the missing one.
+// replace takes the nearest suitable seat of the border in place of the seat gone. It returns false if there is none.
 func (d *party) replace(gone uint32) bool {
 	var b closest
 	found := false

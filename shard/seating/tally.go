@@ -3,8 +3,9 @@ package seating
 import "math/bits"
 
 // Tally counts free seats, so that many requests can be ruled out without a search.
-type Tally []tallied // by Best.Category
+type Tally []tallied // by Best.Category: element 0 counts all categories
 
+// tallied counts the free seats of one category, by kind.
 type tallied struct {
 	plain, accessible, companion uint32
 	longest                      uint32 // no more seats than this are side by side
@@ -14,7 +15,8 @@ type tallied struct {
 func (p *Plan) Tally(free SeatSet) Tally {
 	t := make(Tally, int(p.categories)+1)
 	free = p.positionSet(free)
-	run, after := uint32(0), uint32(0)
+	run := uint32(0)   // the length of the current run of adjacent free seats
+	after := uint32(0) // the seat after the last free seat
 	for seat := free.next(0, p.Seats()); seat < p.Seats(); seat = free.next(after, p.Seats()) {
 		if seat != after || !p.besidePrevious(seat) {
 			run = 0
@@ -65,5 +67,6 @@ func (p *Plan) CountByCategory(seats SeatSet) []uint32 {
 	return counts
 }
 
-// CategoryWords returns how many words a search with Best.Among may read: 64 seats have one for each category among them.
+// CategoryWords returns how many 64-bit words a search with Best.Among may read. Each 64 seats take one word for each category among
+// them.
 func (p *Plan) CategoryWords() int { return len(p.inCategory) }

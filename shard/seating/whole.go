@@ -11,8 +11,8 @@ import (
 // HasWhole reports whether a row of the plan is sold whole.
 func (p *Plan) HasWhole() bool { return len(p.whole) > 0 }
 
-// RestOfWhole appends the seats that are missing in a claim: those of rows that are sold whole, of which it has only a part.
-// Both lists are ascending.
+// RestOfWhole appends to buf the seats that a claim lacks: the other seats of each row that is sold whole and that the claim covers
+// only partly. Both lists are ascending.
 func (p *Plan) RestOfWhole(seats, buf []uint32) []uint32 {
 	if !p.HasWhole() {
 		return buf
@@ -30,6 +30,7 @@ func (p *Plan) RestOfWhole(seats, buf []uint32) []uint32 {
 	return buf
 }
 
+// restOfWhole finds the missing seats by their positions, one row at a time.
 func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
 	for len(positions) > 0 {
 		row, ok := p.wholeWith(positions[0])
@@ -48,7 +49,7 @@ func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
 	return buf
 }
 
-// wholeWith returns the row that has a seat, if it is sold whole.
+// wholeWith returns the row that contains a seat. It returns false unless that row is sold whole.
 func (p *Plan) wholeWith(position uint32) (Run, bool) {
 	i := sort.Search(len(p.whole), func(i int) bool { return p.whole[i].First > position }) - 1
 	if i < 0 || position >= p.whole[i].First+p.whole[i].Seats {
@@ -64,7 +65,8 @@ func (p *Plan) removeWhole(free SeatSet) {
 	}
 }
 
-// removeUnfilled is removeWhole, except for the rows that a party fills: those that are entirely free, and have exactly size seats.
+// removeUnfilled removes the rows that are sold whole from the search's free seats, except for the rows that the party fills: rows
+// that are entirely free, and have exactly size seats.
 func (f *search) removeUnfilled(size uint32) {
 	unfilled := f.spare[:len(f.plan.inWhole)]
 	copy(unfilled, f.plan.inWhole)
@@ -72,6 +74,8 @@ func (f *search) removeUnfilled(size uint32) {
 		from := row.First
 		to := row.First + row.Seats
 		fills := row.Seats == size
+
+		// Test the row one 64-seat word at a time, and spare it if all its seats are free.
 		for at := from; fills && at < to; at = at&^63 + 64 {
 			fills = bitsUpTo(at, to)&^f.free[at>>6] == 0
 		}
@@ -87,7 +91,7 @@ func (f *search) removeUnfilled(size uint32) {
 // bitsUpTo returns the seats from ≤ seat < to that are in the word of from.
 func bitsUpTo(from, to uint32) uint64 { return (1<<(to-from) - 1) << (from & 63) }
 
-// wholeSeats returns Plan.inWhole.
+// wholeSeats returns the seats of all rows that are sold whole, or nil if there are none.
 func (p *Plan) wholeSeats() (set SeatSet) {
 	if p.HasWhole() {
 		set = NewSeatSet(p.Seats())

@@ -7,6 +7,8 @@ import (
 	"math"
 )
 
+// This file encodes and decodes a plan, the geometry of a seat map, as the compact document that the log stores.
+
 // A plan's document has these fields; numbers are varints:
 //
 //   - version (1 byte)
@@ -15,11 +17,11 @@ import (
 //   - for each seat: 1 byte with its traits and flags for what follows; its category and its section, if they
 //     differ from the previous seat's; its distance in x and y (zigzag) from the expected position, if not 0
 //
-// The expected position continues the line through the previous two seats, so a seat of a straight row takes
-// one byte. Before the first seat all values are 0. Equal plans have equal documents: varints are as short as
-// possible, and fields that can be omitted are.
+// The expected coordinates continue the straight path through the previous two seats, so a seat of a straight row takes one byte.
+// Before the first seat all values are 0. Equal plans have equal documents: varints are as short as possible, and fields that can be
+// omitted are. The decoder rejects any other encoding.
 //
-// The document of a plan with Numbers, or with rows that are sold whole, has another version, which these fields follow:
+// A plan with Numbers, or with rows that are sold whole, has extendedVersion, and these fields come directly after the version:
 //
 //   - how many numbers there are; 0: the seats are numbered in the chart's order, and the next line is left out
 //   - the number of runs, for each run its first number and how many seats it has; the length of the memo, and the memo
@@ -29,8 +31,9 @@ const (
 	extendedVersion = 2
 )
 
+// These flags are in a seat's first byte, above its traits. Each says that a field follows.
 const (
-	wireCategory trait = 1 << (iota + 5) // the bits above the traits: a category follows
+	wireCategory trait = 1 << (iota + 5)
 	wireSection
 	wirePosition
 	wireTraits = wireCategory - 1
@@ -39,7 +42,7 @@ const (
 // ErrBadPlan is wrapped by the errors of DecodePlan, which say what is wrong and where.
 var ErrBadPlan = errors.New("usher: corrupt seating plan")
 
-// lastSeat has the values of the last seat that was written or read.
+// lastSeat holds the values of the last seat that was written or read.
 type lastSeat struct {
 	category, section uint16
 	x, y              int64
@@ -102,6 +105,7 @@ func (n *Numbers) append(b []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(n.Memo))), n.Memo...)
 }
 
+// append encodes a seat as its differences from the last seat, and makes it the last seat.
 func (p *lastSeat) append(b []byte, s *PlanSeat, first bool) []byte {
 	t := s.traits()
 	if first {
@@ -159,6 +163,7 @@ func (r *planReader) fail(format string, args ...any) {
 }
 
 func (r *planReader) plan() *Plan {
+	// Read the version, and the fields of the extended version.
 	var numbers *numbering
 	var whole []Run
 	switch v := r.byte(); v {
@@ -172,6 +177,8 @@ func (r *planReader) plan() *Plan {
 	default:
 		r.fail("version %d, where %d and %d are known", v, planVersion, extendedVersion)
 	}
+
+	// Read the header, the areas and the seats.
 	p := &Plan{
 		numbers: numbers, whole: whole,
 		categories: uint16(r.number("categories", MaxPlanGroups)), sections: uint16(r.number("sections", MaxPlanGroups)),
@@ -188,6 +195,8 @@ func (r *planReader) plan() *Plan {
 	if r.err == nil {
 		r.seats(p, seats)
 	}
+
+	// Check the extended fields against the seats.
 	for _, row := range whole {
 		if r.err == nil && (row.First >= uint32(seats) || p.traits[row.First]&isRow == 0) {
 			r.fail("no row begins with seat %d", row.First)
@@ -211,7 +220,7 @@ func (r *planReader) whole() (rows []Run) {
 	return rows
 }
 
-// numbers reads the numbers of the seats; nil: they are numbered by their positions.
+// numbers reads the numbers of the seats. It returns nil if they are numbered by their positions.
 func (r *planReader) numbers() *numbering {
 	n := &Numbers{Count: uint32(r.number("numbers", MaxSeats))}
 	if n.Count == 0 {

@@ -2,16 +2,19 @@ package spelling
 
 import "slices"
 
+// A name is searched by its terms. A term is one to three adjacent words, normalized and written together, so that "van der Berg"
+// matches "Vanderberg".
+
 // maxWords bounds the work of a search. A name has at most 128 bytes.
 const maxWords = 64
 
-// Query is a name that somebody looks for, or some words of it, in any order.
+// Query is a name that somebody looks for, or some of its words, in any order.
 type Query struct {
 	terms []Term
 	words int
 }
 
-// NewQuery prepares a search. One that has more words than a name can have finds nothing.
+// NewQuery prepares a search. A query with more words than a name can have finds nothing.
 func NewQuery(text string) (q Query) {
 	for t := range Terms(text) {
 		if t.To > maxWords {
@@ -24,7 +27,7 @@ func NewQuery(text string) (q Query) {
 	return q
 }
 
-// Needs returns, for each word of the query, the terms of which a matching name has at least one. It is for indexes.
+// Needs returns a list of terms for each word of the query. A matching name has at least one term of each list. It is for indexes.
 func (q Query) Needs() [][][]byte {
 	needs := make([][][]byte, q.words)
 	for _, t := range q.terms {

@@ -16,19 +16,19 @@ import (
 // Tables identifies the Unicode tables of this release.
 const Tables = unicode.Version + " " + norm.Version
 
-// plainLetters has the letters that Unicode does not decompose, and what people type for them on a keyboard that lacks them.
+// plainLetters maps the letters that Unicode does not decompose to what people type for them on a keyboard that lacks them.
 var plainLetters = map[rune]string{
 	'ß': "ss", 'æ': "ae", 'œ': "oe", 'ø': "o", 'ł': "l", 'đ': "d", 'ð': "d", 'þ': "th", 'ı': "i", 'ħ': "h", 'ŋ': "n", 'ŧ': "t", 'ς': "σ",
 }
 
-// lastAccent is the end of the Latin, Greek, Cyrillic, Hebrew and Arabic blocks. In later ones a combining mark is a vowel, or
-// makes another sound.
+// lastAccent is the end of the Latin, Greek, Cyrillic, Hebrew and Arabic blocks. In later blocks a combining mark is not an accent,
+// but a vowel or another sound.
 const lastAccent = 0x6ff
 
 // appendPlain appends a text in small letters without accents, with one space between its words.
 func appendPlain(to []byte, text string) []byte {
 	start := len(to)
-	between := false
+	between := false // a space is due before the next letter
 	for _, r := range norm.NFKD.String(text) {
 		r = unicode.ToLower(r)
 		switch {
@@ -88,15 +88,16 @@ const maxJoined = 3
 // Term is one or a few adjacent words of a name, folded and without spaces.
 type Term struct {
 	Text     []byte
-	From, To int // the words, counted from 0, without To
+	From, To int // the indexes of its words, From ≤ i < To
 }
 
-// Terms yields the terms of a name, ordered by From. Text is valid until the next one.
+// Terms yields the terms of a name, ordered by From. Text is valid until the next term.
 func Terms(name string) iter.Seq[Term] {
 	return func(yield func(Term) bool) {
 		plain := appendPlain(make([]byte, 0, 64), name)
 		text := make([]byte, 0, 64)
 		for word, start := 0, 0; start < len(plain); word++ {
+			// Yield the terms that begin with this word, adding one word at a time. start becomes the offset of the next word.
 			t := Term{Text: text, From: word, To: word}
 			at := start
 			for ; at < len(plain) && t.To-t.From < maxJoined; at++ {

@@ -5,16 +5,15 @@ import "slices"
 // changesKept is how many of the newest changes a Changes can list, at least.
 const changesKept = 4096
 
-// Changes lists what has changed lately in a state, so that a cache can follow it. It is no part of the replicated state. The zero
-// value is empty.
+// Changes lists what has changed lately in a state, so that a cache can follow it. It is not replicated. The zero value is empty.
 type Changes[T any] struct {
 	recent []T
 	before uint64 // the number of changes before recent
 }
 
-// Cursor is a position in one Changes. The zero value is in none.
+// Cursor is a position in one Changes. The zero value belongs to no Changes.
 type Cursor struct {
-	in    any // a state that is restored has new Changes
+	in    any // the *Changes; a restored state has a new one
 	count uint64
 }
 

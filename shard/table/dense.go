@@ -5,14 +5,14 @@ import (
 	"math/bits"
 )
 
-// This file has containers for what grows by one with each claim: a map for keys that come nearly in sequence, such as the
-// numbers of holds, and an append for long lists.
+// This file has containers for data that grows with each claim: a map for keys that come nearly in sequence, such as the numbers of
+// holds, and an append for long lists.
 
 // runLen is how many consecutive keys share a run, which then fills two cache lines.
 const runLen = 28
 
-// DenseMap maps numbers to numbers other than 0. A built-in map scatters consecutive keys, so that each new one misses the CPU's
-// cache. Here most go where the one before went. The zero value is an empty map.
+// DenseMap maps numbers to numbers other than 0. A built-in map scatters consecutive keys, so that each new key misses the CPU's
+// cache. Here consecutive keys share a bucket, called a run. The zero value is an empty map.
 //
 // It is a hash table with chaining. Its hash has no seed, so it is only for numbers that Usher assigns.
 type DenseMap struct {
@@ -21,14 +21,15 @@ type DenseMap struct {
 	len    int
 }
 
-// run has the values of the keys from no × runLen on. At least one is not 0.
+// run holds the values of runLen consecutive keys, beginning with no × runLen. At least one value is not 0.
 type run struct {
 	next   *run
 	no     uint64
 	values [runLen]uint32
 }
 
-// link returns the pointer to a run, or the nil at the end of the chain that it belongs in. There must be chains.
+// link returns the address of the pointer to run no. If there is no such run, that is the nil pointer at the end of its chain.
+// m.chains must not be empty.
 func (m *DenseMap) link(no uint64) **run {
 	chain, _ := bits.Mul64(no*0x9e3779b97f4a7c15, uint64(len(m.chains))) // Fibonacci hashing
 	link := &m.chains[chain]
@@ -103,7 +104,8 @@ func (m *DenseMap) Keys() iter.Seq[uint64] {
 	}
 }
 
-// Append is append that doubles a full list. The built-in one adds a quarter to a long list, and so copies each element four times.
+// Append is like the built-in append, but doubles a full list. The built-in adds a quarter to a long list, and so copies each
+// element four times.
 func Append[T any](list []T, more ...T) []T {
 	if n := len(list) + len(more); n > cap(list) {
 		list = append(make([]T, 0, max(n, 2*len(list))), list...)

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// Copy-on-write works by generations. The owner of a table gives its current generation, gen, to every write, and raises it whenever
+// it freezes the table for a snapshot. A page of another generation may be shared, and is copied before it is written. The digest is
+// the hash by which replicas compare their states.
+
 // RecordsInPage is how many records share a page.
 const RecordsInPage = 64
 
@@ -29,14 +33,14 @@ type record[R any] interface {
 	Write(f *frame.Writer)
 }
 
-// Table has all records of one kind, by number from 1. Snapshots share its pages. A page is dropped once all
-// its records may be forgotten.
+// Table stores all records of one kind, by number from 1. Snapshots share its pages. A page is dropped once all its records may be
+// forgotten.
 //
 // Most operations are functions, for the sake of build times: Go compiles the methods of a generic type again in every
 // package that can reach it.
 type Table[R any, P record[R]] struct {
 	Pages pageList[R]
-	Last  uint32 // number of the newest record; 0: there never was one
+	Last  uint32 // number of the newest record, or 0 if there never was one
 	Sum   uint64 // sum of the records' shares of the digest
 	Due   int64  // no page may be dropped before this time
 }
@@ -48,8 +52,8 @@ type recordPage[R any] struct {
 	Recs []R   // see PageSize
 }
 
-// PageSize returns for how many records a page has room that holds so many. The first page of a table grows by doubling, because
-// most events are small. The size must not depend on anything else: growing moves the records, so replicas must do it alike.
+// PageSize returns the capacity of a page that holds used records. The first page of a table grows by doubling, because most events
+// are small. The size must not depend on anything else: growing moves the records, so replicas must do it alike.
 func PageSize(isFirst bool, used uint32) int {
 	if !isFirst {
 		return RecordsInPage
@@ -126,9 +130,8 @@ func Put[R any, P record[R]](t *Table[R, P], n uint32, r R, gen uint64) P {
 	return p
 }
 
-// droppableAfterPut is droppableAt for a page in which only record n has changed. No other record is kept longer than
-// the page was due, so the scan ends at the first that is kept as long. It begins after n, because records mostly
-// change in order.
+// droppableAfterPut returns when a page may be dropped, after only record n has changed. No other record is kept longer than the
+// page was due, so the scan ends at the first record that is kept as long. It begins at n, because records mostly change in order.
 func droppableAfterPut[R any, P record[R]](p *recordPage[R], n uint32) int64 {
 	if p.used < RecordsInPage {
 		return forever
@@ -158,8 +161,8 @@ func droppableAt[R any, P record[R]](p *recordPage[R]) int64 {
 	return at
 }
 
-// Forget drops up to limit pages, the oldest first, calls dropped for their records, and returns how many it
-// dropped.
+// Forget drops up to limit pages that are due, the oldest first, and returns how many it dropped. It calls dropped for each of their
+// records.
 func Forget[R any, P record[R]](t *Table[R, P], now int64, limit int, dropped func(n uint32, r P)) (done int) {
 	t.Due = forever
 	for pg, p := range t.Pages.all() {
@@ -222,8 +225,8 @@ func Write[R any, P record[R]](t *Table[R, P], f *frame.Writer, kind frame.Kind)
 	}
 }
 
-// Read reads the pages of a table whose last number is set, each record with the function read. It returns
-// the kind of the next frame.
+// Read reads the pages of a table from a snapshot, calling read for each record. t.Last must be set. It returns the kind of the next
+// frame.
 func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, gen uint64, read func(n uint32, r P)) frame.Kind {
 	pages := (uint64(t.Last) + RecordsInPage - 1) / RecordsInPage
 	lastPage := -1
@@ -247,6 +250,8 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 		t.Due = min(t.Due, p.Due)
 		t.Pages.Set(pg, p)
 	}
+
+	// A page that is not full is never dropped, so it must have been in the snapshot.
 	if t.Last%RecordsInPage != 0 && uint64(lastPage+1) != pages {
 		f.Fail("the newest records of kind %d are missing", kind)
 		return 0
@@ -254,13 +259,13 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 	return found
 }
 
-// pageList has the pages of a table by their numbers from 0. Pages that were dropped take nearly no room, so
-// a group may run for years, and a forged count in a snapshot costs at most 6 MiB.
+// pageList stores the pages of a table by their numbers from 0, in two levels. Pages that were dropped take nearly no room, so a
+// group may run for years, and a forged count in a snapshot costs at most 6 MiB.
 type pageList[R any] struct {
-	blocks []pageBlock[R] // nil: none of its pages exists
+	blocks []pageBlock[R] // a block is nil if none of its pages exists
 }
 
-// pageBlock has up to blockPages pages. It ends after the last one that was set.
+// pageBlock holds up to blockPages pages. It ends after the last page that was set.
 type pageBlock[R any] []*recordPage[R]
 
 // At returns page pg, or nil if it does not exist.

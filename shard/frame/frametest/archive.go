@@ -1,4 +1,4 @@
-// Package frametest has an archive for tests.
+// Package frametest provides an archive for tests.
 package frametest
 
 import (
@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// ErrFails is the error of an Archive that Fails.
+// ErrFails is the error that an Archive returns while its field Fails is set.
 var ErrFails = errors.New("the archive's disk has failed")
 
 // Archive is a frame.Archive in memory, without compression or cache.
