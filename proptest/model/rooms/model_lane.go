@@ -36,7 +36,11 @@ func (m *Model) beginWaiting(lane int) {
 // due returns the general admission after which the first ticket of a tier's lane is due.
 func (l *Lane) due() uint64 {
 	general := (l.Served + 1) * l.General
-	return l.Base + (general+l.Lane-1)/l.Lane // rounded up
+	whole := general / l.Lane
+	if whole*l.Lane < general {
+		whole++ // round up
+	}
+	return l.Base + whole
 }
 
 // advanceClock moves the clock for one admission from a lane.
