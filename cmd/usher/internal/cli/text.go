@@ -7,10 +7,13 @@ import (
 	"strings"
 )
 
-// Counted returns "1 problem" or "2 problems".
+// Counted returns "1 problem" or "2 problems", and "2 addresses" for a noun that ends in s.
 func Counted(n int, what string) string {
 	if n == 1 {
 		return "1 " + what
+	}
+	if strings.HasSuffix(what, "s") {
+		return fmt.Sprintf("%d %ses", n, what)
 	}
 	return fmt.Sprintf("%d %ss", n, what)
 }
