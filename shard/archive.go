@@ -29,7 +29,7 @@ type archivedEvent struct {
 	eventSummary
 	head    frame.Stored // see inventory.Head
 	body    frame.Stored
-	holders frame.Stored // a frame.Index of its bookings' holders, see HolderHash; nil: it has no bookings
+	holders frame.Stored // a frame.Index of its bookings' holders, see HolderHash; nil if it has no bookings
 }
 
 // eventSummary is what an archivedEvent says about its event.
@@ -37,7 +37,7 @@ type eventSummary struct {
 	EventFacts
 	charts      unique.Handle[[2][32]byte] // the hashes of its chart and plan, interned because many events share them
 	digest      uint64
-	first, last uint64 // the lowest and highest feed position of its bookings; 0: it has none
+	first, last uint64 // the lowest and highest feed position of its bookings; 0 if it has none
 	cancelled   uint32 // how many of its bookings are cancelled
 	linked      bool   // whether it has multi-event bookings; see frame.Linked
 }
@@ -83,7 +83,7 @@ type EventFacts struct {
 	ID        string
 	Epoch     [16]byte
 	Version   uint64
-	OffsaleAt int64 // unix ms; 0: its sale has no end
+	OffsaleAt int64 // unix ms; 0 if its sale has no end
 	Deleted   bool
 }
 

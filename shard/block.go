@@ -133,7 +133,7 @@ type Restrict struct {
 	// Label holds the channel that gets the seats and places (if any), the reason, and the end time. With Unblock, it only selects
 	// the places to release: see [inventory.Lots.Release].
 	Label inventory.Label
-	Hash  [16]byte // of the channel's new key; zero: the channel exists, and keeps its key
+	Hash  [16]byte // of the channel's new key; zero keeps an existing channel's key
 	Key   inventory.Key
 
 	Override bool // take the seats even if a waiting room has promised them to admitted buyers

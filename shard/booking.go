@@ -15,9 +15,9 @@ import (
 type Book struct {
 	Event    uint32
 	Hold     uint32
-	Token    uint64  // 0: not checked
+	Token    uint64  // the hold's fencing token; 0 skips the check
 	Amount   int64   // minor units
-	Currency [3]byte // zero: no amount
+	Currency [3]byte // zero if there is no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
 	// Parts lists the price of each hold of a bundle, in the bundle's order. The first hold always costs Amount, and a hold without
 	// an element is free. Book ignores surplus elements. Pay, the only command with which the engine sells, does not.
@@ -172,8 +172,8 @@ func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inve
 type BookingScan struct {
 	Event  uint32
 	After  uint32                 // start after this number; ScanBookings sets it to the last number it scanned
-	Holder string                 // empty: any holder
-	State  inventory.BookingState // 0: any
+	Holder string                 // empty for any holder
+	State  inventory.BookingState // 0 for any state
 	Parts  bool                   // also return the booking records of a bundle that callers do not otherwise see
 	Look   int                    // the largest number of bookings to scan; ScanBookings counts it down
 	Most   int                    // how many bookings to return, at most
@@ -209,7 +209,7 @@ func (s *State) BookingIsShown(event, n uint32) bool {
 
 // Import is a booking that another system has made.
 type Import struct {
-	Seats  []uint32 // as in Hold
+	Seats  []uint32 // seats and area codes, ascending
 	Holder []byte   // 1…MaxHolderLen
 	Sale   inventory.Sale
 

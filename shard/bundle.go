@@ -27,7 +27,7 @@ const (
 
 // Part is one hold of a bundle.
 type Part struct {
-	Group   uint16   // 0: this group
+	Group   uint16   // the Raft group of the event; 0 for this group
 	End     NightEnd // why the night has ended; only in a split bundle
 	Event   uint32   // in its group
 	Hold    uint32
@@ -39,7 +39,7 @@ type Part struct {
 type BundleInfo struct {
 	Number  uint32
 	State   BundleState
-	Home    uint16   // group that decides; 0: this one
+	Home    uint16   // the group that decides; 0 for this group
 	At      uint32   // the bundle's number in the home group
 	Parts   []Part   // in the home group: all parts, the home's own first; elsewhere: this group's parts
 	Pending []uint16 // groups that have not yet acknowledged the bundle's state

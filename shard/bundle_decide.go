@@ -83,7 +83,7 @@ func (c *Decide) Fields(f *fields.Fields) {
 	}
 }
 
-func (c *Decide) MinVersion() uint32 { return holdVersion(nil, c.TTL, false) }
+func (c *Decide) MinVersion() uint32 { return holdVersion(nil, c.TTL, notBuyer) }
 
 func partFields(f *fields.Fields, p *Part) {
 	fields.Fixed16(f, &p.Group)
@@ -258,7 +258,7 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 	case r.state == BundleOpen && c.Commit:
 		out.Err = s.commit(now, c, *r, out)
 	case r.state == BundleOpen && (!c.Late || r.since <= now):
-		s.giveUp(now, c.Bundle, false) // an abort; r.since is the end of the bundle's Wait
+		s.giveUp(now, c.Bundle, asReleased) // an abort; r.since is the end of the bundle's Wait
 	case c.Commit && r.state == BundleEnded:
 		out.Err = ErrBundleEnded
 	case c.Commit: // a retried commit
@@ -280,7 +280,7 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	case c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL || len(c.Parts) > MaxItems || !r.samePartsHere(c.Parts):
 		return inventory.ErrBadRequest
 	case r.since <= now:
-		s.giveUp(now, c.Bundle, false)
+		s.giveUp(now, c.Bundle, asReleased)
 		return ErrBundleEnded
 	}
 	home := c.Parts[0]
@@ -301,7 +301,7 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	// The holds had no expiry while the bundle was open, and get one now.
 	until := now + c.TTL
 	if !inventory.IsLong(c.TTL) {
-		until = min(until, s.ExtendableUntil(home.Event, home.Hold, false))
+		until = min(until, s.ExtendableUntil(home.Event, home.Hold, notBuyer))
 	}
 	s.moveExpiry(e, home.Hold, until)
 	out.Event = home.Event
@@ -332,6 +332,9 @@ func (r *bundle) samePartsHere(parts []Part) bool {
 	}
 	return len(parts) > 0 && len(own) == 0
 }
+
+// asReleased is the argument of giveUp for holds that are released rather than expired.
+const asReleased = false
 
 // giveUp ends a bundle and its holds in this group. The holds count as expired if expired is set, and otherwise as released.
 func (s *State) giveUp(now int64, n uint32, expired bool) {
@@ -375,7 +378,7 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 		s.sellParts(now, n, c)
 	case c.State == BundleCancelled && undecided:
 		// This group missed the booking. The money has been refunded, so the seats become free.
-		s.giveUp(now, n, false)
+		s.giveUp(now, n, asReleased)
 	case c.State == BundleCancelled && r.state == BundleBooked:
 		s.cancelParts(now, n, inventory.ChangeCancelled)
 	}

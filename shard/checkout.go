@@ -87,7 +87,7 @@ type checkout struct {
 	taken     bool
 	late      bool
 	refused   bool
-	channel   uint8 // the channel that some of its seats were allotted to; 0: none
+	channel   uint8 // the channel that some of its seats were allotted to; 0 if there is none
 	currency  [3]byte
 	event     uint32
 	hold      uint32

@@ -20,8 +20,8 @@ type Claim struct {
 	Lease    bool             // Book, Pay and Release must show the fencing token
 	Admitted bool             // the holder has an admission from the waiting room
 	Buyer    bool             // the caller is a buyer, who may hold only a limited number of seats at a time
-	ByLine   bool             // as in inventory.Terms
-	Override bool             // as in inventory.Terms
+	ByLine   bool             // the buyer came through a channel's line; see inventory.Terms
+	Override bool             // staff may take places that a waiting room has promised to others
 	Mark     network.Mark     // with Buyer: identifies a guest's network, which may hold only a share of the seats
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
 	Holder   []byte           // 1…MaxHolderLen
@@ -362,7 +362,7 @@ func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(
 		s.addParts(next, parts)
 	}
 	if old != 0 {
-		s.giveUp(now, old, false)
+		s.giveUp(now, old, asReleased)
 	}
 }
 

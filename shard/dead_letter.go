@@ -30,7 +30,7 @@ type SetAside struct {
 	Subscriber [16]byte // the subscriber; not zero
 	Seq        uint64   // FeedEntry.Seq of the change; for AsideRetry and AsideDrop 0 means all changes in the list
 	Step       AsideStep
-	Status     uint16 // of AsideSet: the HTTP status of the subscriber's response; 0: there was none
+	Status     uint16 // of AsideSet: the HTTP status of the subscriber's response; 0 if there was no response
 }
 
 var opSetAside = opcode.Define[SetAside](opcode.Op{Number: 43, Since: 5})
@@ -58,7 +58,7 @@ type aside struct {
 type AsideInfo struct {
 	inventory.FeedEntry
 	Since  int64  // unix ms of the last refusal
-	Status uint16 // HTTP status of the response; 0: there was none
+	Status uint16 // HTTP status of the response; 0 if there was no response
 	Retry  bool   // an operator has asked to send it again
 }
 
@@ -126,7 +126,7 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 	}
 	s.feed.subscribers = slices.Clone(s.feed.subscribers)
 	s.feed.subscribers[at].aside = list
-	s.changes.add(0) // 0: the feed has changed, not a checkout
+	s.changes.add(feedChanged)
 	out.Count = 1
 }
 
@@ -147,7 +147,7 @@ func (s *State) amendDeadLetters(at int, c *SetAside) (n uint32) {
 	if n > 0 {
 		s.feed.subscribers = slices.Clone(s.feed.subscribers)
 		s.feed.subscribers[at].aside = list
-		s.changes.add(0)
+		s.changes.add(feedChanged)
 	}
 	return n
 }

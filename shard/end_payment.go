@@ -44,7 +44,7 @@ type EndingInfo struct {
 	State    CheckoutState // the checkout's state afterwards
 	Event    uint32
 	Hold     uint32
-	Booking  uint32 // 0: the checkout had no booking
+	Booking  uint32 // 0 if the checkout had no booking
 	Try      uint32 // CheckoutInfo.Try
 	Step     int64  // CheckoutInfo.Returned before
 	Amount   int64  // how much was still to be returned

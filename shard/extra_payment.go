@@ -80,7 +80,7 @@ func (s *State) HoldAndPayIn(now int64, c *Pay, seats []uint32, channel string, 
 	r := c.record(now, now)
 	r.channel = e.ChannelOfHold(out.Number)
 	r.hold = out.Number
-	r.until = s.payableUntil(e, h, c.Grace, false)
+	r.until = s.payableUntil(e, h, c.Grace, notBuyer)
 	n := s.newCheckout(r)
 	s.postponeExpiry(e, r.hold, r.until)
 	s.writePayResult(e, n, out)
@@ -140,7 +140,8 @@ func (s *State) SourcesOfRefund(at Night, amount int64) (payments []uint32, shar
 	own, others := s.paymentsFor(at)
 	payments = append(others, own...)
 	slices.Reverse(payments)
-	shares, rest := s.apportion(s.at(at.Event), payments, amount, true)
+	const disputedFirst = true
+	shares, rest := s.apportion(s.at(at.Event), payments, amount, disputedFirst)
 	shares[len(own)-1] += rest // the tickets of an imported booking may be worth more than was paid
 	return payments, shares
 }
@@ -160,7 +161,8 @@ func (s *State) keep(now int64, at Night, amount int64) {
 	}
 	e := s.own(at.Event)
 	payments := slices.Concat(s.paymentsFor(at))
-	shares, _ := s.apportion(e, payments, amount, false)
+	const disputedFirst = false
+	shares, _ := s.apportion(e, payments, amount, disputedFirst)
 	for i, n := range payments {
 		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Night: at.Index, Amount: shares[i]})
 	}

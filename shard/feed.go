@@ -70,7 +70,7 @@ func (s *State) noteChange(now int64, e *inventory.Event, n uint32, kind invento
 		s.feed.dropDeadLetter(e.Booking(n).Seq)
 		s.feed.seq++
 		s.appendPosition(e, n)
-		s.changes.add(0) // 0: the feed has changed, not a checkout
+		s.changes.add(feedChanged)
 	} else if change == nil {
 		return
 	}
@@ -305,7 +305,7 @@ func (c *Deliver) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrBadRequest
 	case at >= 0:
 		s.feed.subscribers = slices.Delete(slices.Clone(s.feed.subscribers), at, at+1)
-		s.changes.add(0)
+		s.changes.add(feedChanged)
 	}
 }
 
@@ -326,7 +326,7 @@ func (s *State) subscribe(id [16]byte, seq uint64) (at int, err error) {
 		s.feed.subscribers = append(s.feed.subscribers, subscriber{id: id})
 	}
 	s.feed.subscribers[at].seq = seq
-	s.changes.add(0)
+	s.changes.add(feedChanged)
 	return at, nil
 }
 

@@ -71,6 +71,9 @@ func (c *Hold) MinVersion() uint32 {
 	return holdVersion(c.Holder, c.TTL, c.Buyer)
 }
 
+// notBuyer is the value of an argument buyer where the stricter limits for buyers do not apply.
+const notBuyer = false
+
 // holdVersion returns the cluster version that a hold with this holder and TTL needs, for a buyer or not.
 func holdVersion(holder []byte, ttl int64, buyer bool) uint32 {
 	switch {
@@ -212,13 +215,13 @@ func (c *Extend) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-func (c *Extend) MinVersion() uint32 { return holdVersion(nil, c.TTL, false) }
+func (c *Extend) MinVersion() uint32 { return holdVersion(nil, c.TTL, notBuyer) }
 
 // Release ends a hold and frees its seats.
 type Release struct {
 	Event uint32
 	Hold  uint32
-	Token uint64 // 0: not checked
+	Token uint64 // the hold's fencing token; 0 skips the check
 	// Declined means that the hold ends because its payment was declined. out.Count is then 1, and it is also
 	// 1 when a later command, even a Book, repeats the key.
 	Declined bool

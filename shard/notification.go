@@ -43,7 +43,7 @@ func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about
 		s.feed.dropDeadLetter(was)
 	}
 	s.feed.notifications.add(f)
-	s.changes.add(0) // 0: the feed has changed, not a checkout
+	s.changes.add(feedChanged)
 }
 
 // ForgetOffers removes all notifications about an event's waiting list and waiting room from the feed. The event must have a

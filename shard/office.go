@@ -104,7 +104,7 @@ func (s *State) Offer(now int64, it inventory.Item, holder []byte, ttl int64, ou
 	}
 	c.apply(s, now, out)
 	if out.Err == inventory.ErrHeldLimit || out.Err == inventory.ErrTourLimit {
-		out.Err = inventory.ErrLimitExceeded // a waiting list passes over the party, whichever limit it has reached
+		out.Err = inventory.ErrLimitExceeded // a waiting list skips the party, whichever limit it has reached
 	}
 	if out.Err == nil && c.Buyer {
 		s.own(it.Event).MarkOffer(out.Number)

@@ -17,14 +17,14 @@ import (
 type Pay struct {
 	Event    uint32
 	Hold     uint32
-	Token    uint64        // 0: not checked
+	Token    uint64        // the hold's fencing token; 0 skips the check
 	Amount   int64         // minor units
-	Currency [3]byte       // zero: no amount
+	Currency [3]byte       // zero if there is no amount
 	Parts    []int64       // the price of each hold of a multi-event reservation, adding up to Amount. From SeasonsVersion on, a surplus element is the fees
 	Method   []byte        // name of the provider, 1…MaxMethodLen
 	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
 	Grace    int64         // milliseconds, 0…MaxTTL
-	Seller   string        // through whom it is sold, ≤ MaxJournalName bytes; empty: unknown
+	Seller   string        // through whom it is sold, ≤ MaxJournalName bytes; empty if unknown
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 

@@ -40,7 +40,7 @@ type Settle struct {
 	Word     Report  // what the provider reports
 	Payment  []byte  // the provider's id of the payment; required for ReportAuthorized and ReportCaptured
 	Amount   int64   // of ReportAuthorized and ReportCaptured
-	Currency [3]byte // of Amount; zero: no amount
+	Currency [3]byte // of Amount; zero if there is no amount
 	Step     int64   // of the reports about a refund: CheckoutInfo.Returned when the refund was requested
 	Reason   []byte  // of a refusal: human-readable text, ≤ MaxReasonLen
 	// Anew and Gone are for money that arrives after the holds of several events have ended. The seats must then be reserved again
@@ -48,7 +48,7 @@ type Settle struct {
 	// as CheckoutLapsed.
 	Anew uint32
 	Gone bool
-	Key  inventory.Key // of the provider's webhook, so that each delivery counts once; zero: not from a webhook
+	Key  inventory.Key // of the provider's webhook, so that each delivery counts once; zero for other reports
 }
 
 var opSettle = opcode.Define[Settle](opcode.Op{Number: 29, Since: 4})

@@ -39,7 +39,7 @@ type Frozen struct {
 	events   []*inventory.Event // nil for an event that is in archived
 
 	archived  []*archivedEvent
-	archive   frame.Archive // nil: the snapshot has no blocks
+	archive   frame.Archive // nil if the snapshot has no blocks
 	bundles   bundleTable
 	checkouts checkoutTable
 	endings   endingTable

@@ -24,8 +24,8 @@ type State struct {
 
 	archive archive // evicted events: they are nil in events
 
-	allowances Allowances // nil: there are none
-	tours      Tours      // nil: there are none
+	allowances Allowances // nil if there are none
+	tours      Tours      // nil if there are none
 	office     Office
 	amended    func(event, booking uint32) // see WatchBookings; may be nil
 	watchSales bool                        // the box office wants to know of sales
@@ -141,13 +141,16 @@ const changesKept = 4096
 // changeLog counts the changes of checkouts and of the feed on this replica.
 type changeLog struct {
 	count uint64
-	ring  []uint32 // ring[m % changesKept] is the checkout that change m was about, or 0 for the feed
+	ring  []uint32 // ring[m % changesKept] is the checkout that change m was about, or feedChanged
 	from  uint64   // the count at which the ring began; it lists only later changes
 
 	retries uint64 // see RetryCount
 }
 
-// add records a change of checkout n, or of the feed if n is 0.
+// feedChanged stands in for a checkout's number in a changeLog when the feed has changed.
+const feedChanged = 0
+
+// add records a change of checkout n, or of the feed if n is feedChanged.
 func (m *changeLog) add(n uint32) {
 	if m.ring == nil {
 		m.ring = make([]uint32, changesKept)
@@ -179,7 +182,7 @@ func (s *State) ChangedCheckouts(since uint64, buf []uint32) ([]uint32, bool) {
 		return buf, false
 	}
 	for at := since + 1; at <= m.count; at++ {
-		if n := m.ring[at%changesKept]; n != 0 {
+		if n := m.ring[at%changesKept]; n != feedChanged {
 			buf = append(buf, n)
 		}
 	}

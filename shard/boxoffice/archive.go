@@ -40,7 +40,7 @@ type fileSummary struct {
 type rareSummary struct {
 	pastCharts shard.Sums    // the charts and plans of the past settings, except for the present chart and plan
 	issued     []uint32      // the number of tickets of each capped type
-	inSeries   *archivedUses // nil: no voucher of a series was used
+	inSeries   *archivedUses // nil if no voucher of a series was used
 }
 
 var noRareSummary = new(rareSummary)

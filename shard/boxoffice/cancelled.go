@@ -117,7 +117,7 @@ type cancellation struct {
 	DoneHold, LastHold       uint32
 	DoneBooking, LastBooking uint32
 	Elsewhere                []uint32 // bookings that another group must cancel, or has cancelled
-	Series                   []uint32 // as in CancelEvent
+	Series                   []uint32 // the events of the event's series, ascending
 }
 
 func (r *cancellation) list(f *fields.Fields) {

@@ -20,6 +20,12 @@ var (
 	ErrTypeSoldOut = errors.New("usher: too few tickets of the type are left")
 )
 
+// The values for the argument dated of refuseTypes.
+const (
+	checkDates  = true
+	ignoreDates = false
+)
+
 // refuseTypes returns why a hold or a booking cannot replace the tickets that it has by the wanted tickets, or nil. Only the tickets
 // that it gains are checked. The types' dates of sale are checked only if dated is set. Read-only.
 func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, dated bool, out *inventory.Outcome) error {
@@ -47,7 +53,7 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, 
 
 // TypesAreGone implements shard.Office. The dates do not count: the hold was made within them.
 func (o *Office) TypesAreGone(event, hold uint32) bool {
-	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, false, new(inventory.Outcome)) != nil
+	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, ignoreDates, new(inventory.Outcome)) != nil
 }
 
 // availableTypes returns as many of the wanted tickets as are available with their types now. If it would have to drop a type that
@@ -55,7 +61,7 @@ func (o *Office) TypesAreGone(event, hold uint32) bool {
 func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (types []TicketType) {
 	for _, t := range wanted {
 		var out inventory.Outcome
-		if o.refuseTypes(now, event, append(types, t), nil, true, &out) != nil {
+		if o.refuseTypes(now, event, append(types, t), nil, checkDates, &out) != nil {
 			if o.seats.Event(event).TypeLimits()[out.Number].Needed {
 				return nil
 			}

@@ -46,7 +46,7 @@ type ChangeTickets struct {
 	Changes []TicketChange // all actions but ActionTakeBack
 	Resales []uint32       // ActionTakeBack: the numbers of the listings, ascending
 	Refund  int64          // minor units
-	Keep    int64          // ActionCancel: as in shard.CancelSeats
+	Keep    int64          // ActionCancel: how much of the tickets' price is not refunded
 	Payment Payment        // ActionExchange
 	// Override lets the holder exceed its limits and take promised places, and lifts the dates of ticket types. Only the log can check these.
 	Override bool

@@ -22,7 +22,7 @@ var ErrChartChanged = errors.New("usher: the event's chart was changed concurren
 type ChangeChart struct {
 	Event     uint32
 	IfVersion uint32   // the version that the event's settings must have, or 0 for any
-	From      [32]byte // hash of the plan that the new one continues; zero: the event has none
+	From      [32]byte // hash of the plan that the new one continues; zero if the event has no plan
 	Chart     [32]byte // hash of the new chart
 	Plan      [32]byte // hash of the new plan
 	Epoch     [16]byte

@@ -201,7 +201,7 @@ func (c *checkins) undo(gen uint64, now int64, n uint32) {
 type CheckIn struct {
 	Ticket TicketRef
 	Door   string
-	At     int64    // when the ticket was scanned, if that was before the command, unix ms; 0: now
+	At     int64    // when the ticket was scanned, if that was before the command, unix ms; 0 for now
 	Once   [16]byte // idempotency key
 }
 

@@ -32,7 +32,7 @@ var (
 // ChangeHold replaces a hold by a hold with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
 type ChangeHold struct {
 	Hold    uint32
-	Token   uint64   // 0: not checked, unless the hold is a lease
+	Token   uint64   // the hold's fencing token; 0 skips the check, unless the hold is a lease
 	Seats   []uint32 // all seats and area codes of the new hold, ascending
 	Channel [16]byte // hash of a channel's key; only seats that are added need it
 	Terms   EventTerms
@@ -47,7 +47,7 @@ type ChangeHold struct {
 	// only the fields Event, Settings and Types of Terms are used.
 	Shrink       bool
 	AllowOrphans bool // with Shrink
-	ByLine       bool // as in inventory.Terms
+	ByLine       bool // the buyer came through a channel's line; see inventory.Terms
 	Override     bool // staff may take places that a waiting room has promised to others
 }
 

@@ -194,7 +194,7 @@ func (t *entries) check(seats *shard.State, e *inventory.Event) error {
 // therefore needs one record, however many bookings it has.
 type sellerRun struct {
 	From   uint32
-	Seller string // empty: unknown
+	Seller string // empty if unknown
 }
 
 // Fields lists the fields of the record.

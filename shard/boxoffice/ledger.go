@@ -25,7 +25,7 @@ const maxRecord = 8 << 20
 type record[R any] interface {
 	*R
 	fields.Value
-	keptUntil() int64 // when it may be forgotten, unix ms; never: not yet
+	keptUntil() int64 // when it may be forgotten, unix ms; never while it must be kept
 }
 
 // ledger is a table of all records of one kind, by number from 1. It has nothing to do with a booking's ledger of payments.

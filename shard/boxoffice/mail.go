@@ -40,7 +40,7 @@ type MailContent struct {
 type Mail struct {
 	Kind    uint8 // only the engine interprets it
 	Content MailContent
-	Reply   uint32 // the SMTP reply code of a rejection; 0: accepted
+	Reply   uint32 // the SMTP reply code of a rejection; 0 if the message was accepted
 	At      int64  // unix ms; 0 in a command
 }
 
@@ -117,7 +117,7 @@ type NoteMail struct {
 	Event, Booking uint32
 	Mail           Mail
 	Nights         []MailedNight
-	LocalDates     uint64 // as in MailLog
+	LocalDates     uint64 // a hash of the local dates and show times in the message
 }
 
 var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.GuestVersion, Office: true})

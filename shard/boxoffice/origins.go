@@ -20,8 +20,8 @@ const maxFeesNote = 32 << 10
 // Origin describes the sale of some tickets that have come from another night.
 type Origin struct {
 	Night   uint8  // the index of the night that sold the tickets, among the parts of the booking
-	Voucher string // empty: none
-	Channel string // empty: general sale
+	Voucher string // empty if there is none
+	Channel string // empty for general sale
 	// Fees lists the sale's fees per ticket. It is opaque to the state machine, and empty if the new night charges the same fees.
 	Fees    string
 	Tickets []Descent
@@ -40,7 +40,7 @@ type Descent struct {
 
 	// A change of a stay adds tickets that no night has sold. Once such a ticket is exchanged, these fields name the ticket that was added.
 	AddedOn uint8  // the index of its night among the parts of the booking
-	AddedAs uint32 // 1 + its index in that night's TicketList; 0: there is no such ticket
+	AddedAs uint32 // 1 + its index in that night's TicketList; 0 if there is no such ticket
 }
 
 func (d *Descent) list(f *fields.Fields) {

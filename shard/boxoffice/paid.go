@@ -76,7 +76,7 @@ const maxExtraPayments = 10_000
 // Place is what was paid for one place of a booking whose tickets are not listed yet.
 type Place struct {
 	Seat   uint32 // code of the seat, or of a place in an area (inventory.AreaCode with its ordinal, from 1, as quantity)
-	Type   string // of ticket; empty: none
+	Type   string // the ticket type; empty if there is none
 	Amount int64  // minor units
 	Off    int64  // the discount on the place's usual price, for example by a voucher; an exchange keeps it
 }

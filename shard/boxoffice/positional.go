@@ -29,7 +29,7 @@ func (o *Office) RefusePositional(event, booking uint32) error {
 // the refund is right only as long as the booking has the places that it was computed for.
 type CancelPlaces struct {
 	Cancel shard.CancelSeats
-	Has    []uint32 // the booking's seats and places, as in shard.Hold
+	Has    []uint32 // the booking's seats and places, ascending
 }
 
 var opCancelPlaces = opcode.Define[CancelPlaces](opcode.Op{Number: 31, Since: 8, Office: true})
@@ -63,7 +63,7 @@ func (c *CancelPlaces) apply(o *Office, now int64, out *shard.Result) {
 type GiveBack struct {
 	Event   uint32
 	Booking uint32
-	Seats   []uint32 // as in shard.Hold
+	Seats   []uint32 // seats and area codes, ascending
 	Has     []Place  // all places of the booking with their prices; ignored if the office has stored the prices itself
 	Key     inventory.Key
 }
@@ -158,7 +158,7 @@ func (c *GiveBack) refuse(o *Office, now int64, e *inventory.Event) error {
 type TakeBack struct {
 	Event   uint32
 	Booking uint32
-	Seats   []uint32 // as in shard.Hold; none: all that are not sold
+	Seats   []uint32 // seats and area codes, ascending; if empty, all that are not sold
 	Key     inventory.Key
 }
 

@@ -58,7 +58,7 @@ type QueueOffer struct {
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	// Narrow the request to the ticket types that are available, and to the categories that the buyer can afford.
 	e := o.seats.Event(q.Event)
-	if o.refuseTypes(now, q.Event, q.Types, nil, true, new(inventory.Outcome)) != nil {
+	if o.refuseTypes(now, q.Event, q.Types, nil, checkDates, new(inventory.Outcome)) != nil {
 		q.Types = o.availableTypes(now, q.Event, q.Types)
 		q.TypesLost = true
 	}

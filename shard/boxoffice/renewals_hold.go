@@ -261,7 +261,7 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 func (c *Renew) dropSoldOutTypes(o *Office, places []WantedPlace) (dropped bool) {
 	for i := range places {
 		for night := 0; places[i].Type != "" && night < len(c.Terms.Events); night++ {
-			if o.refuseTypes(0, c.Terms.Events[night].Event, typesOn(night, places[:i+1]), nil, false, new(inventory.Outcome)) != nil {
+			if o.refuseTypes(0, c.Terms.Events[night].Event, typesOn(night, places[:i+1]), nil, ignoreDates, new(inventory.Outcome)) != nil {
 				places[i].Type = ""
 				dropped = true
 			}

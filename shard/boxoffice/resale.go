@@ -93,7 +93,7 @@ type Resale struct {
 	Place          // its Amount is refunded once it is sold; a place in an area has the ordinal 1
 	Refunded int64 // the amount that is refunded, or being refunded
 	GivenAt  int64 // unix ms
-	EndedAt  int64 // unix ms; 0: it is on sale
+	EndedAt  int64 // unix ms; 0 while it is on sale
 	Status   ResaleStatus
 	Ticket   uint32 // 1 + the ticket's index in the booking's list; 0 if the older command GiveBack made the record
 	Code     uint32 // the code that the ticket had, if Ticket is set

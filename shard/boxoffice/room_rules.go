@@ -7,7 +7,8 @@ import (
 
 // This file applies two rules of waiting rooms to changes of holds and bookings that have passed all other checks. A tour is a set
 // of events, or "nights", that share one limit on a holder's places (shard/tour.go). A guarantee promises places to admitted buyers,
-// so that others must not take them (shard/inventory/promises.go). A change with Override is exempt from both for a booking.
+// so that others must not take them (shard/inventory/promises.go). A change of a booking with Override
+// is exempt from both rules.
 
 // refuseGrowthInTours returns inventory.ErrTourLimit if replacing a hold, in all its events, by the new holds in nights would take
 // the holder beyond a tour's limit.
@@ -124,5 +125,6 @@ func (o *Office) roomsAllowPaid(now int64, r *moveRecord, keptAside bool) bool {
 	if keptAside {
 		return o.refuseByTours(holder, changes, new(shard.Result)) == nil
 	}
-	return o.refuseByRooms(now, holder, changes, false, new(shard.Result)) == nil
+	const mustPay = false // it has been paid
+	return o.refuseByRooms(now, holder, changes, mustPay, new(shard.Result)) == nil
 }

@@ -189,12 +189,16 @@ func (o *Office) Check() error {
 			return err
 		}
 	}
-	return o.checkInMemory(true)
+	const withHistory = true
+	return o.checkInMemory(withHistory)
 }
 
 // CheckLive verifies the invariants without reading the archive. It skips the archived files, and the records that refer to archived
 // events.
-func (o *Office) CheckLive() error { return o.checkInMemory(false) }
+func (o *Office) CheckLive() error {
+	const withHistory = false
+	return o.checkInMemory(withHistory)
+}
 
 func (o *Office) checkInMemory(withHistory bool) error {
 	for f := range o.inMemory() {

@@ -42,7 +42,7 @@ type EventTerms struct {
 	Event    uint32
 	Settings uint32 // the version of the event's settings that these terms were checked with, and that must be current; 0 for any
 	HoldTerms
-	VoucherUses uint32 // how many holds and bookings may use the voucher at a time; 0: any number
+	VoucherUses uint32 // how many holds and bookings may use the voucher at a time; 0 for any number
 	Instead     uint32 // an ended hold, already paid, that the new hold replaces at the same price; 0 if there is none
 	Limits      VoucherLimits
 	Tickets     uint32 // how many seats and places the claim is for; 0 unless Limits counts them
@@ -60,10 +60,10 @@ func (t *EventTerms) SetTickets(n uint32) {
 // HoldTerms are the terms that a hold keeps.
 type HoldTerms struct {
 	Types    []TicketType
-	Voucher  string        // empty: none
+	Voucher  string        // empty if there is none
 	Discount Discount      // of the voucher. This and the next two fields are encoded last, and not by the method list
-	Counter  *CounterSale  // nil: the fees are those of an online sale
-	Package  *PackageShare // nil: the hold has the prices of single tickets
+	Counter  *CounterSale  // nil if the fees are those of an online sale
+	Package  *PackageShare // nil if the hold has the prices of single tickets
 }
 
 // PackageShare says that a hold is one night of a package or of a span. It never changes.
@@ -71,7 +71,7 @@ type HoldTerms struct {
 // A package needs shard.SeasonsVersion, and has its prices in the event's settings. A span needs shard.SpansVersion, and has the
 // usual prices of each night. Its share also has the two amounts that depend on the other nights, which may be evicted.
 type PackageShare struct {
-	Name   string // empty: a span
+	Name   string // empty for a span
 	Nights uint64 // of a package: a bit for each of its nights that is sold with it
 	First  bool   // this night has the fees per booking
 

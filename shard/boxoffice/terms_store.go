@@ -37,13 +37,13 @@ type moreTerms struct {
 	Counter     *CounterSale
 	Package     *PackageShare
 	Seats       []uint32 // of the booking, when it was made
-	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0: none
+	Instead     uint32   // the earlier hold whose prices it has, after a late payment or a ChangeHold.Shrink; 0 if there is none
 	VoucherUses uint32   // how many holds and bookings may use the voucher at a time
 	Channel     ChannelSeats
 
 	VoucherTickets uint32 // how many tickets may have the voucher at a time
 	Tickets        uint32 // how many places the hold was for, if the voucher counts them
-	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0: none
+	ReplacedBy     uint32 // the hold that a ChangeHold has put in its place; 0 if there is none
 	OtherNights    uint32 // how many tickets of the claim's other events have the voucher
 	Series         uint64 // identifies the series over which the voucher counts
 }

@@ -27,7 +27,7 @@ type Ticket struct {
 	Key    uint32
 	Code   uint32 // the only code that admits
 	Seat   uint32 // a seat's number, or the code that all places of an area share: see TicketPlace
-	Type   string // empty: none
+	Type   string // empty if there is none
 	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
 	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
 	Ended  bool   // it was cancelled, or given back for resale. It becomes valid again only if it is taken back unsold

@@ -277,7 +277,7 @@ type partyRecord struct {
 	VoucherLost bool  // the voucher could not be used for the offer
 	TypesLost   bool  // some ticket types were not available for the offer
 	Contact     Contact
-	MaxPrice    *int64 // as in JoinWaitlist, like Mark
+	MaxPrice    *int64 // the price limit that the party joined with, or nil
 	Mark        network.Mark
 }
 
@@ -422,7 +422,7 @@ type Party struct {
 	VoucherLost bool      // its offer has no voucher, although Terms has one
 	TypesLost   bool      // some ticket types were not available for its offer, and are no longer in Terms
 	Contact     Contact
-	MaxPrice    *int64 // as in JoinWaitlist, like Mark
+	MaxPrice    *int64 // the price limit that the party joined with, or nil
 	Mark        network.Mark
 }
 

@@ -53,7 +53,7 @@ func offerTTL(now int64, e *inventory.Event, ttl int64) int64 {
 
 // dropUnavailableTypes leaves a party only the ticket types that it can have now. Its other tickets get the standard price.
 func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
-	if t := p.terms(); o.refuseTypes(now, event, t.Types, nil, true, new(inventory.Outcome)) != nil {
+	if t := p.terms(); o.refuseTypes(now, event, t.Types, nil, checkDates, new(inventory.Outcome)) != nil {
 		t.Types = o.availableTypes(now, event, t.Types)
 		p.Terms.Events = []EventTerms{t}
 		p.TypesLost = true
@@ -127,7 +127,7 @@ type SetPartyTerms struct {
 	Event uint32
 	Party uint32
 	Key   inventory.Key
-	Terms Terms // as in JoinWaitlist
+	Terms Terms // the ticket types and voucher, for at most this one event
 }
 
 var opSetPartyTerms = opcode.Define[SetPartyTerms](opcode.Op{Number: 115, Since: shard.TicketsVersion, Office: true})

@@ -44,7 +44,7 @@ type Report struct {
 	Amount    int64 // minor units, above 0; it may exceed the payment's amount
 	Currency  [3]byte
 	Reason    string
-	RespondBy int64 // deadline for evidence, unix ms; 0: unknown
+	RespondBy int64 // deadline for evidence, unix ms; 0 if unknown
 	Method    string
 	PaymentID string
 }

@@ -46,12 +46,12 @@ func (n *Numbers) Seats() (seats []uint32) {
 // numbering converts between numbers and positions.
 type numbering struct {
 	*Numbers
-	byNumber   []placedRun // sorted by First
-	byPosition []placedRun // sorted by position
-	used       SeatSet     // the numbers that have a seat
+	byNumber   []positionedRun // sorted by First
+	byPosition []positionedRun // sorted by position
+	used       SeatSet         // the numbers that have a seat
 }
 
-type placedRun struct {
+type positionedRun struct {
 	Run
 	position uint32 // of the first seat
 }
@@ -60,13 +60,13 @@ type placedRun struct {
 func newNumbering(n *Numbers) (*numbering, bool) {
 	m := &numbering{Numbers: n, used: NewSeatSet(n.Count)}
 	position := uint32(0)
-	m.byPosition = make([]placedRun, 0, len(n.Runs))
+	m.byPosition = make([]positionedRun, 0, len(n.Runs))
 	for _, r := range n.Runs {
-		m.byPosition = append(m.byPosition, placedRun{r, position})
+		m.byPosition = append(m.byPosition, positionedRun{r, position})
 		position += r.Seats
 	}
 	m.byNumber = slices.Clone(m.byPosition)
-	slices.SortFunc(m.byNumber, func(a, b placedRun) int { return cmp.Compare(a.First, b.First) })
+	slices.SortFunc(m.byNumber, func(a, b positionedRun) int { return cmp.Compare(a.First, b.First) })
 	next := uint32(0)
 	for _, r := range m.byNumber {
 		if r.First < next || r.Seats > n.Count || r.First > n.Count-r.Seats {
@@ -199,23 +199,23 @@ func (p *Plan) toNumbers(positions []uint32) {
 	}
 }
 
-// placed returns a copy of the request whose NearSeat refers to a position instead of a number.
-func (p *Plan) placed(q *Best) Best {
-	placed := *q
+// nearPosition returns a copy of the request whose NearSeat refers to a position instead of a number.
+func (p *Plan) nearPosition(q *Best) Best {
+	request := *q
 	if q.NearSeat > 0 {
 		near, ok := p.positionOf(q.NearSeat - 1)
-		placed.NearSeat = near + 1
+		request.NearSeat = near + 1
 		if !ok {
-			placed.NearSeat = 0 // it was taken out a moment ago
+			request.NearSeat = 0 // it was taken out a moment ago
 		}
 	}
-	return placed
+	return request
 }
 
 // findBestByPosition finds the best seats in a set of free positions, and returns their numbers.
 func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	placed := p.placed(q)
-	seats, ok := p.findBest(&placed, free, o, s)
+	request := p.nearPosition(q)
+	seats, ok := p.findBest(&request, free, o, s)
 	p.toNumbers(seats)
 	return seats, ok
 }

@@ -26,9 +26,9 @@ type criteria struct {
 }
 
 func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
-	placed := p.placed(q)
+	request := p.nearPosition(q)
 	return criteria{
-		near: p.reference(&placed), size: q.Quantity, accessible: q.Accessible, companion: q.Companion,
+		near: p.reference(&request), size: q.Quantity, accessible: q.Accessible, companion: q.Companion,
 		category: q.Category, among: q.Among, section: q.Section, orphans: o, acrossAisle: q.AcrossAisle,
 	}
 }
