@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file is the audit log of operators' actions. Each action is recorded twice: Begin stores it before it runs, and End or Reject
+// adds its result. The records are JSON texts in the directory, the Raft group (number 0) that holds the cluster's shared data.
+
 // AuditEntry records an operator's action. It is stored before the action runs, so no action can go unrecorded.
 type AuditEntry struct {
 	Number uint32    `json:"number"` // counts from 1
@@ -57,7 +60,7 @@ type AuditPage struct {
 	Next  string       `json:"next,omitempty"`
 }
 
-// record is the text of an action, or of its result.
+// A record is what the log stores, as JSON, about an action or about its result.
 type record directory.AuditRecord
 
 // maxText is how long a text in an entry may be, in bytes. Longer ones are cut.
@@ -72,6 +75,8 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 	if err != nil || version < raftfsm.KeysVersion {
 		return 0, err
 	}
+
+	// Build the record. For a call in a session, KeyID holds the session's id, and the key behind the session is looked up.
 	r := record{KeyID: e.KeyID, Name: e.Name, Address: e.Address, Action: e.Action, Reason: e.Reason, Holder: e.HolderID, Privilege: e.Privilege, Note: e.Note}
 	if IsSessionID(e.KeyID) {
 		r.Session = e.KeyID
@@ -89,6 +94,8 @@ func (acc *Access) Begin(ctx context.Context, e AuditEntry) (number uint32, err 
 	if err != nil {
 		return 0, err
 	}
+
+	// Store it, with the command that every node of the cluster understands.
 	var c command.Command = &directory.BeginAudit{Share: share, Routine: e.Privilege != "", Action: string(text)}
 	if version < raftfsm.Version16 {
 		c = &directory.Audit{Record: text}
@@ -136,8 +143,8 @@ func (acc *Access) End(number uint32, status int, made string) {
 	}()
 }
 
-// Reject is End for a call that changed nothing. Such entries are retained separately, so that they do not push out changes.
-// Unless the server is at fault, Reject waits for the record, so that a flood of calls cannot outrun its results.
+// Reject records the result of a call that changed nothing. Such entries are retained separately, so that they do not push out
+// changes. Unless the server is at fault, Reject waits for the record, so that a flood of calls cannot outrun its results.
 func (acc *Access) Reject(number uint32, status int) {
 	a := serviceOf(acc)
 	if number == 0 {
@@ -178,8 +185,8 @@ func (acc *Access) AwaitEnds() {
 	}
 }
 
-// text returns the record as the log has it. In JSON some letters take six times their bytes, so texts that are full of them are
-// cut further than others.
+// text encodes the record as JSON. Some characters take six times their bytes there, so the limit on each field is halved until the
+// result fits.
 func (r record) text() ([]byte, error) {
 	for max := maxText; ; max /= 2 {
 		r.Action = truncate(r.Action, max)
@@ -227,6 +234,8 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
 		return page, err
 	}
+
+	// Fetch the candidates. Older clusters store a result as an entry of its own, which is read before its action and kept in ends.
 	ends := map[uint32]record{} // by the number of the entry; an end is always newer than its entry
 	// Decoding an entry takes far longer than searching its JSON, which has the text as it is unless it needs escapes.
 	quoted, _ := json.Marshal(q.About)
@@ -238,13 +247,15 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 	if err != nil {
 		return page, err
 	}
+
+	// Decode the candidates, join each action with its result, and fill the page with the actions that match.
 	for one := range log.Newest() {
 		if timeOf(one.At).Before(q.Since) {
 			return page, nil
 		}
 		var r record
 		if json.Unmarshal([]byte(one.Action), &r) != nil {
-			continue // of a later version
+			continue // a later release wrote it
 		}
 		if r.Of != 0 { // not an action, but the result of entry r.Of
 			ends[r.Of] = r
@@ -256,8 +267,10 @@ func (acc *Access) Audit(ctx context.Context, q AuditQuery) (AuditPage, error) {
 		if one.Result != "" {
 			_ = json.Unmarshal([]byte(one.Result), &end) // this release has written it
 		}
+		onEarlierPage := before != 0 && uint64(one.Number) >= before
+		byOtherCaller := q.KeyID != "" && r.KeyID != q.KeyID && r.Session != q.KeyID
 		switch {
-		case before != 0 && uint64(one.Number) >= before, q.KeyID != "" && r.KeyID != q.KeyID && r.Session != q.KeyID, !strings.Contains(r.Action+" "+end.Made, q.About):
+		case onEarlierPage, byOtherCaller, !strings.Contains(r.Action+" "+end.Made, q.About):
 			continue
 		case len(page.Items) == q.Limit:
 			page.Next = strconv.FormatUint(uint64(page.Items[q.Limit-1].Number), 10)

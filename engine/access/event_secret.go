@@ -12,6 +12,8 @@ import (
 // each purpose, and reveals nothing about the others. known is false if there is no such event. Errors: read errors.
 func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (secret [32]byte, known bool, err error) {
 	a := serviceOf(acc)
+
+	// The result is an HMAC of the purpose, keyed with the secret that the directory has stored since the event's creation.
 	read := func(d *directory.Directory) {
 		if p := d.Placement(eventID); p != nil {
 			own := p.Create.Secret // the same after a restore, so that printed tickets stay valid
@@ -21,6 +23,8 @@ func (acc *Access) EventSecret(ctx context.Context, eventID, purpose string) (se
 			known = true
 		}
 	}
+
+	// Read this node's copy of the directory. If the event is unknown there, catch up with the leader and read again.
 	if err = a.view(read); err != nil || known || a.replicas.Alone() {
 		return secret, known, err
 	}

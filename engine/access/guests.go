@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// A buyer's token is normally signed by a shop. This file covers the tokens that the cluster signs itself: for a guest, who is a buyer
+// without an account, and for a link in a mail. A guest's requests count against the quotas of an organizer, which is found through
+// the keys of the venue's shops.
+
 // IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
 // verifies nothing.
 func IsGuestToken(token string) bool { return guests.IsToken(token) }
@@ -28,8 +32,8 @@ var errReservedSubject = errors.New("the token's sub is reserved for Usher's own
 
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
 
-// applyIssuer completes the identity of a token that the cluster has signed, and keeps a shop's token from the holder ids of guests and of
-// the engine.
+// applyIssuer applies the rules that depend on who signed a token. A shop's token must not use a holder id that is reserved for guests
+// or for the engine. A token that the cluster has signed gets its organizer, and its booking and email claims are accepted.
 func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	if !strings.HasPrefix(i.KeyID, guests.KeyPrefix) {
 		if guests.IsHolder(i.Holder) {
@@ -53,11 +57,11 @@ func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 
 // venueShops describes the unrevoked keys that sign tokens for a venue.
 type venueShops struct {
-	organizer string // of the newest one
-	until     int64  // when the last one expires, in unix ms
+	organizer string // that of the newest key
+	until     int64  // when the last key expires, in unix ms
 }
 
-// shopsOf returns the shops by venue. Those for all venues are under "".
+// shopsOf summarizes the signing keys by venue. Keys that are valid for all venues are listed under "".
 func shopsOf(keys []*directory.Key) map[string]venueShops {
 	shops := map[string]venueShops{}
 	for _, k := range keys {

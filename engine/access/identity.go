@@ -42,7 +42,12 @@ type Identity struct {
 // May reports whether the caller has the permission, at least for some objects. Govern affects all venues, so a caller that is
 // limited to some venues or events never has it.
 func (i *Identity) May(right Right) bool {
-	return i == nil || i.Role.May(right) && (right != Govern || !i.Limited()) && (i.Booking == "" || Nobody.May(right))
+	if i == nil {
+		return true
+	}
+	scopeAllows := right != Govern || !i.Limited()
+	linkAllows := i.Booking == "" || Nobody.May(right) // the token of an order link has only a visitor's permissions
+	return i.Role.May(right) && scopeAllows && linkAllows
 }
 
 // Permissions lists what the caller may do, at least for some objects, in alphabetical order.
@@ -97,7 +102,7 @@ func (i *Identity) Scope() string {
 	return i.Name
 }
 
-// VenueOf returns the venue of an event_id, which is its first part.
+// VenueOf returns the venue of an event_id, which is the text before its first colon.
 func VenueOf(eventID string) string {
 	venue, _, _ := strings.Cut(eventID, ":")
 	return venue

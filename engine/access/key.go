@@ -75,7 +75,7 @@ const (
 	idLength      = 12 // letters of an id after its prefix: 60 random bits
 )
 
-// checked returns the name, role and venues in the form in which they are stored.
+// checked validates the request. It returns a key with only the name, role and venues, in the form in which they are stored.
 func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	name := norm.NFC.String(strings.TrimSpace(n.Name)) // two keys of one name share idempotency keys
 	role, known := roleNamed(string(n.Role))
@@ -114,7 +114,8 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 
 func newID() string { return strings.ToLower(rand.Text()[:idLength]) }
 
-// make returns a new key for the directory, and its secrets.
+// make generates a key's id and secrets. It returns the key to store, which holds only a hash of the secret, and the secrets to show
+// once.
 func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
 	k, err := n.checked(now)
 	if err != nil {
@@ -154,7 +155,7 @@ func idIn(prefix, secret string) (id string, ok bool) {
 	return rest[:idLength], true
 }
 
-// hasSecret compares in constant time.
+// hasSecret reports whether secret is the key's secret. It compares in constant time.
 func hasSecret(k *directory.Key, secret string) bool {
 	sum := sha256.Sum256([]byte(secret))
 	return subtle.ConstantTimeCompare(sum[:], k.Secret[:]) == 1

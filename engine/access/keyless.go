@@ -46,6 +46,8 @@ func (acc *Access) FollowsKeyless() (bool, error) {
 	if err != nil || len(r.keys) == 0 {
 		return false, err
 	}
+
+	// Calls without a key were accepted until the first key was created, and may have been for up to noteEvery after the last note.
 	last := max(r.keys[0].Created, r.keyless+noteEvery.Milliseconds())
 	return a.now().UnixMilli() < last+responsesKept.Milliseconds(), nil
 }

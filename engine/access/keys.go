@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
+// This file defines Access, and creates, revokes and lists API keys. Keys are stored in the directory: the Raft group, number 0, that
+// holds the cluster's shared data. The other groups hold the seats.
+
 var (
 	// ErrUnauthenticated means that a key or token is invalid, expired or revoked. The error's text says which.
 	ErrUnauthenticated = apikey.ErrUnauthenticated
@@ -31,6 +34,7 @@ type Access struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
+// service is the implementation behind an Access.
 type service struct {
 	Access
 	life      context.Context // ends when the engine is closed
@@ -39,7 +43,7 @@ type service struct {
 	now       func() time.Time
 	post      postFunc                                   // nil: the engine sends no mail
 	countMail func(ctx context.Context, to string) error // see CountMail; may be nil
-	audience  string                                     // that buyers' tokens must name; "": any
+	audience  string                                     // the aud claim that buyers' tokens must have; "" accepts any
 
 	ring    atomic.Pointer[ring]
 	used    sync.Map // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id
@@ -121,6 +125,8 @@ func (acc *Access) Revoke(ctx context.Context, keyID string) (Key, error) {
 	if err := a.awaitVersion(ctx); err != nil {
 		return Key{}, err
 	}
+
+	// Revoke the key in the directory, which also ends its sessions. Then tell every other group to reject the commands of both.
 	if _, err := a.propose(ctx, &directory.RevokeKey{ID: keyID}); err != nil {
 		return Key{}, err
 	}
@@ -154,11 +160,12 @@ func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 	return out, nil
 }
 
+// view reads this node's copy of the directory, without waiting for it to catch up.
 func (a *service) view(read func(*directory.Directory)) error {
 	return a.replicas.Reader(0).ViewDirectory(read)
 }
 
-// viewFresh is view at the consistency level of ctx.
+// viewFresh reads this node's copy of the directory, once it is as recent as the consistency level of ctx demands.
 func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)) error {
 	if err := a.ready(ctx); err != nil {
 		return err

@@ -22,8 +22,8 @@ const maxNote = 2048
 //go:noinline
 func (acc *Access) Now() time.Time { return serviceOf(acc).now() }
 
-// BeginNote is Begin for an entry with a Note. It waits for cluster version 16, since an erasure on an older node would drop them.
-// Errors: *[FieldError] if the note is too long, consensus errors.
+// BeginNote records an action with its Note, and returns the entry's number as [Access.Begin] does. It waits for cluster version 16,
+// since an erasure on an older node would drop the notes. Errors: *[FieldError] if the note is too long, consensus errors.
 func (acc *Access) BeginNote(ctx context.Context, e AuditEntry) (number uint32, err error) {
 	if quoted, _ := json.Marshal(e.Note); len(quoted) > maxNote {
 		return 0, &FieldError{"body", fmt.Sprintf("needs %d bytes in the audit log with the key's venues, at most %d are allowed", len(quoted), maxNote)}
@@ -40,8 +40,9 @@ func (acc *Access) Notes(ctx context.Context, action string) ([]AuditEntry, erro
 	return acc.NotesOf(ctx, action, "", nil)
 }
 
-// NotesOf is like Notes, for notes that are JSON objects. It selects those with this "seller", unless that is empty. With venues,
-// it leaves out those whose "venues" lists only others. It costs nothing for the notes that it does not select.
+// NotesOf returns what [Access.Notes] does, filtered by the notes, which must be JSON objects. If seller is not empty, a note's
+// "seller" must equal it. If venues are given, notes whose "venues" lists only other venues are left out. The notes that are not
+// selected cost nothing.
 func (acc *Access) NotesOf(ctx context.Context, action, seller string, venues []string) ([]AuditEntry, error) {
 	a := serviceOf(acc)
 	var noted []*directory.AuditEntry

@@ -16,9 +16,13 @@ func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, erro
 	if !IsSecret(token) {
 		return a.buyer(ctx, token)
 	}
+
+	// A secret that was verified before is cached, but its key may have been revoked since.
 	if i := a.tokens.get(token); i != nil {
 		return i, a.StillValid(i)
 	}
+
+	// A secret contains its key's id. Find that key, and compare the secret with the key's hash.
 	id, ok := idIn(secretPrefix, token)
 	if !ok {
 		return nil, fmt.Errorf("%w: the secret is incomplete", ErrUnauthenticated)
@@ -61,7 +65,7 @@ func (acc *Access) StillValid(i *Identity) error {
 	return nil
 }
 
-// CheckKey is StillValid for a key's id. It does not count as a use of the key.
+// CheckKey returns an error if the key with this id is unknown, revoked or expired. It does not count as a use of the key.
 func (acc *Access) CheckKey(id string) error {
 	a := serviceOf(acc)
 	k, err := a.existingKey(id)
@@ -98,6 +102,8 @@ func (a *service) use(k *directory.Key) error {
 	if err := validAt(k, now); err != nil {
 		return err
 	}
+
+	// Record the time to the second, so that a busy key is written only once a second.
 	at, ok := a.used.Load(k.ID)
 	if !ok {
 		at, _ = a.used.LoadOrStore(k.ID, new(atomic.Int64))

@@ -11,12 +11,16 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// Every call is authenticated, so the API keys must be cheap to read. They are stored in the directory, the Raft group (number 0) that
+// holds the cluster's shared data. This file keeps a copy, and rebuilds it whenever this node has applied another entry of the
+// directory's log.
+
 // ring is the key ring: an immutable copy of the API keys, which callers read without a lock.
 type ring struct {
-	applied uint64 // the last entry of the log that it has
+	applied uint64 // the last log entry that this copy includes
 	keys    []*directory.Key
 	secret  *directory.GuestSecret
-	byID    map[string]*directory.Key // also has guests.Keys, which are not API keys
+	byID    map[string]*directory.Key // also includes the cluster's own signing keys (guests.Keys), which are not API keys
 	shops   map[string]venueShops
 	keyless int64 // when a call without a key was last recorded, in unix ms
 }
@@ -62,6 +66,8 @@ func (a *service) currentKeys() (*ring, error) {
 	if old != nil && old.applied == applied {
 		return old, nil
 	}
+
+	// The directory has changed, so read the keys again.
 	r := &ring{applied: applied}
 	if err := a.view(func(d *directory.Directory) {
 		r.keys = d.Keys()
@@ -73,8 +79,10 @@ func (a *service) currentKeys() (*ring, error) {
 		}
 		return r, err
 	}
-	if old != nil && old.secret == r.secret && len(old.keys) == len(r.keys) && (len(r.keys) == 0 || &old.keys[0] == &r.keys[0]) {
-		r.byID, r.shops = old.byID, old.shops // the directory never changes its list, but makes another one
+
+	// Most entries are not about keys, and then the old indexes are still right.
+	if old != nil && old.secret == r.secret && isSameSlice(old.keys, r.keys) {
+		r.byID, r.shops = old.byID, old.shops
 	} else {
 		r.shops = shopsOf(r.keys)
 		r.byID = make(map[string]*directory.Key, len(r.keys))
@@ -84,6 +92,12 @@ func (a *service) currentKeys() (*ring, error) {
 	}
 	a.ring.Store(r)
 	return r, nil
+}
+
+// isSameSlice reports whether two lists of keys share their memory. The directory never changes its list but replaces it, so the
+// same memory means the same keys.
+func isSameSlice(a, b []*directory.Key) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
 
 // catchUp waits until this replica has everything that the leader had when catchUp was called. Concurrent callers share
@@ -100,6 +114,7 @@ func (a *service) catchUp(ctx context.Context) error {
 	}
 }
 
+// catchUpTogether asks the leader, unless a request that began after this call has ended while it waited for the lock.
 func (a *service) catchUpTogether() error {
 	arrivedAt := time.Now()
 	a.syncMu.Lock()

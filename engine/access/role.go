@@ -43,7 +43,7 @@ const (
 	Relay    Right = "relay"     // report callers' addresses; not even for admins, so that no such key is put on a gateway
 )
 
-// rolesByPermission has the roles with each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].
+// rolesByPermission lists the roles that have each permission. Buyers have theirs only for themselves: see [Identity.ActsFor].
 var rolesByPermission = map[Right][]Role{
 	See:      {Nobody, Gateway, Buyer, Door, Viewer, BoxOffice, Shop, Admin},
 	Ask:      {Nobody, Gateway, Buyer, Door, Viewer, BoxOffice, Shop, Admin},

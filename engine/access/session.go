@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// A session is a member of staff's sign-in: a secret that authenticates them for a limited time. It is started with a one-time link,
+// an API key or an identity provider. This file defines sessions and authenticates their secrets; sessions.go starts and ends them.
+
 // How long sessions last, and how long a one-time link can be used.
 const (
 	DefaultSessionLength = 12 * time.Hour
@@ -41,7 +44,8 @@ type Person struct {
 	Name   string // for the audit log
 	Role   Role   // any of [Roles] but Gateway
 	Venues []string
-	// Subject identifies the person at an identity provider. That of a link is the [Staff.StaffID] with whose removal it ends.
+	// Subject identifies the person at an identity provider. For a link it is a [Staff.StaffID], and the session ends when that member
+	// of staff is removed.
 	Subject string
 }
 
@@ -141,7 +145,7 @@ func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identi
 	return &Identity{Role: Role(s.Role), KeyID: s.ID, Name: s.Name, Venues: s.Venues, Organizer: organizerOf(s.Venues), Expires: timeOf(s.Expires)}, nil
 }
 
-// checkSession is [Access.StillValid] for a session.
+// checkSession returns ErrSessionEnded if the session with this id is unknown, revoked or expired.
 func (a *service) checkSession(id string) error {
 	s, err := a.session(id)
 	if err == nil && !a.isLive(s) {
@@ -159,8 +163,9 @@ func (a *service) session(id string) (s *directory.Session, err error) {
 	return s, err
 }
 
-// sessionWith returns the session that has this secret or token, also if it has ended; nil if there is none. A replica that finds
-// none first catches up, because the session may have just been started on another node.
+// sessionWith returns the session that has this secret or link token, even if the session has ended. It returns nil if there is none.
+// If this replica does not know the session, it catches up once and tries again, because the session may have just been started on
+// another node.
 func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*directory.Session, error) {
 	id, ok := idIn(prefix, secret)
 	if !ok {

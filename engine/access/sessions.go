@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
+// This file starts, lists and revokes the sessions in which staff are signed in. A one-time link is stored as a session that has not
+// started yet. Sessions live in the directory, the Raft group that holds the cluster's shared data. A revocation is also sent to the
+// groups that hold the seats, so that they reject the session's commands at once.
+
 var (
 	// ErrUnknownSession means that no session has this id. One is forgotten some time after it has expired.
 	ErrUnknownSession = directory.ErrUnknownSession
@@ -55,6 +59,8 @@ func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
 	if err = cmp.Or(err, checkLength("valid_seconds", n.Validity, MaxLinkValidity), checkLength("session_seconds", n.Length, MaxSessionLength)); err != nil {
 		return Link{}, err
 	}
+
+	// Tie the link to the key or the member of staff behind its maker, so that it ends with them.
 	s.KeyID, err = a.keyBehind(n.By)
 	if err != nil {
 		return Link{}, err
@@ -99,7 +105,7 @@ func (a *service) keyBehind(i *Identity) (string, error) {
 	return s.KeyID, nil
 }
 
-// putSession stores a session that expires after life, or with its key.
+// putSession stores a session. It expires after the duration life, or with its key if that is earlier.
 func (a *service) putSession(ctx context.Context, s *directory.Session, life time.Duration) error {
 	if err := a.awaitSessions(ctx); err != nil {
 		return err
@@ -168,6 +174,8 @@ func (acc *Access) SignInWithLink(ctx context.Context, token string) (Started, e
 	if !a.isLive(link) { // so that guesses write nothing to the log
 		return Started{}, cmp.Or(err, directory.ErrLinkEnded)
 	}
+
+	// Exchange the link's token for a new secret. The log lets only one such command succeed.
 	secret, sum := newSecret(sessionSecretPrefix, link.ID)
 	if _, err := a.propose(ctx, &directory.UseLink{ID: link.ID, Token: link.Secret, Secret: sum, At: a.now().UnixMilli()}); err != nil {
 		return Started{}, err
@@ -216,6 +224,8 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 	if err := a.view(func(d *directory.Directory) { all = d.Sessions() }); err != nil {
 		return err
 	}
+
+	// Select the sessions that have started, and that the groups would not forget at once.
 	var ended []apikey.Expiring
 	// A group forgets a revocation once both the wall clock and the log's clock have passed ForgetAt.
 	now := min(a.now().UnixMilli(), a.replicas.Reader(0).Now())

@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file keeps the staff list: the people who may ask for sign-in links by mail. The list is stored in the directory, the Raft
+// group that holds the cluster's shared data. Removing a person, or changing what they may do, also ends their sessions.
+
 var (
 	// ErrUnknownStaff means that nobody on the staff list has this id.
 	ErrUnknownStaff = directory.ErrUnknownStaff
@@ -95,7 +98,7 @@ type staffState struct {
 	sessions []*directory.Session
 }
 
-// latestStaff includes the changes that were just made through other nodes.
+// latestStaff reads the staff list and the sessions, including changes that were just made through other nodes.
 func (a *service) latestStaff(ctx context.Context) (x staffState, err error) {
 	if err := a.ready(ctx); err != nil {
 		return x, err
@@ -118,7 +121,8 @@ func (x staffState) byID(id string) *directory.Staff {
 	return x.find(func(p *directory.Staff) bool { return p.ID == id })
 }
 
-// hasSessions also counts unused links, and sessions that have ended and are not forgotten yet.
+// hasSessions reports whether a person has any session. It also counts unused links, and sessions that have ended and are not
+// forgotten yet.
 func (x staffState) hasSessions(staffID string) bool {
 	return staffID != "" && slices.ContainsFunc(x.sessions, (&directory.Staff{ID: staffID}).Owns)
 }
@@ -147,11 +151,13 @@ func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
 	if err != nil {
 		return Staff{}, err
 	}
-	// The id is a hash of the idempotency key and one of the request, so it identifies a retry even after the person has changed.
+	// The id consists of a hash of the idempotency key and a hash of the request. So it identifies a retry even after the person has
+	// changed, and shows if the key is reused for another request.
 	key := cmp.Or(n.IdempotencyKey, rand.Text())
 	ofKey := fmt.Sprintf("stf_%.8x", input.Fingerprint(n.By.Scope(), "add staff", key))
 	p.ID = fmt.Sprintf("%s%.4x", ofKey, input.Fingerprint(append(staffFields(p), key)...))
 
+	// Add the person, unless an earlier request with this key has done so.
 	x, err := a.latestStaff(ctx)
 	switch earlier := x.find(func(p *directory.Staff) bool { return strings.HasPrefix(p.ID, ofKey) }); {
 	case err != nil:
@@ -167,6 +173,8 @@ func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
 	if err != nil && !errors.Is(err, directory.ErrConflict) { // only the same request can conflict
 		return Staff{}, err
 	}
+
+	// Send the first link, unless an earlier attempt has stored it.
 	if !x.hasSessions(p.ID) {
 		a.sendFirstLink(ctx, p, n.SessionLength)
 	}
@@ -188,7 +196,8 @@ func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error
 	}
 }
 
-// tryStaffChange returns directory.ErrConflict if another change came between its read and its write.
+// tryStaffChange reads a person, applies the change and writes the result. It returns directory.ErrConflict if another change came
+// between its read and its write.
 func (a *service) tryStaffChange(ctx context.Context, c StaffChange) (*directory.Staff, error) {
 	x, err := a.latestStaff(ctx)
 	was := x.byID(c.StaffID)

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file mails one-time sign-in links to the people on the staff list. A link is stored as a session that starts when the link is
+// opened.
+
 // MailedLinkValidity is how long a link of [Access.MailLink] can be used.
 const MailedLinkValidity = 15 * time.Minute
 
@@ -21,7 +24,8 @@ type postFunc = func(compose func(context.Context) (*mail.Message, error)) error
 //go:noinline
 func (acc *Access) UseMail(post postFunc) { serviceOf(acc).post = post }
 
-// CountMail sets what MailLink asks before it sends anything to an address. Only package engine calls it, together with UseMail.
+// CountMail sets the function that counts each message of MailLink against the mail limits. Its error prevents the message. Only
+// package engine calls CountMail, together with UseMail.
 //
 //go:noinline
 func (acc *Access) CountMail(count func(ctx context.Context, to string) error) {
@@ -68,8 +72,8 @@ func (acc *Access) MailLink(ctx context.Context, r LinkByMail) error {
 	})
 }
 
-// sendFirstLink returns no error, since the person is on the list by now, and can ask for another link. It stores the link before
-// it returns, so that a retry finds it.
+// sendFirstLink mails a link to a person who was just added. It returns no error, since the person is on the list by now, and can ask
+// for another link. It stores the link before it returns, so that a retry finds it.
 func (a *service) sendFirstLink(ctx context.Context, p *directory.Staff, length time.Duration) {
 	if expires := timeOf(p.Created).Add(MaxLinkValidity); a.post != nil && a.now().Before(expires) {
 		m, err := a.staffLink(ctx, p, expires, length, "")

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file authenticates a buyer's token: a JWT that a shop signs with HS256 and the signing key of its API key. The header's kid
+// names that key. The method buyer tries a fast parser (token_fast.go), then a cache, and last the JWT library.
+
 // The limits of buyers' tokens.
 const (
 	MaxToken     = 4 << 10 // bytes
@@ -29,14 +32,14 @@ const (
 //go:noinline
 func (acc *Access) RequireAudience(audience string) { serviceOf(acc).audience = audience }
 
-// tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Those that verifyFast accepts are
-// cheaper to verify again than to cache. It has two generations: when now is full, it replaces old.
+// tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
+// cheaper to verify again than to cache. The cache has two generations: when now is full, it replaces old.
 type tokens struct {
 	mu       sync.RWMutex
 	now, old map[string]*Identity
 }
 
-const tokensKept = 16_384 // in each half
+const tokensKept = 16_384 // in each generation
 
 func (t *tokens) get(token string) *Identity {
 	t.mu.RLock()
@@ -82,6 +85,8 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	if len(token) > MaxToken {
 		return nil, fmt.Errorf("%w: the token has %d characters, at most %d are allowed", ErrUnauthenticated, len(token), MaxToken)
 	}
+
+	// Check the signature and the times. The library calls back for the signing key, once it has parsed the header.
 	var parsed claims
 	var k *directory.Key
 	var lookupErr error // why the key could not be looked up
@@ -109,6 +114,8 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s", ErrUnauthenticated, explainToken(token, err))
 	}
+
+	// Turn the claims into an identity, and let the fast path know this header for the next token.
 	r, err := a.currentKeys()
 	if err != nil {
 		return nil, err

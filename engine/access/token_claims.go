@@ -25,7 +25,7 @@ type claims struct {
 	Channels texts   `json:"channels"`
 	Origin   string  `json:"origin"`
 	Booking  string  `json:"usher_booking"` // ignored in a shop's token
-	Email    string  `json:"usher_email"`   // likewise
+	Email    string  `json:"usher_email"`   // also ignored in a shop's token
 }
 
 // subject is a string, or the digits of a whole number in its place: many shops number their customers.
@@ -91,6 +91,8 @@ func (c *claims) identity(r *ring, k *directory.Key, audience string, now time.T
 		Holder: norm.NFC.String(string(c.Subject)), // as the engine stores and compares it
 		Tier:   c.Tier, Channels: c.Channels, Origin: strings.TrimSuffix(c.Origin, "/"), Expires: c.ExpiresAt.Time,
 	}
+
+	// Narrow the token's venues to those of the key that signed it.
 	if len(k.Venues) > 0 {
 		isForeign := func(venue string) bool { return !slices.Contains(k.Venues, venue) }
 		if len(i.Venues) == 0 {

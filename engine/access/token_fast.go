@@ -36,7 +36,7 @@ type verifier struct {
 	signature [(sha256.Size*8 + 5) / 6]byte // sum in base64
 }
 
-// signers has signers by their encoded header. It is copied for each change, so that readers need no lock.
+// signers maps an encoded JWT header to its signer. The map is copied for each change, so that readers need no lock.
 type signers struct {
 	byHeader atomic.Pointer[map[string]*signer]
 }
@@ -68,7 +68,8 @@ func (s *signers) learn(token string, k *directory.Key) {
 	s.byHeader.Store(&all)
 }
 
-// verifyFast returns what verify returns for a valid token. It returns nil if verify must decide.
+// verifyFast returns the buyer's identity if the token is valid and has the usual form. Otherwise it returns nil, and verify must
+// decide.
 func (a *service) verifyFast(token string) *Identity {
 	header, _, _ := strings.Cut(token, ".")
 	s := a.signers.get(header)
@@ -80,6 +81,8 @@ func (a *service) verifyFast(token string) *Identity {
 	if k == nil || k.Signing != s.signing {
 		return nil
 	}
+
+	// Check the signature, and read the claims. A bad signature gives an empty payload, which fails to parse.
 	var parsed claims
 	p := payload{text: s.signedPayload(token, len(header))}
 	exp, nbf, ok := p.read(&parsed)
@@ -92,7 +95,8 @@ func (a *service) verifyFast(token string) *Identity {
 	return i
 }
 
-// signedPayload returns the decoded payload of a token whose header has this length, "" unless the signature is valid.
+// signedPayload verifies a token's signature, and returns its decoded payload. header is the length of the token's encoded header. It
+// returns "" if the signature is not valid.
 func (s *signer) signedPayload(token string, header int) string {
 	v := s.verifiers.Get().(*verifier)
 	defer s.verifiers.Put(v)
@@ -118,7 +122,8 @@ func (s *signer) signedPayload(token string, header int) string {
 // numbers, booleans and null. After anything else, text is empty and all further steps fail.
 type payload struct{ text string }
 
-// read fills in all claims that identity uses, but for the times. nbf is zero if there is none.
+// read parses the payload. It returns the times exp and nbf, and stores in c the other claims that an identity needs. nbf is zero if
+// the token has none.
 func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 	if !utf8.ValidString(p.text) || !p.skip("{") {
 		return exp, nbf, false
@@ -236,6 +241,7 @@ func (p *payload) texts() texts {
 	return list
 }
 
+// atDigit skips spaces, and reports whether a digit follows. A byte below '0' wraps around in the subtraction.
 func (p *payload) atDigit() bool { return p.skip("") && p.text != "" && p.text[0]-'0' <= 9 }
 
 // digits reads a whole number without a sign.
@@ -253,7 +259,7 @@ func (p *payload) digits() string {
 	return s
 }
 
-// time reads whole seconds since 1970, of so few digits that the library's float64 has them exactly.
+// time reads whole seconds since 1970. It accepts at most 15 digits, which the library's float64 holds exactly.
 func (p *payload) time() time.Time {
 	digits := p.digits()
 	if len(digits) > 15 {

@@ -15,6 +15,7 @@ import (
 // One gap may be up to twice the usual one: the gap between seats 1 and 2 in a row with odd numbers on one side and even numbers on the other. Such a
 // row is often drawn by number, which leaves an empty place for a seat 0.
 func (x *Index) Apart() []bool {
+	// Measure the gap between each seat and the seat before it in its row.
 	gaps := make([]float64, len(x.seats))
 	apart := make([]bool, len(x.seats))
 	for _, r := range x.rows {
@@ -24,6 +25,9 @@ func (x *Index) Apart() []bool {
 	}
 	sorted := slices.Clone(gaps)
 	maxUsualGap := 2 * median(sorted)
+
+	// Compare each gap with its row's usual gap. A row that is not straight may be drawn as several strips, one behind another, and
+	// there a close seat is not always a neighbour.
 	var h neighbourhood
 	for _, r := range x.rows {
 		seats := x.chart.Sections[r.section].Rows[r.row].Seats
@@ -83,9 +87,12 @@ func fromTheMiddle(seats []Seat, k int) bool {
 		return n
 	}
 	left, right := number(k-1), number(k)
-	if left*right != 2 || left+right != 3 {
+	areOneAndTwo := left*right == 2 && left+right == 3 // in either order
+	if !areOneAndTwo {
 		return false
 	}
+
+	// On each side the numbers must continue in steps of two, or the row must end. At least one side must continue.
 	before, after := number(k-2), number(k+1)
 	return (before == left+2 || k == 1) && (after == right+2 || k == len(seats)-1) && before+after > 0
 }

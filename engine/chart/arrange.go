@@ -10,8 +10,8 @@ const longestRow = 1000
 // another order: odd numbers before even ones, or numbers sorted as text.
 //
 // A row keeps its order if that order already leads along the row, whatever its shape and direction. This includes curves, horseshoes and round
-// tables. The order changes only if that brings more neighbours together or, in a straight row, shortens the path. Seats in several lines follow each
-// other line by line. Rows with a seat that has no coordinates, and rows of more than 1,000 seats, keep their order.
+// tables. The order changes only if that brings more neighbours together or, in a straight row, shortens the path. Seats in several strips follow each
+// other strip by strip. Rows with a seat that has no coordinates, and rows of more than 1,000 seats, keep their order.
 //
 // The result depends on the chart alone, and a second call changes nothing.
 func (c *Chart) Arrange() { _ = c.ArrangeContext(context.Background()) }
@@ -32,7 +32,8 @@ func (c *Chart) ArrangeContext(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// A walk finds the best order of one row's seats.
+// A walk finds the best order of one row's seats. It links neighbouring seats into chains, and joins the chains into one path. Seats
+// are identified by their index in the row's current order, and at holds their coordinates.
 type walk struct {
 	neighbourhood
 	links [][2]int // the neighbours of each seat in its chain, −1 for none

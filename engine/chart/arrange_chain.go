@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// This file finds the physical order of a row for Arrange. It links neighbouring seats into chains, and then joins the chains
-// into one path.
+// This file finds the physical order of a row for Arrange. It links neighbouring seats into chains, and then joins the chains into one
+// path. A seat is an index in w.at, the row's coordinates. w.links[seat] holds its two neighbours in its chain, and −1 in a slot that
+// is still free. For a seat at the end of a chain, w.ends[seat] is the chain's other end.
 
 // chain links seats that sit beside each other, the closest pairs first. Each seat gets at most two neighbours.
 func (w *walk) chain() {
@@ -17,7 +18,9 @@ func (w *walk) chain() {
 		w.links, w.ends = append(w.links, [2]int{-1, -1}), append(w.ends, i)
 	}
 	for _, p := range w.pairs {
-		if w.links[p.a][1] < 0 && w.links[p.b][1] < 0 && w.ends[p.a] != p.b && !w.turnsBack(p.a, p.b) {
+		bothAreEnds := w.links[p.a][1] < 0 && w.links[p.b][1] < 0
+		closesLoop := w.ends[p.a] == p.b
+		if bothAreEnds && !closesLoop && !w.turnsBack(p.a, p.b) {
 			w.link(p.a, p.b)
 		}
 	}
@@ -39,7 +42,7 @@ func (w *walk) link(a, b int) {
 }
 
 // turnsBack reports whether a path that leaves one chain at a and enters another at b would run back alongside the first. The two chains are then
-// separate lines, one behind the other.
+// separate strips, one behind the other.
 func (w *walk) turnsBack(a, b int) bool {
 	before := w.links[a][0]
 	after := w.links[b][0]
@@ -61,11 +64,15 @@ func (w *walk) joinChains() {
 			ends = append(ends, i)
 		}
 	}
+
+	// Start from each of the two ends that are farthest apart, and keep the shorter path.
 	first, last := w.farthest(ends)
 	w.order = w.follow(first, ends)
 	if other := w.follow(last, ends); w.total(other) < w.total(w.order) {
 		w.order = other
 	}
+
+	// Reverse the path if it runs against the row's current order.
 	rising := 0 // steps that go forward in the current order, less those that go back
 	for k := 1; k < len(w.order); k++ {
 		rising += cmp.Compare(w.order[k], w.order[k-1])
@@ -95,6 +102,7 @@ func (w *walk) follow(seat int, ends []int) []int {
 	order := make([]int, 0, len(w.at))
 	left := slices.Clone(ends)
 	for {
+		// Walk this chain to its other end, and then jump to the nearest end of a remaining chain.
 		end := w.ends[seat]
 		for before, i := -1, seat; i >= 0; {
 			order = append(order, i)
@@ -123,7 +131,10 @@ func (w *walk) next(end int, left []int) int {
 		if !bestTurnsBack && away >= bestDistance {
 			continue
 		}
-		if back := w.turnsBack(end, i); back == bestTurnsBack && away < bestDistance || !back && bestTurnsBack {
+		back := w.turnsBack(end, i)
+		isCloser := back == bestTurnsBack && away < bestDistance
+		avoidsTurningBack := !back && bestTurnsBack
+		if isCloser || avoidsTurningBack {
 			best = i
 			bestDistance = away
 			bestTurnsBack = back
@@ -132,6 +143,7 @@ func (w *walk) next(end int, left []int) int {
 	return best
 }
 
+// total returns the length of the path through the seats in this order.
 func (w *walk) total(order []int) (sum float64) {
 	for k := 1; k < len(order); k++ {
 		sum += w.at[order[k-1]].distance(w.at[order[k]])

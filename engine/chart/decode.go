@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file parses Usher's own JSON format for charts; Decode is the entry point. Each kind of object has a table of its fields, in
+// which jsonread.Need is a required field and jsonread.May an optional one.
+
 // The fields of Usher's JSON format, by object. Categories, sections and areas are optional: a hall may have no
 // standing room, and a festival field no seats.
 var (
@@ -121,9 +124,11 @@ func Problems(noted []jsonread.Problem) []Problem {
 	return problems
 }
 
-// ValidateBeyond returns the problems that ValidateNaming finds in addition to the structural ones, which were recorded while the
-// chart was parsed. Both must name locations in the same way. It omits problems at or inside the location of a structural one, and
-// those that merely follow from one: if the list of categories could not be read, every seat would lack its category.
+// ValidateBeyond validates a chart whose parsing has already found the problems in structural, and returns only the further problems.
+// name must describe locations in the same way as structural does.
+//
+// It omits problems at or inside the location of a structural problem, and problems that merely follow from one: if the list of
+// categories could not be read, every seat would lack its category.
 func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []Problem {
 	reported := map[string]bool{}
 	categoriesRead := true

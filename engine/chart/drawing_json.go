@@ -2,6 +2,8 @@ package chart
 
 import "github.com/usherhq/usher/engine/chart/jsonread"
 
+// This file reads and writes a chart's drawings, such as a stage or a wall, in Usher's JSON format.
+
 var drawingFields = []jsonread.Field[Drawing]{
 	jsonread.Need("kind", func(r *jsonread.Reader, d *Drawing) { d.Kind = DrawingKind(r.Shared()) }),
 	jsonread.May("role", func(r *jsonread.Reader, d *Drawing) { d.Role = Role(r.Text()) }),

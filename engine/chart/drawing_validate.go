@@ -11,7 +11,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/picture"
 )
 
-// kindFields has, for each kind of drawing, the fields that it needs and the others that it may have, besides kind, floor and opacity.
+// This file validates a chart's drawings, such as a stage or a wall: their fields, their total size, and the sections, rows and areas
+// that they refer to. A checker collects each problem with its Place, the location in the chart.
+
+// kindFields lists, for each kind of drawing, its required fields and its optional ones. Every drawing may also have kind, floor and
+// opacity.
 var kindFields = map[DrawingKind]struct{ needs, may []string }{
 	DrawRect:    {boxFields, slices.Concat(shapeFields, []string{"rotation", "corner_radius"})},
 	DrawEllipse: {boxFields, slices.Concat(shapeFields, []string{"rotation"})},
@@ -89,6 +93,7 @@ func (s *DrawingsSize) Add(d *Drawing) error {
 	return nil
 }
 
+// drawing checks the fields of one drawing, apart from what they refer to.
 func (v *checker) drawing(p Place, d *Drawing) {
 	if !v.drawingFields(p, d) {
 		return
@@ -172,7 +177,7 @@ func (v *checker) points(p Place, d *Drawing) {
 	}
 }
 
-// references has the names by which drawings refer to the rest of the chart.
+// references holds the names by which drawings refer to the rest of the chart.
 type references struct {
 	owners
 	floors map[string]bool
@@ -189,6 +194,7 @@ func (r references) hasRow(s *Section, name string) bool {
 	return r.rows[s][name]
 }
 
+// references checks that a drawing names the section, row or area that its role needs, and nothing else, and that its floor fits.
 func (v *checker) references(p Place, d *Drawing, r references) {
 	if !slices.Contains([]Role{"", RoleStage, RolePitch, RoleTable, RoleSection, RoleArea}, d.Role) {
 		v.note(p.of("role"), "%s is not a role: use stage, pitch, table, section or area", quoteShort(string(d.Role)))

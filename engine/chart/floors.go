@@ -44,7 +44,8 @@ func byFloor(sections []*Section) (floors [][]*Section) {
 	for _, s := range sections {
 		i, known := at[s.Floor]
 		if !known {
-			i, at[s.Floor] = len(floors), len(floors)
+			i = len(floors)
+			at[s.Floor] = i
 			floors = append(floors, nil)
 		}
 		floors[i] = append(floors[i], s)

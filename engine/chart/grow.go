@@ -91,10 +91,14 @@ func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*
 		Seats: g.Seats, Areas: g.Areas, Sections: withNew(g.Sections, to.Sections),
 		Categories: withNew(withRenamed(g.Categories, categories), to.Categories),
 	}}
+
+	// Map each id of the new chart that the event already knows to its number.
 	seats, areas := g.known(old)
 	if err := rename(old, x, renamed, seats, areas); err != nil {
 		return nil, err
 	}
+
+	// Number the new chart's seats. A known seat keeps its number, and a new seat gets the next unused number.
 	taken := make([]bool, g.Seats)
 	for position := range uint32(x.Len()) {
 		n, ok := seats[x.ID(position)]
@@ -109,12 +113,16 @@ func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*
 	if next.Seats > MaxSeats {
 		return nil, fmt.Errorf("%w: including previously removed seats, the event would have %d; the maximum is %d", ErrTooMany, next.Seats, MaxSeats)
 	}
+
+	// Remember the seats that the new chart lacks, and then treat the areas in the same way.
 	for n, stays := range taken {
 		if !stays {
 			next.GoneSeats = append(next.GoneSeats, old.goneSeat(uint32(n)))
 		}
 	}
 	next.growAreas(old, areas)
+
+	// Removed seats and areas follow the renaming of their categories too.
 	for i := range next.GoneSeats {
 		s := &next.GoneSeats[i]
 		s.Category = cmp.Or(categories[s.Category], s.Category)
@@ -126,7 +134,8 @@ func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*
 	return next, nil
 }
 
-// withRenamed returns a copy of names with the new names, except for those that would then be there twice.
+// withRenamed returns a copy of names in which each name is replaced as renamed says. A name is left as it is if its replacement would
+// be a duplicate.
 func withRenamed(names []string, renamed map[string]string) []string {
 	formerly := make(map[string]string, len(renamed))
 	for oldName, newName := range renamed {
@@ -148,6 +157,7 @@ func withRenamed(names []string, renamed map[string]string) []string {
 	return names
 }
 
+// growAreas numbers the areas of the new chart, and records the removed areas. known maps ids to existing numbers.
 func (next *Grown) growAreas(old *Index, known map[string]uint32) {
 	taken := make([]bool, next.Areas)
 	for _, a := range next.shown.Areas() {
@@ -167,7 +177,7 @@ func (next *Grown) growAreas(old *Index, known map[string]uint32) {
 	}
 }
 
-// withNew returns a copy of names, followed by those of more that it lacks.
+// withNew returns a copy of names, followed by the elements of more that are not in names. It modifies more.
 func withNew(names, more []string) []string {
 	known := make(map[string]bool, len(names))
 	for _, name := range names {
@@ -195,7 +205,8 @@ func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	return seats, areas
 }
 
-// rename gives seats and areas their new ids in the maps.
+// rename moves the entries of seats and areas, which map ids to numbers, from their former ids to their new ids. It returns an error
+// if a renaming does not fit the old chart and the new chart.
 func rename(old, to *Index, renamed map[string]string, seats, areas map[string]uint32) error {
 	newSeats := make(map[string]uint32)
 	newAreas := make(map[string]uint32)
@@ -254,8 +265,12 @@ func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	}
 	g.areas = g.Order
 	g.Order = nil
+
+	// Check that each number is used exactly once, by a seat of the chart or by a removed seat, and likewise for areas.
 	used := make([]bool, g.Seats)
-	ok := len(seats) == x.Len() && len(g.areas) == len(x.Areas()) && len(seats)+len(g.GoneSeats) == int(g.Seats) && len(g.areas)+len(g.GoneAreas) == int(g.Areas)
+	matchesChart := len(seats) == x.Len() && len(g.areas) == len(x.Areas())
+	countsAddUp := len(seats)+len(g.GoneSeats) == int(g.Seats) && len(g.areas)+len(g.GoneAreas) == int(g.Areas)
+	ok := matchesChart && countsAddUp
 	use := func(n uint32) {
 		ok = ok && n < uint32(len(used)) && !used[n]
 		if ok {

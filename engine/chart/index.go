@@ -75,8 +75,8 @@ func (x *Index) Len() int { return len(x.seats) }
 // Find returns the number of the seat with this id, or false if the chart has none. It costs one hash look-up and allocates nothing.
 func (x *Index) Find(seatID string) (uint32, bool) { return x.find.find(seatID) }
 
-// FindAll is Find for many ids. It writes their numbers to seats, which must be as long as ids, and NoSeat for unknown
-// ids. This is faster than separate calls, because the CPU overlaps the cache misses.
+// FindAll looks up many ids at once. It writes their numbers to seats, which must be as long as ids, and NoSeat for unknown ids. This
+// is faster than separate calls of Find, because the CPU overlaps the cache misses.
 func (x *Index) FindAll(ids []string, seats []uint32) { x.find.findAll(ids, seats) }
 
 // NoSeat is the seat number that means "none".

@@ -27,6 +27,7 @@ const (
 // a position.
 // All new coordinates have two decimals.
 func (c *Chart) Layout() {
+	// Find the sections without coordinates, and the bounding box of everything that has coordinates.
 	var unplaced []*Section
 	drawn := emptyBox()
 	for i := range c.Sections {
@@ -40,7 +41,7 @@ func (c *Chart) Layout() {
 	switch {
 	case len(unplaced) > 0 && drawn.empty():
 		c.layoutFromScratch(unplaced)
-	case len(unplaced) > 0:
+	case len(unplaced) > 0: // draw them below what their floor already has
 		boundsOf := c.floorBounds()
 		for _, floor := range byFloor(unplaced) {
 			p := drawHall(floor)
@@ -68,7 +69,7 @@ func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	}
 }
 
-// draw draws the sections as a stadium or as a hall.
+// draw draws the sections as a stadium or as a hall. Sections that fit no side of a stadium form a hall below it.
 func draw(sections []*Section) *plan {
 	if around, beside := sides(sections); around != nil {
 		p := drawBowl(around)
@@ -96,7 +97,7 @@ func (c *Chart) arrangeOnPitch(pitch box) {
 	}
 }
 
-// arrangeAreas puts the areas that still have no coordinates in a line below everything else on their floor.
+// arrangeAreas puts the areas that still have no coordinates side by side, below everything else on their floor.
 func (c *Chart) arrangeAreas() {
 	const step = 200.0
 	boundsOf := c.floorBounds()

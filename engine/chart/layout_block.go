@@ -29,6 +29,7 @@ type strip struct {
 	number int
 }
 
+// measure turns a section into a block, with a strip for each row that has seats.
 func measure(s *Section) *block {
 	b := &block{section: s}
 	for j := range s.Rows {
@@ -69,7 +70,8 @@ func (b *block) readNumbers() {
 	}
 }
 
-// byNumber sets the depth of each row to its number, counted from first. It does nothing if the numbers span more than three times as many rows as there are.
+// byNumber sets the depth of each row to its number minus first, so that missing rows leave gaps. It does nothing if the rows have no
+// numbers, or if that would make the block more than about three times as deep.
 func (b *block) byNumber(first int) {
 	last := 0
 	for i := range b.strips {
@@ -100,6 +102,8 @@ func slots(seats []Seat) []int {
 	if !counted || len(seats) < 2 || direction(numbers) == 0 {
 		return dense
 	}
+
+	// Divide the distances between the numbers by their common step.
 	step := 0
 	for i := range numbers[1:] {
 		step = gcd(step, max(numbers[i+1]-numbers[i], numbers[i]-numbers[i+1]))

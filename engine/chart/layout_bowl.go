@@ -1,13 +1,18 @@
 package chart
 
+// This file gives coordinates to the seats of a stadium whose chart has none. Each side follows a curve: a straight piece between two
+// rounded corners (layout_curve.go). Positions are lengths along that curve from the middle of the side, and distances behind it.
+
 // drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another. A block is a
-// measured section, a tier is a line of blocks, and a stand has the tiers of one side.
+// measured section, a tier is a series of blocks side by side, and a stand holds the tiers of one side.
 func drawBowl(around *stadium) *plan {
 	for i := range around {
 		for _, tier := range around[i].tiers {
 			align(tier)
 		}
 	}
+
+	// Make the pitch just large enough for every tier to fit along its side.
 	radius := cornerRadius(around)
 	long := halfLength(radius, around[north], around[south])
 	short := halfLength(radius, around[east], around[west])
@@ -93,6 +98,8 @@ func (s *stand) arrange(c curve) {
 		if i == 0 {
 			aisle = c.widestAisle(tier)
 		}
+
+		// Move the tier back until it clears the tiers in front. Moving it changes its extent, so this may take several rounds.
 		front := 0.0
 		for {
 			c.center(tier, front, aisle)
@@ -108,6 +115,7 @@ func (s *stand) arrange(c curve) {
 
 // widestAisle returns the widest aisle with which the tier still fits, at most 2 × Aisle. Sections farther apart would look like separate stands.
 func (c curve) widestAisle(tier []*block) float64 {
+	// bisect finds a smallest value, so search for the amount by which the aisle is less than 3 × Aisle.
 	return 3*Aisle - bisect(Aisle, 2*Aisle, func(less float64) bool {
 		aisle := 3*Aisle - less
 		return c.run(tier, 0, -c.limit()+aisle/2, aisle) <= c.limit()-aisle/2

@@ -51,6 +51,8 @@ func groupSideBySide(sections []*Section) [][]*block {
 	for _, s := range sections {
 		families[sharedName(s.Name)] = true
 	}
+
+	// Measure the sections, and derive the hall's breadth from their total area.
 	blocks := make([]*block, len(sections))
 	area := 0.0
 	widest := 0.0
@@ -63,6 +65,8 @@ func groupSideBySide(sections []*Section) [][]*block {
 		widest = max(widest, w)
 	}
 	breadth := max(widest, math.Sqrt(1.6*area)) // makes the hall about 1.6 times as wide as deep
+
+	// With few families, each family is a group. With many, a group ends when it fills the hall's breadth.
 	var all [][]*block
 	for i, b := range blocks {
 		startsGroup := i == 0 || len(families) <= maxFamilies && sharedName(sections[i].Name) != sharedName(sections[i-1].Name)
@@ -78,7 +82,7 @@ func groupSideBySide(sections []*Section) [][]*block {
 	return all
 }
 
-// sideways has the words for places side by side, in English, German, French and Spanish.
+// sideways lists the words for sections that stand side by side, in English, German, French and Spanish.
 var sideways = map[string]bool{
 	"left": true, "right": true, "center": true, "centre": true, "middle": true,
 	"links": true, "rechts": true, "mitte": true,

@@ -6,6 +6,9 @@ import (
 	"unicode"
 )
 
+// This file decides whether a chart without coordinates is a stadium, and assigns each of its sections to a side of the pitch and to a
+// tier. It goes by the sections' names. A block is a section whose width and depth have been measured.
+
 // side is a side of the pitch. The sides are numbered clockwise.
 type side int
 
@@ -16,7 +19,7 @@ const (
 	west
 )
 
-// compass has the words for the sides in section names. Single letters are left out, because block "E" is more often the fifth block.
+// compass lists the words for the sides in section names. Single letters are left out, because block "E" is more often the fifth block.
 var compass = map[string]side{
 	"north": north, "nord": north, "norte": north, "noord": north,
 	"east": east, "est": east, "ost": east, "este": east, "oost": east,
@@ -30,12 +33,12 @@ type stand struct {
 	names []string
 }
 
-// stadium has the stand of each side.
+// A stadium holds the stand of each side.
 type stadium [4]stand
 
 // sides assigns a stadium's sections to the sides of the pitch, clockwise in chart order. around is nil if the sections are not a stadium. They are one if
 //
-//   - the names begin with points of the compass ("west-1", "North Stand 12") for two opposite sides; beside then has the sections with other names, or
+//   - the names begin with points of the compass ("west-1", "North Stand 12") for two opposite sides; beside then lists the sections with other names, or
 //   - there are at least 12 sections and 5,000 seats: these stand around the pitch in chart order, beginning at the top left.
 //
 // The rest of a name after the side gives the tier: see tierOf.
@@ -144,6 +147,8 @@ func spreadOverSides(sections []*Section) *stadium {
 		}
 		all.add(tier, measure(s))
 	}
+
+	// Each section goes to the side where its middle falls, measured by the widths of the sections before it.
 	for i, tier := range all.tiers {
 		total := 0
 		done := 0

@@ -6,6 +6,9 @@ import (
 	"slices"
 )
 
+// This file finds which seats of a row are neighbours, from their coordinates alone. Arrange uses that to order a row, and Index.Apart
+// to find its aisles. A seat is identified by its index in the row.
+
 // maxGap is the largest distance, as a multiple of the usual one, at which two seats sit beside each other. A missing seat doubles the distance, and
 // an aisle adds more.
 const maxGap = 1.5
@@ -59,6 +62,7 @@ func (h *neighbourhood) findPairs() {
 	}
 }
 
+// measure sets medianGap. It compares squared distances, and ignores seats at the same point.
 func (h *neighbourhood) measure() {
 	h.closest = h.closest[:0]
 	for range h.at {
@@ -78,10 +82,12 @@ func (h *neighbourhood) measure() {
 	}
 }
 
-// addPairsOf adds the pairs of seat i. If a row has several lines, some seats are behind others. Of two seats at about a right angle as seen from i,
+// addPairsOf adds the pairs of seat i. If a row is drawn as several strips, some seats are behind others. Of two seats at about a right angle as seen from i,
 // only the clearly closer one is beside i. At the corner of a horseshoe the farther one is a neighbour too: its own call of addPairsOf adds the pair.
 func (h *neighbourhood) addPairsOf(i int) {
 	const maxAround = 8 // a seat in a grid has eight others around it
+
+	// Collect the closest seats within reach, in sorted order.
 	h.around = h.around[:0]
 	reach := maxGap * h.medianGap
 	for j := range h.at {
@@ -96,13 +102,17 @@ func (h *neighbourhood) addPairsOf(i int) {
 			}
 		}
 	}
+
+	// Keep each of them unless a clearly closer seat lies at about a right angle to it.
 	for _, p := range h.around {
-		if !slices.ContainsFunc(h.around, func(q pair) bool { return 10*q.distance < 9*p.distance && h.across(i, p.other(i), q.other(i)) }) {
+		rulesOut := func(q pair) bool { return 10*q.distance < 9*p.distance && h.across(i, p.other(i), q.other(i)) }
+		if !slices.ContainsFunc(h.around, rulesOut) {
 			h.pairs = append(h.pairs, p)
 		}
 	}
 }
 
+// other returns the seat of the pair that is not i.
 func (p pair) other(i int) int { return p.a + p.b - i }
 
 // compare orders the closest pairs first, then those drawn side by side, then those closest to each other in the row's order.

@@ -2,6 +2,9 @@ package chart
 
 import "slices"
 
+// An event can move to another chart while it is on sale. Its seats then keep the numbers that bookings refer to, so a seat's stable
+// number is no longer its position in the chart. This file builds an Index by stable number, and converts between the two.
+
 // numbering maps between seats' stable numbers and their positions in the chart. The two differ once an event has moved to another
 // chart: see Grown.
 type numbering struct {
@@ -21,6 +24,8 @@ func (g *Grown) Index() *Index {
 		seats: make([]*Seat, g.Seats), areas: make(map[string]int, len(g.areas)),
 		numbered: &numbering{shown: g.shown, positions: noSeats(g.Seats), areaPositions: noSeats(g.Areas), numbers: g.seats, gone: g.GoneSeats},
 	}
+
+	// Index the seats. Removed seats are added after the table of ids is built, so that they cannot be found by id.
 	for position, n := range g.seats {
 		x.seats[n] = x.numbered.shown.seats[position]
 		x.numbered.positions[n] = uint32(position)
@@ -30,6 +35,8 @@ func (g *Grown) Index() *Index {
 		s := &g.GoneSeats[i]
 		x.seats[s.Number] = &Seat{SeatID: s.SeatID, Number: s.Label, Category: s.Category}
 	}
+
+	// Build a chart whose categories, sections and areas are in the order of their numbers.
 	x.chart = &Chart{
 		Name: c.Name, FocalPoints: c.FocalPoints, Views: c.Views,
 		Categories: make([]Category, len(g.Categories)), Sections: make([]Section, len(g.Sections)), Areas: make([]Area, g.Areas),
@@ -95,7 +102,7 @@ func (x *Index) Places(numbers []uint32) []uint32 {
 	return positions
 }
 
-// AreaPlace is Place for an area.
+// AreaPlace returns the position in Shown of the area with this number, or NoSeat if the area was removed.
 func (x *Index) AreaPlace(number uint32) uint32 {
 	if x.numbered == nil {
 		return number

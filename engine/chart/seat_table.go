@@ -64,7 +64,8 @@ func (t *seatTable) findAll(ids []string, numbers []uint32) {
 	}
 }
 
-// findMany is findAll, split into loops whose memory accesses are independent.
+// findMany looks up ids in batches. Each step is a loop of its own, whose memory accesses are independent, so that the CPU overlaps
+// their cache misses.
 func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	var at [findAtOnce]uint64
 	var slots [findAtOnce]seatSlot
@@ -100,7 +101,7 @@ func (t *seatTable) findMany(ids []string, numbers []uint32) {
 // locate returns the slot of an id, or the free one where it belongs.
 func (t *seatTable) locate(id string) *seatSlot { return t.probe(maphash.String(t.seed, id), id) }
 
-// probe is locate from slot i on.
+// probe searches from slot i on, and returns the slot that holds the id, or the first free slot.
 func (t *seatTable) probe(i uint64, id string) *seatSlot {
 	for mask := uint64(len(t.slots) - 1); ; i++ {
 		if s := &t.slots[i&mask]; s.length == 0 || t.has(s, id) {
@@ -109,6 +110,7 @@ func (t *seatTable) probe(i uint64, id string) *seatSlot {
 	}
 }
 
+// has reports whether a slot holds this id. Only an id that is longer than the slot's suffix needs a look at the chart.
 func (t *seatTable) has(s *seatSlot, id string) bool {
 	if int(s.length) != len(id) {
 		return false

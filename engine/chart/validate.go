@@ -17,8 +17,8 @@ import (
 // and counts the rest. Locations are paths in Usher's JSON format.
 func (c *Chart) Validate() error { return bad(c.check(Place.String, true)) }
 
-// ValidateNaming is Validate for a chart read from another format. name returns the location in that document from
-// which a part of the chart came.
+// ValidateNaming validates a chart that was read from another format. name returns the location in that document from which an element
+// of the chart came, and is used in place of the paths that Validate reports.
 func (c *Chart) ValidateNaming(name func(Place) string) error { return bad(c.check(name, true)) }
 
 // check returns the problems. known is false if the categories could not be read; the categories of seats and areas are
@@ -68,6 +68,7 @@ type checker struct {
 	viewChecked               []bool
 }
 
+// whole checks the size of the chart as a whole.
 func (v *checker) whole(c *Chart) {
 	switch n := c.Seats(); {
 	case n > MaxSeats:
@@ -172,6 +173,7 @@ func (v *checker) unique(p Place, what, name string, taken map[string]Place) {
 	taken[name] = p
 }
 
+// known checks that a seat's or area's category is one of the chart's.
 func (v *checker) known(p Place, category string) {
 	if _, ok := v.categories[category]; !ok && !v.categoriesUnread {
 		v.note(p, "%s is not a category of this chart%s", quoteShort(category), v.suggestCategory(category))

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/picture"
 )
 
+// This file validates a request to save a draft, which is unfinished work on a chart. Only sizes and types are checked, because the
+// design itself may still be invalid.
+
 func (r *Save) check() error {
 	return cmp.Or(
 		input.CheckID("chart_id", r.ChartID), input.CheckOptionalSum("base_sha256", r.BaseSHA256), checkName(r.Name),
@@ -21,7 +24,8 @@ func (r *Save) check() error {
 	)
 }
 
-// checkName allows names that a chart may not have: work must be saved even while it is invalid.
+// checkName checks only the length and the encoding. It allows names that a chart may not have, because work must be saved even while
+// it is invalid.
 func checkName(name string) error {
 	if len(name) > MaxName || !utf8.ValidString(name) {
 		return input.Invalid("name", "must be UTF-8 of at most %d bytes", MaxName)
@@ -77,7 +81,7 @@ func checkPictures(pictures map[string]string) error {
 	return nil
 }
 
-// parseRevision returns 0 for an empty revision.
+// parseRevision parses a revision, which is 16 hexadecimal digits. It returns 0 for an empty text.
 func parseRevision(text string) (uint64, error) {
 	revision, err := strconv.ParseUint(text, 16, 64)
 	if text != "" && (err != nil || len(text) != 16 || revision == 0) {

@@ -45,8 +45,8 @@ type (
 	keyFunc       = func(ctx context.Context, operation, value string) txn.Key
 )
 
-// New is for package engine. ready returns why the engine cannot serve a call, venues the venues that share the quotas of a call's
-// caller, and key the caller's idempotency key.
+// New returns the Service of an engine. Only package engine calls it. ready returns an error if the engine cannot serve a call or its
+// input is invalid. venues returns the venues that share the caller's quotas, and key returns the caller's idempotency key.
 func New(c engineCatalog, ready func(context.Context, ...error) error, venues func(context.Context) []string, key keyFunc) *Service {
 	return &Service{&service{c, ready, venues, key}}
 }
@@ -76,7 +76,8 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	if err != nil {
 		return Draft{}, catalog.ForeignChart(err)
 	}
-	// Reading the draft back could return the revision of another editor, whose save this one would then overwrite.
+	// Build the result from the command. Reading the draft back could return another editor's revision, and this editor would then
+	// overwrite that save.
 	return describe(&directory.Draft{ChartID: r.ChartID, Revision: res.Token, SavedAt: res.Expires, DraftContent: cmd.DraftContent}), nil
 }
 
@@ -98,8 +99,8 @@ func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
 	return serviceOf(svc).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
 }
 
-// beginWrite returns an error if a write may not be proposed. It checks the chart's owner although the state machine does too:
-// that knows only the venues that share the caller's quotas, and a page's web origin can limit the caller to fewer.
+// beginWrite returns an error if a write may not be proposed. It checks the chart's owner, although the state machine does so too. The
+// state machine knows only the venues that share the caller's quotas, and a page's web origin can limit the caller to fewer.
 func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err

@@ -62,7 +62,7 @@ func (c *Clock) Advance(d time.Duration) {
 	}
 }
 
-// catchUp lets the engines do what is due now. It returns in how long something is due next.
+// catchUp lets the engines do what is due now. It returns the time until the next job is due.
 func (c *Clock) catchUp() (next time.Duration) {
 	c.mu.Lock()
 	c.engines = slices.DeleteFunc(c.engines, hasEnded)

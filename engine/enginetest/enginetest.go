@@ -1,4 +1,4 @@
-// Package enginetest has an engine for the tests of applications that embed Usher: a whole engine in memory, which
+// Package enginetest provides an engine for the tests of applications that embed Usher: a whole engine in memory, which
 // opens in milliseconds, and a clock that the test moves.
 //
 //	func TestShop(t *testing.T) {
@@ -52,8 +52,8 @@ func Open(t testing.TB, options ...Option) *engine.Engine {
 	return open(t, cfg)
 }
 
-// OpenOnDisk is Open for tests of restarts, restores and replicas. The configuration may have Replicas or Cluster. Without
-// a Dir the engine gets a temporary one.
+// OpenOnDisk returns an engine that writes to a disk, for tests of restarts, restores and replicas. Like Open, it closes the engine at
+// the test's end. The configuration may have Replicas or Cluster. Without a Dir the engine gets a temporary directory.
 func OpenOnDisk(t testing.TB, options ...Option) *engine.Engine {
 	t.Helper()
 	cfg := configure(options)

@@ -34,7 +34,7 @@ type Spec struct {
 	// OffsaleAt is when the sale ends; seats held by then can still be paid. Nil means the end of EventDate
 	// in Timezone, or no end if that has already passed, unless OffsaleBeforeSeconds is set.
 	OffsaleAt *time.Time `json:"offsale_at,omitempty"`
-	// OffsaleBeforeSeconds ends the sale so long before the start, and moves with it. 0 is the start itself, and a negative value is
+	// OffsaleBeforeSeconds ends the sale this many seconds before the start, and moves with it. 0 is the start itself, and a negative value is
 	// after it. Without a ShowTime it counts from midnight on the venue's clock: -28 hours is always 04:00 the next morning.
 	// OffsaleAt must then be nil.
 	OffsaleBeforeSeconds *int `json:"offsale_before_seconds,omitempty"`
@@ -168,7 +168,7 @@ type Presale struct {
 // PriceSettings are the settings of an event's prices besides Spec.Prices, which are the prices by category. All of an
 // event's prices are in one currency.
 type PriceSettings struct {
-	// TicketTypes has prices by ticket type, such as child, and then by category. Categories not listed fall back to
+	// TicketTypes lists prices by ticket type, such as child, and then by category. Categories not listed fall back to
 	// Prices.
 	TicketTypes map[string]map[string]payment.Money `json:"ticket_types,omitempty"`
 	// ChannelPrices are keyed by the name of the seat's channel.
@@ -186,7 +186,7 @@ type PriceSettings struct {
 	TicketRules map[string]pricing.TicketRule `json:"ticket_rules,omitempty"`
 	// ReservedTypes are the ticket types that not every buyer may have. For the others they do not exist.
 	ReservedTypes map[string]ReservedType `json:"reserved_types,omitempty"`
-	// TicketTypeInfo has what ticket types have besides prices. The key "" is the base type: that of tickets without one.
+	// TicketTypeInfo holds the settings of ticket types other than prices. The key "" is the base type: that of tickets without one.
 	TicketTypeInfo map[string]TicketTypeInfo `json:"ticket_type_info,omitempty"`
 }
 

@@ -8,6 +8,6 @@ type Package struct {
 	EventIDs    []string `json:"event_ids"`              // its 2…60 nights; they are stored in the order of their dates
 	// Prices are those of all nights together, by category. A category without one is not sold as this package.
 	Prices map[string]payment.Money `json:"prices"`
-	// TicketTypes has prices by ticket type, then by category. Anything that it omits falls back to Prices.
+	// TicketTypes lists prices by ticket type, then by category. Anything that it omits falls back to Prices.
 	TicketTypes map[string]map[string]payment.Money `json:"ticket_types,omitempty"`
 }

@@ -10,14 +10,17 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file wraps a payment provider that an embedder supplies, so that a panic in one of its methods becomes an error. The wrapper
+// must implement payment.Notifier and payment.Believer exactly if the provider does, so there is one type for each combination.
+
 // Provider guards a payment provider. Checkout treats a *Panic like a broken connection: the outcome is unknown, and
 // the provider is queried again later. The result implements payment.Notifier or payment.Believer if p does.
 func (g *Guard) Provider(method string, p payment.Provider) payment.Provider {
 	return g.GatedProvider(method, p, nil)
 }
 
-// GatedProvider is Provider with a gate, which may be nil. An error of the gate is returned in place of each call that begins a
-// payment or may reach the provider's servers.
+// GatedProvider guards a payment provider as Provider does, and consults gate before each call that begins a payment or may reach the
+// provider's servers. If gate returns an error, that error is returned and the call is not made. gate may be nil.
 func (g *Guard) GatedProvider(method string, p payment.Provider, gate func(context.Context) error) payment.Provider {
 	guarded := provider{g, fmt.Sprintf("Config.Payments[%q]", method), p, gate}
 	_, believes := p.(payment.Believer)
@@ -85,7 +88,7 @@ func (n *notifier) ReadNotice(h http.Header, body []byte, now time.Time) (paymen
 	return call(context.Background(), &n.provider, "ReadNotice", func() (payment.Notice, error) { return n.inner.ReadNotice(h, body, now) })
 }
 
-// run is Guard.Run behind the gate.
+// run consults the gate, and then calls f with its panics turned into errors.
 func (p *provider) run(ctx context.Context, method string, f func() error) error {
 	if p.gate != nil {
 		if err := p.gate(ctx); err != nil {
@@ -95,7 +98,7 @@ func (p *provider) run(ctx context.Context, method string, f func() error) error
 	return p.guard.Run(p.name, method, f)
 }
 
-// call is run for a method of the provider that has a result.
+// call runs a method of the provider that has a result, behind the gate and the guard.
 func call[T any](ctx context.Context, p *provider, method string, f func() (T, error)) (result T, err error) {
 	err = p.run(ctx, method, func() (err error) {
 		result, err = f()

@@ -1,4 +1,4 @@
-// Package guest has the requests, results and errors of guest checkout, in which the cluster itself issues buyer tokens to visitors
+// Package guest defines the requests, results and errors of guest checkout, in which the cluster itself issues buyer tokens to visitors
 // who have no account at a shop. Start at engine.Engine.GuestToken.
 package guest
 

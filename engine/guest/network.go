@@ -6,14 +6,17 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// ErrNetworkLimit means that the guests at the caller's IP address have their network's share of something: unpaid places, entries
-// in a queue or on a waiting list, idempotency keys, or mail. The error's text says of what. A guest who has confirmed an e-mail
+// Guests need no account, so one script could pose as many. They are therefore limited by network: the guests at one IP address, or
+// one IPv6 prefix, together get only a share of an event. This file defines networks, their limits, and the reports about them.
+
+// ErrNetworkLimit means that the guests at the caller's IP address have used up their network's share of something: unpaid places,
+// entries in a queue or on a waiting list, idempotency keys, or mail. The error's text says which. A guest who has confirmed an e-mail
 // address has a larger share of all but mail.
 var ErrNetworkLimit = network.ErrShareUsed
 
-// NetworkOf returns the addresses that count as one client: an IPv4 address, or the /56 that an IPv6 subscriber gets (RFC 6177). It is
-// invalid if many clients may have the address, because a proxy does not tell theirs. Buyers do not come from private networks, so
-// such an address is a proxy's.
+// NetworkOf returns the addresses that count as one client: an IPv4 address, or the /56 that an IPv6 subscriber gets (RFC 6177). For a
+// loopback, private or link-local address, the result is invalid. Buyers do not come from private networks, so such an address belongs
+// to a proxy that hides the addresses of many clients.
 func NetworkOf(a netip.Addr) netip.Prefix {
 	a = a.Unmap()
 	if a.IsLoopback() || a.IsPrivate() || a.IsLinkLocalUnicast() {
@@ -40,11 +43,11 @@ const (
 // MaxNetworksListed is how many items a NetworkList has at most.
 const MaxNetworksListed = 20
 
-// NetworkList has the networks whose guests have the most of an event.
+// NetworkList lists the networks whose guests hold the largest shares of an event.
 type NetworkList struct {
 	// Percent is the event's Limits.NetworkPercent, or its default.
 	Percent int `json:"network_percent"`
-	// PlacesShare is how many unpaid seats and places one network may hold, and QueueShare how many places it may have in the general
+	// PlacesShare is how many unpaid seats and places one network may hold, and QueueShare how many queue tickets it may have in the general
 	// line now. Anonymous guests stop at half of each. 0 means that there is no bound, or no waiting room.
 	PlacesShare int `json:"places_share,omitempty"`
 	QueueShare  int `json:"queue_share,omitempty"`

@@ -1,13 +1,16 @@
 package heat
 
+// This file counts claims for the heat map, which shows where buyers compete for seats. It runs on the claim's own goroutine, so it
+// only adds to atomic counters. A tick takes these counts about once a second.
+
 // Attempt counts a claim. For a successful claim, seats are those it won. For a failed one, they are the conflicting
 // seats or, if these are unknown, all requested seats. Without seats, only the claim is counted. Attempt never waits
 // for a tick, report or viewer, and allocates only for the first attempt in an idle page. At high rates, claims are
 // sampled and weighted.
 func (m *Map) Attempt(seats []uint32, won bool) { m.attempt(seats, won) }
 
-// attempt is Attempt. It returns how many claims were not counted at all of their seats, because the memory limit allowed no more
-// pages (blocks of counters for 256 seats).
+// attempt counts a claim. If the memory limit allows no page (a block of counters for 256 seats) for one of its seats, it returns the
+// claim's sampling weight as missed, and otherwise 0.
 func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
 	weight := m.weight()
 	if weight == 0 {

@@ -7,8 +7,11 @@ import (
 	"sync/atomic"
 )
 
-// budget limits memory by counting pages, the blocks of counters for 256 seats. left more may be allocated, 0 <= left <= max. A nil
-// budget has no limit.
+// This file keeps the heat maps of all events within their limits on memory and on the number of events. When room is short, the
+// events with the fewest claims and viewers lose their maps.
+
+// A budget limits memory by counting pages, the blocks of counters for 256 seats. left is the number of pages that may still be
+// allocated, 0 <= left <= max. A nil budget has no limit.
 type budget struct {
 	max  int64
 	left atomic.Int64
@@ -20,6 +23,7 @@ func newBudget(pages int64) *budget {
 	return b
 }
 
+// take reserves one page. It returns false if none is left.
 func (b *budget) take() bool {
 	if b == nil {
 		return true
@@ -48,7 +52,9 @@ func (h *Heat) makeRoom() {
 	all := maps.Clone(*h.maps.Load())
 	maps.DeleteFunc(all, func(_ Key, m *Map) bool { return m.dropIdle() })
 	for _, k := range coldest(all) {
-		if len(all) <= h.cfg.MaxEvents-h.cfg.MaxEvents/8 && h.budget.used() <= h.budget.max-h.budget.max/8 {
+		roomForEvents := len(all) <= h.cfg.MaxEvents-h.cfg.MaxEvents/8
+		roomForPages := h.budget.used() <= h.budget.max-h.budget.max/8
+		if roomForEvents && roomForPages {
 			break
 		}
 		all[k].drop()

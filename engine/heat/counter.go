@@ -47,6 +47,7 @@ func (c *Counter) Attempts(claims int, seats []uint32, won bool) {
 	}
 }
 
+// attempts counts a batch of claims. Under load only a sample is counted, and weight makes up for the rest.
 func (m *Map) attempts(claims int, seats []uint32, won bool) {
 	weight := m.weight()
 	if weight == 0 {
@@ -57,6 +58,8 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 		first = seats[0]
 	}
 	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims)) // striped by page, so that cores rarely share a counter
+
+	// Count the seats in chunks: first touch each counter of the chunk, and then add to them.
 	for len(seats) > 0 {
 		n := min(len(seats), countTogether)
 		var pages [countTogether]*page

@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// Buyers report what they are looking at, and these viewers count towards an event's heat. This file defines that focus, and adds and
+// removes viewers in a Map. A Shape describes how a chart's seats are divided into sections.
+
 // MaxFocus is the maximum number of seats in one viewer's focus.
 const MaxFocus = 64
 
@@ -78,12 +81,13 @@ func (m *Map) removeViewer(f Focus, people int) {
 	}
 }
 
+// count adds delta viewers to the event, and to the focus's seats and sections. The caller holds mu.
 func (m *Map) count(f Focus, delta int) {
 	m.viewers += delta
 	if f.section > 0 {
 		m.sectionViewers[f.section-1] += int32(delta)
 	}
-	last := -1
+	last := -1 // the previous seat's section: the seats are sorted, so each section is counted once
 	for _, s := range f.seats {
 		p := m.pages[s>>pageBits].Load() // exists since addViewer: a page with viewers is not dropped
 		p.viewers[s%pageSeats] += int32(delta)

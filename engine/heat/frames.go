@@ -5,6 +5,10 @@ import (
 	"slices"
 )
 
+// This file computes the updates of a live heat map for browsers. A seat's heat is reduced to a class from 0 to 7, and a frame lists
+// only the classes that have changed. A frame has a limited size, so it sends the hottest changes first, and a "sweep" through the
+// seats in order catches up on the rest.
+
 // FrameSeats is the recommended limit of seats in a live frame.
 const FrameSeats = 512
 
@@ -14,7 +18,7 @@ const FrameSeats = 512
 type Frames struct {
 	shape    *Shape
 	sent     []uint8 // the class last sent, by seat
-	warm     []int   // seats of each page with sent > 0
+	warm     []int   // for each page of 256 seats, how many have sent > 0
 	sections []uint8
 	cursor   uint32 // the seat at which the next sweep starts
 }
@@ -32,8 +36,8 @@ type ClassAt struct {
 	Class uint8 // 0…MaxClass
 }
 
-// Snapshot has all classes as last sent, two per byte, the lower bits first: seat i is in
-// byte i/2, at bits 4·(i mod 2) and up. Sections are packed in the same way.
+// Snapshot holds all classes as last sent, two per byte, the lower bits first: seat i is in byte i/2, at bits 4·(i mod 2) and up.
+// Sections are packed in the same way.
 type Snapshot struct{ Sections, Seats []byte }
 
 // NewFrames returns Frames in which every class is 0.
@@ -78,7 +82,7 @@ func (f *Frames) next(m *Map, limit int) Change {
 	return c
 }
 
-// choose returns those of the changed seats that are sent now.
+// choose returns the changed seats that this frame sends. If not all fit, it moves the cursor past the swept seats.
 func (f *Frames) choose(s changedSeats, limit int) []Ranked {
 	if s.count <= limit {
 		return s.hottest
@@ -122,7 +126,7 @@ func (f *Frames) changedSections(m *Map, limit int) (changed []ClassAt, more boo
 	return changed, false
 }
 
-// changedSeats has the seats whose class differs from the one last sent.
+// changedSeats summarizes the seats whose class differs from the class last sent.
 type changedSeats struct {
 	count   int
 	hottest []Ranked // at most limit

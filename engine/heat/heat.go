@@ -15,7 +15,8 @@ type Key struct {
 	Shape uint32 // distinguishes the event's shapes; 0 is the first
 }
 
-// Heat has the maps of all events that are not quiet. Its methods are safe for concurrent use.
+// Heat measures where buyers compete for seats. It holds a Map of decaying counts for each event that has recent claims or viewers.
+// Any other event is "quiet", and takes no memory. Its methods are safe for concurrent use.
 type Heat struct {
 	cfg    Config
 	budget *budget
@@ -106,7 +107,7 @@ func (h *Heat) Next(event Key, f *Frames, limit int) Change {
 	return f.next(h.find(event), max(limit, 1))
 }
 
-// Stats has the values for metrics.
+// Stats holds the values for metrics.
 type Stats struct {
 	Events int    // events that are not quiet
 	Bytes  int64  // of pages
@@ -143,7 +144,7 @@ func (h *Heat) open(event Key, shape *Shape) *Map {
 func (h *Heat) make(event Key, shape *Shape) *Map {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	old := *h.maps.Load() // has no ended map: whoever ends one holds mu until it is removed
+	old := *h.maps.Load() // contains no ended map: whoever ends a map holds mu until it is removed
 	if m := old[event]; m != nil {
 		return m
 	}

@@ -2,6 +2,9 @@ package heat
 
 import "slices"
 
+// This file tells viewers how contested the seats are that they look at: how many others look there too, and the chance of getting
+// them. A Focus is what one viewer looks at, either some seats or a section. "Foci" is its plural.
+
 // Look is the heat of a viewer's focus. For several seats it describes the most contested one, because that seat limits
 // the chance of getting them all.
 type Look struct {
@@ -62,8 +65,8 @@ type looker struct {
 	reading   reading
 	available func(uint32) bool
 	named     []uint32
-	seats     []SeatReport // of named
-	sections  map[int]Look // those computed so far
+	seats     []SeatReport // the report for each seat in named
+	sections  map[int]Look // a cache, by section
 }
 
 func (l *looker) look(f Focus) Look {
@@ -73,6 +76,8 @@ func (l *looker) look(f Focus) Look {
 	case len(f.seats) > 0:
 		return l.worst(f.seats)
 	}
+
+	// An empty focus stands for the whole event.
 	free := 0
 	for i := range l.reading.sections {
 		free += l.m.free(i, l.available)

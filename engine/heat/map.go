@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// Map is the heat of one event. It starts without pages (blocks of counters for 256 seats) and allocates one where the first
-// attempt or viewer is. Its methods are safe for concurrent use.
+// Map is the heat of one event: decaying counts of the claims that won and lost, and of the viewers, by seat and by section. It starts
+// without pages (blocks of counters for 256 seats), and allocates a page at the first attempt or viewer on its seats. Its methods are
+// safe for concurrent use.
 type Map struct {
 	// A cache line that every attempt reads and only ticks write to.
 	shape       *Shape
@@ -123,6 +124,7 @@ func (m *Map) dropIdle() bool {
 	return true
 }
 
+// end marks the map as dropped, and returns its pages to the budget. The caller holds mu.
 func (m *Map) end() {
 	m.pageMu.Lock()
 	defer m.pageMu.Unlock()

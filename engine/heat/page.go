@@ -5,6 +5,9 @@ import (
 	"unsafe"
 )
 
+// A page holds the heat counters of 256 seats. Claims add to its window with atomic operations. About once a second, a tick decays the
+// older counts and moves the window into them.
+
 const (
 	pageBits  = 8
 	pageSeats = 1 << pageBits
@@ -69,6 +72,7 @@ func (p *page) tick(d decay) {
 	}
 }
 
+// fold decays the counts, and moves the window into them.
 func (p *page) fold(d decay) {
 	for i := range p.window {
 		won, lost := p.window[i].take()
@@ -86,6 +90,7 @@ func (p *page) decayOnly(d decay) {
 	p.forget()
 }
 
+// forget clears the counts that have decayed to almost nothing, and updates warm.
 func (p *page) forget() {
 	p.warm = false
 	for i := range p.won {
@@ -101,4 +106,5 @@ func (p *page) forget() {
 // idle reports whether the page has no attempts and no viewers.
 func (p *page) idle() bool { return !p.warm && p.viewerSum == 0 && !p.dirty.Load() }
 
+// score returns the heat of seat i: its decayed attempts plus its viewers.
 func (p *page) score(i int) float32 { return p.won[i] + p.lost[i] + viewerWeight*float32(p.viewers[i]) }

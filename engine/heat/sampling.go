@@ -30,5 +30,6 @@ func (m *Map) weight() uint32 {
 // setSampling sets how the claims until the next tick are sampled.
 func (m *Map) setSampling(claims float64, elapsed time.Duration) {
 	rate := claims / max(elapsed, minInterval).Seconds()
-	m.sampleShift.Store(uint32(min(bits.Len64(uint64(rate/sampleFrom)), m.maxShift)))
+	shift := bits.Len64(uint64(rate / sampleFrom)) // 0 below sampleFrom, and one more for each doubling of the rate
+	m.sampleShift.Store(uint32(min(shift, m.maxShift)))
 }

@@ -5,7 +5,10 @@ import (
 	"time"
 )
 
-// decay has the factors by which a tick multiplies counts.
+// This file ages an event's heat. Claims are counted in a "window" as they happen. About once a second, a tick multiplies the older
+// counts by a factor below 1, and adds the window to them. Counters are kept in pages of 256 seats.
+
+// decay holds the factors by which a tick multiplies counts.
 type decay struct {
 	all    float32 // for the counts as of the last tick
 	window float32 // for what came since, on average in the middle of that time
@@ -22,6 +25,8 @@ func (m *Map) Tick(elapsed time.Duration) {
 	d := decayOver(elapsed, m.halfLife)
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
+	// Age each page, and rebuild the sums of the sections and the event from the pages.
 	clear(m.sections)
 	for i := range m.pages {
 		p := m.pages[i].Load()
@@ -57,6 +62,7 @@ func (m *Map) addToSections(i int, p *page) {
 	}
 }
 
+// tickClaims ages the counts of whole claims, as opposed to seats, and publishes the event's Pulse.
 func (m *Map) tickClaims(d decay, elapsed time.Duration) {
 	won, lost := m.takeClaims()
 	m.setSampling(won+lost, elapsed)

@@ -8,7 +8,7 @@ type Viewer struct {
 	shape     *Shape
 	countedIn *Map // the map in which focus is counted; nil if it is not
 	focus     Focus
-	people    int // that it counts as
+	people    int // how many people the viewer counts as
 }
 
 // Viewer returns a new viewer of an event, with no focus.
@@ -21,7 +21,7 @@ func (h *Heat) Viewer(event Key, shape *Shape) *Viewer {
 // the coldest, the viewer counts again from its next Look.
 func (v *Viewer) Look(f Focus) bool { return v.LookAs(1, f) }
 
-// LookAs is Look for a viewer that stands for a positive number of people with the same focus.
+// LookAs moves the viewer to a focus as Look does, and counts it as this number of people, which must be positive.
 func (v *Viewer) LookAs(people int, f Focus) bool {
 	if v.countedIn != nil {
 		v.countedIn.removeViewer(v.focus, v.people)
@@ -32,6 +32,8 @@ func (v *Viewer) LookAs(people int, f Focus) bool {
 	if f.none() {
 		return true
 	}
+
+	// Count the new focus in the event's heat map. Try again if the map is dropped meanwhile.
 	for m := v.heat.open(v.event, v.shape); m != nil; m = v.heat.open(v.event, v.shape) {
 		if m.addViewer(f, people) {
 			v.countedIn = m

@@ -12,7 +12,7 @@ import (
 // DeadLetter is a message that a webhook's receiver has rejected for so long that later ones were sent instead. It stays in the
 // list until it is delivered, is dropped, or its booking changes: that change has its own message.
 type DeadLetter struct {
-	MessageID string    `json:"message_id"` // engine.FeedItem.ID
+	MessageID string    `json:"message_id"` // the engine.FeedItem.ID of the message
 	Type      string    `json:"type"`       // engine.FeedItem.Type
 	EventID   string    `json:"event_id"`
 	BookingID string    `json:"booking_id,omitempty"` // empty for an event notification

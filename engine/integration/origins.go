@@ -47,6 +47,7 @@ func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) 
 // originForm excludes wildcards, paths, and the origin "null", which any page can have.
 var originForm = regexp.MustCompile(`^[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\[[0-9a-f:.]+\])(:[0-9]{1,5})?$`)
 
+// checkOrigins validates the origins, and returns them in canonical form and without duplicates.
 func checkOrigins(given []string) ([]string, error) {
 	if len(given) > directory.MaxVenueOrigins {
 		return nil, input.Invalid("origins", "has %d origins; at most %d are allowed", len(given), directory.MaxVenueOrigins)
@@ -84,7 +85,7 @@ var defaultPorts = map[string]string{"http": "80", "https": "443"}
 
 // originIndex is a copy of the origins, which requests read without a lock.
 type originIndex struct {
-	applied uint64 // the last entry of the directory's log that it has
+	applied uint64 // the last entry of the directory's log that this copy includes
 	from    []*directory.SetOrigins
 	venues  map[string][]string // by origin
 }
@@ -103,6 +104,7 @@ func (svc *Service) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 //go:noinline
 func (svc *Service) AllOrigins() map[string][]string { return serviceOf(svc).originIndex().venues }
 
+// originIndex returns the current index. It is rebuilt only if the directory has applied an entry that changed the origins.
 func (s *service) originIndex() *originIndex {
 	old := s.origins.Load()
 	applied := s.outbox.Replicas.Reader(0).Applied()

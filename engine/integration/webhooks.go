@@ -20,6 +20,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file creates, changes and lists a venue's webhooks. They are stored in the directory, the Raft group (number 0) that holds the
+// cluster's shared data. Creating and changing go through put, a compare-and-swap. Delivering the messages is not done here.
+
 var (
 	// ErrUnknownWebhook means that the venue has no webhook with this id.
 	ErrUnknownWebhook = directory.ErrUnknownWebhook
@@ -73,6 +76,8 @@ type NewWebhook struct {
 // Errors: ErrWebhookExists, ErrTooManyWebhooks, engine.ErrIdempotencyMismatch.
 func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, error) {
 	s := serviceOf(svc)
+
+	// The webhook's id is derived from the idempotency key, so a retry finds the webhook that the first request stored.
 	request, err := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	w, err := s.put(ctx, n.VenueID, id, func(w *directory.Webhook) (changed bool, err error) {
@@ -208,7 +213,7 @@ func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory
 // edit changes a copy of a webhook. It must be idempotent, because put may call it again on its own result.
 type edit func(*directory.Webhook) (changed bool, err error)
 
-// update is put for a webhook that must exist.
+// update edits and stores a webhook that must exist. Otherwise it returns ErrUnknownWebhook.
 func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...error) (*directory.Webhook, error) {
 	return s.put(ctx, r.VenueID, r.id(), func(w *directory.Webhook) (bool, error) {
 		if w.Revision == 0 {
@@ -218,7 +223,8 @@ func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...err
 	}, invalid...)
 }
 
-// put reads a webhook, edits it and writes it with compare-and-swap, retrying after a conflict. A new webhook has Revision 0.
+// put reads a webhook, edits it and writes it with compare-and-swap, retrying after a conflict. If the webhook does not exist, change
+// gets a new one with Revision 0. invalid holds the results of the caller's input checks; if one is an error, put fails with it.
 func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
 	for conflicts := 0; ; conflicts++ { // a write whose result was lost can conflict with itself
 		x, err := s.read(withLeaderRead(ctx), venueID, invalid...)
@@ -276,6 +282,7 @@ func (a *Settings) equal(b *Settings) bool {
 	return a.URL == b.URL && a.News == b.News && a.Imported == b.Imported && slices.Equal(a.OtherVenues, b.OtherVenues)
 }
 
+// shown returns the public form of a webhook, without its secret.
 func (s *service) shown(w *directory.Webhook) Webhook {
 	out := Webhook{WebhookID: webhooks.WebhookID(w), VenueID: w.Venue, Settings: settingsOf(w), CreatedAt: localtime.FromLog(w.Created)}
 	if until := localtime.FromLog(w.OldUntil); until.After(s.outbox.Wall()) {

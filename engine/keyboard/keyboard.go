@@ -33,6 +33,8 @@ func Recover(text string) (string, Fault) {
 			return original, m.fault
 		}
 	}
+
+	// No known layout explains the text, but its beginning may still show what is wrong.
 	switch {
 	case strings.HasPrefix(text, header):
 		if strings.ContainsFunc(text, func(r rune) bool { return !strings.ContainsRune(alphabet, r) }) {
@@ -67,7 +69,7 @@ func hasKeysOfHeader(text string) bool {
 	return false
 }
 
-// mapping has, for each character that arrives, the one that was scanned.
+// A mapping undoes one fault. It maps each character that arrives to the character that was scanned.
 type mapping struct {
 	scanned map[rune]byte
 	fault   Fault
@@ -97,7 +99,7 @@ func (m mapping) undo(text string) (string, bool) {
 	return string(original), len(original) > len(header)
 }
 
-// mappings has a mapping for each known layout, with and without Caps Lock. The first is the identity.
+// mappings returns a mapping for each known layout, with and without Caps Lock. The first is the identity.
 var mappings = sync.OnceValue(func() []mapping {
 	all := []mapping{newMapping([]rune(alphabet), ""), newMapping(withCapsLock(alphabet), CapsLock)}
 	for _, typed := range layouts {

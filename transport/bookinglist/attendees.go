@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// An order has only the buyer's e-mail address. The addresses and names of its other attendees are stored as metadata, so that a
-// request to erase personal data can find their tickets: see engine.AttendeeKey.
+// This file collects the attendees of a booking while a spreadsheet of bookings is read. An order stores only the buyer's e-mail
+// address. The addresses and names of its other attendees become metadata, so that a request to erase personal data can find their
+// tickets: see engine.AttendeeKey.
 
 const (
 	maxAttendeeFields = 40                         // leaves room for the shop's own fields
@@ -32,7 +33,7 @@ type attendee struct {
 	uncertainColumn string
 }
 
-// noteAttendee notes the addresses of a line that are not the buyer's.
+// noteAttendee adds to booking b the e-mail addresses in a row that are not the buyer's.
 func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 	note := func(at int, uncertainColumn string) {
 		for _, email := range address.FindAllString(row.Cell(at), maxAttendeeFields) {
@@ -41,11 +42,15 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 			}
 		}
 	}
+
+	// Search the columns that are known to hold e-mail addresses.
 	for _, at := range r.All(colEmail) {
 		if row.Cell(at) != b.Email {
 			note(at, "")
 		}
 	}
+
+	// Search the columns that become metadata. Unless the header speaks of attendees, it is uncertain whose address a cell holds.
 	for _, c := range r.kept {
 		switch cell := row.Cell(c.at); {
 		case !strings.Contains(cell, "@") || r.Columns[c.at].Field == colEmail:
@@ -60,7 +65,7 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 	}
 }
 
-// listAttendees gives each attendee a field of the metadata. In a large order, several share one.
+// listAttendees writes the booking's attendees into its metadata, one to a field. In a large order, several attendees share a field.
 func (r *reader) listAttendees(b *draft) {
 	var entries []string
 	for _, a := range b.attendees {
@@ -71,6 +76,8 @@ func (r *reader) listAttendees(b *draft) {
 	if len(entries) == 0 {
 		return
 	}
+
+	// Spread the attendees over the fields that are still free. Stop with a warning at the engine's limits.
 	room := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata)))
 	size := b.sizeOfDetails()
 	n := 0
@@ -87,6 +94,7 @@ func (r *reader) listAttendees(b *draft) {
 	}
 }
 
+// sizeOfDetails returns the bytes of the booking's names and metadata, which count towards maxDetails.
 func (b *draft) sizeOfDetails() (size int) {
 	for _, t := range b.Tickets {
 		size += len(t.Name) + len(b.Names[t.SeatID])

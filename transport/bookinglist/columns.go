@@ -9,7 +9,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// The fields, which are the meanings that a column of a booking file can have. This file lists the headers of each.
+// This file describes the columns of a spreadsheet of bookings to package spreadsheet, which matches them with the file's headers. A
+// field is a meaning that a column can have. A risk describes an unrecognized column that must not be ignored silently, and a preset
+// maps the columns of one known ticketing system.
+//
+// These constants are the fields.
 const (
 	colOrder = iota
 	colEvent
@@ -49,6 +53,8 @@ const (
 	columns // the number of fields above
 )
 
+// fields lists the headers by which each field is recognized. A header in Weak counts only if no other column has the field. Twice
+// says what happens if several columns have the field.
 var fields = [columns]spreadsheet.Field{
 	colOrder: {Name: "order_reference", Twice: spreadsheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
@@ -112,6 +118,7 @@ func isName(cell string) bool {
 	return strings.ContainsFunc(cell, unicode.IsLetter) && (len(w) == 1 || !spreadsheet.Yes[w] && !spreadsheet.No[w])
 }
 
+// layout tells package spreadsheet how to read a file of bookings. Harmless lists headers that only look like a risk.
 var layout = &spreadsheet.Layout{
 	Fields:   fields[:],
 	IsHeader: func(has []bool, n int) bool { return has[colOrder] && n >= 2 },
@@ -195,7 +202,7 @@ var risks = []spreadsheet.Risk{
 	},
 }
 
-// presets has the column mappings for exports of known systems whose headers would otherwise be misread.
+// presets lists the column mappings for exports of known systems whose headers would otherwise be misread.
 var presets = []spreadsheet.Preset{
 	{ // Usher. Its price is in minor units, and its ledger totals include the money of cancelled tickets.
 		When: []string{"booking_id", "price_text"},

@@ -18,18 +18,18 @@ var (
 	negative     = regexp.MustCompile(`^\D*[-−(]\D*[\d.,]*[1-9]`)
 )
 
-// conflicts has what is needed to compare the lines of an order.
+// conflicts holds what is needed to compare the lines of an order with each other.
 type conflicts struct {
 	invalidLines  map[string]*invalidLines // by order
-	numberColumns []int                    // those that seem to identify a ticket
+	numberColumns []int                    // the columns that seem to identify a ticket
 	numbers       map[cellKey]int          // the line of each ticket without a seat
 	previous      string                   // the order of the line before
 	optional      map[int]bool             // status columns that are empty in the first line of some order
 }
 
-// invalidLines has the line numbers of an order's lines whose status is invalid, such as cancelled or refunded.
+// invalidLines holds the numbers of an order's lines whose status is invalid, such as cancelled or refunded.
 type invalidLines struct {
-	seats    map[string]int // by seatKeys
+	seats    map[string]int // the line that invalidates each seat, by the keys that seatKeys returns
 	reversal int            // a line with a negative amount or quantity, and no seat; 0 if there is none
 	statuses map[int]int    // by column: a line whose status may apply to the whole order
 }
@@ -44,13 +44,15 @@ func newConflicts(s *spreadsheet.Sheet) conflicts {
 	return c
 }
 
-// noteStatus records an invalid line in the first pass over the file, since it may cancel a line above it. invalidatedBy is the
-// column that makes the line invalid, or −1 if the line is valid.
+// noteStatus records an invalid line during the first scan of the file, since it may cancel a line above it. invalidatedBy is the
+// column that makes the line invalid, or −1 if the line is valid. performance is the file's name for the line's event.
 func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidatedBy int) {
 	reference := r.Text(row, colOrder)
 	c := &r.conflicts
-	first := reference != c.previous
-	if first {
+
+	// A status column that is empty in the first line of an order is not one that gives the status once for the whole order.
+	beginsOrder := reference != c.previous
+	if beginsOrder {
 		c.previous = strings.Clone(reference)
 		for _, at := range r.All(colStatus) {
 			c.optional[at] = c.optional[at] || row.Cell(at) == ""
@@ -59,6 +61,8 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 	if invalidatedBy < 0 {
 		return
 	}
+
+	// Remember the seats of the invalid line. A line without seats that has a negative number may reverse any ticket of the order.
 	e := c.invalidLines[reference]
 	if e == nil {
 		e = &invalidLines{seats: map[string]int{}, statuses: map[int]int{}}
@@ -72,11 +76,15 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 	if seats == nil && slices.ContainsFunc([]int{colQuantity, colUnitPrice, colPrice, colLineTotal, colTotal}, isNegative) {
 		e.reversal = row.Number
 	}
-	if first && r.Columns[invalidatedBy].Field == colStatus || r.isAboutOrder(invalidatedBy) {
+
+	// Remember a status that may be meant for the whole order.
+	isOpeningStatus := beginsOrder && r.Columns[invalidatedBy].Field == colStatus
+	if isOpeningStatus || r.isAboutOrder(invalidatedBy) {
 		e.statuses[invalidatedBy] = row.Number
 	}
 }
 
+// isAboutOrder reports whether a column's header begins with a word for the order, as "Order status" does.
 func (r *reader) isAboutOrder(at int) bool {
 	return aboutOrder.MatchString(spreadsheet.Phrase(r.Columns[at].Header))
 }
@@ -99,6 +107,8 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	if e == nil {
 		return
 	}
+
+	// Another line may cancel one of this line's seats, or reverse a ticket without naming a seat.
 	reversal := e.reversal
 	for _, seat := range r.seatKeys(row, performance) {
 		reversal = cmp.Or(e.seats[seat], reversal)
@@ -108,6 +118,8 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 			r.Location(reversal), spreadsheet.Quote(reference))
 		return
 	}
+
+	// This line's status may be empty only because another line gives the status of the whole order.
 	for _, at := range slices.Concat(r.All(colStatus), r.All(colVoid)) {
 		if line := e.statuses[at]; line != 0 && row.Cell(at) == "" && (!r.conflicts.optional[at] || r.isAboutOrder(at)) {
 			r.Ask(row.Number, "", "", "column %s is empty, but in %s it may end the whole of order %s. Fill it in on each line of the order",

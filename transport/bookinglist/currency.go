@@ -8,13 +8,17 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file works out the currency of the amounts in a spreadsheet of bookings. The clues are a line's currency column, a sign or code
+// in a column's header, the user's choice, and the currency of the line's event.
+
 // ParseAmount reads a single amount as a file may have it, such as "1.234,50 €" or "₩55,000". currency is the event's, and may be
 // empty. It decides what a shared sign or a bare number means. An amount that would have to be rounded is an error.
 func ParseAmount(text, currency string) (engine.Money, error) {
 	return spreadsheet.ParseAmount(text, spreadsheet.Currencies{Event: currency})
 }
 
-// findCurrencies reads the currency in each money column's header. Unless the user has chosen one, the first is the default.
+// findCurrencies reads the currency in each money column's header. Unless the user has chosen a currency, the first that is found
+// becomes the default.
 func (r *reader) findCurrencies() {
 	r.currency = r.o.Currency
 	for _, field := range moneyFields {

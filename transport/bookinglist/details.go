@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file copies the details of a spreadsheet's line into its booking: names, the buyer, the order's date, and metadata. Columns
+// that Usher has no field for are "kept" as metadata.
+
 // The engine's limits for a booking's metadata and ticket types. Excess text is cut, so that the order can still be imported.
 const (
 	maxFields = 50
@@ -21,7 +24,8 @@ const (
 	maxType   = 64  // bytes
 )
 
-// personal returns a name or an address. Eventbrite writes "Info Requested" for those that a buyer has not entered.
+// personal returns the first name or address that a line has for a field. It skips "Info Requested", which Eventbrite writes where a
+// buyer has entered nothing.
 func (r *reader) personal(row spreadsheet.Row, field int) string {
 	for _, at := range r.All(field) {
 		if cell := row.Cell(at); cell != "" && !strings.EqualFold(cell, "Info Requested") {
@@ -36,9 +40,12 @@ func (r *reader) name(row spreadsheet.Row) string {
 	name := r.personal(row, colName)
 	first := r.personal(row, colFirstName)
 	last := r.personal(row, colLastName)
+
+	// A weak header, such as "Buyer name", gives the buyer's name, which only stands in for the attendee's.
 	isBuyerColumn := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
+	onlySplitNameIsAttendees := first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName)
 	switch {
-	case name == "" || first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName):
+	case name == "" || onlySplitNameIsAttendees:
 		return strings.TrimSpace(first + " " + last)
 	case r.Has(colLastName) || isBuyerColumn(colFirstName) || strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first):
 		return strings.Clone(name)
@@ -57,7 +64,7 @@ func (r *reader) addBuyer(row spreadsheet.Row, b *draft) error {
 		case text == "" || text == *f.to:
 		case *f.to == "":
 			*f.to = strings.Clone(text)
-		case f.field != colEmail: // guests may have their own addresses; the first is the buyer's
+		case f.field != colEmail: // attendees may have their own addresses; the first is the buyer's
 			return fmt.Errorf("order %s has two values in column %s: %s and %s", b.OrderReference, r.Columns[r.At(f.field)].Header, *f.to, text)
 		}
 	}
@@ -95,7 +102,10 @@ func (r *reader) findKept() {
 	used := map[string]int{}
 	for at, c := range r.Columns {
 		isTitle := c.Field == colEvent && !eventIDForm.MatchString(c.First)
-		if key := spreadsheet.Clip(strings.Join(strings.Fields(strings.ReplaceAll(c.Header, ":", "")), " "), maxKey-4); key != "" && (c.Extra || c.Field == colStatus || isTitle) {
+		isKept := c.Extra || c.Field == colStatus || isTitle
+		words := strings.Fields(strings.ReplaceAll(c.Header, ":", ""))
+		key := spreadsheet.Clip(strings.Join(words, " "), maxKey-4) // leaves room for the number that tells equal keys apart
+		if key != "" && isKept {
 			used[key]++
 			if used[key] > 1 {
 				key = fmt.Sprint(key, " ", used[key])
@@ -107,6 +117,7 @@ func (r *reader) findKept() {
 
 // addKept adds a line's metadata to its booking.
 func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
+	// Take the JSON metadata of the first line that has any. Fields that the booking already has take precedence.
 	if text := r.Text(row, colJSON); text != "" && !b.hasJSON {
 		var all map[string]any
 		d := json.NewDecoder(bytes.NewReader([]byte(text)))
@@ -118,6 +129,8 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 		b.Metadata = all
 		b.hasJSON = true
 	}
+
+	// Add the kept columns. If the lines of an order differ, the first value stays, and the column is noted for a warning.
 	for _, c := range r.kept {
 		text := spreadsheet.UnescapeFormula(row.Cell(c.at))
 		if first, has := b.Metadata[c.key]; !has {
@@ -130,6 +143,7 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	return nil
 }
 
+// addMetadata sets a field of the booking's metadata, unless text is empty. It warns if a limit drops the field or cuts the text.
 func (r *reader) addMetadata(b *draft, key, text string) {
 	switch {
 	case text == "":

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file decides which of Usher's events each line of a spreadsheet of bookings is for. A "performance" is an event as the file
+// names it, by a title, a date or both. Where the match is not certain, the user is asked.
+
 // Engine is the part of *engine.Engine that [EventsOf] uses.
 type Engine interface {
 	// Event returns an event.
@@ -82,6 +85,7 @@ func (r *reader) performanceOf(row spreadsheet.Row) (name string, p performance)
 
 // matchEvents finds the event of each performance. names are in the order of the file.
 func (r *reader) matchEvents(names []string) error {
+	// First take the performances whose event the user's mapping or the file itself names.
 	var unmatched []string // performances for which neither the user nor the file gives an event id
 	for _, name := range names {
 		p := r.performances[name]
@@ -96,12 +100,17 @@ func (r *reader) matchEvents(names []string) error {
 			}
 		}
 	}
+
+	// If the user has chosen no event for the whole file, nothing can be inferred about the other performances.
 	if r.o.EventID == "" {
 		for _, name := range unmatched {
 			r.askWhichEvent(name, "is not an event's ID")
 		}
 		return nil
 	}
+
+	// A performance is the chosen event if its date does not rule that out, and it is either the file's only performance or the only
+	// unmatched performance at the event's time.
 	chosen, err := r.event(r.o.EventID)
 	if err != nil {
 		return err
@@ -121,6 +130,8 @@ func (r *reader) matchEvents(names []string) error {
 			r.askWhichEvent(name, "is one of several events in the file")
 		}
 	}
+
+	// If no line is for the chosen event, the user probably meant the lines that name another event.
 	if !slices.ContainsFunc(names, func(name string) bool { return r.performances[name].event == chosen }) {
 		for _, name := range names {
 			if r.performances[name].elsewhere {
@@ -131,7 +142,7 @@ func (r *reader) matchEvents(names []string) error {
 	return nil
 }
 
-// eventNamed returns the id of a performance's event, or Skip, if the user or the file says it.
+// eventNamed returns the id of a performance's event, or Skip, if the user's mapping or the file gives it. Otherwise it returns "".
 func (r *reader) eventNamed(name string, p *performance) string {
 	day, _, _ := strings.Cut(p.date, " ")
 	for _, text := range slices.Concat([]string{name, p.date, day}, p.cells) {
@@ -139,6 +150,8 @@ func (r *reader) eventNamed(name string, p *performance) string {
 			return id
 		}
 	}
+
+	// Without a mapping, a cell may hold an event's id.
 	if i := slices.IndexFunc(p.cells, eventIDForm.MatchString); i >= 0 {
 		if id := p.cells[i]; r.o.EventID != "" && id != r.o.EventID {
 			p.elsewhere = true
@@ -158,7 +171,8 @@ func (r *reader) eventNamed(name string, p *performance) string {
 // dateInTitle matches the date in a name such as "Hamlet, 2 June 2030".
 var dateInTitle = regexp.MustCompile(`\b(20\d\d-\d\d-\d\d|\d\d?[./]\d\d?[./]20\d\d|\d\d?(st|nd|rd|th|er|\.)? \pL{3,}\.? 20\d\d|\pL{3,}\.? \d\d?(st|nd|rd|th)?, 20\d\d)\b(,? \d\d?:\d\d( ?[AaPp][Mm]\b)?)?`)
 
-// compareDate returns accepted if a performance is at the time of an event, ruledOut if not, and undecided without a date.
+// compareDate returns accepted if a performance is at the time of an event, and ruledOut if it is not. It returns undecided if there
+// is no date to compare, and unreadable if the date cannot be read.
 func (r *reader) compareDate(p *performance, e *event) verdict {
 	if e.date == "" {
 		return undecided
@@ -185,7 +199,8 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 	return byTime
 }
 
-// compareTime is compareDate for one cell. An ambiguous date such as 03/04/2029 is accepted if either reading matches.
+// compareTime compares the date and time in one cell with the event's, and returns accepted, ruledOut or unreadable. An ambiguous date
+// such as 03/04/2029 is accepted if either reading matches.
 func (r *reader) compareTime(text string, e *event) verdict {
 	readings := []*spreadsheet.Dates{r.dates}
 	if _, err := r.dates.Read(text, e.zone); errors.Is(err, spreadsheet.ErrAmbiguous) {
@@ -197,7 +212,10 @@ func (r *reader) compareTime(text string, e *event) verdict {
 		if err != nil {
 			continue
 		}
-		if clock := t.In(e.zone).Format("15:04"); t.In(e.zone).Format(time.DateOnly) == e.date && (e.time == "" || clock == "00:00" || clock == e.time) {
+		local := t.In(e.zone)
+		clock := local.Format("15:04")
+		clockFits := e.time == "" || clock == "00:00" || clock == e.time // midnight stands for a date without a time
+		if local.Format(time.DateOnly) == e.date && clockFits {
 			return accepted
 		}
 		v = ruledOut
@@ -214,7 +232,7 @@ func (r *reader) askWhichEvent(name, why string) {
 	}
 }
 
-// event looks an event up, once.
+// event returns the date, zone, currency and places of an event, as far as the options can look them up. The result is cached.
 func (r *reader) event(id string) (*event, error) {
 	if e := r.events[id]; e != nil {
 		return e, nil

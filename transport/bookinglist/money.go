@@ -12,6 +12,13 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file works out what was paid for each booking and ticket in a spreadsheet of bookings. It has two stages. As each line of the
+// file is read, readCharge records the line's amounts. Once all lines are read, settle turns them into the amounts of bookings and
+// tickets, which takes all lines of an order.
+//
+// Headers are often ambiguous: "Price" may be for one ticket or for the line, and "Total" for the line or for the order. The other
+// lines are used as evidence. If they do not decide, the user is asked (r.Ask), and nothing is imported.
+
 const (
 	none      = -1        // in place of an amount that the line does not have
 	maxAmount = 1<<53 - 1 // the largest integer that is exact in JSON
@@ -36,12 +43,14 @@ type charge struct {
 
 // readCharge reads the amounts of a line.
 func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
+	// Add up the cells of each money field. All amounts of a line must be in one currency.
 	var sums [columns]int64
 	var has [columns]bool
 	known := r.currenciesOf(row)
 	for _, field := range moneyFields {
 		for _, at := range r.All(field) {
-			if row.Cell(at) == "" || field >= colFee && spreadsheet.IsBlank(row.Cell(at)) {
+			isAdjustment := field >= colFee // a fee, a discount or a refund
+			if row.Cell(at) == "" || isAdjustment && spreadsheet.IsBlank(row.Cell(at)) {
 				continue
 			}
 			known.Header = r.currencies[at]
@@ -58,6 +67,8 @@ func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
 			has[field] = true
 		}
 	}
+
+	// Fill in the charge from the sums.
 	for _, field := range []int{colUnitPrice, colPrice, colLineTotal} { // the last is the most certain
 		if has[field] {
 			c.price = sums[field]
@@ -79,6 +90,8 @@ func (r *reader) readBookingFee(row spreadsheet.Row, c *charge) (err error) {
 	if spreadsheet.IsBlank(row.Cell(at)) || c.price == none {
 		return nil
 	}
+
+	// The column price shows which unit is used. For a free ticket it cannot, and the kind of file decides: CSV has no sheet name.
 	minor := r.Sheet.Sheet == ""
 	if c.price > 0 {
 		minor = row.Cell(slices.Index(r.Header.Cells, "price")) == strconv.FormatInt(c.price, 10)
@@ -130,7 +143,8 @@ func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, o
 	return false, false
 }
 
-// isExplicit reports whether the header of a field, or its mapping, leaves no doubt about what it is the amount of.
+// isExplicit reports whether a field's header, or the user's mapping, leaves no doubt about what its amounts are for. It is also true
+// if the file lacks the field.
 func (r *reader) isExplicit(field int) bool {
 	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[spreadsheet.Word(r.Columns[r.At(field)].Header)]
 }
@@ -156,16 +170,19 @@ func (r *reader) settlePrices() {
 	}
 }
 
+// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line.
 func (r *reader) pricesAreForEach() bool {
 	var e evidence
 	var ambiguous []*charge
-	seen := map[string]charge{}
+	seen := map[string]charge{} // the first line that sells each product
 	for _, o := range r.orders {
 		for i := range o.charges {
 			c := &o.charges[i]
 			if c.price <= 0 || c.from != colPrice || c.booking == nil {
 				continue
 			}
+
+			// Compare lines that sell the same product: does the price stay the same, or grow with the quantity?
 			if other, ok := seen[c.what]; !ok {
 				seen[c.what] = *c
 			} else if c.what != "" {
@@ -175,6 +192,8 @@ func (r *reader) pricesAreForEach() bool {
 				e.forWhole = e.forWhole || grows && !same
 				e.neither = e.neither || !same && !grows
 			}
+
+			// The question matters only for a line of several tickets whose price does not follow from the order's total.
 			switch {
 			case c.count == 1:
 			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
@@ -189,6 +208,8 @@ func (r *reader) pricesAreForEach() bool {
 	if len(ambiguous) == 0 {
 		return false
 	}
+
+	// Tell the user how the column was read, or ask if the evidence does not decide.
 	c := ambiguous[0]
 	header := r.Columns[r.At(colPrice)].Header
 	const ofLine = "the price of the whole line, not of each ticket"
@@ -205,7 +226,8 @@ func (r *reader) pricesAreForEach() bool {
 	return each
 }
 
-// totalsAreForLines reports whether the column of totals has those of lines. "Total" may be repeated on each line of an order.
+// totalsAreForLines reports whether the total column gives the total of each line, rather than the order's total repeated on each
+// line.
 func (r *reader) totalsAreForLines() bool {
 	if r.isExplicit(colTotal) {
 		return false
@@ -230,6 +252,8 @@ func (r *reader) totalsAreForLines() bool {
 		if totals < 2 || !differ && total == 0 {
 			continue // both readings give the same sum
 		}
+
+		// Totals that differ, or that equal the lines' prices, belong to the lines. A repeated sum of the prices belongs to the order.
 		ambiguousRow = cmp.Or(ambiguousRow, o.charges[1].row)
 		e.perItem = e.perItem || differ || asPriced
 		e.forWhole = e.forWhole || !differ && !asPriced && sum(o.charges, nil) == total
@@ -273,7 +297,7 @@ func (r *reader) checkRefunds(totalsAreForLines bool) {
 	}
 }
 
-// total returns the first total of an order's lines, or none.
+// total returns the first total that a line of the order gives, or the constant none.
 func (o *order) total() int64 {
 	if i := slices.IndexFunc(o.charges, func(c charge) bool { return c.total != none }); i >= 0 {
 		return o.charges[i].total
@@ -281,7 +305,8 @@ func (o *order) total() int64 {
 	return none
 }
 
-// sum adds the prices of a booking's charges, or of all if b is nil. It is none if one has no price, and stops above maxAmount.
+// sum adds the prices of booking b's charges, or of all charges if b is nil. It returns the constant none if a charge has no price.
+// The result is capped at maxAmount+1, so that it cannot overflow.
 func sum(charges []charge, b *draft) (n int64) {
 	for _, c := range charges {
 		if b != nil && c.booking != b {
@@ -321,7 +346,8 @@ func (r *reader) settle() {
 	}
 }
 
-// settleBooking sets a booking's amount: the order's total if that covers only this booking, otherwise the sum of its lines.
+// settleBooking sets a booking's amount: the order's total if that covers only this booking, otherwise the sum of its lines. With an
+// error, it returns the row to blame.
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	total := o.total()
 	currency := ""
@@ -330,6 +356,9 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	hasOtherLines := false
 	unpriced := 0
 	var orderRefund int64
+
+	// Check that the lines agree, and collect their refunds and fees. An order's total covers all its lines. Without a total, only
+	// the lines of this booking count, and each refund is subtracted from its line's price.
 	for i := range o.charges {
 		c := &o.charges[i]
 		if c.total != none && c.total != total {
@@ -360,10 +389,12 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 			}
 		}
 	}
+
+	// Choose between the sum of the booking's lines and the order's total.
 	amount := sum(o.charges, b)
 	refund += orderRefund
 	switch {
-	case currency == "":
+	case currency == "": // the lines give no amount at all
 		return 0, nil
 	case total == none && orderRefund > 0 && slices.ContainsFunc(o.charges, func(c charge) bool { return c.booking != b }):
 		return b.row, fmt.Errorf("the refund of order %s may be for its lines that are left out or are for another event: give each line its own, and choose “line_paid_back” for their column", b.OrderReference)
@@ -398,6 +429,8 @@ func (r *reader) priceTickets(o *order, b *draft) {
 	if paid < listed {
 		r.reduced.Add(b.row, fmt.Sprintf("order %s cost less than its prices add up to, so they were reduced in proportion", b.OrderReference))
 	}
+
+	// Each line gets its share of what is still undistributed, price × paid / listed, so that rounding loses nothing.
 	for _, c := range o.charges {
 		if c.booking != b || c.price == none {
 			continue
@@ -440,6 +473,8 @@ func (r *reader) takeTotalsFromOtherSheet() {
 		}
 		return o, spreadsheet.Currencies{Line: s.Text(row, colCurrency), Header: header, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
 	}
+
+	// Learn the sheet's decimal mark, and then store each total in the first line of its order.
 	for row := range s.Lines() {
 		_, known := orderOf(row)
 		amounts.Learn(row, at, known)
@@ -456,6 +491,8 @@ func (r *reader) takeTotalsFromOtherSheet() {
 			c.total = m.Amount
 		}
 	}
+
+	// Of the other sheet's warnings, only those about its amounts concern the user.
 	s.Warnings = nil
 	s.Report(amounts.Notes()...)
 	r.Warnings = append(r.Warnings, s.Warnings...)

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file decides what a line in a spreadsheet of bookings sells: named seats, places in a standing area, or an "extra" such as a
+// programme, which admits nobody. It then adds the tickets to the line's booking. Where the file leaves a doubt, the user is asked.
+
 // goods is what a line sells: seats, places in an area, or an extra.
 type goods struct {
 	seats []string
@@ -22,6 +25,7 @@ type goods struct {
 // errAsked means that a question about the line was recorded for the user. Any question stops the import.
 var errAsked = errors.New("asked")
 
+// goodsOf returns what a line sells. x lists the seats and areas of the line's event.
 func (r *reader) goodsOf(row spreadsheet.Row, x *placeIndex) (g goods, err error) {
 	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
@@ -71,6 +75,8 @@ func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ er
 			return nil, fmt.Errorf("it has more than %d seats", engine.MaxSeatsPerHold)
 		}
 	}
+
+	// A line may also name one seat by its row and number.
 	number := r.Text(row, colNumber)
 	if number == "" && ids == nil && r.Text(row, colRow) != "" {
 		return nil, errors.New("it has a row, but no seat")
@@ -78,6 +84,8 @@ func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ er
 	if number == "" || len(ids) > 1 || len(ids) == 1 && len(x.ids) == 0 {
 		return ids, nil
 	}
+
+	// Look that seat up. If the line also has an id that is in the chart, the two must agree.
 	id, err := x.find(cmp.Or(r.Text(row, colSection), r.Text(row, colArea)), r.Text(row, colRow), number)
 	switch {
 	case ids == nil || !x.ids[ids[0]]:
@@ -138,6 +146,7 @@ type areaKey struct {
 
 // findArea returns the id of an area, Extra or Skip, or "" if the names leave a doubt.
 func (r *reader) findArea(x *placeIndex, area, section, product string) string {
+	// The user's mapping comes first.
 	for _, name := range []string{product, area, section} {
 		if mapped := r.products[spreadsheet.Key(name)]; mapped == Extra || mapped == Skip {
 			return mapped
@@ -145,25 +154,31 @@ func (r *reader) findArea(x *placeIndex, area, section, product string) string {
 			return cmp.Or(x.area(mapped), mapped)
 		}
 	}
-	place := cmp.Or(area, section)
-	if id := x.area(cmp.Or(place, product)); id != "" {
+
+	// Next, the line may name one of the chart's areas.
+	location := cmp.Or(area, section)
+	if id := x.area(cmp.Or(location, product)); id != "" {
 		return id
 	}
+
+	// Otherwise go by the product's name, the user's default area, or the chart's only area.
+	onlyUnseatedProduct := location == "" && !r.seated[product]
 	switch {
 	case area != "" && !x.known:
 		return strings.Clone(area)
-	case place == "" && !r.seated[product] && extras.MatchString(spreadsheet.Phrase(product)):
+	case onlyUnseatedProduct && extras.MatchString(spreadsheet.Phrase(product)):
 		return Extra
-	case place == "" && !r.seated[product] && mayBeExtra.MatchString(spreadsheet.Phrase(product)):
+	case onlyUnseatedProduct && mayBeExtra.MatchString(spreadsheet.Phrase(product)):
 		return ""
 	case r.o.AreaID != "" && area == "":
 		return cmp.Or(x.area(r.o.AreaID), r.o.AreaID)
-	case len(x.areas) == 1 && (standing.MatchString(spreadsheet.Phrase(cmp.Or(place, product))) || place+product == "" && len(x.ids) == 0):
+	case len(x.areas) == 1 && (standing.MatchString(spreadsheet.Phrase(cmp.Or(location, product))) || location+product == "" && len(x.ids) == 0):
 		return x.areas[0].AreaID
 	}
 	return ""
 }
 
+// areaList returns the ids of the first ten areas, for messages.
 func (x *placeIndex) areaList() string {
 	var ids []string
 	for _, a := range x.areas[:min(len(x.areas), 10)] {

@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
+// This file drives the import of a spreadsheet of bookings. The reader scans the lines to learn about the file as a whole (survey),
+// and again to add each line to a draft of its booking. Trouble is of three kinds: a question (r.Ask) stops the whole import until the
+// user answers it, a problem (r.reject) leaves out one booking, and a warning only informs.
+
 // Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported. If the
 // file is the reason, it is an *UnclearError, and the list has only the sheets and the columns, if the file is a table. Without a
 // header that is understood, the columns are those of the row that looks most like one.
@@ -68,6 +72,7 @@ func describe(s *spreadsheet.Sheet) *List {
 	return list
 }
 
+// A reader holds the state of reading one sheet.
 type reader struct {
 	*spreadsheet.Sheet
 	o                            *Options
@@ -80,7 +85,7 @@ type reader struct {
 	totalHeader string
 	datesInUTC  bool
 
-	// From survey, the first pass over the lines:
+	// From survey, the first scan of the lines:
 	lines        int
 	dates        *spreadsheet.Dates
 	amounts      spreadsheet.Amounts
@@ -95,6 +100,7 @@ type reader struct {
 	zones    map[string]*time.Location
 	areas    map[areaKey]string
 
+	// From the scan that builds the bookings:
 	orders      []*order
 	byReference map[string]*order
 	drafts      []*draft
@@ -103,12 +109,13 @@ type reader struct {
 	tickets     int
 	problems    []lineProblem
 
+	// Warnings that may apply to many lines, and are reported once at the end:
 	ended, skipped, extras, cut, reduced, free, foreign, unlisted, unmailable spreadsheet.Repeated
 	differ                                                                    []string // metadata keys whose values differ within an order
 	firstDiffer                                                               int
 }
 
-// An order has all lines with one order number.
+// An order holds all lines with one order number.
 type order struct {
 	bookings []*draft // one for each event
 	charges  []charge
@@ -142,6 +149,8 @@ func (r *reader) read() error {
 		return err
 	}
 	r.learnAmounts()
+
+	// Add each line to its booking.
 	for row := range r.Lines() {
 		r.line(row)
 		if r.o.MaxTickets > 0 && r.tickets > r.o.MaxTickets {
@@ -152,6 +161,8 @@ func (r *reader) read() error {
 			return nil
 		}
 	}
+
+	// Ask about what shows only once all lines are read, and work out the amounts.
 	if r.lines == 0 {
 		r.Ask(r.Header.Number, "", "", "there are no bookings below the header")
 	}
@@ -169,7 +180,7 @@ func (r *reader) tooLong() error {
 	return fmt.Errorf("%w: at most %d are allowed", ErrTooLong, r.o.MaxTickets)
 }
 
-// placeFields are those that say what a line sells.
+// placeFields are the fields that say what a line sells.
 var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity}
 
 // checkHeader reports whether the lines can be read.
@@ -218,6 +229,8 @@ func (r *reader) survey() error {
 		if product := r.Text(row, colProduct); product != "" && !r.seated[product] && r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
 			r.seated[strings.Clone(product)] = true
 		}
+
+		// Collect the performances, which are the events as the file names them, from the valid lines.
 		name, p := r.performanceOf(row)
 		invalidatedBy := r.invalidatedBy(row)
 		r.noteStatus(row, name, invalidatedBy)
@@ -234,7 +247,7 @@ func (r *reader) survey() error {
 	return r.matchEvents(names)
 }
 
-// isHeading reports whether a line has words in a single cell.
+// isHeading reports whether a line has only one filled cell, and that cell holds several words.
 func isHeading(row spreadsheet.Row) bool { return strings.Contains(spreadsheet.Only(row), " ") }
 
 // line adds a line to its booking.
@@ -266,8 +279,9 @@ func (r *reader) line(row spreadsheet.Row) {
 	}
 }
 
-// addLine adds all but the money. It sets c.booking, unless the line is left out.
+// addLine adds a line's tickets and details, but not its money, to its booking. It sets c.booking, unless the line is left out.
 func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
+	// Leave the line out if it is cancelled, or if its event or its product is not wanted.
 	if at := r.invalidatedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
 		if n, _ := r.quantity(row); n > 0 {
@@ -286,12 +300,16 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 		r.skipped.Add(row.Number, spreadsheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
 		return nil
 	}
+
+	// Find the booking before returning an error about the goods, so that the caller can reject that booking.
 	r.checkStillValid(row, name)
 	b := r.draft(o, row, p.event.id)
 	c.booking = b
 	if err != nil {
 		return err
 	}
+
+	// Add the tickets, and note in the charge which of the booking's tickets belong to this line.
 	c.first = len(b.Tickets)
 	c.count = g.count
 	if product := r.Text(row, colProduct); product+g.area != "" {
@@ -315,6 +333,8 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 	}
 	c.tickets = len(b.Tickets) - c.first
 	r.tickets += c.tickets
+
+	// Add the buyer, the date, the metadata and the attendees.
 	err = cmp.Or(err, r.addBuyer(row, b), r.addDate(row, b, p.event), r.addKept(row, b))
 	if c.tickets > 0 {
 		r.noteAttendee(row, b)
@@ -353,8 +373,8 @@ func (r *reader) reject(b *draft, row int, err error) {
 	r.problems = append(r.problems, lineProblem{row, err})
 }
 
-// rejectUnknown is reject for a line whose booking is uncertain. Without an order number, it may continue the order above, as
-// merged cells do.
+// rejectUnknown notes the problem of a line whose booking is uncertain, and omits every booking that the line may belong to. A line
+// without an order number may continue the order above, as merged cells do.
 func (r *reader) rejectUnknown(row spreadsheet.Row, reference, text string) {
 	if reference != "" {
 		o := r.order(reference)

@@ -90,6 +90,8 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 	if len(x.ids) == 0 && !x.known {
 		return strings.Clone(id), nil
 	}
+
+	// Try the labels as they are, then as an id, and last without a leading word such as "Row".
 	found := x.labelled(section, row, number)
 	switch {
 	case len(found) > 0:
@@ -113,7 +115,7 @@ func (x *placeIndex) find(section, row, number string) (string, error) {
 	return "", fmt.Errorf("row %s, seat %s can be %s or %s: add a column section, or seat_id", spreadsheet.Quote(row), spreadsheet.Quote(number), found[0], found[1])
 }
 
-// labelled returns the ids of up to two seats with these labels.
+// labelled returns the ids of the seats with these labels. It stops at two, which is enough to show that the labels are ambiguous.
 func (x *placeIndex) labelled(section, row, number string) (found []string) {
 	whole := label(section)
 	bare := ""
@@ -131,7 +133,7 @@ func (x *placeIndex) labelled(section, row, number string) (found []string) {
 	return found
 }
 
-// area returns the id of the one area that has this id, name or category, otherwise "".
+// area returns the id of the area that has this id, name or category. It returns "" if no area fits, or if the name is ambiguous.
 func (x *placeIndex) area(name string) string {
 	ids := x.byName[spreadsheet.Phrase(name)]
 	if len(ids) == 1 {

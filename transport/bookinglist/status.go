@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file decides from its status whether a line in a spreadsheet of bookings is imported. A status column holds words such as
+// "paid" or "cancelled". A void column answers the question "is it cancelled?", with a yes or a date.
+
 // The statuses of valid tickets, and of tickets whose validity has ended. The user is asked about any other status, such as pending
 // or transferred, since it is valid in some systems and not in others.
 var (
@@ -17,7 +20,7 @@ var (
 	ended = spreadsheet.WordSet("cancelled, canceled, refunded, fully refunded, expired, void, voided, deleted, failed, payment failed, returned, abandoned, declined, rejected, revoked, invalid, " +
 		"not attending, charged back, chargeback, wc-refunded, wc-cancelled, wc-failed, storniert, Storno, erstattet, abgelaufen, ungültig, abgebrochen, gelöscht, annulé, annulée, remboursé, " +
 		"remboursée, expiré, expirée, cancelado, cancelada, anulado, anulada, reembolsado, reembolsada, caducado, caducada")
-	// doubtful has the most common ambiguous statuses. They reveal a status column, whatever its header.
+	// doubtful lists the most common ambiguous statuses. They reveal a status column, whatever its header.
 	doubtful = spreadsheet.WordSet("unpaid, not paid, pending, pending payment, payment pending, awaiting payment, overdue, on hold, incomplete, refund, partial refund, partially refunded, return, reversal, " +
 		"credit note, cancellation, disputed, transferred, exchanged, waitlist, waitlisted, unbezahlt, nicht bezahlt, ausstehend, Erstattung, Rückerstattung, Stornierung, Gutschrift, Rückgabe, " +
 		"Warteliste, impayé, en attente, remboursement, annulation, pendiente, impagado, reembolso, devolución")
@@ -49,8 +52,8 @@ type cellKey struct {
 	text string
 }
 
-// invalidatedBy returns the column whose status excludes a line from the import, or −1 if there is none. In that case it asks the
-// user about an unknown status.
+// invalidatedBy returns the column whose status excludes a line from the import, or −1 if no column does. If no column excludes the
+// line but one has an unknown status, it asks the user about that status.
 func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 	unclearColumn := -1
 	for _, field := range []int{colStatus, colVoid} {
@@ -76,6 +79,8 @@ func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 	return -1
 }
 
+// verdictOn says whether a text in column at, whose field is colStatus or colVoid, leaves the line valid. It caches the result of
+// judge.
 func (r *reader) verdictOn(field, at int, text string) verdict {
 	if text == "" {
 		return accepted

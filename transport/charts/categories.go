@@ -8,10 +8,12 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// fillCategories gives a category to the seats and areas of a third-party plan that have none. It is always a new one, so that they
-// do not get the price of other seats unnoticed.
+// fillCategories gives a category to the seats and areas of a third-party plan that have none. It always creates a new category, so
+// that these seats do not get the price of other seats unnoticed.
 func (d *draft) fillCategories() {
 	c := d.chart
+
+	// Choose a name that no category has.
 	name := defaultCategory
 	taken := map[string]bool{}
 	for _, category := range c.Categories {
@@ -20,6 +22,8 @@ func (d *draft) fillCategories() {
 	for others := (rowNames{}); taken[strings.ToLower(name)]; {
 		name = others.makeUnique("No category")
 	}
+
+	// Assign the name to every seat and area without a category.
 	filled := 0
 	all := c.Seats() + len(c.Areas)
 	fill := func(category *string) {
@@ -41,6 +45,8 @@ func (d *draft) fillCategories() {
 	if filled == 0 {
 		return
 	}
+
+	// Add the category to the chart, and put a warning first in the list.
 	c.Categories = append(c.Categories, chart.Category{Name: name, Color: colorOf(len(c.Categories))})
 	problem := fmt.Sprintf("no seat has a category: all are in %q", name)
 	if filled < all {

@@ -65,11 +65,12 @@ type compactRow struct {
 	IDs any `json:"ids"`
 	// Category is the index in categories that all seats share, otherwise a list with each seat's.
 	Category any `json:"category"`
-	// Marked has a bit mask for each marked seat, by its index in the row: 1 accessible, 2 companion seat, 4 restricted view.
+	// Marked maps a seat's index in the row to a bit mask: 1 accessible, 2 companion seat, 4 restricted view. Unmarked seats are
+	// absent.
 	Marked map[string]int `json:"marked,omitempty"`
 	X      []int64        `json:"x,omitempty"`
 	Y      []int64        `json:"y,omitempty"`
-	// Views has the view of each seat that has one of its own, by its index in the row.
+	// Views maps a seat's index in the row to the URL of its view, for seats that have a view of their own.
 	Views map[string]string `json:"views,omitempty"`
 }
 
@@ -139,6 +140,7 @@ func compactRowOf(c *chart.Chart, r *chart.Row, categoryIndex map[string]int) co
 	return row
 }
 
+// markBits returns a mask in which bit i is set if flags[i] is true.
 func markBits(flags ...bool) (b int) {
 	for i, on := range flags {
 		if on {
@@ -176,6 +178,7 @@ func prefix(ids, numbers []string) any {
 	return before
 }
 
+// shared returns the one category that all seats have, or else the whole list.
 func shared(categories []int) any {
 	for _, c := range categories {
 		if c != categories[0] {

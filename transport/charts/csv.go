@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file reads a seat map from a spreadsheet, line by line. The files csv_*.go hold the details. The reader does not stop at the
+// first error: it collects problems, which reject the chart, and warnings, which do not, each with its line.
+
 // defaultSection is the section of seats for which the document names none. Seat ids leave it out.
 const defaultSection = "Main"
 
@@ -48,6 +51,8 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 	if in.stopped || len(in.problems) > 0 && len(in.chart.Sections)+len(in.chart.Areas) == 0 {
 		return nil, &chart.BadChart{Problems: in.problems}
 	}
+
+	// Finish the chart, and report the warnings that were collected.
 	in.order()
 	in.settleFloors()
 	shareViews(in.chart)
@@ -60,7 +65,7 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 	return d, nil
 }
 
-// A sheetReader has the chart that has been read so far.
+// A sheetReader builds a chart from a spreadsheet. It holds the chart so far, and the line that each element came from.
 type sheetReader struct {
 	table    *spreadsheet.Sheet
 	options  Options
@@ -78,6 +83,7 @@ type sheetReader struct {
 	ignored         string // the headers of unrecognized columns, for messages
 	rowInNumber     bool   // no column names the rows; seat numbers include them, such as A12
 
+	// From the lines read so far:
 	numbersSeen         map[string]string // the seats' numbers, each kept in memory only once
 	categories          map[string]string // the chart's names by the cells' texts; seats share their memory
 	folded              map[string]string // the chart's names by their text in lower case
@@ -90,7 +96,7 @@ type sheetReader struct {
 	row                 int               // index of the last seat's row
 	counts              int               // how many lines name a single seat, but have a seat count above 1
 	size                tally
-	firstLines          map[string]int  // see firstLineOf
+	firstLines          map[string]int  // the first line of each category; firstLineOf fills it on demand
 	made                map[string]int  // the line of each seat or area, by the id that was made for it
 	lines               [][][]int       // the line of each seat, by section, row and seat
 	areas               []int           // the line of each area
@@ -102,6 +108,7 @@ type sheetReader struct {
 	shown               displayNames
 	views               map[string]chart.View // by their addresses
 
+	// Problems, and the warnings that may apply to many lines and are reported once:
 	problems   []chart.Problem
 	stopped    bool                 // reading ended early, at the limit of the chart's size or of problems
 	filled     spreadsheet.Repeated // empty cells that took the value above
@@ -115,11 +122,13 @@ type sheetReader struct {
 	viewless   spreadsheet.Repeated // views that were left out
 }
 
+// A markColumn is a column that sets a flag, such as accessible, on a seat or its row.
 type markColumn struct {
 	at      int
 	meaning column
 }
 
+// read adds the lines below the header to the chart. It stops early if the chart gets too large or has too many problems.
 func (in *sheetReader) read() {
 	for row := range in.table.Below() {
 		row = in.rejoined(row)
@@ -127,6 +136,7 @@ func (in *sheetReader) read() {
 		case row.Flaw != "":
 			in.addProblem(row.Number, "%s", row.Flaw)
 		case in.hasOtherWidth(row), in.table.Skips(row), in.isNoSeat(row), in.hasLongLabel(row), in.area(row):
+			// The first of these calls that returned true has dealt with the line.
 		default:
 			in.line(row)
 		}
@@ -188,6 +198,8 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, name, number stri
 	if strings.IndexByte(number, ' ') > 0 {
 		number = withoutLeadingWord(number, seatWords)
 	}
+
+	// Without a row column, a number such as A12 or Stalls A12 also names the row, and perhaps the section.
 	if in.rowInNumber {
 		seat, ok := in.split(number)
 		if !ok && number != "" {
@@ -199,6 +211,8 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, name, number stri
 			section = seat.section
 		}
 	}
+
+	// Fill empty labels from the line above, if there is one.
 	if len(in.lines) == 0 {
 		return section, name, number
 	}
@@ -238,7 +252,7 @@ func (in *sheetReader) addProblem(line int, format string, args ...any) {
 	in.add(in.table.Location(line), format, args...)
 }
 
-// noteCell is like addProblem, for an error in one column.
+// noteCell records a problem with the cell in column at of a line.
 func (in *sheetReader) noteCell(line, at int, format string, args ...any) {
 	in.add(in.table.Cell(line, at), format, args...)
 }
@@ -253,9 +267,9 @@ func (in *sheetReader) warn(line int, format string, args ...any) {
 	in.table.Warn(line, format, args...)
 }
 
-// name returns where a part of the chart is in the table. For a seat that is its line, for a section or row the line of
-// its first seat, and for the chart the header. A category has the line of its first seat or area. If p names a field,
-// its column is included.
+// name returns the location in the table of an element of the chart, for messages. For a seat that is its line, for a section or row
+// the line of its first seat, and for the chart the header. For a category it is the line of its first seat or area. If p names a
+// field, the location includes that field's column.
 func (in *sheetReader) name(p chart.Place) string {
 	line := in.table.Header.Number
 	c := slices.Index(columnNames[:], p.Field)

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file adds what a spreadsheet's lines describe to the chart: seats, standing areas, sections, rows and categories. The reader
+// has a current section and row, to which seats are added. Cells are cloned before they are stored, so that the chart does not keep
+// the file's text in memory.
+
 // mergedCells is the usual cause of an empty cell.
 const mergedCells = "merged cells are empty in CSV, but not in .xlsx"
 
@@ -96,6 +100,7 @@ func (in *sheetReader) enterSection(name, floor string) {
 	in.row = -1
 }
 
+// enterRow makes the named row of the current section the current row, and adds it if it is new.
 func (in *sheetReader) enterRow(name string) {
 	section := &in.chart.Sections[in.section]
 	if in.row >= 0 && section.Rows[in.row].Name == name {

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file guesses the meaning of spreadsheet columns that the list of known headers (csv_words.go) does not cover. A field is such a
+// meaning: section, row, seat number and so on. The guesses come from the headers and from the cells, and form a mapping from header
+// to field, like the one that a user can give. Columns are identified by index, and −1 means no column.
+
 // A compound is the meaning of a database-style header such as seat_row_no: a noun, with an optional prefix and suffix.
 type compound struct {
 	field column
@@ -16,6 +20,7 @@ type compound struct {
 	vague bool // the noun, such as "zone", does not always mean a section
 }
 
+// The ranks of a header's ending, from the best to the worst.
 const (
 	rankName = iota
 	rankNumber
@@ -62,6 +67,8 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g.complete = g.isRecognized(colNumber) && (g.isRecognized(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
 	g.pairs()
 	g.marks()
+
+	// Find the columns for the seat's number and row. The row column is not needed if seat numbers such as A12 name the row.
 	number := g.best(colNumber)
 	row := g.best(colRow)
 	if row >= 0 && number >= 0 && !g.isRecognized(colRow) {
@@ -83,12 +90,14 @@ func (g *columnGuess) compound(at int) compound {
 	return compounds[spreadsheet.Word(shortened(g.Columns[at].Header))]
 }
 
+// set maps a column to a field, unless the user has mapped the column.
 func (g *columnGuess) set(at int, field string) {
 	if c := &g.Columns[at]; !c.Mapped() {
 		g.mapping[c.Header] = field
 	}
 }
 
+// isRecognized reports whether a field has a column whose header is a known word, or that the user has mapped.
 func (g *columnGuess) isRecognized(field column) bool {
 	if !g.Has(field) {
 		return false
@@ -111,7 +120,7 @@ func (g *columnGuess) candidates(fields ...column) []int {
 	return all
 }
 
-// best maps and returns the column of a field that can have only one, −1 if there is none.
+// best chooses the column for a field that can have only one column, and adds it to the mapping. It returns −1 if no column fits.
 func (g *columnGuess) best(field column) int {
 	current := g.At(field)
 	if current >= 0 && (g.complete || !g.Columns[current].Weak) {
@@ -128,7 +137,7 @@ func (g *columnGuess) best(field column) int {
 	return current
 }
 
-// usualPairs has headers that give one field twice, with the one to read first.
+// usualPairs lists pairs of headers that often give one field twice. The first of each pair is the one to read.
 var usualPairs = [][2]map[string]bool{
 	{spreadsheet.WordSet("seat id, seat code, seat key, seat guid"), spreadsheet.WordSet("id")},
 	{spreadsheet.WordSet("row label, row name"), spreadsheet.WordSet("row number, row no")},
@@ -154,7 +163,9 @@ func (g *columnGuess) pairs() {
 func (g *columnGuess) marks() {
 	for at, c := range g.Columns {
 		rest, found := strings.CutPrefix(spreadsheet.Word(shortened(c.Header)), "is")
-		if m, _ := layout.Meaning(rest); found && m.Field >= colAccessible && m.Field < colKind && (spreadsheet.Yes[spreadsheet.Word(c.First)] || spreadsheet.No[spreadsheet.Word(c.First)]) {
+		m, _ := layout.Meaning(rest)
+		namesMark := found && m.Field >= colAccessible && m.Field < colKind
+		if namesMark && (spreadsheet.Yes[spreadsheet.Word(c.First)] || spreadsheet.No[spreadsheet.Word(c.First)]) {
 			g.set(at, columnNames[m.Field])
 		}
 	}
@@ -172,6 +183,8 @@ func (g *columnGuess) locations(row, number int) {
 		nouns[g.compound(at).noun] = true
 	}
 	before := len(used)
+
+	// Take the unused columns whose headers clearly name a further level of the section.
 	spare := slices.DeleteFunc(g.candidates(colSection, colFloor), func(at int) bool { return slices.Contains(used, at) })
 	var doubtful []int
 	for _, at := range spare[:min(len(spare), maxLocations)] {
@@ -184,6 +197,8 @@ func (g *columnGuess) locations(row, number int) {
 			doubtful = append(doubtful, at)
 		}
 	}
+
+	// Take a doubtful column only if it tells seats apart that would otherwise be duplicates.
 	seats := func(more ...int) int { return countDistinct(g.Sheet, number, slices.Concat(used, more, []int{row})...) }
 	for _, at := range doubtful {
 		if with := seats(at); 20*(with-seats()) >= max(with, 1) { // the column tells at least 5% of the seats apart

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file reads the floor column of a spreadsheet of seats. A floor is a level of the venue that the seat map shows on its own.
+// Floors are assigned as the lines are read, and removed again at the end if they turn out to be inconsistent.
+
 // sheetFloors is what a sheetReader knows about floors.
 type sheetFloors struct {
 	at        int                  // the column; −1 if there is none

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file interprets the header of a spreadsheet of seats: it records which column has which field, and reports columns that are
+// missing. A column index of −1 means that the sheet has no such column.
+
 // header takes the columns from the sheet. It reports whether the rows below can be understood.
 func (in *sheetReader) header() bool {
 	t := in.table
@@ -16,6 +19,8 @@ func (in *sheetReader) header() bool {
 		in.noHeader()
 		return false
 	}
+
+	// Record the column of each field. A mark, such as accessible, may have several columns.
 	for c := range columns {
 		in.at[c] = t.At(c)
 		if c >= colAccessible {
@@ -24,9 +29,13 @@ func (in *sheetReader) header() bool {
 			}
 		}
 	}
+
+	// Ids such as A12 serve as seat numbers if no column gives numbers or counts.
 	if id := in.at[colSeatID]; id >= 0 && !t.Has(colNumber, colCount) && namesRow(t.Columns[id].First) {
 		in.at[colNumber] = id
 	}
+
+	// Keep a few of the unrecognized headers, for hints in messages.
 	var ignored []string
 	for _, c := range t.Columns {
 		if c.Extra && len(ignored) < maxExamples {
@@ -34,6 +43,8 @@ func (in *sheetReader) header() bool {
 		}
 	}
 	in.ignored = spreadsheet.ListNames(ignored)
+
+	// Find the remaining columns, and check that the set is usable.
 	in.findSections()
 	in.viewAt = in.findView()
 	in.shown = displayNames{at: map[column]int{colSectionShown: t.At(colSectionShown), colCategoryShown: t.At(colCategoryShown)}, names: map[displayKey]string{}}
@@ -51,8 +62,8 @@ func (in *sheetReader) takeQuestions() {
 	in.table.Questions = nil
 }
 
-// findSections finds the columns that make up the section's name, which include a floor column. That column also gives the chart
-// floors, but only if there is a section column too.
+// findSections finds the columns that make up the section's name. A floor column is among them. It also gives the chart its floors,
+// but only if there is a section column too.
 func (in *sheetReader) findSections() {
 	t := in.table
 	in.sectionAt = locationColumns(t)
@@ -84,6 +95,8 @@ func (in *sheetReader) checkColumns() {
 	if in.at[colSection] < 0 {
 		in.findHeadings()
 	}
+
+	// The seat type serves as the category if no column gives a category.
 	if kind := in.at[colKind]; kind >= 0 && in.at[colCategory] < 0 {
 		in.at[colCategory] = kind
 	} else if kind >= 0 {
@@ -108,11 +121,13 @@ func (in *sheetReader) checkColumns() {
 	}
 }
 
+// missing returns the message for a missing column, with two other headers that the column may have.
 func missing(c column) string {
 	examples := strings.Split(columnWords[c], ", ")
 	return fmt.Sprintf("column %q is missing (it may also be called %q or %q)", columnNames[c], examples[1], examples[2])
 }
 
+// noHeader records the problem of a sheet without a header, with the most helpful explanation that fits.
 func (in *sheetReader) noHeader() {
 	const wanted = "seats must be listed below a line that names columns such as section, row, number and category"
 	if line := in.drawnHall(); line > 0 {
@@ -161,6 +176,7 @@ func (in *sheetReader) drawnHall() (first int) {
 	return 0
 }
 
+// hasEqualMarks reports whether two consecutive cells have the same text, once empty cells and numbers are left out.
 func hasEqualMarks(row spreadsheet.Row) bool {
 	marks := slices.DeleteFunc(slices.Clone(row.Cells), func(cell string) bool { return cell == "" || isDigits(cell) })
 	return len(slices.Compact(marks)) < len(marks)

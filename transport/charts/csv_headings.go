@@ -15,7 +15,7 @@ func (in *sheetReader) findHeadings() {
 	heading := spreadsheet.Row{}
 	for row := range in.table.Rows() {
 		switch {
-		case row.Number < in.table.Header.Number:
+		case row.Number < in.table.Header.Number: // of the lines above the header, only the last can be a heading
 			above = ""
 			if filledCells(row) == 1 {
 				above = sectionIn(row)
@@ -23,7 +23,7 @@ func (in *sheetReader) findHeadings() {
 		case row.Number == in.table.Header.Number, slices.Equal(row.Cells, in.table.Header.Cells):
 		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, spreadsheet.IsTotal):
 			heading = spreadsheet.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
-		case heading.Number > 0:
+		case heading.Number > 0: // an ordinary line follows a heading, which settles the question
 			in.underHeading = in.choose("headings", in.options.Headings, true, sectionIn(heading))
 			if !in.underHeading {
 				return

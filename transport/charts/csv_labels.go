@@ -9,9 +9,13 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// Spreadsheet applications change labels that look like numbers or dates: row 1 becomes 1.0, and seat 1-2 becomes 1-Feb. This file
+// restores such labels of sections, rows and seats where it can, and reports a problem where it cannot.
+
 // label reads a cell with a printed name or number. Spreadsheets interpret some labels as numbers or dates, and save
 // the converted text.
 func (in *sheetReader) label(line int, c column, cell string) string {
+	// Most labels are untouched, and many repeat the label above.
 	if cell == in.plain[c] {
 		return cell
 	}
@@ -19,6 +23,8 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 		in.plain[c] = cell
 		return cell
 	}
+
+	// Undo the changes that have lost nothing.
 	if whole, ok := withoutZeroDecimals(cell); ok && !in.hasDecimals(c) {
 		return whole
 	}
@@ -45,6 +51,7 @@ func withoutZeroDecimals(cell string) (string, bool) {
 	return whole, isDigits(whole) && zeros != "" && strings.Trim(zeros, "0") == ""
 }
 
+// noValue lists what applications write in place of a missing value.
 var noValue = map[string]bool{"#N/A": true, "#NV": true, "N/A": true, "n/a": true, "NaN": true, "nan": true, "NULL": true}
 
 // isAsTyped is a quick test for labels that no spreadsheet has changed. It is true for nearly all of them, and never
@@ -63,7 +70,9 @@ func isAsTyped(s string) bool {
 			}
 		}
 	}
-	return (!hasSeparator || startsNoDate(s)) && (s == "" || s[0]|0x20 != 'n' || !noValue[s])
+	mayBeDate := hasSeparator && !startsNoDate(s)
+	isPlaceholder := s != "" && (s[0] == 'n' || s[0] == 'N') && noValue[s] // the first letter saves most lookups
+	return !mayBeDate && !isPlaceholder
 }
 
 // startsNoDate reports whether the first word of an ASCII text is not a month.
@@ -127,7 +136,8 @@ func isMonth(start string) bool {
 	return false
 }
 
-// longerMonths has the names and abbreviations of four or five letters. "Main 1" and "Deck 2" only begin like a month.
+// longerMonths lists the months' names and abbreviations of four or five letters. A prefix would not do: "Main 1" and "Deck 2" only
+// begin like a month.
 var longerMonths = spreadsheet.WordSet("March, April, June, July, Sept, Febr, März, Juni, Juli, janv, févr, mars, avril, juin, juil, août, enero, marzo, abril, mayo, junio, julio")
 
 // isDate reports whether s is a date as spreadsheets write it: 1-Feb, 01. Feb, Feb-32, 2026-02-01, 1/2/2026,

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file recognizes the lines of a spreadsheet of seats that cannot be read as seats: headings, remarks, units, and lines that are
+// malformed. Each is skipped, becomes a warning, or is recorded as a problem that rejects the chart.
+
 // maxHeadings is how many lines without a seat are reported one by one.
 const maxHeadings = 100
 
@@ -61,7 +64,7 @@ func (in *sheetReader) hasLongLabel(row spreadsheet.Row) bool {
 	return false
 }
 
-// units has the units that some tables have in a line below the header.
+// units lists the units that some tables give in a line below the header.
 var units = spreadsheet.WordSet("m, cm, mm, ft, px, pt, eur, usd, gbp, chf, text, number")
 
 // hasContent reports whether a cell has more than a unit or dashes.
@@ -97,7 +100,8 @@ func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 	return row
 }
 
-// isNoSeat reports whether a line has text but no seat: a heading, a remark or units.
+// isNoSeat reports whether a line has text but no seat: a heading, a remark or units. A heading either becomes the current section, or
+// is remembered until the next seat shows whether it can be skipped.
 func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	id := in.cell(row, colSeatID)
 	number := in.numberOf(row)

@@ -25,6 +25,8 @@ func openSheet(ctx context.Context, data []byte, o spreadsheet.Options) (*spread
 	if t.Header.Number == 0 {
 		return withoutHeader(t, o.Columns), nil
 	}
+
+	// Guess the columns that the layout left unused, and open the sheet again with those guesses. The user's mapping overrides them.
 	guessed := guessColumns(t)
 	if len(guessed) == 0 {
 		return t, nil
@@ -43,6 +45,8 @@ func withoutHeader(t *spreadsheet.Sheet, mapping map[string]string) *spreadsheet
 	for i := range letters {
 		letters[i] = "column " + spreadsheet.ColumnLetters(i)
 	}
+
+	// Use the letters as a header if a column is mapped by its letter, or if the first line already looks like a seat.
 	mapped := slices.ContainsFunc(letters, func(name string) bool { return keyed[spreadsheet.Key(name)] != "" })
 	if !mapped && len(letters) == 1 && namesRow(first.Cells[0]) {
 		keyed[spreadsheet.Key(letters[0])] = columnNames[colNumber]
@@ -67,6 +71,7 @@ var looseLayout = &spreadsheet.Layout{
 	Keys:     layout.Keys, Group: layout.Group, Risks: layout.Risks, FirstSheet: true,
 }
 
+// looseFields returns the usual fields, with the database-style headers for rows and seat numbers added as weak matches.
 func looseFields() []spreadsheet.Field {
 	all := fields()
 	words := map[column][]string{}

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file puts the sections, rows and seats that were read from a spreadsheet into their natural order, where the order of the lines
+// is an accident. The table in.lines, which holds the line number of each seat, is reordered together with the chart.
+
 // order sorts sections, rows and seats by number where the order of the lines is not meaningful: if their lines are
 // interleaved with others, or if a spreadsheet sorted numbers as text (1, 10, 11, 2). It does not sort seats with
 // positions; the chart arranges these later.
@@ -44,6 +47,8 @@ func (in *sheetReader) orderSeats() {
 	if in.seatsAreInOrder() {
 		return
 	}
+
+	// Decide for all rows together, because one row can prove that the whole column was sorted as text.
 	var all []sequence
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
@@ -56,6 +61,8 @@ func (in *sheetReader) orderSeats() {
 		}
 	}
 	found := orders(all)
+
+	// Walk the rows again in the same order, and take each row's result from the front of the lists.
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
 			row := &in.chart.Sections[i].Rows[j]
@@ -87,7 +94,7 @@ func (in *sheetReader) seatsAreInOrder() bool {
 	return true
 }
 
-// A sequence has the names of things that are listed side by side: the sections, a section's rows or a row's seats.
+// A sequence holds the names of things that are listed side by side: the sections, a section's rows or a row's seats.
 type sequence struct {
 	names       []string
 	interleaved bool // its lines are interleaved with others
@@ -98,9 +105,11 @@ func (s *sequence) allCountable() bool {
 	return !slices.ContainsFunc(s.names, func(name string) bool { return !countable(name) })
 }
 
-// orders returns, for each sequence, the old index of each part in the new order, or nil if the order stays. A sequence
-// was certainly sorted as text if it goes up by text, but neither up nor down by number. If there is such a sequence,
-// and all others go up by text too, the whole column was sorted as text. Then even 10, 9 becomes 9, 10.
+// orders decides which sequences to sort by number. For each sequence it returns the old indexes in their new order, or nil if the
+// order stays.
+//
+// A sequence was certainly sorted as text if it goes up by text, but neither up nor down by number. If there is such a sequence, and
+// all others go up by text too, the whole column was sorted as text. Then even 10, 9 becomes 9, 10.
 func orders(all []sequence) [][]int {
 	allSortedAsText := true
 	proven := false
@@ -113,13 +122,16 @@ func orders(all []sequence) [][]int {
 		allSortedAsText = allSortedAsText && sortedAsText[i]
 		proven = proven || sortedAsText[i] && !s.monotone()
 	}
+
+	// Sort the sequences that are scattered over the file without a deliberate order, and the sequences that were sorted as text.
 	found := make([][]int, len(all))
 	for i, s := range all {
 		if s.fixed || slices.IsSortedFunc(s.names, compareNatural) {
 			continue
 		}
 		scattered := s.interleaved && s.allCountable() && !s.hasSides() && !(s.monotone() && len(s.names) > 2)
-		if scattered || sortedAsText[i] && (!s.monotone() || allSortedAsText && proven) {
+		missorted := sortedAsText[i] && (!s.monotone() || allSortedAsText && proven)
+		if scattered || missorted {
 			found[i] = s.byNumber()
 		}
 	}

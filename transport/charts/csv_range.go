@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// In a spreadsheet of seats, one cell can stand for many seats: "1-24", "A1–A12", "1-11 odd" or "1-6, 9". This file parses such ranges
+// and lists, and expands them to seat numbers and ids. sheetReader.numbers is the entry point.
+
 // maxRange is how many seats one cell can stand for. No row has as many.
 const maxRange = 2000
 
@@ -21,7 +24,7 @@ var (
 	even = spreadsheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
 )
 
-// A seatRange is one part of a cell as a range of seats, such as 1, 3 and 5 for "1–5 odd".
+// A seatRange is one range of seats in a cell, such as 1, 3 and 5 for "1–5 odd".
 type seatRange struct {
 	prefix      string
 	first, last int // last is less than first if the numbers go down
@@ -29,21 +32,33 @@ type seatRange struct {
 	digits      int // the minimum number of digits, padded with zeros
 }
 
+// parseRange parses a single range. It returns false if s is anything else.
 func parseRange(s string) (seatRange, bool) {
 	m := rangeForm.FindStringSubmatch(s)
-	if m == nil || m[3] != "" && m[3] != m[1] {
+	if m == nil {
 		return seatRange{}, false
 	}
-	r := seatRange{prefix: m[1], step: 1}
-	r.first, _ = strconv.Atoi(m[2]) // at most six digits
-	r.last, _ = strconv.Atoi(m[4])
+	prefix := m[1]
+	first := m[2]
+	secondPrefix := m[3]
+	last := m[4]
+	suffix := m[5]
+	if secondPrefix != "" && secondPrefix != prefix {
+		return seatRange{}, false
+	}
+
+	r := seatRange{prefix: prefix, step: 1}
+	r.first, _ = strconv.Atoi(first) // at most six digits
+	r.last, _ = strconv.Atoi(last)
 	if about, known := layout.Meaning(r.prefix); known && about.Field == colNumber {
 		r.prefix = "" // Seats 1-12
 	}
-	if m[2][0] == '0' {
-		r.digits = len(m[2])
+	if first[0] == '0' {
+		r.digits = len(first)
 	}
-	if which := spreadsheet.Word(m[5]); odd[which] || even[which] {
+
+	// The suffix "odd" or "even" selects every second number. Move each end inwards if it has the wrong parity.
+	if which := spreadsheet.Word(suffix); odd[which] || even[which] {
 		r.step = 2
 		rest := 0
 		if odd[which] {
@@ -91,12 +106,16 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	if last == cell {
 		last = ""
 	}
+
+	// A plain number is one seat.
 	if last == "" && (isDigits(cell) || len(cell) < 3) {
 		if in.countOf(row) > 1 {
 			in.counts++
 		}
 		return nil
 	}
+
+	// Parse the cell. If it is not read as ranges, it is the label of one seat, which may deserve a warning.
 	if last != "" {
 		cell += "-" + last
 	}
@@ -109,6 +128,8 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 		}
 		return nil
 	}
+
+	// Count the seats, and compare the result with the limit and with the row's own count.
 	n := 0
 	count := in.countOf(row)
 	for i := range ranges {
@@ -127,6 +148,8 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	if count > 0 && n != count {
 		in.noteCell(row.Number, in.at[colNumber], "number %s expands to %d seats, but %s says %d", spreadsheet.Quote(cell), n, spreadsheet.Quote(in.table.Columns[in.at[colCount]].Header), count)
 	}
+
+	// Expand the ranges, and warn about other cells of the row that do not suit several seats.
 	var all []string
 	for _, r := range ranges {
 		for i := range r.len() {
@@ -197,6 +220,8 @@ func isNumbers(cell string) bool {
 	return isDigits(cell) || ranges != nil && !slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != "" })
 }
 
+// parseList parses pieces that are each a range or a seat number. It returns nil if a piece is neither, or if there is only one
+// number.
 func parseList(pieces []string) (ranges []seatRange) {
 	for _, piece := range pieces {
 		piece = strings.TrimSpace(piece)

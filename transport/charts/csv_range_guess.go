@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// In a spreadsheet of seats, "5-12" may be the range of seats 5 to 12, or the label of seat 12 in row 5. This file guesses which, once
+// for the whole column, unless the user has said so.
+
 // expandsRanges reports whether numbers such as 5-2 stand for several seats. They may also name one, by its row and seat.
 func (in *sheetReader) expandsRanges() bool {
 	if in.guesses.ranges == nil {
@@ -25,13 +28,15 @@ func (in *sheetReader) expandsRanges() bool {
 // needed: a cell such as 1-1 or 5-2, cells that count up by one, or a column of ids or positions.
 func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
 	var (
-		h                       maphash.Hash
-		all, overlaps, counting int
-		heading                 string
-		previous                seatRange
+		h        maphash.Hash
+		all      int // cells that look like a range
+		overlaps int // cells that overlap a different, earlier range of their row
+		counting int // overlapping cells that count up from the previous cell, as 5-3 does from 5-2
+		heading  string
+		previous seatRange
 	)
 	otherEvidence := in.at[colSeatID] >= 0 || in.at[colX] >= 0
-	taken := map[uint64][]seatRange{}
+	taken := map[uint64][]seatRange{} // the first ten ranges of each row of seats, by the row's hash
 	labelColumns := append(slices.Clone(in.sectionAt), in.at[colRow])
 	above := make([]string, len(labelColumns))
 	for row := range in.table.Below() {
@@ -39,6 +44,8 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 			heading = shortened(sectionIn(row))
 			continue
 		}
+
+		// Identify the row of seats by a hash of its heading, section and name.
 		h.Reset()
 		h.WriteString(heading)
 		hashCells(&h, row, labelColumns, above)
@@ -51,6 +58,8 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		if !ok {
 			continue
 		}
+
+		// Compare the cell, read as a range, with the earlier ranges of that row.
 		rowHash := h.Sum64()
 		all++
 		if slices.ContainsFunc(taken[rowHash], r.overlaps) && !slices.Contains(taken[rowHash], r) {
@@ -65,7 +74,9 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 			taken[rowHash] = append(taken[rowHash], r)
 		}
 	}
-	return overlaps > 0 && 2*overlaps >= all && (otherEvidence || 2*counting > all), line, example
+	halfOverlap := overlaps > 0 && 2*overlaps >= all
+	mostCountUp := 2*counting > all
+	return halfOverlap && (otherEvidence || mostCountUp), line, example
 }
 
 func (in *sheetReader) isRanges(cell string) bool {
@@ -74,7 +85,9 @@ func (in *sheetReader) isRanges(cell string) bool {
 }
 
 func (r seatRange) overlaps(o seatRange) bool {
-	return o.prefix == r.prefix && min(o.first, o.last) <= max(r.first, r.last) && min(r.first, r.last) <= max(o.first, o.last) && (o.step == 1 || r.step == 1 || (o.first-r.first)%2 == 0)
+	endsOverlap := min(o.first, o.last) <= max(r.first, r.last) && min(r.first, r.last) <= max(o.first, o.last)
+	paritiesMeet := o.step == 1 || r.step == 1 || (o.first-r.first)%2 == 0
+	return o.prefix == r.prefix && endsOverlap && paritiesMeet
 }
 
 // hashCells adds some cells of a row to h. An empty cell counts as the one above it, which above remembers for each of the columns.

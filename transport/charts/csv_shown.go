@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// displayNames has a spreadsheet's display names, which buyers see in place of the names of sections and categories.
+// displayNames holds a spreadsheet's display names, which buyers see in place of the names of sections and categories.
 type displayNames struct {
 	at           map[column]int // of colSectionShown and colCategoryShown; −1 if there is no such column
 	names        map[displayKey]string
@@ -21,7 +21,8 @@ type displayKey struct {
 	name   string
 }
 
-// noteDisplayName reads the display name of the line's section or category, which has this name. It need be on one line only.
+// noteDisplayName records the display name that column c of a line gives to the section or category called name. One line is enough to
+// give it, and a later line that disagrees is ignored with a warning.
 func (in *sheetReader) noteDisplayName(row spreadsheet.Row, c column, name string) {
 	cell := row.Cell(in.shown.at[c])
 	if cell == "" {
@@ -35,7 +36,7 @@ func (in *sheetReader) noteDisplayName(row spreadsheet.Row, c column, name strin
 	}
 }
 
-// tableWords has the headers of a row column which mean that each row of seats is a table with chairs.
+// tableWords lists the headers of a row column which mean that each row of seats is a table with chairs.
 var tableWords = spreadsheet.WordSet("table, Tisch, mesa")
 
 // present gives the chart its display names, and its rows their kind.

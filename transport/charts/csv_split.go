@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// Some spreadsheets of seats have no row column, and name the row in the seat's cell: "A12" or "Row 3, Seat 12". This file decides
+// whether a sheet does so, and splits such cells.
+
 // A seatLabel is a cell that names more than the seat's number.
 type seatLabel struct {
 	section, row string // the section may be empty
@@ -25,6 +28,7 @@ var seatForms = []*regexp.Regexp{
 
 var oneNumber = regexp.MustCompile(`^(\d{1,4}\pL?|\p{Lu})$`)
 
+// splitSeat splits a cell by the first of seatForms that fits. It returns false if none does.
 func splitSeat(cell string) (seatLabel, bool) {
 	if len(cell) > maxLabel {
 		return seatLabel{}, false
@@ -60,7 +64,8 @@ func namesRow(cell string) bool {
 	return ok
 }
 
-// split is splitSeat, and also reads 3-12 as a row and a seat if that is not a range.
+// split splits a cell into its row and seat. Besides seatForms, it reads 3-12 as row 3, seat 12, if such cells are not ranges in this
+// sheet.
 func (in *sheetReader) split(cell string) (seatLabel, bool) {
 	if row, number, _ := strings.Cut(cell, "-"); isDigits(row) && isDigits(number) && !in.expandsRanges() {
 		return seatLabel{row: row, number: number}, true
@@ -71,10 +76,10 @@ func (in *sheetReader) split(cell string) (seatLabel, bool) {
 // findRows decides, for a table without a row column, whether seat numbers include the row, as A12 does. It accepts seats without
 // rows only if their numbers are plain and unique. Otherwise the row column has probably not been recognized.
 func (in *sheetReader) findRows() {
-	all := 0
-	withRow := 0
-	example := ""
-	other := ""
+	all := 0      // cells with a seat
+	withRow := 0  // cells that also name a row
+	example := "" // the first cell that names a row
+	other := ""   // the first cell that neither names a row nor is a plain number
 	for row := range in.table.Below() {
 		cell := in.numberOf(row)
 		if cell == "" || cell == in.table.Header.Cell(in.at[colNumber]) || spreadsheet.IsTotal(cell) {
@@ -89,6 +94,8 @@ func (in *sheetReader) findRows() {
 			other = cmp.Or(other, cell)
 		}
 	}
+
+	// Split the cells if at least half of them name a row, or if a cell has an unknown form. The user's option overrides the guess.
 	if example != "" || other != "" {
 		in.rowInNumber = in.choose("split", in.options.Split, other != "" || 2*withRow >= all, cmp.Or(example, other))
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file reads the cells of a spreadsheet of seats that are not labels: yes-or-no marks, such as accessible, and coordinates. In a
+// coordinate, a comma may be a decimal mark or separate thousands, and the other coordinates decide which.
+
 // guesses holds what a single cell cannot reveal. Each guess is made from the whole column, when a cell first needs it.
 type guesses struct {
 	decimals map[column]bool // numbers in this column of labels have decimals other than zero
@@ -27,6 +30,8 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 		}
 		cell := spreadsheet.Word(row.Cells[m.at])
 		meaning := m.meaning
+
+		// The cell may name a mark itself. Otherwise it must say yes to the column's mark.
 		if about, known := layout.Meaning(cell); known && about.Field >= colAccessible && about.Field < colKind {
 			meaning = about.Field // "companion" in the column of accessible seats
 		} else if meaning == colKind {
@@ -83,6 +88,8 @@ func (in *sheetReader) spreadsheetNumber(line int, c column, cell string) float6
 	if in.guesses.comma == commaNotChecked {
 		in.guesses.comma = in.meaningOfComma()
 	}
+
+	// Remove the thousands separators. If the number has both a comma and a point, the later one is the decimal mark.
 	comma, point := strings.LastIndexByte(number, ','), strings.LastIndexByte(number, '.')
 	switch {
 	case comma >= 0 && point >= 0:

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// A view is the URL of a picture that shows what one sees from a seat. This file reads the views in a spreadsheet of seats. The chart
+// stores each URL once, and refers to it by a chart.View, of which 0 means no view.
+
 // findView returns the column with the URLs of pictures of the view from each seat, or −1. Of several candidates it picks the first
 // to contain a URL, because remarks under "View" may appear next to URLs under "Photo".
 func (in *sheetReader) findView() int {

@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file is the vocabulary of spreadsheets of seats: the meanings that a column can have, and the headers that name each. Package
+// spreadsheet uses it, as layout, to find the header line and the columns.
+
 // A column is the meaning of a spreadsheet column.
 type column = int
 
@@ -36,7 +39,7 @@ const (
 
 var columnNames = [columns]string{"seat_id", "section", "row", "number", "category", "x", "y", "last seat", "number of seats", "accessible", "companion", "restricted_view", "seat type", "whole"}
 
-// columnWords has the words that name a column in a header, in English, German, French and Spanish. Letter case,
+// columnWords lists the words that name a column in a header, in English, German, French and Spanish. Letter case,
 // accents, punctuation, spaces and text in brackets do not matter. docs/reference/chart-files.md lists these words.
 var columnWords = [columns]string{
 	colSeatID: "seat_id, id, guid, seat_guid, uuid, seat code, seat key, Sitz-ID, Platz-ID, Sitzplatz-ID, identifiant, ID siège, ID place, identificador, ID asiento",
@@ -92,7 +95,8 @@ var layout = &spreadsheet.Layout{
 var notForSale = spreadsheet.WordSet("removed, deleted, killed, kill, blocked, locked, held, hold, reserved, sold, broken, closed, inactive, unavailable, not available, not for sale, off sale, " +
 	"entfernt, gelöscht, gesperrt, reserviert, verkauft, unverkäuflich, defekt, supprimé, bloqué, indisponible, eliminado, bloqueado")
 
-// unsold returns the risk of a column that may keep seats from sale.
+// unsold describes an unrecognized column that may mark seats as not for sale. The user is warned if its header matches, and matters
+// returns true for a cell.
 func unsold(header string, matters func(cell, first string) bool) spreadsheet.Risk {
 	return spreadsheet.Risk{
 		Header: regexp.MustCompile(header), Matters: matters, Could: "mark seats that must not be sold",

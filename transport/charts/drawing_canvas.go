@@ -21,7 +21,7 @@ type canvas struct {
 	lost  []drawingLoss
 }
 
-// A drawingFrame is where a part of the document lies in the chart: its floor, and the offset of its coordinates.
+// A drawingFrame says where a floor, zone or section of the document lies in the chart: its floor, and the offset of its coordinates.
 type drawingFrame struct {
 	Floor string
 	X, Y  float64
@@ -46,6 +46,7 @@ const (
 	signsLayer
 )
 
+// A canvasItem is a drawing with its layer, its owner, and its path in the document.
 type canvasItem struct {
 	chart.Drawing
 	layer layer
@@ -60,6 +61,7 @@ type drawingLoss struct {
 	times  int
 }
 
+// lose counts a drawing that is left out for a reason. Only the first loss for each reason keeps its path and message.
 func (c *canvas) lose(reason, path, format string, args ...any) {
 	i := slices.IndexFunc(c.lost, func(l drawingLoss) bool { return l.reason == reason })
 	if i < 0 {

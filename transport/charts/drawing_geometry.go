@@ -6,6 +6,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file holds the plane geometry that the importers use to convert the shapes of a seat map into drawings. Angles are in degrees.
+
 // boxed returns a drawing that has a centre and a size.
 func boxed(kind chart.DrawingKind, centre chart.Point, width, height, degrees float64) chart.Drawing {
 	return chart.Drawing{Kind: kind, X: &centre.X, Y: &centre.Y, Width: width, Height: height, Rotation: math.Mod(degrees, 360)}
@@ -33,7 +35,7 @@ func between(a, b chart.Point, t float64) chart.Point {
 	return chart.Point{X: a.X + t*(b.X-a.X), Y: a.Y + t*(b.Y-a.Y)}
 }
 
-// outline returns the corners of a shape. Those of an ellipse approximate it.
+// outline returns the corners of a shape. An ellipse is approximated by 48 points.
 func outline(d *chart.Drawing) (points []chart.Point) {
 	if d.X == nil {
 		return d.Points

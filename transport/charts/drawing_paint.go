@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file converts the colours of an imported seat map, and adds filled or outlined shapes to the canvas, which collects a chart's
+// drawings.
+
 // oneLine returns a text with its line breaks as spaces.
 func oneLine(text string) string { return spreadsheet.Clean(strings.Join(strings.Fields(text), " ")) }
 
@@ -22,7 +25,7 @@ type paint struct {
 
 var rgb = regexp.MustCompile(`^rgba?\( ?(\d{1,3})[, ]+(\d{1,3})[, ]+(\d{1,3})(?:[,/ ]+([01]?\.?\d+))? ?\)$`)
 
-// paint converts a CSS colour. One in an unknown notation is left to the theme, with a warning.
+// paint converts a CSS colour. A colour in an unknown notation is left to the theme, with a warning for the object at path.
 func (c *canvas) paint(path, css string) paint {
 	css = strings.ToLower(css)
 	hex := css
@@ -64,6 +67,8 @@ func (c *canvas) shape(it canvasItem, fill, stroke paint, label chart.Drawing) {
 	if it.Stroke == "" {
 		it.StrokeWidth = 0
 	}
+
+	// A label in the middle of an opaque shape becomes the shape's own text. Any other label is added as a separate drawing.
 	centred := it.X != nil && label.Rotation == it.Rotation && length(chart.Point{X: *label.X - *it.X, Y: *label.Y - *it.Y}) < 2
 	switch {
 	case fill.alpha > 0:

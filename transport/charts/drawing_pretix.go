@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file converts the shapes of a pretix seating plan into a chart's drawings, and recognizes stages and tables among them. pretix
+// calls these shapes "areas". They are only pictures, unlike Usher's standing areas.
+
 // A pretixShape is a drawing in a pretix plan, which pretix calls an area (src/pretix/static/seating/seating-plan.schema.json in
 // pretix/pretix). Its position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a
 // polygon's points and of its text. It rotates about that position.
@@ -82,6 +85,8 @@ func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool,
 	pivot := f.transform(a.position)
 	label := caption(a.text, rotated(pivot, a.textAt, a.rotation), cmp.Or(a.textSize, defaultSize), a.rotation)
 	label.TextColor = c.paint(a.path, a.textColour).hex
+
+	// Convert the geometry to the chart's coordinates.
 	it := canvasItem{layer: sceneryLayer, path: a.path}
 	switch a.shape {
 	case "rectangle":
@@ -106,6 +111,8 @@ func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool,
 		c.lose("type", a.path, "is not drawn: Usher does not know the shape %.40q", a.shape)
 		return
 	}
+
+	// Give the shape a role if it is a stage, or a table with a row of chairs around it.
 	if isStage(a.text) {
 		it.Role = chart.RoleStage
 	} else if owner, row := rows.around(&it.Drawing); row != nil {

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file converts everything that a seats.io chart draws, apart from its seats, into a chart's drawings. The tables of fields read
+// the JSON into a seatsioShape. The methods of canvas, which collects the drawings, then convert each shape.
+
 // A seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
 // admission area. seats.io publishes no schema. The fields are those of its sample charts, and those that its designer writes.
 type seatsioShape struct {
@@ -131,8 +134,8 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 	})
 }
 
-// picture adds a picture whose URL is in the file. Most have only a key by which seats.io's servers know them. The warning then
-// has the drawing that the venue needs to add.
+// picture adds a picture whose URL is in the file. Most pictures have only a key by which seats.io's servers know them. For those, the
+// warning includes the drawing that the venue needs to add.
 func (c *canvas) picture(o *seatsioShape, f drawingFrame) {
 	scale := cmp.Or(o.scale, 100) / 100
 	d := boxed(chart.DrawImage, f.transform(o.centre), o.width*scale, o.height*scale, o.rotation)
@@ -203,6 +206,8 @@ func (c *canvas) labelledShape(o *seatsioShape, f drawingFrame) {
 		stroke = c.paint(o.path, o.stroke)
 		it.StrokeWidth = o.strokeWidth
 	}
+
+	// Put the label and the icon in the middle. If there are both, move the icon up and the label down.
 	middle := boundsOf(outline(&d)).centre()
 	labelAt := chart.Point{X: middle.X + o.labelOffset.X, Y: middle.Y + o.labelOffset.Y}
 	iconAt := labelAt
@@ -218,7 +223,7 @@ func (c *canvas) labelledShape(o *seatsioShape, f drawingFrame) {
 	}
 }
 
-// icons has Usher's names for those of seats.io's icons that are called differently.
+// icons maps seats.io's icon names to Usher's, where they differ.
 var icons = map[string]string{
 	"emergencyExit": "exit", "restrooms-unisex": "restrooms", "foodCourt": "food", "bar-cocktail": "bar", "bar-beer": "bar",
 }
@@ -280,7 +285,7 @@ func (c *canvas) SeatlessSection(o *seatsioShape, f drawingFrame, label string) 
 	}
 }
 
-// Zones writes the name of each zone above the sections that are in it. names has them by key.
+// Zones writes the name of each zone above the sections that are in it. names maps a zone's key to its name.
 func (c *canvas) Zones(names map[string]string, sections []*seatsioShape, f drawingFrame) {
 	var keys []string
 	var all []chart.Point

@@ -81,6 +81,8 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 	if format == "pretix" || format == "seatsio" {
 		d.fillCategories()
 	}
+
+	// Turn the draft into a valid chart with a layout. ctx is checked between the steps.
 	read := &Reading{Chart: d.chart, Format: format}
 	for _, step := range []func() error{ // a step that does not take ctx needs about a second for the largest chart
 		func() error { return checkSize(d.chart) },
@@ -124,10 +126,10 @@ type draft struct {
 	warnings []chart.Problem          // likely errors
 	canvas   *canvas                  // the drawings, if they are not in the chart yet
 	ids      idOrigin                 // who wrote the ids
-	lines    bool                     // places are whole lines, not single fields, so one place may have several problems
+	lines    bool                     // locations are whole lines, not single fields, so one location may have several problems
 }
 
-// check returns the problems of reading, and then those of validating the rest.
+// check returns an error that lists the problems found while reading, and then the further problems that validation finds.
 func (d *draft) check() error {
 	alreadyReported := d.problems
 	if d.lines {
@@ -150,7 +152,7 @@ func (d *draft) present() {
 	}
 }
 
-// stopped returns the problems of a reader that has met a limit, otherwise nil.
+// stopped returns the reader's problems as an error if it stopped at a limit. Otherwise it returns nil.
 func stopped(r *jsonread.Reader) error {
 	if !r.Stopped() {
 		return nil

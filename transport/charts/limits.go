@@ -17,7 +17,7 @@ const (
 	maxTexts      = 64 << 20 // bytes of all ids, names and views; a text that several seats share counts for each
 )
 
-// A tally has the size of a chart. Importers keep one while they build, and stop once it exceeds a limit.
+// A tally counts the size of a chart. Importers keep a tally while they build, and stop once it exceeds a limit.
 type tally struct{ seats, rows, texts int }
 
 // seat counts a seat, and reports whether there is room for more.

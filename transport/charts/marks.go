@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// A mark is a flag on a seat: accessible, companion or restricted view. Many seat maps express marks only through the names of their
+// categories, and this file derives the flags from those names (markByCategory).
+
 var companion = regexp.MustCompile(`companion|carer|begleitp|begleit(er|ung)|accompagna(nt|teur)|acompanante`)
 
 // seatMarks lists the flags that a seat can have, each with a pattern for the category names that imply it. Names are normalized by
@@ -40,6 +43,7 @@ var denial = regexp.MustCompile(`(?i)\b(no|non|not|without|keine?|nicht|ohne|san
 // conjunction matches the name of two kinds of seats: "Wheelchair and companion".
 var conjunction = regexp.MustCompile(`(?i)\b(and|und|et|y)\b|[&+/]`)
 
+// categorySays reports whether a phrase of a category's name matches a mark's pattern, and is not a denial.
 func categorySays(name string, mark *regexp.Regexp) bool {
 	return slices.ContainsFunc(betweenPhrases.Split(name, -1), func(phrase string) bool {
 		return mark.MatchString(spreadsheet.Word(phrase)) && !denial.MatchString(phrase)
@@ -59,7 +63,9 @@ func (d *draft) markByCategory() {
 	for _, mark := range seatMarks {
 		marked := false
 		d.eachSeat(func(s *chart.Seat) { marked = marked || *mark.flag(s) })
-		seats := map[string]int{} // of each category that has the mark
+
+		// Find the categories whose names imply the mark, and mark and count their seats.
+		seats := map[string]int{} // the number of seats in each such category
 		for _, c := range d.chart.Categories {
 			if !marked && categorySays(c.Name, mark.pattern) && !(mark.name == "accessible" && isOfCompanions(c.Name)) {
 				seats[c.Name] = 0

@@ -9,9 +9,9 @@ import (
 
 // An origin remembers where in a third-party document the elements of a chart came from, as paths in that document.
 type origin struct {
-	categories string // the path of their list
+	categories string // the path of the list of categories
 	sections   []originSection
-	areas      []string                         // the path of each
+	areas      []string                         // the path of each area
 	fields     map[chart.Kind]map[string]string // the document's names for Usher's fields
 }
 
@@ -20,7 +20,7 @@ type originSection struct {
 	rows []originRow
 }
 
-// originRow is where the seats of a row came from: one row of the document, or several that were joined.
+// An originRow lists where the seats of a chart's row came from: one row of the document, or several that were joined.
 type originRow []rowSource
 
 // A rowSource is a row of the document. Its seats are in the field named list. If list is empty, the row itself is a
@@ -31,6 +31,7 @@ type rowSource struct {
 	reversed   int // how many seats it has if the chart has them in reverse order, otherwise 0
 }
 
+// seat returns the document's path of the row's seat k.
 func (o originRow) seat(k int) string {
 	i := sort.Search(len(o), func(i int) bool { return o[i].first > k }) - 1
 	if o[i].list == "" {
@@ -43,7 +44,7 @@ func (o originRow) seat(k int) string {
 	return element(o[i].path+"."+o[i].list, k)
 }
 
-// name returns the document's path of a place in the chart, such as zones[0].rows[3].seats[2].seat_guid, for messages.
+// name returns the document's path of an element of the chart, such as zones[0].rows[3].seats[2].seat_guid, for messages.
 func (o *origin) name(p chart.Place) string {
 	path := o.elementPath(p)
 	field := p.Field

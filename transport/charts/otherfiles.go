@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// People upload all kinds of files as seat maps. This file recognizes those that cannot be imported, so that the error can say what
+// the file is and what to do. Each description completes a sentence that begins with "is".
+
 // Advice for files that are not charts.
 const (
 	listSeats   = ", which cannot be read: list its seats in a spreadsheet, one per line. " + forms
@@ -18,7 +21,7 @@ const (
 	unpackFirst = ": unpack it first. " + forms
 )
 
-// signatures has the first bytes of files that are not charts, and what these files are.
+// signatures lists the first bytes of files that are not charts, and what these files are.
 var signatures = []struct{ begins, kind string }{
 	{"%PDF-", "a PDF document" + listSeats},
 	{"%!PS", "a PostScript drawing" + listSeats},

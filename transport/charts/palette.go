@@ -2,7 +2,7 @@ package charts
 
 import "regexp"
 
-// palette has the colours for categories that have none. The first seven are Okabe and Ito's (without black), which
+// palette lists the colours for categories that have none. The first seven are Okabe and Ito's (without black), which
 // people with any common colour blindness can distinguish. The others are Paul Tol's muted ones.
 var palette = []string{
 	"#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#f0e442",

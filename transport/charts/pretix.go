@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file imports a seating plan of pretix, another ticketing system. readPretix first parses the JSON into the types below, and a
+// pretixBuilder then makes the chart. In the tables of fields, jsonread.Need is a required field and jsonread.May an optional one.
+
 // What Usher reads of a pretix seating plan. The schema is src/pretix/static/seating/seating-plan.schema.json in
 // pretix/pretix.
 type (
@@ -185,6 +188,7 @@ func newPretixBuilder(p *pretixPlan, within string) *pretixBuilder {
 	return b
 }
 
+// zone adds the rows of a zone to the section of that name. path is the zone's location in the document.
 func (b *pretixBuilder) zone(z *pretixZone, path string) {
 	name := cmp.Or(z.name, z.id, defaultSection)
 	for j := range z.rows {
@@ -192,6 +196,8 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 		if len(row.seats) == 0 || b.size.excess(b.chart) != "" {
 			continue
 		}
+
+		// The section is created with its first row, so that a zone without seats leaves none.
 		i, known := b.sections[name]
 		if !known {
 			i = len(b.chart.Sections)
@@ -200,6 +206,8 @@ func (b *pretixBuilder) zone(z *pretixZone, path string) {
 			b.from.sections = append(b.from.sections, originSection{path: path})
 			b.rows = append(b.rows, rowCollector{})
 		}
+
+		// Convert the seats, and list them from the end at which buyers should begin.
 		from := rowSource{path: element(path+".rows", j), list: "seats"}
 		for k := range row.seats {
 			if row.seats[k].start != "" {
@@ -239,7 +247,9 @@ func (w *pretixRow) startsAtEnd() bool {
 	}
 	last := &w.seats[n-1]
 	before := &w.seats[n-2]
-	return strings.Contains(last.start, "<") && before.position.x < last.position.x || strings.Contains(last.start, ">") && before.position.x > last.position.x
+	fillsLeftwards := strings.Contains(last.start, "<") && before.position.x < last.position.x
+	fillsRightwards := strings.Contains(last.start, ">") && before.position.x > last.position.x
+	return fillsLeftwards || fillsRightwards
 }
 
 func (w *pretixRow) name() string {

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file handles the drawn shapes of a pretix seating plan. It adds them to the chart's drawings, and makes a focal point of each
+// stage or pitch. A focal point is what the audience faces: the best available seats are near it.
+
 // These match the label of a drawn shape (an "area" in pretix) that the audience faces, normalized by spreadsheet.Word. A pitch
 // becomes only a focal point: it may be for any sport, so the seat map must not draw football markings on it.
 var (
@@ -14,6 +17,7 @@ var (
 	pitchWord = regexp.MustCompile(`^(main|haupt)?(pitch|spielfeld)\d*$`)
 )
 
+// hasPhrase splits a text at punctuation, and reports whether one of the phrases matches word.
 func hasPhrase(text string, word *regexp.Regexp) bool {
 	return len(text) <= maxLabel && slices.ContainsFunc(betweenPhrases.Split(text, -1), func(phrase string) bool { return word.MatchString(spreadsheet.Word(phrase)) })
 }

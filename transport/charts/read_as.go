@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
-// ReadAs says how a spreadsheet was interpreted. [Options] can change each part.
+// ReadAs says how a spreadsheet was interpreted. [Options] can override the sheet, each column and each choice.
 type ReadAs struct {
 	Sheet   string   `json:"sheet,omitempty"`
 	Sheets  []string `json:"sheets,omitempty"` // all sheets of a workbook
@@ -39,40 +39,55 @@ func (in *sheetReader) choose(option string, userChoice *bool, guess bool, examp
 	return guess
 }
 
+// readAs describes how the sheet was read. If no header was recognized, it previews the sheet with the line that looks most like one,
+// so that the user can say what the columns are.
 func (in *sheetReader) readAs() ReadAs {
 	t := in.table
 	as := ReadAs{Sheet: t.Sheet, Sheets: t.Sheets, Choices: in.choices}
-	if t.Header.Number == 0 {
+	fieldOf := in.fieldOf
+	if headerFound := t.Header.Number != 0; !headerFound {
 		t = t.Likely(in.options.Columns)
+		fieldOf = func(at int) string { return previewFieldOf(t, at) }
 	}
+
 	for at, samples := range t.Samples() {
 		for i := range samples {
 			samples[i] = shortened(samples[i])
 		}
 		if len(samples) > 0 || t.Header.Cell(at) != "" {
-			as.Columns = append(as.Columns, Column{shortened(t.Columns[at].Header), in.fieldOf(t, at), samples})
+			as.Columns = append(as.Columns, Column{shortened(t.Columns[at].Header), fieldOf(at), samples})
 		}
 	}
 	return as
 }
 
-// fieldOf returns what a column was used for.
-func (in *sheetReader) fieldOf(t *spreadsheet.Sheet, at int) string {
+// fieldOf returns what the column with index at was used for. It returns "" if the user must say.
+func (in *sheetReader) fieldOf(at int) string {
+	t := in.table
 	switch field := t.Columns[at].Field; {
-	case t != in.table && t.Header.Number < 0: // the file has no header: the columns are called "column A" and so on
-		return spreadsheet.Ignore
-	case t != in.table: // no header was recognized, so t is only a preview
 	case slices.Contains(in.disputed, t.Columns[at].Header):
 		return ""
 	case slices.Contains(in.sectionAt, at) && at != in.floors.at:
 		return columnNames[colSection]
 	case at == in.at[colCategory]:
 		return columnNames[colCategory]
-	case field == colSection, field == colView && at != in.viewAt:
+	case field == colSection, field == colView && at != in.viewAt: // another column was preferred for this field
 		return spreadsheet.Ignore
 	}
-	return strings.ReplaceAll(t.Use(at), " ", "_")
+	return fieldName(t, at)
 }
 
-// shortened returns the part of a cell that is enough to recognize it.
+// previewFieldOf returns what a column would be used for, in a sheet whose header is only a guess.
+func previewFieldOf(t *spreadsheet.Sheet, at int) string {
+	// A header that was made up ("column A" and so on) is on no line of the file, and has the line number −1.
+	if headerIsMadeUp := t.Header.Number < 0; headerIsMadeUp {
+		return spreadsheet.Ignore
+	}
+	return fieldName(t, at)
+}
+
+// fieldName returns the name of a column's field, as Options.Columns spells it.
+func fieldName(t *spreadsheet.Sheet, at int) string { return strings.ReplaceAll(t.Use(at), " ", "_") }
+
+// shortened returns the first 200 characters of a cell, which are enough to recognize it.
 func shortened(cell string) string { return fmt.Sprintf("%.200s", cell) }

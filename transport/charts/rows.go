@@ -17,7 +17,7 @@ type rowCollector struct {
 	warnings []chart.Problem
 }
 
-// rowCollectors has one rowCollector for each section of a chart.
+// rowCollectors holds one rowCollector for each section of a chart.
 type rowCollectors []rowCollector
 
 func (list rowCollectors) warnings() (all []chart.Problem) {
@@ -39,6 +39,8 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 		c.rows = map[string]*lastRow{}
 		c.used = rowNames{}
 	}
+
+	// Start a new row, unless the seats can join the last row of this name. A row that is sold whole is never joined.
 	last := c.rows[row.Name]
 	if last == nil || row.Whole || s.Rows[last.at].Whole || !last.canAppend(&s.Rows[last.at], row.Seats) {
 		last = &lastRow{at: len(s.Rows), numbers: map[string]bool{}}
@@ -51,6 +53,8 @@ func (c *rowCollector) add(s *chart.Section, o *originSection, row chart.Row, fr
 		s.Rows = append(s.Rows, chart.Row{Name: name, Kind: row.Kind, Whole: row.Whole})
 		o.rows = append(o.rows, nil)
 	}
+
+	// Append the seats, and record where in the document they came from.
 	to := &s.Rows[last.at]
 	from.first = len(to.Seats)
 	to.Seats = append(to.Seats, row.Seats...)

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
-// The sio types have what Usher reads of a seats.io chart as published by its API. The format has no public schema. They follow the
+// The sio types hold what Usher reads of a seats.io chart as published by its API. The format has no public schema. They follow the
 // charts in the tests of seats.io's own client libraries (versions 17 to 22 of the format).
 type (
 	sioChart struct {
@@ -176,7 +176,7 @@ func readSioRow(r *jsonread.Reader, w *sioRow) {
 	jsonread.Object(r, sioRowFields, w)
 }
 
-// sioKinds has the kinds of rows by the word that seats.io displays for them.
+// sioKinds maps the word that seats.io displays for a row to the row's kind.
 var sioKinds = map[string]chart.RowKind{"table": chart.RowTable, "booth": chart.RowBooth, "box": chart.RowBox}
 
 // readSioFurniture reads a list of tables or booths.

@@ -32,6 +32,8 @@ func readSeatsio(data []byte) (*draft, error) {
 	if err := stopped(r); err != nil {
 		return nil, err
 	}
+
+	// Build the chart floor by floor, each below the previous one.
 	b := newSioBuilder(&doc)
 	y := 0.0
 	const betweenFloors = 100.0
@@ -123,6 +125,7 @@ func (b *sioBuilder) zones(floor *sioSub, at sioContext) {
 	b.canvas.Zones(b.zoneNames, sections, at.frame())
 }
 
+// sub adds the content of a floor or section, which seats.io calls a sub-chart.
 func (b *sioBuilder) sub(s *sioSub, at sioContext) {
 	b.canvas.Scenery(&s.scenery, at.frame())
 	for i := range s.rows {
@@ -143,6 +146,7 @@ func (b *sioBuilder) sub(s *sioSub, at sioContext) {
 	b.focus(s.focus, at.y)
 }
 
+// section adds a section with its content and its outline.
 func (b *sioBuilder) section(s *sioSection, at sioContext) {
 	inner := sioContext{
 		section: s.label, shown: cmp.Or(s.shown, s.label), path: s.path, category: cmp.Or(s.category, at.category),
@@ -156,6 +160,8 @@ func (b *sioBuilder) section(s *sioSection, at sioContext) {
 	}
 	b.notePicture(s.hasView, s.path)
 	s.sub.focus = position{} // only the focal point of the floor itself counts
+
+	// A section without seats does not become a section of the chart, so its outline is drawn as scenery.
 	hasSeats := len(s.sub.booths) > 0 || slices.ContainsFunc(slices.Concat(s.sub.rows, s.sub.tables), func(w sioRow) bool { return len(w.seats) > 0 })
 	if !hasSeats {
 		label := inner.shown
@@ -253,6 +259,7 @@ func (at sioContext) ofRow(w *sioRow) sioContext {
 	return at
 }
 
+// addRow adds a row to its section, which it creates if necessary. look is the shape of a table or booth, and nil for an ordinary row.
 func (b *sioBuilder) addRow(at sioContext, look *seatsioShape, row chart.Row, from rowSource) {
 	label := cmp.Or(at.section, defaultSection)
 	key := at.key()
@@ -283,6 +290,7 @@ func (b *sioBuilder) tellSectionsApart() {
 	}
 }
 
+// addToEqualNames appends a text in brackets to each section name that occurs more than once.
 func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 	times := map[string]int{}
 	for _, s := range b.chart.Sections {

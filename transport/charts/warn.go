@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
+// This file finds likely errors in an imported chart that is valid, such as two categories that differ only in letter case, or seats
+// that hide each other. They become warnings, which do not stop the import. allWarnings runs the checks. A chart.Place locates an
+// element of the chart by its indexes: for a seat, I is the section, J the row and K the seat.
+
 // maxWarnings is how many warnings about a chart are listed, once they are grouped. Further ones are only counted.
 const maxWarnings = 100
 
@@ -51,6 +55,8 @@ func (d *draft) allWarnings() []chart.Problem {
 	if d.canvas == nil { // not for pretix and seats.io, whose files have no focal_points field
 		w.stage(d.chart)
 	}
+
+	// Merge similar warnings, and cut the list to a readable length.
 	w.list = Group(w.list)
 	if len(w.list) > maxWarnings {
 		w.more = w.more + len(w.list) - maxWarnings
@@ -240,7 +246,7 @@ func (t sameText) addText(text string, at int) (first int, again bool) {
 	return first, again
 }
 
-// endings has the characters that do not count at the end of a text.
+// endings lists the characters that do not count at the end of a text.
 const endings = " \u00a0.,;:"
 
 // isPlain reports whether a text needs no conversion before it is compared, like most seat numbers.

@@ -24,7 +24,10 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 	if !r.opens('{', "an object") {
 		return
 	}
-	var seen, present uint32
+
+	// Read the members. Bit i stands for fields[i].
+	var seen uint32    // the key has occurred
+	var present uint32 // it had a value other than null
 	for r.more('}') {
 		key := r.borrowed()
 		r.colon()
@@ -33,7 +36,7 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 			r.Skip()
 			continue
 		}
-		r.push(step{key, -1})
+		r.push(step{key, notInList})
 		switch {
 		case i < 0:
 			r.Note("is not a known field")
@@ -41,7 +44,7 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 		case seen&(1<<i) != 0:
 			r.Note("is given twice")
 			r.Skip()
-		case r.next() == 'n':
+		case r.next() == 'n': // null counts as absent
 			seen |= 1 << i
 			r.Skip()
 		default:
@@ -51,6 +54,8 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 		}
 		r.pop()
 	}
+
+	// Report the required fields that had no value.
 	for i := range fields {
 		if fields[i].required && present&(1<<i) == 0 {
 			r.missing(fields[i].name, seen&(1<<i) != 0)
@@ -100,7 +105,7 @@ func (r *Reader) push(s step) {
 func (r *Reader) pop() { r.path = r.path[:len(r.path)-1] }
 
 func (r *Reader) missing(name string, null bool) {
-	r.push(step{name, -1})
+	r.push(step{name, notInList})
 	if null {
 		r.Note("must not be null")
 	} else {

@@ -36,11 +36,14 @@ type Reader struct {
 	lenient  bool
 }
 
-// step is one part of the path to the value being read: a key, or an index in a list.
+// step is one segment of the path to the value being read: a key, or an index in a list.
 type step struct {
 	key   string
-	index int // -1: a key
+	index int // notInList if the step is a key
 }
+
+// notInList is the index of a step that is a key of an object.
+const notInList = -1
 
 // New returns a Reader at the start of data, which must not change while it is read. It returns a Problem instead if data is not exactly one
 // well-formed JSON value in UTF-8. A lenient Reader skips unknown fields and accepts numbers in quotes; a strict one notes both.
@@ -152,6 +155,7 @@ func (r *Reader) eachKey(more func(key string) bool) {
 	}
 }
 
+// wellFormed returns nil if data is valid JSON in UTF-8, and otherwise the first error with its line and column.
 func wellFormed(data []byte) *Problem {
 	if !utf8.Valid(data) {
 		return &Problem{lineAndColumn(data, firstBadRune(data)), "is not valid UTF-8"}

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
+// This file reads single values: strings, numbers and booleans. A value of the wrong type is noted as a problem and skipped, and the
+// method returns a zero value, so that reading can continue.
+
 // Text reads a string.
 func (r *Reader) Text() string {
 	if r.next() != '"' {
@@ -16,7 +19,7 @@ func (r *Reader) Text() string {
 	return r.quoted()
 }
 
-// Shared is Text for values that often repeat the one before, such as the categories of neighbouring seats. Equal values in succession
+// Shared reads a string that often repeats the previous one, such as the category of neighbouring seats. Equal values in succession
 // share their memory.
 func (r *Reader) Shared() string {
 	if r.next() != '"' {
@@ -49,7 +52,7 @@ func (r *Reader) Numbered() uint32 {
 // Texts returns the strings that Numbered has read, in the order of their numbers.
 func (r *Reader) Texts() []string { return r.texts }
 
-// Label is Name for values that often repeat the one before, like Shared.
+// Label reads a string or a number, as Name does. Equal strings in succession share their memory, as with Shared.
 func (r *Reader) Label() string {
 	if r.next() == '"' {
 		return r.Shared()
@@ -136,7 +139,7 @@ func (r *Reader) literal(want string) (string, bool) {
 // quoted reads the next string and resolves its escapes.
 func (r *Reader) quoted() string { return strings.Clone(r.borrowed()) }
 
-// borrowed is quoted for a string that is not kept: the result may share the document's memory.
+// borrowed reads the next string without copying it. The result may share the document's memory, and must not be kept.
 func (r *Reader) borrowed() string {
 	r.next()
 	start := r.at

@@ -23,6 +23,7 @@ func FromURL(url string) File {
 	return file
 }
 
+// has reports whether the file contains text at offset at.
 func (f File) has(at int, text string) bool {
 	return len(f) >= at+len(text) && string(f[at:at+len(text)]) == text
 }
@@ -70,6 +71,8 @@ func pngSize(f File) (width, height uint32) {
 		if f.has(4, "IHDR") {
 			return binary.BigEndian.Uint32(f[8:]), binary.BigEndian.Uint32(f[12:])
 		}
+
+		// Skip the chunk: its length, type and checksum take 12 bytes besides its data.
 		f = f[min(12+int64(binary.BigEndian.Uint32(f)), int64(len(f))):]
 	}
 	return 0, 0
@@ -81,9 +84,9 @@ func jpegSize(f File) (width, height uint32) {
 		switch marker := f[1]; {
 		case f[0] != 0xff, marker == 0xff, marker <= 0x01, marker >= 0xd0 && marker <= 0xd9: // no segment begins here
 			f = f[1:]
-		case marker&0xf0 == 0xc0 && marker != 0xc4 && marker != 0xc8 && marker != 0xcc:
+		case marker&0xf0 == 0xc0 && marker != 0xc4 && marker != 0xc8 && marker != 0xcc: // a start of frame: the height, then the width
 			return uint32(binary.BigEndian.Uint16(f[7:])), uint32(binary.BigEndian.Uint16(f[5:]))
-		default:
+		default: // skip the segment, whose length follows the marker
 			f = f[min(2+int(binary.BigEndian.Uint16(f[2:])), len(f)):]
 		}
 	}
@@ -96,11 +99,11 @@ func webpSize(f File) (width, height uint32) {
 	copy(head[:], f)
 	at := func(i int) uint32 { return binary.LittleEndian.Uint32(head[i:]) }
 	switch string(head[:4]) {
-	case "VP8 ":
+	case "VP8 ": // lossy: 14 bits each
 		return at(14) & 0x3fff, at(16) & 0x3fff
-	case "VP8L":
+	case "VP8L": // lossless: 14 bits each, stored minus 1
 		return at(9)&0x3fff + 1, at(9)>>14&0x3fff + 1
-	case "VP8X":
+	case "VP8X": // extended: 24 bits each, stored minus 1
 		return at(12)&0xffffff + 1, at(15)&0xffffff + 1
 	}
 	return 0, 0

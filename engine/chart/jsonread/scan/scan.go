@@ -41,6 +41,7 @@ func Space(text string, at int) int {
 func Value(text string, at, maxDepth int) int {
 	open := make([]byte, 0, 16) // the closing brackets that are due
 	for {
+		// Skip a scalar, or step into an object or array. more is true if an element comes next.
 		more := false
 		switch c := ByteAt(text, at); c {
 		case '"':
@@ -57,6 +58,8 @@ func Value(text string, at, maxDepth int) int {
 		default:
 			at = skipLiteral(text, at)
 		}
+
+		// A value is complete. Step out of the objects and arrays that end here, until a comma or the end of the outermost.
 		for !more {
 			if at == Malformed || len(open) == 0 {
 				return at
@@ -66,6 +69,8 @@ func Value(text string, at, maxDepth int) int {
 				open = open[:len(open)-1]
 			}
 		}
+
+		// In an object, a key comes before the next value.
 		if open[len(open)-1] == '}' {
 			at = Colon(text, String(text, at))
 		}
@@ -108,6 +113,7 @@ func String(text string, at int) int {
 		return Malformed
 	}
 	for at++; ; at++ {
+		// Skip ordinary bytes eight at a time, and then examine one byte.
 		for ; at+8 <= len(text); at += 8 {
 			if special := specialBytes(word(text[at : at+8])); special != 0 {
 				at += bits.TrailingZeros64(special) / 8
@@ -119,7 +125,7 @@ func String(text string, at int) int {
 			return at + 1
 		case c < ' ':
 			return Malformed
-		case c != '\\':
+		case c != '\\': // an ordinary byte
 		case strings.IndexByte(`"\/bfnrt`, ByteAt(text, at+1)) >= 0:
 			at++
 		case ByteAt(text, at+1) != 'u' || at+6 > len(text) || strings.Trim(text[at+2:at+6], "0123456789abcdefABCDEF") != "":
