@@ -108,7 +108,7 @@ type Order struct {
 	Package  Package
 	Passes   []Ticket // the passes of a package or a span, with their ids in TicketID
 	// IsSpan means that the order was sold as consecutive events, such as a stay or a journey. After a change, Events also has the
-	// nights that have ended, and is not by date.
+	// nights that have ended, and is not sorted by date.
 	IsSpan bool
 
 	Amount   *payment.Money // what was paid; nil: nothing

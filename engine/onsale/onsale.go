@@ -1,4 +1,4 @@
-// Package onsale has the live figures of one event's sale, which engine.Engine.OnSale returns, and its [Summary].
+// Package onsale defines the live numbers of one event's sale, which engine.Engine.OnSale returns, and its [Summary].
 //
 // All but [Latency] and [Line] come from the replicated state, so they are the same on every node, also after a restart. To get a
 // rate, take two readings, and divide the difference of a count by the difference of ServerTime.
@@ -34,7 +34,7 @@ type Places struct {
 	Blocked int `json:"blocked"` // including the unsold seats of channels
 }
 
-// Category has the places of a price category.
+// Category counts the places of a price category.
 type Category struct {
 	Name string `json:"name"` // empty for places without a category
 	Places

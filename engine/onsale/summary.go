@@ -13,10 +13,10 @@ const MaxMinutes = 366 * 24 * 60
 // SummaryQuery asks engine.Engine.SaleSummary for a Summary.
 type SummaryQuery struct {
 	EventID string
-	Minutes int // the history covers only the last so many minutes; 0: the whole sale
+	Minutes int // the history covers only this many recent minutes; 0 means the whole sale
 }
 
-// Summary has a sale's totals, forecast and history, computed from all its bookings.
+// Summary holds a sale's totals, forecast and history, computed from all its bookings.
 type Summary struct {
 	// Revenue is the event's net revenue in each currency, the most common currency first. It is empty if nothing has a price.
 	Revenue []payment.Money `json:"revenue"`
@@ -40,20 +40,20 @@ type Summary struct {
 // Demand compares the people in a waiting room with the places of all events that share it.
 type Demand struct {
 	People     int `json:"people"`      // in the lobby, in line and inside
-	Tickets    int `json:"tickets"`     // those requested, and for everybody else as many as the average booking has, or one before the first sale
+	Tickets    int `json:"tickets"`     // as requested; a person without a request counts as the average booking, or as 1 before the first sale
 	PlacesLeft int `json:"places_left"` // free or held, in the events whose sale has not ended
 	// Wait is how long the last person will wait, counted from the opening if that is still to come. It is nil if nobody waits, or
 	// nobody is admitted.
 	Wait *progress.Span `json:"wait_seconds,omitempty"`
 }
 
-// Point has the sums of a sale before a moment.
+// A Point holds the running totals of a sale up to a moment.
 type Point struct {
 	At       time.Time `json:"at"`
 	Tickets  int       `json:"tickets"` // this and Bookings are as in Summary
 	Bookings int       `json:"bookings"`
 	Revenue  int64     `json:"revenue"` // in minor units of the first currency of Summary.Revenue
-	// Line has the highest counts since the point before. They are not stored: each node samples them while it runs.
+	// Line holds the waiting room's highest counts since the previous point. They are not stored: each node samples them while it runs.
 	Line *Line `json:"line,omitempty"`
 }
 

@@ -2,8 +2,7 @@ package payment
 
 import "fmt"
 
-// ErrWrongAmount (a kind of ErrRejected): the payment's amount differs from the charge's.
-// *AmountError holds both amounts.
+// ErrWrongAmount means that the payment's amount differs from the charge's. It wraps ErrRejected. An *AmountError holds both amounts.
 var ErrWrongAmount error = rejection("payment: the amount paid is not the amount due")
 
 // AmountError (a kind of ErrRejected) rejects a payment whose amount differs from the charge's. A provider that returns

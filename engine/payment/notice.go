@@ -14,7 +14,7 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
-// This file has what Sandbox and External share to verify and parse provider webhooks, which names here call notices.
+// This file verifies and parses provider webhooks for the providers Sandbox and External. The code calls such a webhook a "notice".
 
 const (
 	maxSecrets   = 2    // allows rotating a secret without downtime

@@ -40,7 +40,7 @@ type Sandbox struct {
 	byID    map[string]*record
 	open    *list.List // of *record, pending or authorized, oldest first; kept for at least an hour
 	settled *list.List // of *record, all others, settled longest ago first
-	// begun has the start of each simulated delay whose payment is not made yet, by payment id: len(begun) <= max.
+	// begun maps a payment's id to the start of its simulated delay, until the payment is made: len(begun) <= max.
 	begun map[string]time.Time
 }
 
@@ -76,7 +76,7 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 		}
 		<-ctx.Done()
 		return Payment{}, ctx.Err()
-	case OutcomeLate, OutcomePending:
+	case OutcomeLate, OutcomePending: // these make the payment at once
 	default:
 		// The delay comes before the payment: a caller that gives up earlier has made none. With OutcomeLate the payment is
 		// made first, and only the response is delayed.
@@ -110,6 +110,8 @@ func (s *Sandbox) process(id string, amount Money, options Options) (Payment, ti
 		}
 		return r.payment, r.respondAt, nil
 	}
+
+	// The key is new, so make a payment with the outcome that was asked for.
 	r := &record{made: now, payment: Payment{ID: id, Status: Authorized, Amount: amount}}
 	switch options.Outcome {
 	case OutcomeLate:

@@ -8,6 +8,9 @@ import (
 	"time"
 )
 
+// This file stores the payments of the Sandbox, the provider that moves no money. Its memory is bounded. A payment is "open" while it
+// is pending or authorized, and "settled" afterwards. Settled payments are evicted first.
+
 const (
 	sandboxPrefix = "sandbox_"
 	// openFor is the minimum time that an open authorization is kept. After it another node's sandbox may have captured

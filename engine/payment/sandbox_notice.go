@@ -11,6 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/payment/signed"
 )
 
+// This file writes and reads the provider webhooks ("notices") of the Sandbox, the payment provider that moves no money.
+
 const noticeType = "payment." // followed by a Status
 
 // TakeNotices sets the secrets (at most two) that webhooks must be signed with, replacing the previous ones. Until it

@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// This file captures, voids and refunds the payments of the Sandbox, the provider that moves no money. The sandbox forgets payments at
+// a restart, while bookings do not. So a nil record, which is a payment that it does not know, is treated as if the payment existed.
+
 // Capture captures the full authorized amount. A retry returns the payment in its current state. Capture returns
 // ErrWrongState for a pending, declined or voided payment, and ErrRejected for a different amount. With
 // OutcomeCaptureFail, it also returns ErrRejected and voids the payment.

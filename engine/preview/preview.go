@@ -1,4 +1,4 @@
-// Package preview has the results of dry runs: what a change of an event would do if it were made now. See
+// Package preview defines the results of dry runs: what a change of an event would do if it were made now. See
 // Engine.PreviewCancellation, Engine.PreviewChartChange and Engine.PreviewUpload in package engine.
 package preview
 
@@ -30,7 +30,7 @@ type ChartChange struct {
 	Standing     int `json:"standing"` // places in its areas
 	AddedSeats   int `json:"added_seats"`
 	RemovedSeats int `json:"removed_seats"`
-	// Relabeled has the present ids of the held, booked and listed seats whose section, row or number would change.
+	// Relabeled lists the present ids of the held, booked and listed seats whose section, row or number would change.
 	Relabeled []string `json:"relabeled,omitempty"`
 	// Warnings are those that the move would return.
 	Warnings []chart.Problem `json:"-"`

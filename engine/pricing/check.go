@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file validates an event's price settings against its chart; Settings.Check is the entry point. Each problem names its field by
+// its JSON path. Maps are walked in sorted order, so that the same settings always report the same problem.
+
 // Limits of an event's settings.
 const (
 	MaxAmount = 1e12      // minor units of a price, fee or voucher
@@ -160,7 +163,7 @@ func (s *Settings) checkSeats(v *Venue) error {
 	return nil
 }
 
-// checkNames checks the names of ticket types. Those of channels and seats must be types of the event, too.
+// checkNames checks the names of ticket types. A type that a channel's or a seat's prices name must also be one of the event's types.
 func (s *Settings) checkNames(*Venue) error {
 	for _, name := range sorted(s.TicketTypes) {
 		if !isName(name, boxoffice.MaxTypeName) {

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file prepares an event's prices for use, and computes fees. A Line is one charge: the price of a ticket, or a fee. Tax is
+// rounded for each charge by itself. Amounts are in minor units, such as cents.
+
 // List is Settings prepared for pricing many claims of one kind of sale. The Settings must not change while it is in use.
 type List struct {
 	*Settings
@@ -16,7 +19,7 @@ type List struct {
 	taxed     bool
 	taxes     *tax.Set
 	typeTaxes map[string]*tax.Set
-	share     *share // nil: single tickets
+	share     *share // this night's share of a sale over several nights; nil for single tickets
 }
 
 type namedFee struct {
@@ -68,6 +71,7 @@ func (s *List) WithFees(fees map[string]Fee) *List {
 	return &l
 }
 
+// feesOf returns the fees that apply to a kind of sale, each with its taxes.
 func (s *List) feesOf(kind SaleKind, waived []string) (fees []namedFee) {
 	for _, name := range sorted(s.Fees) {
 		fee := namedFee{name, s.Fees[name], s.taxes, slices.Contains(waived, name)}
@@ -88,8 +92,11 @@ func (s *List) Taxed() bool { return s.taxed }
 type Line struct {
 	price int64
 	taxes *tax.Set
-	fee   int // index in List.fees; -1: the line is a ticket
+	fee   int // the index in List.fees, or notAFee
 }
+
+// notAFee is the Line.fee of a ticket's own price.
+const notAFee = -1
 
 // IsFee reports whether the charge is a fee.
 func (l Line) IsFee() bool { return l.fee >= 0 }
@@ -102,7 +109,7 @@ func (s *List) TicketLines(charges []Line, price int64, ticketType string) []Lin
 			taxes = own
 		}
 	}
-	return s.feeCharges(append(charges, Line{price, taxes, -1}), price, false)
+	return s.feeCharges(append(charges, Line{price, taxes, notAFee}), price, false)
 }
 
 // BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum.
@@ -114,6 +121,7 @@ func (s *List) BookingLines(charges []Line, sum int64) []Line {
 	return s.feeCharges(charges, sum, true)
 }
 
+// feeCharges appends the fees on a price: those per booking if perBooking is true, and otherwise those per ticket.
 func (s *List) feeCharges(charges []Line, price int64, perBooking bool) []Line {
 	for i := range s.fees {
 		if fee := &s.fees[i]; (fee.Per == PerBooking) == perBooking && !fee.waived && (price > 0 || !fee.SkipFree) {

@@ -6,16 +6,21 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Package has the prices of a package, such as a season ticket, as one of its nights sees them. They are multiples of [payment.Step].
+// A package sells the same seat on several events, its "nights", at one price. Each night books its own share of that price, and of a
+// voucher's discount. This file computes those shares. A span, such as a hotel stay, is also sold as a whole, but at each night's
+// usual prices. Amounts are in minor units, and a step is the smallest amount that can be charged.
+
+// Package holds the prices of a package, such as a season ticket, as one of its nights sees them. They are multiples of
+// [payment.Step].
 type Package struct {
 	Prices      map[string]Money            // of all nights together, by category; other categories are not sold
 	TicketTypes map[string]map[string]Money // by ticket type, then by category; anything they omit falls back to Prices
 	Night       int                         // which of the nights this is, from 0
 	Nights      int                         // how many there are, 1…64
-	EventIDs    []string                    // of those; they do not affect a price
+	EventIDs    []string                    // of the nights; they do not affect a price
 }
 
-// Price returns the price of all nights; false: the category is not sold.
+// Price returns the price of all nights together. It returns false if the category is not sold as this package.
 func (p Package) Price(category, ticketType string) (Money, bool) {
 	price, sold := p.Prices[category]
 	if own, ok := p.TicketTypes[ticketType][category]; ok && sold {
@@ -30,6 +35,7 @@ func (p Package) Share(category, ticketType string) (int64, bool) {
 	return shareOf(price.Amount, payment.Step(price.Currency), p.Night, p.Nights), sold
 }
 
+// shareOf divides an amount evenly among the nights, in whole steps. The first nights each get one step of the remainder.
 func shareOf(amount, step int64, night, nights int) int64 {
 	steps := amount / step
 	n := int64(max(nights, 1))
@@ -48,12 +54,12 @@ type PackageSale struct {
 	Voucher Voucher // zero: none
 }
 
-// share is one night's part in the sale of a package or a span.
+// share is one night's share of the sale of a package or a span.
 type share struct {
 	Package       // zero for a span
 	isSpan  bool  // the places have their usual prices
 	total   int64 // the discounted prices of all nights
-	off     int64 // this night's part of the discount
+	off     int64 // this night's share of the discount
 }
 
 // discount returns what a voucher takes off a night whose places cost sum. The share may be nil.
@@ -78,10 +84,12 @@ func (s *List) withShare(night *share, first bool) *List {
 	return &l
 }
 
-// InPackage returns the list that prices this night's part of a sale. A place costs the same on all nights of a package, so each
+// InPackage returns the list that prices this night's share of a sale. A place costs the same on all nights of a package, so each
 // night can compute the whole sale from its own settings.
 func (s *List) InPackage(sale PackageSale) *List {
 	p := s.Packages[sale.Name]
+
+	// Add up what the places cost on each night that is sold.
 	byNight := make([]int64, max(p.Nights, 1))
 	total := int64(0)
 	for _, place := range sale.Places {
@@ -95,6 +103,8 @@ func (s *List) InPackage(sale PackageSale) *List {
 			}
 		}
 	}
+
+	// Spread the discount over the nights. This night's share of it is the amount by which its sum has fallen.
 	step := payment.Step(s.currency)
 	own := byNight[p.Night]
 	off := sale.Voucher.off(total, step)
@@ -102,7 +112,7 @@ func (s *List) InPackage(sale PackageSale) *List {
 	return s.withShare(&share{Package: p, total: total - off, off: own - byNight[p.Night]}, sale.First)
 }
 
-// PackageDiscount returns this night's part of the discount, if the list is from InPackage or InSpan, and otherwise 0.
+// PackageDiscount returns this night's share of the discount, if the list is from InPackage or InSpan, and otherwise 0.
 func (s *List) PackageDiscount() int64 {
 	if s.share == nil {
 		return 0

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file computes the bill for a set of places: their prices, less a voucher's discount, plus fees and taxes. List.PriceWith does
+// the work. Amounts are in minor units, such as cents, and are rounded to a step, the smallest amount that can be charged.
+
 // Place is a seat, or one place in an area.
 type Place struct {
 	SeatID   string // empty: a place in an area
@@ -63,7 +66,7 @@ func (s *Settings) Price(places []Place, voucher string) *Bill {
 	return s.List().Price(places, voucher)
 }
 
-// Price is Settings.Price.
+// Price computes the price of places that are bought together. A voucher code that the settings do not have is ignored.
 func (s *List) Price(places []Place, voucher string) *Bill {
 	v, known := s.Vouchers[voucher]
 	if !known {
@@ -72,10 +75,13 @@ func (s *List) Price(places []Place, voucher string) *Bill {
 	return s.PriceWith(places, CodedVoucher{voucher, v})
 }
 
-// PriceWith is like Price, with a voucher that need not be in the settings. A voucher with an empty Code is ignored.
+// PriceWith computes the price of places that are bought together, with a voucher that need not be in the settings. A voucher with an
+// empty Code is ignored.
 func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: s.currency} }
 	b := s.newBill(len(places))
+
+	// Find the price of each place. In a package, that is this night's share of the package's price.
 	sum := int64(0)
 	for i := range places {
 		p := &places[i]
@@ -87,6 +93,8 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		sum += b.Paid[i]
 		b.Places[i] = PlacePrice{SeatID: p.SeatID, AreaID: p.AreaID, TicketType: p.Type, Price: money(b.Paid[i])}
 	}
+
+	// Deduct the discount, in proportion to the prices.
 	if v.Code != "" {
 		step := max(s.step, 1) // step is 0 in a List that Settings.List did not make
 		off := s.share.discount(&v.Voucher, sum, step)
@@ -94,6 +102,8 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		spread(b.Paid, sum, off, step)
 		sum -= off
 	}
+
+	// Add the fees and taxes of each ticket, and then those of the booking.
 	for i := range s.fees {
 		b.Fees = append(b.Fees, FeePrice{Name: s.fees[i].name, Amount: money(0), Waived: s.fees[i].waived})
 	}
@@ -104,6 +114,8 @@ func (s *List) PriceWith(places []Place, v CodedVoucher) *Bill {
 		total += b.Paid[i]
 	}
 	b.Amount = money(total + s.charge(b, nil, s.BookingLines(charges, sum)))
+
+	// If all tickets are free, do not list the fees that skip free tickets.
 	if sum == 0 {
 		b.Fees = slices.DeleteFunc(b.Fees, func(f FeePrice) bool { return s.Fees[f.Name].SkipFree && !f.Waived && f.Amount.Amount == 0 })
 	}
@@ -180,7 +192,8 @@ func (s *Settings) of(p *Place) int64 {
 	return s.Prices[p.Category].Amount
 }
 
-// Apply is List.Deduct for a currency in which any amount can be charged.
+// Apply deducts the voucher's discount from the prices of places that are bought together, in a currency in which any amount can be
+// charged.
 func (v *Voucher) Apply(prices []int64) { new(List).Deduct(v, prices) }
 
 // Deduct deducts a voucher's discount from the prices of places that are bought together, as PriceWith does.
@@ -213,6 +226,8 @@ func spread(amounts []int64, sum, off, step int64) {
 	if step > 1 && slices.ContainsFunc(amounts, func(amount int64) bool { return amount%step != 0 }) {
 		step = 1
 	}
+
+	// Round the running total of the discount rather than each share, so that the shares add up exactly.
 	before, taken := int64(0), int64(0)
 	for i, amount := range amounts {
 		before += amount

@@ -48,8 +48,8 @@ func (m *Missing) Error() string {
 	return text
 }
 
-// Company checks one claim against the event's ticket rules, and returns what is missing, or nil. count has the number
-// of tickets by type, with untyped tickets under the empty string.
+// Company checks that the tickets of one claim are accompanied as the event's ticket rules demand. It returns what is missing, or nil.
+// count maps each ticket type to its number of tickets, with untyped tickets under the empty string.
 func (s *Settings) Company(count map[string]int) *Missing {
 	for _, name := range sorted(s.TicketRules) {
 		if s.unaccompanied(name, count) > 0 {
@@ -70,6 +70,8 @@ func (s *Settings) Unaccompanied(count map[string]int) (tickets int) {
 // unaccompanied returns how many tickets of a type with a rule lack the tickets that they need.
 func (s *Settings) unaccompanied(name string, count map[string]int) int {
 	rule := s.TicketRules[name]
+
+	// Count the tickets that qualify as company: the types that the rule names or, if it names none, all types without a rule.
 	company := 0
 	for other, n := range count {
 		_, ruled := s.TicketRules[other]

@@ -6,11 +6,11 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// SpanShare is one night's part in the sale of a span, such as a stay. Each night has its usual prices, but the fees per booking
+// SpanShare is one night's share of the sale of a span, such as a stay. Each night has its usual prices, but the fees per booking
 // and a voucher with a fixed amount count once for all nights. Amounts are in minor units.
 type SpanShare struct {
 	First bool  // this night has the fees per booking
-	Off   int64 // this night's part of a voucher with a fixed amount
+	Off   int64 // this night's share of a voucher with a fixed amount
 	Total int64 // the discounted prices of all nights, on which the fees per booking are charged
 }
 
@@ -44,14 +44,16 @@ func (s *List) BookingFeesVary() bool {
 	})
 }
 
-// ShareSpan divides a sale among the nights of a span. sums has what the places of each night cost before the discount and the fees,
-// in a currency. The zero Voucher means none.
+// ShareSpan divides a sale among the nights of a span. sums lists what the places of each night cost, before the discount and the
+// fees. The zero Voucher means no discount.
 func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
 	step := payment.Step(currency)
 	var sum int64
 	for _, ofNight := range sums {
 		sum += ofNight
 	}
+
+	// A fixed amount is spread over the nights. A percentage is taken off each night by itself.
 	discounted := slices.Clone(sums)
 	if voucher.Amount != nil {
 		spread(discounted, sum, voucher.off(sum, step), step)
@@ -61,6 +63,7 @@ func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
 		}
 	}
 
+	// The first night carries the fees per booking, so it alone needs the total.
 	shares := make([]SpanShare, len(sums))
 	shares[0].First = true
 	for i := range sums {

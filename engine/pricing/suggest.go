@@ -16,7 +16,7 @@ func suggestCategory(name string, categories []string) string {
 	return suggest(name, categories, "the chart has no category", "the chart has no categories")
 }
 
-// suggestTicketType does what suggestCategory does for an event's ticket types.
+// suggestTicketType returns the error message for a name that is not one of an event's ticket types.
 func suggestTicketType(name string, types []string) string {
 	return suggest(name, types, "the event has no ticket type", "the event has no ticket types")
 }

@@ -41,7 +41,7 @@ type Document struct {
 	Clock  int64   `json:"clock"`  // a logical clock, in general admissions: see Lane
 	Nights []Night `json:"nights"` // the waiting room's published events
 	Lanes  []Lane  `json:"lanes"`  // the general lane, then the tiers by name
-	// Requested has pairs of numbers, ascending: a position, and how many tickets are requested up to and including it, for any night.
+	// Requested lists pairs of numbers, ascending: a position, and how many tickets are requested up to and including it, for any night.
 	// It is empty in the lobby, during the draw, and while nobody has a request.
 	Requested []int `json:"requested,omitempty"`
 
@@ -67,10 +67,11 @@ type Lane struct {
 	Served int64  `json:"served,omitempty"`
 
 	Waiting int `json:"waiting"` // including those whose position is being drawn
-	// Runs has pairs of numbers: the length of a stretch of positions, and how many of them still wait. The stretches follow each
-	// other from position 1.
+	// Runs says which positions still wait, as pairs of numbers: the length of a stretch of positions, and how many of them wait. The
+	// stretches follow each other from position 1.
 	Runs []int `json:"runs"`
-	// Fronts has, for each of the document's nights, the first position that waits for it, or else the first one not given yet.
+	// Fronts lists, for each of the document's nights, the first position that waits for that night. If nobody waits for it, the front
+	// is the first position that has not been given out yet.
 	Fronts []int `json:"fronts"`
 	// CheckUpTo is the last position with an unused admission that Fronts do not show, because its night is not published.
 	CheckUpTo int `json:"check_up_to,omitempty"`

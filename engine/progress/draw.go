@@ -8,7 +8,10 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 )
 
-// ChunkTickets is how many queue tickets a chunk of the draw covers. The draw's result is published in such chunks. Each has the
+// Buyers who join a waiting room before it opens wait in a lobby, and a draw then gives each a position. This file finds a ticket's
+// position in the published result of that draw.
+
+// ChunkTickets is how many queue tickets a chunk of the draw covers. The draw's result is published in such chunks. Each lists the
 // drawn positions in the order of the tickets' numbers, as big-endian uint32s.
 const ChunkTickets = 1024
 

@@ -2,6 +2,12 @@ package progress
 
 import "sort"
 
+// This file computes a buyer's position in a waiting room from the progress document that all buyers share.
+//
+// The room has lanes: lane 0 is the general one, and each priority tier has its own. A ticket has a fixed "drawn" position in its
+// lane. Its "rank" counts only the tickets that still wait there. Admissions alternate between the lanes by a logical clock, which
+// ticks once for each general admission: a tier gets Share admissions for every Every ticks.
+
 // Position returns the position of a ticket that still waits, from 1. As of the document's version it is exact up to 1,000, and
 // within 1 % behind that. It is 0 in the lobby, and for an unknown tier.
 func (d *Document) Position(t Ticket) int {
@@ -12,7 +18,7 @@ func (d *Document) Position(t Ticket) int {
 	return d.position(lane, t.Drawn)
 }
 
-// laneOf returns false for a ticket without a position in any lane.
+// laneOf returns the index of a ticket's lane. It returns false if the tier is unknown, or if the ticket is still in the lobby.
 func (d *Document) laneOf(t Ticket) (int, bool) {
 	for i := range d.Lanes {
 		if d.Lanes[i].Tier == t.Tier {
@@ -27,10 +33,14 @@ func (d *Document) position(lane, drawn int) int {
 	rank := d.rank(lane, drawn)
 	due := d.Clock + rank // due is the value of Clock at which the position is admitted
 	n := rank
-	if l := &d.Lanes[lane]; lane > 0 { // a tier's line; lane 0 is the general one
+	if l := &d.Lanes[lane]; lane > 0 {
+		// A tier's ticket is due at the tick, rounded up, at which the tier has earned Served+rank admissions. One general ticket goes
+		// first for each tick until then.
 		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
 		n += min(max(due-d.Clock, 0), int64(d.Lanes[0].Waiting))
 	}
+
+	// Add the tickets of the other tiers that are due earlier.
 	for i := 1; i < len(d.Lanes); i++ {
 		switch {
 		case i < lane: // of tickets that are due together, the lower lane goes first
@@ -55,6 +65,8 @@ func (d *Document) rank(lane, drawn int) int64 {
 	d.indexed.Do(d.index)
 	marks := d.marks[lane]
 	ahead := int64(max(drawn-1, 0))
+
+	// Find the stretch that contains the position, and assume that its waiting tickets are spread evenly.
 	i := sort.Search(len(marks)-1, func(i int) bool { return marks[i+1].tickets > ahead })
 	from := marks[i]
 	if i == len(marks)-1 { // the position is newer than the document
@@ -64,6 +76,7 @@ func (d *Document) rank(lane, drawn int) int64 {
 	return from.waiting + (ahead-from.tickets)*(to.waiting-from.waiting)/(to.tickets-from.tickets) + 1
 }
 
+// index turns each lane's Runs into running totals, which rank can search.
 func (d *Document) index() {
 	for _, l := range d.Lanes {
 		marks := make([]mark, 1+len(l.Runs)/2)

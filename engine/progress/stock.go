@@ -7,7 +7,7 @@ type Stock struct {
 	Categories []Category `json:"categories"`         // the first 63
 }
 
-// Category is a part of a Stock. Its prices are those of an order of one ticket with all fees, in minor units.
+// Category is the stock of one price category. Its prices are those of an order of one ticket with all fees, in minor units.
 type Category struct {
 	Name       string `json:"name"`
 	Left       int    `json:"left"`
@@ -23,8 +23,8 @@ type Category struct {
 	LaterMaxPrice int64 `json:"later_max_price,omitempty"`
 }
 
-// RequestedAhead returns how many tickets those ahead of a waiting ticket have requested, for any night. It interpolates between the
-// pairs of Requested. Holders without a request do not count.
+// RequestedAhead returns how many tickets have been requested, for any night, by the people ahead of a waiting ticket. Requested gives
+// running totals at some positions, and the result is interpolated between them. Holders without a request do not count.
 func (d *Document) RequestedAhead(t Ticket) int {
 	ahead := int64(max(d.Position(t)-1, 0))
 	var position, tickets int64

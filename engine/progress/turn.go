@@ -2,12 +2,16 @@ package progress
 
 import "slices"
 
+// This file tells a waiting buyer, from the progress document that all buyers share, whether their turn is near or has come. A waiting
+// room may serve several events ("nights"), and has a lane for each priority tier. The "front" of a lane is its first position that
+// still waits for a given night.
+
 // Night returns the event that a ticket would buy: the first wanted one with something left, or else the first wanted one.
 // NothingLeft and SaleOver are set if they are true of all wanted events. ok is false if the document lists none of them.
 func (d *Document) Night(t Ticket) (n Night, ok bool) {
 	for _, id := range t.Events {
 		switch i := slices.IndexFunc(d.Nights, func(n Night) bool { return n.EventID == id }); {
-		case i < 0:
+		case i < 0: // the document does not list this event
 		case !d.Nights[i].NothingLeft:
 			return d.Nights[i], true
 		case !ok:

@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// This file estimates how long a buyer in a waiting room still has to wait, as a range of seconds, from their position and the
+// measured pace of admissions.
+
 // Span is a time from now, between Low and High whole seconds.
 type Span struct {
 	Low  int `json:"low"`
@@ -45,12 +48,16 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	if p.PerSecond <= 0 || p.FreePerSecond <= 0 || p.Share <= 0 {
 		return nil
 	}
+
+	// Only the people for whom something is left take time. The first are admitted at the faster rate, until the shop is full.
 	n := float64(position) * p.Share
 	first := min(n, float64(p.Free))
 	t := first/p.FreePerSecond + (n-first)/p.PerSecond
 	if x := p.GiveUp * t; x > 0 {
 		t *= math.Log1p(x) / x
 	}
+
+	// Widen the estimate to a range, which is narrower once the pace has been measured for a minute.
 	low := 0.75 * t
 	high := 1.5*t + 15
 	if p.Steady {
@@ -61,7 +68,8 @@ func (p Pace) Wait(position int, opensIn time.Duration) *Span {
 	return &Span{Low: seconds(math.Floor(base + low)), High: seconds(math.Ceil(base + high))}
 }
 
-// LobbyWait is Wait for a lobby of this many people. It covers all positions that the draw may give.
+// LobbyWait returns the wait of somebody in a lobby of this many people, before the draw. The range covers all positions that the draw
+// may give.
 func (p Pace) LobbyWait(people int, opensIn time.Duration) *Span {
 	p.Share = 1
 	p.GiveUp = 0

@@ -90,7 +90,8 @@ func serviceOf(quotas *Quotas) (s *service) {
 	return s
 }
 
-// New is for package engine. ready returns why the engine cannot serve a call, and venues the venues of a call's caller.
+// New returns the Quotas of an engine. Only package engine calls it. ready returns an error if the engine cannot serve a call or its
+// input is invalid, and venues returns the venues to which the caller is restricted.
 func New(set cluster, ready func(context.Context, ...error) error, venues func(context.Context) []string) *Quotas {
 	return &Quotas{&service{set, ready, venues}}
 }

@@ -1,4 +1,4 @@
-// Package renewal has the requests and results of renewals, which hold last season's seats for each subscriber until a deadline.
+// Package renewal defines the requests and results of renewals, which hold last season's seats for each subscriber until a deadline.
 // Start at engine.Engine.StartRenewals.
 package renewal
 
@@ -71,7 +71,7 @@ const (
 	Erased    Reason = "erased"   // the subscriber's personal data was erased
 )
 
-// Report has the latest Request for a package, and the results of all of them.
+// Report describes the latest Request for a package, and the results of all its requests.
 type Report struct {
 	Package     string    `json:"package"`
 	Status      Progress  `json:"status"`

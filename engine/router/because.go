@@ -8,7 +8,9 @@ import (
 	"time"
 )
 
-// This file words the reason for a decision, Decision.Because.
+// This file words the reason for the router's decision, Decision.Because. The router watches signals, such as the share of claims that
+// lose. A signal turns on at its Band's Enter and off at its Leave, and keeps its state for a dwell time after each change. So a
+// signal can be on although its value is low, and the sentence must say so.
 
 // measure formats a signal's value and its threshold.
 type measure struct {

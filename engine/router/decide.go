@@ -2,14 +2,18 @@ package router
 
 import "fmt"
 
+// This file chooses how a request gets its seats (its Pattern) when the caller leaves that to Usher. The event's State holds signals
+// that are on or off, such as "many claims lose", and the Table holds their thresholds. A "flood" is so much load that the event needs
+// a waiting room.
+
 // Decision is a pattern and the reason for it: a sentence with the numbers that decided.
 type Decision struct {
 	Pattern Pattern `json:"pattern"`
 	Because string  `json:"because"`
 }
 
-// Decide calls Sense and Choose. It returns the decision for a request at time now (unix
-// milliseconds) and the event's next state.
+// Decide updates the event's signals from the measurements, and chooses a pattern for a request. now is in unix milliseconds. It
+// returns the decision and the event's next state.
 func Decide(in Inputs, prev State, now int64, t *Table) (Decision, State) {
 	s := Sense(&in, prev, now, t)
 	return Choose(&in, s, t), s

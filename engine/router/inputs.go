@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Inputs has everything that a decision depends on.
+// Inputs holds everything that the router's choice of an allocation pattern depends on.
 type Inputs struct {
 	// Signals of the event. Only these change its State.
 

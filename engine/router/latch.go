@@ -38,7 +38,8 @@ func (l Latch) next(b Band, x float64, now, dwell int64) Latch {
 	if l.On {
 		turn = b.left(x)
 	}
-	if !turn || l.Since != 0 && now-l.Since < dwell {
+	mustDwell := l.Since != 0 && now-l.Since < dwell
+	if !turn || mustDwell {
 		return l
 	}
 	return Latch{!l.On, max(now, 1)}

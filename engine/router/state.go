@@ -2,8 +2,8 @@ package router
 
 import "time"
 
-// State has the signals of an event, each with its hysteresis. The zero value is the State
-// of a new, quiet event.
+// State holds the signals by which the router chooses an event's allocation pattern. Each is a Latch: on or off, with hysteresis. The
+// zero value is the State of a new, quiet event.
 type State struct {
 	Flood         Latch // many attempts a second (queue.rate in the Table)
 	PriorityFlood Latch // the same, for priority tiers

@@ -1,6 +1,7 @@
 package router
 
-// Table has the thresholds. The package documentation explains how they are used.
+// Table holds the thresholds by which the router chooses an allocation pattern. Each Band gives the value at which a signal turns on,
+// and the value at which it turns off again. The package documentation explains how they are used.
 type Table struct {
 	// DwellSeconds is how long a signal keeps its state after a change; 0…3600.
 	DwellSeconds float64 `json:"dwell_seconds"`

@@ -52,8 +52,8 @@ type Turns struct {
 	wake        *time.Timer
 }
 
-// queue has the waiting calls by name. They are served in FIFO order, but a call whose kinds of requests are at their
-// limit lets later calls go first.
+// A queue holds the waiting calls of one priority, by name. They are served in FIFO order, but a call whose kinds of requests are at
+// their limit lets later calls go first.
 type queue map[string][]*call
 
 // call is a call that waits for its turn.
@@ -61,7 +61,7 @@ type call struct {
 	name     string
 	priority Priority
 	arrival  uint64
-	kinds    []string
+	kinds    []string      // the requests that the call makes; each kind has a rate limit of its own
 	turn     chan struct{} // closed when it is its turn
 }
 
@@ -129,8 +129,8 @@ func (u *Turn) End() {
 	t.dispatch()
 }
 
-// Wait is Take for a call that does not count as in flight. It returns whether the call had to wait. buyer selects the
-// priority Buyer.
+// Wait waits for a turn and ends it at once, for a call that does not count as in flight. It returns whether the call had to wait. The
+// priority is Buyer if buyer is true, and otherwise Background.
 func (t *Turns) Wait(ctx context.Context, name string, buyer bool) (waited bool, err error) {
 	p := Background
 	if buyer {
@@ -185,6 +185,7 @@ func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)
 	for {
+		// Try to let one call go, by priority. After a long streak of buyers, a background call gets the first chance.
 		order := [...]Priority{Paid, Buyer, Background}
 		wait := noCallWaits
 		if t.buyerStreak >= backgroundEvery-1 {
@@ -200,6 +201,8 @@ func (t *Turns) dispatch() {
 		if wait == noCallWaits {
 			wait, _ = t.dispatchFirst(t.queues[Idle], now)
 		}
+
+		// If a call went, try for another. Otherwise come back when the limits allow the next.
 		switch {
 		case wait == 0:
 			continue
@@ -225,6 +228,7 @@ const noCallWaits = time.Duration(1<<63 - 1)
 // returns how long it takes until a call can go. exhausted means that a limit for all kinds together is reached.
 // Then calls behind this one must not use up what becomes free.
 func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhausted bool) {
+	// Among the first calls of each name, find the oldest whose kinds of requests are all below their limits.
 	wait = noCallWaits
 	var next *call
 	for _, calls := range l {
@@ -243,12 +247,16 @@ func (t *Turns) dispatchFirst(l queue, now time.Time) (wait time.Duration, exhau
 	if next == nil {
 		return wait, false
 	}
+
+	// Check the limits that all calls share: the total rate, and the number in flight.
 	if delay := untilTokens(t.all, now, len(next.kinds)); delay > 0 {
 		return delay, true
 	}
 	if t.limits.AtOnce > 0 && t.inFlight >= max(1, int(float64(t.limits.AtOnce)*t.current)) {
 		return shareEvery, true // or until a turn ends
 	}
+
+	// Give the call its turn.
 	t.inFlight++
 	t.all.AllowN(now, len(next.kinds))
 	for _, kind := range next.kinds {

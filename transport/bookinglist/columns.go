@@ -12,7 +12,7 @@ import (
 // This file describes the columns of a spreadsheet of bookings to package spreadsheet, which matches them with the file's headers. A
 // field is a meaning that a column can have. A risk describes an unrecognized column that must not be ignored silently, and a preset
 // maps the columns of one known ticketing system.
-//
+
 // These constants are the fields.
 const (
 	colOrder = iota

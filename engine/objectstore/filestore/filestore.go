@@ -30,7 +30,7 @@ const maxCalls = 32
 // Store is a directory. It is safe for concurrent use, also by several processes.
 type Store struct {
 	root  string
-	calls chan struct{} // has an element for each call in flight
+	calls chan struct{} // a semaphore, with an element for each call in flight
 	mkdir sync.Mutex    // held until a new directory is durable, so that no other Put relies on it earlier
 	swept atomic.Int64  // when abandoned temporary files were last removed, in unix seconds
 }
@@ -87,7 +87,8 @@ func (s *Store) Scan(ctx context.Context, dir, after string, visit func(string, 
 	return nil
 }
 
-// walk returns fs.SkipAll if visit has ended the scan.
+// walk visits the objects below dir whose names sort after the cursor after, in order. It returns fs.SkipAll if visit has ended the
+// scan.
 func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, time.Time) bool) error {
 	entries, err := call(ctx, s, strings.TrimSuffix(dir, "/"), os.ReadDir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -95,6 +96,8 @@ func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, 
 	} else if err != nil {
 		return err
 	}
+
+	// Sort the entries as the full names of their objects would sort.
 	names := make([]string, 0, len(entries))
 	for _, e := range entries {
 		switch name := dir + e.Name(); {
@@ -135,6 +138,8 @@ func call[T any](ctx context.Context, s *Store, name string, do func(file string
 	if err := ctx.Err(); err != nil {
 		return none, err
 	}
+
+	// Wait for a free slot. The goroutine keeps the slot until do returns, even if the caller has given up.
 	select {
 	case s.calls <- struct{}{}:
 	case <-ctx.Done():

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	// tempDir has the files that are being written. No object has an underscore in its name.
+	// tempDir holds the files that are being written. It cannot collide with an object, whose name never has an underscore.
 	tempDir = "_tmp"
-	// abandonedAfter is the age at which a temporary file counts as left over from a crash. It has personal data, and
+	// abandonedAfter is the age at which a temporary file counts as left over from a crash. Such a file contains personal data, and
 	// retention would never remove it.
 	abandonedAfter = time.Hour
 )

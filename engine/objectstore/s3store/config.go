@@ -26,6 +26,9 @@ import (
 	"github.com/aws/smithy-go/logging"
 )
 
+// This file configures the AWS SDK for a backup store, either at Amazon S3 or at a compatible service. Compatible services reject some
+// of the SDK's defaults, so those are turned off.
+
 // Config says where a store is.
 type Config struct {
 	Bucket string // it must exist

@@ -1,4 +1,4 @@
-// Package storetest has an object store in memory, with faults on request, for tests of continuous backups. [Run] tests
+// Package storetest provides an object store in memory, with faults on request, for tests of continuous backups. [Run] tests
 // other stores.
 package storetest
 
@@ -75,6 +75,7 @@ func (m *Memory) Corrupt(name string) {
 	m.objects[name] = data
 }
 
+// before runs the fault, if there is one, and returns the error with which a call must fail.
 func (m *Memory) before(ctx context.Context, op Op, name string) error {
 	m.mu.Lock()
 	fault := m.fault

@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file has Run's test cases for Provider.Check and Provider.Authorize.
+// This file holds the conformance tests of a payment provider's Check and Authorize. Run calls each with a new provider, s.p.
 
+// options checks that good options are accepted, and that broken options are rejected before anything is charged.
 func (s *suite) options() {
 	if err := s.p.Check(s.charges.Good); err != nil {
 		s.Errorf("good options: %v", err)
@@ -27,6 +28,7 @@ func (s *suite) options() {
 	}
 }
 
+// authorizeRepeated checks that a retry gets the same payment, and that its key cannot be used for another amount.
 func (s *suite) authorizeRepeated() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -41,7 +43,7 @@ func (s *suite) authorizeRepeated() {
 	s.checkLookup(c, id, payment.Authorized, 0)
 }
 
-// authorizeAtOnce: concurrent calls with one key make one payment, and later calls find it.
+// authorizeAtOnce checks that concurrent calls with one key make one payment, and that later calls find it.
 func (s *suite) authorizeAtOnce() {
 	c := s.charge("hold_1")
 	var all sync.WaitGroup
@@ -66,6 +68,7 @@ func (s *suite) authorizeAtOnce() {
 	}
 }
 
+// decline checks that a declined payment has a reason, stays declined, and can be neither captured nor refunded.
 func (s *suite) decline() {
 	c := s.charge("hold_1")
 	c.Options = s.charges.Bad
@@ -88,7 +91,7 @@ func (s *suite) decline() {
 	}
 }
 
-// callerLeaves: a call with a cancelled context must not report an outcome. Lookup then finds no payment, or an authorized one.
+// callerLeaves checks that a call with a cancelled context reports no outcome. Lookup then finds no payment, or an authorized one.
 func (s *suite) callerLeaves() {
 	ctx, cancel := context.WithCancel(s.ctx)
 	cancel()
@@ -116,7 +119,7 @@ func (s *suite) paymentsAreSeparate() {
 	s.checkLookup(b, second, payment.Authorized, 0)
 }
 
-// chargeOfZero: a charge of 0, for seats without a price.
+// chargeOfZero checks a charge of 0, as for seats without a price.
 func (s *suite) chargeOfZero() {
 	c := s.charge("hold_1")
 	c.Amount = payment.Money{}

@@ -6,8 +6,10 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// This file has Run's test cases for Provider.Capture, Void and Refund.
+// This file holds the conformance tests of a payment provider's Capture, Void and Refund. Run calls each with a new provider, s.p. The
+// helper step builds a call whose idempotency key is derived from a name, so the same name means a retry.
 
+// capture checks that capturing is idempotent, and that a captured payment cannot be voided.
 func (s *suite) capture() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)
@@ -45,7 +47,7 @@ func (s *suite) voidWithoutID() {
 	s.staysVoided(c, id)
 }
 
-// voidBefore: a charge that is voided before it is authorized can no longer be authorized. A provider that cannot promise that
+// voidBefore checks that a charge that is voided before it is authorized can no longer be authorized. A provider that cannot promise that
 // returns ErrUnknownPayment. Checkout then retries the same call, which must void a payment that has appeared since.
 func (s *suite) voidBefore() {
 	c := s.charge("hold_1")
@@ -87,6 +89,7 @@ func (s *suite) staysVoided(c payment.Charge, id string) {
 	s.checkLookup(c, id, payment.Voided, 0)
 }
 
+// refundInSteps checks partial refunds: each key refunds once, and the sum cannot exceed the payment.
 func (s *suite) refundInSteps() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)
@@ -126,6 +129,7 @@ func (s *suite) refundAll() {
 	s.checkLookup(c, id, payment.Refunded, price.Amount)
 }
 
+// refundsRefused checks that a refund is rejected before the capture, for a negative amount, and in another currency.
 func (s *suite) refundsRefused() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -143,6 +147,7 @@ func (s *suite) refundsRefused() {
 	s.checkPayment("refund after the capture", p, err, payment.Refunded, price.Amount)
 }
 
+// unknown checks that calls about a payment that does not exist return ErrUnknownPayment.
 func (s *suite) unknown() {
 	c := s.charge("hold_1")
 	p, err := s.p.Lookup(s.ctx, c)

@@ -54,8 +54,8 @@ func (a *api) refund(ctx context.Context, path string, params stripego.ParamsCon
 	return r, a.call(ctx, http.MethodPost, path, params, r)
 }
 
-// list yields the objects at path, newest first, and requests pages as they are needed. filter has the names and values of the
-// query, in turn. An error ends the sequence.
+// list yields the objects at path, newest first, and requests pages as they are needed. filter alternates the names and values of
+// query parameters. An error ends the sequence.
 func list[T any](ctx context.Context, a *api, path string, id func(*T) string, filter ...string) iter.Seq2[*T, error] {
 	return func(yield func(*T, error) bool) {
 		for after := ""; ; {
@@ -77,7 +77,8 @@ func list[T any](ctx context.Context, a *api, path string, id func(*T) string, f
 	}
 }
 
-// listPage requests the objects that follow the one with the id after, or the first ones. If more is true, there is at least one.
+// listPage requests the page that follows the object with the id after, or the first page if after is empty. If more is true, objects
+// is not empty.
 func listPage[T any](ctx context.Context, a *api, path, after string, filter ...string) (objects []*T, more bool, err error) {
 	query := &form.Values{}
 	query.Add("limit", "100")

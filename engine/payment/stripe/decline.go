@@ -10,10 +10,12 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file turns Stripe's codes for a declined card into the reason that the buyer is shown.
+
 // maxReason bounds the reason of a decline, in bytes, because it is stored in the Raft log.
 const maxReason = 200
 
-// commonReasons has the reasons that buyers can act on, by Stripe's decline_code or code.
+// commonReasons maps Stripe's decline_code or code to a reason that buyers can act on.
 var commonReasons = map[string]string{
 	"insufficient_funds":                    payment.ReasonInsufficientFunds,
 	"expired_card":                          payment.ReasonExpiredCard,

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file reads disputes from Stripe. A dispute is a chargeback: the buyer's bank takes a payment back. An "intent" is Stripe's
+// PaymentIntent, its record of one payment.
+
 // disputesFor is how long after its creation a dispute is polled. Banks decide within about three months.
 const disputesFor = 180 * 24 * time.Hour
 
@@ -48,7 +51,8 @@ func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []paymen
 	return all, nil
 }
 
-// disputeStatus returns "" for what has moved no money: an inquiry, or a dispute that was prevented without a payment.
+// disputeStatus converts Stripe's status. It returns "" for a dispute that has moved no money: an inquiry, or a dispute that was
+// prevented without a payment.
 func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	switch d.Status {
 	case stripego.DisputeStatusNeedsResponse, stripego.DisputeStatusUnderReview:
@@ -68,6 +72,7 @@ func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	return ""
 }
 
+// readDispute converts the dispute in a webhook from Stripe into a notice that its payment is disputed.
 func readDispute(raw json.RawMessage) (payment.Notice, error) {
 	var d stripego.Dispute
 	if err := json.Unmarshal(raw, &d); err != nil || d.ID == "" {

@@ -13,7 +13,13 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// errState: the intent's status does not allow the request. Retrieving the intent tells its status.
+// This file translates Stripe's errors into those of package payment, which tell checkout whether a call was rejected, had no effect,
+// or has an unknown outcome. An "intent" is Stripe's record of one payment.
+//
+// Stripe stores each response under the request's idempotency key, and replays it for a day, even if it is a failure. A step that has
+// failed for a temporary reason can therefore only be retried under a new key, and it has maxKeys of them.
+
+// errState means that the intent's status does not allow the request. Retrieving the intent tells its status.
 var errState = fmt.Errorf("stripe: unexpected state (%w)", payment.ErrWrongState)
 
 // asError turns an error of Stripe into one of package payment. It does not use the error's own
@@ -120,8 +126,8 @@ func isStoredFailure(err error) bool {
 		(serverError(e) || hadNoEffect(e) || e.Code == stripego.ErrorCodePaymentIntentUnexpectedState)
 }
 
-// isStoredRefusal is isStoredFailure for captures and refunds, which are also retried after a temporary decline or a dispute. A confirmation is not:
-// whether to try the card again is up to the buyer.
+// isStoredRefusal reports whether a capture or refund should be retried under another key: Stripe has replayed a stored failure, a
+// temporary decline or a dispute. It is not used for a confirmation, because whether to try the card again is up to the buyer.
 func isStoredRefusal(err error) bool {
 	var e *stripego.Error
 	return isStoredFailure(err) || errors.As(err, &e) && replayed(e.LastResponse) && (isTemporary(e) || isDisputed(e))

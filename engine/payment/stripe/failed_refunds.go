@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// A refund can fail days after Stripe has accepted it, for example if the buyer's bank returns it. This file lists such refunds for
+// staff, and lets staff mark them as resolved. An "intent" is Stripe's record of one payment.
+
 const (
 	// maxFailed bounds the payments in the response of FailedRefunds, newest first, because each one
 	// needs a request.
@@ -81,6 +84,8 @@ func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, fai
 			}
 		}
 	}
+
+	// A failed refund counts as resolved if refunds that staff made by hand cover its amount.
 	byHand := int64(0) // refunds that staff have made in the Dashboard since the first failure
 	for _, r := range refunds {
 		if r.Metadata[metaCall] == "" && !hasFailed(r) && r.Created >= firstFailure.Unix() {

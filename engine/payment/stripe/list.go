@@ -20,6 +20,8 @@ var _ payment.Lister = (*Provider)(nil)
 func (p *Provider) Payments(ctx context.Context, since time.Time, after string) (page []payment.Listed, next string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
+
+	// Fetch one page of intents, which are Stripe's records of payments.
 	var intents []*stripego.PaymentIntent
 	switch kind, last, _ := strings.Cut(after, ":"); {
 	case after == "", kind == "intents" && isID(last):
@@ -32,6 +34,8 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 	if err != nil {
 		return nil, "", err
 	}
+
+	// Keep those that Usher made and that were confirmed.
 	for _, pi := range intents {
 		if pi.Metadata[metaCharge] == "" {
 			continue // made in the Dashboard, or by another application
@@ -48,6 +52,7 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 	return page, next, nil
 }
 
+// createdSince returns a page of the intents created since a time. After the last page, the cursor moves on to the refunds.
 func (p *Provider) createdSince(ctx context.Context, since time.Time, last string) (intents []*stripego.PaymentIntent, next string, err error) {
 	intents, more, err := listPage[stripego.PaymentIntent](ctx, p.api(), "/v1/payment_intents", last,
 		"created[gte]", strconv.FormatInt(since.Unix(), 10), "expand[0]", "data.latest_charge")
@@ -60,6 +65,7 @@ func (p *Provider) createdSince(ctx context.Context, since time.Time, last strin
 	return intents, "refunds:", nil
 }
 
+// refundedSince reads a page of the refunds made since a time, and returns those of their intents that are older than that time.
 func (p *Provider) refundedSince(ctx context.Context, since time.Time, last string) (intents []*stripego.PaymentIntent, next string, err error) {
 	refunds, more, err := listPage[stripego.Refund](ctx, p.api(), "/v1/refunds", last,
 		"created[gte]", strconv.FormatInt(since.Unix(), 10), "expand[0]", "data.payment_intent.latest_charge")

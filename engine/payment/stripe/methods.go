@@ -20,7 +20,7 @@ type redirectMethod struct {
 	currencies string // separated by spaces. An account may have fewer, depending on its country
 }
 
-// redirectMethods has the methods by Stripe's type. transport/web/static/pay/methods.js has the same table.
+// redirectMethods lists the supported methods by Stripe's type. transport/web/static/pay/methods.js has the same table.
 var redirectMethods = map[string]redirectMethod{
 	"bancontact": {"automatic", "EUR"},
 	"eps":        {"automatic", "EUR"},

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file verifies Stripe's webhooks, and converts their events into a payment.Notice, which makes checkout look a payment up at
+// once. An "intent" is Stripe's record of one payment. Usher recognizes its own intents by their metadata.
+
 const (
 	signatureHeader = "Stripe-Signature"
 	// tolerance is the largest accepted difference between a webhook's timestamp and now, in
@@ -80,6 +83,7 @@ func (p *Provider) RecentNotices(ctx context.Context, since time.Time) (all []pa
 
 func eventID(e *stripego.Event) string { return e.ID }
 
+// verify checks a webhook's size, timestamp and signature.
 func (p *Provider) verify(h http.Header, body []byte, now time.Time) error {
 	header := h.Get(signatureHeader)
 	secrets := *p.secrets.ofNotices.Load()
@@ -126,6 +130,7 @@ func checkTimestamp(header string, now time.Time) error {
 	return nil
 }
 
+// read converts an event by its type. It returns the zero Notice for an event that does not concern Usher.
 func read(e *stripego.Event) (payment.Notice, error) {
 	switch e.Type {
 	case stripego.EventTypePaymentIntentAmountCapturableUpdated, stripego.EventTypePaymentIntentSucceeded,

@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file is the entry to the Stripe provider. Stripe records a payment as an "intent" (PaymentIntent), which is first created and
+// then confirmed with the buyer's card. Stripe replays its response to a known idempotency key, so creating an intent again under the
+// same key finds the first intent.
+
 // Provider is the payment provider for Stripe. It is safe for use by many goroutines.
 type Provider struct {
 	cfg     Config // as passed to New; the current secrets are in secrets
@@ -81,13 +85,17 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	if err != nil {
 		return refused(err)
 	}
+
+	// Confirm the intent. A fresh response shows its state. After a replayed response, or one that lacks the state, read the intent
+	// again.
 	confirmed, err := p.confirm(ctx, made.ID, c.Key, o)
 	var declined *stripego.Error
 	isDecline := errors.As(err, &declined) && declined.Type == stripego.ErrorTypeCard
+	declineHasState := isDecline && declined.PaymentIntent != nil && declined.PaymentIntent.LastPaymentError != nil
 	switch {
 	case err == nil && !replayed(confirmed.LastResponse):
 		return asPayment(confirmed)
-	case isDecline && declined.PaymentIntent != nil && declined.PaymentIntent.LastPaymentError != nil && !replayed(declined.LastResponse):
+	case declineHasState && !replayed(declined.LastResponse):
 		return asPayment(declined.PaymentIntent)
 	case err == nil, isDecline, errors.Is(classifyAny(err), errState):
 		return p.retrieve(ctx, made.ID) // the present state; the response may be old
@@ -99,7 +107,8 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	return out, err
 }
 
-// Lookup finds an intent by its id or, without one, by retrying its creation. It searches for an old one.
+// Lookup finds an intent by its id or, without an id, by retrying its creation. If Stripe may have forgotten the charge's key, Lookup
+// first searches for the intent.
 func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Payment, error) {
 	switch {
 	case ctx.Err() != nil:
@@ -143,7 +152,7 @@ func (p *Provider) find(ctx context.Context, id, key string, m payment.Money, be
 	return made.ID, nil
 }
 
-// asPayment converts an intent to a payment. ErrUnknownPayment: the intent was never confirmed.
+// asPayment converts an intent to a payment. It returns ErrUnknownPayment if the intent was never confirmed.
 func asPayment(pi *stripego.PaymentIntent) (payment.Payment, error) {
 	out := payment.Payment{ID: pi.ID, Amount: fromStripe(pi.Amount, pi.Currency), Charge: pi.Metadata[metaCharge], Redirect: isRedirect(pi)}
 	switch pi.Status {

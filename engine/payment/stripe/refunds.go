@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file makes refunds at Stripe, exactly once for each call. An "intent" is Stripe's record of one payment. Stripe forgets
+// idempotency keys after a day, so each refund also names its call in its metadata. A refund is "overtaken" if Stripe withdrew it
+// because the buyer disputed the payment.
+
 // Refund returns captured money. A refund may take days, and may fail even after it had succeeded:
 // https://docs.stripe.com/refunds. A failed or canceled refund is not retried.
 func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment, error) {
@@ -34,6 +38,8 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	if err != nil || c.Amount.Amount == 0 {
 		return current, err
 	}
+
+	// Make the refund, unless an earlier attempt of this call has made it.
 	made := refundOfCall(refunds, c.Key)
 	if made == nil {
 		made, err = p.makeRefund(ctx, id, c, refunds)
@@ -114,8 +120,8 @@ func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
 	}
 }
 
-// makeRefund makes the refund of a call. If Stripe replays a stored failure, it tries again under
-// another key, after checking that the refund was not made.
+// makeRefund makes the refund of a call. If Stripe replays a stored failure, it tries again under another key, after checking that the
+// refund was not made. before lists the refunds that the intent already had.
 func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, before []*stripego.Refund) (*stripego.Refund, error) {
 	amount, err := toStripe(c.Amount)
 	if err != nil {

@@ -19,8 +19,8 @@ type refusal struct {
 
 func (r *refusal) Unwrap() error { return r.error }
 
-// refused returns the response to a refused charge. Reason tells what the buyer can do, if that is
-// known.
+// refused returns the result of Authorize for a charge that failed with err. The payment's Reason tells the buyer what to do, if that
+// is known.
 func refused(err error) (payment.Payment, error) {
 	var known *refusal
 	var price *payment.PriceError

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file sends the basic requests about an "intent", Stripe's record of one payment: create, confirm and retrieve. Stripe replays
+// the response to an idempotency key for a day, even a failure. To get past such a stored failure, a request moves on to the keys
+// key~2, key~3 and key~4.
+
 // Metadata of intents and refunds. Stripe copies an intent's metadata to its charge.
 const (
 	metaCharge = "usher_charge" // Charge.Key
@@ -30,7 +34,8 @@ func withFreshKeys[T any](key string, request func(key string) (T, error)) (T, e
 	return out, err
 }
 
-// withKeysWhile is like withFreshKeys, but takes the next key while isStored(err). It also returns the number of the last key.
+// withKeysWhile makes a request under key, and again under the next key for as long as isStored is true of its error, up to maxKeys.
+// It also returns the number of the last key, counted from 1.
 func withKeysWhile[T any](isStored func(error) bool, key string, request func(key string) (T, error)) (out T, n int, err error) {
 	for n = 1; ; n++ {
 		out, err = request(nthKey(key, n))
@@ -49,8 +54,7 @@ func nthKey(key string, n int) string {
 
 func params(key string) stripego.Params { return stripego.Params{IdempotencyKey: &key} }
 
-// Parts of an intent that Stripe includes on request. withCharge suffices if the intent cannot have
-// refunds.
+// These name the objects that Stripe includes with an intent on request. withCharge suffices if the intent cannot have refunds.
 var (
 	withCharge  = []*string{stripego.String("latest_charge")}
 	withRefunds = []*string{stripego.String("latest_charge.refunds")}
@@ -127,7 +131,7 @@ func (p *Provider) retrieveWhole(ctx context.Context, id string) (current paymen
 	return current, refunds, nil
 }
 
-// classifyAny is classify for any error; it returns nil if err is not from Stripe.
+// classifyAny returns the error of package payment for a final refusal by Stripe, and nil for any other error.
 func classifyAny(err error) error {
 	var e *stripego.Error
 	if errors.As(err, &e) {

@@ -15,8 +15,9 @@ import (
 // (https://docs.stripe.com/api/idempotent_requests). The rest is a margin for clocks that differ.
 const keysTrustedFor = 20 * time.Hour
 
-// searchIntent returns the id of a charge's intent that has money or may still get some; empty: there is none. It uses
-// https://docs.stripe.com/search, which lags by up to an hour. The charge's key still finds an intent that is so new.
+// searchIntent searches Stripe by metadata for the intent (the payment) of the charge with this key. It returns the id of an intent
+// that has money or may still get some, or "" if there is none. It uses https://docs.stripe.com/search, which lags by up to an hour.
+// An intent that is newer than that is still found through the charge's idempotency key.
 func (p *Provider) searchIntent(ctx context.Context, key string) (id string, _ error) {
 	query := fmt.Sprintf("metadata[%q]:%q", metaCharge, key)
 	// One page is enough, since a charge gets at most maxKeys intents a day.

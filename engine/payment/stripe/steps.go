@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file captures and voids payments at Stripe, which calls a payment an "intent". A charge of 0 is "free", and never reaches
+// Stripe. Stripe replays the response to a known idempotency key, so a step moves on to another key after a stored failure.
+
 // Capture takes the authorized money.
 func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment, error) {
 	if isFree(c.PaymentID) {

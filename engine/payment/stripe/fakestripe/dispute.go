@@ -7,6 +7,8 @@ import (
 	"time"
 )
 
+// This file imitates Stripe's disputes (chargebacks). An intent is Stripe's record of one payment.
+
 // dispute is a Dispute. Server.mu guards the fields.
 type dispute struct {
 	status string

@@ -9,6 +9,9 @@ import (
 	"time"
 )
 
+// This file imitates the life of a PaymentIntent, Stripe's record of one payment: it is created, confirmed with a payment method, and
+// then captured or canceled. The payment method's name selects what happens; the package comment lists the names.
+
 // The states of an intent.
 const (
 	requiresMethod  = "requires_payment_method"
@@ -223,6 +226,7 @@ const (
 	chargeAndRefunds
 )
 
+// expands returns the deepest expansion that a request's expand parameters ask for.
 func expands(form url.Values) (deepest expansion) {
 	for name, values := range form {
 		if !strings.HasPrefix(name, "expand[") {

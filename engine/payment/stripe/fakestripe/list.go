@@ -9,6 +9,8 @@ import (
 	"time"
 )
 
+// This file imitates Stripe's lists of payment intents and refunds, and its search.
+
 // Backdate makes all existing intents and refunds older by d.
 func (s *Server) Backdate(d time.Duration) {
 	s.mu.Lock()
@@ -75,8 +77,9 @@ type listed struct {
 
 // pageOf returns the page that starting_after and created[gte] select.
 func pageOf(path string, all []listed, query url.Values) response {
-	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64) // 0 if it is absent
-	all = all[slices.IndexFunc(all, func(l listed) bool { return l.id == query.Get("starting_after") })+1:]
+	since, _ := strconv.ParseInt(query.Get("created[gte]"), 10, 64)                                     // 0 if it is absent
+	cursor := slices.IndexFunc(all, func(l listed) bool { return l.id == query.Get("starting_after") }) // −1 for the first page
+	all = all[cursor+1:]
 	all = slices.DeleteFunc(all, func(l listed) bool { return l.created < since })
 	data := []any{}
 	for _, l := range all[:min(len(all), pageSize)] {

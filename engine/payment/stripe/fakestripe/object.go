@@ -1,5 +1,7 @@
 package fakestripe
 
+// This file renders the fake server's payment intents, charges and refunds as the JSON objects of Stripe's API.
+
 // object returns the intent as JSON, with as much of its charge as e says.
 func (pi *intent) object(e expansion) map[string]any {
 	o := map[string]any{

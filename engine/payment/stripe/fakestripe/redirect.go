@@ -23,6 +23,8 @@ func (pi *intent) isRedirect() bool { return pi.methodType != "card" }
 // setMethodType applies the type, capture method and return URL of a confirmation, unless they do not suit its payment method.
 func (pi *intent) setMethodType(method string, form url.Values) *apiError {
 	allowed, capture := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType), cmp.Or(form.Get("capture_method"), pi.captureMethod)
+
+	// Find the type of the payment method, and check the intent against that type's rules.
 	used := strings.TrimPrefix(method, "pm_")
 	rules, isRedirect := redirects[used]
 	if !isRedirect {

@@ -5,6 +5,9 @@ import (
 	"net/http"
 )
 
+// This file builds the fake server's responses, and imitates Stripe's idempotency keys: the response to a POST is stored under its
+// key, and replayed to a retry.
+
 // Types of errors.
 const (
 	invalid     = "invalid_request_error"
@@ -27,8 +30,7 @@ type response struct {
 	status int
 	body   []byte
 	intent string // the id of the intent in question
-	// stored: Stripe stores the response under the key. It does not do so for requests that it refused
-	// at once.
+	// stored is true if Stripe would store the response under the key. It does not do so for requests that it refused at once.
 	stored bool
 }
 

@@ -18,6 +18,9 @@ import (
 	stripego "github.com/stripe/stripe-go/v84"
 )
 
+// This file imitates Stripe's events. Each change of a payment becomes an event, which is kept for GET /v1/events and posted to a
+// webhook. The outbox posts them in the background, and can delay, duplicate or lose them as a test asks.
+
 // Webhook says where and how events are sent.
 type Webhook struct {
 	URL    string // empty: no events are sent
@@ -58,9 +61,9 @@ type outbox struct {
 	all    sync.WaitGroup
 
 	mu      sync.Mutex
-	changed *sync.Cond // of queue, busy or ctx
+	changed *sync.Cond // signals a change of queue, busy or ctx
 	queue   sendings
-	busy    int // in transmission
+	busy    int // how many sendings are in progress
 	lost    int64
 }
 
