@@ -15,7 +15,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// booking has what reports need of a booking's record in one event. It shares no memory that the state changes.
+// This file adds one booking to the sums of its event. Each grouping of a report, such as by category or by seller, has one "item" for
+// each key, and the booking's tickets and money are added to the item that they belong to. A booking over several events has one
+// "night" in each, and only this event's night is added. A ticket has "arrived" if an exchange brought it from another night.
+
+// booking holds what reports need of a booking's record in one event. It shares no memory that the state changes.
 type booking struct {
 	billing.Share
 	number uint32
@@ -93,8 +97,8 @@ type adder struct {
 	taxKeys map[tax.Key]string // the results of TaxKey
 
 	repeats repeats
-	earlier eventList // of the booking that is being added
-	tickets []sums    // of that booking
+	earlier eventList // the earlier nights of the booking that is being added
+	tickets []sums    // what each ticket of that booking adds
 
 	day            string // the last result of dayOf, which holds from dayFrom until before dayTo
 	dayFrom, dayTo time.Time
@@ -108,6 +112,7 @@ func (a *adder) addItem(h heading, s *sums) {
 	}
 }
 
+// addBooking adds a booking to the event's total, and to its items in every grouping.
 func (a *adder) addBooking(b *booking) {
 	currency := a.currency
 	if b.ledger != nil {

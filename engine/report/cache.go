@@ -16,7 +16,8 @@ const (
 	maxLayouts = 256
 )
 
-// cache has the last tally of each event: its sums, one cell for each item of each report. It is safe for concurrent use.
+// cache keeps the last tally of each event. A tally is the event's sums, with one "cell" for each item of each report. The cache also
+// keeps the layouts of charts. It is safe for concurrent use.
 type cache struct {
 	mu      sync.Mutex
 	events  map[string]*entry
@@ -31,7 +32,7 @@ type entry struct {
 	size  int           // guarded by cache.mu
 }
 
-// renew calls fn with an event's tally, which may be nil, and stores the result.
+// renew calls fn with an event's cached tally, which may be nil, and stores the tally that fn returns. Calls for one event take turns.
 func (c *cache) renew(ctx context.Context, eventID string, fn func(old *tally) (*tally, error)) (*tally, error) {
 	e := c.entry(eventID)
 	if err := replicas.Acquire(ctx, e.turn); err != nil {
@@ -79,7 +80,7 @@ func (c *cache) resize(eventID string, e *entry, size int) {
 	}
 }
 
-// layout has the categories and sections of a chart, in its order.
+// layout lists the categories and sections of a chart, in the chart's order, with their capacities.
 type layout struct {
 	capacity int
 	zones    map[By][]zone

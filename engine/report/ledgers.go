@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file gives callers the ledgers of individual bookings, for sums that no report has, such as those of package till.
+// This file gives callers the ledgers of individual bookings, for sums that no report has, such as those of package till. It uses each
+// event's "tally", its cached sums, which are kept in blocks of consecutive bookings.
 
 // LedgerQuery selects ledgers among those of the events that the caller may see.
 type LedgerQuery struct {

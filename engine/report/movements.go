@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file gives the history of an event's sale, second by second, for plots. The movements are cached with the event's sums, its
+// "tally", in blocks of consecutive bookings.
+
 // Movement counts an event's sales and net revenue within one second. A second may have several, which must be added up.
 type Movement struct {
 	At int64 // unix seconds
@@ -39,14 +42,17 @@ func (svc *Service) Movements(ctx context.Context, eventID string) (Report, iter
 	}, nil
 }
 
-// movementsOf returns the movements of some bookings. It merges consecutive ones of the same second and currency.
+// movementsOf returns the movements of some bookings. It merges consecutive movements of the same second and currency.
 func movementsOf(list []booking) (all []Movement) {
+	// at returns the movement to add to: the last one if it matches, or else a new one.
 	at := func(t time.Time, currency string) *Movement {
 		if n := len(all); n == 0 || all[n-1].At != t.Unix() || all[n-1].Net.Currency != currency {
 			all = append(all, Movement{At: t.Unix(), Net: payment.Money{Currency: currency}})
 		}
 		return &all[len(all)-1]
 	}
+
+	// Each booking adds its sale, and each entry of its ledger adds its money.
 	for i := range list {
 		b := &list[i]
 		l := cmp.Or(b.ledger, &ledger.Ledger{})

@@ -11,11 +11,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A booking over several events (a bundle) has one ledger, stored with its first event, which may be in another group. The other
-// events read their shares from there, so their cached sums are valid only while that event's digest is unchanged.
+// A booking over several events (a bundle) has one ledger, which is stored with its first event, possibly in another Raft group. This
+// file reads the other events' shares from there. Their cached sums are therefore valid only while the first event's "digest", a hash
+// that changes with its state, stays the same.
 
-// sources has the digests that the first events of an event's bookings had when their ledgers were read. The zero key stands for
-// a group that did not know its booking yet.
+// sources maps the first events of an event's bookings to the digests that they had when the ledgers were read. The zero key stands
+// for a group that did not know its booking yet.
 type sources map[catalog.Key]uint64
 
 // changed reports whether a ledger that was read from one of the events may have changed.
@@ -36,8 +37,8 @@ func (all sources) changed(ctx context.Context, s *service) (changed bool, err e
 	return changed, err
 }
 
-// complete gives an event's bookings their ledgers, and notes in from which other events it has read. It removes the bookings that
-// their first event lacks, as the event's list of bookings does.
+// complete gives an event's bookings their ledgers, and records in the map from which other events it has read. It removes the
+// bookings that their first event does not know, as the event's list of bookings does.
 func (s *service) complete(ctx context.Context, ref *catalog.Event, list []booking, from sources) ([]booking, error) {
 	byEvent, err := s.findFirstEvents(ctx, ref, list)
 	if err != nil {
@@ -63,7 +64,7 @@ func (s *service) complete(ctx context.Context, ref *catalog.Event, list []booki
 	return list, nil
 }
 
-// findFirstEvents groups those of an event's bookings that are over several events by their first event.
+// findFirstEvents groups an event's multi-event bookings by their first event.
 func (s *service) findFirstEvents(ctx context.Context, ref *catalog.Event, list []booking) (map[catalog.Key][]*booking, error) {
 	byGroup := make(map[int][]*booking)
 	for i := range list {

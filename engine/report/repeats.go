@@ -7,15 +7,17 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 )
 
-// A booking over several events counts in the tally of each. A report on several events counts it only with the first of them, and
-// which that is depends on the report's dates and on its caller. So a tally also notes which earlier nights its bookings have.
+// This file keeps a venue's report from counting a booking twice. A booking over several events ("nights") counts in the "tally", the
+// cached sums, of each. A report on several events must count it only with the first of them, and which that is depends on the
+// report's dates and on its caller. So a tally also notes which earlier nights its bookings have, and the report subtracts the
+// repeats.
 
 // eventList is a list of events that can be a map's key. Each takes keySize bytes.
 type eventList string
 
 const keySize = 2 + 4 // a group and an event's number
 
-// earlierNights lists those of some nights that have not ended.
+// earlierNights encodes the given nights as an eventList, and omits the nights that have ended.
 func earlierNights(nights []account.Night) eventList {
 	if len(nights) == 0 {
 		return ""
@@ -40,7 +42,7 @@ func (l eventList) hasAnyOf(events map[catalog.Key]bool) bool {
 	return false
 }
 
-// repeat stands for the bookings of one cell that have the same earlier nights.
+// repeat identifies the bookings under one heading of a report that have the same earlier nights.
 type repeat struct {
 	heading
 	earlier eventList

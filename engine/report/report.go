@@ -58,7 +58,7 @@ const NoCurrency = "XXX"
 type EventQuery struct {
 	EventID string
 	By      By  // empty: the report has no items
-	Top     int // of sales: list only so many items, those with the highest net; 0: all
+	Top     int // of sales: list only this many items, those with the highest net; 0: all
 }
 
 // VenueQuery asks for a report about the events of a venue that the caller may see.
@@ -69,7 +69,7 @@ type VenueQuery struct {
 	Top      int    // as in EventQuery
 }
 
-// Report has the sales of an event or a venue. Amounts in different currencies are never added up: Sales is in the currency
+// Report holds the sales of an event or a venue. Amounts in different currencies are never added up: Sales is in the currency
 // of most bookings, and OtherCurrencies has the rest.
 type Report struct {
 	By     By  `json:"by,omitempty"`
@@ -78,7 +78,7 @@ type Report struct {
 	OtherCurrencies []Sales `json:"other_currencies,omitempty"`
 }
 
-// Sales has the sums of the bookings in one currency.
+// Sales holds the sums of the bookings in one currency.
 type Sales struct {
 	Total Figures `json:"total"`
 	Items []Item  `json:"items"` // never nil
@@ -87,7 +87,7 @@ type Sales struct {
 	Rest    *Figures `json:"rest,omitempty"`
 }
 
-// Item has the sums for one category, seller, day and so on.
+// Item holds the sums for one category, seller, day and so on.
 type Item struct {
 	Key  string `json:"key"`  // empty for what has none, such as the sales without a voucher
 	Name string `json:"name"` // for people: the display name, or else Key
@@ -127,14 +127,14 @@ type Attendance struct {
 	Items []AttendanceItem `json:"items"` // never nil
 }
 
-// AttendanceItem has the counts for one door, period, category and so on. Key and Name are as in [Item].
+// AttendanceItem holds the counts for one door, period, category and so on. Key and Name are as in [Item].
 type AttendanceItem struct {
 	Key  string `json:"key"`
 	Name string `json:"name"`
 	Turnout
 }
 
-// Turnout has the counts of [Figures]. An unused ticket has no door and no time, so it is in no such item.
+// Turnout holds the counts of [Figures]. An unused ticket has no door and no time, so it is in no such item.
 type Turnout struct {
 	Tickets   int `json:"tickets"`
 	CheckedIn int `json:"checked_in"`

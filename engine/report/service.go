@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file has the entry points for reports. Each finds the "tally" of every event concerned, which is that event's sums for all
+// groupings, and adds the tallies up. Tallies are cached, and recomputed only when the event's "stamp" has changed.
+
 // Service makes reports. Its methods are safe for concurrent use, and read at the consistency level of their context.
 type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
@@ -82,7 +85,8 @@ func (svc *Service) Venue(ctx context.Context, q VenueQuery) (Report, error) {
 	return s.reportFor(ctx, q.By, q.Top, tallies), nil
 }
 
-// reportFor is newReport for the caller in the context. The tallies are shared by all callers.
+// reportFor adds the tallies up to a report, and hides the codes of vouchers from a caller who may not read them. The tallies
+// themselves are shared by all callers.
 func (s *service) reportFor(ctx context.Context, by By, top int, tallies []*tally) Report {
 	r := newReport(by, top, tallies)
 	if by == ByVoucher && !s.catalog.Identity(ctx).May(access.Run) {
@@ -148,6 +152,7 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 		return nil, err
 	}
 	return s.cache.renew(ctx, eventID, func(old *tally) (_ *tally, err error) {
+		// The cached tally is current if neither the event nor the other events of its bookings have changed.
 		var now stamp
 		var partsChanged bool
 		if old != nil {
@@ -155,7 +160,8 @@ func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tall
 			if err == nil {
 				now, err = s.stampOf(eventID, group)
 			}
-			if err != nil || !partsChanged && now == old.stamp && now != (stamp{}) {
+			isCurrent := !partsChanged && now == old.stamp && now != (stamp{})
+			if err != nil || isCurrent {
 				return old, err
 			}
 		}

@@ -12,7 +12,11 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// sheet builds the rows of a report in one currency, by adding up the cached sums (tallies) of its events.
+// This file turns the cached sums of events, their "tallies", into a report. newReport is the entry point. A tally holds one "cell"
+// for each item of each grouping. The cells of the requested grouping become the rows of a "sheet", and there is one sheet for each
+// currency.
+
+// sheet collects the rows of a report in one currency.
 type sheet struct {
 	by    By
 	total row
@@ -24,7 +28,7 @@ type row struct {
 	sums
 	key, name string
 	capacity  int
-	tax       *tax.Breakdown // of a part of net, whose rest is untaxed; may be nil
+	tax       *tax.Breakdown // the tax of the taxed share of Net; may be nil
 	ordered   bool           // it keeps its position in the chart or the list of events, and is not sorted by key
 }
 
@@ -157,18 +161,20 @@ func (s *sheet) sales(currency string, top int) Sales {
 func newReport(by By, top int, tallies []*tally) Report {
 	main := mainCurrency(tallies)
 	sheets := make(map[string]*sheet)
-	in := func(currency string) *sheet {
+	sheetOf := func(currency string) *sheet {
 		currency = cmp.Or(currency, main)
 		if sheets[currency] == nil {
 			sheets[currency] = &sheet{by: by, byKey: make(map[string]*row)}
 		}
 		return sheets[currency]
 	}
+
+	// Add up the cells, and then the tax.
 	for _, t := range tallies {
-		in(t.currency).addEvent(t)
+		sheetOf(t.currency).addEvent(t)
 		for i := range t.cells {
 			if c := &t.cells[i]; c.by == "" || c.by == by {
-				in(c.currency).addCell(t, c)
+				sheetOf(c.currency).addCell(t, c)
 			}
 		}
 	}
@@ -180,6 +186,8 @@ func newReport(by By, top int, tallies []*tally) Report {
 			}
 		}
 	}
+
+	// A booking over several of these events has been counted in each. Keep it only in the first.
 	events := make(map[catalog.Key]bool, len(tallies))
 	for _, t := range tallies {
 		events[t.key] = true
@@ -187,11 +195,13 @@ func newReport(by By, top int, tallies []*tally) Report {
 	for _, t := range tallies {
 		for r, bookings := range t.repeats {
 			if (r.by == "" || r.by == by) && r.earlier.hasAnyOf(events) {
-				in(r.currency).subtractRepeats(r, bookings)
+				sheetOf(r.currency).subtractRepeats(r, bookings)
 			}
 		}
 	}
-	r := Report{By: by, Events: len(tallies), Sales: in(main).sales(main, top)}
+
+	// Convert the sheets, the main currency first.
+	r := Report{By: by, Events: len(tallies), Sales: sheetOf(main).sales(main, top)}
 	for _, currency := range slices.Sorted(maps.Keys(sheets)) {
 		if currency != main {
 			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency, top))

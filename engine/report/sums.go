@@ -5,6 +5,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file has the counters from which reports are made. A "cell" is the sums of one item, such as the category "stalls", and its
+// "heading" says which grouping, key and currency that is.
+
 // sums are Figures without a currency and a capacity.
 type sums struct {
 	tickets, checkedIn, bookings int32
@@ -41,7 +44,7 @@ func (s *sums) figures(currency string, capacity int) Figures {
 type heading struct {
 	by       By
 	key      string
-	currency string // empty: the booking has no price, and neither has its event
+	currency string // empty if neither the booking nor its event has a price
 }
 
 // cell is one sum of an event, or of some of its bookings.

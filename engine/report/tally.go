@@ -18,10 +18,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// An event's bookings are added up in blocks, each under one lock of the group, so sales go on in between. Before each block, the
+// This file computes an event's "tally": its sums for every grouping that a report can have. newTally is the entry point.
+//
+// A "walk" adds the bookings up in blocks, each under one lock of the group, so sales go on in between. Before each block, the
 // group's feed tells which bookings have changed meanwhile, and their blocks are read again. The walk ends under a lock in which
 // no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold again during the walk counts once.
 // The next report continues from there.
+
 const (
 	blockSize = 64 // booking records
 	// Once at most lastBlocks blocks are outdated, all are read under one lock. Otherwise a busy sale could keep the walk from
@@ -46,7 +49,7 @@ func stampOf(o *boxoffice.Office, event uint32) stamp {
 	return stamp{o.Seats().DigestOf(event), o.SettingsVersion(event), o.IsCancelled(event)}
 }
 
-// tally has the sums of one event. It never changes.
+// tally holds the sums of one event. It never changes.
 type tally struct {
 	key                 catalog.Key
 	id, title, currency string
@@ -69,18 +72,18 @@ type tally struct {
 	blocks  []block // nil for a small event
 }
 
-// block has the sums of blockSize records.
+// block holds the sums of blockSize consecutive booking records.
 type block struct {
 	cells       []cell
 	taxes       taxSums
 	repeats     repeats
 	lastMovedAt int64
-	hasParts    bool
+	hasParts    bool // some of its bookings cover several events, and so depend on another event's ledger
 
 	movements []Movement
 }
 
-// basis has the inputs that all blocks share. If one of them changes, all blocks are read again.
+// basis holds the inputs that all blocks share. If one of them changes, all blocks are read again.
 type basis struct {
 	epoch     [16]byte
 	era       uint64
@@ -100,7 +103,8 @@ type walk struct {
 	changes  []inventory.FeedEntry
 }
 
-// newTally returns an event's current sums. old may be nil. partsChanged says whether its sources have changed.
+// newTally returns an event's current sums. old is its previous tally, or nil. partsChanged says whether the other events have changed
+// that store the ledgers of its multi-event bookings.
 func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
 	w.sources = make(sources)
@@ -112,6 +116,8 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 	done := false
 	for steps := 0; !done; steps++ {
 		following = following && steps <= 3*len(w.blocks)+32
+
+		// Under the lock, find out what has changed and copy the next block. Add it up without the lock.
 		var read map[int][]booking
 		err := txn.Local(ctx, w.ref, func(v txn.View) (err error) {
 			caughtUp := !following || w.follow(v, steps == 0)
@@ -177,7 +183,10 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 		now.channels = channelsOf(ev)
 	}
 	// Start over if the feed cannot tell what has changed: it is empty, too far ahead, or that of a replica that is behind.
-	if end := s.FeedEnd(); now != w.basis || end < w.seq || end-w.seq > maxBehind || end == 0 && first || ev.Bookings() < w.records {
+	end := s.FeedEnd()
+	feedIsEmpty := end == 0 && first
+	replicaIsBehind := end < w.seq || ev.Bookings() < w.records
+	if now != w.basis || feedIsEmpty || replicaIsBehind || end-w.seq > maxBehind {
 		w.basis = now
 		w.seq = end
 		w.records = 0
@@ -188,14 +197,19 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 		clear(w.sources)
 	}
 	w.ref = v.Event
+
+	// Add blocks for the new bookings.
 	if ev.Bookings() > w.records {
 		more := blockOf(ev.Bookings()) + 1 - len(w.blocks)
-		w.blocks, w.outdated = append(w.blocks, make([]block, more)...), append(w.outdated, make([]bool, more)...)
+		w.blocks = append(w.blocks, make([]block, more)...)
+		w.outdated = append(w.outdated, make([]bool, more)...)
 		for i := blockOf(w.records + 1); i < len(w.blocks); i++ {
 			w.outdate(i)
 		}
 		w.records = ev.Bookings()
 	}
+
+	// Mark the blocks of the bookings in the feed's new changes. The payment for a move changes the booking that it is for.
 	if w.seq == s.FeedEnd() {
 		return true
 	}

@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file adds up tax. It is kept apart from the cells, and untaxed money is derived as the rest of a sum, so that bookings without
-// tax cost nothing here.
+// This file adds tax to reports. An adder collects it while bookings are added up, under the same "headings" (grouping, key and
+// currency) as the other sums, and a sheet puts it into the rows of a report. Tax is kept apart from the other sums, and untaxed money
+// is derived as the rest of a sum, so that bookings without tax cost nothing here.
 
 // TaxKey returns the key of a rate's item in a report ByTax, such as "VAT 7% included" or "Sales tax 8.875% added".
 func TaxKey(k tax.Key) string {
@@ -20,7 +21,7 @@ func TaxKey(k tax.Key) string {
 	return k.Name + " " + k.Percent.String() + "% added"
 }
 
-// taxSums has the tax in some cells. The zero value is empty.
+// taxSums maps each heading to its tax. The zero value is empty.
 type taxSums map[heading]*tax.Breakdown
 
 func (all *taxSums) add(h heading, more *tax.Breakdown, sign int64) {
@@ -55,6 +56,8 @@ func (a *adder) addTax(b *booking) {
 			a.addMoneyByRate(e, l.Currency)
 		}
 	}
+
+	// In the grouping by tax, count each ticket under its first rate. Its money was added above.
 	var rates []tax.Item
 	charges := b.Detail.Charges
 	for i, counts := range a.tickets {
@@ -81,6 +84,8 @@ func (a *adder) addTaxByVoucher(b *booking, figures []account.TicketFigures, has
 	}
 }
 
+// addMoneyByRate adds a ledger entry's money to the item of each of its tax rates. Rates that apply together each count their common
+// base, so the item TaxOverlap subtracts the excess.
 func (a *adder) addMoneyByRate(e *ledger.Entry, currency string) {
 	overlap := e.Tax.Net - e.Tax.Untaxed
 	for _, it := range e.Tax.Rates {
@@ -124,7 +129,7 @@ func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 	}
 }
 
-// completeRates gives the rows of ByTax their tax, and adds the row for what none of them has.
+// completeRates gives the rows of ByTax their tax, and adds the row for everything that no rate covers.
 func (s *sheet) completeRates() {
 	for _, it := range cmp.Or(s.total.tax, &tax.Breakdown{}).Rates {
 		s.row(TaxKey(it.Key)).tax = &tax.Breakdown{Net: it.Base, Amount: it.Amount, Gross: it.Base + it.Amount, Rates: []tax.Item{it}}
@@ -144,7 +149,8 @@ func (s *sheet) completeRates() {
 
 // taxOf returns Figures.Tax. A ledger does not say which ticket a tax is for, so groupings by ticket have it only in their total.
 func (s *sheet) taxOf(r *row) *tax.Breakdown {
-	if s.total.tax == nil || r != &s.total && slices.Contains([]By{ByCategory, BySection, ByTicketType, ByChannel}, s.by) {
+	isByTicket := slices.Contains([]By{ByCategory, BySection, ByTicketType, ByChannel}, s.by)
+	if s.total.tax == nil || isByTicket && r != &s.total {
 		return nil
 	}
 	return tax.Sum(r.Net(), cmp.Or(r.tax, &tax.Breakdown{}))

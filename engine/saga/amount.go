@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// The log stores the reason for a failed payment only as human-readable text, which nodes of every version can show.
-// WrongAmount therefore parses the amounts out of that text, so its wording must not change.
+// This file handles the failure of a checkout whose payment had the wrong amount. The log stores the reason for a failure only as
+// human-readable text, which nodes of every version can show. WrongAmount therefore parses the amounts out of that text, so its
+// wording must not change.
 
 const wrongAmountPrefix = "the payment is over "
 
@@ -29,11 +30,14 @@ func WrongAmount(c *shard.CheckoutInfo) *payment.AmountError {
 	return nil
 }
 
+// wrongPaid parses the paid amount from a checkout's reason. ok is false if the reason is about something else.
 func wrongPaid(c *shard.CheckoutInfo) (paid payment.Money, ok bool) {
 	text, ok := strings.CutPrefix(c.Reason, wrongAmountPrefix)
 	if !ok {
 		return paid, paidInMinorUnits(c.Reason, &paid)
 	}
+
+	// The text continues with an amount such as "12.50 EUR,". Verify the parse by writing the reason again.
 	text, _, _ = strings.Cut(text, ",")
 	number, currency, _ := strings.Cut(text, " ")
 	amount, err := strconv.ParseInt(strings.ReplaceAll(number, ".", ""), 10, 64)

@@ -2,6 +2,10 @@ package saga
 
 import "time"
 
+// This file handles pending payments that are no longer wanted, because the buyer has given them up or their hold has expired. A judge
+// decides what follows from one response of the payment provider. Its empty Verdict writes nothing to the log, and the flags that it
+// sets in Memory choose the next call.
+
 const (
 	// redirectWait is how long a buyer may still pay on another site, in milliseconds of log time after the hold's end. Voiding at
 	// once would fail payments whose seats are still free.
@@ -10,31 +14,32 @@ const (
 	latePoll = 30 * time.Second
 )
 
-// cancel voids a payment whose hold still stands. The log learns of it only after the provider has confirmed it, so the buyer
-// never has two payments that can succeed. A void that had no effect is retried after the next poll.
-func (h *judge) cancel() Verdict {
-	h.m.PaymentID = h.p.ID
-	h.m.Cancelled = true
-	h.m.Doubt = true
-	h.m.voidTried = !h.m.voidTried
-	if h.m.voidTried {
-		h.m.voidNext = true
+// cancel voids a payment whose hold still stands. The log learns of it only after the provider has confirmed it, so the buyer never
+// has two payments that can succeed. Calls alternate between a void and a poll, so a void that had no effect is retried after the next
+// poll.
+func (j *judge) cancel() Verdict {
+	j.mem.PaymentID = j.payment.ID
+	j.mem.Cancelled = true
+	j.mem.Doubt = true
+	j.mem.voidTried = !j.mem.voidTried
+	if j.mem.voidTried {
+		j.mem.voidNext = true
 	} else {
-		h.m.poll(h.now)
+		j.mem.poll(j.now)
 	}
 	return Verdict{}
 }
 
 // awaitsRedirect reports whether a pending payment stays open although its hold has expired.
-func (h *judge) awaitsRedirect() bool {
-	return h.p.Redirect && !h.m.Cancelled && h.now.Log < h.c.Until+redirectWait
+func (j *judge) awaitsRedirect() bool {
+	return j.payment.Redirect && !j.mem.Cancelled && j.now.Log < j.checkout.Until+redirectWait
 }
 
 // pollLate schedules the next lookup of such a payment.
-func (h *judge) pollLate() Verdict {
-	h.m.PaymentID = h.p.ID
-	h.m.Doubt = true
-	h.m.Tries = 0
-	h.m.At = h.now.Run + spread(latePoll, latePoll, h.now.Jitter)
+func (j *judge) pollLate() Verdict {
+	j.mem.PaymentID = j.payment.ID
+	j.mem.Doubt = true
+	j.mem.Tries = 0
+	j.mem.At = j.now.Run + spread(latePoll, latePoll, j.now.Jitter)
 	return Verdict{}
 }

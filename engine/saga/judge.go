@@ -11,8 +11,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file interprets a provider's response, by the checkout's state: what to write to the log, when to call again, and when to
-// raise an alarm. docs/internals/architecture.md has a diagram of the states, and memory.go explains the flags in Memory.
+// This file interprets a payment provider's response: what to write to the log, when to call again, and when to raise an alarm. The
+// meaning depends on the checkout's state. It is "paying" until the money is authorized, and "booked" until it is captured. It is
+// "lapsed" if the hold ended first. It is "unwinding" while an unwanted payment is voided or refunded, and "refunding" while money for
+// cancelled tickets is returned. docs/internals/architecture.md has a diagram.
+//
+// An empty Verdict writes nothing, and leaves the next call to the flags in Memory. Chiefly, Doubt makes that call a Lookup, and
+// Refused holds a rejection that a Lookup must confirm.
 
 // Answer is the result of a call.
 type Answer struct {
@@ -42,13 +47,17 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		m.Later(now)
 		return Verdict{Alarm: "the provider's response is invalid"}
 	}
-	h := judge{c: c, m: m, p: a.Payment, err: a.Err, now: now}
+
+	// Handle a successful call.
+	j := judge{checkout: c, mem: m, payment: a.Payment, err: a.Err, now: now}
 	switch {
 	case a.Err == nil && s.Ask == Lookup:
-		return h.afterLookup()
+		return j.afterLookup()
 	case a.Err == nil:
-		return h.afterCall(s.Ask)
+		return j.afterCall(s.Ask)
 	}
+
+	// Handle an error. After an unknown error, the call may or may not have had its effect.
 	var notDone *payment.NotDoneError
 	var refundErr *payment.RefundFailedError
 	var busy *payment.BusyError
@@ -57,13 +66,13 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		m.putOff(now, notDone.After)
 		return Verdict{}
 	case errors.As(a.Err, &refundErr) && s.Ask == Refund:
-		return h.refundFailed()
+		return j.refundFailed()
 	case errors.Is(a.Err, payment.ErrDisputed) && s.Ask == Refund:
-		return h.refusedAsDisputed()
+		return j.refusedAsDisputed()
 	case errors.Is(a.Err, payment.ErrUnknownPayment):
-		return h.unknownPayment(s.Ask)
+		return j.unknownPayment(s.Ask)
 	case errors.Is(a.Err, payment.ErrRejected), errors.Is(a.Err, payment.ErrBadOptions):
-		return h.callRejected(s.Ask, a.Err)
+		return j.callRejected(s.Ask, a.Err)
 	case errors.As(a.Err, &busy):
 		m.Later(now)
 		m.notBefore(now, busy.After)
@@ -92,107 +101,108 @@ const maxPaymentID = inventory.MaxPaymentLen - shard.MaxMethodLen - 1
 
 // judge holds a call's result, and the state needed to reach a verdict.
 type judge struct {
-	c   *shard.CheckoutInfo
-	m   *Memory
-	p   payment.Payment
-	err error
-	now Times
+	checkout *shard.CheckoutInfo // as the log has it
+	mem      *Memory
+	payment  payment.Payment // as the provider has reported it
+	err      error           // the error of the call
+	now      Times
 }
 
 // afterCall handles the successful result of any call but Lookup.
-func (h *judge) afterCall(ask Ask) Verdict {
+func (j *judge) afterCall(ask Ask) Verdict {
 	switch {
-	case ask == Void && h.m.Cancelled && h.p.Status == payment.Declined:
-		return h.report(shard.ReportVoided)
-	case ask == Authorize, h.c.State == shard.CheckoutPaying:
-		return h.afterLookup()
+	case ask == Void && j.mem.Cancelled && j.payment.Status == payment.Declined:
+		return j.report(shard.ReportVoided)
+	case ask == Authorize, j.checkout.State == shard.CheckoutPaying:
+		return j.afterLookup()
 	}
 	switch ask {
 	case Capture:
-		if h.p.Status == payment.Captured || h.p.Status == payment.Refunded {
-			return h.report(shard.ReportCaptured)
+		if j.payment.Status == payment.Captured || j.payment.Status == payment.Refunded {
+			return j.report(shard.ReportCaptured)
 		}
 	case Void:
-		if h.p.Status == payment.Voided || h.p.Status == payment.Declined {
-			return h.report(shard.ReportVoided)
+		if j.payment.Status == payment.Voided || j.payment.Status == payment.Declined {
+			return j.report(shard.ReportVoided)
 		}
 	case Refund:
-		if h.p.Returning > 0 && h.p.Refunded < h.amountOwed() {
-			return h.refundPending()
+		if j.payment.Returning > 0 && j.payment.Refunded < j.amountOwed() {
+			return j.refundPending()
 		}
-		return h.report(shard.ReportRefunded)
+		return j.report(shard.ReportRefunded)
 	}
-	return h.lookUpAgain("the provider reported success, but the payment is not in the expected state")
+	return j.lookUpAgain("the provider reported success, but the payment is not in the expected state")
 }
 
 // lookUpAgain schedules a lookup of the payment after a delay.
-func (h *judge) lookUpAgain(refused string) Verdict {
-	h.m.Refused = refused
-	h.m.Later(h.now)
+func (j *judge) lookUpAgain(refused string) Verdict {
+	j.mem.Refused = refused
+	j.mem.Later(j.now)
 	return Verdict{}
 }
 
 // afterLookup handles the current state of a payment.
-func (h *judge) afterLookup() Verdict {
-	h.m.Unknown = false
-	switch h.c.State {
+func (j *judge) afterLookup() Verdict {
+	j.mem.Unknown = false
+	switch j.checkout.State {
 	case shard.CheckoutPaying:
-		return h.whilePaying()
+		return j.whilePaying()
 	case shard.CheckoutBooked:
-		return h.whileBooked()
+		return j.whileBooked()
 	case shard.CheckoutLapsed, shard.CheckoutDeclined:
-		return h.afterLapse()
+		return j.afterLapse()
 	case shard.CheckoutUnwinding:
-		return h.whileUnwinding()
+		return j.whileUnwinding()
 	case shard.CheckoutRefunding:
-		return h.whileRefunding()
+		return j.whileRefunding()
 	}
-	return h.afterEnd()
+	return j.afterEnd()
 }
 
 // moneyVerdict returns the verdict for an authorized or captured payment. paid is false for all other payments.
-func (h *judge) moneyVerdict() (v Verdict, paid bool) {
-	switch h.p.Status {
+func (j *judge) moneyVerdict() (v Verdict, paid bool) {
+	switch j.payment.Status {
 	case payment.Authorized:
-		return h.report(shard.ReportAuthorized), true
+		return j.report(shard.ReportAuthorized), true
 	case payment.Captured:
-		return h.report(shard.ReportCaptured), true
+		return j.report(shard.ReportCaptured), true
 	}
 	return Verdict{}, false
 }
 
-func (h *judge) whilePaying() Verdict {
-	if v, paid := h.moneyVerdict(); paid {
-		if !h.p.Amount.Matches(money(h.c, h.c.Amount)) {
-			return h.wrongAmount(v)
+// whilePaying handles the state of a payment whose hold still stands.
+func (j *judge) whilePaying() Verdict {
+	if v, paid := j.moneyVerdict(); paid {
+		if !j.payment.Amount.Matches(money(j.checkout, j.checkout.Amount)) {
+			return j.wrongAmount(v)
 		}
 		return v
 	}
-	switch h.p.Status {
+	switch j.payment.Status {
 	case payment.Declined:
-		if h.p.Redirect { // the other site may let the buyer try again, and would take the money at once
-			h.m.Words = h.p.Reason
-			return h.cancel()
+		if j.payment.Redirect { // the other site may let the buyer try again, and would take the money at once
+			j.mem.Words = j.payment.Reason
+			return j.cancel()
 		}
-		v := h.report(shard.ReportDeclined)
-		if h.p.Reason == payment.ReasonTryAgain {
+		v := j.report(shard.ReportDeclined)
+		if j.payment.Reason == payment.ReasonTryAgain {
 			KeepHold(&v.Settle)
 		}
 		return v
 	case payment.Pending:
-		if h.m.Cancelled && len(h.p.Next) > 0 {
-			return h.cancel()
+		if j.mem.Cancelled && len(j.payment.Next) > 0 {
+			return j.cancel()
 		}
-		h.m.PaymentID = h.p.ID
-		h.m.Buyer = h.p.Next
-		h.m.Doubt = true
-		h.m.Tries = 0
-		h.m.poll(h.now)
+		j.mem.PaymentID = j.payment.ID
+		j.mem.Buyer = j.payment.Next
+		j.mem.Doubt = true
+		j.mem.Tries = 0
+		j.mem.poll(j.now)
 		return Verdict{}
 	}
-	v := h.report(shard.ReportVoided) // a voided payment is final
-	if v.Settle.Reason == nil || h.m.OtherSeen {
-		v.Settle.Reason = reason(cmp.Or(h.m.Words, cancelledReason))
+	v := j.report(shard.ReportVoided) // a voided payment is final
+	if v.Settle.Reason == nil || j.mem.OtherSeen {
+		v.Settle.Reason = reason(cmp.Or(j.mem.Words, cancelledReason))
 	}
 	return v
 }
@@ -200,166 +210,170 @@ func (h *judge) whilePaying() Verdict {
 // wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log learns of
 // it, so that the seats stay held. If that fails, fallback goes into the log, which then records the payment and releases the
 // hold.
-func (h *judge) wrongAmount(fallback Verdict) Verdict {
-	if h.m.OtherSeen {
+func (j *judge) wrongAmount(fallback Verdict) Verdict {
+	if j.mem.OtherSeen {
 		return fallback
 	}
-	h.m.Other = new(h.p)
-	h.m.OtherSeen = true
-	h.m.Doubt = false
-	h.m.Spoken = false
-	h.m.Words = wrongAmountReason(h.c, h.p.Amount)
-	h.noteLeft()
+	j.mem.Other = new(j.payment)
+	j.mem.OtherSeen = true
+	j.mem.Doubt = false
+	j.mem.Spoken = false
+	j.mem.Words = wrongAmountReason(j.checkout, j.payment.Amount)
+	j.noteLeft()
 	return Verdict{}
 }
 
-func (h *judge) whileBooked() Verdict {
-	switch h.p.Status {
+// whileBooked handles the state of a payment whose seats are booked, and that must be captured.
+func (j *judge) whileBooked() Verdict {
+	switch j.payment.Status {
 	case payment.Captured, payment.Refunded:
-		return h.report(shard.ReportCaptured)
+		return j.report(shard.ReportCaptured)
 	case payment.Voided, payment.Declined:
-		v := h.report(shard.ReportUncollected)
-		if h.m.Refused != "" && v.Settle.Reason == nil {
-			v.Settle.Reason = h.refusal()
+		v := j.report(shard.ReportUncollected)
+		if j.mem.Refused != "" && v.Settle.Reason == nil {
+			v.Settle.Reason = j.refusal()
 		}
 		return v
 	}
 	// Authorized: capture now, or after a delay if the capture was rejected before.
-	h.m.Doubt = false
-	if h.m.Refused == "" && h.p.Status == payment.Pending {
-		h.m.backOff(h.now)
+	j.mem.Doubt = false
+	if j.mem.Refused == "" && j.payment.Status == payment.Pending {
+		j.mem.backOff(j.now)
 	}
-	return h.tryAgain("the capture was refused")
+	return j.tryAgain("the capture was refused")
 }
 
-func (h *judge) afterLapse() Verdict {
-	if v, paid := h.moneyVerdict(); paid {
+// afterLapse handles the state of a payment whose hold has ended. A late payment is reported, and anything else is voided.
+func (j *judge) afterLapse() Verdict {
+	if v, paid := j.moneyVerdict(); paid {
 		return v
 	}
-	switch h.p.Status {
+	switch j.payment.Status {
 	case payment.Pending:
-		if h.awaitsRedirect() {
-			return h.pollLate()
+		if j.awaitsRedirect() {
+			return j.pollLate()
 		}
-		h.m.Doubt = false
-		return h.tryAgain("")
+		j.mem.Doubt = false
+		return j.tryAgain("")
 	case payment.Declined:
-		return h.voidDeclined()
+		return j.voidDeclined()
 	}
-	return h.report(shard.ReportVoided)
+	return j.report(shard.ReportVoided)
 }
 
 // voidDeclined handles a declined payment that is no longer wanted. It must be voided, because until
 // then the buyer may still pay in another way.
-func (h *judge) voidDeclined() Verdict {
-	if h.m.Refused != "" {
-		return h.report(shard.ReportVoided) // the provider rejected the void, as there is nothing to void
+func (j *judge) voidDeclined() Verdict {
+	if j.mem.Refused != "" {
+		return j.report(shard.ReportVoided) // the provider rejected the void, as there is nothing to void
 	}
-	h.m.Doubt = false
+	j.mem.Doubt = false
 	return Verdict{}
 }
 
-func (h *judge) whileUnwinding() Verdict {
+// whileUnwinding handles the state of a payment that has bought nothing, and must be voided or refunded.
+func (j *judge) whileUnwinding() Verdict {
 	switch {
-	case h.p.Status == payment.Refunded, h.p.Status == payment.Captured && h.p.Refunded >= h.amountOwed():
-		return h.moneyReturned()
-	case h.p.Status == payment.Captured && !h.c.Taken:
-		return h.report(shard.ReportCaptured)
-	case h.p.Status == payment.Captured:
-		return h.partlyRefunded()
-	case h.p.Status == payment.Voided, h.p.Status == payment.Declined:
-		if h.c.Taken {
-			h.m.Later(h.now)
+	case j.payment.Status == payment.Refunded, j.payment.Status == payment.Captured && j.payment.Refunded >= j.amountOwed():
+		return j.moneyReturned()
+	case j.payment.Status == payment.Captured && !j.checkout.Taken:
+		return j.report(shard.ReportCaptured)
+	case j.payment.Status == payment.Captured:
+		return j.partlyRefunded()
+	case j.payment.Status == payment.Voided, j.payment.Status == payment.Declined:
+		if j.checkout.Taken {
+			j.mem.Later(j.now)
 			return Verdict{Alarm: "the provider had captured the payment, but now reports it as not captured"}
 		}
-		if h.p.Status == payment.Declined {
-			return h.voidDeclined()
+		if j.payment.Status == payment.Declined {
+			return j.voidDeclined()
 		}
-		return h.report(shard.ReportVoided)
+		return j.report(shard.ReportVoided)
 	}
 	// Authorized or Pending: void now, or after a delay if that was rejected before.
-	h.m.Doubt = h.c.Taken
-	return h.tryAgain("")
+	j.mem.Doubt = j.checkout.Taken
+	return j.tryAgain("")
 }
 
 // moneyReturned handles a payment that was captured and then refunded. The log must record both, in that order.
-func (h *judge) moneyReturned() Verdict {
-	if h.c.Taken {
-		return h.report(shard.ReportRefunded)
+func (j *judge) moneyReturned() Verdict {
+	if j.checkout.Taken {
+		return j.report(shard.ReportRefunded)
 	}
-	return h.report(shard.ReportCaptured)
+	return j.report(shard.ReportCaptured)
 }
 
 // tryAgain lets Next make the next call. If the provider rejected that call before, tryAgain first delays it, and
 // raises alarm unless that is empty.
-func (h *judge) tryAgain(alarm string) Verdict {
-	if h.m.Refused == "" {
-		if h.m.Doubt {
-			h.m.backOff(h.now)
+func (j *judge) tryAgain(alarm string) Verdict {
+	if j.mem.Refused == "" {
+		if j.mem.Doubt {
+			j.mem.backOff(j.now)
 		}
 		return Verdict{}
 	}
 	v := Verdict{}
 	if alarm != "" {
 		v.Alarm = alarm
-		v.Why = errors.New(h.m.Refused)
+		v.Why = errors.New(j.mem.Refused)
 	}
-	h.m.Refused = ""
-	h.m.backOff(h.now)
+	j.mem.Refused = ""
+	j.mem.backOff(j.now)
 	return v
 }
 
-func (h *judge) whileRefunding() Verdict {
-	if h.p.Status == payment.Refunded || h.p.Refunded >= h.amountOwed() {
-		return h.report(shard.ReportRefunded)
+// whileRefunding handles the state of a payment of which some money is to be refunded.
+func (j *judge) whileRefunding() Verdict {
+	if j.payment.Status == payment.Refunded || j.payment.Refunded >= j.amountOwed() {
+		return j.report(shard.ReportRefunded)
 	}
-	return h.partlyRefunded()
+	return j.partlyRefunded()
 }
 
 // amountOwed returns the total that must have been refunded after this step.
-func (h *judge) amountOwed() int64 {
-	if h.c.State == shard.CheckoutRefunding {
-		return h.c.Returned + h.c.Refunding
+func (j *judge) amountOwed() int64 {
+	if j.checkout.State == shard.CheckoutRefunding {
+		return j.checkout.Returned + j.checkout.Refunding
 	}
-	return h.p.Amount.Amount - h.c.Disputes.Covered
+	return j.payment.Amount.Amount - j.checkout.Disputes.Covered
 }
 
 // partlyRefunded handles a captured payment that has not been refunded enough. The remaining refund may be in progress,
 // may have failed, or may not have been issued yet.
-func (h *judge) partlyRefunded() Verdict {
+func (j *judge) partlyRefunded() Verdict {
 	switch {
-	case h.p.Refunded+h.p.Returning >= h.amountOwed():
-		return h.refundPending()
-	case h.c.Disputes.Withholds():
-		return h.whileDisputed()
-	case h.m.Failed:
-		return h.lookUpLater()
+	case j.payment.Refunded+j.payment.Returning >= j.amountOwed():
+		return j.refundPending()
+	case j.checkout.Disputes.Withholds():
+		return j.whileDisputed()
+	case j.mem.Failed:
+		return j.lookUpLater()
 	}
 	// Staff may have refunded a part directly at the provider.
-	h.noteLeft()
-	h.m.Doubt = false
-	if h.m.Refused != "" && !h.m.Short && h.m.Left < h.c.Refunding {
+	j.noteLeft()
+	j.mem.Doubt = false
+	if j.mem.Refused != "" && !j.mem.Short && j.mem.Left < j.checkout.Refunding {
 		// Less is left than was requested, which explains the rejection.
-		h.m.Short = true
-		h.m.Refused = ""
+		j.mem.Short = true
+		j.mem.Refused = ""
 		return Verdict{}
 	}
-	return h.refundAgain()
+	return j.refundAgain()
 }
 
 // noteLeft records how much of the captured amount is neither refunded nor being refunded.
-func (h *judge) noteLeft() {
-	h.m.Left = h.p.Amount.Amount - h.p.Refunded - h.p.Returning - h.c.Disputes.Covered
-	h.m.LeftIn = h.p.Amount.Currency
-	h.m.LeftKnown = true
+func (j *judge) noteLeft() {
+	j.mem.Left = j.payment.Amount.Amount - j.payment.Refunded - j.payment.Returning - j.checkout.Disputes.Covered
+	j.mem.LeftIn = j.payment.Amount.Currency
+	j.mem.LeftKnown = true
 }
 
 // refundPending handles a refund that was issued but has not arrived. A bank may take days.
-func (h *judge) refundPending() Verdict {
-	h.m.Stuck = h.p.Stuck
-	h.m.refusals = 0
-	v := h.lookUpLater()
-	h.m.OnItsWay = true
+func (j *judge) refundPending() Verdict {
+	j.mem.Stuck = j.payment.Stuck
+	j.mem.refusals = 0
+	v := j.lookUpLater()
+	j.mem.OnItsWay = true
 	return v
 }
 
@@ -368,100 +382,100 @@ const RefundFailed = "a refund has failed, and the buyer has not got the money b
 
 // refundFailed handles a failed refund. Staff must refund the buyer some other way. Until they report that, the payment
 // is polled occasionally.
-func (h *judge) refundFailed() Verdict {
-	v := h.lookUpLater()
-	h.m.Failed = true
+func (j *judge) refundFailed() Verdict {
+	v := j.lookUpLater()
+	j.mem.Failed = true
 	v.Alarm = RefundFailed
-	v.Why = h.err
+	v.Why = j.err
 	return v
 }
 
 // lookUpLater schedules the next look-up after a long delay, which does not depend on failed calls.
-func (h *judge) lookUpLater() Verdict {
-	h.m.Doubt = true
-	h.m.OnItsWay = false
-	h.m.Tries = 0
-	h.m.Refused = ""
-	h.m.pollSlowly(h.now)
+func (j *judge) lookUpLater() Verdict {
+	j.mem.Doubt = true
+	j.mem.OnItsWay = false
+	j.mem.Tries = 0
+	j.mem.Refused = ""
+	j.mem.pollSlowly(j.now)
 	return Verdict{}
 }
 
 // afterEnd handles a payment that appears after the checkout is done.
-func (h *judge) afterEnd() Verdict {
-	v, _ := h.moneyVerdict()
+func (j *judge) afterEnd() Verdict {
+	v, _ := j.moneyVerdict()
 	return v
 }
 
 // unknownPayment handles ErrUnknownPayment.
-func (h *judge) unknownPayment(ask Ask) Verdict {
-	h.m.PaymentID = ""
+func (j *judge) unknownPayment(ask Ask) Verdict {
+	j.mem.PaymentID = ""
 	switch {
-	case h.c.State == shard.CheckoutPaying && ask == Lookup:
-		if h.m.Refused != "" {
-			return h.paymentFailed()
+	case j.checkout.State == shard.CheckoutPaying && ask == Lookup:
+		if j.mem.Refused != "" {
+			return j.paymentFailed()
 		}
-		h.m.Doubt = false
+		j.mem.Doubt = false
 		return Verdict{}
-	case h.c.State == shard.CheckoutPaying:
-		return h.lookUpAgain("")
-	case h.c.State == shard.CheckoutBooked && ask == Lookup && !h.m.Unknown:
+	case j.checkout.State == shard.CheckoutPaying:
+		return j.lookUpAgain("")
+	case j.checkout.State == shard.CheckoutBooked && ask == Lookup && !j.mem.Unknown:
 		// The provider may still know the id, so try the capture.
-		h.m.Doubt = false
-		h.m.Unknown = true
-		h.m.Refused = ""
+		j.mem.Doubt = false
+		j.mem.Unknown = true
+		j.mem.Refused = ""
 		return Verdict{}
-	case h.c.State == shard.CheckoutRefunding && ask == Lookup, h.c.State == shard.CheckoutUnwinding && h.c.Taken && ask == Lookup:
-		if h.c.Disputes.Withholds() {
-			return h.whileDisputed()
+	case j.checkout.State == shard.CheckoutRefunding && ask == Lookup, j.checkout.State == shard.CheckoutUnwinding && j.checkout.Taken && ask == Lookup:
+		if j.checkout.Disputes.Withholds() {
+			return j.whileDisputed()
 		}
-		h.m.Doubt = false
-		return h.refundAgain()
-	case h.c.State == shard.CheckoutLapsed && ask == Lookup:
-		h.m.Doubt = false
-		return h.tryAgain("")
+		j.mem.Doubt = false
+		return j.refundAgain()
+	case j.checkout.State == shard.CheckoutLapsed && ask == Lookup:
+		j.mem.Doubt = false
+		return j.tryAgain("")
 	case ask == Refund:
-		return h.countRefusal(h.lostPayment())
+		return j.countRefusal(j.lostPayment())
 	}
-	return h.lostPayment()
+	return j.lostPayment()
 }
 
 // lostPayment handles a payment that the provider does not know at all. A payment that was never made may
 // still appear, but after a day the checkout stops waiting for it.
-func (h *judge) lostPayment() Verdict {
-	overdue := h.m.asked >= h.c.Until+giveUpAfter
+func (j *judge) lostPayment() Verdict {
+	overdue := j.mem.asked >= j.checkout.Until+giveUpAfter
 	switch {
-	case overdue && h.c.State == shard.CheckoutBooked:
-		return h.report(shard.ReportUncollected)
-	case overdue && (h.c.State == shard.CheckoutLapsed || h.c.State == shard.CheckoutUnwinding && !h.c.Taken):
-		return h.report(shard.ReportVoided)
+	case overdue && j.checkout.State == shard.CheckoutBooked:
+		return j.report(shard.ReportUncollected)
+	case overdue && (j.checkout.State == shard.CheckoutLapsed || j.checkout.State == shard.CheckoutUnwinding && !j.checkout.Taken):
+		return j.report(shard.ReportVoided)
 	}
-	h.m.Refused = ""
-	h.m.Unknown = false
-	h.m.Later(h.now)
-	if h.c.Payment != "" {
-		return Verdict{Alarm: "the provider does not know the payment", Why: h.err}
+	j.mem.Refused = ""
+	j.mem.Unknown = false
+	j.mem.Later(j.now)
+	if j.checkout.Payment != "" {
+		return Verdict{Alarm: "the provider does not know the payment", Why: j.err}
 	}
 	return Verdict{}
 }
 
 // callRejected handles a call that the provider has permanently rejected. Another node, possibly a deposed leader, may
 // have made the same call before, so the payment is looked up next.
-func (h *judge) callRejected(ask Ask, err error) Verdict {
+func (j *judge) callRejected(ask Ask, err error) Verdict {
 	if ask == Lookup {
-		return h.lookUpAgain("")
+		return j.lookUpAgain("")
 	}
-	h.m.Refused = err.Error()
-	h.m.Doubt = true
-	h.m.Words = h.p.Reason
+	j.mem.Refused = err.Error()
+	j.mem.Doubt = true
+	j.mem.Words = j.payment.Reason
 	if other := (*payment.AmountError)(nil); errors.As(err, &other) {
-		h.m.Words = wrongAmountReason(h.c, other.Paid)
+		j.mem.Words = wrongAmountReason(j.checkout, other.Paid)
 	}
 	return Verdict{}
 }
 
-func (h *judge) paymentFailed() Verdict {
-	h.m.Spoken = true
-	return Verdict{Settled: true, Settle: shard.Settle{Checkout: h.c.Number, Word: shard.ReportFailed, Reason: h.refusal()}}
+func (j *judge) paymentFailed() Verdict {
+	j.mem.Spoken = true
+	return Verdict{Settled: true, Settle: shard.Settle{Checkout: j.checkout.Number, Word: shard.ReportFailed, Reason: j.refusal()}}
 }
 
 // refusedReason is shown to buyers for a rejection that has no buyer-facing reason. The provider's error is technical
@@ -472,27 +486,28 @@ const refusedReason = "the payment provider refused it"
 const cancelledReason = "it was cancelled at the payment provider"
 
 // refusal returns a human-readable reason why a call was rejected.
-func (h *judge) refusal() []byte { return reason(cmp.Or(h.m.Words, refusedReason)) }
+func (j *judge) refusal() []byte { return reason(cmp.Or(j.mem.Words, refusedReason)) }
 
-func (h *judge) report(w shard.Report) Verdict {
-	h.m.Spoken = true
-	s := shard.Settle{Checkout: h.c.Number, Word: w, Payment: []byte(h.p.ID)}
-	if h.p.ID == "" {
-		s.Payment = []byte(h.c.Payment)
+// report returns the verdict that writes the payment's state to the log.
+func (j *judge) report(w shard.Report) Verdict {
+	j.mem.Spoken = true
+	s := shard.Settle{Checkout: j.checkout.Number, Word: w, Payment: []byte(j.payment.ID)}
+	if j.payment.ID == "" {
+		s.Payment = []byte(j.checkout.Payment)
 	}
 	switch w {
 	case shard.ReportAuthorized, shard.ReportCaptured:
-		s.Amount = h.p.Amount.Amount
-		if len(h.p.Amount.Currency) == len(s.Currency) {
-			copy(s.Currency[:], h.p.Amount.Currency)
+		s.Amount = j.payment.Amount.Amount
+		if len(j.payment.Amount.Currency) == len(s.Currency) {
+			copy(s.Currency[:], j.payment.Amount.Currency)
 		}
 	case shard.ReportRefunded:
-		s.Step = h.c.Returned
+		s.Step = j.checkout.Returned
 	case shard.ReportCovered:
-		s.Step = h.c.Returned
-		s.Amount = h.c.Disputes.Covered
+		s.Step = j.checkout.Returned
+		s.Amount = j.checkout.Disputes.Covered
 	default:
-		s.Reason = reason(h.p.Reason)
+		s.Reason = reason(j.payment.Reason)
 	}
 	return Verdict{Settled: true, Settle: s}
 }

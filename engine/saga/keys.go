@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file derives the idempotency keys of the calls to a payment provider, so that a call that is made twice has one effect. A
+// "charge" is one attempt to pay a hold. The keys of its capture, void and refunds all begin with its key.
+
 // ChargeKey returns the provider's key for a hold's attempt to pay; try 0 is the first attempt.
 func ChargeKey(hold string, try uint32) string {
 	if try == 0 {

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
+// A "driver" makes the calls to the payment provider for one checkout. The checkout's "record" in the log holds only its confirmed
+// steps. This file holds what the driver remembers in between, and when it makes its next call. Next reads that Memory to choose a
+// call, and JudgeAnswer updates it from the response.
+
 const (
 	backoffMin = 50 * time.Millisecond
 	backoffMax = 30 * time.Second
@@ -73,7 +77,7 @@ type Memory struct {
 	// Redirected is set if the last successful response was that the buyer is on another site, and may still pay.
 	Redirected bool
 
-	voidNext, voidTried bool // see judge.cancel
+	voidNext, voidTried bool // for a cancelled payment: the next call is a void; a void was the last thing tried
 	refusals            int  // how often in a row the provider has refused the refund
 
 	step  recordStep
@@ -102,6 +106,8 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 	if m.step == here {
 		return
 	}
+
+	// Doubt carries over only into the first step, or if the payment's disputes have changed.
 	first := m.step == recordStep{}
 	disputed := !first && m.step.disputes != here.disputes
 	*m = Memory{step: here, Doubt: first && m.Doubt || disputed, PaymentID: m.PaymentID, Cancelled: m.Cancelled}

@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file chooses the next call to a payment provider, from a checkout's record in the log and its driver's Memory. The usual
+// sequence is Authorize and then Capture. A checkout that is "unwinding" must give its payment back: by Void, or by Refund if the
+// money was already taken. Whenever the outcome of a call is in doubt, a Lookup comes first.
+
 // Ask is a kind of call to a provider.
 type Ask uint8
 
@@ -146,7 +150,9 @@ func (m *Memory) refund(charge string, c *shard.CheckoutInfo) (key string, amoun
 	if c.State == shard.CheckoutRefunding {
 		amount = c.Refunding
 	}
-	if m.LeftKnown && m.Left != amount && (m.Short && m.Left < amount || c.State == shard.CheckoutUnwinding || m.Other != nil) {
+	wasTooHigh := m.Short && m.Left < amount
+	isFullRefund := c.State == shard.CheckoutUnwinding || m.Other != nil
+	if m.LeftKnown && m.Left != amount && (wasTooHigh || isFullRefund) {
 		return key + ":" + strconv.FormatInt(m.Left, 10), m.Left
 	}
 	return key, amount

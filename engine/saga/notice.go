@@ -5,6 +5,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file interprets a payment that was looked up because of a provider's webhook, or "notice". Any node can receive one, so it has
+// no driver's Memory of earlier calls. A Verdict says what to write to the log: its Settle reports the payment's state.
+
 // JudgePayment returns the verdict on a payment's current state, for a caller that is not driving the checkout. If
 // there is nothing to report, the verdict carries a no-op status, so that the log can still record the webhook that
 // delivered it. If even that could do harm, the verdict is empty.
@@ -15,12 +18,14 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 	if v.Settled || v.Alarm != "" {
 		return v
 	}
-	h := judge{c: c, m: &m, p: p}
-	if verdict, paid := h.moneyVerdict(); paid {
+
+	// The payment changes nothing. Find a report that the log will ignore.
+	j := judge{checkout: c, mem: &m, payment: p}
+	if verdict, paid := j.moneyVerdict(); paid {
 		return verdict
 	}
 	if cannotBook(c.State) {
-		return h.report(shard.ReportUncollected)
+		return j.report(shard.ReportUncollected)
 	}
 	return v
 }
@@ -32,7 +37,8 @@ func RefusedFirst(c *shard.CheckoutInfo, report *shard.Settle) *shard.Settle {
 	if report.Currency != [3]byte{} {
 		paid.Currency = string(report.Currency[:])
 	}
-	if c.State != shard.CheckoutPaying || report.Word != shard.ReportAuthorized && report.Word != shard.ReportCaptured || paid.Matches(money(c, c.Amount)) {
+	reportsMoney := report.Word == shard.ReportAuthorized || report.Word == shard.ReportCaptured
+	if c.State != shard.CheckoutPaying || !reportsMoney || paid.Matches(money(c, c.Amount)) {
 		return nil
 	}
 	return &shard.Settle{Checkout: c.Number, Word: shard.ReportFailed, Reason: reason(wrongAmountReason(c, paid))}

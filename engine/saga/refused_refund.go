@@ -18,22 +18,22 @@ const (
 )
 
 // refundAgain lets Next make the refund, after a delay if the provider has just refused it.
-func (h *judge) refundAgain() Verdict {
-	wasRefused := h.m.Refused != ""
-	v := h.tryAgain(refundRefused)
+func (j *judge) refundAgain() Verdict {
+	wasRefused := j.mem.Refused != ""
+	v := j.tryAgain(refundRefused)
 	if wasRefused {
-		return h.countRefusal(v)
+		return j.countRefusal(v)
 	}
 	return v
 }
 
 // countRefusal notes that the provider has refused the refund, and returns v. Once the refusal lasts, the refund is retried slowly.
 // Each of those attempts begins with a lookup, because staff may have refunded the payment at the provider meanwhile.
-func (h *judge) countRefusal(v Verdict) Verdict {
-	h.m.refusals++
-	h.m.OnItsWay = false
-	if h.m.refusals >= lastingRefusals || h.c.RefundRefused {
-		h.lookUpLater()
+func (j *judge) countRefusal(v Verdict) Verdict {
+	j.mem.refusals++
+	j.mem.OnItsWay = false
+	if j.mem.refusals >= lastingRefusals || j.checkout.RefundRefused {
+		j.lookUpLater()
 	}
 	return v
 }

@@ -55,6 +55,8 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 		return 0, 0
 	}
 	net := s.net(price, step)
+
+	// Compute each tax. An included tax takes its share of what is left, so that the last one gets the rounding error.
 	includedLeft := price - net
 	percentLeft := s.included
 	for i := range s.keys {

@@ -91,6 +91,8 @@ func (s *Set) net(price, step int64) int64 {
 	if s.included == 0 {
 		return price
 	}
+
+	// The net amount is price × 100 % / (100 % + included), in steps. Adding half of the divisor rounds it.
 	whole := (MaxPercent + s.included) * step
 	half := whole / 2
 	if s.roundTax {

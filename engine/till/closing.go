@@ -21,7 +21,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file closes a till: it records the counted cash and card sums of a time span beside the expected ones, in the audit log.
+// This file closes a till: it records the cash and card sums that were counted for a span of time beside the expected sums, as an
+// entry of the audit log. Close is the entry point.
+//
+// The audit log cannot reject a conflicting entry. So Close writes its entry, reads the log back, and confirms the entry only if no
+// overlapping closing came first. A closing covers the venues of its caller, and an empty list of venues means all.
 
 // ErrClosed means that a span does not begin where the till's last closing ended: somebody else has closed it meanwhile.
 var ErrClosed = errors.New("usher: the till has been closed meanwhile")
@@ -80,7 +84,7 @@ type Balance struct {
 type record struct {
 	Closing
 	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
-	// After is the number of the till's newest closing when the sums were read; 0: none.
+	// After is the number of the till's newest closing when the sums were read, or 0 if there was none.
 	After uint32    `json:"after,omitempty"`
 	Tax   storedTax `json:"tax,omitzero"`
 
@@ -95,7 +99,8 @@ func venuesOf(ctx context.Context) []string {
 	return nil
 }
 
-// concerns reports whether the closing has a venue in common with these; none means all. Two organizers can each have a "till 1".
+// concerns reports whether the closing has a venue in common with the given venues, where none means all. Two organizers can each have
+// a "till 1".
 func (r *record) concerns(venues []string) bool {
 	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
 }
@@ -220,6 +225,8 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 			return Closing{}, &outcome.Error{Outcome: outcome.NotApplied, Err: ctx.Err()}
 		}
 	}
+
+	// Recognize a retry. Otherwise the span must begin where the last closing ended.
 	all, err := s.closingsOf(ctx, q.Seller)
 	if err != nil {
 		return Closing{}, err
@@ -247,6 +254,8 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	if err != nil {
 		return Closing{}, &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
+
+	// Confirm the entry if it has won, and reject it otherwise.
 	first, found := q.findIn(ctx, all)
 	if first.number == number {
 		s.audit.End(number, http.StatusCreated, "")
@@ -269,12 +278,15 @@ func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 		return input.Invalid("counts", "has %d items, at most %d are allowed", len(q.Counts), maxCounts)
 	}
 	for i, c := range q.Counts {
-		switch field := fmt.Sprintf("counts[%d].", i); {
+		field := fmt.Sprintf("counts[%d].", i)
+		isTooLarge := min(c.Float, c.Counted) < -maxAmount || max(c.Float, c.Counted) > maxAmount
+		isWronglyNegative := c.Float < 0 || c.Counted < 0 && c.Method == cash
+		switch {
 		case c.Method != cash && c.Method != card:
 			return input.Invalid(field+"method", "%q is not cash or card", c.Method)
 		case !payment.IsCurrency(c.Currency):
 			return input.Invalid(field+"currency", "%q is not an ISO 4217 code", c.Currency)
-		case min(c.Float, c.Counted) < -maxAmount || max(c.Float, c.Counted) > maxAmount || c.Float < 0 || c.Counted < 0 && c.Method == cash:
+		case isTooLarge || isWronglyNegative:
 			return input.Invalid(field+"counted", "or its float is out of range: only a card terminal's sum can be negative")
 		case slices.ContainsFunc(q.Counts[:i], func(d Count) bool { return d.Method == c.Method && d.Currency == c.Currency }):
 			return input.Invalid(field+"method", "is counted twice in %s", c.Currency)
@@ -287,8 +299,10 @@ func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 // findIn returns the closing that an attempt of this request has made.
 func (q *CloseRequest) findIn(ctx context.Context, all []record) (record, bool) {
 	for _, r := range all {
-		if r.To.Equal(q.To) && (q.From.IsZero() || r.From.Equal(q.From)) && r.ClosedBy == entryOf(ctx).Name && r.isWithin(venuesOf(ctx)) &&
-			slices.EqualFunc(r.Items, q.Counts, func(b Balance, c Count) bool { return b.Count == c }) {
+		sameSpan := r.To.Equal(q.To) && (q.From.IsZero() || r.From.Equal(q.From))
+		sameCaller := r.ClosedBy == entryOf(ctx).Name && r.isWithin(venuesOf(ctx))
+		sameCounts := slices.EqualFunc(r.Items, q.Counts, func(b Balance, c Count) bool { return b.Count == c })
+		if sameSpan && sameCaller && sameCounts {
 			return r, true
 		}
 	}
@@ -318,6 +332,8 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	if len(earlier) > 0 {
 		r.After = earlier[len(earlier)-1].number
 	}
+
+	// Compare each count with the ledgers. Every kind of cash or card money that has moved needs a count.
 	for i, c := range q.Counts {
 		r.Items[i] = Balance{Count: c, Expected: c.Float, Difference: c.Counted - c.Float}
 	}
@@ -333,6 +349,8 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 			return 0, input.Invalid("counts", "has no count for %s in %s", it.Method, it.Currency)
 		}
 	}
+
+	// Store the closing, without its tax if the note would be too long.
 	number, err := s.store(ctx, &r, q.Reason)
 	if _, tooLong := errors.AsType[*access.FieldError](err); tooLong && r.Tax.Sums != nil { // or the till could never be closed
 		r.Tax = storedTax{}

@@ -6,7 +6,8 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// storedTax is the tax of a closing's items. A note in the audit log has only 2 KiB, so it names each rate once.
+// storedTax is the compact form in which the closing of a till stores the tax of its items, one for each payment method and currency.
+// A closing is a note in the audit log, which has only 2 KiB, so each rate is named once and then referred to by its index.
 type storedTax struct {
 	Rates []tax.Key         `json:"rates,omitempty"`
 	Sums  map[int]storedSum `json:"sums"` // by the index of the item

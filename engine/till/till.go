@@ -94,7 +94,7 @@ func (s *Service) Report(ctx context.Context, q Span) (Report, error) {
 	return s.ReportUpTo(ctx, q, math.MaxInt)
 }
 
-// ReportUpTo is like Report, but keeps at most so many entries, the newest. The sums are those of all.
+// ReportUpTo is like Report, but lists only the newest entries, up to the given number. The sums still include all entries.
 func (s *Service) ReportUpTo(ctx context.Context, q Span, entries int) (Report, error) {
 	ctx = engine.WithConsistency(ctx, engine.Linearizable)
 	q.To = cmp.Or(q.To, s.audit.Now())
@@ -172,6 +172,8 @@ func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int)
 	begins := spanStartsOf(q.From, closings)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
+	// Add up the ledgers. Trim the entries along the way, and stop if they exceed the caller's memory budget.
 	exchanges := make(map[exchange]Entry)
 	var memoryErr error
 	counted := 0 // the entries that were charged to the caller's memory budget
@@ -206,10 +208,12 @@ func (r *Report) keepNewest(n int) {
 
 // compareKinds orders by currency, and then cash first.
 func compareKinds(currencyA, methodA, currencyB, methodB string) int {
+	// Trimming turns "cash" into the empty string, which sorts first.
 	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
 }
 
-// exchange identifies an exchange for another night. Each of its two nights has one of its transfers.
+// exchange identifies an exchange of tickets for another event of a series. The ledger shares of the two events each hold one of its
+// transfers.
 type exchange struct {
 	bookingID string
 	at        int64 // unix ms
@@ -235,7 +239,7 @@ func (r *Report) addShare(s report.Share, span Span, exchanges map[exchange]Entr
 		case ledger.TaxAdjustment:
 			e.Type = taxAdjustment
 			r.add(e)
-		default:
+		default: // a transfer, which matters only if the two transfers of its exchange differ in tax
 			key := exchange{s.BookingID, t.When.UnixMilli()}
 			other, hasOther := exchanges[key]
 			if hasOther && t.Type == ledger.TransferOut { // the entry names the new night

@@ -26,12 +26,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Booking has the facts about a booking's money at one moment. It shares no memory that the state changes, so it can be used after
+// Booking holds the facts about a booking's money at one moment. It shares no memory that the state changes, so it can be used after
 // the group's lock is released.
 type Booking struct {
-	Nights   []Night   // an ordinary booking has one. Those of the sale come first, and then those that exchanges have added
+	Nights   []Night   // An ordinary booking has one night. The nights of the sale come first, then the nights that exchanges added.
 	Payments []Payment // the sale, and then the surcharges of moves
-	Journal  []Record  // what has become of all payments, the oldest record first
+	Journal  []Record  // what happened to the payments afterwards, oldest record first
 
 	// Pooled means that the booking has several nights, and that its journal does not say which night a refund is for. That is so
 	// until the first night changes alone.
@@ -45,8 +45,8 @@ type Night struct {
 	Event   uint32 // the event's number in its group
 	Record  uint32 // the number of the booking's record in that event
 
-	Sold  bool  // the night was share of the sale, and not added by an exchange
-	Share int64 // of the sale's payment
+	Sold  bool  // the night was included in the sale, and not added by an exchange
+	Share int64 // how much of the sale's payment was for this night
 	// PackageFees is the share of Share that is refunded only with the whole booking: the fees per booking of a package.
 	PackageFees int64
 	End         shard.NightEnd
@@ -56,14 +56,14 @@ type Night struct {
 	*Detail
 }
 
-// Detail is the part of a Night that only its own event knows.
+// Detail holds the facts about a Night that only the night's own event knows.
 type Detail struct {
 	Currency  string   // of the tickets; empty if they have no prices
 	Charges   Charges  // the fees and taxes of the night's sale
 	Voucher   string   // the code that the night was sold with, or else the code that its first ticket has brought along
-	Tickets   []Ticket // all that the night has or had, in the order of boxoffice.Tickets
+	Tickets   []Ticket // every ticket, valid or ended, in the order of boxoffice.Tickets
 	AsSold    []Ticket // the types and amounts of the sale. It is set only if Charges are taxed
-	ForResale []Ticket // the unsold listings. Those of early releases have no counterpart in Tickets
+	ForResale []Ticket // the unsold resale listings. A listing by an early release has no counterpart in Tickets.
 
 	InSpan         bool // the night was sold in a span, or a change of a stay has added it
 	Cancelled      bool // the night's record was cancelled with the whole booking
@@ -72,14 +72,14 @@ type Detail struct {
 
 // Payment is the payment for the sale, or for a move to more expensive tickets.
 type Payment struct {
-	Number    uint32       // of its booking record, by which the journal names it
+	Number    uint32       // the number of the payment's booking record, by which the journal refers to it
 	Entry     ledger.Entry // without a voucher and tax
-	Currency  [3]byte      // zero: nothing has a price
+	Currency  [3]byte      // zero if nothing has a price
 	Money     inventory.MoneyState
 	EnteredAs string // the method before staff have corrected it
 	Voucher   string // of the sale's first night
 	ByShop    bool   // a shop or its counter has collected the money, and so makes the refunds
-	Spent     bool   // the payment has bought something. A surcharge has not if its move was not made
+	Spent     bool   // the payment has bought something; false for a surcharge whose move was not made
 
 	Cancelled   bool
 	CancelledAt int64
@@ -95,10 +95,11 @@ type Payment struct {
 type Record struct {
 	shard.JournalEntry
 	Tax    Pool   // what a change adds to the booking's money, which is negative for tickets that end
-	Resold uint32 // in place of Tax: 1 + the index of a ticket that was resold
+	Resold uint32 // Resold is set instead of Tax when a ticket was resold. It is the ticket's index plus 1.
 }
 
-// Sale returns the payment for the sale. It also tells when, how and by whom a booking was sold that has no price.
+// Sale returns the payment for the original sale. A free booking has this payment too, because it records when, how and by whom the
+// booking was sold.
 func (b *Booking) Sale() *Payment { return &b.Payments[0] }
 
 // Imported reports whether another system has sold the booking, and has its money.
@@ -114,7 +115,8 @@ func (b *Booking) Currency() string {
 	return strings.TrimRight(string(currency[:]), "\x00")
 }
 
-// NightOf returns the index of the night with an event's number; -1 if there is none. All nights must be in one group.
+// NightOf returns the index of the booking's night in the given event, or -1 if there is none. Event numbers are unique only within a
+// group, so all nights must be in one group.
 func (b *Booking) NightOf(event uint32) int {
 	return slices.IndexFunc(b.Nights, func(n Night) bool { return n.Event == event })
 }
@@ -164,8 +166,8 @@ func (b *Booking) journalOf(p *Payment) iter.Seq2[int, *Record] {
 	}
 }
 
-// Journaled returns how much of a payment the journal has as refunded, and as kept. Money that was kept and then refunded counts
-// only as refunded.
+// Journaled returns how much of a payment the journal records as refunded, and how much as kept by the organizer. Money that was kept
+// and later refunded counts only as refunded.
 func (b *Booking) Journaled(p *Payment) (refunded, kept int64) {
 	for _, r := range b.journalOf(p) {
 		switch r.Kind {

@@ -9,11 +9,14 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Charges are fees and taxes. They convert between a ticket's price, after its discount, and its amount, which includes its fees
-// and taxes. A ticket keeps the charges of its sale, so the log need only store amounts.
+// This file converts between a ticket's price and what the buyer paid for it. The "price" is net of the discount, and excludes fees
+// and added taxes. The "amount" includes them. A "night" is the share of a booking in one event.
+
+// Charges are the fees and taxes of a sale. A ticket keeps the charges of its sale, so the log need only store amounts: the price can
+// be computed from the amount.
 type Charges struct{ *pricing.List }
 
-// NoCharges are those of an imported booking, whose fees and taxes are unknown.
+// NoCharges is used for an imported booking, whose fees and taxes are unknown.
 var NoCharges = Charges{new(pricing.Settings).List()}
 
 // AmountOf returns the amount of a ticket with a price.
@@ -21,7 +24,8 @@ func (c Charges) AmountOf(price int64, ticketType string) int64 {
 	return c.Gross(c.TicketLines(make([]pricing.Line, 0, 4), price, ticketType)...)
 }
 
-// priceIn is the inverse of AmountOf. An amount grows at least as fast as its price, so each guess bounds the result from both sides.
+// priceIn returns the price of a ticket with the given amount: it inverts AmountOf by binary search. An amount grows at least as fast
+// as its price, so the error of each guess bounds the result from both sides.
 func (c Charges) priceIn(amount int64, ticketType string) int64 {
 	low := int64(0)
 	high := amount
@@ -58,7 +62,8 @@ func (c Charges) BookingFees(tickets []Ticket) int64 { return c.Gross(c.bookingI
 type Ticket struct {
 	boxoffice.Ticket
 
-	// These three belong to the sale, and follow the ticket through exchanges. Only the taxes in Charges are those of its present night.
+	// Charges, Voucher and Channel belong to the sale, and follow the ticket through exchanges. The exception is the taxes in Charges,
+	// which are those of the ticket's present night.
 	Charges Charges
 	Voucher string // empty: none
 	Channel string // empty: general sale
@@ -66,7 +71,8 @@ type Ticket struct {
 	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if a
 	// change of a stay has added the ticket, or if an exchange of an earlier release has not recorded it.
 	SoldOn, SoldAs int
-	// AddedOn and AddedAs are as in boxoffice.Descent.
+	// For a ticket that a change of a stay added and that was later exchanged, AddedOn is the index of the night on which it was
+	// added, and AddedAs is its index in that night plus 1. AddedAs is 0 for other tickets.
 	AddedOn, AddedAs int
 
 	Moved    bool // the ticket has another place or type than it first had on this night
@@ -99,7 +105,7 @@ func (t *Ticket) SetPrice(full, discount int64) {
 	t.Off = t.Charges.AmountOf(full, t.Type) - t.Amount
 }
 
-// items returns the item of the ticket itself, and then those of its fees.
+// items returns the priced items that make up the ticket's amount: first the ticket itself, then its fees.
 func (t *Ticket) items() []pricing.Line { return t.Charges.TicketLines(nil, t.Price(), t.Type) }
 
 // Fees returns the share of the ticket's amount that was paid as fees, with their taxes.

@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// This file plans the records that staff add to a journal by hand: a payout of refunds that no provider makes, a correction of a
-// payment's tender (cash or card), and a refund of money that was kept.
+// This file plans the records that staff add by hand to a booking's journal, which is the stored list of what happened to its
+// payments. There are three kinds: a payout of refunds that no payment provider makes, a correction of a payment's "tender" (cash or
+// card), and a refund of money that the organizer kept at a cancellation.
 
 // tenders names the ways of paying at the counter. The journal stores them in a record's Reason.
 var tenders = map[shard.RefundReason]string{shard.TenderCash: "cash", shard.TenderCard: "card"}
@@ -21,7 +22,8 @@ var tenders = map[shard.RefundReason]string{shard.TenderCash: "cash", shard.Tend
 // IsTender reports whether a payment method is a way of paying at the counter.
 func IsTender(method string) bool { return method == "cash" || method == "card" }
 
-// Tender returns how the journal records a way of paying; 0 for the empty name.
+// Tender returns the code under which the journal stores "cash" or "card". It returns 0 for the empty name, and an error for any other
+// name.
 func Tender(name string) (shard.RefundReason, error) {
 	for reason, known := range tenders {
 		if known == name {
@@ -34,8 +36,9 @@ func Tender(name string) (shard.RefundReason, error) {
 	return 0, nil
 }
 
-// PlanPayout returns the records that settle what is owed for payments by a method; empty: by any. amount is what the caller pays
-// out, or nil. by and with say who pays it out, and how.
+// PlanPayout returns the records that settle the refunds owed on payments made with method, or on all payments if method is empty. by
+// names the person who pays out, and with is the tender. If amount is not nil, it must match what is owed, or the error is
+// ErrBookingChanged.
 func (b *Booking) PlanPayout(method string, amount *payment.Money, by string, with shard.RefundReason) ([]shard.JournalEntry, error) {
 	var payouts []shard.JournalEntry
 	var owed payment.Money
@@ -73,15 +76,18 @@ func (b *Booking) Corrections(p *Payment) (all []Correction) {
 	return all
 }
 
-// PlanTender returns the records that give a payment another method; none if it has that method.
+// PlanTender returns the record that changes a payment's method. It returns no record if the payment already has that method.
 func (b *Booking) PlanTender(r *ledger.TenderCorrection, by string) ([]shard.JournalEntry, error) {
 	tender, err := Tender(r.Method)
 	if err != nil || tender == 0 {
 		return nil, input.Invalid("method", "%q is not cash or card", r.Method)
 	}
 	for i := range b.Payments {
-		switch p := &b.Payments[i]; {
-		case r.PaymentID != "" && r.PaymentID != p.Entry.PaymentID:
+		p := &b.Payments[i]
+		if r.PaymentID != "" && r.PaymentID != p.Entry.PaymentID {
+			continue
+		}
+		switch {
 		case !p.ByShop || !IsTender(p.EnteredAs) || p.Entry.Amount == 0:
 			return nil, input.Invalid("method", "can be corrected only for money that was taken at the counter")
 		case p.Entry.Method == r.Method:
@@ -95,13 +101,15 @@ func (b *Booking) PlanTender(r *ledger.TenderCorrection, by string) ([]shard.Jou
 	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", r.PaymentID)
 }
 
-// PlanKeptRefund returns the records that refund kept money, from the last payment on. amount is nil for all of it. Their From is
-// left to the caller.
+// PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set the From
+// field of each record.
 func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
 	k := b.keepBooks()
 	if slices.ContainsFunc(k.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
 		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
 	}
+
+	// Decide how much to refund.
 	kept := payment.Money{Amount: figuresOfRows(k.rows).Kept, Currency: b.Currency()}
 	left := kept.Amount
 	if amount != nil {
@@ -111,6 +119,7 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 		left = amount.Amount
 	}
 
+	// Take the refund from the newest payment first.
 	var refunds []shard.JournalEntry
 	for i := range slices.Backward(b.Payments) {
 		p := &b.Payments[i]

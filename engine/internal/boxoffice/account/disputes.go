@@ -8,28 +8,32 @@ import (
 	"github.com/usherhq/usher/shard/dispute"
 )
 
-// This file lists chargebacks. A chargeback has already returned money to the buyer, so it replaces refunds that are still to be made.
+// This file adds chargebacks to the rows of a booking's ledger. In a chargeback, or dispute, the buyer's bank takes a payment back.
+// The buyer then already has the money, so a chargeback "replaces" (cancels) refunds that are still to be made. A dispute that the
+// organizer wins is followed by a reversal. If the booking has several nights (events), the chargebacks are divided among them.
 
-// addDisputes lists the chargebacks of a payment, and offsets them against its outstanding refunds. template is a row of the
-// payment. The result is what the bank has taken.
+// addDisputes adds rows for the chargebacks of a payment, and offsets them against its outstanding refunds in r. New rows are copied
+// from template, which is a row of the payment. It returns the amount that the bank has taken and not given back.
 func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
+
+	// Add a row for each chargeback, and a second row for its reversal if the dispute was won.
 	toOffset := int64(0) // what the bank has taken, less the refunds that the log has replaced already
 	isOpen := false
 	for _, d := range p.Disputes {
 		k.Disputes = append(k.Disputes, d)
-		l := template
-		l.Type = ledger.Chargeback
-		l.Reason = ""
-		l.State = ledger.Succeeded
-		l.Amount = d.Amount
-		l.At = localtime.FromLog(d.OpenedAt)
-		k.rows = append(k.rows, l)
+		entry := template
+		entry.Type = ledger.Chargeback
+		entry.Reason = ""
+		entry.State = ledger.Succeeded
+		entry.Amount = d.Amount
+		entry.At = localtime.FromLog(d.OpenedAt)
+		k.rows = append(k.rows, entry)
 
 		if d.Status == dispute.Won {
-			l.Type = ledger.ChargebackReversal
-			l.At = localtime.FromLog(d.ClosedAt)
-			k.rows = append(k.rows, l)
+			entry.Type = ledger.ChargebackReversal
+			entry.At = localtime.FromLog(d.ClosedAt)
+			k.rows = append(k.rows, entry)
 			continue
 		}
 		chargedBack += d.Amount
@@ -40,18 +44,18 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	// The last refunds are replaced first. While a dispute is open, nothing is owed, because all refunds wait for its outcome.
 	replaced := int64(0)
 	for i := len(r.rows) - 1; i >= 0 && (toOffset > 0 || isOpen); i-- {
-		l := &r.rows[i]
-		isOutstanding := l.Type == ledger.Refund && (l.State == ledger.Owed || l.State == ledger.Pending)
+		entry := &r.rows[i]
+		isOutstanding := entry.Type == ledger.Refund && (entry.State == ledger.Owed || entry.State == ledger.Pending)
 		if !isOutstanding {
 			continue
 		}
 		if isOpen {
-			l.State = ledger.Pending
+			entry.State = ledger.Pending
 		}
-		if share := min(toOffset, l.Amount); share > 0 {
+		if share := min(toOffset, entry.Amount); share > 0 {
 			toOffset -= share
 			replaced += share
-			last := r.split(i, l.Amount-share)
+			last := r.split(i, entry.Amount-share)
 			r.rows[last].State = ledger.Cancelled
 		}
 	}
@@ -79,24 +83,27 @@ func (k *books) divideChargebacks() {
 	reversed := k.reversedChargebacks()
 	taken := make([]int64, len(k.Nights))
 	var divided []row
-	for i, l := range k.rows {
-		if _, isReversed := reversed[i]; l.Type != ledger.Chargeback || isReversed {
-			divided = append(divided, l)
+	for i, entry := range k.rows {
+		if _, isReversed := reversed[i]; entry.Type != ledger.Chargeback || isReversed {
+			divided = append(divided, entry)
 			continue
 		}
+
+		// Fill the nights up to each limit in turn.
 		before := slices.Clone(taken)
-		rest := l.Amount
+		rest := entry.Amount
 		for _, limit := range limits {
 			rest = fill(taken, limit, rest)
 		}
 		taken[len(taken)-1] += rest // the bank has taken more than was paid
 
+		// Replace the row with one row for each night that has taken a share.
 		for night := range k.Nights {
-			l.night = night
-			l.Amount = taken[night] - before[night]
-			l.source = k.taxes.ofShare(night)
-			if l.Amount > 0 {
-				divided = append(divided, l)
+			entry.night = night
+			entry.Amount = taken[night] - before[night]
+			entry.source = k.taxes.ofShare(night)
+			if entry.Amount > 0 {
+				divided = append(divided, entry)
 			}
 		}
 	}
@@ -113,14 +120,14 @@ func (k *books) chargebackLimits() [][]int64 {
 	net := make([]int64, n)
 	paid := make([]int64, n)
 	for i := range k.rows {
-		l := &k.rows[i]
-		if l.Type == ledger.Refund && l.State == ledger.Cancelled {
-			replaced[l.night] += l.Amount
+		entry := &k.rows[i]
+		if entry.Type == ledger.Refund && entry.State == ledger.Cancelled {
+			replaced[entry.night] += entry.Amount
 		}
-		sums := FiguresOfEntry(&l.Entry, l.Amount)
-		paid[l.night] += sums.Paid + sums.Transferred
-		net[l.night] += sums.Paid + sums.Transferred - sums.Refunded
-		unkept[l.night] += sums.Paid + sums.Transferred - sums.Refunded - sums.Kept
+		sums := FiguresOfEntry(&entry.Entry, entry.Amount)
+		paid[entry.night] += sums.Paid + sums.Transferred
+		net[entry.night] += sums.Paid + sums.Transferred - sums.Refunded
+		unkept[entry.night] += sums.Paid + sums.Transferred - sums.Refunded - sums.Kept
 	}
 	return [][]int64{replaced, unkept, net, paid}
 }
@@ -135,7 +142,7 @@ func fill(shares, limits []int64, amount int64) (rest int64) {
 	return amount
 }
 
-// reversedChargebacks is pairReversals for all rows.
+// reversedChargebacks maps the index in k.rows of each reversed chargeback to the index of its reversal.
 func (k *books) reversedChargebacks() map[int]int {
 	rows := make([]*row, len(k.rows))
 	for i := range k.rows {

@@ -2,7 +2,9 @@ package account
 
 import "github.com/usherhq/usher/engine/ledger"
 
-// Figures are the totals of a ledger, or a share of them. The fields are as in ledger.Ledger.
+// Figures are the money totals of a booking's ledger, or one night's or ticket's share of them, in minor units. Owed is the share of
+// Refunded that must still be paid out by hand. Kept is what the organizer kept of cancelled tickets. Transferred is what exchanges
+// moved in from other nights, less what they moved out.
 type Figures struct {
 	Paid, Refunded, ChargedBack, Owed, Kept, Transferred int64
 }

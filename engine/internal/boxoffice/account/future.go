@@ -12,8 +12,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file writes the journal records that the log will write for a command. Each method names its counterpart in package shard or
-// boxoffice, and must change with it. It decides no amounts: the command has them.
+// This file simulates a planned change for a preview. It applies the command to a copy of the booking, and appends the records that
+// the state machine would write to the booking's journal of refunds and transfers. No amounts are decided here: the command holds
+// them.
+//
+// Each method mirrors a function in package shard or boxoffice, which its comment names, and must change with that function. A "night"
+// is the booking's share in one event, and a "surcharge" is an extra payment for a move to more expensive tickets. A "tax note"
+// records how a change alters the booking's tax.
 
 const (
 	later       = 1 << 46        // the time of a planned change, which is after that of any real record
@@ -55,7 +60,7 @@ func (f *future) settle() []row {
 	return f.keepBooks().rows
 }
 
-// changeTickets follows boxoffice.ChangeTickets.carryOut.
+// changeTickets simulates a change to a booking with one night. It mirrors boxoffice.ChangeTickets.carryOut.
 func (f *future) changeTickets(c *boxoffice.ChangeTickets) {
 	switch {
 	case c.Payment.Amount > 0:
@@ -73,7 +78,7 @@ func (f *future) changeTickets(c *boxoffice.ChangeTickets) {
 	}
 }
 
-// changeNights follows boxoffice.ChangeNights.carryOut.
+// changeNights simulates a change to a booking whose nights change independently. It mirrors boxoffice.ChangeNights.carryOut.
 func (f *future) changeNights(c *boxoffice.ChangeNights) {
 	if len(c.Nights) == 0 && c.Stay == nil || f.Sale().Cancelled {
 		return
@@ -90,13 +95,16 @@ func (f *future) changeNights(c *boxoffice.ChangeNights) {
 		f.changeStay(c)
 		return
 	}
+
+	// The tickets stay on their nights. Credit each night with its share of the surcharge, and then make the refunds.
 	for _, change := range c.Nights {
 		f.credit(shard.JournalShare, nextPayment, f.NightOf(change.Event), change.Payment.Amount, change.Tax)
 	}
 	for i := range c.Nights {
 		change := &c.Nights[i]
 		night := f.NightOf(change.Event)
-		if change.Payment.Amount > 0 || change.Action != boxoffice.ActionCancel && change.Action != boxoffice.ActionExchange {
+		mayRefund := change.Action == boxoffice.ActionCancel || change.Action == boxoffice.ActionExchange
+		if change.Payment.Amount > 0 || !mayRefund {
 			continue
 		}
 		f.noteTax(f.Sale().Number, night, change.Tax)
@@ -113,7 +121,8 @@ func (f *future) changeNights(c *boxoffice.ChangeNights) {
 	f.cancelIfEmpty(c.Keep)
 }
 
-// exchange follows boxoffice.ChangeNights.exchange.
+// exchange simulates an exchange of tickets for another night: their money is transferred there, and any excess is refunded. It
+// mirrors boxoffice.ChangeNights.exchange.
 func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival) {
 	source := f.NightOf(leave.Event)
 	target := f.nightFor(to)
@@ -126,7 +135,8 @@ func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival)
 	f.refund(source, leave.Refund, shard.RefundForExchange)
 }
 
-// changeStay follows boxoffice.ChangeNights.changeStay.
+// changeStay simulates dropping and adding nights of a stay. The dropped nights transfer their money out, the added nights receive it,
+// and the remaining nights refund any new discount. It mirrors boxoffice.ChangeNights.changeStay.
 func (f *future) changeStay(c *boxoffice.ChangeNights) {
 	sale := f.Sale().Number
 	f.Nights[0].PackageFees += c.Stay.Fees
@@ -151,7 +161,8 @@ func (f *future) changeStay(c *boxoffice.ChangeNights) {
 	}
 }
 
-// nightFor follows boxoffice.ChangeNights.recordFor, and returns the index of the night.
+// nightFor returns the index of the night that tickets arrive in, and adds the night if it is new. It mirrors
+// boxoffice.ChangeNights.recordFor.
 func (f *future) nightFor(to *boxoffice.Arrival) int {
 	if f.NightOf(to.Night.Event) < 0 {
 		f.Nights = append(f.Nights, Night{Event: to.Night.Event, Detail: &Detail{Charges: NoCharges}})
@@ -164,10 +175,10 @@ func (f *future) endsNight(night int, c *boxoffice.ChangeTickets) bool {
 	return len(c.Changes) == 0 || len(c.Changes) == len(f.Nights[night].unrefunded())
 }
 
-// splitNights follows shard.State.SplitBooking.
+// splitNights makes the journal name the night of each record. It mirrors shard.State.SplitBooking.
 func (f *future) splitNights() { f.Pooled = false }
 
-// endNight follows boxoffice.Office.endNight.
+// endNight cancels a night, and refunds what is left of its money. It mirrors boxoffice.Office.endNight.
 func (f *future) endNight(night int) {
 	f.refund(night, f.refundableFor(night), shard.RefundForCancellation)
 	f.Nights[night].End = shard.NightCancelled
@@ -179,7 +190,8 @@ func (f *future) cancelIfEmpty(keep int64) {
 	}
 }
 
-// cancelAll follows shard.State.cancelSeats for a whole booking.
+// cancelAll cancels the whole booking: the organizer keeps the amount keep, of which keepByNight may assign shares to nights, and the
+// rest is refunded. It mirrors shard.State.cancelSeats.
 func (f *future) cancelAll(keep int64, keepByNight []int64) {
 	sale := f.Sale()
 	if sale.Cancelled {
@@ -211,8 +223,8 @@ func (f *future) pay(surcharge *boxoffice.Payment) {
 	f.due = surcharge.Amount
 }
 
-// refund follows shard.State.Refund. Disputed money goes first, because the buyer already has it back. Then the night's last
-// payment is refunded first.
+// refund refunds up to amount for a night. Disputed money goes first, because the buyer already has it back, and then the night's
+// newest payment. It mirrors shard.State.Refund.
 func (f *future) refund(night int, amount int64, why shard.RefundReason) {
 	own, others := f.paymentsFor(night)
 	payments := append(others, own...)
@@ -222,7 +234,8 @@ func (f *future) refund(night int, amount int64, why shard.RefundReason) {
 	}
 }
 
-// keep follows shard.State.keep. Undisputed money is kept first, from the first payment on.
+// keep lets the organizer keep an amount. Undisputed money is kept first, beginning with the oldest payment. It mirrors
+// shard.State.keep.
 func (f *future) keep(night int, amount int64) {
 	payments := slices.Concat(f.paymentsFor(night))
 	for i, share := range apportion(payments, amount, false) {
@@ -241,7 +254,8 @@ func (f *future) paymentsFor(night int) (own, others []*Payment) {
 				paysForNight = paysForNight || int(r.Night) == night
 			}
 		}
-		if p == f.Sale() || night == everyNight || paysForNight || !hasShares && night == 0 {
+		paysForNight = paysForNight || !hasShares && night == 0 // a surcharge without shares belongs to the first night
+		if p == f.Sale() || night == everyNight || paysForNight {
 			own = append(own, p)
 		} else {
 			others = append(others, p)
@@ -253,7 +267,7 @@ func (f *future) paymentsFor(night int) (own, others []*Payment) {
 // apportion divides an amount among the refundable money of some payments, in their order. It takes either the disputed money of
 // all payments first, or the undisputed.
 func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
-	first := make([]int64, len(payments))
+	first := make([]int64, len(payments)) // by payment: the money that is taken first
 	all := make([]int64, len(payments))
 	for i, p := range payments {
 		disputed := -p.Refunding
@@ -319,14 +333,14 @@ func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
 	return shares
 }
 
-// credit follows boxoffice.Office.recordForNight.
+// credit records a night's share of a surcharge, or a transfer, unless the amount is 0. It mirrors boxoffice.Office.recordForNight.
 func (f *future) credit(kind shard.JournalKind, payment uint32, night int, amount int64, note string) {
 	if amount > 0 {
 		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: kind, Night: uint8(night), Amount: amount}, Tax: plannedNote(note)})
 	}
 }
 
-// noteTax follows boxoffice.Office.recordTax.
+// noteTax records a tax note, unless it is empty. It mirrors boxoffice.Office.recordTax.
 func (f *future) noteTax(payment uint32, night int, note string) {
 	if note != "" {
 		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: shard.JournalTax, Night: uint8(night)}, Tax: plannedNote(note)})

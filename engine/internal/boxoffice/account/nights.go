@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file divides a booking's money among its nights. Payments and nights are independent: a night has a balance, and any payment
-// of the booking can refund it.
+// This file divides a booking's money among its nights, which are its shares in several events. Payments and nights are independent: a
+// night has a balance, and any payment of the booking can refund it. The input is the booking's journal, the stored list of refunds,
+// kept money and transfers between nights. The output is rows of its ledger.
 
 // addShares lists a payment, with one row for each night that it has paid for.
 func (k *books) addShares(p *Payment) {
@@ -57,9 +58,9 @@ func (k *books) addTransfers() {
 	}
 }
 
-// balances returns how much of each night's money is neither refunded nor kept, with its PackageFees. The first night has what the
-// others leave, because the journal lacks the refunds of early releases.
+// balances returns, for each night, the money that is neither refunded nor kept, including the night's PackageFees.
 func (b *Booking) balances() []int64 {
+	// Add up what the journal has moved into and out of each night.
 	left := make([]int64, len(b.Nights))
 	for i := range b.Journal {
 		r := &b.Journal[i]
@@ -75,6 +76,8 @@ func (b *Booking) balances() []int64 {
 		}
 	}
 
+	// Add the later nights' shares of the sale. The first night gets whatever else is refundable, because the journal lacks the
+	// refunds of early releases.
 	left[0] = 0
 	for p := range b.spentPayments() {
 		left[0] += p.Refundable
@@ -125,8 +128,8 @@ func (b *Booking) OwnFees(night int) int64 {
 	return max(left, 0)
 }
 
-// dividePooled gives nights to the rows of a booking whose journal names none. Refunds, chargebacks and kept money use up the
-// nights' shares of the sale in order.
+// dividePooled assigns rows to nights if the booking is pooled, which means that its journal names no nights. Refunds, chargebacks and
+// kept money use up the nights' shares of the sale in order.
 func (k *books) dividePooled() {
 	if !k.Pooled {
 		return
@@ -138,37 +141,40 @@ func (k *books) dividePooled() {
 
 	// A cancellation may have said which nights keep money. The other rows get what that leaves.
 	used := make([]int64, len(shares))
-	keptIsDivided := slices.ContainsFunc(k.rows, func(l row) bool { return l.Type == ledger.Kept && l.night > 0 })
+	keptIsDivided := slices.ContainsFunc(k.rows, func(entry row) bool { return entry.Type == ledger.Kept && entry.night > 0 })
 	for i := range k.rows {
-		if l := &k.rows[i]; keptIsDivided && l.counts(ledger.Kept) {
-			used[l.night] += l.Amount
+		if entry := &k.rows[i]; keptIsDivided && entry.counts(ledger.Kept) {
+			used[entry.night] += entry.Amount
 		}
 	}
 
+	// Split each of the other rows into one row for each night whose share it uses.
 	reversed := k.reversedChargebacks()
 	var divided []row
-	for i, l := range k.rows {
-		if l.Type == ledger.Payment || l.Type == ledger.Kept && keptIsDivided {
-			divided = append(divided, l)
+	for i, entry := range k.rows {
+		if entry.Type == ledger.Payment || entry.Type == ledger.Kept && keptIsDivided {
+			divided = append(divided, entry)
 			continue
 		}
 		taken := used
-		if _, isReversed := reversed[i]; isReversed || l.Type == ledger.ChargebackReversal || l.State == ledger.Cancelled {
+		_, isReversed := reversed[i]
+		if isReversed || entry.Type == ledger.ChargebackReversal || entry.State == ledger.Cancelled {
 			taken = make([]int64, len(shares)) // the row leaves the totals as they are, so it uses nothing up
 		}
-		for night, amount := range useUp(taken, shares, l.Amount) {
-			l.night = night
-			l.Amount = amount
+		for night, amount := range useUp(taken, shares, entry.Amount) {
+			entry.night = night
+			entry.Amount = amount
 			if amount > 0 {
-				divided = append(divided, l)
+				divided = append(divided, entry)
 			}
 		}
 	}
 	k.rows = divided
 }
 
-// useUp divides an amount among nights that have used some of their shares already, and adds the result to used. A chargeback of
-// money that was refunded exceeds the shares. It then uses them up a second time, and the last night gets any rest.
+// useUp divides an amount among the nights, and returns each night's portion. used holds how much of each night's share is already
+// taken, and is updated. A chargeback of money that was already refunded exceeds the shares. It then uses them up a second time, and
+// the last night gets any remainder.
 func useUp(used, shares []int64, amount int64) []int64 {
 	amounts := slices.Clone(used)
 	twice := make([]int64, len(shares))

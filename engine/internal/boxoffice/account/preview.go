@@ -16,21 +16,23 @@ import (
 // Preview returns what a command would add to the ledger, without its Fees. The command is a *shard.CancelSeats for the whole
 // booking, a *boxoffice.ChangeTickets or a *boxoffice.ChangeNights.
 func (b *Booking) Preview(command any) ledger.Preview {
-	f := b.future()
+	planned := b.future()
 	switch c := command.(type) {
 	case *shard.CancelSeats:
-		f.cancelAll(c.Keep, c.KeepByNight)
+		planned.cancelAll(c.Keep, c.KeepByNight)
 	case *boxoffice.ChangeTickets:
-		f.changeTickets(c)
+		planned.changeTickets(c)
 	case *boxoffice.ChangeNights:
-		f.changeNights(c)
+		planned.changeNights(c)
 	}
 	before := b.keepBooks().rows
-	after := f.settle()
-	was, is := figuresOfRows(before), figuresOfRows(after)
+	after := planned.settle()
+	totalsBefore, totalsAfter := figuresOfRows(before), figuresOfRows(after)
 
-	p := ledger.Preview{Currency: b.Currency(), Due: f.due, Refund: max(is.Refunded-was.Refunded, 0), Kept: max(is.Kept-was.Kept, 0)}
-	p.Covered = max(f.givenBack-p.Refund-p.Kept, 0)
+	p := ledger.Preview{Currency: b.Currency(), Due: planned.due}
+	p.Refund = max(totalsAfter.Refunded-totalsBefore.Refunded, 0)
+	p.Kept = max(totalsAfter.Kept-totalsBefore.Kept, 0)
+	p.Covered = max(planned.givenBack-p.Refund-p.Kept, 0)
 	if p.Due > 0 { // one night may be refunded while another is paid for
 		p.Tax = addedTax(before, after, ledger.Payment, p.Due)
 	} else if p.Refund > 0 {
@@ -82,12 +84,14 @@ func (b *Booking) RefundsOfAll(counted []bool) Refunds {
 	return b.addedRefunds(f, counted)
 }
 
+// addedRefunds returns how much more the simulated booking f refunds than b does, on the counted nights.
 func (b *Booking) addedRefunds(f *future, counted []bool) Refunds {
 	r := Refunds{Currency: b.Currency()}
 	add := func(rows []row, sign int64) {
 		for i := range rows {
 			switch l := &rows[i]; {
 			case !l.counts(ledger.Refund), counted != nil && !counted[l.night]:
+				// The row is not a refund, or its night is not counted.
 			case l.payment.byHand():
 				r.ByHand += sign * l.Amount
 			default:
@@ -102,8 +106,8 @@ func (b *Booking) addedRefunds(f *future, counted []bool) Refunds {
 	return r
 }
 
-// forResale returns for each night what is refunded once its listed tickets are resold; nil if no loaded night has any. That is
-// less than their amounts if a chargeback has returned some of the money already.
+// forResale returns, for each night, what will be refunded once its listed tickets are resold. That is less than their amounts if a
+// chargeback has already returned some of the money. It returns nil if no loaded night has listed tickets.
 func (b *Booking) forResale() (byNight []int64) {
 	for night := range b.Nights {
 		n := &b.Nights[night]
@@ -119,8 +123,8 @@ func (b *Booking) forResale() (byNight []int64) {
 		return byNight
 	}
 
-	// The nights are resold one after the other, so that each finds the chargebacks that the earlier ones have left. That takes a
-	// ledger for each night. Without details those have no tax, which is most of their cost.
+	// Simulate the resales night by night, so that each night sees only the chargebacks that the earlier nights have not used up. That
+	// builds a ledger for each night. Dropping the details avoids computing tax, which is most of a ledger's cost.
 	f := b.future()
 	for night := range f.Nights {
 		f.Nights[night].Detail = nil

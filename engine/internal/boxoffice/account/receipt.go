@@ -9,9 +9,11 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// This file sums a ledger up for those who have handed its money over: the buyer, and the staff at a till.
+// This file summarizes a booking's ledger for the people who handled the money: as a Receipt for the buyer, and as Takings for the
+// staff at a till.
 
-// Receipt is what a buyer has paid and gets back. Paid less the other two is the ledger's net before chargebacks, and so is its tax.
+// Receipt is what a buyer has paid and gets back. Paid - Refunded - Owed is the ledger's net amount before chargebacks, and the same
+// holds for the tax.
 type Receipt struct {
 	Paid     Sum
 	Refunded Sum // including refunds that a provider has yet to make
@@ -62,7 +64,7 @@ func signedTax(e *ledger.Entry, sign int64) *tax.Breakdown {
 	return signed
 }
 
-// Tax returns the tax in Amount; nil if there is none.
+// Tax returns the tax that is included in s.Amount, or nil if there is none.
 func (s *Statement) Tax() *tax.Breakdown {
 	if s.Ledger == nil {
 		return nil
@@ -83,13 +85,13 @@ func (s *Statement) Tax() *tax.Breakdown {
 type Taking struct {
 	*ledger.Entry
 	Person string    // who has taken the payment, or paid the refund out
-	When   time.Time // of that
+	When   time.Time // when they did so
 	With   string    // the method by which the money has changed hands
 	Sum              // negative for a payout. The Amount is 0 if only tax has moved
 }
 
-// Takings yields the entries of a ledger that concern a till: payments, refunds that were paid out by hand, and changes of tax. The
-// till of the sale gets the latter, or else a later payout would reverse a tax that no till has taken.
+// Takings yields the entries of a ledger that concern a till: payments, refunds that were paid out by hand, and changes of tax. A
+// change of tax goes to the till of the sale, because otherwise a later payout would reverse a tax that no till has taken.
 func Takings(l *ledger.Ledger) iter.Seq[Taking] {
 	return func(yield func(Taking) bool) {
 		for i := range l.Entries {

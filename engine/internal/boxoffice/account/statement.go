@@ -11,11 +11,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file builds a booking's ledger from its payments, its disputes and its journal, the stored list of refunds, kept money and
+// transfers. keepBooks does the work: it makes a "row" for each movement of money, assigns the row to a night (the booking's share in
+// one event), and adds its tax.
+
 // Statement is all that callers are told about a booking's money.
 type Statement struct {
 	Ledger *ledger.Ledger // nil if nothing has a price
 
-	// These are as in engine.Booking.
+	// Amount is the sale plus the surcharges of later moves. Refunded is what has been returned of the payments that were collected in
+	// the same way as the sale. ToReturn is what is still owed by hand on the other payments and on imports.
 	Amount, Refunded, ToReturn int64
 	State                      inventory.MoneyState
 
@@ -38,6 +43,8 @@ func (b *Booking) Statement() Statement {
 	}
 	k.Ledger = ledgerOf(currency, k.rows)
 	k.Ledger.Terms = b.terms()
+
+	// Add what will be refunded once the listed tickets are resold.
 	for night, amount := range b.forResale() {
 		if amount == 0 {
 			continue
@@ -59,7 +66,7 @@ func (b *Booking) Statement() Statement {
 	return k.Statement
 }
 
-// terms returns ledger.Ledger.Terms for the nights that are loaded.
+// terms returns the voucher and the remaining fees per booking of each loaded night that has either.
 func (b *Booking) terms() (all []ledger.Terms) {
 	for i := range b.Nights {
 		n := &b.Nights[i]
@@ -102,7 +109,7 @@ type row struct {
 	source *Pool
 }
 
-// counts reports whether the row has a type, and is part of the ledger's totals.
+// counts reports whether the row is of the given type, and is included in the ledger's totals.
 func (l *row) counts(kind ledger.Type) bool { return l.Type == kind && l.State != ledger.Cancelled }
 
 func ledgerOf(currency string, rows []row) *ledger.Ledger {
@@ -113,7 +120,7 @@ func ledgerOf(currency string, rows []row) *ledger.Ledger {
 	return ledger.New(currency, entries)
 }
 
-// books is a statement in the making.
+// books holds a statement while it is being built.
 type books struct {
 	*Booking
 	Statement
@@ -125,6 +132,7 @@ type books struct {
 func (b *Booking) keepBooks() books {
 	k := books{Booking: b, rows: make([]row, 0, len(b.Nights)+len(b.Journal)), taxes: b.followTax()}
 
+	// List the sale, and the moves and exchanges that have changed its tax or its nights.
 	sale := b.Sale()
 	k.Amount = sale.Entry.Amount
 	k.State = sale.Money
@@ -135,6 +143,7 @@ func (b *Booking) keepBooks() books {
 	}
 	k.addTransfers()
 
+	// List the surcharges, which are the payments after the sale.
 	for i := 1; i < len(b.Payments); i++ {
 		surcharge := &b.Payments[i]
 		if surcharge.Spent {
@@ -147,6 +156,7 @@ func (b *Booking) keepBooks() books {
 	}
 	k.sortByTime()
 
+	// Assign every row to a night. Tax comes last, because the earlier steps may split rows.
 	if len(k.Disputes) > 0 {
 		k.divideChargebacks()
 		k.limitKeptToNet()
@@ -159,8 +169,8 @@ func (b *Booking) keepBooks() books {
 	return k
 }
 
-// forgetNights is for a booking whose sale was never collected. No night has had money to pass on, so only the surcharges and
-// their refunds are left to list. They go to the first night, without tax.
+// forgetNights reduces a booking whose sale was never collected to its first night. No night has had money to transfer, so only the
+// surcharges and their refunds are left to list. They go to the first night, without tax.
 func (k *books) forgetNights() {
 	first := *k.Booking
 	first.Nights = first.Nights[:1]
@@ -217,6 +227,7 @@ func (k *books) addPayment(p *Payment) {
 		return
 	}
 
+	// Replay the payment's journal records. Chargebacks, and refunds that the journal lacks, are copied from the row unjournaled.
 	unjournaled := row{Entry: p.Entry, payment: p, source: k.taxes.ofUnjournaled(p)}
 	r := k.newRefunds(unjournaled)
 	methodThen := p.EnteredAs
@@ -243,11 +254,13 @@ func (k *books) addPayment(p *Payment) {
 		}
 	}
 
+	// Offset the chargebacks against the refunds and the kept money.
 	chargedBack := k.addDisputes(unjournaled, &r)
 	_, kept := k.Journaled(p)
 	r.limitKept(kept, p.Entry.Amount-chargedBack)
 	k.rows = append(k.rows, r.rows...)
 
+	// Note what must still be paid out by hand.
 	debt := r.debt(p.Number)
 	if debt.Amount > 0 {
 		k.Debts = append(k.Debts, Debt{p.Entry.Method, debt})

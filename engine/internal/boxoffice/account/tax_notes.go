@@ -1,7 +1,8 @@
 package account
 
-// A command that changes some tickets carries a note of their tax, which the log copies into the journal. This file writes these
-// notes, and tax_trail.go reads them.
+// A command that changes some tickets carries a "note": JSON that says how the change alters the booking's tax. The state machine
+// copies the note into the booking's journal. This file writes these notes, and tax_trail.go reads them. A "night" is the booking's
+// share in one event, and poolOf adds up tickets' amounts with their tax.
 
 // NoteOfEnd returns the note for tickets of the night that are cancelled, given back or exchanged for another night.
 func (d *Detail) NoteOfEnd(tickets []Ticket) string {

@@ -9,11 +9,12 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// Pool is money with the tax that was charged on it. What is taken from a pool carries its share of that tax, so that a refund
-// never computes tax from a rate, and an empty pool has none left. Its JSON is stored in the log.
+// Pool is a sum of money together with the tax that was charged on it. Money that is taken from a pool carries its proportional share
+// of that tax. A refund therefore never recomputes tax from a rate, and no tax is left once a pool is empty. The JSON of a pool is
+// stored in the log.
 type Pool []bucket
 
-// bucket sums up the tickets, or the fees, that have the same taxes. So each of its rates has the base Net.
+// bucket sums up the tickets, or the fees, to which the same tax rates apply. The base of each of its rates is therefore its Net.
 type bucket struct {
 	Fee bool `json:"fee,omitempty"`
 	tax.Breakdown
@@ -84,6 +85,8 @@ func (p *Pool) take(amount int64) (taken Pool) {
 		*p = nil
 		return taken
 	}
+
+	// shareOf returns amount/whole of a value, and carries the rounding error over to the next call.
 	var seen, given int64
 	shareOf := func(value int64) int64 {
 		seen += value
@@ -91,6 +94,8 @@ func (p *Pool) take(amount int64) (taken Pool) {
 		given += share
 		return share
 	}
+
+	// Take that share of each tax and of each net amount.
 	for _, from := range *p {
 		b := bucket{Fee: from.Fee}
 		for _, rate := range from.Rates {
@@ -112,7 +117,8 @@ func (p *Pool) take(amount int64) (taken Pool) {
 	return taken
 }
 
-// takeFeesFirst is take for money that the organizer keeps: it takes from the tickets only what exceeds the fees.
+// takeFeesFirst removes up to amount and returns it. It takes the fees first, and only the rest from the tickets, as suits money that
+// the organizer keeps.
 func (p *Pool) takeFeesFirst(amount int64) Pool {
 	fees := slices.DeleteFunc(slices.Clone(*p), func(b bucket) bool { return !b.Fee || b.Gross <= 0 }).times(1)
 	taken := fees.take(min(amount, max(p.gross(), 0)))
@@ -123,7 +129,7 @@ func (p *Pool) takeFeesFirst(amount int64) Pool {
 	return taken
 }
 
-// breakdown returns the tax in an amount that consists of the pool, and of untaxed money if it is more.
+// breakdown returns the tax in amount, which consists of the pool's money. Any excess over the pool counts as untaxed.
 func (p Pool) breakdown(amount int64) *tax.Breakdown {
 	sum := new(tax.Breakdown)
 	for i := range p {
@@ -133,14 +139,15 @@ func (p Pool) breakdown(amount int64) *tax.Breakdown {
 	return sum
 }
 
-// hasRatesOf reports whether two pools have the same tax rates, and any at all.
+// hasRatesOf reports whether two pools are taxed, and at the same rates.
 func (p Pool) hasRatesOf(other Pool) bool {
 	own := p.breakdown(0).Rates
 	others := other.breakdown(0).Rates
 	return len(own) > 0 && slices.EqualFunc(own, others, func(x, y tax.Item) bool { return x.Key == y.Key })
 }
 
-// note returns the pool as boxoffice.ChangeTickets.Tax: what a change adds to its booking, which is negative for a refund.
+// note encodes the pool for boxoffice.ChangeTickets.Tax. Such a pool holds what a change adds to its booking, which is negative for a
+// refund.
 func (p Pool) note() string {
 	if len(p) == 0 {
 		return ""

@@ -4,8 +4,12 @@ import (
 	"github.com/usherhq/usher/engine/ledger"
 )
 
-// This file gives the rows of a ledger their tax. A row first gets a source, because it may yet be split by its states. Once all
-// rows are complete, each takes its amount from its source.
+// This file gives the rows of a booking's ledger their tax, in two steps. When a row is made, it only gets a "source": the Pool of
+// money and tax that it draws on. The row may still be split, for example into a paid and an owed refund. Once all rows are final,
+// addTax lets each row take its amount, with the proportional tax, from its source.
+//
+// A nil source means no tax. An empty source means a share of the tax that the night's other rows leave. A "trail" tracks the tax of
+// one night, which is the booking's share in one event.
 
 // ofPayment returns the source for a night's share of a payment.
 func (x *taxes) ofPayment(night int, p *Payment) *Pool {
@@ -57,21 +61,25 @@ func (k *books) addTax() {
 	}
 	var rows []*row
 	for night := range k.taxes.trails {
-		t := &k.taxes.trails[night]
-		if t.payments == nil {
+		nightTrail := &k.taxes.trails[night]
+		if nightTrail.payments == nil {
 			continue
 		}
+
+		// Collect the rows that belong to this trail.
 		rows = rows[:0]
 		for i := range k.rows {
-			l := &k.rows[i]
-			if l.source == nil || l.night != night && !k.taxes.oneTrail {
+			entry := &k.rows[i]
+			isOnTrail := entry.night == night || k.taxes.oneTrail
+			if entry.source == nil || !isOnTrail {
 				continue
 			}
-			// The ledger cancels the last rows of kept money, whichever money was refunded. So the others share what is left.
-			if t.waived && l.counts(ledger.Kept) {
-				l.source = &t.kept
+			// When kept money is refunded after all, the ledger cancels the newest rows of kept money, whichever money it was. The
+			// remaining rows therefore share what is still kept.
+			if nightTrail.waived && entry.counts(ledger.Kept) {
+				entry.source = &nightTrail.kept
 			}
-			rows = append(rows, l)
+			rows = append(rows, entry)
 		}
 		takeTax(rows)
 	}
@@ -104,18 +112,18 @@ func takeTax(rows []*row) {
 	// Each row takes from its own source. A chargeback that was reversed has the tax of its reversal, so the two change nothing.
 	var left Pool     // the total of the rows so far
 	var replaced Pool // the refunds that chargebacks have replaced
-	for i, l := range rows {
+	for i, entry := range rows {
 		if reversal, isReversed := reversalOf[i]; isReversed {
-			taken[i] = new(left.times(1)).take(l.Amount)
+			taken[i] = new(left.times(1)).take(entry.Amount)
 			taken[reversal] = taken[i]
 			continue
 		}
-		if l.Type == ledger.ChargebackReversal {
+		if entry.Type == ledger.ChargebackReversal {
 			continue
 		}
-		taken[i] = l.source.take(l.Amount)
-		left.add(taken[i], l.Sign())
-		if l.Type == ledger.Refund && l.State == ledger.Cancelled {
+		taken[i] = entry.source.take(entry.Amount)
+		left.add(taken[i], entry.Sign())
+		if entry.Type == ledger.Refund && entry.State == ledger.Cancelled {
 			replaced.add(taken[i], 1)
 		}
 	}
@@ -123,12 +131,14 @@ func takeTax(rows []*row) {
 	// Chargebacks have empty sources. They take the tax of the refunds that they have replaced, and then a share of what is left.
 	rest := trail{open: left, ending: replaced}
 	lastOutflow := -1
-	for i, l := range rows {
-		if _, isReversed := reversalOf[i]; l.Sign() >= 0 || isReversed {
+	for i, entry := range rows {
+		_, isReversed := reversalOf[i]
+		isOutflow := entry.Sign() < 0
+		if !isOutflow || isReversed {
 			continue
 		}
 		lastOutflow = i
-		if lacking := l.Amount - taken[i].gross(); lacking > 0 {
+		if lacking := entry.Amount - taken[i].gross(); lacking > 0 {
 			taken[i].add(rest.end(lacking, (*Pool).take), 1)
 		}
 	}
@@ -136,7 +146,7 @@ func takeTax(rows []*row) {
 		taken[lastOutflow].add(rest.open, 1)
 	}
 
-	for i, l := range rows {
-		l.Tax = taken[i].breakdown(l.Amount)
+	for i, entry := range rows {
+		entry.Tax = taken[i].breakdown(entry.Amount)
 	}
 }

@@ -7,10 +7,13 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file follows a booking's tax from its sale through its journal. The tax of the sale follows from the tickets as they were
-// sold. A change of some tickets has a note of their tax. Any other refund takes its share of what is left.
+// This file works out how much tax each movement of a booking's money carried. It starts with the tax of the tickets as they were
+// sold, and replays the booking's journal of refunds, kept money and transfers. A change of some tickets has stored a "note" of their
+// tax. Any other refund takes its proportional share of the tax that is left.
+//
+// A Pool is money with its tax, and a "night" is the booking's share in one event.
 
-// taxes has the money, with its tax, that each payment and each journal record has moved. The zero value means no tax.
+// taxes holds the money, with its tax, that each payment and each journal record has moved. The zero value means no tax.
 type taxes struct {
 	trails   []trail // by night
 	oneTrail bool    // all nights share trails[0]
@@ -52,6 +55,7 @@ func (b *Booking) followTax() taxes {
 		return x
 	}
 
+	// Replay the journal.
 	x.byRecord = make([]*Pool, len(b.Journal))
 	journal := balanceExchanges(b.Journal)
 	for i := range journal {
@@ -159,6 +163,8 @@ func balanceExchanges(journal []Record) []Record {
 			journal = slices.Clone(journal)
 			isCopy = true
 		}
+
+		// Give both transfers the tax of the cheaper tickets, which is the money that was transferred.
 		out := &journal[i]
 		in := &journal[i+1]
 		hasSurcharge := i >= 2 && journal[i-2].Kind == shard.JournalShare && journal[i-2].Night == in.Night && journal[i-2].At == in.At
@@ -178,7 +184,8 @@ func balanceExchanges(journal []Record) []Record {
 	return journal
 }
 
-// change applies the note of a change of tickets.
+// change applies the tax note of a change of tickets. The change costs more, ends money that the next records refund or keep, or
+// alters only the tax.
 func (t *trail) change(r *Record) {
 	switch more := r.Tax.gross(); {
 	case more > 0:

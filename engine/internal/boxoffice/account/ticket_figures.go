@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file divides a night's money among its tickets. A ledger does not say which ticket an entry is for, so the shares are
-// inferred from each ticket's amount and state, and from each refund's reason. docs/reference/reports.md lists these rules.
+// This file divides the money of a night, which is a booking's share in one event, among its tickets, for reports. A ledger does not
+// say which ticket an entry is for, so the shares are inferred from each ticket's amount and state, and from each refund's reason.
+// docs/reference/reports.md lists these rules.
 
 // TicketFigures is one ticket's share of its night's money.
 type TicketFigures struct {
@@ -30,7 +31,7 @@ func (f *TicketFigures) amountLeft() int64 {
 	return f.ticket.Amount - (f.Refunded - f.forMoves) - f.Kept - f.ChargedBack + f.Transferred
 }
 
-// noTicket stands in for the tickets of a night that has lost its list, so that the night's money has a place.
+// noTicket stands in for the tickets of a night that has lost its list, so that the night's money can still be assigned.
 var noTicket = Ticket{Charges: NoCharges}
 
 // TicketFigures returns the figures of a night's tickets, in their order, and at least one element. They add up to the totals of
@@ -86,12 +87,12 @@ func (b *Booking) refundedByExchanges(night int) (sum int64) {
 	return sum
 }
 
-// division has the tickets among which amounts are divided, in proportion to weights.
+// division lists the tickets among which amounts are divided, in proportion to weights.
 type division []TicketFigures
 
 type (
-	weigher func(*TicketFigures) int64
-	giver   func(f *TicketFigures, share int64)
+	weigher func(*TicketFigures) int64          // returns a ticket's weight in a division
+	giver   func(f *TicketFigures, share int64) // adds a ticket's share to one of its figures
 )
 
 func byAmount(f *TicketFigures) int64 { return f.ticket.Amount }
@@ -114,12 +115,15 @@ func onlyIf(applies bool, weight int64) int64 {
 	return 0
 }
 
-// divideLedger gives each ticket its share of a night's totals. forExchanges is the result of refundedByExchanges.
+// divideLedger gives each ticket its share of a night's totals. forExchanges is what the night refunded for tickets that went to
+// cheaper nights.
 func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 	if len(d) == 1 {
 		d[0].Figures = FiguresOf(l)
 		return
 	}
+
+	// Add up the transfers, and the refunds by their reason.
 	var transferredIn, transferredOut, forMoves, forResales int64
 	for i := range l.Entries {
 		e := &l.Entries[i]
@@ -212,7 +216,8 @@ func (d division) weigh(weight weigher) (sum int64) {
 	return sum
 }
 
-// spread rounds the running total, and not each share, so that no minor unit is lost. sum is that of the weights.
+// spread gives each ticket its share of amount, by the weights that weigh has set and that add up to sum. It rounds the running total,
+// and not each share, so that no minor unit is lost.
 func (d division) spread(amount, sum int64, give giver) {
 	if amount == 0 {
 		return

@@ -23,7 +23,7 @@ import (
 
 // Sale is the price of some places.
 type Sale struct {
-	codes []uint32 // one for each place, as eachPlace returns them
+	codes []uint32 // one code for each place; see eachPlace
 	*pricing.Bill
 	share *boxoffice.PackageShare
 }
@@ -38,6 +38,8 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 	if list.Currency == "" && len(terms.Types) == 0 {
 		return s, nil
 	}
+
+	// Give each place its channel and ticket type, and price the places.
 	places := AppendPlaces(make([]pricing.Place, 0, 6), list.Chart, s.codes)
 	for i, code := range s.codes {
 		if _, inChannel := slices.BinarySearch(terms.Channel.Seats, code); inChannel {
@@ -46,7 +48,7 @@ func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (S
 	}
 	assignTypes(places, s.codes, terms.Types)
 	s.Bill = PriceOn(list, places, &terms.HoldTerms)
-	if list.Chart != ref.Chart { // seats may have got other ids since
+	if list.Chart != ref.Chart { // the chart has changed since the hold, so report the current ids
 		for i, code := range s.codes {
 			if no, _, ok := inventory.SplitCode(code); ok {
 				s.Places[i].AreaID = ref.Chart.Areas()[no].AreaID
@@ -74,7 +76,7 @@ func listFor(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldT
 	return list.For(t)
 }
 
-// VoucherOf returns the voucher that a hold's terms name; zero: none.
+// VoucherOf returns the voucher that a hold's terms name, or the zero value if they name none.
 func VoucherOf(s *pricing.Settings, t *boxoffice.HoldTerms) pricing.CodedVoucher {
 	if t.Discount.Listed {
 		return listedVoucher(t)
@@ -93,7 +95,7 @@ func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
 	return v
 }
 
-// OfHold returns the price of a hold that has these seats in this event.
+// OfHold returns the price of a hold, given its seats.
 func OfHold(ctx context.Context, ref *catalog.Event, hold uint32, seats []uint32) (s Sale, err error) {
 	err = txn.Local(ctx, ref, func(v txn.View) (err error) {
 		terms := v.Office.PriceTerms(v.No, hold)
@@ -143,6 +145,7 @@ func AppendPlaces(places []pricing.Place, x *chart.Index, codes []uint32) []pric
 // assignTypes sets the ticket types of places. codes has their codes, as eachPlace returns them. A type that names no seat, or
 // a seat that the claim did not get, goes to the last place that has no type yet. Seats are filled before standing places.
 func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
+	// Assign the types that name one of the seats.
 	rest := make([]boxoffice.TicketType, 0, 4)
 	for _, t := range types {
 		i, ok := slices.BinarySearch(codes, t.Seat)
@@ -152,13 +155,17 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 		}
 		rest = append(rest, t)
 	}
+
+	// Assign the other types from the last place backwards, first to seats and then to places in areas.
 	for _, t := range rest {
 		area, _, typeNamesArea := inventory.SplitCode(t.Seat)
 		left := t.Count
 		for _, fillAreas := range []bool{false, true} {
 			for i := len(places) - 1; i >= 0 && left > 0; i-- {
 				placeArea, _, inArea := inventory.SplitCode(codes[i])
-				if places[i].Type == "" && inArea == fillAreas && (!t.OfSeat || !typeNamesArea || inArea && placeArea == area) {
+				isForOneArea := t.OfSeat && typeNamesArea
+				typeFits := !isForOneArea || inArea && placeArea == area
+				if places[i].Type == "" && inArea == fillAreas && typeFits {
 					places[i].Type = t.Name
 					left--
 				}
@@ -167,8 +174,8 @@ func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.Ticke
 	}
 }
 
-// eachPlace returns one code for each place: an area's code of a quantity becomes that many, with ordinals from 1.
-// Without areas it returns codes itself.
+// eachPlace returns one code for each place. It expands the code for n places in an area into n codes, numbered from 1. If there are
+// no areas, it returns codes itself.
 func eachPlace(codes []uint32) []uint32 {
 	if len(SeatsOf(codes)) == len(codes) {
 		return codes
@@ -197,7 +204,7 @@ func SeatsOf(codes []uint32) []uint32 {
 	return codes
 }
 
-// Add adds the price of an event's places to that of others. price may be nil.
+// Add adds the sale b of one event to the total and the itemized price of a hold's other events, and returns both. price may be nil.
 func Add(total payment.Money, price *pricing.Price, eventID string, b Sale) (payment.Money, *pricing.Price) {
 	if price == nil {
 		price = new(pricing.Price)
@@ -230,7 +237,9 @@ func Add(total payment.Money, price *pricing.Price, eventID string, b Sale) (pay
 // late. The result is nil if the new hold needs none.
 func TermsForLatePayment(ctx context.Context, ref *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
 	err = txn.Local(ctx, ref, func(v txn.View) error {
-		if was := v.Office.PriceTerms(v.No, expired); len(was.Types) > 0 || was.Voucher != "" || was.Package != nil || v.Prices.NeedsTerms || v.Version > 1 {
+		was := v.Office.PriceTerms(v.No, expired)
+		hasOwnTerms := len(was.Types) > 0 || was.Voucher != "" || was.Package != nil
+		if hasOwnTerms || v.Prices.NeedsTerms || v.Version > 1 {
 			terms = &boxoffice.EventTerms{Event: v.No, HoldTerms: was.HoldTerms, Instead: was.Hold}
 		}
 		return nil

@@ -2,7 +2,6 @@ package billing
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
@@ -12,42 +11,49 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// ImportedTicket has the fields of engine.ImportTicket.
+// This file converts the tickets of a booking that is imported from another ticketing system. A "code" identifies one place: a seat,
+// or one unit of a standing area.
+
+// ImportedTicket is what the other system knows about one ticket. It has the same fields as engine.ImportTicket.
 type ImportedTicket struct {
 	SeatID, AreaID, TicketType, Name string
 	Amount                           *payment.Money
 }
 
-// ImportTickets adds what another system knows about the tickets of a booking to b, whose Seats and Order are set. total is
-// the booking's amount, or nil. It returns that amount, or else the sum of the tickets'.
+// ImportTickets adds the types, names and amounts of the tickets to b, whose Seats and Order must be set. total is the amount of the
+// whole booking, or nil if that is unknown. It returns total, or else the sum of the tickets' amounts.
 func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.Money, b *boxoffice.ImportedBooking) (*payment.Money, error) {
 	if len(tickets) == 0 && total == nil {
 		return nil, nil
 	}
 	codes := eachPlace(b.Seats)
 	b.Places = make([]boxoffice.Place, len(codes))
-	named := make([]bool, len(codes))
+	hasTicket := make([]bool, len(codes))
 	priced := make([]bool, len(codes))
 	var sum payment.Money
 	if total != nil {
 		sum.Currency = total.Currency
 	}
+
+	// Match each ticket with a place, and copy its type, name and amount.
 	for n, t := range tickets {
 		field := fmt.Sprintf("tickets[%d]", n)
-		i := t.find(ref, codes, named)
+		i := t.find(ref, codes, hasTicket)
 		switch {
 		case i < 0:
 			return nil, input.Invalid(field, "must have the seat_id or the area_id of one of the item's places that no other ticket has")
 		case !input.Printable(t.TicketType, boxoffice.MaxTypeName):
 			return nil, input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
 		}
-		named[i] = true
+		hasTicket[i] = true
 		b.Places[i].Type = input.NFC(t.TicketType)
 		if err := setName(&b.Order, field+".name", codes[i], t.Name); err != nil {
 			return nil, err
 		}
 		if a := t.Amount; a != nil {
-			if a.Amount < 0 || a.Amount > pricing.MaxAmount || !payment.IsCurrency(a.Currency) || sum.Currency != "" && a.Currency != sum.Currency {
+			isInRange := a.Amount >= 0 && a.Amount <= pricing.MaxAmount
+			isOtherCurrency := sum.Currency != "" && a.Currency != sum.Currency
+			if !isInRange || !payment.IsCurrency(a.Currency) || isOtherCurrency {
 				return nil, input.Invalid(field+".amount", "%d %s is not 0 to %d minor units of the item's currency", a.Amount, a.Currency, int64(pricing.MaxAmount))
 			}
 			priced[i] = true
@@ -58,7 +64,14 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	if total == nil && sum.Currency != "" {
 		total = &sum
 	}
-	rest, unpriced := int64(0), int64(len(slices.DeleteFunc(slices.Clone(priced), func(hasAmount bool) bool { return hasAmount }))) // places without an amount share the rest
+
+	// The places without an amount share the rest of the total evenly.
+	var rest, unpriced int64
+	for _, hasAmount := range priced {
+		if !hasAmount {
+			unpriced++
+		}
+	}
 	if total != nil {
 		rest = total.Amount - sum.Amount
 		if rest < 0 {
@@ -79,16 +92,19 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	return total, nil
 }
 
-// find returns the index of the ticket's place among those that are not named yet; -1: there is none.
-func (t *ImportedTicket) find(ref *catalog.Event, codes []uint32, named []bool) int {
+// find returns the index in codes of the ticket's place, skipping the places that are marked as taken. It returns -1 if there is no
+// such place.
+func (t *ImportedTicket) find(ref *catalog.Event, codes []uint32, taken []bool) int {
 	seat, isSeat := ref.Chart.Find(t.SeatID)
 	area, isArea := ref.Chart.FindArea(t.AreaID)
 	if t.SeatID != "" && t.AreaID != "" {
 		return -1
 	}
 	for i, code := range codes {
-		in, _, inArea := inventory.SplitCode(code)
-		if !named[i] && (isSeat && code == seat || isArea && inArea && int(in) == area) {
+		areaOfCode, _, inArea := inventory.SplitCode(code)
+		matchesSeat := isSeat && code == seat
+		matchesArea := isArea && inArea && int(areaOfCode) == area
+		if !taken[i] && (matchesSeat || matchesArea) {
 			return i
 		}
 	}

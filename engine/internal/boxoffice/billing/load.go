@@ -43,12 +43,14 @@ func Load(v txn.View, n uint32) (*account.Booking, error) {
 	return b, nil
 }
 
-// LoadMoney is Load without the details of any night. The booking then has no tickets and no tax.
+// LoadMoney returns the payments, the journal and the list of nights of the booking that record n belongs to. It loads no night's
+// details, so the result has no tickets and no tax.
 func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 	v, n = v.First(n)
 	b := newBooking()
 	bundle := v.Bundle(n)
 
+	// Read the journal of the sale and of the surcharges, which are the later payments for moves to more expensive tickets.
 	surcharges := v.Office.PaymentsOf(v.No, n)
 	for _, r := range v.Office.JournalOfAll(v.No, append([]uint32{n}, surcharges...)) {
 		note, err := account.ParseNote(r.Tax)
@@ -58,6 +60,7 @@ func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 		b.Journal = append(b.Journal, account.Record{JournalEntry: r.JournalEntry, Tax: note, Resold: r.Resold})
 	}
 
+	// Read the payments, the sale first.
 	b.Payments = append(b.Payments, loadPayment(v, b, n, &bundle))
 	sale := b.Sale()
 	sale.Entry.Reason = ledger.Sale
@@ -75,7 +78,7 @@ func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 	return b, nil
 }
 
-// newBooking returns an empty booking with room for one night and one payment, which saves reports two allocations for each.
+// newBooking returns an empty booking with room for one night and one payment. That saves reports two allocations per booking.
 func newBooking() *account.Booking {
 	memory := new(struct {
 		account.Booking
@@ -124,6 +127,7 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 	checkout, _ := s.Checkout(record.Checkout)
 	p.Refused = checkout.RefundRefused && !disputes.Withholds()
 
+	// Describe the payment as a ledger entry. The record stores its method and id as "METHOD:ID".
 	p.Entry = ledger.Entry{
 		Type: ledger.Payment, State: ledger.Succeeded, Amount: s.PaidAmount(record), At: localtime.FromLog(record.BookedAt),
 		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
@@ -135,6 +139,7 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 		p.Entry.Method = correction.Method
 	}
 
+	// Work out whether the money was actually collected.
 	wasVoided := record.Money == inventory.MoneyReturned && s.Refunded(record) == 0 && record.Amount > 0 && disputes.Covered == 0
 	awaitsVoid := checkout.State == shard.CheckoutUnwinding && !checkout.Taken
 	switch {
@@ -146,7 +151,8 @@ func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleI
 		p.Entry.State = ledger.Pending
 	}
 
-	// The record's own total is exact for most payments. An import has none, and that of a bundle stops at the first night's share.
+	// Work out how much was refunded. The record's own total is exact for most payments. But an import has no such total, and in an
+	// unsplit bundle the total is capped at the first night's share.
 	journaled, kept := b.Journaled(&p)
 	isCapped := bundle.Number != 0 && !bundle.IsSplit()
 	switch {

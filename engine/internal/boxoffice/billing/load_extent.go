@@ -5,7 +5,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file tells which events a booking has, for callers that do not need its money.
+// This file tells which events a booking covers, for callers that do not need its money. A booking over several events is a "bundle",
+// with one record, or "part", in each event. A series is a set of events that belong together, such as a run, and each of them is a
+// "night".
 
 // Extent says which events a booking has, and so whether its nights can change alone.
 type Extent uint8
@@ -34,7 +36,7 @@ func ExtentOf(v txn.View, n uint32) Extent {
 	return OneSeries
 }
 
-// RecordsOf returns the records of a booking, or only record n if others are in other groups.
+// RecordsOf returns all records of the booking that record n belongs to. If some are in other groups, it returns only record n.
 func RecordsOf(v txn.View, n uint32) []shard.Part {
 	if bundle := v.Bundle(n); bundle.InOneGroup() {
 		return bundle.Parts

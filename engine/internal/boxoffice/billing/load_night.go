@@ -14,12 +14,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file loads the tickets of one "night", which is a booking's record in one event. The state stores little more than each
+// ticket's place and amount. The fees, taxes, voucher and sales channel are recovered here from the "terms" that were stored with the
+// hold of the sale. A ticket has "arrived" if an exchange or a change of a stay brought it to this night.
+
 // loadDetail reads one night of a booking from its record n in v's event. It needs the settings of no other event.
 func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	stored, err := TicketsToChange(v, n)
 	if err != nil {
 		return nil, err
 	}
+
+	// Find the terms, the fees and the taxes of the sale.
 	record := v.Inventory().Booking(n)
 	terms := v.Office.PriceTerms(v.No, stored.SoldAs)
 	d := &account.Detail{
@@ -38,6 +44,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 		return nil, err
 	}
 
+	// Assume that each ticket was sold on this night, and then correct that for the tickets that have changed.
 	night := int(v.Seats().NightOf(v.No, n).Index)
 	for i, t := range stored.List {
 		d.Tickets[i] = account.Ticket{Ticket: t, Charges: d.Charges, Voucher: terms.Voucher, SoldOn: night, SoldAs: i}
@@ -53,6 +60,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	}
 	addListings(v.Office.Resales(v.No, n), d)
 
+	// Tax is traced from the sale onwards, so a taxed night also needs its tickets as they were sold.
 	if d.Charges.Taxed() {
 		_, hasPlaces := v.Office.Places(v.No, n)
 		hasChanged := stored.Revision != 0 || hasPlaces || slices.ContainsFunc(stored.List, func(t boxoffice.Ticket) bool { return t.Ended })
@@ -65,8 +73,9 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	return d, err
 }
 
-// currencyOfTickets returns Detail.Currency. A move gives a record a new hold, with the prices of that time. An imported booking has
-// a currency of its own, and may have no prices. A night without prices can have tickets with the fees of another night's sale.
+// currencyOfTickets returns the currency of a night's tickets, or "" if they have no prices. There are three special cases. A move
+// gives a record a new hold, with the prices of that time. An imported booking has a currency of its own, and may have no prices. And
+// a night without prices can hold tickets with the fees of another night's sale.
 func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.TicketList) (string, error) {
 	prices, err := v.PricesAt(v.Office.PriceTerms(v.No, record.Hold).Hold)
 	switch {
@@ -82,7 +91,7 @@ func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.
 	return prices.Currency, nil
 }
 
-// chargesOfSale returns the fees and taxes of a sale with these terms. list has the prices of its hold.
+// chargesOfSale returns the fees and taxes of a sale with these terms. list holds the prices at the time of its hold.
 func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) account.Charges {
 	var places []pricing.Place
 	if terms.Package.IsNamed() { // its fees per booking follow from all that was sold
@@ -193,6 +202,7 @@ func addOrigins(v txn.View, n uint32, d *account.Detail) error {
 		return nil
 	}
 
+	// Apply the origins that the exchanges have recorded, and guess the missing ones.
 	isKnown := make(map[int]bool) // by the index of the ticket
 	for _, origin := range origins {
 		charges, err := withFees(d.Charges, origin.Fees)
@@ -222,8 +232,8 @@ func addOrigins(v txn.View, n uint32, d *account.Detail) error {
 	return nil
 }
 
-// guessOrigin is for a ticket that an earlier release has brought from another night without a record of its sale. It counts as a
-// ticket of the booking's first night.
+// guessOrigin sets the terms of a ticket that an earlier release brought from another night without recording its sale. The ticket is
+// assumed to have been sold on the booking's first night.
 func guessOrigin(v txn.View, n uint32, t *account.Ticket) {
 	terms := TermsOfSale(v.First(n))
 	t.SoldOn = 0
@@ -240,7 +250,8 @@ func guessOrigin(v txn.View, n uint32, t *account.Ticket) {
 	}
 }
 
-// withFees returns a night's charges with the fees per ticket of a note in place of its own. An empty note changes nothing.
+// withFees returns a night's charges with their fees per ticket replaced by the fees in note, which is JSON. An empty note changes
+// nothing.
 func withFees(c account.Charges, note string) (account.Charges, error) {
 	if note == "" {
 		return c, nil

@@ -9,7 +9,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file loads bookings for a reader that goes through one event, as a report does. It loads no other night's details.
+// This file loads bookings for a reader that goes through one event, as a report does. A booking over several events, a "bundle",
+// stores its payments with its first event. Its share in any other event is therefore loaded in three steps: LoadShare, Find and
+// Follow. The tickets of the other events ("nights") are not loaded.
 
 // Share is one event's part of a booking.
 type Share struct {
@@ -22,19 +24,21 @@ type Share struct {
 // Link says where the payments of a booking over several events are: with its first event, which may be in another group. A reader
 // collects the links of many bookings, calls Find under one lock for each Group, and then Follow under one lock for each First.
 type Link struct {
-	Group int         // that coordinates the booking
+	Group int         // the group that coordinates the booking
 	First catalog.Key // the first event; zero until Find has found it
-	// Digest is that of the first event when this event's tickets were read, if both are in one group; else 0.
+	// Digest is the digest of the first event's state at the moment when this event's tickets were read. It is 0 unless both events
+	// are in one group.
 	Digest    uint64
 	BookingID string // empty until Follow has found the booking
 
 	bundle uint32 // the number of the bundle in Group
-	hold   uint32 // of this event's part
+	hold   uint32 // the hold of this event's part
 	record uint32 // the booking's number in the first event
 }
 
-// LoadShare reads record n, which must not be that of a surcharge.
+// LoadShare reads booking record n of v's event. The record must not be that of a surcharge.
 func LoadShare(v txn.View, n uint32) (s Share, err error) {
+	// If the booking has other events, note where its bundle is stored.
 	record := v.Inventory().Booking(n)
 	bundle := v.Bundle(n)
 	if record.Bundle != 0 {
@@ -49,7 +53,8 @@ func LoadShare(v txn.View, n uint32) (s Share, err error) {
 		s.Link.hold = bundle.Parts[s.Night].Hold // a move gives the record another hold
 	}
 
-	// The tickets and the money of a night that changes alone must be read at one moment.
+	// An unsplit bundle leaves its money to Follow. In any other booking the night can change alone, so its tickets and its money must
+	// be read at one moment.
 	if record.Bundle != 0 && !bundle.IsSplit() {
 		s.Detail, err = loadDetail(v, n)
 		return s, err

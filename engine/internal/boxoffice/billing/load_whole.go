@@ -12,11 +12,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file loads a booking with all its "nights", which are its records in one or more events. A booking over several events is a
+// "bundle". Its first event stores the payments, and the other events may be in other Raft groups.
+
 // Whole is a booking with all its nights loaded.
 type Whole struct {
 	*account.Booking
-	// Items has an element for each night if callers see the booking as a list of events, and is otherwise nil. ItemsAsSold is the
-	// same for the booking as it was sold.
+	// Items lists the nights if the API shows the booking as a list of events, and is otherwise nil. ItemsAsSold lists only the nights
+	// of the original sale.
 	Items, ItemsAsSold []records.Part
 }
 
@@ -33,6 +36,9 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 	if visit == nil {
 		visit = func(txn.View, *account.Booking, int) error { return nil }
 	}
+
+	// read learns the shape of the booking, and loads the nights that its view holds. It loads nothing if it must be called again with
+	// another view.
 	var w Whole
 	var bundle shard.BundleInfo
 	var isLaterNight, withNights bool
@@ -41,16 +47,20 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 			return inventory.ErrUnknownBooking // also for the record of a surcharge
 		}
 		bundle = v.Bundle(n)
-		if v.Inventory().Booking(n).Bundle != 0 && (bundle.Home != 0 || len(bundle.Parts) == 0) {
+		isStoredElsewhere := bundle.Home != 0 || len(bundle.Parts) == 0
+		if v.Inventory().Booking(n).Bundle != 0 && isStoredElsewhere {
 			return inventory.ErrUnknownBooking // a part outside the first event's group
 		}
 		isLaterNight = bundle.Number != 0 && bundle.Parts[0].Event != v.No
-		if isLaterNight || bundle.InOneGroup() && !withNights {
+		needsMoreEvents := bundle.InOneGroup() && !withNights
+		if isLaterNight || needsMoreEvents {
 			return nil
 		}
 		w, err = readGroup(v, n, &bundle, visit)
 		return err
 	}
+
+	// One read is enough for an ordinary booking. For a bundle, start again at its first night, or load its other events.
 	err := reader.View(ctx, ref, read)
 	switch {
 	case err != nil || bundle.Number == 0:
@@ -78,7 +88,7 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 	return w, nil
 }
 
-// readGroup loads and visits the nights that v has.
+// readGroup loads and visits the nights whose events are loaded in v.
 func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (Whole, error) {
 	b, err := Load(v, n)
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 // This file validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms), and converts it
 // to its form in the log.
 
-// OrderDetails has the fields of engine.OrderDetails.
+// OrderDetails is what a request wants stored with a booking. It has the same fields as engine.OrderDetails.
 type OrderDetails struct {
 	OrderReference string
 	Names          map[string]string
@@ -47,15 +47,16 @@ type OrderSeats struct {
 	EventID string
 	SeatIDs []string
 	Areas   map[string]int // how many places, by area id
-	// Keys takes the place of all the above for a booking, whose tickets may have changed. It has each ticket's boxoffice.Ticket.Key by its
-	// id, and by its seat's id or its PlaceInArea.
+	// Keys replaces the fields above for a booking, whose tickets may have changed. It maps each ticket's id, and also its seat's id
+	// or its PlaceInArea, to its boxoffice.Ticket.Key.
 	Keys map[string]uint32
 }
 
 // PlaceInArea returns how requests name the nth place that a hold or a booking has in an area, from 1.
 func PlaceInArea(areaID string, n int) string { return areaID + "#" + strconv.Itoa(n) }
 
-// key returns what the name for a place is stored under; false: there is no such place.
+// key returns the key under which the name on a place is stored. id is the place as a request names it. ok is false if there is no
+// such place.
 func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (key uint32, ok bool, err error) {
 	if s.EventID == "" {
 		key, ok = s.Keys[id]
@@ -74,9 +75,14 @@ func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (ke
 		key, ok = ref.Chart.Find(id)
 		return key, ok, nil
 	}
+
+	// The id has the form AREA#N.
+	areaID := id[:at]
 	n, _ := strconv.Atoi(id[at+1:])
-	area, ok := ref.Chart.FindArea(id[:at])
-	return inventory.AreaCode(uint32(area), uint32(n)), ok && n >= 1 && n <= s.Areas[id[:at]] && id == PlaceInArea(id[:at], n), nil
+	area, isArea := ref.Chart.FindArea(areaID)
+	isHeld := n >= 1 && n <= s.Areas[areaID]
+	isCanonical := id == PlaceInArea(areaID, n)
+	return inventory.AreaCode(uint32(area), uint32(n)), isArea && isHeld && isCanonical, nil
 }
 
 // ConvertOrder returns the details in their form in the log. seats are those that can have names, by event.
@@ -132,12 +138,14 @@ func Email(text string) (string, error) {
 	return email, input.CheckRecipient("email", email)
 }
 
-// StoredEmail is Email for an address that may be stored already. Earlier releases have taken some to which no mail can be sent.
-// The error does not quote the text, because a rejection can be stored as the response to an idempotency key, where no erasure
-// finds it.
+// StoredEmail normalizes an address that may already be stored. It is more lenient than Email, because earlier releases accepted some
+// addresses to which no mail can be sent. The error does not quote the text, because a rejection can be stored as the response to an
+// idempotency key, where no erasure would find it.
 func StoredEmail(text string) (string, error) {
 	email, err := orderText("email", text, boxoffice.MaxOrderEmail)
-	if user, host, _ := strings.Cut(email, "@"); email != "" && (user == "" || host == "" || strings.Contains(email, " ")) {
+	user, host, _ := strings.Cut(email, "@")
+	isMalformed := user == "" || host == "" || strings.Contains(email, " ")
+	if email != "" && isMalformed {
 		return "", input.Invalid("email", "is not an e-mail address, such as ann@example.org")
 	}
 	return email, err
@@ -215,7 +223,8 @@ func metadataField(key string, v any) (f boxoffice.OrderField, err error) {
 		f.Value = input.NFC(v)
 	default:
 		text, err := json.Marshal(v)
-		if err != nil || len(text) == 0 || strings.ContainsAny(string(text[:1]), `{["n`) {
+		const otherValues = `{["n` // the first characters of an object, an array, a string and null
+		if err != nil || len(text) == 0 || strings.ContainsAny(string(text[:1]), otherValues) {
 			return f, input.Invalid(field, "must be a string, a number or a boolean")
 		}
 		f.Kind = boxoffice.FreeJSON

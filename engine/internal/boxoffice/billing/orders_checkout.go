@@ -13,6 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file checks an order against what an event's checkout asks of buyers: an e-mail address, names, and accepted terms.
+
 // acceptedTerms validates the URLs of the terms and conditions that a buyer has accepted. It returns them sorted, each once.
 func acceptedTerms(addresses []string) (list []string, _ error) {
 	if len(addresses) > shard.MaxItems {
@@ -55,7 +57,7 @@ func CheckAsked(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32
 	return nil
 }
 
-// firstUnnamed returns the first place without a name, as requests refer to it; empty: all have one.
+// firstUnnamed returns the id of the first place for which the order has no name, or "" if all places have names.
 func firstUnnamed(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32) string {
 	ref, seats = ref.Covering(seats)
 	for _, code := range seats {

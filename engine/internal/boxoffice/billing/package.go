@@ -2,6 +2,9 @@ package billing
 
 import "github.com/usherhq/usher/engine/pricing"
 
+// This file prices packages. A package is several events ("nights") that are sold together at one price. Each night is billed for its
+// share, and the shares are merged here, so that the buyer sees each seat, fee and voucher once.
+
 // packageFees returns the fees per booking in the bill of a package's night, with their taxes.
 func (s Sale) packageFees() int64 {
 	if s.share == nil {
@@ -38,7 +41,8 @@ func addNight(sum, night *pricing.Price) {
 	})
 }
 
-// mergeItems adds each of some items to a different one of sum, and appends those for which add finds none.
+// mergeItems merges items into sum, and returns the result. add must merge an item into an element of sum if the two match, and report
+// whether they did. Each element of sum takes at most one item, and items without a match are appended.
 func mergeItems[T any](sum, items []T, add func(to *T, item T) bool) []T {
 	used := make([]bool, len(sum))
 next:

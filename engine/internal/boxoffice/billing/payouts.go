@@ -10,7 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file answers two questions about a payment's record without loading its booking, for scans of all bookings of an event.
+// This file tells who must refund a payment, and whether a refund by hand is still owed. It avoids loading the whole booking where it
+// can, because its callers scan all bookings of an event.
 
 // Refunder says who makes the refunds of a payment.
 type Refunder uint8
@@ -38,15 +39,17 @@ func RefunderOf(v txn.View, n uint32) Refunder {
 // Owes reports whether a payment that is refunded by hand has a refund still to be paid out. A booking that cannot be read counts as
 // owing.
 func Owes(v txn.View, n uint32) bool {
+	// In the common case, the payment's journal lists all its refunds and payouts, and their sums decide.
 	journal := v.Office.Journal(v.No, n)
 	record := v.Inventory().Booking(n)
 	refunds := shard.JournalSum(journal, shard.JournalRefund)
 	undisputed := v.Seats().Disputes().Totals(dispute.Payment{Event: v.No, Booking: n}) == dispute.Totals{}
 	hasAllRefunds := refunds == v.Seats().Refunded(record) || record.Money == inventory.MoneyElsewhere && refunds == record.Amount
-	if undisputed && refunds > 0 && hasAllRefunds { // the common case needs no ledger
+	if undisputed && refunds > 0 && hasAllRefunds { // no ledger is needed
 		return refunds > shard.JournalSum(journal, shard.JournalPayout)
 	}
 
+	// Otherwise build the booking's statement. Record n may be a surcharge, which belongs to another record's booking.
 	booking := n
 	if paidFor := v.Seats().PaidFor(v.No, n); paidFor != 0 {
 		booking = paidFor

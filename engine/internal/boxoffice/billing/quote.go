@@ -11,12 +11,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file prices a hold that is not made yet, and compares that price with an existing hold's. A hold's "terms" are its ticket
+// types, voucher and counter fees. A "channel" reserves places for buyers who know its key, and may have prices of its own.
+
 // nextHold stands for a hold that is yet to be made, and so has the current prices.
 const nextHold = math.MaxUint32
 
-// Quote returns what a hold of these seats would cost if it were made now. The channel's prices apply to the seats in that
-// channel. In an area, they apply to as many places as the channel has free, plus those it gave to the replaced hold (0: none).
-// The Bill is nil if nothing costs anything.
+// Quote returns what a hold of these seats would cost if it were made now. The Bill is nil if nothing costs anything.
+//
+// The channel's prices apply to the seats in that channel. In a standing area, they apply to as many places as the channel has free,
+// plus the places that it gave to the hold that is being replaced. replaced is that hold's number, or 0.
 func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string, replaced uint32) (Sale, error) {
 	t := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
 	for _, seat := range SeatsOf(seats) {
@@ -47,6 +51,8 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 	if atCounter { // staff choose the fees themselves
 		oldTerms.Counter = withWaivers(v, oldTerms.Counter, next.Counter)
 	}
+
+	// Price the same seats both ways, and compare the totals and each place.
 	oldSale, err := Compute(v.Event, hold.Seats, &oldTerms)
 	if err != nil {
 		return false, err
@@ -61,8 +67,9 @@ func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, a
 	return risen, err
 }
 
-// withWaivers returns the sale at the counter that waives what next does, and those of old's fees that the event no longer has. Both
-// may be nil, which at the counter means only that its fees were those of an online sale.
+// withWaivers returns the waived fees with which to price the old hold for a comparison: the fees that next waives, plus the fees that
+// old waived and that the event no longer has. Both arguments may be nil, which at the counter means only that the fees were those of
+// an online sale.
 func withWaivers(v txn.View, old, next *boxoffice.CounterSale) *boxoffice.CounterSale {
 	var none boxoffice.CounterSale
 	gone := slices.DeleteFunc(slices.Clone(cmp.Or(old, &none).Waived), func(name string) bool {

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file prices a "move": a change of tickets' places or types within one night, which is a booking's share in one event. PriceMove
+// is the entry point. A ticket's "price" excludes fees and added taxes, and its "amount" includes them. A ticket has "arrived" if it
+// came to this night after the sale, as by an exchange.
+
 // pricer works out what the tickets of one night would cost with other places or types: at today's prices, with the fees, the taxes
 // and the voucher of their sale.
 type pricer struct {
@@ -29,7 +33,7 @@ type pricer struct {
 	granted   Granted          // nil in an exchange, which prices all its tickets at once
 }
 
-// Granted is how much more discount the tickets have that a request has priced so far, by the night of their sale. One request can
+// Granted maps the night of a sale to the additional discount that a request has so far given to that sale's tickets. One request can
 // move tickets that share a voucher on several nights, and the later nights must not grant the same money again.
 type Granted map[int]int64
 
@@ -63,15 +67,17 @@ func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 	return p, nil
 }
 
-// PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax.
-// taken has the seats and places that come from cmd.Channel. All nights of a request share granted. The result is how much more
-// the booking then costs, which may be negative.
+// PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax. taken
+// lists the seats and places that come from cmd.Channel. All nights of a request share granted. The result is how much more the
+// booking then costs, which may be negative.
 func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32, granted Granted) (more int64, err error) {
 	p, err := newPricer(v, b, night)
 	if err != nil {
 		return 0, err
 	}
 	p.granted = granted
+
+	// Apply the new places and types to a copy of the tickets.
 	after := slices.Clone(p.tickets)
 	for _, change := range cmd.Changes {
 		t := &after[change.Index]
@@ -83,6 +89,8 @@ func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeT
 		t.Seat = change.Seat
 		t.Type = change.Type
 	}
+
+	// Price the copy, and put the differences into the command.
 	p.followChannels(after, cmd.Channel, taken)
 	more, err = p.reprice(after)
 	if err != nil {
@@ -125,6 +133,7 @@ func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 		}
 	}
 
+	// Turn the new prices into amounts, with discounts and fees.
 	switch {
 	case len(prices) == 0:
 	case p.foreign: // such a booking has paid no fees per booking, so none may be refunded
@@ -155,15 +164,17 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 	}
 	price = p.priceOf(changed, channels.after)
 	general := p.priceOf(changed, "")
-	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && (!channels.takes || price == general)
+	takesChannelPrice := channels.takes && price != general
+	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && !takesChannelPrice
 	if old.Type == changed.Type && (old.Seat == changed.Seat || isEqualPlace) {
 		return 0, false
 	}
 	return price, price != p.priceOf(old, channels.before)
 }
 
-// newShare is newPrice for a ticket of a package. In a category that the package does not sell, the price changes by as much as that
-// of a single ticket would, but does not fall below that.
+// newShare returns this night's share of the package price for a changed ticket of a package, and whether it differs from the old
+// ticket's. In a category that the package does not sell, the share changes by as much as the price of a single ticket would. A
+// reduction stops at the price of a single ticket.
 func (p *pricer) newShare(old, changed *account.Ticket) (price int64, differs bool) {
 	pkg, stillSold := p.Prices.Packages[p.terms.Package.Name]
 	if !stillSold {
@@ -215,6 +226,7 @@ func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
 	}
 	slices.SortStableFunc(valid, func(a, b int) int { return cmp.Compare(after[a].Seat, after[b].Seat) })
 
+	// Deduct what is left of the voucher from the tickets' full prices.
 	full := make([]int64, len(valid))
 	for n, i := range valid {
 		price, isNew := prices[i]
@@ -251,8 +263,9 @@ func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) err
 	return nil
 }
 
-// voucherLeft returns the voucher of the night's sale, for the tickets with some indexes in a night. A fixed amount lacks what the
-// sale's other tickets have used, on any night. That includes tickets that were cancelled, so that their share is not granted again.
+// voucherLeft returns the voucher of p's sale, as far as it is available to some tickets, which are given by their night and their
+// indexes in it. A fixed amount is reduced by what the sale's other tickets have used, on any night. That includes cancelled tickets,
+// so that their share is not granted again.
 func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 	voucher := VoucherOf(p.charges.Settings, &p.terms.HoldTerms).Voucher
 	if voucher.Amount == nil {
@@ -273,6 +286,7 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 		total = p.charges.PackageDiscount()
 	}
 
+	// Add up the discounts of the sale's tickets, wherever they are now.
 	var ofThese, ofOthers int64
 	known := 0
 	for i, n := range p.booking.Nights {

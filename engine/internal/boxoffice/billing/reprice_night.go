@@ -14,14 +14,17 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file prices tickets on other nights than that of their sale. A ticket keeps the voucher, the package and the fees of its
-// sale, and has the prices and the taxes of the night that it is for. Each price is derived from the ticket that was sold, and not
-// from the last exchange, so the way that a ticket has taken does not matter.
+// This file prices the exchange of tickets for another event of a series, or "night". A ticket keeps the voucher, the package and the
+// fees of its sale, and gets the prices and the taxes of its new night. Each price is derived from the ticket that was originally
+// sold, and not from the last exchange, so the route that a ticket has taken does not matter.
+//
+// An "origin" is the stored link from a new ticket to that sale. A pricer prices the tickets of one night. Its tickets are "foreign"
+// if they were not sold at the event's prices, as after an import.
 
 // Exchange is an exchange of one night's tickets for another night.
 type Exchange struct {
 	Leave    *boxoffice.ChangeTickets // ends the old tickets
-	Arrival  *boxoffice.Arrival       // has the new places and types, in the order of the old tickets
+	Arrival  *boxoffice.Arrival       // holds the new places and types, in the order of the old tickets
 	Channels []string                 // for each new ticket, the channel that it takes its place from
 	// WithOrigins means that the cluster can record where tickets come from. If not, they get the fees of the new night, and no
 	// more of a voucher's amount than they have.
@@ -78,21 +81,21 @@ func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
 		return err
 	}
 
-	// The old tickets pay for the new ones as far as they reach.
-	var had, costs int64
+	// Transfer the old tickets' money to the new tickets. The difference is charged or refunded.
+	var oldTotal, newTotal int64
 	for i := range changes {
 		changes[i].Amount = arrived[i].Amount
 		changes[i].Off = arrived[i].Off
-		had += old[i].Amount
-		costs += arrived[i].Amount
+		oldTotal += old[i].Amount
+		newTotal += arrived[i].Amount
 	}
-	transfer := min(had, costs)
+	transfer := min(oldTotal, newTotal)
 	x.Arrival.Transfer = transfer
-	x.Arrival.Night.Payment.Amount = costs - transfer
-	x.Leave.Refund = had - transfer
+	x.Arrival.Night.Payment.Amount = newTotal - transfer
+	x.Leave.Refund = oldTotal - transfer
 	x.Leave.Tax = b.Nights[source.night].NoteOfEnd(old)
 	if target.charges.Taxed() {
-		x.Arrival.Tax, x.Arrival.Night.Tax = account.NotesOfPurchase(arrived, transfer, costs-transfer)
+		x.Arrival.Tax, x.Arrival.Night.Tax = account.NotesOfPurchase(arrived, transfer, newTotal-transfer)
 	}
 	if b.Imported() { // the other system has accounted for the tax in its money
 		x.Arrival.Tax = ""
@@ -109,10 +112,11 @@ func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 	return &pricer{View: to, charges: charges, inPackage: p.inPackage}, nil
 }
 
-// saleOf follows the ticket with an index back to its sale. sale is the pricer of the night that has sold it, which has its voucher
-// and its package. soldIn.tickets[soldAs] is the ticket as it was when it left that night, so soldIn is usually sale. If an earlier
-// release has not recorded that ticket, the present ticket stands in for it, and soldIn is p. For a ticket that a change of a stay has
-// added, soldIn is the night on which it was added.
+// saleOf traces ticket index back to its sale. sale is the pricer of the night that sold the ticket, and knows its voucher and its
+// package. soldIn.tickets[soldAs] is the ticket as it was when it left that night, so soldIn is usually sale.
+//
+// There are two exceptions. If an earlier release did not record the sold ticket, the present ticket stands in for it, and soldIn is
+// p. If a change of a stay added the ticket, soldIn is the night on which it was added.
 func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error) {
 	t := &p.tickets[index]
 	sale = p
@@ -183,8 +187,8 @@ func addOrigin(arrival *boxoffice.Arrival, origin boxoffice.Origin, ticket boxof
 	arrival.Origins[at].Tickets = append(arrival.Origins[at].Tickets, ticket)
 }
 
-// withOwnTaxes gives fees of another night the taxes that they have on this one: those of its fee with the same name, and none if
-// the night has no taxes at all.
+// withOwnTaxes changes the fees of another night, in place, to the taxes that they have on p's night. A fee gets the taxes of this
+// night's fee with the same name, or no taxes if this night is untaxed.
 func (p *pricer) withOwnTaxes(fees map[string]pricing.Fee) map[string]pricing.Fee {
 	for name, fee := range fees {
 		if own, exists := p.charges.Fees[name]; exists {
@@ -197,7 +201,7 @@ func (p *pricer) withOwnTaxes(fees map[string]pricing.Fee) map[string]pricing.Fe
 	return fees
 }
 
-// feesNote returns boxoffice.Origin.Fees. Equal fees have equal notes, because the keys of a map are sorted.
+// feesNote encodes fees for boxoffice.Origin.Fees. Equal fees have equal notes, because JSON sorts the keys of a map.
 func feesNote(fees map[string]pricing.Fee) string {
 	text, _ := json.Marshal(fees) // it cannot fail for an event's settings
 	return string(text)
@@ -246,6 +250,8 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		if err != nil {
 			return err
 		}
+
+		// Find the price before the discount. It stays as it was sold if the new place costs the same as the sold place.
 		sold := &soldIn.tickets[soldAs]
 		isEqualPlace := soldIn.costsAsMuch(soldAs, j.today)
 		j.discountSold = sold.Discount()
@@ -254,11 +260,13 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			j.full = sale.fullPriceElsewhere(j.full, soldIn.singlePriceOf(sold), j.today)
 		}
 
-		// Without an origin, a ticket keeps the part of a fixed amount that it has, and a package's voucher is folded into its price.
-		// A stay needs no origins, because all its tickets share one amount.
+		// Apply the voucher. Without an origin, a ticket keeps its present share of a fixed amount, and a package's voucher is folded
+		// into its price. A stay needs no origins, because all its tickets share one amount.
 		voucher := VoucherOf(sale.charges.Settings, &sale.terms.HoldTerms).Voucher
 		lacksOrigin := sold.SoldAs < 0
-		keepsDiscount := voucher.Amount != nil && (lacksOrigin && !isStay || j.unrecorded) || sale.terms.Package.IsNamed() && lacksOrigin
+		isUntraceable := lacksOrigin && !isStay || j.unrecorded
+		keepsShareOfAmount := voucher.Amount != nil && isUntraceable
+		keepsDiscount := keepsShareOfAmount || sale.terms.Package.IsNamed() && lacksOrigin
 		switch {
 		case sold.Voucher == "" || sale.foreign || keepsDiscount || isEqualPlace && voucher.Amount == nil:
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
@@ -287,8 +295,9 @@ func (p *pricer) singlePriceOf(t *account.Ticket) int64 {
 	return cmp.Or(p.priceOf(t, ""), p.atSale.Price(places, "").Places[0].Price.Amount)
 }
 
-// fullPriceElsewhere returns the price of one of the night's tickets, before its discount, in a place that costs today. paid is that
-// price in the ticket's own place, where a single ticket now costs single.
+// fullPriceElsewhere returns the price, before its discount, that one of the night's tickets has in another place. paid is the
+// ticket's present price before its discount. single and today are the current prices of a single ticket in the old place and in the
+// new place.
 func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
 	switch {
 	case p.terms.Package.IsNamed() && paid < single: // a percentage, since a fixed saving could make a cheaper night free

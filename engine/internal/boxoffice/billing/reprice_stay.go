@@ -11,25 +11,26 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file prices a change of a stay. An added night costs what it does today, less the voucher of the sale. A dropped night gives
-// back what its tickets have cost. The fees per booking do not change, and a voucher for a fixed amount counts once for all nights.
+// This file prices a change of a stay: a booking of consecutive events ("nights"), as in a hotel, that gains or drops nights. An added
+// night costs today's price, less the voucher of the sale. A dropped night gives back what its tickets cost. The fees per booking do
+// not change, and a voucher for a fixed amount counts once for all nights.
 
 // StayChange is a change of a stay without its money.
 type StayChange struct {
-	// Command has the dropped nights, and the places and types on the added nights.
+	// Command lists the dropped nights, and the places and types on the added nights.
 	Command  *boxoffice.ChangeNights
 	Channels [][]string                // by added night and by ticket: the channel that the ticket takes its place from
 	Sold     [][]string                // likewise: the channel of the sale
 	Kept     []boxoffice.ChangeTickets // for each night that stays, a command that changes nothing yet
 }
 
-// stayPricer has what the steps of PriceStay share.
+// stayPricer holds the state that the steps of PriceStay share.
 type stayPricer struct {
 	StayChange
 	first   *pricer // of the night that has the booking's voucher
 	voucher pricing.CodedVoucher
 	added   [][]account.Ticket // by added night
-	freed   []uint8            // those of droppedUses that no new ticket has taken yet
+	freed   []uint8            // the voucher uses of dropped tickets that no new ticket has taken over yet
 }
 
 // PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
@@ -42,6 +43,7 @@ func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, e
 	s.voucher = VoucherOf(b.Nights[0].Charges.Settings, &s.first.terms.HoldTerms)
 	s.freed = s.droppedUses()
 
+	// Price the added nights without a discount.
 	currency = b.Currency()
 	for i := range x.Command.Stay.Added {
 		to := v.At(x.Command.Stay.Added[i].Night.Event)
@@ -54,6 +56,7 @@ func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, e
 		}
 	}
 
+	// Apply the voucher. What the added nights cannot use of a fixed amount goes to the nights that stay.
 	if s.voucher.Amount == nil {
 		for _, tickets := range s.added {
 			s.deduct(s.voucher.Voucher, withVoucher(tickets))
@@ -191,13 +194,14 @@ func (s *stayPricer) discountKept(discount int64) {
 func (s *stayPricer) settle() {
 	b := s.first.booking
 	cmd := s.Command
-	var pool int64
+	var droppedWorth int64
 	for _, dropped := range cmd.Nights {
 		if dropped.Action == boxoffice.ActionCancel {
-			pool += b.WorthOf(b.NightOf(dropped.Event))
+			droppedWorth += b.WorthOf(b.NightOf(dropped.Event))
 		}
 	}
 
+	// Each added night takes what it can from that money, and the buyer pays the rest.
 	var transferred int64
 	for i, tickets := range s.added {
 		arrival := &cmd.Stay.Added[i].Arrival
@@ -207,7 +211,7 @@ func (s *stayPricer) settle() {
 			arrival.Night.Changes[j].Off = tickets[j].Off
 			costs += tickets[j].Amount
 		}
-		arrival.Transfer = min(costs, pool-transferred)
+		arrival.Transfer = min(costs, droppedWorth-transferred)
 		arrival.Night.Payment.Amount = costs - arrival.Transfer
 		if tickets[0].Charges.Taxed() {
 			arrival.Tax, arrival.Night.Tax = account.NotesOfPurchase(tickets, arrival.Transfer, arrival.Night.Payment.Amount)
@@ -216,6 +220,7 @@ func (s *stayPricer) settle() {
 		cmd.Payment.Amount += arrival.Night.Payment.Amount
 	}
 
+	// The dropped nights supply the transferred money in their order, and refund what they have left.
 	cmd.Stay.Transfers = make([]int64, len(cmd.Nights))
 	for i := range cmd.Nights {
 		dropped := &cmd.Nights[i]

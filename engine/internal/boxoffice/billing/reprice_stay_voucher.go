@@ -8,7 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file decides which tickets of a stay's added nights have the voucher of its sale, and on which nights they count as its uses.
+// A stay is a booking of consecutive events ("nights"), as in a hotel. When a stay gains nights, this file decides which of the new
+// tickets get the voucher of its sale. A voucher's uses are counted per event, so it also decides on which night each such ticket
+// counts as a use.
 
 // droppedUses returns, for each dropped ticket with the voucher, the index of the night on which it counts.
 func (s *stayPricer) droppedUses() (nights []uint8) {
@@ -23,11 +25,12 @@ func (s *stayPricer) droppedUses() (nights []uint8) {
 	return nights
 }
 
-// voucherNights returns, for the first tickets of the added night with an index, the nights on which they count as uses of the voucher.
-// The other tickets do not get the voucher.
+// voucherNights decides which tickets of an added night get the voucher. Element i of the result is the night on which ticket i counts
+// as a use. Tickets beyond the end of the result do not get the voucher.
 //
-// A new ticket takes the place of a dropped one if it can, so that a shift keeps the voucher and frees no uses. Beyond that, a fixed
-// amount still counts only for the sale. A percentage gives more with each ticket, so the added night's own voucher must cover them.
+// A new ticket takes over the use of a dropped ticket if it can, so that shifting a stay keeps the voucher and frees no uses. For
+// further tickets, a fixed amount counts on the night of the sale, night 0. A percentage gives more away with each ticket, so the
+// added night's own voucher must cover them.
 func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 	if s.voucher.Code == "" {
 		return nil

@@ -15,8 +15,8 @@ func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	return ticketsOf(v, booking, false)
 }
 
-// TicketsToChange is like Tickets, but also sets what a stored ticket list needs: SoldAs (the hold of the sale), and each ticket's
-// Off (its discount).
+// TicketsToChange returns a booking's tickets in the form in which a change stores them. Unlike Tickets, it always sets SoldAs (the
+// hold of the sale) and each ticket's Off (its discount).
 func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	tickets, err := ticketsOf(v, booking, true)
 	if err == nil {
@@ -25,6 +25,8 @@ func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	return tickets, err
 }
 
+// ticketsOf reads a booking's tickets from the best source that the state has: a stored ticket list, a stored list of places, or else
+// the terms of the sale. withOff asks for the discounts to be computed in the last case.
 func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, error) {
 	ev := v.Inventory()
 	if booking == 0 || booking > ev.Bookings() {
@@ -49,7 +51,8 @@ func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, err
 	return tickets, err
 }
 
-// ticketsAsSold computes the tickets of a booking from the terms of its hold. It may have lost some of its seats since.
+// ticketsAsSold computes the tickets of a booking from the terms of its hold. seats lists what the booking still has, and the tickets
+// for its other seats are marked as ended.
 func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff bool) (boxoffice.TicketList, error) {
 	terms := v.Office.PriceTerms(v.No, b.Hold)
 	if terms.Seats == nil {
@@ -59,6 +62,8 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 	if err != nil {
 		return nil, err
 	}
+
+	// A ticket's discount is the difference from the same sale without its voucher.
 	undiscounted := s
 	if withOff && terms.Voucher != "" {
 		terms.Voucher = ""
@@ -68,6 +73,8 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 			return nil, err
 		}
 	}
+
+	// Make a ticket for each place that was sold.
 	left := eachPlace(seats)
 	valid := make(boxoffice.TicketList, 0, len(s.codes))
 	ended := boxoffice.TicketList(nil)

@@ -1,10 +1,10 @@
-// Package bookings has what a box office does with a booking after the sale: find it ([Search]), show its [History], and
-// change it.
+// Package bookings implements what a box office does with a booking after the sale: find it ([Search]), show its [History], and change
+// it.
 //
-// A change cancels some tickets, moves them, changes their types, lists them for resale, takes them back, or reissues them.
-// All take the same steps, in [PlanChange]: select the tickets (change_pick.go), have the refund or the surcharge
-// computed (change_money.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets. A booking of
-// several nights takes these steps for each of them (change_nights.go).
+// A change cancels some tickets, moves them, changes their types, lists them for resale, takes them back, or reissues them. All
+// changes take the same steps, in [PlanChange]: select the tickets (change_pick.go), compute the refund or the surcharge
+// (change_money.go), and check the event's rules (change_rules.go). The result is one boxoffice.ChangeTickets command for the log. A
+// booking over several events of a series, its "nights", takes these steps for each night (change_nights.go).
 package bookings
 
 import (
@@ -30,18 +30,18 @@ import (
 type Change struct {
 	Action  boxoffice.Action
 	Booking uint32
-	// IfRevision is as in engine.CancelRequest. The engine checks it, not PlanChange.
+	// IfRevision, if set, is the revision that the booking must still have. The engine checks it, not PlanChange.
 	IfRevision string
 
 	Selection Selection // the tickets, for all actions but an exchange
-	EventIDs  []string  // the nights that are meant; none: those of the tickets
+	EventIDs  []string  // the nights to change; if empty, the nights of the selected tickets
 
 	// Resolve, which may be nil, sets Selection.Places or Best from an event's chart.
 	Resolve func(*catalog.Event) error
 	// Night is set by PlanChange: the event that it has looked at last, and so the one that its error is about.
 	Night *catalog.Event
 
-	// These two are for a cancellation, as in engine.CancelRequest.
+	// In a cancellation, the organizer keeps the amount Keep instead of refunding it, or everything with KeepAll.
 	Keep    *payment.Money
 	KeepAll bool
 
@@ -50,7 +50,7 @@ type Change struct {
 	Areas   []AreaMove
 	Types   map[string]string
 	Payment boxoffice.Payment // its Method, Options, Grace and Seller
-	To      *catalog.Event    // the night of the new seats; nil: that of the old ones
+	To      *catalog.Event    // the night of the new seats; nil if the tickets stay on their night
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string
 	Stay    *Stay // the new ends of a span. Seats, Areas and Types are then about the nights that it gains
@@ -80,10 +80,11 @@ type AreaMove struct {
 // PlannedChange is a change that is ready for the log, unless it has a payment without a method.
 type PlannedChange struct {
 	boxoffice.ChangeTickets
-	// Nights is set if the change takes that command. ChangeTickets then has only the booking, the action and the payment.
+	// Nights is set if the change needs a command for several nights. ChangeTickets then holds only the booking, the action and the
+	// payment.
 	Nights *boxoffice.ChangeNights
 
-	// Command is one of the two, what stands for them, or the cancellation of a whole booking.
+	// Command is what to commit: ChangeTickets, Nights, an equivalent command for older nodes, or the cancellation of a whole booking.
 	Command command.Command
 
 	booking  *account.Booking
@@ -99,7 +100,7 @@ func (c *PlannedChange) Preview() ledger.Preview {
 	return p
 }
 
-// Refuse returns the log's rejection of the change, whose Err may be nil.
+// Refuse predicts whether the state machine would reject the change. The result's Err is nil if it would not.
 func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
 	res.Event = v.No
 	if c.Nights != nil {
@@ -110,7 +111,7 @@ func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
 	return res
 }
 
-// planner has what the steps of PlanChange share.
+// planner holds the state that the steps of PlanChange share.
 type planner struct {
 	txn.View
 	*Change
@@ -126,19 +127,24 @@ var ErrWholeBooking = errors.New("usher: the whole booking is meant")
 // *engine.InvalidError, *pricing.Missing, and ErrWholeBooking.
 func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	r.Night = v.Event
+
+	// Changes that involve several nights have planners of their own.
 	if r.Stay != nil {
 		return planStay(v, r, key)
 	}
 	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
 		extent := billing.ExtentOf(v, r.Booking)
 		isAboutNights := r.cancelsNights() || r.To != nil && r.To.No != v.No
-		if extent == billing.OneSeries || extent == billing.OneEvent && v.Settings.Series != "" && isAboutNights {
+		isOneNightOfSeries := extent == billing.OneEvent && v.Settings.Series != ""
+		if extent == billing.OneSeries || isOneNightOfSeries && isAboutNights {
 			return planNights(v, r, key)
 		}
 		if err := r.checkOnlyNight(v, extent); err != nil {
 			return nil, err
 		}
 	}
+
+	// Check that the booking allows the change, and load its money and its tickets.
 	if err := cmp.Or(r.resolve(v), RefuseBooking(v, r)); err != nil {
 		return nil, err
 	}
@@ -149,6 +155,8 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if err != nil {
 		return nil, err
 	}
+
+	// Build the command, and translate it if older nodes must understand it.
 	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional() // revision 0: no ticket list is stored yet
 	out := &PlannedChange{ChangeTickets: cmd, booking: r.booking, currency: v.Prices.Currency}
 	out.Key = key
@@ -192,7 +200,7 @@ func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets,
 	return p, cmd, err
 }
 
-// plan completes the command for a change within one night, but for the money of a cancellation.
+// plan completes the command for a change within one night. The caller adds the money of a cancellation.
 func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
 	if err := p.pick(cmd); err != nil {
 		return err
@@ -228,7 +236,7 @@ func RefuseBooking(v txn.View, r *Change) error {
 	return input.Invalid("booking_id", "is a booking over several events, whose tickets cannot be resold unless the events are in one series. Cancel it instead")
 }
 
-// refuseNight is RefuseBooking for a record that may change alone.
+// refuseNight returns an error if the state of one night's record, or of its event, forbids the change.
 func refuseNight(v txn.View, r *Change) error {
 	switch b := v.Inventory().Booking(r.Booking); {
 	case (r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue) && v.Office.IsCancelled(v.No):

@@ -17,15 +17,20 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// planArrival makes the command an exchange of one night's tickets for those of r.To.
+// This file plans the exchange of a booking's tickets for another event of the same series. Each such event is a "night". An exchange
+// is two commands in one: the old tickets "leave" their night, and new tickets "arrive" on the other night. A "channel" reserves
+// places for buyers who know its key.
+
+// planArrival adds to cmd the exchange of the tickets of night s for tickets of r.To. nights lists all nights of the booking.
 func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []Night) error {
+	// Find the booking's record on the new night, if it has one, and check that both nights allow the exchange.
 	to := Night{View: s.At(r.To.No)}
 	if i := slices.IndexFunc(nights, func(n Night) bool { return n.No == to.No }); i >= 0 {
 		to = nights[i]
 	} else if len(nights) == shard.MaxItems {
 		return input.Invalid("event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
 	}
-	one, err := r.only(s, to.View)
+	request, err := r.only(s, to.View)
 	switch {
 	case err != nil:
 		return err
@@ -41,10 +46,12 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	if isOver(to.View) && !r.overrides() {
 		return input.Invalid("event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
 	}
-	there := *one
-	there.Booking = to.Booking
-	source, leave, errSource := newPlanner(s.View, one)
-	target, arrive, errTarget := newPlanner(to.View, &there)
+
+	// Begin a command for each of the two nights, and choose the new places.
+	requestOnTarget := *request
+	requestOnTarget.Booking = to.Booking
+	source, leave, errSource := newPlanner(s.View, request)
+	target, arrive, errTarget := newPlanner(to.View, &requestOnTarget)
 	source.to = to.View
 	if errSource != nil || errTarget != nil {
 		return cmp.Or(errSource, errTarget)
@@ -53,6 +60,8 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	if err != nil {
 		return err
 	}
+
+	// The old tickets end.
 	leave.Action = boxoffice.ActionCancel
 	for _, c := range arrive.Changes {
 		leave.Changes = append(leave.Changes, boxoffice.TicketChange{Index: c.Index, Unused: c.Unused})
@@ -61,10 +70,14 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	for _, c := range leave.Changes {
 		old = append(old, source.tickets.List[c.Index])
 	}
+
+	// Both nights must still follow their events' rules.
 	after := target.tickets.List.Receive(arrive.Changes, 1)
 	if err := cmp.Or(target.checkDistinct(after), source.checkRules(source.tickets.List.End(leave.Changes)), target.checkRules(after)); err != nil {
 		return err
 	}
+
+	// Price the new tickets.
 	_, take := boxoffice.TicketDifference(target.tickets.List, after)
 	channels := source.channelsOfArrivals(&arrive, old.Seats(), take)
 	cmd.To = &boxoffice.Arrival{Night: arrive}
@@ -74,7 +87,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	return err
 }
 
-// checkOtherNight rejects a night for which the booking of from can have no tickets.
+// checkOtherNight returns an error if a booking on the night from cannot get tickets for the night to.
 func checkOtherNight(from, to Night) error {
 	switch {
 	case to.Settings.VenueID != from.Settings.VenueID && guests.IsHolder(string(from.Inventory().BookingHolder(from.Booking))):
@@ -85,7 +98,8 @@ func checkOtherNight(from, to Night) error {
 	return nil
 }
 
-// channelsOfArrivals is openChannel for new tickets on another night. It returns the channel that each of them takes its place from.
+// channelsOfArrivals sets the channel that the new tickets on another night need, and returns for each of them the channel that its
+// place comes from, or "". old lists the places that the tickets leave, and take the places that they need.
 func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, old, take []uint32) []string {
 	left := make(map[uint32]uint32) // by place: how many tickets get theirs from the channel
 	for _, code := range p.openChannel(arrive, old, take) {
@@ -121,8 +135,8 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 	return nil
 }
 
-// departures returns the tickets that go to another night, with their places and types there. If the request gives no ticket a
-// place, or changes a stay, all of them go. One without a new place gets that with the same id.
+// departures returns the tickets that go to another night, with their places and types there. If the request gives no ticket a new
+// place, or changes a stay, all tickets go. A ticket without a new place gets the place with the same id.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
@@ -130,17 +144,23 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if err := cmp.Or(c.checkChannel(), c.checkBest()); err != nil {
 		return nil, err
 	}
+
+	// Collect the places and types that the request gives.
 	x := make(exchanged)
 	if err := c.move(x); err != nil {
 		return nil, err
 	}
 	placed := maps.Clone(x)
-	for i := 0; (len(placed) == 0 || c.Stay != nil) && i < len(c.list); i++ {
-		x.of(&c.list[i])
+	if allGo := len(placed) == 0 || c.Stay != nil; allGo {
+		for i := range c.list {
+			x.of(&c.list[i])
+		}
 	}
 	if err := c.changeTypes(x); err != nil {
 		return nil, err
 	}
+
+	// Check that the other night has each type, and find the places that the request left open.
 	for _, i := range slices.Sorted(maps.Keys(x)) {
 		var err error
 		change := *x[i]

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file decides from which channel an exchange may take its new seats. A channel reserves places for buyers who know its key, as
+// in a presale. Only staff can move tickets into one. The planner's field "to" is the event of the new seats.
+
 // checkChannel rejects a channel that the event does not have. Buyers may use no channel, and get the same error.
 func (p *planner) checkChannel() error {
 	if p.Channel != "" && (p.Buyer || p.to.Inventory().KeyOf(p.Channel) == [16]byte{}) {
@@ -16,7 +19,7 @@ func (p *planner) checkChannel() error {
 	return nil
 }
 
-// channelsFor returns the channels from which an exchange may take seats. vacated has the places that its tickets leave.
+// channelsFor returns the channels from which an exchange may take seats. vacated lists the places that its tickets leave.
 func (p *planner) channelsFor(vacated []uint32) []string {
 	switch ev := p.Inventory(); {
 	case p.Channel != "":
@@ -38,8 +41,8 @@ func (p *planner) withChannelsOfSales(channels []string, vacated []uint32) []str
 	return channels
 }
 
-// openChannel sets the channel whose seats an exchange needs, if the request may use it. It returns the seats and places that
-// come from that channel.
+// openChannel sets cmd.Channel to the channel whose seats an exchange needs, if the request may use it. The exchange frees the places
+// in free, and needs the places in take. It returns the places that come from that channel.
 func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32) []uint32 {
 	ev := p.to.Inventory()
 	cmd.Channel = ev.ChannelWithKey(ev.KeyFor(&inventory.Item{Seats: take}, p.channelsFor(free)))

@@ -20,7 +20,7 @@ import (
 
 // This file works out the new seats, areas and ticket types of an exchange. change_money.go prices them.
 
-// exchanged has the changes of an exchange, by the indexes of their tickets.
+// exchanged maps the index of each ticket in an exchange to its change.
 type exchanged map[uint32]*boxoffice.TicketChange
 
 // of returns the change of a ticket. If there is none yet, it adds one with the ticket's current values.
@@ -37,9 +37,13 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	if err := cmp.Or(c.checkChannel(), c.checkBest()); err != nil {
 		return nil, err
 	}
-	if n := len(c.Change.Seats) + len(c.Areas) + len(c.Types) + len(c.BestFor); n == 0 || max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
+	namesNothing := len(c.Change.Seats)+len(c.Areas)+len(c.Types)+len(c.BestFor) == 0
+	namesTooMany := max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold
+	if namesNothing || namesTooMany {
 		return nil, input.Invalid("seats", "must name 1 to %d seats and places, unless ticket_types does", seating.MaxSeatsPerHold)
 	}
+
+	// Collect the new places and types, in the order of the tickets.
 	x := make(exchanged)
 	if err := c.move(x); err != nil {
 		return nil, err
@@ -50,6 +54,8 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	for _, i := range slices.Sorted(maps.Keys(x)) {
 		changes = append(changes, *x[i])
 	}
+
+	// Reject an exchange that changes nothing, or that gives two tickets one seat.
 	after := c.tickets.List.Exchange(changes, 1)
 	_, take := boxoffice.TicketDifference(c.tickets.List, after)
 	switch same := slices.Equal(after, c.tickets.List); {
@@ -96,7 +102,7 @@ func (c *candidates) moveSeats(x exchanged) error {
 	return nil
 }
 
-// one picks the ticket with an id, the one for a seat, or one of those for an area.
+// one picks a ticket of the booking by a ticket id, a seat id or an area id. For an area it picks one of the tickets there.
 func (c *candidates) one(id string) (*candidate, error) {
 	if isTicketID(id) {
 		t, err := c.byID(id)
@@ -153,6 +159,8 @@ func (c *candidates) moveToBest(x exchanged) error {
 	if c.Best == nil {
 		return nil
 	}
+
+	// List the seats that the request gives to other tickets, and pick the tickets to move.
 	var named, from []uint32
 	for _, change := range x {
 		named = append(named, change.Seat)
@@ -169,6 +177,8 @@ func (c *candidates) moveToBest(x exchanged) error {
 		}
 		moving, from = append(moving, x.of(t)), append(from, t.Seat)
 	}
+
+	// Search for the best seats among those that the request may use.
 	ev := c.to.Inventory()
 	reach, _ := ev.ReachOf(math.MaxInt64, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), false) // presales do not bind staff
 	seats, err := ev.BestForChange(c.Best, reach, nil, named)

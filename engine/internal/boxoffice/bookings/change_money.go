@@ -55,8 +55,9 @@ func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
 	return nil
 }
 
-// revisionsOfVoucherNights returns boxoffice.ChangeNights.Revisions. Exchanges spread the tickets of one voucher over several nights,
-// and two concurrent moves on different nights would each grant what is left of its amount.
+// revisionsOfVoucherNights returns the revisions that the command must still find, by night, or nil if it depends on none. Exchanges
+// spread the tickets of one voucher over several nights. Without this check, two concurrent moves on different nights would each grant
+// what is left of the voucher's amount.
 func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 	wasExchanged := func(t account.Ticket) bool { return t.Departed || t.Arrived() }
 	usesVoucher := func(t account.Ticket) bool { return t.Voucher != "" && (!t.Ended || t.Resale == account.Listed) }
@@ -72,8 +73,8 @@ func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 	return revisions
 }
 
-// cancel works out the money of the commands that cancel tickets, one for each night, and puts it into them. Without commands it is
-// about the whole booking.
+// cancel computes what a cancellation refunds and keeps, and writes the amounts into the given commands, one for each night. Without
+// commands, it computes the cancellation of the whole booking.
 func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, error) {
 	c := account.Cancellation{Keep: r.Keep, KeepAll: r.KeepAll}
 	for _, cmd := range nights {

@@ -15,7 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file divides a change of a booking in a series among its nights, and joins their plans into one boxoffice.ChangeNights.
+// A booking can cover several events of a series. It then has one record, a "night", in each event. This file divides a requested
+// change among the nights, plans each night's share, and joins the plans into one boxoffice.ChangeNights command. planNights is the
+// entry point.
 
 // Night is a booking's record in one event.
 type Night struct {
@@ -81,13 +83,14 @@ func (r *Change) names() (tickets, places []string) {
 	return tickets, places
 }
 
-// hasTicket reports whether a ticket's id is of the night's event.
+// hasTicket reports whether id is the id of a ticket for the night's event.
 func (n Night) hasTicket(id string) bool {
 	t, ok := publicid.ParseTicket(asIssued(id))
 	return ok && t.Group == n.Group && t.Event == n.No
 }
 
-// offers reports whether the night has tickets for an action in one of some seats and areas or, if none is named, anywhere.
+// offers reports whether the night has a ticket that the action could apply to, in one of the given seats and areas. If none is given,
+// any ticket counts.
 func (n Night) offers(action boxoffice.Action, places []string) bool {
 	has := n.Inventory().BookingSeats(n.Booking)
 	if action == boxoffice.ActionTakeBack {
@@ -107,47 +110,53 @@ type selected struct {
 	byPlace bool // the request's seats and areas apply to it, and not only its ticket ids
 }
 
-// selectNights returns the nights that a request names, by their events or their tickets, or else the only one with its seats.
+// selectNights returns the nights that a request is about. A request names them by their events or their tickets, or else by seats
+// that the booking has on only one night.
 func (r *Change) selectNights(nights []Night) (all []selected, _ error) {
 	if err := r.checkEventIDs(nights); err != nil {
 		return nil, err
 	}
 	tickets, places := r.names()
-	matches := 0
+	nightsWithPlaces := 0
+
+	// Select each night that has the named places, or one of the named tickets.
 	for _, n := range nights {
-		s := selected{n, len(places) > 0 || len(tickets) == 0}
+		s := selected{Night: n, byPlace: len(places) > 0 || len(tickets) == 0}
 		if len(r.EventIDs) == 0 {
-			over := len(places) == 0 && r.Action == boxoffice.ActionGiveBack && n.Inventory().SaleOver(n.Now)
-			s.byPlace = s.byPlace && n.offers(r.Action, places) && !over
+			isTooLateToResell := len(places) == 0 && r.Action == boxoffice.ActionGiveBack && n.Inventory().SaleOver(n.Now)
+			s.byPlace = s.byPlace && n.offers(r.Action, places) && !isTooLateToResell
 		} else if !slices.Contains(r.EventIDs, n.ID) {
 			continue
 		}
 		if s.byPlace {
-			matches++
+			nightsWithPlaces++
 		}
 		if s.byPlace || slices.ContainsFunc(tickets, n.hasTicket) {
 			all = append(all, s)
 		}
 	}
+
+	// Reject tickets of other bookings, and requests that are ambiguous.
 	for _, id := range tickets {
 		if !slices.ContainsFunc(all, func(s selected) bool { return s.hasTicket(id) }) {
 			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 		}
 	}
 	switch {
-	case matches > 1 && len(r.EventIDs) == 0 && len(places) > 0:
-		return nil, input.Invalid("event_ids", "is required, because the booking has these seats on %d nights. Or name the tickets by their ids", matches)
+	case nightsWithPlaces > 1 && len(r.EventIDs) == 0 && len(places) > 0:
+		return nil, input.Invalid("event_ids", "is required, because the booking has these seats on %d nights. Or name the tickets by their ids", nightsWithPlaces)
 	case len(all) > 1 && (r.To != nil || r.Best != nil):
 		return nil, input.Invalid("event_ids", "must name the one night whose tickets get the best seats, or are exchanged for another night")
 	case len(all) == 0: // the planner of any night has the right error
-		all = append(all, selected{nights[max(slices.IndexFunc(nights, func(n Night) bool { return n.End == 0 }), 0)], true})
-	case matches == 0 && len(places) > 0:
+		firstOpen := max(slices.IndexFunc(nights, func(n Night) bool { return n.End == 0 }), 0)
+		all = append(all, selected{Night: nights[firstOpen], byPlace: true})
+	case nightsWithPlaces == 0 && len(places) > 0:
 		all[0].byPlace = true
 	}
 	return all, nil
 }
 
-// only returns the part of the request that is about one night. seatsIn is the event whose chart Resolve needs.
+// only returns a copy of the request that is narrowed to one night. seatsIn is the event whose chart Resolve needs.
 func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 	r.Night = s.Event
 	if s.byPlace || r.Best != nil {
@@ -155,25 +164,26 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 			return nil, err
 		}
 	}
-	isOthers := func(id string) bool { return !s.hasTicket(id) && (isTicketID(id) || !s.byPlace) }
-	one := *r
+	isForOtherNight := func(id string) bool { return !s.hasTicket(id) && (isTicketID(id) || !s.byPlace) }
+	narrowed := *r
 	if !s.byPlace {
-		one.Selection = Selection{}
-		one.Areas = nil
+		narrowed.Selection = Selection{}
+		narrowed.Areas = nil
 	}
-	one.Booking = s.Booking
-	one.Keep = nil
-	one.KeepAll = false
-	one.Payment = boxoffice.Payment{}
-	one.Selection.TicketIDs = slices.DeleteFunc(slices.Clone(r.Selection.TicketIDs), isOthers)
-	one.Seats = maps.Clone(r.Seats)
-	one.Types = maps.Clone(r.Types)
-	for _, m := range []map[string]string{one.Seats, one.Types} {
-		maps.DeleteFunc(m, func(id, _ string) bool { return isOthers(id) })
+	narrowed.Booking = s.Booking
+	narrowed.Keep = nil
+	narrowed.KeepAll = false
+	narrowed.Payment = boxoffice.Payment{}
+	narrowed.Selection.TicketIDs = slices.DeleteFunc(slices.Clone(r.Selection.TicketIDs), isForOtherNight)
+	narrowed.Seats = maps.Clone(r.Seats)
+	narrowed.Types = maps.Clone(r.Types)
+	for _, m := range []map[string]string{narrowed.Seats, narrowed.Types} {
+		maps.DeleteFunc(m, func(id, _ string) bool { return isForOtherNight(id) })
 	}
-	return &one, nil
+	return &narrowed, nil
 }
 
+// planNights plans a change to a booking whose nights can change independently.
 func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	nights := NightsOf(v, r.Booking)
 	all, err := r.selectNights(nights)
@@ -183,6 +193,8 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if err := r.load(v); err != nil {
 		return nil, err
 	}
+
+	// Plan each selected night.
 	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
 	for _, night := range all {
 		if r.To != nil && r.To.No != night.No {
@@ -195,6 +207,7 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		}
 	}
 
+	// Add the refund or the payment, and the revisions that guard a voucher against concurrent changes.
 	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
 	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
 		if err := r.refundNights(plan); err != nil {

@@ -10,7 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// PlanSeasonReissue works out a reissue for the booking of a package, without its key. The errors are those of PlanChange.
+// This file plans new codes for the tickets of a package: several events ("nights") that were sold together. Such a booking has a
+// ticket for each night, and also a "pass" for each seat, which is one code for all nights.
+
+// PlanSeasonReissue plans a reissue for the booking of a package. It reissues the named tickets, or else the tickets of the named
+// events, or else the passes. The caller sets the idempotency key. The errors are the same as for PlanChange.
 func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32, eventIDs, ticketIDs []string) (*boxoffice.ReissueSeason, error) {
 	cmd := &boxoffice.ReissueSeason{Event: first.No, Booking: booking, Scope: boxoffice.ReissuePasses}
 	if len(ticketIDs) > 0 {
@@ -21,8 +25,8 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 	parts, err := tickets.ByPart(ctx, first, booking, eventIDs, ticketIDs, cmd.Scope == boxoffice.ReissuePasses)
 	for i := 0; i < len(parts) && err == nil; i++ {
 		err = txn.Local(ctx, parts[i].Event, func(v txn.View) error {
-			needed := len(cmd.Nights) == 0 && i == len(parts)-1 // some ticket must carry the new issue
-			if cmd.Scope == boxoffice.ReissuePasses && tickets.LongOver(v) && !needed {
+			isLastChance := len(cmd.Nights) == 0 && i == len(parts)-1 // at least one night must record the reissue
+			if cmd.Scope == boxoffice.ReissuePasses && tickets.LongOver(v) && !isLastChance {
 				return nil
 			}
 			night, err := planSeasonNight(v, parts[i], cmd.Scope)
@@ -33,6 +37,7 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 	return cmd, err
 }
 
+// planSeasonNight plans one night's share of the reissue.
 func planSeasonNight(v txn.View, part tickets.Part, scope boxoffice.ReissueScope) (boxoffice.SeasonNight, error) {
 	p, cmd, err := newPlanner(v, Reissue(part))
 	hasListed := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking) // it may have no valid ticket

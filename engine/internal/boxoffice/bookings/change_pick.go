@@ -13,7 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file resolves a request's Selection to tickets of the booking.
+// This file finds the tickets that a change is about. A request names them by ticket id, by seat, or as a number of places in a
+// standing area. Its Selection is matched against the "candidates": the booking's valid tickets, or its resale listings.
 
 // candidate is a ticket that a request may name.
 type candidate struct {
@@ -121,11 +122,15 @@ func typeText(name string) string {
 	return "the ticket type " + name
 }
 
-// take picks n more tickets for a seat or an area, of one type unless that is nil. It prefers unused ones, and then the last.
+// take picks n more tickets for a seat or an area, and reports whether it found that many. If ofType is not nil, they must have that
+// type. It prefers tickets that are not checked in, and among those the last in the list.
 func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candidate, ok bool) {
 	for _, evenIfUsed := range []bool{c.positional, true} { // the commands of older nodes take the last ones, used or not
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
-			if t := &c.list[i]; t.Seat == place && !t.picked && (evenIfUsed || !t.used) && (ofType == nil || t.Type == *ofType) {
+			t := &c.list[i]
+			isAvailable := !t.picked && (evenIfUsed || !t.used)
+			hasType := ofType == nil || t.Type == *ofType
+			if t.Seat == place && isAvailable && hasType {
 				t.unused = !evenIfUsed && t.InArea()
 				t.picked = true
 				taken = append(taken, t)
@@ -138,7 +143,8 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 // byID returns the ticket with an id.
 func (c *candidates) byID(id string) (*candidate, error) {
 	raw, ok := publicid.ParseTicket(asIssued(id))
-	if !ok || raw.Group != c.Group || raw.Event != c.No || raw.Booking != c.Booking || !raw.MadeWith(&c.Ciphers) {
+	isOfBooking := ok && raw.Group == c.Group && raw.Event == c.No && raw.Booking == c.Booking
+	if !isOfBooking || !raw.MadeWith(&c.Ciphers) {
 		return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 	}
 	if i := slices.IndexFunc(c.list, func(t candidate) bool { return t.hasID && t.Code == raw.Code }); i >= 0 {

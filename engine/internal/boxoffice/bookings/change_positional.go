@@ -18,7 +18,9 @@ func (r *Change) isPositional() bool {
 			return false
 		}
 	}
-	return r.Action != boxoffice.ActionReissue && r.Keep == nil && !r.KeepAll && len(r.Selection.Types)+len(r.Selection.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) == 0
+	keepsMoney := r.Keep != nil || r.KeepAll
+	usesNewerFields := len(r.Selection.Types)+len(r.Selection.TicketIDs)+len(r.Types)+len(r.BestFor)+len(r.Channel) > 0
+	return r.Action != boxoffice.ActionReissue && !keepsMoney && !usesNewerFields
 }
 
 // asPositional translates a change to a positional command. The booking must not have a stored ticket list yet.
@@ -39,6 +41,9 @@ func (p *planner) asPositional(c *boxoffice.ChangeTickets) command.Command {
 	case boxoffice.ActionTakeBack:
 		return &boxoffice.TakeBack{Event: c.Event, Booking: c.Booking, Seats: p.Selection.Places, Key: c.Key}
 	}
+
+	// The change is a move. List the places that stay, and then pair each old place with its new place. A ticket has changed if its
+	// Code has.
 	move := &boxoffice.MoveBooking{Event: c.Event, Booking: c.Booking, Hold: c.Hold, Settings: c.Settings, Refund: c.Refund, Payment: c.Payment, Key: c.Key}
 	places := positionalPlaces(after)
 	for i, t := range before {

@@ -13,11 +13,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file checks a changed booking against the rules that a claim must follow: ticket types that need a companion, and tables that
+// are only sold whole. Staff can override the rules, and then get Warnings instead of an error.
+
 // violations says how a booking's tickets break the rules that a claim must follow.
 type violations struct {
 	missing       *pricing.Missing // the first ticket rule that is broken
 	unaccompanied int              // how many tickets lack the companion that a ticket rule requires, such as a child without an adult
-	restOfTables  []uint32         // the other seats of tables that the booking has only a part of
+	restOfTables  []uint32         // the missing seats of tables of which the booking has only some seats
 }
 
 func violationsOf(v txn.View, tickets boxoffice.TicketList) (b violations) {
@@ -47,22 +50,26 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 		return err
 	}
 	before, after := violationsOf(p.View, p.tickets.List), violationsOf(p.View, tickets)
+
+	// The change must not split a table that was whole.
 	field := "seat_ids"
-	mayHave := func(uint32) bool { return true }
+	countsAsSplit := func(uint32) bool { return true }
 	switch p.Action {
 	case boxoffice.ActionExchange:
 		field = "seats"
-	case boxoffice.ActionTakeBack: // whoever had only a part of a table gets that part back
+	case boxoffice.ActionTakeBack: // a buyer who had only some seats of a table may take those seats back
 		listed := p.listed().list
-		mayHave = func(seat uint32) bool {
+		countsAsSplit = func(seat uint32) bool {
 			return slices.ContainsFunc(listed, func(t candidate) bool { return t.Seat == seat })
 		}
 	}
 	for _, seat := range after.restOfTables {
-		if !slices.Contains(before.restOfTables, seat) && mayHave(seat) {
+		if !slices.Contains(before.restOfTables, seat) && countsAsSplit(seat) {
 			return input.Invalid(field, "would leave the booking with only some seats of %s, which is sold whole", tableOf(p.Chart, seat))
 		}
 	}
+
+	// Nor may it leave more tickets without their companions.
 	if after.unaccompanied > before.unaccompanied && !p.isStaffOnly() {
 		return after.missing
 	}
@@ -93,7 +100,7 @@ func Warnings(v txn.View, r *Change) (all []chart.Problem, _ error) {
 	return all, nil
 }
 
-// tourWarnings warns of a holder who has more places than the event's waiting room allows.
+// tourWarnings warns if a holder has more places, over all events that share a waiting room, than that room allows.
 func tourWarnings(v txn.View, holder []byte) []chart.Problem {
 	tour := v.Seats().TourOf(v.No)
 	has := v.Seats().CountInTour(tour, func(night *inventory.Event) uint32 { return night.PlacesOf(holder) })
@@ -103,6 +110,7 @@ func tourWarnings(v txn.View, holder []byte) []chart.Problem {
 	return []chart.Problem{{Where: "waiting_room.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats over all nights, and may have %d", has, tour.Limit)}}
 }
 
+// warningsOf lists the rules that one night of the booking breaks.
 func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
 	if !r.overrides() && !r.isStaffOnly() || ev.Booking(r.Booking).State != inventory.BookingBooked {
@@ -112,15 +120,17 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	if err != nil {
 		return nil, err
 	}
-	b := violationsOf(v, tickets.List)
-	if b.missing != nil {
-		all = append(all, chart.Problem{Where: "ticket_rules." + b.missing.Type, Problem: "overridden: " + b.missing.Error()})
+
+	// Staff can break a ticket rule without an override. The other rules need one.
+	broken := violationsOf(v, tickets.List)
+	if broken.missing != nil {
+		all = append(all, chart.Problem{Where: "ticket_rules." + broken.missing.Type, Problem: "overridden: " + broken.missing.Error()})
 	}
 	if !r.overrides() {
 		return all, nil
 	}
 	all = append(all, resalePolicyWarnings(v, r)...)
-	for _, seat := range b.restOfTables {
+	for _, seat := range broken.restOfTables {
 		p := chart.Problem{Where: "seat_ids", Problem: fmt.Sprintf("overridden: %s is only sold whole", tableOf(v.Chart, seat))}
 		if !slices.Contains(all, p) {
 			all = append(all, p)

@@ -20,9 +20,12 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file works out which nights a stay drops and adds, and the places on the added nights. Package billing prices them.
+// A stay is a booking of consecutive events ("nights") of a series, as in a hotel. This file plans a change of its first or last
+// night: which nights it drops and adds, and the places on the added nights. Package billing prices them. planStay is the entry point.
+//
+// An added night copies its places from an existing night, its "model". A "pass" is the one code for the same seat on all nights.
 
-// Stay has the new ends of a span.
+// Stay holds the new first and last night of a stay, as event ids.
 type Stay struct {
 	FirstID string // empty: the first night stays the first
 	LastID  string
@@ -102,7 +105,7 @@ func (r *Change) openNights(v txn.View) ([]Night, error) {
 	return open, nil
 }
 
-// planStay is PlanChange with Stay.
+// planStay plans a change that has r.Stay set.
 func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
 	open, err := r.openNights(v)
 	if err != nil {
@@ -119,6 +122,7 @@ func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) 
 		return nil, err
 	}
 
+	// Build the command from the dropped, the remaining and the added nights, and price it.
 	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key, Stay: new(boxoffice.Stay)}
 	cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
 	change := billing.StayChange{Command: cmd}
@@ -188,7 +192,7 @@ func (r *Change) checkStay(dropped []Night) error {
 	return nil
 }
 
-// plannerOf is newPlanner for one night of the booking.
+// plannerOf returns the planner for one night of the booking, and a command for that night that changes nothing yet.
 func (r *Change) plannerOf(night Night) (*planner, boxoffice.ChangeTickets, error) {
 	one := *r
 	one.Booking = night.Booking
@@ -223,6 +227,8 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 	if len(r.Stay.added) == 0 {
 		return nil
 	}
+
+	// Only a night that still has seats can be a model.
 	isEmpty := func(n Night) bool { return len(n.Inventory().BookingSeats(n.Booking)) == 0 }
 	models := slices.DeleteFunc(slices.Clone(kept), isEmpty)
 	if len(models) == 0 {
@@ -232,6 +238,7 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 		return fmt.Errorf("%w: it has no seats left", inventory.ErrNotOfBooking)
 	}
 
+	// Read the passes, so that the new tickets can join their latest issue.
 	nights := NightsOf(v, r.Booking)
 	passes := make([]tickets.Night, len(nights))
 	for i, night := range nights {
@@ -243,6 +250,7 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 		change.Command.Stay.Issue = max(change.Command.Stay.Issue, passes[i].Issue())
 	}
 
+	// Add the nights, and count the tickets that the booking will then have.
 	places := 0
 	for _, night := range kept {
 		places += int(inventory.People(night.Inventory().BookingSeats(night.Booking)))
@@ -267,7 +275,8 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 	return nil
 }
 
-// addNight adds one night with the places and types of its model. passes has the booking's nights in the order of their records.
+// addNight adds one night with the places and types of its model. passes describes the booking's nights, in the order of their
+// records.
 func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []tickets.Night) error {
 	r.Night = to.Event
 	if err := checkOtherNight(model, to); err != nil {
@@ -278,6 +287,8 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 	if err := cmp.Or(errSource, errTarget); err != nil {
 		return err
 	}
+
+	// Choose the places on the new night, and check them against its rules.
 	source.to = to.View
 	var err error
 	arrive.Changes, err = source.valid().departures()
@@ -291,6 +302,7 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 	_, take := boxoffice.TicketDifference(target.tickets.List, after)
 	change.Channels = append(change.Channels, source.channelsOfArrivals(&arrive, source.tickets.List.Seats(), take))
 
+	// Link each new ticket to the pass of the ticket that it copies. The position -1 means no pass.
 	index := r.booking.NightOf(model.No)
 	added := boxoffice.AddedNight{Arrival: boxoffice.Arrival{Night: arrive}, Model: uint8(index)}
 	var sold []string

@@ -35,7 +35,7 @@ type itemKey struct {
 	door string
 }
 
-// History returns the history of a booking. The error is ErrUnknownBooking, or that of a read.
+// History returns the history of a booking, oldest item first. The error is ErrUnknownBooking, or the error of a failed read.
 func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.History, error) {
 	t := &timeline{}
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
@@ -67,7 +67,8 @@ func (t *timeline) item(kind history.Type, at time.Time, door string) *history.I
 	k := itemKey{kind, at.UnixMilli(), door}
 	i, known := t.index[k]
 	if !known {
-		i, t.index[k] = len(t.Items), len(t.Items)
+		i = len(t.Items)
+		t.index[k] = i
 		t.Items = append(t.Items, history.Item{Type: kind, At: at.UTC(), Door: door})
 	}
 	return &t.Items[i]
@@ -113,7 +114,9 @@ func (t *timeline) addSale(v txn.View, booking uint32, money *account.Booking) {
 
 var typeByDisputeStatus = map[dispute.Status]history.Type{dispute.Won: history.DisputeWon, dispute.Lost: history.DisputeLost}
 
+// addLedger adds the amounts of the ledger's entries to the items that caused them.
 func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
+	// add adds an entry to one of an item's sums. The item names a payment method only if all its entries agree on it.
 	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {
 		if first := it.Paid == nil && it.Refunded == nil && it.Owed == nil && it.Kept == nil; first {
 			it.Method = e.Method
@@ -125,6 +128,7 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	sale := money.Sale()
 	unspent := unspentPayments(money)
 	for _, e := range l.Entries {
+		// Decide which item the entry belongs to.
 		kind := typeByReason[e.Reason]
 		switch {
 		case kind == "" || e.At.IsZero() || e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal:
@@ -137,6 +141,8 @@ func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 		case kind == history.TicketsCancelled && sale.Cancelled && e.At.UnixMilli() == sale.CancelledAt:
 			kind = history.Cancelled
 		}
+
+		// Add its amount to the right sum. A payout by hand is an item of its own.
 		switch it := t.item(kind, e.At, ""); {
 		case e.Type == ledger.Kept: // even if it was refunded or charged back later
 			add(it, &it.Kept, &e)
@@ -209,8 +215,13 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 			addPlace(t.logged(history.Withdrawn, r.EndedAt), r.Seat)
 		}
 	}
+
+	// The event's cancellation is shown only if it affected this booking.
 	end := v.Seats().NightOf(v.No, booking).End
-	if c := v.Office.Cancellation(v.No); c.At != 0 && (end == 0 || end == shard.NightCalledOff) && (b.State == inventory.BookingBooked || c.At <= b.CancelledAt) {
+	c := v.Office.Cancellation(v.No)
+	hadNight := end == 0 || end == shard.NightCalledOff
+	wasBooked := b.State == inventory.BookingBooked || c.At <= b.CancelledAt
+	if c.At != 0 && hadNight && wasBooked {
 		t.logged(history.EventCancelled, c.At).Reason = c.Reason
 	}
 	return nil

@@ -13,10 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// A ticket that is listed for resale is refunded once its new buyer has paid. If that buyer's booking covers events in several Raft
+// groups, only the group of its first event learns whether the payment was captured. The job in this file finds that out for the other
+// groups, and commits the command that settles their listings.
+
 const settleResalesEvery = time.Second
 
-// SettleResales starts the job for a group's listings that were bought as a part of a booking over several groups. Only the group of
-// that booking's first event learns whether its payment is captured.
+// SettleResales starts the job for one group. It runs as long as term does.
 func SettleResales(term *jobs.Runner, c *catalog.Catalog, group int) {
 	term.Poll(settleResalesEvery, func() time.Duration {
 		var awaited []boxoffice.SettleResales

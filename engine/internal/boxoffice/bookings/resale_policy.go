@@ -13,11 +13,11 @@ import (
 // This file enforces an event's setting Resale. The setting decides only whether tickets can be listed. Listed tickets stay on sale,
 // because their buyers have already given them up.
 
-// ErrResaleClosed is engine.ErrResaleClosed.
+// ErrResaleClosed means that the event's setting allows no listings now. Package engine exports it.
 var ErrResaleClosed = errors.New("usher: resale is closed")
 
-// WhyResaleIsClosed returns why an event's setting allows no listings now; empty: it allows them. The view may be one of the head:
-// an evicted event sells no more, so its seats are not counted.
+// WhyResaleIsClosed returns the reason why an event's setting allows no listings now, or "" if it allows them. The event's seats need
+// not be in memory: an evicted event no longer sells, so its seats are not counted.
 func WhyResaleIsClosed(v txn.View) string {
 	switch policy := v.Settings.Resale; {
 	case policy == eventspec.ResaleOff:
@@ -39,7 +39,7 @@ func checkResalePolicy(v txn.View, action boxoffice.Action) error {
 	return nil
 }
 
-// resalePolicyWarnings has a warning if staff have overridden the event's setting to list tickets of a booking.
+// resalePolicyWarnings returns a warning if staff have overridden the event's setting to list tickets of a booking.
 func resalePolicyWarnings(v txn.View, r *Change) []chart.Problem {
 	if checkResalePolicy(v, r.Action) == nil || !v.Office.Resells(v.No, r.Booking) {
 		return nil

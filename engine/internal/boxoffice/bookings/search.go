@@ -35,7 +35,7 @@ type Query struct {
 // Scan keeps a search from one page to the next.
 type Scan struct {
 	searcher any    // *searcher, hidden to keep builds fast: see engine/instance.go
-	next     string // the cursor at which it can go on
+	next     string // the cursor from which the searcher can continue
 }
 
 // resume returns the searcher of the previous page if q continues it, or nil. An equal cursor implies an equal query, except for
@@ -43,7 +43,7 @@ type Scan struct {
 func (k *Scan) resume(q *Query) *searcher {
 	was := *k
 	s, _ := was.searcher.(*searcher)
-	*k = (Scan{})
+	*k = Scan{}
 	if s == nil || was.next != q.After || s.Scope != q.Scope {
 		return nil
 	}
@@ -61,7 +61,7 @@ func locationOf(r records.Ref) location { return location{r.Event.Group, r.Event
 // rank is the position of a booking in the results, which are in descending order.
 type rank struct {
 	exact uint8 // 1 if the text names the booking
-	at    int64 // see sortTime
+	at    int64 // the time of the booking; see sortTime
 	location
 }
 
@@ -72,6 +72,7 @@ func (a rank) compare(b rank) int {
 	return cmp.Or(cmp.Compare(a.exact, b.exact), cmp.Compare(a.at, b.at), cmp.Compare(a.group, b.group), cmp.Compare(a.event, b.event), cmp.Compare(a.number, b.number))
 }
 
+// cursor encodes the rank as an opaque cursor. list identifies the query, so that the cursor is valid for no other query.
 func (a rank) cursor(list []string) string {
 	b := binary.BigEndian.AppendUint64([]byte{a.exact, byte(a.group)}, uint64(a.at))
 	return publicid.SealPosition(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(b, a.event), a.number), list...)
@@ -115,7 +116,7 @@ type searcher struct {
 	partial   bool // a halted group was left out
 }
 
-// Search returns one page of bookings. As in records.Bookings, read may be passed one part of a multi-event booking, and must
+// Search returns one page of bookings. read converts a booking to an item. It may be given one part of a multi-event booking, and must
 // check the query's event, state and scope.
 func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Access, q Query, read records.Read[T]) (page records.Page[T], err error) {
 	list := append(q.List(""), "newest", q.Text)
@@ -123,6 +124,8 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 	if err != nil {
 		return page, err
 	}
+
+	// Continue the previous page's search, or begin a new one.
 	q.Scan = cmp.Or(q.Scan, new(Scan))
 	s := q.Scan.resume(&q)
 	if s == nil {
@@ -131,8 +134,10 @@ func Search[T any](ctx context.Context, c *catalog.Catalog, secrets *access.Acce
 			return page, err
 		}
 	}
+
+	// Read results in growing batches, since read may reject some, until there is one more than fits on the page.
 	page.Items = []T{}
-	last := after // of the page's last item, so that a cursor tells nothing about bookings that the caller may not see
+	last := after // the rank of the last item shown, so that a cursor reveals no hidden booking
 	for want := q.Limit + 1; ; want = min(4*want, records.ScanAtOnce) {
 		found, err := s.highest(ctx, after, want)
 		if err != nil {

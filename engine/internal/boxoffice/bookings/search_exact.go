@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file is the first step of a search for bookings. It looks the search text up in the indexes, as an id, a ticket, a seat, a
+// booking code, an order number and an e-mail address. These exact matches rank above the results of the scan (search_scan.go). A Raft
+// group that has halted is skipped, and marks the results as partial.
+
 const (
 	maxExact = 1000 // how many bookings with one order number or e-mail address rank first. The scan finds the others
 	maxSeats = 200  // how many seats a label such as "A 3" can match: one in each section
@@ -102,6 +106,8 @@ func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err
 	return owners, nil
 }
 
+// addExact records a match if the caller may see it, and it passes the filters. A match in one event of a multi-event booking counts
+// for the whole booking.
 func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 	if !s.Scope.Reaches(r.Event.ID) {
 		return nil

@@ -13,13 +13,14 @@ import (
 
 // This file compares the text of a search with orders and seat labels.
 
-// word is what stands between spaces in a search, folded as package spelling does.
+// word is one space-separated word of a search text. It is "folded": package spelling has reduced it to a form in which different
+// spellings compare equal.
 type word struct {
 	text   string // punctuation is replaced by spaces
 	joined string // punctuation is removed
 }
 
-// words are those of one search.
+// words holds the words of one search.
 type words struct {
 	all    []word
 	folded map[rune]string // the characters beyond ASCII that mayBeIn has seen
@@ -47,7 +48,9 @@ func isWord(text string) bool {
 
 // areIn reports whether each word is a part of an order's number, of its e-mail address, or of one of its names.
 func (ws words) areIn(o *boxoffice.Order) bool {
-	missing := uint16(1<<len(ws.all) - 1)
+	missing := uint16(1<<len(ws.all) - 1) // bit i is set until word i is found
+
+	// completes looks for the missing words in one text, and reports whether all words have now been found.
 	completes := func(text string) bool {
 		folded := ""
 		for i, w := range ws.all {
@@ -104,6 +107,8 @@ func (w word) isIn(folded string) bool {
 	if strings.Contains(folded, w.text) {
 		return true
 	}
+
+	// From the start of each word of the text, compare with w while skipping spaces.
 	for rest, more := folded, true; more; _, rest, more = strings.Cut(rest, " ") {
 		n := 0
 		for i := 0; i < len(rest) && n < len(w.joined) && (rest[i] == ' ' || rest[i] == w.joined[n]); i++ {
@@ -132,11 +137,14 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 		return ids
 	}
 	for _, section := range x.Shown().Chart().Sections {
+		// Count the leading tokens of the query that could belong to the section's name.
 		name := tokens(section.Name)
 		ofSection := 0
 		for ofSection < len(query) && slices.Contains(name, query[ofSection]) {
 			ofSection++
 		}
+
+		// The row's label may begin at any of those tokens or right after them, and the seat's number must follow it.
 		for _, row := range section.Rows {
 			label := tokens(row.Name)
 			for from := 0; from <= ofSection && from+len(label) < len(query); from++ {

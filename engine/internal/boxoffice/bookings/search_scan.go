@@ -20,8 +20,8 @@ import (
 // copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
 const copiedAtOnce = 512
 
-// source is an event to scan. Its rank has the event's location, and is an upper bound for the results that the event still
-// has.
+// source is an event to scan. Its rank holds the event's location, and is an upper bound for the ranks of the event's remaining
+// results.
 type source struct{ rank }
 
 func sourceOf(group int, event uint32, newest int64) *source {
@@ -45,7 +45,7 @@ func (h *sources) Pop() any {
 // addSources adds the events of a group that can have results.
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
-	var archived []*source // those that only their indexes can rule out
+	var archived []*source // archived events whose indexes must be tested first
 	for no, more := uint32(0), true; more; {
 		if err := g.View(func(state *shard.State) {
 			for end := min(no+copiedAtOnce, uint32(state.Events())); no < end; no++ {
@@ -69,8 +69,8 @@ func (s *searcher) addSources(group int) error {
 	return s.addMatching(g, archived)
 }
 
-// addMatching adds those of some archived events whose indexes have the holder, and the whole words of the text. Loading every
-// archived event would take too long.
+// addMatching adds the archived events among candidates whose indexes contain the holder, and the whole words of the text. Loading
+// every archived event would take too long.
 func (s *searcher) addMatching(g *raftfsm.Group, candidates []*source) error {
 	sieve := boxoffice.NewSieve(s.HolderID, &boxoffice.OrderQuery{Name: s.Text, Reaches: s.Scope.Reaches})
 	for len(candidates) > 0 {
@@ -102,6 +102,9 @@ func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, e
 		}
 	}
 	found.trim()
+
+	// Scan the events with the highest bounds, until no other event can improve the results. Events with more results go back on the
+	// heap afterwards.
 	var unfinished []*source
 	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
 		src := heap.Pop(&s.sources).(*source)
@@ -127,12 +130,14 @@ type searchCandidate struct {
 	isPart bool // it is a later part of a multi-event booking, whose order is stored with the first event
 }
 
-// scan adds the results of one event, from its newest booking below a rank. It returns the highest rank that such a result
-// can have; zero if there is none.
+// scan adds one event's results that rank lower than below to found, newest first. It returns the highest rank that such a result can
+// have, or the zero rank if there is none.
 func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
 	defer s.catalog.Replicas.Reader(src.group).Pin(src.event)()
 	var excluded rank
-	for next := -1; next != 0; {
+	const notStarted = -1
+	for next := notStarted; next != 0; { // next is a booking number, which counts down
+		// Under the lock, copy a batch of the bookings that pass the filters.
 		batch := s.buf[:0]
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
 			facts := o.Seats().Facts(src.event)
@@ -140,7 +145,7 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 			rankOf := func(n int) rank {
 				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), location: location{src.group, src.event, uint32(n)}}
 			}
-			if next < 0 || next > int(ev.Bookings()) { // the state may have been replaced between two locks
+			if next == notStarted || next > int(ev.Bookings()) { // the state may have been replaced between two locks
 				next = sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(i+1).compare(below) >= 0 })
 			}
 			for end := max(next-copiedAtOnce, 0); next > end; next-- {
@@ -158,6 +163,8 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 			return first, err
 		}
 		s.buf = batch
+
+		// Compare the batch with the text without the lock.
 		had := len(found.ranks)
 		for i := range batch {
 			matches, err := s.matches(ctx, &batch[i])
@@ -197,7 +204,7 @@ func (s *searcher) hasHolderAndState(ev *inventory.Event, booking uint32) bool {
 	return (s.State == 0 || ev.Booking(booking).State == s.State) && (s.HolderID == "" || string(ev.BookingHolder(booking)) == s.HolderID)
 }
 
-// mayOwe is false for a booking that has never had a refund, as most have not. That saves working out their ledgers.
+// mayOwe reports whether a booking could owe a refund. Most bookings have never had a refund, and this saves building their ledgers.
 func mayOwe(o *boxoffice.Office, ev *inventory.Event, booking uint32) bool {
 	for range o.Journal(ev.No(), booking) {
 		return true

@@ -17,7 +17,7 @@ type Selection struct {
 	Areas     []AreaCount
 	Types     []TypeCount
 
-	// Places has SeatIDs and Areas as numbers, as in shard.Hold. The engine sets it before each attempt, since the chart may change.
+	// Places holds SeatIDs and Areas as the chart's numeric codes. The engine sets it before each attempt, since the chart may change.
 	Places []uint32
 }
 
@@ -51,8 +51,9 @@ func (s *Selection) Check() error {
 	return nil
 }
 
-// KeyFields returns what identifies the change for its idempotency key: with the places as they were sent or, if numbered is set,
-// with Selection.Places. The fields' hash is in the log, so their order and spelling never change.
+// KeyFields returns the fields that identify the change, so that a retry with the same idempotency key can be recognized. They include
+// the places as the request named them or, if numbered is set, the codes in Selection.Places. The fields' hash is in the log, so their
+// order and spelling must never change.
 func (r *Change) KeyFields(bookingID string, numbered bool) []string {
 	s := &r.Selection
 	fields := []string{bookingID}

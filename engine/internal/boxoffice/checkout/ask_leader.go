@@ -10,7 +10,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// leaderRequest asks a group's leader for what only it knows, because it calls the payment providers and proposes the claims.
+// Only the leader of a Raft group calls the payment providers, so some facts about a checkout exist only in the leader's memory. This
+// file lets any node ask the leader for them. On the leader, the group's worker has one "driver" for each unfinished checkout.
+
+// leaderRequest is a question to a group's leader. It is about one checkout, unless Refunds or Latency is set.
 type leaderRequest struct {
 	Checkout  uint32 `json:"checkout"`
 	Look      bool   `json:"look,omitempty"`       // the provider has sent a webhook, so look the payment up now
@@ -25,10 +28,10 @@ type leaderRequest struct {
 
 // leaderResponse is the leader's response: state that is in its memory, and not in the log.
 type leaderResponse struct {
-	Driven bool            `json:"driven"`           // false: that node does not drive the checkout
-	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants from the buyer; empty: nothing
+	Driven bool            `json:"driven"`           // false if that node does not drive the checkout
+	Buyer  json.RawMessage `json:"buyer,omitempty"`  // what the provider wants the buyer to do, if anything
 	Failed int             `json:"failed,omitempty"` // how many refunds have raised an alarm, and are not in flight
-	// Latency is that of raftfsm.Group.ClaimLatency. A node before cluster version 16 leaves it 0.
+	// Latency is the result of raftfsm.Group.ClaimLatency. A node before cluster version 16 leaves it 0.
 	Latency time.Duration `json:"latency,omitempty"`
 }
 

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// callContext is context.WithDeadline for a call to a provider. It sets no timer and does not register with its parent until
-// somebody waits for it, which a provider that responds from memory never does. The parent must have no deadline.
+// callContext is the context of one call to a payment provider. It behaves like context.WithDeadline, but is lazy: it sets no timer
+// and does not register with its parent until somebody waits for it, which a provider that responds from memory never does. The parent
+// must have no deadline.
 type callContext struct {
 	parent   context.Context
 	deadline time.Time
@@ -18,7 +19,7 @@ type callContext struct {
 	stop      context.CancelFunc
 }
 
-// started returns the context that c stands for.
+// started creates the real context on first use, and returns it.
 func (c *callContext) started() context.Context {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -46,8 +46,9 @@ func (s *Service) WatchDisputes(r *jobs.Runner) {
 	})
 }
 
-// syncDisputes asks a provider for the disputes of a payment, or of all payments if paymentID is empty, and records what is
-// new. charge is the payment's, if the caller knows it. known reports whether any dispute is about a payment of this shop.
+// syncDisputes asks a provider for the disputes of a payment, or of all payments if paymentID is empty, and records what is new.
+// charge is the name under which Usher requested the payment, if the caller knows it. known reports whether any dispute is about a
+// payment of this shop.
 func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge string) (known bool, err error) {
 	all, err := s.askForDisputes(ctx, method, paymentID)
 	if err != nil || len(all) == 0 {
@@ -85,44 +86,50 @@ func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) 
 	return all, nil
 }
 
-// syncDispute records a provider's dispute, unless the log already has it unchanged.
+// syncDispute records a provider's dispute, unless the log already holds it unchanged. ours reports whether it is about a payment of
+// this shop.
 func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dispute) (ours bool, err error) {
-	ref, n, try, err := s.holdOfCharge(ctx, d.Charge)
+	// The name of the charge identifies the event, the hold and the payment attempt.
+	ref, hold, try, err := s.holdOfCharge(ctx, d.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
 		return false, nil
 	} else if err != nil {
 		return false, err
 	}
-	r := dispute.Report{
+	report := dispute.Report{
 		ID: d.ID, Status: disputeStatuses[d.Status], Amount: d.Amount.Amount, Method: method, PaymentID: d.PaymentID,
 		Reason: strings.ToValidUTF8(d.Reason[:min(len(d.Reason), dispute.MaxText)], ""),
 	}
-	copy(r.Currency[:], d.Amount.Currency)
+	copy(report.Currency[:], d.Amount.Currency)
 	if !d.RespondBy.IsZero() {
-		r.RespondBy = d.RespondBy.UnixMilli()
+		report.RespondBy = d.RespondBy.UnixMilli()
 	}
+
+	// Compare the report with what is recorded. A reason that was erased as personal data stays erased.
 	changed := true
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, recorded := range st.Disputes().All() {
-			if recorded.Event == ref.No && recorded.Method == method && recorded.PaymentID == r.PaymentID && recorded.ID == r.ID {
-				r.Payment = recorded.Payment
+			if recorded.Event == ref.No && recorded.Method == method && recorded.PaymentID == report.PaymentID && recorded.ID == report.ID {
+				report.Payment = recorded.Payment
 				if recorded.Reason == dispute.ErasedReason {
-					r.Reason = recorded.Reason
+					report.Reason = recorded.Reason
 				}
-				changed = recorded.ChangedBy(&r)
+				changed = recorded.ChangedBy(&report)
 			}
 		}
 	}); err != nil || !changed {
 		return true, err
 	}
-	if r.Payment == (dispute.Payment{}) {
-		r.Payment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, n, try)
+
+	// Find the booking of a new dispute, and commit the report.
+	if report.Payment == (dispute.Payment{}) {
+		report.Payment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, hold, try)
 		if err != nil {
 			return true, err
 		}
 	}
 	var res shard.Result
-	cmd, err := s.DisputeCommand(ctx, ref, &r)
+	cmd, err := s.DisputeCommand(ctx, ref, &report)
 	if err == nil {
 		res, err = s.Replicas.Commit(ctx, ref.Group, cmd)
 	}
@@ -131,12 +138,12 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 	} else if err != nil {
 		return true, err
 	}
-	s.AfterDispute(ctx, ref, &r, &res)
+	s.AfterDispute(ctx, ref, &report, &res)
 	return true, s.Replicas.AwaitWrites(ctx, ref.Group)
 }
 
-// findPayment finds a payment among an event's bookings. Disputes come months after the sale, when neither the hold nor the
-// checkout is remembered.
+// findPayment finds a payment by scanning an event's bookings. Disputes come months after the sale, when neither the hold nor the
+// checkout is remembered. If no booking has the payment, the result identifies it by hold and try.
 func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p dispute.Payment, err error) {
 	p.Event = ref.No
 	err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)

@@ -23,23 +23,27 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates, records and lists chargebacks. dispute_sync.go fetches them from the providers.
+// This file validates, records and lists disputes, or chargebacks, in which a buyer's bank takes a payment back. dispute_sync.go
+// fetches them from the payment providers. A booking over several events is a "bundle", with one "part" in each event.
 
 // Withheld tells staff why a refund waits.
 const Withheld = "the payment is disputed, so the bank has returned the money: do not refund the buyer another way"
 
 var disputeStatuses = map[payment.DisputeStatus]dispute.Status{payment.DisputeOpen: dispute.Open, payment.DisputeWon: dispute.Won, payment.DisputeLost: dispute.Lost}
 
-// disputeStatusNames has the public names of the states of a dispute.
+// disputeStatusNames maps the stored states of a dispute to their public names.
 var disputeStatusNames = [...]payment.DisputeStatus{dispute.Open: payment.DisputeOpen, dispute.Won: payment.DisputeWon, dispute.Lost: payment.DisputeLost}
 
-// DisputeCommand returns the command that records a report. It cancels the booking if one of its events says so, but not
-// once one of them has begun: a buyer who was there would get a refund if the dispute is won. Nights that have ended do not count.
+// DisputeCommand returns the command that records a report of a dispute. The command also cancels the booking if the settings of one
+// of its events ask for that, unless one of the events has begun: a buyer who attended would get a refund if the dispute is won.
+// Events that the booking has given up do not count.
 func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dispute.Report) (*shard.RecordDispute, error) {
 	cmd := &shard.RecordDispute{Report: *r}
 	if r.Booking == 0 || r.Status == dispute.Won {
 		return cmd, nil
 	}
+
+	// Find the booking's remaining events.
 	bundle, err := txn.Get(ctx, ref, func(v txn.View) (b shard.BundleInfo, _ error) {
 		if r.Booking > v.Inventory().Bookings() {
 			return b, inventory.ErrUnknownBooking
@@ -52,6 +56,8 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, r *dis
 		return nil, err
 	}
 	parts, err := records.Parts(ctx, ref, &bundle)
+
+	// Decide whether to cancel.
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute
@@ -112,6 +118,8 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 	if err != nil {
 		return r, err
 	}
+
+	// Start from the recorded dispute with this id, or else from the first payment that matches the request.
 	for _, one := range money.Payments {
 		p := dispute.Payment{Event: v.No, Booking: one.Number}
 		paid := one.Entry
@@ -124,6 +132,8 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 			r = dispute.Report{Payment: p, ID: q.DisputeID, Amount: paid.Amount, Currency: one.Currency, Method: paid.Method, PaymentID: paid.PaymentID}
 		}
 	}
+
+	// Apply the fields of the request.
 	switch {
 	case r.ID == "":
 		return r, input.Invalid("payment_id", "%q is not a payment of this booking", q.PaymentID)
@@ -141,7 +151,8 @@ func DisputeReport(v txn.View, booking uint32, q *ledger.DisputeRequest) (r disp
 	return r, nil
 }
 
-// DescribeDispute converts a record. booking is the one that callers see; 0: none.
+// DescribeDispute converts a stored dispute to its public form. booking is the number of the booking that callers see, or 0 if there
+// is none.
 func DescribeDispute(ref *catalog.Event, booking uint32, r *dispute.Record) ledger.Dispute {
 	d := ledger.Dispute{
 		DisputeID: r.ID, EventID: ref.ID, PaymentMethod: r.Method, PaymentID: r.PaymentID, Status: disputeStatusNames[r.Status], Reason: r.Reason,
@@ -157,7 +168,7 @@ func DescribeDispute(ref *catalog.Event, booking uint32, r *dispute.Record) ledg
 	return d
 }
 
-// ListDisputes returns a page of disputes, the oldest first. They are few, so it reads all.
+// ListDisputes returns a page of disputes, the oldest first. Disputes are rare, so it reads all of them.
 func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (page ledger.DisputePage, err error) {
 	const list = "disputes"
 	after, ok := publicid.OpenPosition(q.After, list)
@@ -167,6 +178,8 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 	if err := checkStatus(q.Status); err != nil {
 		return page, err
 	}
+
+	// Collect the matching disputes after the cursor from all groups.
 	type listed struct {
 		dispute.Record
 		shown    uint32 // the booking that callers see
@@ -182,7 +195,11 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 		return s.Replicas.Reader(group).View(func(st *shard.State) {
 			for _, r := range st.Disputes().All() {
 				id := st.Facts(r.Event).ID
-				if !q.Scope.Reaches(id) || q.Status != "" && r.Status != disputeStatuses[q.Status] || q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, onlyEvent) {
+				hasOtherStatus := q.Status != "" && r.Status != disputeStatuses[q.Status]
+				if !q.Scope.Reaches(id) || hasOtherStatus {
+					continue
+				}
+				if q.EventID != "" && id != q.EventID && !hasPartIn(st, group, r, onlyEvent) {
 					continue
 				}
 				if at := positionOf(r, id); at > string(after) {
@@ -194,6 +211,8 @@ func (s *Service) ListDisputes(ctx context.Context, q *ledger.DisputeQuery) (pag
 	if err != nil {
 		return page, err
 	}
+
+	// Sort them, and cut off the page.
 	slices.SortFunc(found, func(a, b listed) int { return strings.Compare(a.position, b.position) })
 	if len(found) > q.Limit {
 		found = found[:q.Limit]

@@ -20,9 +20,13 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// driver makes the provider calls for one checkout, as package saga decides. It has no goroutine, and is always in exactly one
-// place: queued for a slot of its provider, on a runner goroutine, with the recorder while its response is written to the log, or
-// resting in its worker's heap until its next call is due.
+// This file runs one checkout, which is the sequence of calls to a payment provider that turns a hold into a paid booking, or refunds
+// it. A driver repeats three steps: it reads the checkout from the replicated state, makes the call that package saga chooses, and has
+// the response written to the log. An "alarm" tells operators that money and seats may disagree.
+
+// driver makes the provider calls for one checkout. It has no goroutine, and is always in exactly one of four states: queued for one
+// of its provider's slots, running on a runner goroutine, with the recorder while its response is written to the log, or resting in
+// its worker's heap until its next call is due.
 type driver struct {
 	w      *worker
 	number uint32
@@ -32,7 +36,7 @@ type driver struct {
 
 	// The runner or the recorder that has the driver owns these fields. The worker's mu guards them
 	// while it rests.
-	mem    saga.Memory
+	mem    saga.Memory     // what the driver has learnt beyond the log, and when its next call is due
 	report *report         // reused for each call; nil while the driver rests, as very many may
 	names  names           // empty until findNames has succeeded
 	alarms map[string]bool // texts that alarm has already reported
@@ -41,26 +45,26 @@ type driver struct {
 	disputed *payment.Charge // the provider has mentioned a dispute that the log may lack
 	synced   bool            // the payment's disputes have been asked for
 
-	// These are only for providers with rate limits. A turn is the permission for one call.
+	// These fields are used only for providers with rate limits. A turn is the permission for one call.
 	turn      turns.Turn
-	turnFor   string // the call that turn allows; empty: the driver has no turn
+	turnFor   string // the call that turn allows; empty if the driver has no turn
 	inherited bool   // the payment began under another leader, and has not been looked up here
 	updated   bool   // the provider has reported an update that no lookup has seen yet
-	watched   string // the charge under which pendingPayments has the driver; empty: it does not
+	watched   string // the driver's key in pendingPayments; empty if it is not listed there
 
 	// forBuyer is false if the driver's slot counts in providerQueue.background. It changes only under the service's mu:
 	// while the driver is queued, or on the runner that has it.
 	forBuyer bool
 
 	// Guarded by the worker's mu.
-	heapIndex int                 // index in the worker's resting heap; -1: the driver works, or is queued
+	heapIndex int                 // index in the worker's resting heap; -1 while the driver works or is queued
 	changed   bool                // the checkout has changed since it was read
 	uncertain bool                // this process lost leadership and regained it
-	update    *update             // the provider has reported one since the checkout was read
+	update    *update             // set if the provider has reported an update since the checkout was read
 	cancelled bool                // the buyer has given the payment up
 	polls     bool                // the driver waits for the turn of a low-priority poll, and cancel ends that wait
 	asked     shard.CheckoutState // the checkout's state when the current call or wait began
-	cancel    context.CancelFunc  // ends the call in progress; nil: there is none
+	cancel    context.CancelFunc  // ends the call in progress, if there is one
 	buyer     json.RawMessage     // what the provider wants from the buyer, while it waits for the buyer
 	problem   string              // the last alarm
 
@@ -81,16 +85,22 @@ func (d *driver) run() {
 		if d.report == nil {
 			d.report = new(report)
 		}
+
+		// Read the checkout, and stop if it needs no more calls.
 		if !d.read(&d.report.before) {
 			d.endTurn()
 			d.watch(nil)
 			stopped = d.end()
 			continue
 		}
+
+		// A driver whose buyer no longer waits needs one of the slots for background work.
 		if d.forBuyer && !d.paying && !d.w.s.continueInBackground(d) {
 			d.requeue()
 			return
 		}
+
+		// Make one call. Then hand its response to the recorder, rest, or go round again.
 		var more bool
 		d.w.runners.mayBlock(func() { more = d.step(&d.report.before) })
 		switch {
@@ -106,7 +116,7 @@ func (d *driver) run() {
 	d.w.s.finished(d)
 }
 
-// requeue gives the driver's slot to the next one, and queues the driver again. The caller must not use it any more.
+// requeue frees the driver's slot for another driver, and queues this driver again. The caller must not use it any more.
 func (d *driver) requeue() {
 	d.endTurn()
 	d.watch(nil)
@@ -120,6 +130,8 @@ func (d *driver) requeue() {
 func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	w := d.w
 	w.mu.Lock()
+
+	// Take over what other goroutines have left for the driver.
 	d.changed = false
 	if d.uncertain {
 		d.uncertain = false
@@ -177,6 +189,7 @@ func (d *driver) rest() bool {
 // step makes the next call, or waits for its turn. It returns false if there is nothing to do
 // before mem.At. It sets report.due if the response must be recorded.
 func (d *driver) step(info *shard.CheckoutInfo) bool {
+	// Choose the next call, and wait until the rate limits allow it.
 	if !d.findNames(info) {
 		d.mem.Later(d.now())
 		return false
@@ -193,6 +206,8 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if !d.takeTurn(info, &step) {
 		return true // the wait took time, so the checkout must be read again
 	}
+
+	// Call the provider.
 	answer, asked := d.ask(info, step)
 	d.endTurn()
 	if !asked {
@@ -204,22 +219,25 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.inherited = false
 		d.updated = false
 	}
-	if answer.Payment.Disputed && !d.synced || errors.Is(answer.Err, payment.ErrDisputed) {
+	mentionsNewDispute := answer.Payment.Disputed && !d.synced
+	if mentionsNewDispute || errors.Is(answer.Err, payment.ErrDisputed) {
 		d.disputed = &payment.Charge{Key: saga.ChargeKey(d.names.Hold, info.Try), PaymentID: cmp.Or(info.Payment, answer.Payment.ID)}
 	}
-	v := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
+
+	// Decide what the response means: which alarms to raise, and what to write to the log.
+	verdict := saga.JudgeAnswer(info, &d.mem, step, answer, d.now())
 	d.publish()
 	if d.mem.Stuck != "" {
 		d.alarm(info, "a refund needs manual action", errors.New(d.mem.Stuck))
 	}
-	if v.Alarm != "" {
-		d.alarm(info, v.Alarm, v.Why)
+	if verdict.Alarm != "" {
+		d.alarm(info, verdict.Alarm, verdict.Why)
 	}
-	if v.Settled {
+	if verdict.Settled {
 		if d.names.KeepsHold {
-			saga.KeepHold(&v.Settle)
+			saga.KeepHold(&verdict.Settle)
 		}
-		d.report.settle = v.Settle
+		d.report.settle = verdict.Settle
 		d.report.due = d.reserveIfLate(info, &d.report.settle)
 	} else if report, due := saga.RefundReport(info, &d.mem); due && d.w.s.Replicas.Supports(shard.RefusedRefundVersion) {
 		d.report.settle = report
@@ -368,7 +386,8 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
-		if !d.mem.Cancelled && !saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)}) { // a cancelled or declined payment is no fault
+		wasDeclined := saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)})
+		if !d.mem.Cancelled && !wasDeclined { // a cancelled or declined payment is no fault
 			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
 		}
 	}
@@ -414,7 +433,7 @@ func (d *driver) publish() {
 // does.
 const otherPaymentAlarm = "the provider reports a different payment than before"
 
-// alarm calls Service.alarm, once for each text.
+// alarm raises an alarm for the checkout, unless the driver has already raised one with this text.
 func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {
 	if d.alarms[what] {
 		return

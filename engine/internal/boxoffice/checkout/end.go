@@ -12,7 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// EndRequest has the fields of engine.EndPaymentRequest.
+// This file lets an operator end a payment that is stuck at its provider. A payment's id consists of its "charge", which names the
+// hold and the attempt to pay it, and its "step", which is the amount refunded so far.
+
+// EndRequest names the payment to end, the operator who ends it, and the reason. It has the same fields as engine.EndPaymentRequest.
 type EndRequest struct{ CheckoutID, By, Reason string }
 
 // End lets an operator resolve a stuck payment without its provider. It ends the open checkout, and marks a refund that failed
@@ -25,6 +28,8 @@ func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
 	if !ok {
 		return Payment{}, inventory.ErrUnknownHold
 	}
+
+	// The id may name an open checkout, a failed refund, or both, so try to end each.
 	p, err := s.endOpen(ctx, &r, charge, step)
 	if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 		return p, err
@@ -40,7 +45,7 @@ func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
 	return p, err
 }
 
-// endOpen ends the part of a payment that is open in the log.
+// endOpen ends the payment's checkout, if the log still has it open.
 func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
 	ref, c, err := s.findCharge(ctx, charge)
 	if err == nil && c.Number == 0 { // completed long ago, or not on this replica yet

@@ -17,8 +17,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A refund can fail days after it was made. By then the checkout is complete, and its record may be gone.
-// So these refunds are not in the log: only the provider remembers them.
+// A refund can fail days after the payment provider accepted it. By then the checkout is complete, and its record may be gone, so only
+// the provider remembers such a refund. This file asks the providers for these refunds, raises an alarm for each, and lets an operator
+// mark it as handled. The leader of group 1 polls for the whole cluster.
 
 const (
 	// failedEvery is how often the leader of group 1 asks the providers for refunds that failed late. A
@@ -33,7 +34,7 @@ const (
 	refundFailedLate = "a refund failed after the provider had accepted it, and the buyer has not received the money"
 )
 
-// FailedRefund has the fields of engine.FailedRefund.
+// FailedRefund is a refund that failed late, with its payment. It has the same fields as engine.FailedRefund.
 type FailedRefund struct {
 	Payment
 	RefundID, Reason string
@@ -49,7 +50,7 @@ type FailedRefunds struct {
 	queryLock chan struct{} // a lock with a timeout: full while a call asks the providers, which can take long
 
 	mu         sync.Mutex    // not held while a provider is asked, since metrics need it
-	freshUntil time.Duration // of their last response, by the jobs' clock
+	freshUntil time.Duration // when the providers' last response expires, by the jobs' clock
 	outdated   bool          // something has changed since the last response: ask again
 	found      []FailedRefund
 	err        error
@@ -99,7 +100,7 @@ func (f *FailedRefunds) last() float64 {
 	return float64(f.lastCount)
 }
 
-// Recent is list for a caller that waits at most failedTimeout.
+// Recent returns the refunds that failed late, and waits at most failedTimeout for the providers.
 func (f *FailedRefunds) Recent(ctx context.Context) ([]FailedRefund, error) {
 	ctx, cancel := context.WithTimeout(ctx, failedTimeout)
 	defer cancel()
@@ -184,6 +185,8 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	} else if err != nil {
 		return out, false, err
 	}
+
+	// Look for the payment's checkout.
 	c := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: n, Method: method} // used if the checkout's record is gone
 	if _, known, err := f.s.findCharge(ctx, reported.Charge); err == nil {
 		c = known
@@ -193,6 +196,8 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	if c.Busy() {
 		return out, false, nil
 	}
+
+	// Describe the refund. If the payment is disputed, warn staff not to refund it another way.
 	out = FailedRefund{Payment: Describe(ref, c), RefundID: reported.Refund, Amount: &reported.Amount, Reason: reported.Reason, FailedAt: reported.At}
 	out.CheckoutID, out.PaymentID = reported.Charge, reported.PaymentID
 	if err := f.s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
@@ -251,7 +256,7 @@ func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, 
 	defer cancel()
 	f.invalidate()
 	found, err := f.list(ctx)
-	if err != nil { // continue: the part in the log has ended, and the refund stays in the list
+	if err != nil { // continue: the checkout in the log has ended, and the refund stays listed
 		f.s.Logger.Warn("usher: checkout: a payment provider could not be asked for failed refunds", "err", err)
 	}
 	for i := range found {

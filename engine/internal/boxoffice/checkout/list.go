@@ -13,7 +13,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// PaymentQuery has the fields of engine.PaymentQuery, with a valid Limit.
+// This file lists, for operators, the checkouts that wait for their payment provider, and the payments that operators have ended. Each
+// Raft group has its own list, and page merges them by time.
+
+// PaymentQuery asks for up to Limit entries after a cursor. The caller must have validated Limit.
 type PaymentQuery struct {
 	After string
 	Limit int
@@ -91,6 +94,7 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	read func(*raftfsm.Group, shard.Cursor, int) ([]T, error), locate func(*T) (uint32, shard.Cursor),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
+	// Decode the cursor: one byte for the group, eight for the time, and four for the number.
 	var after PaymentEntry[T]
 	if q.After != "" {
 		b, ok := publicid.OpenPosition(q.After, list)
@@ -100,6 +104,8 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		after.group = int(b[0])
 		after.Cursor = shard.Cursor{At: int64(binary.BigEndian.Uint64(b[1:])), Number: binary.BigEndian.Uint32(b[9:])}
 	}
+
+	// Read enough entries from each group to fill the page, and one more.
 	incomplete, err = s.Replicas.EachRunningGroup(ctx, func(group int) error {
 		from := after.Cursor
 		switch { // entries with the cursor's time are ordered by group
@@ -118,6 +124,8 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	if err != nil {
 		return nil, "", false, err
 	}
+
+	// Merge the entries, cut off the page, and look up its events.
 	slices.SortFunc(found, func(a, b PaymentEntry[T]) int { return a.compare(&b) })
 	if len(found) > q.Limit {
 		found = found[:q.Limit]

@@ -72,8 +72,7 @@ func (s *Service) Register(add func(...prometheus.Collector) error) error {
 	return errors.Join(add(m.checkouts, m.calls, m.seconds, s.Alarms, age, waiting), add(failedRefunds), add(m.disputes))
 }
 
-// oldest returns since when the oldest open checkout has waited, in unix ms; 0: there is none. It
-// may be called before Open.
+// oldest returns since when the oldest open checkout has waited, in unix ms, or 0 if there is none. It may be called before Open.
 func (s *Service) oldest() (oldest int64) {
 	s.mu.Lock()
 	workers := s.workers

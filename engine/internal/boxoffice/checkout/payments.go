@@ -18,9 +18,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates a payment before its checkout begins, and converts between checkouts and their public ids.
+// This file validates a payment before its checkout begins, and converts between checkouts and their public ids. A "prepaid" payment
+// only records money that the shop has collected itself, such as cash. A "charge" is the key that names a hold and one attempt to pay
+// it.
 
-// Payment has the fields of engine.Payment.
+// Payment identifies a checkout for operators. It has the same fields as engine.Payment.
 type Payment struct{ CheckoutID, EventID, HoldID, BookingID, State, Method, PaymentID string }
 
 // Check rejects a payment method that the caller cannot use, and options that its provider does not understand.
@@ -44,7 +46,7 @@ func (s *Service) Check(caller *access.Identity, method string, options json.Raw
 	return nil
 }
 
-// Prepaid reports whether a valid payment says that its money has been taken already, as one by the method external does.
+// Prepaid reports whether a payment is valid, and says that its money has already been taken, as with the method "external".
 func (s *Service) Prepaid(caller *access.Identity, method string, options json.RawMessage) bool {
 	_, isPrepaid := s.Providers[method].(payment.Believer)
 	return isPrepaid && s.Check(caller, method, options) == nil
@@ -57,8 +59,8 @@ func (s *Service) Collected(caller *access.Identity, method string, options json
 
 // Receipt is what a prepaid payment says about the money that was taken.
 type Receipt struct {
-	Reference string        // the caller's id of the payment; empty: none is given
-	Amount    payment.Money // zero: none is given
+	Reference string        // the caller's id of the payment, if it gave one
+	Amount    payment.Money // zero if the caller gave no amount
 	method    string
 }
 
@@ -110,8 +112,8 @@ func badPayment(err error) error {
 	return input.Invalid("payment."+option.Field, "%s", option.Problem)
 }
 
-// checkMethod reports whether the log accepts a payment method's name. Config.Payments may contain other
-// names, but nobody can pay with them.
+// checkMethod returns an error if the log would not accept a payment method's name. Config.Payments may contain such names, but nobody
+// can pay with them.
 func checkMethod(name string) error {
 	if name == "" || len(name) > shard.MaxMethodLen || strings.Contains(name, ":") {
 		return input.Invalid("payment.method", "%q is not 1 to %d bytes without a colon", name, shard.MaxMethodLen)
@@ -142,7 +144,7 @@ func checkoutID(hold string, try uint32, returned int64) string {
 	return id
 }
 
-// parseCheckoutID is the reverse of checkoutID.
+// parseCheckoutID splits a checkout's public id into its charge key and the amount refunded so far.
 func parseCheckoutID(id string) (charge string, returned int64, ok bool) {
 	charge, step, hasRefunds := strings.Cut(id, ":")
 	if !hasRefunds {

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file finds out when buyers complete their payments, even if the provider's webhooks do not arrive. Looking up each pending
+// payment would exceed the provider's rate limit. Instead, one request lists the provider's recent webhooks, called "notices", and
+// each notice wakes the driver of the checkout that it is about.
+
 const (
 	// A provider's list of recent webhooks (notices) is polled every listMin at first. The interval grows with the age of the newest
 	// pending payment, up to listMax, because providers limit the reads per payment, and some buyers never return.
@@ -24,8 +28,8 @@ const (
 	listBack = time.Minute
 )
 
-// pendingPayments has the payments of one provider that wait for their buyers. While there are any, it polls the provider's
-// list of recent webhooks (notices): one request finds the updates of all of them, even if the webhooks are not delivered.
+// pendingPayments tracks the payments of one provider that wait for their buyers. While there are any, it polls the provider's list of
+// recent notices.
 type pendingPayments struct {
 	s      *Service
 	method string
@@ -35,7 +39,7 @@ type pendingPayments struct {
 	byCharge map[string]*pendingPayment
 	running  bool          // run is running, or has found that the provider has no list
 	newest   time.Duration // when the last payment was added, by the jobs' clock
-	since    time.Time     // where the next list begins; zero: at the next payment that is added
+	since    time.Time     // where the next list begins; zero until a payment is added
 }
 
 type pendingPayment struct {
@@ -92,17 +96,17 @@ func (p *pendingPayments) remove(d *driver) {
 
 // run lists notices until no payment is pending.
 func (p *pendingPayments) run() {
-	var listed, quietUntil time.Duration
+	var lastListAt, quietUntil time.Duration
 	for p.s.Jobs.Sleep(p.s.ctx, listMin) {
 		now := p.s.Jobs.Now()
 		interval, more := p.interval(now)
 		if !more {
 			return
 		}
-		if now < listed+interval || now < quietUntil {
+		if now < lastListAt+interval || now < quietUntil {
 			continue
 		}
-		listed = now
+		lastListAt = now
 		switch err := p.list(); {
 		case errors.Is(err, errors.ErrUnsupported):
 			return

@@ -9,15 +9,16 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file keeps the calls to a provider below its rate limits. Each call waits for a turn: see package turns.
+// This file keeps the calls to a payment provider below its rate limits. Before each call, the driver of a checkout waits for a
+// "turn", which is the permission for one call. Package turns hands out the turns by priority, so that waiting buyers go before
+// background work.
 
 // hasLimits reports whether calls to a provider must wait for their turn.
 func (s *Service) hasLimits(method string) bool { return s.turns[method] != nil }
 
-// share returns the part of a provider's limits that this process may use, from 0 to 1. Each group
-// counts by its number of open checkouts plus one, because one event may have all the buyers; the
-// groups led here make up the share. Every node sees the same numbers, so the shares of all nodes
-// add up to 1.
+// share returns the fraction of a provider's limits that this process may use, from 0 to 1. Each group weighs as much as its open
+// checkouts plus one, because one event may have all the buyers, and the share is the weight of the groups that this process leads.
+// Every node sees the same numbers, so the shares of all nodes add up to 1.
 func (s *Service) share() float64 {
 	here := 0
 	all := 0
@@ -53,6 +54,8 @@ func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
 		return true
 	}
 	d.endTurn()
+
+	// Wait for a new turn, in a way that the worker can interrupt.
 	p := d.priority(info, step.Ask)
 	ctx, cancel := context.WithCancel(s.ctx)
 	defer cancel()
@@ -84,8 +87,8 @@ func (d *driver) priority(info *shard.CheckoutInfo, ask saga.Ask) turns.Priority
 	return turns.Buyer
 }
 
-// givesWay reports whether the retry of a refused refund must begin later, because other calls wait for their turn. A driver that
-// waits has one of its provider's slots, so thousands of these would leave no slot for the captures of new sales.
+// givesWay reports whether the retry of a refused refund must begin later, because other calls wait for their turn. A waiting driver
+// occupies one of its provider's slots, so thousands of such retries would leave no slot for the captures of new sales.
 func (d *driver) givesWay(info *shard.CheckoutInfo, ask saga.Ask) bool {
 	begins := ask == saga.Lookup && d.turnFor == ""
 	return begins && d.priority(info, ask) == turns.Idle && d.w.s.turns[d.method].Waiting() > 0

@@ -17,12 +17,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file compares a payment provider's list of payments with Usher's checkouts, as an operator must after restoring a backup. It
+// reports two kinds of mismatch: money without a booking, and refunds that Usher does not know of.
+
 // Reconcile compares one page of one provider's payments with the checkouts. A cursor is the method, a colon, and the
 // provider's own cursor.
 func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger.MismatchPage, error) {
 	if q.Since.IsZero() {
 		return ledger.MismatchPage{}, input.Invalid("since", "is required")
 	}
+
+	// Skip the providers before the cursor.
 	methods := slices.DeleteFunc(input.SortedKeys(s.Providers), func(m string) bool { return checkMethod(m) != nil })
 	method, after, _ := strings.Cut(q.After, ":")
 	if q.After != "" {
@@ -32,6 +37,8 @@ func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger
 		}
 		methods = methods[i:]
 	}
+
+	// Compare one page of the first provider that can list its payments.
 	page := ledger.MismatchPage{Items: []ledger.Mismatch{}}
 	for i, method := range methods {
 		listed, next, err := s.listPayments(ctx, method, &q, after)
@@ -85,6 +92,8 @@ func (s *Service) compare(ctx context.Context, method string, p *payment.Listed)
 	if p.Status != payment.Authorized && p.Status != payment.Captured && p.Status != payment.Refunded {
 		return nil, nil
 	}
+
+	// Assume that the money has no booking, until a checkout says otherwise.
 	m := &ledger.Mismatch{
 		Kind: ledger.NoBooking, Method: method, PaymentID: p.ID, Status: p.Status, Amount: p.Amount, Disputed: p.Disputed, CreatedAt: p.CreatedAt,
 		Difference: payment.Money{Amount: p.Amount.Amount - p.Refunded, Currency: p.Amount.Currency},
@@ -94,9 +103,12 @@ func (s *Service) compare(ctx context.Context, method string, p *payment.Listed)
 	if err != nil {
 		return nil, err
 	}
-	switch samePayment := ref != nil && (c.Payment == p.ID || c.Payment == ""); {
-	case samePayment && c.Busy() && c.State != shard.CheckoutRefunding, samePayment && c.State == shard.CheckoutRefunded:
-		return nil, nil // the checkout is still in progress, or has nothing left to refund
+	samePayment := ref != nil && (c.Payment == p.ID || c.Payment == "")
+	switch {
+	case samePayment && c.Busy() && c.State != shard.CheckoutRefunding:
+		return nil, nil // the checkout is still in progress
+	case samePayment && c.State == shard.CheckoutRefunded:
+		return nil, nil // nothing is left to refund
 	case samePayment && (c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding):
 		m.Kind = ledger.UnknownRefund
 		m.Difference.Amount = p.Refunded - c.Returned - c.Refunding

@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file writes the responses of payment providers to a group's Raft log. Each checkout has a "driver", which calls the provider
+// and then hands itself to the recorder with a report. The recorder proposes many reports at once, and gives each driver back to the
+// runner goroutines with its result.
+
 // batchesInFlight limits a recorder's batches. Reports that arrive meanwhile share the next one.
 const batchesInFlight = 3
 
@@ -20,7 +24,7 @@ type report struct {
 	due    bool // settle must be recorded, or its result handled
 
 	res shard.Result
-	err error // not nil: the report may not be in the log
+	err error // if not nil, the report may not be in the log
 }
 
 // recorder writes the reports of a group's drivers to the log, in batches. A driver does not run until its report has a
@@ -64,7 +68,7 @@ func (r *recorder) take() (batch []*driver, newest time.Time) {
 	return batch, r.newest
 }
 
-// record is Service.Record for the reports of many drivers.
+// record proposes the reports of a batch of drivers, waits until this process has applied them, and stores each result in its report.
 func (r *recorder) record(batch []*driver, deadline time.Time) {
 	s, group := r.w.s, r.w.group
 	ctx, cancel := context.WithDeadline(context.WithoutCancel(s.ctx), deadline)

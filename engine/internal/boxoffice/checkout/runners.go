@@ -6,10 +6,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// runners are the goroutines that run a group's drivers. A goroutine for each driver would cost more than the driver's
-// work, mostly to grow its stack. So a runner takes one ready driver after the other, and another runner starts only
-// when all are in calls that may block. A provider that responds at once needs a few runners, and a slow one gets one
-// for each call.
+// runners are the goroutines that run a group's drivers, each of which makes the provider calls of one checkout. A goroutine for each
+// driver would cost more than the driver's work, mostly to grow its stack. So a runner takes one ready driver after the other, and
+// another runner starts only when all are in calls that may block. A provider that responds at once needs a few runners, and a slow
+// provider gets one for each call.
 type runners struct {
 	jobs *jobs.Runner
 

@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Seller returns the name to record for who takes a payment or pays out a refund: stated, which only staff may set, or else the
-// name of the caller's key. For a buyer that is the key that signed the token. field is the request's field, for errors.
+// Seller returns the name to record for the person who takes a payment or pays out a refund. That is stated, which only staff may set,
+// or else the name of the caller's API key. For a buyer, it is the key that signed the buyer's token. field names the request's field
+// in errors.
 func (s *Service) Seller(caller *access.Identity, field, stated string) (string, error) {
 	stated = input.NFC(strings.TrimSpace(stated))
 	switch {

@@ -19,6 +19,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file holds the Service, and divides the work on checkouts fairly. Each Raft group has a "worker", which gives each unfinished
+// checkout a "driver" to make its calls to the payment provider. A driver needs one of its provider's limited "slots" to run, and
+// checkouts with a waiting buyer get slots first.
+
 const (
 	// callTimeout is the timeout for one call to a provider.
 	callTimeout = 10 * time.Second
@@ -58,7 +62,7 @@ type Service struct {
 	Config
 	Refunds *FailedRefunds
 
-	ctx     context.Context             // that of Jobs
+	ctx     context.Context             // ends when the engine is closed
 	turns   map[string]*turns.Turns     // by method; only providers with limits
 	pending map[string]*pendingPayments // by method; only providers with limits that can list their webhooks
 	metrics metrics
@@ -74,7 +78,7 @@ type Service struct {
 // checkouts.
 type providerQueue struct {
 	active     int // drivers that have a slot: at most Service.maxActive
-	background int // those of them for which no buyer waits: at most half
+	background int // active drivers for which no buyer waits: at most half of the slots
 	queue      queuedDrivers
 	quietUntil time.Duration // until then, log no further failed call
 }

@@ -16,9 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A driver finds its work in the log, which has no trace ids. So a leader remembers which holds and bookings the commands of
-// sampled calls were about, and the provider calls for these join those traces. All other provider calls, such as those after a
-// failover, start traces of their own.
+// This file links the calls to payment providers to the traces of the API calls that caused them. A checkout's driver finds its work
+// in the log, which holds no trace ids. So the leader remembers which holds and bookings the commands of sampled API calls were about,
+// and the provider calls for those holds and bookings join their traces. All other provider calls, such as those after a failover,
+// start traces of their own.
 
 const (
 	// causeLife is how long after a command a provider call counts as caused by it.
@@ -39,7 +40,7 @@ type cause struct {
 	at   time.Time
 }
 
-// causes has the last sampled call about each subject.
+// causes maps each subject to the last sampled call about it. It keeps two generations, so that old entries are dropped in bulk.
 type causes struct {
 	mu           sync.Mutex
 	newer, older map[subject]cause
@@ -115,7 +116,7 @@ func (s *Service) startCall(ctx context.Context, method string, ask saga.Ask) (c
 	return s.Replicas.Tracer.Start(ctx, "provider "+ask.String(), trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.payment.method", method)))
 }
 
-// endCall ends that span. It leaves the error's text out, in which a provider may name the buyer.
+// endCall ends the span of a provider call. It omits the error's text, in which a provider may name the buyer.
 func endCall(span trace.Span, p *payment.Payment, err *error) {
 	outcome := outcomeOf(p, *err)
 	span.SetAttributes(attribute.String("usher.payment.outcome", outcome))

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file lets an API call wait for a payment or a refund. The calls to the payment provider are made in the background, by the
+// leader of the event's group. The waiting call may be on any node: the group's worker sends it an Update when the checkout changes.
+
 const (
 	// waitTimeout is how long a call waits for the provider. The checkout continues after that.
 	waitTimeout = 10 * time.Second
@@ -79,6 +82,8 @@ func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number ui
 	}
 	ctx, cancel := context.WithTimeout(ctx, firstPoll)
 	defer cancel()
+
+	// Ask the leader, and fall back on the provider.
 	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: number}); err == nil && reply.Driven {
 		return reply.Buyer
 	}
@@ -120,7 +125,8 @@ func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint3
 	}); err != nil {
 		return err
 	}
-	if info.Checkout == 0 || c.Disputes.Open || info.Money != inventory.MoneyReturning && info.Money != inventory.MoneyReserved {
+	awaitsProvider := info.Money == inventory.MoneyReturning || info.Money == inventory.MoneyReserved
+	if info.Checkout == 0 || c.Disputes.Open || !awaitsProvider {
 		return nil
 	}
 	_, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)

@@ -11,12 +11,15 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file delivers the state of checkouts to the API calls that wait for them. A call registers a waiter with the worker of its Raft
+// group. The worker's goroutine watches the replicated state, and puts each Update that ends a wait into the waiter's channel.
+
 // waiter is a call, on any node, that waits for the result of a checkout.
 type waiter struct {
 	w       *worker
 	number  uint32
-	updates chan Update // has room for one: the newest
-	timer   *time.Timer // see after
+	updates chan Update // buffers only the newest update
+	timer   *time.Timer // reused by each call of after
 }
 
 var waiters = reuse.Pool{Pool: sync.Pool{New: func() any {
@@ -32,7 +35,7 @@ type Update struct {
 	Buyer json.RawMessage // while the checkout is paying: what the provider wants from the buyer
 }
 
-// after is time.After without a new timer for each wait. It cancels the one before.
+// after returns a channel that fires after d. It reuses the waiter's timer, and so cancels the previous call.
 func (a *waiter) after(d time.Duration) <-chan time.Time {
 	a.timer.Reset(d)
 	return a.timer.C

@@ -17,7 +17,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// WebhookResult has the fields of engine.NoticeResult.
+// This file handles the webhooks, or "notices", in which a payment provider reports that a payment has changed. A webhook is only a
+// hint: its payment is looked up at the provider, and that result is written to the log. A "charge" is Usher's key for one attempt to
+// pay a hold. A checkout's "driver" makes its calls on the group's leader, and a "turn" is the rate limiter's permission for one call.
+
+// WebhookResult says whether a webhook was about a known payment, and whether it had been handled before.
 type WebhookResult struct{ Known, Repeated bool }
 
 // HandleWebhook verifies a provider's webhook, asks the provider for the payment's state, and records that in the log.
@@ -30,6 +34,8 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 	if err != nil {
 		return WebhookResult{}, err
 	}
+
+	// Disputes and failed refunds are handled separately.
 	if n.Payment.Disputed && n.Payment.Status == "" {
 		known, err := s.syncDisputes(ctx, method, n.Payment.ID, n.Charge)
 		return WebhookResult{Known: known}, err
@@ -37,10 +43,13 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 	if n.RefundFailed != nil {
 		return s.handleRefundFailure(ctx, method, p, &n)
 	}
+
+	// The loop starts again after each wait, because the checkout may have changed meanwhile.
 	key := webhookKey(method, &n)
 	var turn turns.Turn
 	defer turn.End()
 	for first := true; ; first = false {
+		// Find the checkout, and stop if the webhook tells nothing new.
 		ref, c, err := s.checkoutOf(ctx, method, n.Charge)
 		switch {
 		case err != nil:
@@ -58,6 +67,8 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 		if s.isExpected(ctx, ref, c, &n.Payment) {
 			return WebhookResult{Known: true}, nil
 		}
+
+		// Leave the lookup to the driver if possible. Otherwise wait for a turn to make it here.
 		if first {
 			if delegated, err := s.leaveToDriver(ctx, ref, c, &n.Payment); err != nil {
 				return WebhookResult{Known: true}, err
@@ -78,6 +89,8 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 				continue // the checkout may have changed during the wait
 			}
 		}
+
+		// Look the payment up, and record the result.
 		report, err := s.lookUpPayment(ctx, p, ref, c, &n.Payment)
 		turn.End()
 		if err != nil || report == nil {
@@ -151,7 +164,9 @@ func (s *Service) chargeOf(ctx context.Context, method string, p payment.Provide
 // the provider took another sum. Old sales are not compared, because their checkouts are forgotten.
 func (s *Service) alarmIfSumsDiffer(ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) {
 	due := billing.Money(c.Amount, c.Currency)
-	if c.Number == 0 || c.Booking == 0 || due == nil || reported.ID != c.Payment || reported.Amount == (payment.Money{}) || reported.Amount.Matches(*due) {
+	isPaidBooking := c.Number != 0 && c.Booking != 0 && due != nil
+	reportsItsAmount := reported.ID == c.Payment && reported.Amount != (payment.Money{})
+	if !isPaidBooking || !reportsItsAmount || reported.Amount.Matches(*due) {
 		return
 	}
 	s.raiseAlarm(ref, c, "the provider's webhook has a different amount than the booking", &payment.AmountError{Paid: reported.Amount, Due: *due})
@@ -253,8 +268,8 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	lookup := saga.Look(ref.HoldID(c.Hold), c)
-	another := c.Payment != "" && reported.ID != "" && reported.ID != c.Payment
-	if another || c.Payment == "" {
+	isOtherPayment := c.Payment != "" && reported.ID != "" && reported.ID != c.Payment
+	if isOtherPayment || c.Payment == "" {
 		lookup.Charge.PaymentID = reported.ID
 	}
 	got, err := s.callProvider(ctx, c.Method, p, lookup)
@@ -263,22 +278,22 @@ func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *ca
 		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("usher: payment provider %s: %w", c.Method, err)
-	case another && got.Status != payment.Authorized && got.Status != payment.Captured:
+	case isOtherPayment && got.Status != payment.Authorized && got.Status != payment.Captured:
 		return nil, nil // nothing was charged, so there is nothing to refund
-	case (another || c.Payment == "") && reported.Amount != payment.Money{}:
+	case (isOtherPayment || c.Payment == "") && reported.Amount != payment.Money{}:
 		got.Amount = reported.Amount // it is checked when it is recorded
 	}
-	v := saga.JudgePayment(c, got)
-	if v.Alarm != "" {
-		s.raiseAlarm(ref, c, v.Alarm, v.Why)
+	verdict := saga.JudgePayment(c, got)
+	if verdict.Alarm != "" {
+		s.raiseAlarm(ref, c, verdict.Alarm, verdict.Why)
 	}
-	if !v.Settled {
+	if !verdict.Settled {
 		return nil, nil
 	}
 	if ref.Settings.KeepAfterDecline {
-		saga.KeepHold(&v.Settle)
+		saga.KeepHold(&verdict.Settle)
 	}
-	return &v.Settle, nil
+	return &verdict.Settle, nil
 }
 
 // webhookResult returns the result of a webhook after its payment was recorded.

@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file follows the checkouts of one Raft group. A checkout is the sequence of calls to a payment provider for one hold, and is
+// "busy" while it needs another call. Whenever the group's state changes, the worker polls for the checkouts that changed. It informs
+// the API calls that wait for them ("waiters") and, on the leader, starts or wakes their "drivers", which make the calls.
+
 const (
 	// scanEvery is how often a worker reads all open checkouts. This is a safety net: polls normally find every change.
 	scanEvery = 5 * time.Second
@@ -23,8 +27,7 @@ const (
 	scanAtOnce = 512
 )
 
-// worker handles the checkouts of one group. It sends their results to the calls that wait in this process. While this process
-// leads the group, it starts a driver for each busy checkout: one that needs another call to its provider.
+// worker handles the checkouts of one group. Its goroutine is run.
 type worker struct {
 	s     *Service
 	group int
@@ -34,15 +37,15 @@ type worker struct {
 	recorder recorder
 
 	mu       sync.Mutex
-	drivers  map[uint32]*driver   // by checkout, of those that this process drives
-	resting  restingDrivers       // those drivers that wait for the time of their next call
+	drivers  map[uint32]*driver   // by checkout number
+	resting  restingDrivers       // the drivers that wait for the time of their next call
 	waiting  map[uint32][]*waiter // by checkout
 	toInform []uint32             // checkouts whose waiters need the present state
 
 	waits      map[uint32]providerWait // by checkout
 	waitCounts map[uint32]pace.Counts  // by event, since TakeWaits
 
-	oldest int64 // since when the oldest busy checkout has waited, unix ms, as of the last scan; 0: there is none
+	oldest int64 // oldest is since when the oldest busy checkout has waited, in unix ms, as of the last scan. It is 0 if there is none.
 
 	last pollState // used only by the worker's goroutine
 }
@@ -106,23 +109,27 @@ func (w *worker) nextDue() time.Duration {
 // poll does everything that is due.
 func (w *worker) poll() {
 	gained := w.checkLeadership()
-	l := &w.last
+
+	// Read what has changed, under one lock.
+	state := &w.last
 	toInform := w.takeToInform()
 	g := w.s.Replicas.Reader(w.group)
-	l.changed = l.changed[:0]
-	l.waited = l.waited[:0]
-	l.gone = l.gone[:0]
+	state.changed = state.changed[:0]
+	state.waited = state.waited[:0]
+	state.gone = state.gone[:0]
 	if err := g.View(func(s *shard.State) { w.read(g, s, toInform) }); err != nil {
 		w.dropResting() // the replica has halted, so this process learns nothing more about the group's checkouts
-		l.leads = false
+		state.leads = false
 		return
 	}
-	w.sendUpdates(l.changed)
-	w.sendUpdates(l.waited)
-	w.sendGone(l.gone)
-	if l.leads {
-		w.drive(l.changed, true)
-		if gained || l.missed || w.s.Jobs.Now()-l.scanned >= scanEvery {
+
+	// Tell the waiters and, on the leader, the drivers.
+	w.sendUpdates(state.changed)
+	w.sendUpdates(state.waited)
+	w.sendGone(state.gone)
+	if state.leads {
+		w.drive(state.changed, true)
+		if gained || state.missed || w.s.Jobs.Now()-state.scanned >= scanEvery {
 			w.scan(g)
 		}
 	}
@@ -132,19 +139,19 @@ func (w *worker) poll() {
 // checkLeadership updates whether this process leads the group. It returns true if a new term has begun.
 func (w *worker) checkLeadership() (gained bool) {
 	g := w.s.Replicas.Leader(w.group)
-	l := &w.last
+	state := &w.last
 	if g == nil {
-		if l.leads {
-			l.leads = false
+		if state.leads {
+			state.leads = false
 			w.dropResting()
 		}
 		return false
 	}
-	if term := g.Term(); !l.leads || term != l.term {
-		l.leads = true
-		l.first = l.term == 0
-		l.term = term
-		l.since = g.Now()
+	if term := g.Term(); !state.leads || term != state.term {
+		state.leads = true
+		state.first = state.term == 0
+		state.term = term
+		state.since = g.Now()
 		w.markUncertain()
 		return true
 	}
@@ -153,28 +160,29 @@ func (w *worker) checkLeadership() (gained bool) {
 
 // read collects the changes since the last poll, and the states that waiters need.
 func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
-	l := &w.last
-	since, known := l.seen[g]
+	state := &w.last
+	since, known := state.seen[g]
 	count := s.ChangeCount()
-	l.numbers = l.numbers[:0]
+	state.numbers = state.numbers[:0]
 	if known && count != since {
-		l.numbers, known = s.ChangedCheckouts(since, l.numbers)
+		state.numbers, known = s.ChangedCheckouts(since, state.numbers)
 	}
-	l.seen[g] = count
-	l.missed = !known
-	for _, n := range l.numbers {
-		if l.leads || w.hasWaiters(n) {
-			l.changed = w.collect(s, n, l.changed)
+	state.seen[g] = count
+	state.missed = !known
+	for _, n := range state.numbers {
+		if state.leads || w.hasWaiters(n) {
+			state.changed = w.collect(s, n, state.changed)
 		}
 	}
-	if l.missed {
+	if state.missed {
 		toInform = w.checkoutsWithWaiters(toInform)
 	}
 	for _, n := range toInform {
-		l.waited = w.collect(s, n, l.waited)
+		state.waited = w.collect(s, n, state.waited)
 	}
 }
 
+// collect appends the state of checkout n to buf. If its record was deleted, it notes the checkout as gone instead.
 func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []shard.CheckoutInfo {
 	info, ok := s.Checkout(n)
 	switch {
@@ -190,28 +198,30 @@ func (w *worker) collect(s *shard.State, n uint32, buf []shard.CheckoutInfo) []s
 // scan gives a driver to each busy checkout, and stores for the metrics since when the oldest has waited. The next poll
 // finds whatever changes meanwhile.
 func (w *worker) scan(g *raftfsm.Group) {
-	l := &w.last
+	state := &w.last
 	oldest := int64(0)
 	atBank := w.atBank()
-	for after := uint32(0); ; after = l.open[scanAtOnce-1].Number {
-		l.open = l.open[:0]
+	for after := uint32(0); ; after = state.open[scanAtOnce-1].Number {
+		state.open = state.open[:0]
 		_ = g.View(func(s *shard.State) { // an error: the replica has halted, which the next poll handles
 			for info := range s.OpenCheckouts(after) {
-				if since := s.OwedSince(&info); !atBank[info.Number] && !info.Disputes.Open && (oldest == 0 || since < oldest) {
+				since := s.OwedSince(&info)
+				waitsForProvider := !atBank[info.Number] && !info.Disputes.Open
+				if waitsForProvider && (oldest == 0 || since < oldest) {
 					oldest = since
 				}
-				l.open = append(l.open, info)
-				if len(l.open) == scanAtOnce {
+				state.open = append(state.open, info)
+				if len(state.open) == scanAtOnce {
 					break
 				}
 			}
 		})
-		w.drive(l.open, l.missed)
-		if len(l.open) < scanAtOnce {
+		w.drive(state.open, state.missed)
+		if len(state.open) < scanAtOnce {
 			break
 		}
 	}
-	l.scanned = w.s.Jobs.Now()
+	state.scanned = w.s.Jobs.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.oldest = oldest
@@ -263,7 +273,8 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 			w.notifyDriver(d, info)
 		case d == nil && info.Busy():
 			d = &driver{w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
-			if info.State == shard.CheckoutPaying && (info.Number > inherited || info.Began > w.last.since) {
+			beganHere := info.Number > inherited || info.Began > w.last.since
+			if info.State == shard.CheckoutPaying && beganHere {
 				d.mem = saga.Fresh()
 				w.beginWait(d)
 			} else if d.paying && w.s.hasLimits(d.method) {

@@ -11,11 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// This file erases a person who is an attendee in somebody else's imported order, whose metadata (Order.Free) has the attendees'
-// e-mail addresses. The order loses only what may be about that person. The commands only remove fields, so that two erasures
-// cannot bring back each other's data.
+// An erasure removes one person's data. This file handles a person who is only an attendee in somebody else's imported order, whose
+// metadata (Order.Free) lists the attendees' e-mail addresses. The order loses only what may be about that person. The commands only
+// remove fields, so that two erasures cannot bring back each other's data.
 
-// AttendeeKey is described at engine.AttendeeKey.
+// AttendeeKey begins the keys of the metadata fields that list an imported order's attendees, as "Name <address>".
 const AttendeeKey = "imported attendee "
 
 // ofAttendee marks a booking in which the person was an attendee, in an erasure's notes (notes.go). It is stored in logs, so never
@@ -44,10 +44,15 @@ func namesIn(d boxoffice.OrderField) (names []string) {
 	return names
 }
 
-// isIn is isMentioned for texts of an order. It also finds addresses with characters such as &.
+// isIn reports whether a text of an order contains the person's e-mail address. Unlike isMentioned, it also finds addresses with
+// characters such as &.
 func (s *subject) isIn(text string) bool {
-	return strings.Contains(text, "@") && (s.isMentioned([]byte(text)) ||
-		slices.ContainsFunc(strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" <>,;|", r) }), func(word string) bool { return s.is([]byte(word)) }))
+	if !strings.Contains(text, "@") {
+		return false
+	}
+	isSeparator := func(r rune) bool { return strings.ContainsRune(" <>,;|", r) }
+	isSubject := func(word string) bool { return s.is([]byte(word)) }
+	return s.isMentioned([]byte(text)) || slices.ContainsFunc(strings.FieldsFunc(text, isSeparator), isSubject)
 }
 
 // A mention is a change that removes the person from somebody else's order.
@@ -56,7 +61,8 @@ type mention struct {
 	attends bool // otherwise the person has only sold or organized it
 }
 
-// visitMentions searches an imported order, or a copy of one, that is not the person's.
+// visitMentions looks for the person in the order of booking n, which belongs to somebody else, and notes the change that removes
+// them. Only imported orders and their copies are searched.
 func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
 	if f.Kind != directory.OfEmail {
 		return
@@ -66,6 +72,8 @@ func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
 		!f.predatesErasure(o.Seats().Event(f.at.event).Booking(n).BookedAt) || !o.Seats().BookingIsShown(f.at.event, n) {
 		return
 	}
+
+	// Find the fields that contain the address. A field with only its key is removed.
 	m := mention{ChangeOrder: boxoffice.ChangeOrder{Event: f.at.event, Booking: n}}
 	m.attends = slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return f.isIn(t.Name) })
 	for _, d := range order.Free {
@@ -74,6 +82,8 @@ func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
 			m.Change.Order.Free = append(m.Change.Order.Free, boxoffice.OrderField{Key: d.Key})
 		}
 	}
+
+	// An attendee loses more than those fields.
 	switch {
 	case m.attends:
 		m.Change = f.withoutAttendee(&order.Order)
@@ -90,30 +100,38 @@ func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
 // withoutAttendee removes the person's names, and all metadata that is not known to be about somebody else. If the names are not
 // known, or no longer on the tickets, it removes all but those of the other listed attendees.
 func (s *subject) withoutAttendee(order *boxoffice.Order) (c boxoffice.OrderChange) {
-	var own, gone, others []string
+	// Collect the person's own names from the fields that contain their address.
+	var ownNames, removedNames, otherNames []string
 	isBuyer := false // under a second address
 	for _, d := range order.Free {
 		if s.isIn(d.Value) {
-			own = append(own, namesIn(d)...)
+			ownNames = append(ownNames, namesIn(d)...)
 			isBuyer = isBuyer || aboutBuyer.MatchString(d.Key)
 		}
 	}
 	isOwn := func(name string) bool {
-		return name != "" && slices.ContainsFunc(own, func(o string) bool { return strings.EqualFold(o, name) })
+		return name != "" && slices.ContainsFunc(ownNames, func(o string) bool { return strings.EqualFold(o, name) })
 	}
+
+	// Keep only the fields that are clearly about other attendees, or about the buyer.
 	for _, d := range order.Free {
 		names := namesIn(d)
-		if !s.isIn(d.Value) && !isOwn(d.Value) && !slices.ContainsFunc(names, isOwn) && (listsAttendees(d) || !isBuyer && aboutBuyer.MatchString(d.Key)) {
-			others = append(others, names...)
+		mentionsPerson := s.isIn(d.Value) || isOwn(d.Value) || slices.ContainsFunc(names, isOwn)
+		isAboutOthers := listsAttendees(d) || !isBuyer && aboutBuyer.MatchString(d.Key)
+		if !mentionsPerson && isAboutOthers {
+			otherNames = append(otherNames, names...)
 		} else { // remove its names from the tickets too: without the field, no later erasure could find them
-			gone, c.Order.Free = append(gone, names...), append(c.Order.Free, boxoffice.OrderField{Key: d.Key})
+			removedNames = append(removedNames, names...)
+			c.Order.Free = append(c.Order.Free, boxoffice.OrderField{Key: d.Key})
 		}
 	}
-	unsure := len(own) == 0 || slices.ContainsFunc(own, func(name string) bool {
+
+	// Remove names from the tickets. If the person's ticket cannot be identified, only the names of other attendees stay.
+	unsure := len(ownNames) == 0 || slices.ContainsFunc(ownNames, func(name string) bool {
 		return !slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return t.Name == name })
 	})
 	for _, t := range order.Names {
-		if isOwn(t.Name) || slices.Contains(gone, t.Name) || s.isIn(t.Name) || unsure && !slices.Contains(others, t.Name) {
+		if isOwn(t.Name) || slices.Contains(removedNames, t.Name) || s.isIn(t.Name) || unsure && !slices.Contains(otherNames, t.Name) {
 			c.Order.Names = append(c.Order.Names, boxoffice.SeatName{Part: t.Part, Seat: t.Seat})
 		}
 	}

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file is the last step of an erasure, which removes the data of one person, or of all buyers of one event. The audit log records
+// API calls, and its entries can contain a holder id, a free-text reason, or an e-mail address in the path. A "run" is one attempt to
+// apply the erasure, and remembers the holds and bookings that it has erased.
+
 // redactAtOnce is how many redactions are in flight, so that they share log entries.
 const redactAtOnce = 16
 
@@ -31,10 +35,16 @@ func (r *run) redactAudit(ctx context.Context) error {
 	count := uint32(0)
 	for e := range s.found.Newest() { // also yields entries that selects rejects, so they are filtered again
 		var original, result directory.AuditRecord
-		// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
-		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &original) != nil || original.Holder+original.Reason == "" && !strings.ContainsAny(original.Action, "@%") {
+		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &original) != nil {
 			continue
 		}
+
+		// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
+		mayBePersonal := original.Holder != "" || original.Reason != "" || strings.ContainsAny(original.Action, "@%")
+		if !mayBePersonal {
+			continue
+		}
+
 		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
 		searched, erased, err := r.refersTo(original.Action + "/" + result.Made)
 		if err != nil {
@@ -45,7 +55,9 @@ func (r *run) redactAudit(ctx context.Context) error {
 		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
 			continue
 		}
-		if next := r.redacted(original, erased || r.Kind == directory.OfEvent && original.Holder != ""); next != original {
+
+		isAboutPerson := erased || r.Kind == directory.OfEvent && original.Holder != ""
+		if next := r.redacted(original, isAboutPerson); next != original {
 			text, _ := json.Marshal(next) // strings and numbers can always be encoded
 			count++
 			commits.Go(func() error { return r.commit(ctx, 0, &directory.RedactAudit{Number: e.Number, Action: string(text)}) })
@@ -105,7 +117,8 @@ func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	return false, nil
 }
 
-// redacted returns a record without the person's data. No text gets longer. A reason is free text, so it is removed entirely.
+// redacted returns a record without the person's data. isAbout says that the call is already known to be about the person. No text
+// gets longer. A reason is free text, so it is removed entirely.
 func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRecord {
 	mentions := func(segment string) bool {
 		plain, err := url.PathUnescape(segment)

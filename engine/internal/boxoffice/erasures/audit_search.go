@@ -10,11 +10,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file finds the audit entries that an erasure may have to redact. Decoding an entry is expensive, so the search skips other
-// organizers' partitions (shares) of the audit log, and prefilters the rest by their JSON text, without allocating. In that text,
-// "v" is the caller's venues, "k" the key's id, "h" the holder and "r" the reason.
+// This file finds the entries of the audit log that an erasure of personal data may have to redact. Decoding an entry is expensive, so
+// the search skips other organizers' partitions ("shares") of the log, and prefilters the rest by their JSON text, without allocating.
+// In that text, "v" is the caller's venues, "k" the API key's id, "h" the holder and "r" the reason.
 
-// auditSearch has the entries that an erasure must decode.
+// auditSearch finds and holds the entries that an erasure must decode.
 type auditSearch struct {
 	*run
 	ownKeys map[string]bool // the ids of the API keys that are limited to the erasure's venues
@@ -53,7 +53,7 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry)
 	if e.Pool == directory.AuditRejected || len(venues) == 0 || slices.ContainsFunc(venues, s.hasVenueOf) {
 		return false
 	}
-	// A node that did not know the key has put the entry among those of all venues.
+	// Check that the entry is in that organizer's own share. A node that did not know the key used the share of all venues.
 	var record directory.AuditRecord
 	return json.Unmarshal([]byte(e.Action), &record) == nil && e.Share == directory.AuditShareOf(strings.Join(venues, ","), record.Name)
 }
@@ -61,14 +61,19 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry)
 // selects reports whether an entry may have personal data, and its caller or its path may be of the erasure's venues.
 func (s *auditSearch) selects(e *directory.AuditEntry) bool {
 	text := e.Action
-	if e.At > s.Until[0] || !strings.Contains(text, `"h":"`) && !strings.Contains(text, `"r":"`) && !strings.ContainsAny(text, "@%") {
+	if e.At > s.Until[0] { // the entry is newer than the erasure
+		return false
+	}
+	mayBePersonal := strings.Contains(text, `"h":"`) || strings.Contains(text, `"r":"`) || strings.ContainsAny(text, "@%")
+	if !mayBePersonal {
 		return false
 	}
 	venue, _, _ := strings.Cut(rawField(text, `"v":"`), ",")
 	return s.hasVenueOf(venue) || s.ownKeys[rawField(text, `"k":"`)] || s.mayReferTo(text) || s.mayReferTo(e.Result)
 }
 
-// rawField returns a field of a directory.AuditRecord whose value needs no escapes. opening cannot occur inside a JSON string.
+// rawField returns a field of a directory.AuditRecord in JSON, whose value must need no escapes. opening is the text before the value,
+// such as `"k":"`, which cannot occur inside a JSON string.
 func rawField(text, opening string) string {
 	_, value, _ := strings.Cut(text, opening)
 	value, _, _ = strings.Cut(value, `"`)

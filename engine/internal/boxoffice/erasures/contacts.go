@@ -14,13 +14,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file removes the addresses that the entrants of a ballot have left: for an erasure, and when their events have ended.
+// People in a waiting room with a ballot can leave a "contact", an e-mail address at which they are told of their turn. This file
+// removes contacts in two cases: for an erasure of personal data, and when the events that they wait for have ended. A "line" is one
+// queue of a waiting room, and a "family" is all lines of one room.
 
 // line is a waiting room's line that has contacts.
 type line struct {
 	eventRef // any of its events
 	room     uint32
-	index    int // in its family
+	index    int // the line's index in its family
 	events   []uint32
 }
 
@@ -46,7 +48,7 @@ func (l *line) find(ctx context.Context, c cluster, matches func(room *waitroom.
 	return items, err
 }
 
-// eraseContacts erases in all lines of some events of a group.
+// eraseContacts erases the person's contacts in all lines of some events of group g.
 func (r *run) eraseContacts(ctx context.Context, g int, events []eventRef) error {
 	var lines []line
 	seen := make(map[uint32]bool)
@@ -70,7 +72,8 @@ func (r *run) eraseContacts(ctx context.Context, g int, events []eventRef) error
 	return nil
 }
 
-// eraseInLine spares, in the erasure of an event, those who also wait for another one that is still on sale.
+// eraseInLine erases the matching contacts of one line. The erasure of an event spares people who also wait for another event that is
+// still on sale.
 func (r *run) eraseInLine(ctx context.Context, l *line) error {
 	searched := func(event uint32) bool { return r.searches(eventRef{l.group, event}) }
 	spared := make(map[uint32]bool)
@@ -81,6 +84,8 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 	}); err != nil {
 		return err
 	}
+
+	// Find the contacts, by their holder or address, or because an earlier attempt has noted them.
 	var notes []directory.ErasedRecord
 	items, err := l.find(ctx, r, func(room *waitroom.Room, n uint32) bool {
 		ticket, _ := room.Admission(n)
@@ -98,6 +103,8 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 		notes = append(notes, note)
 		return true
 	})
+
+	// Note them in the directory before erasing them, so that the erasure can be repeated after a restore.
 	for some := range slices.Chunk(notes, directory.MaxErasedRecords) {
 		if err == nil && r.takesNotes() {
 			err = r.commit(ctx, 0, &directory.NoteErased{ID: r.ID, Records: some})

@@ -52,7 +52,7 @@ type Request struct {
 	Kind    directory.ErasureKind
 	Subject string // the holder id, the e-mail address or the event's id
 	Venues  []string
-	// Organizer has the venues of the caller's key, of which Venues may be a part. Both are sorted.
+	// Organizer lists the venues of the caller's key, and Venues may be a subset of them. Both are sorted.
 	Organizer []string
 	// Caller and Key are the caller's name and idempotency key. Key may be empty.
 	Caller, Key string
@@ -86,8 +86,9 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 	return p, replicas.Applied(err)
 }
 
-// idOf returns the id of a request's erasure, and whether that exists. Nodes below shard.LineageVersion derive an id without the
-// organizer. While a retry may reach such a node, that id is used unless another organizer has it.
+// idOf returns the id of a request's erasure, and whether that erasure exists. The id is derived from the idempotency key and the
+// organizer. Nodes below shard.LineageVersion derive an "unscoped" id without the organizer. While a retry may reach such a node, the
+// unscoped id is used, unless another organizer has taken it.
 func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exists bool, err error) {
 	version, err := s.Replicas.Version(ctx, shard.LineageVersion)
 	if err != nil {
@@ -124,24 +125,28 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 	if err != nil {
 		return id, err
 	}
+
+	// Describe the person only by keyed hashes.
 	now := s.Replicas.Reader(0).Now()
-	c := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
+	spec := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
 	if r.Kind == directory.OfEvent {
-		c.EventID = r.Subject
+		spec.EventID = r.Subject
 	} else {
-		c.Subject = newSubject(k, c).hash([]byte(r.Subject))
+		spec.Subject = newSubject(k, spec).hash([]byte(r.Subject))
 	}
 	if err := s.viewDirectory(func(d *directory.Directory) {
 		if r.Kind == directory.OfEmail && d.GuestSecret() != nil {
-			c.Guest = guests.Person(d.GuestSecret(), mail.Mailbox(r.Subject))
+			spec.Guest = guests.Person(d.GuestSecret(), mail.Mailbox(r.Subject))
 		}
 	}); err != nil {
 		return id, err
 	}
+
+	// Each group has its own clock, so each gets its own cutoff. Records that are created later are spared.
 	for g := range s.Replicas.Groups() {
-		c.Until = append(c.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())
+		spec.Until = append(spec.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())
 	}
-	if _, err := s.Replicas.Commit(ctx, 0, (*directory.PutErasure)(c)); errors.Is(err, directory.ErrConflict) {
+	if _, err := s.Replicas.Commit(ctx, 0, (*directory.PutErasure)(spec)); errors.Is(err, directory.ErrConflict) {
 		return id, overloaded("%d erasures are in progress", directory.MaxOpenErasures)
 	} else if err != nil {
 		return id, err
@@ -171,7 +176,7 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 	return p, err
 }
 
-// key returns the cluster's key. The first erasure stores it.
+// key returns the cluster's secret key for erasures. The first erasure creates and stores it.
 func (s *Service) key(ctx context.Context) (k key, err error) {
 	if err := s.Replicas.AwaitVersion(ctx, raftfsm.Version16, "erasures"); err != nil {
 		return k, err
@@ -187,6 +192,8 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 	if err := s.viewDirectory(read); err != nil || k != (key{}) {
 		return k, err
 	}
+
+	// There is no key yet. Derive it from the oldest event if possible, so that older backups can derive it too.
 	if len(events) == 0 {
 		rand.Read(k[:])
 	} else {

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
+// This file schedules the erasures of personal data. The leader of the directory (group 0) polls its list of open erasures, and
+// applies each one to all groups. Organizers take turns, and an erasure that fails is retried after a backoff.
+
 const (
 	pollInterval = 50 * time.Millisecond
 	retryBackoff = 5 * time.Second
@@ -46,7 +49,7 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 	for _, e := range open {
 		if e.Erased { // it only waits for payments
 			j.attempt(ctx, k, e)
-		} else if waiting := j.waiting(); len(waiting) > 0 { // read again, so that a new erasure does not wait for the whole line
+		} else if waiting := j.waiting(); len(waiting) > 0 { // reread the list, so that a new erasure need not wait for all others
 			j.attempt(ctx, k, j.rotation.next(waiting))
 		}
 	}
@@ -56,7 +59,7 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 	return jobs.Never
 }
 
-// waiting returns the erasures whose search can begin, in order. Those that have failed come last: while a group is down, the
+// waiting returns the erasures whose search can begin, in order. Erasures that have failed come last: while a group is down, the
 // others must still get their turn in the remaining groups.
 func (j *job) waiting() []*directory.Erasure {
 	_, open := j.open()

@@ -11,8 +11,12 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
-// An erasure by e-mail address stores a list of the records that it finds (its notes) in the directory. A booking's address can
-// change, so the address alone may not find it again in a restored backup. Holder ids and event ids never change, and need none.
+// An erasure by e-mail address stores a list of the records that it finds, its "notes", in the directory. A booking's address can
+// change, so the address alone may not find the booking again in a restored backup. Erasures by holder id or event id need no notes,
+// because those ids never change.
+//
+// A restore can reuse record numbers, so each note also has a "tag" that identifies the original record. "findings" are the person's
+// records in one event.
 
 func (at eventRef) record(kind group.EraseKind, n uint32) directory.ErasedRecord {
 	return directory.ErasedRecord{Group: uint8(at.group), Kind: uint8(kind), Event: at.event, Number: n}
@@ -27,10 +31,16 @@ func tagOf(o *boxoffice.Office, r directory.ErasedRecord) uint64 {
 		p, _ := o.Party(r.Event, r.Number)
 		return uint64(p.JoinedAt)
 	}
+
+	// Each restore begins a new era with a new salt. Hash the salt of the era in which the record was made.
 	secret := e.Secret()
 	salt := [16]byte{}
 	for _, era := range e.Eras() {
-		if n := uint64(r.Number); kind == group.EraseHold && n >= era.Hold || kind != group.EraseHold && n >= era.Booking {
+		firstOfEra := era.Booking
+		if kind == group.EraseHold {
+			firstOfEra = era.Hold
+		}
+		if uint64(r.Number) >= firstOfEra {
 			salt = era.Salt
 		}
 	}
@@ -38,7 +48,7 @@ func tagOf(o *boxoffice.Office, r directory.ErasedRecord) uint64 {
 	return binary.LittleEndian.Uint64(sum[:])
 }
 
-// notedTags returns the tags of an erasure's records, by the records without their tags.
+// notedTags indexes an erasure's notes. It maps each noted record, with its Tag cleared, to the tags noted for it.
 func notedTags(e *directory.Erasure) map[directory.ErasedRecord][]uint64 {
 	tags := make(map[directory.ErasedRecord][]uint64)
 	for _, note := range e.Notes {

@@ -21,6 +21,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// A restore from a backup would bring back erased personal data, revoked API keys and removed staff. So the continuous backup stores
+// each such change as a separate "record" (Records), and a restore applies the records to the restored state machines before any node
+// starts (Reapply).
+
 // Records returns the erasures, revocations of keys and removals of staff that a continuous backup has not stored yet, so that
 // Reapply can repeat them after a restore. Each is an encoded command, and never changes.
 // An erasure has a keyed hash of the person, but not the key.
@@ -61,16 +65,19 @@ func (s *Service) Records(stored func(name string) bool) (records []continuous.R
 // Reapplied is what Reapply has done.
 type Reapplied struct {
 	Erasures int
-	Keys     []string // the ids of those that it has revoked
+	Keys     []string // the ids of the API keys that it has revoked
 	Warnings []string
 }
 
-// Reapply applies erasures and revocations to a restored state, except for those that it has already. machines has all groups by
-// number, at a consistent cut. records has the data of Records, in any order, and may have duplicates.
+// Reapply applies erasures and revocations to a restored state, except for those that the state already contains. machines holds the
+// state machines of all groups by number, at a consistent cut. records holds the data of Records, in any order, and may have
+// duplicates.
 func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 	r := newRestored(machines)
 	var list []*directory.PutErasure
 	notes := make(map[[16]byte][]command.Command)
+
+	// Apply the revocations at once, and collect the erasures with their notes.
 	for _, data := range records {
 		switch c := decodeRecord(data).(type) {
 		case *directory.PutErasure:
@@ -87,6 +94,8 @@ func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 			return r.done, fmt.Errorf("%w: an erasure or a revocation is in an unknown format", fields.ErrCorrupt)
 		}
 	}
+
+	// Apply each erasure once, the oldest first.
 	slices.SortFunc(list, func(a, b *directory.PutErasure) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), slices.Compare(a.ID[:], b.ID[:]))
 	})
@@ -128,6 +137,7 @@ func (r *restored) audit(call, reason string) {
 	r.apply(0, &directory.EndAudit{Number: r.apply(0, &directory.BeginAudit{Action: string(action)}).Number, Result: string(result)})
 }
 
+// erase stores an erasure and its notes in the restored directory, and applies it to all groups.
 func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error {
 	if e := r.dir.Erasure(c.ID); e != nil && e.Erased {
 		return nil
@@ -153,7 +163,8 @@ func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error
 	return apply(context.Background(), r, k, e, r.dir.Now())
 }
 
-// findKey returns the key with an id: the directory's or, before the first erasure, that of one of its events.
+// findKey returns the erasure key with the given id. That is the directory's key or, in a state from before the first erasure, a key
+// derived from one of its events.
 func findKey(d *directory.Directory, id [8]byte) (key, bool) {
 	if k := key(d.ErasureKey()); k != (key{}) {
 		return k, k.id() == id

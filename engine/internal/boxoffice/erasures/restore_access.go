@@ -12,10 +12,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file repeats later changes of staff, of the guest secret, of webhooks and of origins in a restored state.
+// Restoring an old moment of a backup must not bring back access that was withdrawn later. This file repeats the later changes of
+// staff, of the guest secret, of webhooks and of web origins in a restored state.
 //
-// Unlike a revocation, such a change has no record in the store. Records are never pruned, so they would keep addresses and secrets
-// beyond the retention time. The directory at the end of the backup has the result of all changes, whichever release has made them.
+// Unlike the revocation of an API key, such a change has no record of its own in the backup. Records are never pruned, so they would
+// keep addresses and secrets beyond the retention time. Instead, the changes are found by comparing the directory's first and last
+// state in the backup. That works whichever release has made them.
 
 // AccessHistory is what one backup location knows about the time after the restored cut. Before is its first state in that time,
 // and After its last.
@@ -49,7 +51,8 @@ type accessMerge struct {
 	repeated, unknown []string
 }
 
-// label names a record for the report, and has the calls by which the audit log names its change and its removal.
+// label names a record for the report. change and removal are the API calls under which the audit log lists its change and its
+// removal.
 type label struct{ name, change, removal string }
 
 func (m *accessMerge) putStaff(own *directory.Staff) {
@@ -109,8 +112,8 @@ func (m *accessMerge) putOrigins(own *directory.SetOrigins) {
 	m.put(label{name: "the list of origins of " + own.Venue}, &directory.SetOrigins{Venue: own.Venue, Origins: kept})
 }
 
-// latest returns the version of a record that the restored state should have, or nil if the record was removed. find returns the
-// record and its revision in another state, or nil.
+// latest returns the version of a record that the restored state should have, or nil if the record was removed. own is the restored
+// state's version. find returns the record and its revision in another state, or nil.
 func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find func(directory.Access) (*T, uint32)) *T {
 	before, revisionBefore := find(m.Before)
 	after, revision := find(m.After)

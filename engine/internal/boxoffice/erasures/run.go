@@ -15,12 +15,16 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file applies one erasure, which removes the data of a person, or of all buyers of an event. apply searches every Raft group and
+// the audit log, and then waits for the person's unfinished payments. search.go finds and erases the records of one event. Group 0 is
+// the directory, which stores the erasure's progress.
+
 // cluster is what an erasure is applied to: the replicas of a running engine, or the state machines of a restore.
 type cluster interface {
 	viewDirectory(func(*directory.Directory)) error
 	viewOffice(group int, f func(*boxoffice.Office)) error
 	viewRooms(group int, f func(*waitroom.Rooms)) error
-	// pin and pinRoom are those of raftfsm.Group.
+	// pin and pinRoom keep an event or a waiting room in memory until release is called.
 	pin(at eventRef) (release func())
 	pinRoom(group int, room uint32) (release func())
 	// catchUp waits until the views show everything that the group has acknowledged.
@@ -45,7 +49,7 @@ type run struct {
 
 	events map[eventRef]string                 // the ids of the events in the erasure's venues
 	erased map[record]bool                     // the holds and bookings that this run has erased
-	noted  map[directory.ErasedRecord][]uint64 // see notedTags
+	noted  map[directory.ErasedRecord][]uint64 // the records that earlier attempts have found, with their tags
 }
 
 // record is a hold or a booking.
@@ -59,6 +63,8 @@ type record struct {
 func apply(ctx context.Context, c cluster, k key, e *directory.Erasure, now int64) error {
 	r := &run{cluster: c, subject: newSubject(k, &e.ErasureSpec), events: make(map[eventRef]string), erased: make(map[record]bool), noted: notedTags(e)}
 	r.progress = directory.AdvanceErasure{ID: e.ID, Erased: e.Erased, Found: e.Found, Payments: slices.Clone(e.Payments)}
+
+	// Erase the state, unless an earlier attempt has completed that.
 	var err error
 	if !e.Erased {
 		if err = r.eraseState(ctx); err == nil && r.takesNotes() && len(r.erased) == 0 {
@@ -69,6 +75,8 @@ func apply(ctx context.Context, c cluster, k key, e *directory.Erasure, now int6
 	if err == nil {
 		err = r.endPayments(ctx, now >= e.PurgeAt())
 	}
+
+	// Save any progress, even after an error.
 	if p := &r.progress; p.Erased == e.Erased && p.Found == e.Found && slices.Equal(p.Payments, e.Payments) {
 		return err // nothing new
 	}
@@ -132,7 +140,8 @@ func (r *run) searches(at eventRef) bool {
 	return ok && (r.Kind != directory.OfEvent || id == r.EventID)
 }
 
-// eraseGroup erases orders that wait for their payment before the bookings that they may become.
+// eraseGroup erases the person in the given events of group g. Orders that wait for their payment go first, before the bookings that
+// they may become.
 func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	if err := r.eraseCheckouts(ctx, g); err != nil {
 		return err
@@ -151,8 +160,8 @@ func (r *run) eraseGroup(ctx context.Context, g int, events []eventRef) error {
 	return r.eraseInvitations(ctx, g, events)
 }
 
-// endPayments stops tracking the person's payments whose provider options are gone. These may have personal data, but are kept for
-// retries while the payment is in progress. With force it erases the remaining options too.
+// endPayments stops tracking the person's payments whose provider options are gone. The options may contain personal data, but are
+// kept for retries while the payment is in progress. With force, it erases the remaining options too.
 func (r *run) endPayments(ctx context.Context, force bool) error {
 	var open []directory.CheckoutAt
 	for _, at := range r.progress.Payments {

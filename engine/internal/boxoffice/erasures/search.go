@@ -13,12 +13,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file finds a person's bookings, holds, waiting-list parties, checkouts and invitations in a group, and erases them.
+// This file finds a person's bookings, holds, waiting-list parties, checkouts and invitations in a Raft group, and erases them.
+// eraseEvent is the main step. There is no index by person, so each kind of record is scanned, a few at a time, and a visit method
+// decides about each record.
+//
+// Erasing replaces the holder id with a pseudonym, and removes names and addresses. A "bundle" is a hold or booking over several
+// events, with one "part" in each. A record is "noted" if an earlier attempt of this erasure has found it.
 
 // searchAtOnce is how many records are compared under one lock of a group. That takes about a millisecond.
 const searchAtOnce = 1024
 
-// walk calls visit for the numbers from 1 to last, in views of searchAtOnce. last is evaluated in each view.
+// walk calls visit for the numbers from 1 to last. It releases the group's lock, which view takes, after every searchAtOnce numbers,
+// and evaluates last again.
 func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last func(S) uint32, visit func(S, uint32)) error {
 	for n, done := uint32(0), false; !done; {
 		if err := ctx.Err(); err != nil {
@@ -61,7 +67,8 @@ func (r *run) newFindings(at eventRef) *findings {
 // time.
 func (f *findings) predatesErasure(created int64) bool { return created <= f.Until[f.at.group] }
 
-// eraseEvent searches twice if it finds anything: a hold may have become a booking between the search and the command.
+// eraseEvent erases the person in one event. It searches twice if it finds anything, because a hold may have become a booking between
+// the search and the command.
 func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	defer r.pin(at)()
 	for range 2 {
@@ -91,7 +98,8 @@ func (f *findings) searchHolds(ctx context.Context, visit func(*boxoffice.Office
 	return walk(ctx, f.at.group, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(f.at.event).LastHold() }, visit)
 }
 
-// commitAll erases bookings last. Their orders have the e-mail addresses, so an attempt that fails earlier can find the rest again.
+// commitAll erases everything that was found. Bookings go last: their orders hold the e-mail addresses, so an attempt that fails
+// earlier can find the rest again.
 func (f *findings) commitAll(ctx context.Context) error {
 	if err := f.note(ctx); err != nil { // first, because erased records cannot be found again
 		return err
@@ -143,7 +151,7 @@ func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// addBooking reports whether the booking has anything to erase.
+// addBooking adds booking n to the findings, and reports whether it had anything to erase.
 func (f *findings) addBooking(o *boxoffice.Office, n uint32) bool {
 	f.linkedBookings[n] = true
 	holder := o.Seats().Event(f.at.event).BookingHolder(n)
@@ -173,7 +181,12 @@ func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 
 func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	p, ok := o.Party(f.at.event, n)
-	if holder := []byte(p.Holder); ok && !isErased(holder) && (f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n) || f.predatesErasure(p.JoinedAt) && f.owns(holder, p.Contact.Email)) {
+	holder := []byte(p.Holder)
+	if !ok || isErased(holder) {
+		return
+	}
+	isKnown := f.linkedBookings[p.Booking] || f.isNoted(o, group.EraseParty, n)
+	if isKnown || f.predatesErasure(p.JoinedAt) && f.owns(holder, p.Contact.Email) {
 		f.parties = append(f.parties, group.EraseItem{Kind: group.EraseParty, Number: n, Holder: f.pseudonym(holder)})
 		f.linkedHolds[p.Hold] = true
 	}
@@ -191,14 +204,15 @@ func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	}
 }
 
-// visitLinkedHold finds the holds of what was found before. Each move gives a booking another one.
+// visitLinkedHold adds hold n if it belongs to a booking or a party that was found before. Each move gives a booking another hold.
 func (f *findings) visitLinkedHold(o *boxoffice.Office, n uint32) {
 	if h, ok := o.Seats().Event(f.at.event).Hold(n); ok && (f.linkedHolds[n] || h.State() == inventory.HoldBooked && f.linkedBookings[h.Booking()]) {
 		f.addHold(h, n)
 	}
 }
 
-// addHold skips a waiting room's pending offer. Its holder is the keyed hash that its queue ticket keeps too.
+// addHold adds a hold to the findings. It skips a waiting room's pending offer, whose holder is only the keyed hash that its queue
+// ticket keeps too.
 func (f *findings) addHold(h inventory.Hold, n uint32) {
 	if !isErased(h.Holder()) && !h.Pending() {
 		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})
@@ -287,6 +301,7 @@ func (f *findings) addPart(o *boxoffice.Office, p shard.Part) {
 // eraseCheckouts erases the orders of payments that have made no booking, with their holds. Options stay while their payment is in
 // progress, because providers need them for retries: see endPayments.
 func (r *run) eraseCheckouts(ctx context.Context, g int) error {
+	// List the checkouts that still have an order or provider options.
 	var numbers []uint32
 	if err := r.viewOffice(g, func(o *boxoffice.Office) {
 		searched := func(event uint32) bool { return r.searches(eventRef{g, event}) }
@@ -299,6 +314,8 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	}); err != nil {
 		return err
 	}
+
+	// Find the person's among them, and erase those.
 	var items []group.EraseItem
 	var holds []*findings
 	known := len(r.progress.Payments)
@@ -324,7 +341,8 @@ func (r *run) eraseCheckouts(ctx context.Context, g int) error {
 	return r.erase(ctx, eventRef{group: g}, items)
 }
 
-// visitCheckout appends what to erase of checkout n. It also returns its hold, if the search of the event would miss that.
+// visitCheckout appends the items that erase checkout n, if it is the person's. It also returns findings with the checkout's hold, if
+// the search of the event would miss that hold.
 func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.EraseItem) (_ []group.EraseItem, hold *findings) {
 	c, known := o.Seats().Checkout(n)
 	order := o.UnpaidOrder(n)
@@ -335,6 +353,8 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 	if !r.searches(f.at) || !f.predatesErasure(c.Began) {
 		return items, nil
 	}
+
+	// If the holder is not the person, the order or the provider options may still identify them.
 	var holder []byte
 	h, held := o.Seats().Event(c.Event).Hold(c.Hold)
 	if held {
@@ -350,6 +370,8 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		}
 		hold = f
 	}
+
+	// Erase the order, or only its personal details.
 	switch {
 	case order == nil:
 	case !held || f.isPersonal(order, holder): // without its hold it can no longer be booked
@@ -357,6 +379,9 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 	default:
 		items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
 	}
+
+	// The provider needs the options until the payment ends, so track the checkout for later. If too many are tracked, erase the
+	// options now.
 	switch at := (directory.CheckoutAt{Group: uint16(g), Number: n}); {
 	case len(c.Options) == 0 || slices.Contains(r.progress.Payments, at):
 	case !held && r.Kind != directory.OfEvent && !r.isMentioned(c.Options): // it may be anybody's

@@ -12,11 +12,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// inRunningSeason reports whether the erasure of an event spares a bundle, since it has another night that is still on sale. That
-// applies to packages, and to bookings whose nights have changed alone. Their buyers are erased with their last night.
+// This file handles season tickets in an erasure of personal data. A season ticket is a "bundle": one booking over several events
+// ("nights"), usually sold as a package. A "renewal" holds the same seats for its subscriber in the next season, and may be in any
+// Raft group. "findings" are the person's records in one event.
+
+// inRunningSeason reports whether the erasure of an event must spare a bundle, because another of its nights is still on sale. That
+// applies to packages, and to bookings whose nights have changed independently. Their buyers are erased with their last night.
 func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	b, _ := o.Seats().Bundle(bundle)
-	if f.Kind != directory.OfEvent || !b.InOneGroup() || b.State != shard.BundleHeld && b.State != shard.BundleBooked {
+	isLive := b.State == shard.BundleHeld || b.State == shard.BundleBooked
+	if f.Kind != directory.OfEvent || !b.InOneGroup() || !isLive {
 		return false
 	}
 	isOtherOnSale := func(p shard.Part) bool {
@@ -103,20 +108,21 @@ func (r *run) ownsRenewed(email string) bool {
 	return r.Kind == directory.OfHolder || email == "" || r.is([]byte(email))
 }
 
-func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, of *boxoffice.Renewal) []*findings {
-	if of == nil {
+// appendRenewal appends findings for a renewal's booking and holds to holds. renewal may be nil.
+func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, renewal *boxoffice.Renewal) []*findings {
+	if renewal == nil {
 		return holds
 	}
-	ownsBooking := of.Booking != 0 && r.ownsRenewed(o.Order(of.Event, of.Booking).Email)
-	if at := (eventRef{g, of.Event}); ownsBooking && r.events[at] != "" {
+	ownsBooking := renewal.Booking != 0 && r.ownsRenewed(o.Order(renewal.Event, renewal.Booking).Email)
+	if at := (eventRef{g, renewal.Event}); ownsBooking && r.events[at] != "" {
 		f := r.newFindings(at)
-		f.addPart(o, shard.Part{Event: of.Event, Booking: of.Booking})
-		if b := o.Seats().BundleOf(of.Event, of.Booking); b.Number != 0 {
+		f.addPart(o, shard.Part{Event: renewal.Event, Booking: renewal.Booking})
+		if b := o.Seats().BundleOf(renewal.Event, renewal.Booking); b.Number != 0 {
 			f.bundles = append(f.bundles, b.Number)
 		}
 		holds = append(holds, f)
 	}
-	for event, n := range o.HoldsOfRenewal(of) {
+	for event, n := range o.HoldsOfRenewal(renewal) {
 		if h, ok := o.Seats().Event(event).Hold(n); ok && (ownsBooking || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
 			f := r.newFindings(eventRef{g, event})
 			f.addHold(h, n)

@@ -12,9 +12,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file divides the limited number of open erasures, and the job's time, fairly among organizers. A node checks an organizer's
-// share before it proposes. The state machine enforces only the total, so that replicas of all releases agree, and a restore never
-// fails because of a share.
+// Only a limited number of erasures of personal data can be open at once. This file divides those slots, and the time of the job that
+// applies erasures, fairly among organizers. An organizer is identified by the venues of its API key, and an empty list means all
+// venues.
+//
+// A node checks an organizer's share before it proposes. The state machine enforces only the total, so that replicas of all releases
+// agree, and a restore never fails because of a share.
 
 // reservedSlots is how many of the last slots are only for organizers without an open erasure. Otherwise ten keys with different
 // venues, or one key for all venues, could take all slots.
@@ -27,11 +30,14 @@ func checkShare(organizer []string, open []*directory.Erasure) error {
 	free := directory.MaxOpenErasures - len(open)
 	isForeign := func(venue string) bool { return !slices.Contains(organizer, venue) }
 	for _, e := range open {
-		if (len(e.Venues) == 0) == (len(organizer) == 0) && !slices.ContainsFunc(e.Venues, isForeign) {
+		bothOrNeitherUnlimited := (len(e.Venues) == 0) == (len(organizer) == 0)
+		if bothOrNeitherUnlimited && !slices.ContainsFunc(e.Venues, isForeign) {
 			own++
 		}
 	}
-	if own > 0 && (free <= reservedSlots || len(organizer) > 0 && own >= free) {
+	onlyReservedLeft := free <= reservedSlots
+	hasHalf := len(organizer) > 0 && own >= free
+	if own > 0 && (onlyReservedLeft || hasHalf) {
 		return overloaded("the caller's share of erasures is used up, with %d in progress", own)
 	}
 	return nil
@@ -64,7 +70,7 @@ type rotation struct {
 	venues, lists map[string]int // the number of the last turn, by first venue and by list of venues
 }
 
-// next returns the erasure whose turn it is. Of one list it takes the first. waiting must not be empty.
+// next returns the erasure whose turn it is. Among erasures with the same venues, it takes the first. waiting must not be empty.
 func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
 	r.turns++
 	if r.turns == 1 {

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/group"
 )
 
+// This file recognizes the person whom an erasure is about, its "subject". The erasure must not itself store the holder id or e-mail
+// address that it removes, so it stores a keyed hash, and each candidate text is hashed for comparison. An erased holder id is
+// replaced with a pseudonym.
+
 // key is the cluster's secret for everything that an erasure stores about a person.
 type key [32]byte
 
@@ -26,14 +30,14 @@ func (k key) id() [8]byte {
 	return [8]byte(sum[:])
 }
 
-// keyOfEvent derives a key from the secret of an event. A cluster takes that of its oldest event, so that a backup from before
-// its first erasure has the key too.
+// keyOfEvent derives a key from the secret of an event. A cluster uses its oldest event, so that a backup from before its first
+// erasure can derive the key too.
 func keyOfEvent(p *directory.Placement) key { return key(p.Create.Secret).sum("erasure key") }
 
 // subject recognizes the person of one erasure, by a keyed hash. Use it from one goroutine.
 type subject struct {
 	*directory.ErasureSpec
-	hashes, pseudonyms hash.Hash // have keys of this erasure alone, so that two erasures of one person look unrelated
+	hashes, pseudonyms hash.Hash // keyed for this erasure alone, so that two erasures of one person look unrelated
 	buf                [32]byte
 	guestIDs           map[string]bool // the holder ids that confirming the address gives, at the venues in scope
 }
@@ -43,7 +47,7 @@ func newSubject(k key, e *directory.ErasureSpec) *subject {
 	return &subject{ErasureSpec: e, guestIDs: map[string]bool{}, hashes: hmac.New(sha256.New, hashes[:]), pseudonyms: hmac.New(sha256.New, pseudonyms[:])}
 }
 
-// addVenue makes the subject recognize its confirmed guest at a venue.
+// addVenue makes the subject match the holder id that the person has at a venue, as a guest with a confirmed address.
 func (s *subject) addVenue(venue string) {
 	if s.Guest != [32]byte{} {
 		s.guestIDs[guests.HolderAt(s.Guest, venue)] = true

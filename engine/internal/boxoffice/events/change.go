@@ -20,12 +20,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file turns a change of an event's settings into one command for its group's log, and collects warnings for the caller. Settings
+// count against the venue's quota, which is reserved before the command is committed.
+
 // Change is a change of an event's settings.
 type Change struct {
-	Override bool // as in engine.EventChange
-	Apply    func(*eventspec.Spec) error
-	Vouchers []string // the codes of listed vouchers that Apply gets too
-	Nights   []string // the events that a new waiting room of the series is for; empty: all whose sale has not ended
+	Override bool                        // make the change even if it breaks the waiting room's guarantee of tickets
+	Apply    func(*eventspec.Spec) error // edits a copy of the settings
+	Vouchers []string                    // the codes of vouchers from the event's separate list that Apply should see too
+	Nights   []string                    // the events that a new waiting room of the series is for; empty: all whose sale has not ended
 }
 
 // PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
@@ -51,8 +54,9 @@ type plannedChange struct {
 	room     plannedRoom
 }
 
-// plan is PlanChange without its writes, such as the reservation of quota.
+// plan validates a change, and builds its command and its warnings. It reserves no quota, so previews use it too.
 func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
+	// Apply the change to a copy of the settings.
 	edit, shown, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {
 		return nil, err
@@ -65,6 +69,8 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if err != nil {
 		return nil, err
 	}
+
+	// Derive what the state machine enforces: the times of the sale, the rules for claims, and the waiting room.
 	cmd.OffsaleAt, err = saleEndAfter(ref, next)
 	if err != nil {
 		return nil, err
@@ -79,6 +85,8 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 		return nil, err
 	}
 	cmd.Room = room.cmd
+
+	// Work out the warnings that depend on the event's state, and encode the settings.
 	warnings, err := m.scheduleWarnings(ctx, ref, next, cmd.OffsaleAt)
 	if err != nil {
 		return nil, err
@@ -93,6 +101,8 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if len(fields.Append(nil, cmd)) > boxoffice.MaxCommand {
 		return nil, settings.ErrChannelsTooLarge
 	}
+
+	// Warn only about what the change introduces.
 	if !ref.Settings.Guarantees() {
 		warnings = append(warnings, next.GuaranteeWarnings(ref.Chart.Shown())...)
 	}
@@ -109,7 +119,8 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	return &plannedChange{cmd, next, slices.Concat(warnings, taken, edit.Warnings(next)), room}, nil
 }
 
-// SpecOf returns a copy of an event's settings for a change. It has each channel, with only its presale.
+// SpecOf returns a copy of an event's settings for a change. It lists every channel, but only with its presale, not its seats or its
+// key.
 func SpecOf(ref *catalog.Event) (eventspec.Spec, error) {
 	spec, err := ref.Settings.DeepCopy()
 	if err != nil {
@@ -161,7 +172,9 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 	if err := m.awaitSupport(ctx, next); err != nil {
 		return err
 	}
-	if ref.PlanSum == [32]byte{} && next.Orphans != was.Orphans && settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow] {
+	lacksSeatingPlan := ref.PlanSum == [32]byte{}
+	restrictsOrphans := settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow]
+	if lacksSeatingPlan && next.Orphans != was.Orphans && restrictsOrphans {
 		return input.Invalid("orphans", "needs to know which seats are adjacent, and an earlier release created the event without that: change the event's chart to the same chart first")
 	}
 	if !was.SamePrices(next) {

@@ -20,13 +20,18 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Move says which chart an event moves to. Its fields are as in engine.ChartChange.
+// This file plans the move of an event to another chart, or seat map, while it may be on sale. Seats that stay keep their internal
+// numbers, so holds and bookings remain valid. A chart's "plan" is the form in which the state machine searches it for the best seats.
+// Charts and plans are identified by their SHA-256 "sums".
+
+// Move says which chart an event moves to. Renamed and RenamedCategories map old seat ids and category names to new ones. The fields
+// are documented at engine.ChartChange.
 type Move struct {
 	ChartID, SHA256            string
 	Renamed, RenamedCategories map[string]string
 	Prices                     map[string]payment.Money
 	Override                   bool
-	// Upload is a chart that is not stored, in place of that with ChartID. Only a preview can have it.
+	// Upload replaces ChartID with a chart that is not stored. Only a preview can use it.
 	Upload *chart.Index
 }
 
@@ -48,24 +53,28 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// Build the command.
 	plan := move.plan
-	x := move.index
+	newChart := move.index
 	next := move.next
 	cmd.Chart = move.sum
-	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, x)
+	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart)
 	cmd.Priced = cmd.Priced || len(to.Renamed) > 0 && ref.Settings.Series != "" // season passes go by the seat ids of their sale
 	cmd.Meta, err = next.Encode()
 	if err != nil {
 		return nil, nil, err
 	}
 	cmd.Plan = plan.Sum
-	cmd.Offers = m.offerRules(next, x)
+	cmd.Offers = m.offerRules(next, newChart)
 	if m.Replicas.Supports(raftfsm.Version16) {
-		cmd.SetRenamed(renamedPlaces(ref.Chart, x))
+		cmd.SetRenamed(renamedPlaces(ref.Chart, newChart))
 		cmd.Merged = move.merged
 	}
+
+	// Reserve the quota, and copy the chart and its plan to the event's group.
 	use := directory.ChartUse{ChartID: to.ChartID, Sum: cmd.Chart, Plan: cmd.Plan, Changed: true}
-	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(x.Len()), Charts: []directory.ChartUse{use}}); err != nil {
+	if err := m.reserve(ctx, ref, cmd.Meta, cmd.Priced, directory.Footprint{Seats: uint32(newChart.Len()), Charts: []directory.ChartUse{use}}); err != nil {
 		return nil, nil, err
 	}
 	if err := m.Charts.RetryIfDropped(ctx, ref.Group, func() error {
@@ -101,7 +110,9 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := settings.CheckRenamedCategories(to.RenamedCategories, ref.Chart.Shown().Chart(), shown.Chart()); err != nil {
 		return nil, err
 	}
-	plan, x, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed, to.RenamedCategories)
+
+	// Number the new chart's seats so that existing seats keep their numbers.
+	plan, grown, err := m.Charts.Grow(ref.Group, ref.ChartSum, ref.PlanSum, shown, to.Renamed, to.RenamedCategories)
 	switch {
 	case errors.Is(err, chart.ErrBadRename):
 		return nil, input.Invalid("renamed", "%v", err)
@@ -109,15 +120,17 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 		return nil, input.Invalid("chart_id", "%v", err)
 	case err != nil:
 		return nil, err
-	case x == nil:
+	case grown == nil:
 		return nil, input.Invalid("chart_id", "has too many sections, categories or areas, counted together with those of the event's earlier charts")
 	}
-	merged := mergedCategories(ref.Chart, x, to.RenamedCategories)
+	merged := mergedCategories(ref.Chart, grown, to.RenamedCategories)
 	if len(merged) > boxoffice.MaxMerged {
 		return nil, input.Invalid("renamed_categories", "has %d new names that the event has or once had, at most %d are allowed", len(merged), boxoffice.MaxMerged)
 	}
-	next := ref.Settings.OnChart(to.ChartID, x, to.Renamed, to.RenamedCategories, to.Prices)
-	if err := cmp.Or(next.CheckPrices(x.Shown()), next.CheckGuarantee(x.Shown()), m.setRounding(ctx, next)); err != nil {
+
+	// Check the event's prices on the new chart.
+	next := ref.Settings.OnChart(to.ChartID, grown, to.Renamed, to.RenamedCategories, to.Prices)
+	if err := cmp.Or(next.CheckPrices(grown.Shown()), next.CheckGuarantee(grown.Shown()), m.setRounding(ctx, next)); err != nil {
 		return nil, err
 	}
 	if err := m.checkCharges(next.Pricing()); err != nil {
@@ -126,7 +139,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
 		return nil, err
 	}
-	return &chartMove{sum, plan, x, next, merged}, nil
+	return &chartMove{sum, plan, grown, next, merged}, nil
 }
 
 // mergedCategories lists the categories that were renamed to an existing name, and so got its number. Numbers count from 1.
@@ -186,8 +199,7 @@ func (m *Manager) lockPlanning(ctx context.Context) (done func(), err error) {
 	return func() { <-turn }, nil
 }
 
-// sameCategories reports whether all seats and areas of the old chart have the same categories in the new one, both given by
-// number.
+// sameCategories reports whether every seat and area of the old chart has the same category in the new chart x.
 func sameCategories(old, x *chart.Index) bool {
 	for n := range uint32(old.Len()) {
 		if old.Category(n) != x.Category(n) {

@@ -20,8 +20,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// PreviewChange checks a change as PlanChange and the log would, except for quotas, and returns its differences and warnings. It
-// sets res.Err to the log's reason to reject it.
+// This file previews a change of an event's settings: it runs the checks, writes nothing, and lists what would differ. A "channel"
+// reserves seats for buyers who know its key.
+
+// PreviewChange returns the differences and warnings of a change. It makes the same checks as the real change, except for quotas. If
+// the state machine would reject the change, it sets res.Err to the reason.
 func (m *Manager) PreviewChange(ctx context.Context, ref *catalog.Event, change Change, res *shard.Result) ([]preview.Difference, []chart.Problem, error) {
 	p, err := m.plan(ctx, ref, change)
 	if err != nil {
@@ -53,16 +56,19 @@ func documentOf(s *settings.Settings) (json.RawMessage, error) {
 	}{&s.Spec, s.Presales})
 }
 
-// differences compares two JSON values at a path; nil means absent. An amount is one value, and so is an entry of a setting that
-// is added or removed, such as a fee.
+// differences compares two JSON values, of which either may be nil for absent, and lists where they differ below path. It descends
+// into objects, but treats two things as single values: an amount of money, and an entry of a setting that is added or removed, such
+// as a fee.
 func differences(path []string, from, to json.RawMessage) (found []preview.Difference) {
 	if slices.Equal(from, to) {
 		return nil
 	}
 	var a, b map[string]json.RawMessage
-	_, _ = json.Unmarshal(from, &a), json.Unmarshal(to, &b) // they stay nil for what is no object
+	_, _ = json.Unmarshal(from, &a), json.Unmarshal(to, &b) // a map stays nil if its value is not an object
 	isAmount := len(a) == 2 && a["amount"] != nil && a["currency"] != nil
-	if isAmount || a == nil && b == nil || len(path) > 1 && (from == nil || to == nil) {
+	neitherIsObject := a == nil && b == nil
+	isAddedOrRemovedEntry := len(path) > 1 && (from == nil || to == nil)
+	if isAmount || neitherIsObject || isAddedOrRemovedEntry {
 		return []preview.Difference{{Path: path, From: from, To: to}}
 	}
 	names := map[string]json.RawMessage{}
@@ -86,6 +92,8 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 		} else if c.Hash != [16]byte{} && c.Hash != ev.KeyOf(c.Name) {
 			note("key", "true")
 		}
+
+		// List the seats that the change gives the channel: the named seats, and the optional seats that it can get.
 		seats := slices.Collect(c.Seats.All())
 		named := len(seats)
 		for seat := range c.IfFree.All() {
@@ -93,6 +101,8 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 				seats = append(seats, seat)
 			}
 		}
+
+		// Compare them with the seats that the channel has now.
 		had := counts[c.Name]
 		after := len(seats)
 		added := len(slices.DeleteFunc(seats, func(seat uint32) bool { return ev.KeptFor(seat) == c.Name }))

@@ -48,7 +48,7 @@ type Manager struct {
 	Bundles   *claims.Coordinator
 	Logger    *slog.Logger
 	Wall      func() time.Time
-	Venues    func(context.Context) []string // of a request's caller; none: it has all
+	Venues    func(context.Context) []string // returns the venues of a request's caller; empty for a caller with all venues
 	Providers map[string]payment.Provider    // by method: at least one must accept each price of an event
 
 	planning sync.Map // a caller's venues → chan struct{}: see lockPlanning
@@ -85,9 +85,17 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	})); err != nil {
 		return nil, err
 	}
-	if p == nil || p.Create.Epoch != keyEpoch(key.Caller, id, key.Value) && (!key.MayRetryAnonymous || p.Create.Epoch != keyEpoch("", id, key.Value)) {
+	if p == nil {
 		return nil, rejection
 	}
+
+	// An event's epoch is derived from the idempotency key that created it.
+	hasSameKey := p.Create.Epoch == keyEpoch(key.Caller, id, key.Value) || key.MayRetryAnonymous && p.Create.Epoch == keyEpoch("", id, key.Value)
+	if !hasSameKey {
+		return nil, rejection
+	}
+
+	// The retry must also have the same settings.
 	first, err := settings.Read(id, p.Create.Meta)
 	if err != nil {
 		return nil, err
@@ -102,8 +110,9 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 	return &first, nil
 }
 
-// create is Create for settings that are valid by themselves.
+// create does the work of Create, for settings that have passed the checks that need no state.
 func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *eventspec.Spec, key txn.Key) (*settings.Settings, []chart.Problem, error) {
+	// Check the settings against the chart.
 	sum, err := m.chartOf(ctx, set)
 	if err != nil {
 		return nil, nil, err
@@ -115,6 +124,8 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err := cmp.Or(set.CheckPrices(x), set.CheckGuarantee(x), set.SetInitialChannels(spec.Channels, x), m.setRounding(ctx, set)); err != nil {
 		return nil, nil, err
 	}
+
+	// Build the placement, which is the directory's record of the new event, and commit it.
 	assignment, err := newPlacement(set, sum, key)
 	if err != nil {
 		return nil, nil, err
@@ -312,6 +323,8 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	if err != nil {
 		return err
 	}
+
+	// Complete the command that creates the event.
 	create.Limits = m.holdLimits(&set)
 	if set.WaitingRoom == nil {
 		create.Limits.Guests.NoGuests = false // no guest can be waiting for the event yet, and most events then store no limits
@@ -334,6 +347,8 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	if err != nil {
 		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
 	}
+
+	// Send the chart to the group, and create the event there.
 	var res shard.Result
 	err = m.Charts.RetryIfDropped(ctx, group, func() (err error) {
 		if err = m.sendCharts(ctx, group, &create); err == nil {
@@ -346,6 +361,8 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 	if err != nil && !changed {
 		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
 	}
+
+	// Open the waiting room, and then activate the event.
 	if set.WaitingRoom != nil && !changed {
 		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
 		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
@@ -384,8 +401,8 @@ func (m *Manager) sendCharts(ctx context.Context, group int, create *shard.Creat
 	return cmp.Or(err, m.Replicas.AwaitWrites(ctx, 0), m.Charts.Copy(ctx, group, create.Plan))
 }
 
-// saleEnd returns when a new event's sale ends, in unix ms; 0 means never. If the settings have none, it is the end
-// of the event's day, unless that has passed or the sale begins only after it.
+// saleEnd returns when a new event's sale ends, in unix ms, or 0 for never. If the settings name no end, it is the end of the event's
+// day, unless that has passed or the sale begins only after it.
 func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, error) {
 	now := time.UnixMilli(m.Replicas.Reader(0).Now())
 	chosenEnd, chosen := set.ChosenOffsale()

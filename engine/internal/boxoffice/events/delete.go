@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file deletes events and charts. The directory, which is Raft group 0, lists all events and charts. An event's "placement" there
+// says which other group holds its seats and bookings.
+
 // Delete deletes an event in two steps. First its group, which has the bookings, accepts or rejects the deletion. Then the
 // directory (group 0) removes the event. If the second step fails, it is completed by a retry, by the creation of an event with
 // the same id, or by Reconcile.
@@ -25,24 +28,28 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
 		return err
 	}
+
+	// Look the event up in the directory, which also recognizes a retry.
 	cmd := &boxoffice.DeleteEvent{ID: id, Key: key.OfSubject(id)}
-	var p *directory.Placement
+	var placement *directory.Placement
 	done := false
 	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		p = d.Placement(id)
+		placement = d.Placement(id)
 		done = d.HasDeleted(d.Now(), cmd.Key)
 	}); err != nil || done {
 		return err
 	}
-	if p == nil {
+	if placement == nil {
 		return fmt.Errorf("%w: %s", shard.ErrUnknownEvent, id)
 	}
 	var finishErr error // returned only if the group lacks the event: a half-created event can still be deleted
-	if !p.Active {
-		finishErr = m.Finish(replicas.WithoutCaller(ctx), p)
+	if !placement.Active {
+		finishErr = m.Finish(replicas.WithoutCaller(ctx), placement)
 	}
-	cmd.Placement = p.Nonce()
-	if _, err := m.Replicas.Commit(ctx, int(p.Group), cmd); errors.Is(err, shard.ErrUnknownEvent) {
+
+	// Delete the event in its group, and then in the directory.
+	cmd.Placement = placement.Nonce()
+	if _, err := m.Replicas.Commit(ctx, int(placement.Group), cmd); errors.Is(err, shard.ErrUnknownEvent) {
 		return cmp.Or(finishErr, err)
 	} else if err != nil {
 		return err
@@ -50,7 +57,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if _, err := m.Replicas.Commit(replicas.WithoutCaller(ctx), 0, (*directory.RemoveEvent)(cmd)); err != nil {
 		return replicas.Applied(err)
 	}
-	return replicas.Applied(m.forget(ctx, id, int(p.Group)))
+	return replicas.Applied(m.forget(ctx, id, int(placement.Group)))
 }
 
 // DeleteChart deletes a chart, or its old versions.

@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file has the background job that a group's leader runs for events that are over or cancelled. It publishes a notification in
+// the feed when an event has ended. And it cancels the "bundles" of a cancelled event, which are bookings over several events, if
+// another group, their "home", coordinates them.
+
 // PollInterval is how often leaders check for events that have ended.
 const PollInterval = 10 * time.Second
 
@@ -23,8 +27,7 @@ const PollInterval = 10 * time.Second
 // the end of every event that it ever had.
 const notifyWithin = 7 * 24 * time.Hour
 
-// Watch starts the job that publishes the end of a group's events. The job also cancels those multi-event bookings (bundles) of
-// cancelled events that another group, their home, coordinates.
+// Watch starts the job for one group. It runs as long as term does.
 func (m *Manager) Watch(term *jobs.Runner, group int) {
 	ctx := term.Context()
 	starts := make(map[uint32]cachedStart)
@@ -46,6 +49,8 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 		meta    []byte
 		offsale int64
 	}
+
+	// Under the lock, copy the settings of the events that may need a notification.
 	now := m.Wall()
 	var over []event                                                    // the sales of these events are over
 	_ = m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { // a replica that has halted ends nothing
@@ -55,7 +60,9 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 				continue
 			}
 			version := o.SettingsVersion(no)
-			if s := starts[no]; s.version == version && !isTimeToNotify(s.at, now) || !o.NeedsEndedNotification(now.UnixMilli(), no) {
+			cached := starts[no]
+			isKnownNotDue := cached.version == version && !isTimeToNotify(cached.at, now)
+			if isKnownNotDue || !o.NeedsEndedNotification(now.UnixMilli(), no) {
 				continue
 			}
 			ev := o.Seats().Event(no)
@@ -65,6 +72,8 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 			}
 		}
 	})
+
+	// Decode the settings without the lock, and commit one command for the events that have ended.
 	cmd := &boxoffice.EndEvents{}
 	for _, ev := range over {
 		var s settings.Settings
@@ -128,7 +137,8 @@ func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) err
 	return err
 }
 
-// SeriesOf returns boxoffice.CancelEvent.Series for an event. It is empty until all nodes can cancel single nights.
+// SeriesOf returns the numbers of the events in ref's series, for the command that cancels ref. They tell the state machine which
+// bookings lose only one night. The result is empty until all nodes can cancel single nights.
 func SeriesOf(ctx context.Context, ref *catalog.Event) (events []uint32, _ error) {
 	if ref.Settings.Series == "" {
 		return nil, nil

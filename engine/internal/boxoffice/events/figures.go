@@ -19,7 +19,7 @@ import (
 const (
 	recentWindow = 5 * time.Minute
 	day          = inventory.Retention * time.Millisecond
-	// latencyWindow is that of raftfsm.Group.ClaimLatency.
+	// latencyWindow is the period over which raftfsm.Group.ClaimLatency measures.
 	latencyWindow = 5 * time.Second
 	// leaderWait keeps a leader that has failed from delaying the other figures.
 	leaderWait = 500 * time.Millisecond
@@ -57,20 +57,22 @@ func countCheckouts(v txn.View, from time.Time) onsale.Checkouts {
 	return onsale.Checkouts{Since: since, Booked: bookedSince(v.Inventory(), since), Declined: failures.Declined, Failed: failures.Failed}
 }
 
-// bookedSince relies on the log's time, which is monotonic: bookings are numbered in its order.
+// bookedSince counts the bookings made since a time. It uses a binary search, because bookings are numbered in the order of the log's
+// time, which is monotonic.
 func bookedSince(ev *inventory.Event, since time.Time) int {
 	all := int(ev.Bookings())
 	return all - sort.Search(all, func(i int) bool { return ev.Booking(uint32(i+1)).BookedAt >= since.UnixMilli() })
 }
 
-// FiguresByCategory counts the places of a chart. packed has the status of its seats and areas the counts of its areas, both in chart
-// order.
+// FiguresByCategory counts the places of a chart by status, in total and for each category that has any. packed holds the status of
+// each seat in two bits, and areas holds the counts of the standing areas, both in chart order.
 func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (all onsale.Places, list []onsale.Category) {
 	byName := map[string]int{}
 	category := func(name string) *onsale.Category {
 		i, known := byName[name]
 		if !known {
-			i, byName[name] = len(list), len(list)
+			i = len(list)
+			byName[name] = i
 			list = append(list, onsale.Category{Name: name})
 		}
 		return &list[i]

@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/report"
 )
 
-// This file turns a sale's bookings and queue samples into a time series of at most about maxSteps points.
+// This file turns a sale's bookings and the samples of its waiting room into a time series of at most about maxSteps points, for the
+// console's plots. A "movement" is a change of the tickets sold and the revenue at one second.
 
 const (
 	maxSteps = 180
@@ -25,8 +26,8 @@ type saleSeries struct {
 	line      []queue.Sample // samples of the waiting room, oldest first
 }
 
-// span returns the first and the last second to show. minutes limits it to the recent past; 0: the whole sale. Imported bookings
-// do not mark the sale's start, because they may be years old.
+// span returns the first and the last second to show, and whether the sale has begun. If minutes is not 0, only that much of the
+// recent past is shown. Imported bookings do not mark the sale's start, because they may be years old.
 func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool) {
 	first = math.MaxInt64
 	for m := range c.movements {
@@ -51,6 +52,7 @@ func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool)
 	return min(first, last), last, first != math.MaxInt64
 }
 
+// stepFor returns the shortest round interval that divides span into fewer than maxSteps steps.
 func stepFor(span int64) int64 {
 	for _, step := range []int64{5, 10, 30, 60, 120, 300, 600, 1800, hour, 3 * hour, 6 * hour} {
 		if span < step*maxSteps {
@@ -69,6 +71,8 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 	}
 	first -= first % step
 	pointAfter := func(second int64) int { return int(max(min(second, last)-first+step, 0) / step) }
+
+	// Add each movement to the first point after it.
 	points := make([]onsale.Point, pointAfter(last)+1)
 	for m := range c.movements {
 		p := &points[pointAfter(m.At)]
@@ -78,12 +82,16 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 			p.Revenue += m.Net.Amount
 		}
 	}
+
+	// Turn the points into running totals.
 	var sum onsale.Point
 	for i, p := range points {
 		at := time.Unix(min(first+int64(i)*step, last+1), 0).UTC()
 		sum = onsale.Point{At: at, Tickets: sum.Tickets + p.Tickets, Bookings: sum.Bookings + p.Bookings, Revenue: sum.Revenue + p.Revenue}
 		points[i] = sum
 	}
+
+	// A sample of the waiting room holds until the next sample. Each point shows the peak of the samples in its step.
 	for i, s := range c.line {
 		until := last
 		if i+1 < len(c.line) {

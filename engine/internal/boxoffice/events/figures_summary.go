@@ -12,17 +12,20 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file summarizes a running sale for the console: revenue, tickets sold, the demand in the waiting room, and when the event will
+// sell out.
+
 // SummarizedSale is what a summary is read from.
 type SummarizedSale struct {
 	Event   *catalog.Event
 	Reports *report.Service
-	Room    *queue.Room // nil: it has none
-	// The free and held places of the event, and of all that share its waiting room.
+	Room    *queue.Room // nil if the event has no waiting room
+	// Left counts the free and held places of the event, and LeftInRoom those of all events that share its waiting room.
 	Left, LeftInRoom int
-	Requests         onsale.Requests // of Room
+	Requests         onsale.Requests // the seats that people in Room have asked for
 }
 
-// Summary adds up the sale. minutes is as in onsale.SummaryQuery.
+// Summary adds up the sale. Its history covers the given number of recent minutes, or the whole sale if that is 0.
 func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Summary, error) {
 	totals, movements, err := sale.Reports.Movements(ctx, sale.Event.ID)
 	if err != nil {
@@ -65,6 +68,8 @@ func revenueOf(r *report.Report) []payment.Money {
 	return all
 }
 
+// demandOf estimates how many tickets the people in the waiting room want. People who have not made a request are assumed to buy as
+// many as the average booking so far, or one ticket before the first booking.
 func demandOf(info *waitroom.RoomInfo, asked *onsale.Requests, s *onsale.Summary, left int) *onsale.Demand {
 	people := int(info.InLobby + info.Waiting + info.Admitted + info.InShop)
 	d := &onsale.Demand{People: people, Tickets: max(people-asked.Requests, 0), PlacesLeft: left, Wait: queue.LongestWait(info)}
@@ -88,7 +93,10 @@ func sellOut(s *onsale.Summary, left int) int {
 		return 0
 	}
 	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute
-	if d := s.Demand; d == nil && seconds <= maxForecastWithoutQueue || d != nil && d.Wait != nil && d.Tickets >= d.PlacesLeft {
+	demand := s.Demand
+	isSoonWithoutQueue := demand == nil && seconds <= maxForecastWithoutQueue
+	queueWillBuyAll := demand != nil && demand.Wait != nil && demand.Tickets >= demand.PlacesLeft
+	if isSoonWithoutQueue || queueWillBuyAll {
 		return seconds
 	}
 	return 0

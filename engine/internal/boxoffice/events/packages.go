@@ -25,8 +25,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A package is stored in the settings of each of its nights, which do not fit into one command. So all nights are checked first, and
-// then written one by one. A night never goes back to an older revision, which makes concurrent changes converge.
+// A package is a set of events of one series, its "nights", that are sold together at one price, such as a season ticket. It is stored
+// in the settings of each night, and those do not fit into one command. So all nights are checked first, and then written one by one.
+// A night never goes back to an older revision of a package, which makes concurrent changes converge.
 
 // PutPackage creates or replaces a package of a series.
 func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string, spec eventspec.Package) (err error) {
@@ -44,7 +45,8 @@ func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string
 	if err != nil {
 		return err
 	}
-	// A revision is a counter, followed by a hash that tells concurrent definitions apart. A retry gets the same revision.
+	// The high 32 bits of a revision are a counter, and the low 32 bits a hash that tells concurrent definitions apart. A retry has
+	// the same hash, and so keeps the revision.
 	sum := sha256.Sum256(text)
 	revision := s.Packages[name].Revision
 	if hash := binary.LittleEndian.Uint32(sum[:]); revision == 0 || uint32(revision) != hash {
@@ -58,7 +60,8 @@ func (m *Manager) DeletePackage(ctx context.Context, s *catalog.Season, name str
 	return m.writePackage(ctx, s, name, settings.Package{Revision: s.Packages[name].Revision})
 }
 
-// nightsByDate checks the ids of a package's nights, and sorts them. Those of before may have been deleted since, and then come last.
+// nightsByDate checks the ids of a package's nights, and sorts them by date. before lists the package's previous nights. They are
+// accepted even if they have been deleted since, and then come last.
 func nightsByDate(s *catalog.Season, ids, before []string) ([]string, error) {
 	if len(s.Listings) == 0 {
 		return nil, input.Invalid("event_ids", "must be of one series, and this event has none")
@@ -73,7 +76,7 @@ func nightsByDate(s *catalog.Season, ids, before []string) ([]string, error) {
 		} else if at < 0 && !slices.Contains(before, id) {
 			return nil, input.Invalid(fmt.Sprintf("event_ids[%d]", i), "%.100q is not an event of this series", id)
 		}
-		rank[id] = uint(at)
+		rank[id] = uint(at) // -1, for a deleted night, becomes the highest rank
 	}
 	return slices.SortedStableFunc(slices.Values(ids), func(a, b string) int { return cmp.Compare(rank[a], rank[b]) }), nil
 }
@@ -97,7 +100,10 @@ func (m *Manager) checkPackage(ctx context.Context, s *catalog.Season, spec *eve
 				return input.Invalid("ticket_types."+name, "%s: %s", ref.ID, bad.What)
 			}
 		}
-		if room := ref.Settings.WaitingRoom; (room == nil) != (nights[0].Settings.WaitingRoom == nil) || room != nil && room.Scope == eventspec.ScopeEvent {
+		room := ref.Settings.WaitingRoom
+		differsFromFirst := (room == nil) != (nights[0].Settings.WaitingRoom == nil)
+		hasOwnRoom := room != nil && room.Scope == eventspec.ScopeEvent
+		if differsFromFirst || hasOwnRoom {
 			return input.Invalid("event_ids", "%s: a claim has one admission, so the nights need one waiting room for the series, or none", ref.ID)
 		}
 	}
@@ -114,6 +120,8 @@ func (m *Manager) writePackage(ctx context.Context, s *catalog.Season, name stri
 	if err != nil {
 		return err
 	}
+
+	// Plan every change before making any, so that an invalid package changes nothing.
 	for _, ref := range events {
 		if _, err := m.planPackage(ctx, ref, name, p); err != nil && err != errUnchanged {
 			return err
@@ -179,7 +187,10 @@ func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name stri
 			return nil, input.Invalid("event_ids", "%s is already in %d packages, which is the maximum", ref.ID, settings.MaxPackages)
 		}
 	}
-	if ref.Settings.Packages[name].Revision > p.Revision || next.SamePrices(&ref.Settings) && next.Packages[name].Revision == ref.Settings.Packages[name].Revision {
+
+	storedRevision := ref.Settings.Packages[name].Revision
+	hasNewer := storedRevision > p.Revision
+	if hasNewer || next.SamePrices(&ref.Settings) && next.Packages[name].Revision == storedRevision {
 		return nil, errUnchanged
 	}
 	if err := cmp.Or(checkCurrency(ctx, ref, next.Pricing().Currency()), m.setRounding(ctx, &next)); err != nil {

@@ -19,7 +19,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file has the dry runs of cancelling an event and of changing its chart.
+// This file has two dry runs: cancelling an event, and changing its chart. A booking over several events is a "bundle". Cancelling one
+// of its events either ends only that "night", or cancels the whole booking, whose money is recorded in its "home" group.
 
 // previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
 const previewedAtOnce = 128
@@ -33,8 +34,8 @@ type bundleAt struct {
 // cancellation sums up a preview.
 type cancellation struct {
 	preview.Cancellation
-	bundles map[bundleAt]int // their tickets for the event
-	series  []uint32         // see SeriesOf
+	bundles map[bundleAt]int // the bundles that would be cancelled whole, with their number of tickets for the event
+	series  []uint32         // the numbers of the events in the same series
 }
 
 // PreviewCancellation returns what cancelling an event with refunds would do. It selects bookings as shard.State.CancelAnyBooking
@@ -45,6 +46,8 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 	series, err := SeriesOf(ctx, ref)
 	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int), series}
 	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
+
+	// Read the bookings in batches, releasing the group's lock in between.
 	for next, last := uint32(1), uint32(1); next <= last && err == nil; err = cmp.Or(err, ctx.Err()) {
 		err = txn.Local(ctx, ref, func(v txn.View) error {
 			last = v.Inventory().Bookings()
@@ -66,6 +69,7 @@ func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cance
 	return c.Cancellation, nil
 }
 
+// addRecord adds booking record n to the preview, or notes its bundle for addBundles.
 func (c *cancellation) addRecord(v txn.View, n uint32) error {
 	record := v.Inventory().Booking(n)
 	if record.State != inventory.BookingBooked || v.Seats().PaidFor(v.No, n) != 0 {
@@ -186,6 +190,8 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 	if err != nil {
 		return p, res, err
 	}
+
+	// Count the seats that the new chart has, adds and removes.
 	shown := move.index.Shown()
 	p.Seats = shown.Len()
 	p.Warnings = append(p.Warnings, m.chargeWarnings(move.next)...)
@@ -203,8 +209,10 @@ func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move)
 		}
 	}
 	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
+
+	// Check the move against the event's sales, and list the taken seats whose labels change.
 	err = txn.Read(ctx, ref, func(v txn.View) error {
-		res = (shard.Result{})
+		res = shard.Result{}
 		if v.Version != ref.Version {
 			res.Err = boxoffice.ErrSettingsChanged // the plan was built from ref's chart, which may be outdated
 			return nil

@@ -35,13 +35,15 @@ func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
 	return venues, nil
 }
 
-// reserve reserves the quota that an event needs after a change: want, plus the new settings meta. If prices change (priced),
-// the present settings count too, because existing holds keep them.
+// reserve reserves the quota that an event needs after a change: the footprint want, plus its new encoded settings, meta. If the
+// change alters prices (priced), the present settings count too, because existing holds keep them.
 func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, priced bool, want directory.Footprint) error {
 	by, err := m.Scope(ctx)
 	if err != nil {
 		return err
 	}
+
+	// Add up the bytes of settings.
 	want.Version = ref.Version
 	want.Settings += uint32(len(meta))
 	if err := m.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) {
@@ -52,6 +54,8 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	}); err != nil {
 		return err
 	}
+
+	// Commit a reservation only if the change uses a chart, or outgrows the present footprint of an event with a quota.
 	needed := len(want.Charts) > 0 // a chart must not be deleted under the event, whatever the quotas are
 	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		l := d.Listed(ref.ID)
@@ -137,10 +141,11 @@ func (m *Manager) dropFromDirectory(ctx context.Context, left *leftovers) (err e
 	return err
 }
 
-// leftovers has the unused charts of the last poll, with the number of their bytes that had arrived.
+// leftovers maps each chart that was unused at the last poll to the number of its bytes that had arrived by then.
 type leftovers map[[32]byte]int
 
-// idle returns those of the unused charts that were unused at the last poll too, and have not grown since. The others may be in flight.
+// idle returns the charts among unused that were unused at the last poll too, and have not grown since. The other charts may still be
+// arriving. It remembers them for the next poll.
 func (l *leftovers) idle(unused shard.Sums, get func([32]byte) *shard.Chart) (idle shard.Sums) {
 	now := make(leftovers)
 	for _, sum := range unused {
@@ -207,7 +212,7 @@ func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now
 	return cmds
 }
 
-// measure returns an event's footprint, if the directory has another one and would accept it.
+// measure returns an event's actual footprint, and whether the directory has a different one and would accept the correction.
 func measure(o *boxoffice.Office, l *directory.Listed, now int64) (p directory.Footprint, differs bool) {
 	no, found := o.Seats().Find(l.ID)
 	if !found || !l.Active || !l.Accepts(now, o.SettingsVersion(no)) {
@@ -216,7 +221,8 @@ func measure(o *boxoffice.Office, l *directory.Listed, now int64) (p directory.F
 	p = l.Footprint
 	p.Version = o.SettingsVersion(no)
 	p.Archived = o.Seats().Archived(no)
-	// The voucher list changes without the version.
+	// If the settings are unchanged, only the archiving can be news. Their size is compared too, because the voucher list changes
+	// without a new version.
 	if p.Version == l.Version && l.ReservedAt == 0 && (p.Archived || uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == l.Settings) {
 		return p, p.Archived != l.Archived
 	}

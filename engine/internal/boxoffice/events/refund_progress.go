@@ -14,9 +14,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file counts how many refunds of a cancelled event are done, have failed or are still owed.
+// This file counts how many refunds of a cancelled event are done, have failed or are still owed. A refund is "owed" if staff or the
+// shop must pay it out by hand. A booking over several events is a "bundle", whose money is recorded in its "home" group. In a "split"
+// bundle, each event, or night, is refunded separately.
 
-// Refunds counts the refunds of a cancelled event, as engine.RefundCounts does.
+// Refunds counts the refunds of a cancelled event. Total is the refunds that providers or a shop's backend make. Done includes
+// WithShop, the refunds handed to the shop. Failed is the refunds that providers keep rejecting. Owed is counted separately from
+// Total.
 type Refunds struct{ Total, Done, Failed, Owed, WithShop int }
 
 // CountRefunds counts the refunds of an event that was cancelled at this time, in unix ms.
@@ -55,7 +59,7 @@ const leaderTimeout = time.Second
 // refundStatus describes the refund of a booking for which no provider has anything left to do.
 type refundStatus struct {
 	ofEvent bool             // Usher has recorded its payment, and it was not cancelled before the event
-	owedBy  billing.Refunder // ByProvider: nothing is owed
+	owedBy  billing.Refunder // who must still pay the refund out; ByProvider means that nothing is owed
 }
 
 // bundleRefund is the refund of a multi-event booking. Only the booking's home group knows whether it is still owed.
@@ -65,7 +69,8 @@ type bundleRefund struct {
 	number uint32
 }
 
-// add counts a booking with the payments for its moves, or appends it to bundles.
+// add counts booking n together with the payments for its moves. If only the booking's home group knows its state, it appends the
+// booking to bundles instead.
 func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []bundleRefund {
 	s := v.Seats()
 	ev := v.Inventory()
@@ -76,21 +81,27 @@ func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []
 		c.addNight(v, n, at)
 		return bundles
 	}
+
+	// Combine the states of the booking's payments.
 	b := ev.Booking(n)
 	cancelled := b.State == inventory.BookingCancelled
 	r := refundStatus{}
 	settled := true
 	for _, record := range append(s.ExtraPayments(v.No, n), n) {
 		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
-			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && (!cancelled || b.CancelledAt >= at)
+			endsWithEvent := !cancelled || b.CancelledAt >= at
+			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && endsWithEvent
 			settled = settled && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
 			if by := billing.RefunderOf(v, record); cancelled && by > r.owedBy && (b.Bundle != 0 || billing.Owes(v, record)) {
 				r.owedBy = by
 			}
 		}
 	}
-	switch bundle, _ := s.Bundle(b.Bundle); {
-	case r.ofEvent && (!cancelled || !settled && bundle.Home == 0): // Home 0: this group makes the refund
+
+	bundle, _ := s.Bundle(b.Bundle)
+	isRefundingHere := !settled && bundle.Home == 0 // Home is 0 if this group makes the refund
+	switch {
+	case r.ofEvent && (!cancelled || isRefundingHere): // not done yet
 		c.Total++
 	case r.owedBy == billing.ByProvider || b.Bundle == 0:
 		c.count(r)

@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file opens the waiting room of an event. A room belongs to one event, or is shared by the events of a series, which must then
+// agree on its settings. It lives in the same Raft group as its events.
+
 // ErrNoWaitingRoom means that an event has no waiting room.
 var ErrNoWaitingRoom = errors.New("usher: the event has no waiting room")
 
@@ -117,6 +120,8 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 			}
 		}
 	}
+
+	// Compare the new event with the events that are in the room.
 	group := int(series[0].Group)
 	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
 		return err
@@ -128,7 +133,7 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	return m.checkSharing(ctx, set, sharing)
 }
 
-// checkSharing rejects an event with the settings set that cannot share the waiting room of other events.
+// checkSharing returns an error if an event with the settings set cannot join the waiting room of the events in sharing.
 func (m *Manager) checkSharing(ctx context.Context, set *settings.Settings, sharing []*catalog.Event) error {
 	switch {
 	case len(sharing) > 0 && !settings.SameRoom(sharing[0].Settings.WaitingRoom, set.WaitingRoom):

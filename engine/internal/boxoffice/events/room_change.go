@@ -20,16 +20,20 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file plans adding a waiting room to an existing event, or changing its room. The events of a series ("nights") can share one
+// room, and each stores the room's settings. One command therefore edits the encoded settings, or "meta", of all of them at once.
+
 // plannedRoom is what a change of an event does to its waiting room, and to the room's other events.
 type plannedRoom struct {
-	cmd    *boxoffice.RoomChange // nil: the room stays as it is
+	cmd    *boxoffice.RoomChange // nil if the room stays as it is
 	others []*catalog.Event
-	metas  [][]byte // the new settings of others
-	// joining are those of others that get a room in which buyers may wait already.
+	metas  [][]byte // the new encoded settings of each event in others
+	// joining lists the events among others that join an existing room, in which buyers may already wait.
 	joining []*catalog.Event
 }
 
-// planRoom plans the waiting room of an event that is to have the settings next. selected is Change.Nights.
+// planRoom plans the waiting room of an event that is to have the settings next. selected lists the events that a new room of the
+// series is for. If it is empty, that is all events whose sale has not ended.
 func (m *Manager) planRoom(ctx context.Context, ref *catalog.Event, next *settings.Settings, selected []string) (p plannedRoom, err error) {
 	room := next.WaitingRoom
 	if settings.SameRoom(ref.Settings.WaitingRoom, room) {
@@ -184,7 +188,8 @@ func checkWholePackages(inRoom []*catalog.Event, onSale []string) error {
 	return nil
 }
 
-// eventsOfRoom returns the events that this replica has in a waiting room, except deleted ones and that with the id except.
+// eventsOfRoom returns the events that share a waiting room on this replica. It omits deleted events, and the event with the id
+// except.
 func (m *Manager) eventsOfRoom(ctx context.Context, group int, roomID, except string) (events []*catalog.Event, _ error) {
 	var numbers []uint32
 	viewErr := m.Replicas.Reader(group).ViewRooms(func(rs *waitroom.Rooms) { numbers = rs.EventsOf(roomID) })

@@ -20,14 +20,16 @@ import (
 // This file checks an event's date and sale times: it warns about changes, and rejects two events at one venue and time. Unique
 // ids do not ensure that, because a postponed event keeps the id with its original date.
 
-// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms; 0: never. If they set no end, it
-// is the end that the event would have had if it had been created with them.
+// saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms, or 0 for never. If the settings name no
+// end, it is the end that the event would have had if it had been created with them.
 func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if end, chosen := next.ChosenOffsale(); chosen {
 		return max(end.UnixMilli(), 1), nil
 	}
 	was := &ref.Settings
-	if _, wasChosen := was.ChosenOffsale(); !wasChosen && was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt) {
+	_, wasChosen := was.ChosenOffsale()
+	hasSameDates := was.EventDate == next.EventDate && was.Timezone == next.Timezone && sameTime(was.OnsaleAt, next.OnsaleAt)
+	if !wasChosen && hasSameDates {
 		return ref.Offsale, nil // events of earlier releases have no end, and an unrelated change gives them none
 	}
 	return next.DefaultOffsale(time.UnixMilli(ref.Created))
@@ -126,11 +128,11 @@ func checkTimeIsFree(ctx context.Context, c *catalog.Catalog, s *settings.Settin
 }
 
 // scannedAtMost is how many events of a venue eventsPossiblyAt scans. For a larger venue it uses the catalog's index, which a node
-// that lists no events otherwise does without.
+// otherwise builds only to list events.
 const scannedAtMost = 512
 
-// eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings: those that were
-// created so, and the venue's events whose settings were changed.
+// eventsPossiblyAt returns the ids of the events that may take place at the venue, date and time of these settings. Those are the
+// events that were created for that time, as their ids show, and the venue's events whose settings were changed.
 func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, err error) {
 	idPrefix := s.Slot()
 	byGroup := make([][]*directory.Listed, c.Replicas.Groups())
@@ -153,6 +155,8 @@ func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, e
 	if isLarge {
 		return eventsListedAt(c, s)
 	}
+
+	// Ask each group which of the other events have changed their settings.
 	for group, placed := range byGroup {
 		if len(placed) == 0 || c.Replicas.Halted(group) {
 			continue
@@ -170,7 +174,7 @@ func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, e
 	return ids, nil
 }
 
-// eventsListedAt is eventsPossiblyAt by the catalog's index.
+// eventsListedAt uses the catalog's index to find the events that may take place at the venue, date and time of these settings.
 func eventsListedAt(c *catalog.Catalog, s *settings.Settings) (ids []string, _ error) {
 	sameDay, err := c.List(catalog.Filter{VenueID: s.VenueID, From: s.EventDate, To: s.EventDate})
 	if err != nil {

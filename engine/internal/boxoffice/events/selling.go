@@ -11,7 +11,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Sales tells which groups have an event on sale, so that the cluster does not move their voters.
+// Sales tells which Raft groups have an event on sale, so that the cluster does not move their replicas during a sale.
 type Sales struct {
 	Catalog *catalog.Catalog
 	Opened  <-chan struct{} // closed once all nodes are open
@@ -70,7 +70,7 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 	return groups, nil
 }
 
-// sells reports whether an event is on sale. Its group has the times of the sale, because they can change.
+// sells reports whether an event is on sale. It reads the times of the sale from the event's group, because they can change.
 func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err error) {
 	var meta []byte
 	var version uint32 // of the settings, if the sale has no end
@@ -89,6 +89,8 @@ func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err err
 	}); err != nil || !selling || version == 0 {
 		return selling, err
 	}
+
+	// A sale without an end lasts until the event starts. Decode the settings only when they have changed.
 	if s.starts[p.Nonce].version != version {
 		set, err := settings.Read(p.ID, meta)
 		if err != nil {

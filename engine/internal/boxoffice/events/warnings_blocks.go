@@ -9,14 +9,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file formats the warnings about blocked seats and channels that a change of an event affects.
+// This file formats the warnings about blocked seats and channels that a change of an event affects. A "block" keeps seats off sale
+// for a reason, possibly until some time. A "channel" keeps seats for buyers who know its key. Both are identified by an
+// inventory.Label.
 
 const (
 	maxNamedSeats  = 20 // in one warning
 	maxNamedBlocks = 50 // in one response; each seat can have its own reason
 )
 
-// block is the part of a block, or of a channel, that a change affects.
+// block holds the seats and standing places of one block or channel that a change affects.
 type block struct {
 	inventory.Label // its channel, reason and end
 	seats           []uint32
@@ -55,7 +57,7 @@ func (bs *blocks) addSeat(v txn.View, seat uint32) {
 // inForce is false for a block whose end has passed, although the log has not ended it yet.
 func inForce(label inventory.Label, now int64) bool { return label.Until == 0 || label.Until > now }
 
-// warnings has a sentence for each block, which begins with its name. what returns the rest.
+// warnings returns a sentence for each block. The sentence begins with the block's name, and what returns the rest.
 func (bs *blocks) warnings(what func(*block) string) (all []chart.Problem) {
 	for i, b := range bs.list {
 		if i == maxNamedBlocks {

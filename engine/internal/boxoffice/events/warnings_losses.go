@@ -18,8 +18,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// moveWarnings lists what an event loses on another chart, and the categories without a price. renamed has the new names of categories.
+// This file warns about what an event loses when it moves to another chart, or when its channels change: blocked seats, seats of
+// channels, special prices, and the categories that people on the waiting list want. A "channel" keeps seats for buyers who know its
+// key.
+
+// moveWarnings lists what an event loses on another chart, and the categories without a price. renamed maps old category names to new
+// ones.
 func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, renamed map[string]string) ([]chart.Problem, error) {
+	// Find the seats that the new chart lacks.
 	var removed, priced []uint32
 	for position := range uint32(ref.Chart.Shown().Len()) {
 		// A seat keeps its number across charts. Its position is its index in the displayed chart.
@@ -30,6 +36,8 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 			}
 		}
 	}
+
+	// Find out which blocks and channels lose seats or standing places.
 	var seats blocks
 	var places []blocks
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
@@ -43,6 +51,8 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 	}); err != nil {
 		return nil, err
 	}
+
+	// Write the warnings.
 	all := seats.warnings(func(b *block) string {
 		return "loses " + b.size() + " that the new chart lacks" + seatList(ref.Chart, b.seats)
 	})
@@ -87,6 +97,8 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 	for _, name := range renamed {
 		newNames[name] = true
 	}
+
+	// Find the categories that lose seats or areas to a new category.
 	split := make(map[string]string) // a category → a new one that gets some of its seats or areas
 	note := func(from, to string) {
 		if !usedBefore[to] && !newNames[to] {
@@ -103,6 +115,8 @@ func categoryLosses(ctx context.Context, ref *catalog.Event, next *chart.Index, 
 			note(a.Category, b.Category)
 		}
 	}
+
+	// Warn about each old category.
 	waiting, err := countWaiting(ctx, ref)
 	for i, c := range ref.Chart.Chart().Categories {
 		warn := func(format string, args ...any) {
@@ -151,7 +165,7 @@ func specialPrices(s *settings.Settings, category string) string {
 // partiesAtOnce is how many parties of a waiting list are read under one lock of their group.
 const partiesAtOnce = 1024
 
-// countWaiting counts the waiting parties by the number of their category, as in boxoffice.Wish.
+// countWaiting counts the parties on the waiting list by the category that they want. Categories are numbered from 1.
 func countWaiting(ctx context.Context, ref *catalog.Event) (map[uint32]int, error) {
 	counts := make(map[uint32]int)
 	for after := uint32(0); ; {

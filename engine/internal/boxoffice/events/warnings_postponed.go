@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
-// postponementWarnings lists what stays as it is when an event gets another start: the ends of blocks, channels and vouchers, and check-ins.
-// Ends do not move, because only staff know whether one depends on the show, like house seats, or on the calendar, like a presale.
+// postponementWarnings lists what stays as it is when an event gets another start time: the expiry times of blocks, channels and
+// vouchers, and check-ins. Expiry times do not move, because only staff know whether one depends on the show, as for house seats, or
+// on the calendar, as for a presale.
 func postponementWarnings(ctx context.Context, ref *catalog.Event, next *settings.Settings) ([]chart.Problem, error) {
 	var timed blocks
 	var vouchers, checkedIn int
@@ -61,7 +62,8 @@ func timedBlocks(v txn.View) (timed blocks) {
 	return timed
 }
 
-// timedVouchers counts the vouchers whose ends are still to come, unless the settings next change them. first is in unix ms.
+// timedVouchers counts the vouchers that have yet to expire, except those whose expiry the settings next change. first is the earliest
+// expiry, in unix ms.
 func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64) {
 	note := func(code string, end int64) {
 		if end <= v.Now {
@@ -76,6 +78,8 @@ func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64)
 			first = end
 		}
 	}
+
+	// Vouchers are in the settings or in the event's separate list, which overrides the settings.
 	for code, own := range v.Settings.Vouchers {
 		if _, overridden := v.Office.Voucher(v.No, code); !overridden {
 			note(code, settings.VoucherLimits(&own).Until)

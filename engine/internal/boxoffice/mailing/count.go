@@ -15,9 +15,12 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file counts the mail that visitors cause without paying. See shard/boxoffice/mail_counts.go.
+// This file limits the mail that visitors can cause without paying, such as sign-in codes and free tickets, so that nobody can use
+// Usher to flood a mailbox. Messages are counted in the log, per "network" (an IPv4 address or an IPv6 prefix) and per recipient. A
+// guest's records carry a "mark" that identifies the guest's network. shard/boxoffice/mail_counts.go keeps the counts.
 
-// CountRequest counts a code or a link that a visitor at an IP address asks for. Errors: guest.ErrNetworkLimit, those of ctx.
+// CountRequest counts a code or a link that a visitor at an IP address asks for. The error is guest.ErrNetworkLimit, or the error of
+// ctx.
 func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) error {
 	set := s.Catalog.Replicas
 	if !guest.NetworkOf(from).IsValid() || !set.Supports(network.Since) {
@@ -25,7 +28,7 @@ func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) 
 	}
 	secret, err := guests.EnsureSecret(ctx, set, s.Wall())
 	if err != nil {
-		return ctx.Err() // as in count
+		return ctx.Err() // the message goes uncounted, unless the caller has given up
 	}
 	return s.count(ctx, guests.NetworkID(secret, from), to, rand.Text())
 }
@@ -67,12 +70,14 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 	return ctx.Err()
 }
 
-// causedBy returns the mark of the guest against whose network a booking's message counts; 0: it is not counted, because the booking
-// was paid for, or the message is the organizer's doing.
+// causedBy returns the mark of the guest against whose network a booking's message counts. It returns 0 if the message is not counted,
+// because the booking was paid for, or because the organizer caused the message.
 func (b *booking) causedBy(kind mail.Kind) network.Mark {
 	told, _ := b.log.Told()
 	paidLater := b.order.Amount != nil && b.order.Amount.Amount > 0 // for a move to better seats
-	if paidLater || kind == mail.EventCancelled || kind == mail.EventPostponed || b.onlyZoneChanged() || b.content.Resends > told.Resends {
+	eventChanged := kind == mail.EventCancelled || kind == mail.EventPostponed || b.onlyZoneChanged()
+	staffResent := b.content.Resends > told.Resends
+	if paidLater || eventChanged || staffResent {
 		return 0
 	}
 	return b.log.Mark

@@ -18,6 +18,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file sends the mail that a person has just asked for and is waiting for: confirmation codes, sign-in links and links to their
+// orders. Such mail is useless after minutes, so it bypasses the log and waits in this node's memory.
+
 const (
 	maxDirect = 10_000 // messages that wait on one node
 	// Beyond maxDirect, there is as much room again for the venues that have fewer than directReserve messages.
@@ -31,7 +34,7 @@ const (
 // Compose writes a message at its turn. It returns nil if there is nothing to send.
 type Compose = func(context.Context) (*mail.Message, error)
 
-// directQueue has the messages that people have just asked this node for. A crash loses them.
+// directQueue holds the messages that people have just asked this node for. A crash loses them.
 type directQueue struct {
 	mu      sync.Mutex
 	waiting webhooks.Turns[directMessage]
@@ -43,8 +46,8 @@ type directMessage struct {
 	deadline time.Duration // by Jobs.Now
 }
 
-// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Venues
-// take turns; staff links have no venue. Errors: mail.ErrOff, outcome.ErrOverload.
+// Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Venues take
+// turns, and links for staff have the empty venue. The error is mail.ErrOff or outcome.ErrOverload.
 func (s *Service) Post(venue string, compose Compose) error {
 	if s.Send == nil {
 		return mail.ErrOff
@@ -68,7 +71,7 @@ func (q *directQueue) hasRoomFor(venue string) bool {
 	return q.waiting.Len() < maxDirect || q.waiting.Len() < 2*maxDirect && q.waiting.LenOf(venue) < directReserve
 }
 
-// next returns false if the sender must end.
+// next returns the next message to send. If there is none, it returns false, and the sender must end.
 func (q *directQueue) next() (m directMessage, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -102,7 +105,8 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	for try := 1; ; try++ {
 		err := s.send(ctx, m)
 		rejected, ok := errors.AsType[*mail.RejectedError](err)
-		if err == nil || try == directTries || ctx.Err() != nil || ok && !webhooks.RetriesMail(rejected.Code) {
+		isPermanent := ok && !webhooks.RetriesMail(rejected.Code)
+		if err == nil || try == directTries || ctx.Err() != nil || isPermanent {
 			return err
 		}
 		s.Jobs.Sleep(ctx, directBackoff)
@@ -112,7 +116,8 @@ func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 // maxOrderLinks is how many orders one message lists.
 const maxOrderLinks = 50
 
-// OrderLinks returns the message that lists those of an address's bookings that have tickets for a coming event, or nil.
+// OrderLinks returns the message with links to the bookings in found that belong to the address q.Email, and have tickets for a coming
+// event. It returns nil if there are none.
 func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []records.Ref) (_ *mail.Message, err error) {
 	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
 	ctx = replicas.OneRead(ctx)

@@ -21,11 +21,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file decides whether the buyer of a booking must be sent a message, and of which kind. A booking's "mail log" stores hashes of
+// what the buyer was last told: the address, the tickets and the dates. A message is due while the booking's present hashes, its
+// "content", differ from those. "Resends" counts how often staff have asked to send the tickets again.
+
 // baseline is the kind of a log entry without a message. The buyer of an imported booking has heard of it from the earlier system,
 // and gets mail only about later changes.
 const baseline mail.Kind = ""
 
-// loggedKinds has the kinds by their numbers in mail logs, which never change.
+// loggedKinds lists the kinds by their numbers in mail logs, which must never change.
 var loggedKinds = []mail.Kind{baseline, mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled}
 
 func kindNumber(k mail.Kind) uint8 { return uint8(slices.Index(loggedKinds, k)) }
@@ -43,31 +47,37 @@ type booking struct {
 	stored  boxoffice.OrderInfo
 	log     boxoffice.MailLog
 	order   mail.Order
-	content boxoffice.MailContent   // of a message that is written now
+	content boxoffice.MailContent   // the hashes of a message that would be written now
 	over    bool                    // all its events have ended
-	first   mail.Kind               // of its first message, if it has valid tickets then
-	nights  []boxoffice.MailedNight // as content, for each event; nil unless they are in one series
-	news    *nightNews              // nil: the nights cannot be compared
+	first   mail.Kind               // the kind of its first message, if it has valid tickets then
+	nights  []boxoffice.MailedNight // the hashes for each event; nil unless the events are in one series
+	news    *nightNews              // what has changed in the nights; nil if they cannot be compared
 
-	reissues uint32 // as records.Reissues, at the moment at which the order was read
+	reissues uint32 // how often the tickets had been reissued when the order was read
 }
 
 func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
-// isFollowed reports whether the buyer of booking n gets mail. One who has had some, or has renewed, is kept informed, unless nobody is.
+// isFollowed reports whether the buyer of booking n gets mail. Besides the buyers whom the event's settings select, that includes
+// anybody who has had mail before or has renewed a season ticket, unless the event sends no mail at all.
 func isFollowed(v txn.View, n uint32) bool {
 	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
 	}
 	log := v.Office.MailLog(v.No, n)
 	told, _ := log.Told()
-	return log.Resends > told.Resends || (!log.IsZero() || v.Office.RenewalOfBooking(v.No, n) != nil) && v.Settings.MailTo != eventspec.MailToNobody ||
-		getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
+	if log.Resends > told.Resends { // staff have asked for a message
+		return true
+	}
+	expectsMail := !log.IsZero() || v.Office.RenewalOfBooking(v.No, n) != nil
+	return expectsMail && v.Settings.MailTo != eventspec.MailToNobody || getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
 }
 
-// read returns nil if the buyer gets no mail. Only for the others does it wait until the replicas are as fresh as ctx asks.
+// read loads a booking for its mail, or returns nil if its buyer gets none. With signed, the tickets get their QR codes.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
 	b := &booking{Ref: ref}
+
+	// Read twice: first without waiting, which rules most bookings out cheaply, and then as fresh as ctx asks.
 	followed := false
 	for _, reader := range []txn.Reader{txn.AsIs, txn.Fresh} {
 		if err := reader.View(ctx, ref.Event, func(v txn.View) error {
@@ -173,7 +183,7 @@ func localDatesOf(o *mail.Order) uint64 {
 
 func addressHash(bookingID, email string) uint64 { return hash(bookingID, strings.ToLower(email)) }
 
-// hash never returns 0.
+// hash returns a 64-bit hash of the texts. It never returns 0, which means "none" in a mail log.
 func hash(texts ...string) uint64 {
 	sum := sha256.Sum256([]byte(strings.Join(texts, "\x00")))
 	return binary.BigEndian.Uint64(sum[:]) | 1
@@ -185,7 +195,9 @@ func (b *booking) isDue() bool {
 	if b.news != nil && *b.news == (nightNews{}) {
 		return false
 	}
-	return b.content != told && (!b.over || b.content.Resends > told.Resends || b.content.Tickets == 0 && told.Tickets != 0)
+	staffResent := b.content.Resends > told.Resends
+	lostAllTickets := b.content.Tickets == 0 && told.Tickets != 0
+	return b.content != told && (!b.over || staffResent || lostAllTickets)
 }
 
 // wasRejected reports whether the mail server has rejected the message that is due.
@@ -221,7 +233,7 @@ func (b *booking) onlyZoneChanged() bool {
 // kindOfChange returns the kind that follows from the hashes of the tickets and of the instants at which the events start.
 func (b *booking) kindOfChange() mail.Kind {
 	now := b.content
-	told, before := b.log.Told()
+	told, wasToldBefore := b.log.Told()
 	cancelled := slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return ev.Cancelled })
 	if b.news != nil {
 		return b.news.kind(now.Tickets != 0)
@@ -231,7 +243,7 @@ func (b *booking) kindOfChange() mail.Kind {
 		return mail.EventCancelled
 	case now.Tickets == 0:
 		return mail.OrderCancelled
-	case !before && now.Resends == 0:
+	case !wasToldBefore && now.Resends == 0:
 		return b.first
 	case now.Address != told.Address:
 		return mail.Tickets

@@ -22,7 +22,11 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// DescribeEvent returns an event as messages have it, without tickets.
+// This file writes the mail that follows from news of an event in the feed: an offer from the waiting list, a turn in a ballot, or a
+// renewal of a season ticket. Other news, such as a postponement, can concern every booking, so queueAffected puts those bookings back
+// into the feed. A "mark" identifies a guest's network, against which unpaid mail is counted.
+
+// DescribeEvent returns an event in the form in which messages show it, without tickets.
 func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err error) {
 	if err = txn.Read(ctx, ref, func(v txn.View) error {
 		c := v.Office.Cancellation(v.No)
@@ -117,8 +121,8 @@ func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message, by network.Mark) 
 	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.sendCounted(ctx, m, by) }}
 }
 
-// queueAffected puts those bookings into the feed again for which the change seq of their event has made a message due. It is safe
-// to repeat.
+// queueAffected puts an event's bookings into the feed again if the change of the event at feed position seq has made a message due
+// for them. It is safe to repeat.
 func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uint64) (failed error) {
 	for n, more := uint32(1), true; more; {
 		var candidates []uint32
@@ -139,7 +143,8 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 		}); err != nil {
 			return err
 		}
-		if err := s.queueIfDue(ctx, ref, slices.DeleteFunc(candidates, func(n uint32) bool { return knowsNight(ctx, ref, n) })); errors.Is(err, outcome.ErrHalted) {
+		candidates = slices.DeleteFunc(candidates, func(n uint32) bool { return knowsNight(ctx, ref, n) })
+		if err := s.queueIfDue(ctx, ref, candidates); errors.Is(err, outcome.ErrHalted) {
 			failed = err
 		} else if err != nil {
 			return err
@@ -148,8 +153,8 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 	return failed
 }
 
-// queueIfDue queues the whole bookings that contain some bookings of an event. If some have a part in a halted group, it
-// queues the others before it fails.
+// queueIfDue puts the given bookings of an event into the feed if a message is due for them. A multi-event booking is queued under its
+// first event. If some bookings have a part in a halted group, it queues the others before it fails.
 func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []uint32) (halted error) {
 	var due []records.Ref
 	for _, n := range numbers {

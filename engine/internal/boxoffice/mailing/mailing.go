@@ -43,7 +43,7 @@ type Service struct {
 	Logger  *slog.Logger
 	Wall    func() time.Time
 	Limits  guest.MailLimits // see count.go
-	// Send is mail.Sender.Send; nil if the engine sends no mail.
+	// Send hands a message to the mail server. It is nil if the engine sends no mail.
 	Send func(context.Context, *mail.Message) error
 	// Order returns a booking's ids, money, events and tickets. The tickets have QR codes only if signed is true.
 	Order func(ctx context.Context, b records.Ref, signed bool) (mail.Order, error)
@@ -56,25 +56,32 @@ type Service struct {
 	runs   webhooks.RejectionRuns
 }
 
-// Message is webhooks.Config.Mail.
+// Message returns the mail that is due for an entry of the feed, or nil if there is none. The outbox of package webhooks calls it for
+// each entry.
 func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Message, error) {
+	// Most entries need no mail. Rule them out under one lock, without waiting for the leader.
 	relevant := false
 	laterPart := false
 	defer s.Catalog.Replicas.Reader(f.Group).Pin(f.Event)()
 	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
 		switch seats := o.Seats(); {
 		case f.Kind == inventory.NewsEventDeleted || seats.NewestPosition(&f.FeedEntry) != f.Seq:
+			// The event is gone, or a newer entry has replaced this one.
 		case f.Kind.IsNews():
 			relevant = true
 		case seats.BookingIsShown(f.Event, f.Booking):
 			relevant = o.Order(f.Event, f.Booking).Email != ""
-		default: // its first record is in the feed too, unless another group has reissued or checked in its tickets
+		// A later part of a multi-event booking. Its first record is in the feed too, unless another group has reissued or checked in
+		// its tickets.
+		default:
 			laterPart = seats.Event(f.Event).Booking(f.Booking).Bundle != 0
 			relevant = laterPart && (f.Kind == inventory.ChangeDetails || f.Kind == inventory.ChangeCheckedIn)
 		}
 	}); err != nil || !relevant {
 		return nil, err
 	}
+
+	// Write the message that belongs to the entry's kind.
 	ref, err := s.Catalog.ByNumber(ctx, f.Group, f.Event)
 	// A replica that is behind, or a leader that was deposed, would send old news or send them twice.
 	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
@@ -103,9 +110,13 @@ func getsMail(ref *catalog.Event, holder string) bool {
 	return to == eventspec.MailToEveryone || to != eventspec.MailToNobody && guests.IsHolder(holder)
 }
 
+// aboutBooking returns the message that is due for a booking, or nil. Sending the message also records it in the booking's mail log.
 func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks.Entry) (*webhooks.Message, error) {
 	b, err := s.read(ctx, ref, true)
-	if b == nil || !b.isDue() || b.over && b.wasRejected() && s.Wall().Sub(time.UnixMilli(f.At)) > giveUpAfter {
+	if b == nil || !b.isDue() {
+		return nil, err
+	}
+	if giveUp := b.over && b.wasRejected() && s.Wall().Sub(time.UnixMilli(f.At)) > giveUpAfter; giveUp {
 		return nil, err
 	}
 	kind := b.kind()
@@ -146,8 +157,8 @@ func (s *Service) send(ctx context.Context, m *mail.Message) error {
 	return err
 }
 
-// note adds a message to a booking's mail log. It retries until ctx ends, and tries once even then, because the message would
-// otherwise be sent again.
+// note adds a message to a booking's mail log. reply is the SMTP code of a rejection, or 0 if the message was accepted. It retries
+// until ctx ends, and tries once even then, because the message would otherwise be sent again.
 func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply int) error {
 	cmd := &boxoffice.NoteMail{Event: b.Event.No, Booking: b.Number, Nights: b.nights, Mail: boxoffice.Mail{Kind: kindNumber(kind), Content: b.content, Reply: uint32(reply)}}
 	if s.Catalog.Replicas.Supports(shard.LocalDatesVersion) {

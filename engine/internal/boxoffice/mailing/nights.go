@@ -15,15 +15,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The nights of a booking in one series change alone. So its mail log also has hashes for each night, and a message is about
-// those that differ.
+// A booking can cover several events of one series, its "nights", which change independently. Its mail log, which records what the
+// buyer was last told, therefore also stores hashes for each night. This file computes and compares those hashes, so that a message is
+// only about the nights that differ.
 
 // part is what a booking has in one event, besides its tickets.
 type part struct {
-	forResale                            int
-	resold, exchanged, endsAll, inSeries bool
-	stamp, reissues                      uint32
-	change                               uint64 // the position of its last change in the feed
+	forResale       int  // how many tickets are listed for resale
+	resold          bool // a listed ticket has been sold
+	exchanged       bool // the night was exchanged for another
+	endsAll         bool // the event's cancellation cancels the whole booking
+	inSeries        bool // the event is in the series of the booking's first event
+	stamp, reissues uint32
+	change          uint64 // the position of its last change in the feed
 }
 
 // readParts returns the parts of a booking by event id.
@@ -48,12 +52,12 @@ func readParts(ctx context.Context, whole records.Ref) (map[string]part, error) 
 	})
 }
 
-// stampOf hashes all of an event that can make a message due.
+// stampOf hashes everything about an event that can make a message due: its chart, its start, and whether it is cancelled.
 func stampOf(v txn.View) uint32 {
 	return uint32(hash(v.ChartSHA, fmt.Sprint(v.Settings.StartsAt.Unix(), v.Office.IsCancelled(v.No))))
 }
 
-// knowsNight reports whether an event is as it was at the last message about its booking record n. That spares reading each season
+// knowsNight reports whether an event is unchanged since the last message about its booking record n. That avoids reading each season
 // ticket with all its nights whenever a price changes.
 func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	at, err := txn.Get(ctx, ref, func(v txn.View) (shard.Night, error) { return v.Seats().NightOf(v.No, n), nil })
@@ -116,7 +120,8 @@ func (n *nightNews) kind(hasTickets bool) mail.Kind {
 	return mail.EventPostponed
 }
 
-// compareNights sets b.news, and marks the nights without any. After a night, only its cancellation is news.
+// compareNights compares each night with the mail log. It sets b.news to what has changed, and marks the other nights as Unchanged.
+// Once a night is over, only its cancellation is news.
 func (b *booking) compareNights(now time.Time) {
 	told, _ := b.log.Told()
 	if len(b.nights) < 2 || len(b.log.Nights) == 0 || told.Address != b.content.Address || told.Resends != b.content.Resends {
@@ -124,18 +129,18 @@ func (b *booking) compareNights(now time.Time) {
 	}
 	b.news = new(nightNews)
 	newPasses := len(b.order.Passes) > 0 && b.nights[0].Passes != b.log.Nights[0].Passes
-	for i, is := range b.nights {
-		var was boxoffice.MailedNight // an exchange may have added the night
+	for i, current := range b.nights {
+		var logged boxoffice.MailedNight // an exchange may have added the night
 		if i < len(b.log.Nights) {
-			was = b.log.Nights[i]
+			logged = b.log.Nights[i]
 		}
 		ev := &b.order.Events[i]
 		switch over := now.After(ev.StartsAt.Add(settings.EndsAfter)); {
-		case is.Tickets == was.Tickets && is.Date == was.Date, over && is.Tickets != 0:
+		case current.Tickets == logged.Tickets && current.Date == logged.Date, over && current.Tickets != 0:
 			ev.Unchanged = !newPasses
 		case ev.Cancelled:
 			b.news.calledOff = true
-		case is.Tickets != was.Tickets:
+		case current.Tickets != logged.Tickets:
 			b.news.tickets = true
 		default:
 			b.news.date = true

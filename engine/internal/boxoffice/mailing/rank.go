@@ -6,8 +6,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Rank is webhooks.Config.RankMail. The kind of a change does not tell who waits for its message: a later change replaces the
-// sale in the feed, and news of an event appears there as a change of each booking's details. So it asks the mail log.
+// Rank returns how urgent the mail for an entry of the feed is: expiring offers go first, then the tickets of paid orders, then other
+// mail about an order, and bulk mail last.
+//
+// The kind of an entry does not tell who waits for its message. A later change replaces the sale in the feed, and news of an event
+// appears there as a change of each booking's details. So Rank consults the booking's mail log, which records what the buyer was last
+// told.
 func (s *Service) Rank(o *boxoffice.Office, f *inventory.FeedEntry) webhooks.MailRank {
 	switch {
 	case f.Kind == inventory.NewsOffered:
@@ -18,9 +22,10 @@ func (s *Service) Rank(o *boxoffice.Office, f *inventory.FeedEntry) webhooks.Mai
 	b := o.Seats().Event(f.Event).Booking(f.Booking)
 	log := o.MailLog(f.Event, f.Booking)
 	order := o.Order(f.Event, f.Booking)
-	told, before := log.Told()
-	asked := log.Resends > told.Resends || before && f.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, f, told.Address)
-	lacksTickets := order.Email != "" && b.State == inventory.BookingBooked && (!before && !order.Imported || asked)
+	told, wasToldBefore := log.Told()
+	wasRequested := log.Resends > told.Resends || wasToldBefore && f.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, f, told.Address)
+	needsFirstMail := !wasToldBefore && !order.Imported
+	lacksTickets := order.Email != "" && b.State == inventory.BookingBooked && (needsFirstMail || wasRequested)
 	switch {
 	case lacksTickets && b.Amount > 0:
 		return webhooks.RankPaid

@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file holds last season's seats for its subscribers, in the background. A "campaign" is the stored request to do so for one
+// package, which is a set of events ("nights") sold together. Each time that staff start it is a "round". The group's leader holds
+// seats for a few subscribers per command, until the log shows every subscriber as settled.
+
 const (
 	pollInterval = 250 * time.Millisecond
 	retryBackoff = 5 * time.Second
@@ -62,6 +66,7 @@ func Start(term *jobs.Runner, c *catalog.Catalog, g int) {
 	})
 }
 
+// run completes the round, and records whether it is done or had to stop. After any other error the round is retried.
 func (r *round) run(ctx context.Context) error {
 	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
 	end := &boxoffice.Renew{Status: boxoffice.CampaignDone}
@@ -82,6 +87,7 @@ func (r *round) commit(ctx context.Context, cmd *boxoffice.Renew) error {
 	return err
 }
 
+// holdAll finds last season's subscribers, and holds seats for all that are not settled yet.
 func (r *round) holdAll(ctx context.Context) error {
 	p, err := r.findPackage(ctx)
 	if err != nil {
@@ -124,7 +130,11 @@ func (r *round) now() int64 { return r.catalog.Replicas.Reader(r.group).Now() }
 // step commits one command for the first subscribers, and returns the others. Other sales get their turn between two steps.
 func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber) ([]*Subscriber, error) {
 	cmd := new(boxoffice.Renew)
-	for seats, bytes := 0, 0; len(left) > 0 && seats < seatsAtOnce && bytes < bytesAtOnce && len(cmd.Subscribers) < boxoffice.MaxRenew; left = left[1:] {
+	var seats, bytes int
+	hasRoom := func() bool {
+		return seats < seatsAtOnce && bytes < bytesAtOnce && len(cmd.Subscribers) < boxoffice.MaxRenew
+	}
+	for ; len(left) > 0 && hasRoom(); left = left[1:] {
 		settled := false
 		if err := r.catalog.Replicas.Reader(r.group).ViewOffice(func(o *boxoffice.Office) {
 			settled = o.RenewalFor(r.number, left[0].from).IsSettled(r.Round)
@@ -138,7 +148,7 @@ func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber
 			return nil, err
 		}
 		cmd.Subscribers = append(cmd.Subscribers, s)
-		seats += len(s.Places)*len(p.Nights)
+		seats += len(s.Places) * len(p.Nights)
 		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{s}}))
 	}
 	for i, ref := range p.Nights {
@@ -147,33 +157,36 @@ func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber
 	return left, r.commit(ctx, cmd)
 }
 
-// plan checks what the settings and the charts decide. The log checks which seats are free.
+// plan lists the places to hold for one subscriber. A place that the settings or the charts rule out gets a Reason. The state machine
+// later checks which seats are free.
 func (r *round) plan(ctx context.Context, p *catalog.Package, sub *Subscriber) (boxoffice.Subscriber, error) {
 	person, err := PersonOf(ctx, r.catalog, sub.from)
 	s := boxoffice.Subscriber{From: sub.from, Holder: []byte(person.Holder)}
 	for i, had := range sub.places {
-		w := resolve(p, had.place)
+		wanted := resolve(p, had.place)
 		switch {
 		case person.Erased:
-			w.Reason = boxoffice.MissErased
+			wanted.Reason = boxoffice.MissErased
 		case had.lost:
-			w.Reason = boxoffice.MissTaken
-			w.Event = p.Nights[0].No
+			wanted.Reason = boxoffice.MissTaken
+			wanted.Event = p.Nights[0].No
 		case (i+1)*len(p.Nights) > seating.MaxSeatsPerHold:
-			w.Reason = boxoffice.MissTooMany
+			wanted.Reason = boxoffice.MissTooMany
 		}
-		if w.Reason != 0 {
-			w.Codes = nil
+		if wanted.Reason != 0 {
+			wanted.Codes = nil
 		} else if had.ticketType == "" || offersType(p, had.ticketType, r.now()) {
-			w.Type = had.ticketType
+			wanted.Type = had.ticketType
 		} else {
 			s.TypesDropped = true
 		}
-		s.Places = append(s.Places, w)
+		s.Places = append(s.Places, wanted)
 	}
 	return s, err
 }
 
+// resolve looks one of last season's places up in the chart of each night. It sets a Reason if a night lacks the place, or if the
+// package does not sell it.
 func resolve(p *catalog.Package, had place) (w boxoffice.WantedPlace) {
 	w.ID, w.InArea = had.id, had.inArea
 	for _, ref := range p.Nights {
@@ -203,7 +216,8 @@ func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {
 	return m.ID, ""
 }
 
-// offersType ignores when a type's sale begins, since renewals precede the sale.
+// offersType reports whether all nights of a package sell a ticket type. It ignores when the type's sale begins, since renewals
+// precede the sale.
 func offersType(p *catalog.Package, name string, now int64) bool {
 	return !slices.ContainsFunc(p.Nights, func(ref *catalog.Event) bool {
 		_, known := ref.Settings.TicketTypes[name]

@@ -14,7 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Person is a subscriber as last season's booking has them now.
+// A renewal holds last season's seats for a subscriber. It stores no personal data, only a reference to last season's booking. This
+// file reads the subscriber's details from that booking.
+
+// Person is a subscriber's present details, as last season's booking stores them.
 type Person struct {
 	records.Ref
 	boxoffice.Order

@@ -5,16 +5,20 @@ import (
 	"slices"
 )
 
+// This file decides which of last season's places each subscriber is offered for the new season. A ticket may have moved during the
+// season, so it prefers the place that it had on most nights (events). If two subscribers prefer one seat, the one who had it later
+// wins. assignPlaces is the entry point.
+
 // place is a seat or a place in an area, by id, since the new season may have another chart.
 type place struct {
 	id, ticketType string
 	inArea         bool
 }
 
-// stay has the nights on which a ticket had one place. Nights are indexes into the season's nights.
+// stay records the nights on which a ticket had one place. Nights are indexes into the season's nights.
 type stay struct {
 	place
-	nights, last int // both include the nights that were offered for resale
+	nights, last int // how many nights, and the last of them; both include nights offered for resale
 	// until is the last moment at which the subscriber is known to have had the place: 2n+1 is during night n, and 2n is before it.
 	// A subscriber who has resold every night still had the place before the first of them.
 	until int
@@ -63,7 +67,7 @@ func (c *candidate) hadItAfter(other *candidate) bool {
 	return cmp.Or(c.choices[0].until-other.choices[0].until, c.subscriber-other.subscriber) > 0
 }
 
-// seatOwners has the candidate that each seat goes to, by the seat's id.
+// seatOwners maps a seat's id to the candidate that gets the seat.
 type seatOwners map[string]*candidate
 
 // add gives a candidate its preferred seat, unless another one had that seat later. The loser of the two goes on to its next choice.
@@ -97,6 +101,8 @@ func assignPlaces(all []*Subscriber) {
 			}
 		}
 	}
+
+	// Each candidate gets its first remaining choice. A candidate without one is reported as having lost its favorite seat.
 	for _, c := range candidates {
 		s := all[c.subscriber]
 		lost := placeToHold{place: c.favorite, lost: true}

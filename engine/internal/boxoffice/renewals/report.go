@@ -14,7 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Statuses has the names of the states of a renewal.
+// This file reports what has become of renewals, which hold last season's seats for its subscribers. A "campaign" is the stored
+// request to renew one package.
+
+// Statuses maps the stored states of a renewal to their public names.
 var Statuses = [...]renewal.Status{
 	boxoffice.RenewalNotHeld: renewal.NotHeld, boxoffice.RenewalHeld: renewal.Held, boxoffice.RenewalPaid: renewal.Renewed,
 	boxoffice.RenewalDeclined: renewal.Declined, boxoffice.RenewalExpired: renewal.Expired,
@@ -27,7 +30,8 @@ var reasons = [...]renewal.Reason{
 	boxoffice.MissBlocked: renewal.Blocked, boxoffice.MissChannel: renewal.InChannel, boxoffice.MissTaken: renewal.Taken, boxoffice.MissWhole: renewal.Whole,
 }
 
-// Read returns a report without items, and the records for them.
+// Read returns the report on the campaign for a package with these nights. The report has its counts, but no items yet: page holds the
+// stored renewals from which the caller makes them.
 func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []boxoffice.Renewal, err error) {
 	list := []string{"renewals", q.EventID, q.Package, string(q.Status)}
 	start := 0
@@ -37,10 +41,12 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 		return out, nil, input.Invalid("after", "is not a cursor of this list")
 	}
 	out = renewal.Report{Package: q.Package, Status: renewal.None, Items: []renewal.Item{}}
-	var c boxoffice.Campaign
+
+	// Count all renewals, and collect the page.
+	var campaign boxoffice.Campaign
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		number, found := v.Office.FindCampaign(q.Package, nights)
-		c = *cmp.Or(found, &c)
+		campaign = *cmp.Or(found, &campaign)
 		for i, n := range v.Office.RenewalsOf(number) {
 			r := v.Office.Renewal(n)
 			count(&out.Counts, r)
@@ -53,14 +59,14 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 			}
 		}
 		return nil
-	}); err != nil || c.Round == 0 {
+	}); err != nil || campaign.Round == 0 {
 		return out, nil, err
 	}
-	out.Status = progress[c.Status]
-	out.FromPackage = c.FromPackage
-	out.Channel = c.Channel
-	out.Deadline = time.UnixMilli(c.Deadline).UTC()
-	out.FromEventID, _, err = ref.Catalog.IDOf(ctx, int(c.FromGroup), c.FromEvent)
+	out.Status = progress[campaign.Status]
+	out.FromPackage = campaign.FromPackage
+	out.Channel = campaign.Channel
+	out.Deadline = time.UnixMilli(campaign.Deadline).UTC()
+	out.FromEventID, _, err = ref.Catalog.IDOf(ctx, int(campaign.FromGroup), campaign.FromEvent)
 	return out, page, err
 }
 

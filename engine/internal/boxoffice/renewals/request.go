@@ -17,7 +17,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Nights returns the numbers of the nights of a package in ref's series, past ones too. It fails unless the caller reaches them.
+// This file validates a request for renewals, which holds last season's seats for its subscribers in a package of the new season. A
+// package is a set of events ("nights") of a series that are sold together. The log stores the request as a "campaign".
+
+// Nights returns the event numbers of a package in ref's series, including past nights. It fails unless all of them are in the
+// caller's scope.
 func Nights(ctx context.Context, ref *catalog.Event, name string, caller *access.Identity) (nights []uint32, _ error) {
 	s, err := ref.Catalog.Season(ctx, ref.ID)
 	if err == nil {
@@ -89,6 +93,8 @@ func checkCampaign(v txn.View, c *boxoffice.Campaign, p *catalog.Package) error 
 	return nil
 }
 
+// lastSeason returns the season that the request renews. If the request names no old package, a package with the new one's name is
+// assumed, provided that it is in another series.
 func lastSeason(ctx context.Context, ref *catalog.Event, r *renewal.Request, caller *access.Identity) (*Season, error) {
 	if err := checkScope(caller, r.FromEventID); err != nil {
 		return nil, err

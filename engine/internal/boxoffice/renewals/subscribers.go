@@ -32,8 +32,8 @@ type Subscriber struct {
 // Season is last season.
 type Season struct {
 	From    *catalog.Event
-	Nights  []*catalog.Event // of its series by date, or only From
-	Package string           // empty: the subscribers are the multi-event bookings that include From
+	Nights  []*catalog.Event // the events of From's series by date, or only From
+	Package string           // if empty, the subscribers are the multi-event bookings that include From
 }
 
 // SeasonOf returns the season that an event belongs to.
@@ -53,10 +53,11 @@ func (s *Season) Offers(name string) bool {
 	})
 }
 
-// Subscribers reads the season night by night, since most are evicted.
+// Subscribers returns the season's subscribers with the places to hold for them. It reads one night (event) after the other, since
+// most are no longer in memory.
 func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	known := make(map[boxoffice.Subscription]*Subscriber)
-	of := func(from boxoffice.Subscription) *Subscriber {
+	subscriberOf := func(from boxoffice.Subscription) *Subscriber {
 		if known[from] == nil {
 			known[from] = &Subscriber{from: from}
 			all = append(all, known[from])
@@ -69,7 +70,7 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
 				last := v.Inventory().Bookings()
 				for end := min(n+scanAtOnce-1, last); err == nil && n <= end; n++ {
-					err = s.visit(v, night, n, of)
+					err = s.visit(v, night, n, subscriberOf)
 				}
 				more = n <= last
 				return err
@@ -82,7 +83,7 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 }
 
 // visit notes the places of booking record n, if it is a subscriber's. It includes the tickets that were offered for resale.
-func (s *Season) visit(v txn.View, night int, n uint32, of func(boxoffice.Subscription) *Subscriber) error {
+func (s *Season) visit(v txn.View, night int, n uint32, subscriberOf func(boxoffice.Subscription) *Subscriber) error {
 	first, ok := s.firstRecord(v, n)
 	if !ok {
 		return nil
@@ -92,7 +93,7 @@ func (s *Season) visit(v txn.View, night int, n uint32, of func(boxoffice.Subscr
 		if t.Arrived() || t.Ended && !isResale(v.Office.Resales(v.No, n), i, t.Seat) {
 			continue
 		}
-		subscriber := of(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking})
+		subscriber := subscriberOf(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking})
 		subscriber.note(i, night, place{v.PlaceID(t.Seat), t.Type, t.InArea()}, !t.Ended)
 	}
 	return err
@@ -110,7 +111,7 @@ func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 // firstRecord returns the first record that a booking has in this group, and whether the booking is a subscriber's.
 func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 	b := v.Seats().BundleOf(v.No, n).AsSold()
-	first = (shard.Part{Event: v.No, Booking: n})
+	first = shard.Part{Event: v.No, Booking: n}
 	if len(b.Parts) > 0 {
 		first = b.Parts[0]
 	}
@@ -121,10 +122,12 @@ func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 		sold := v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Package
 		return first, sold != nil && sold.Name == s.Package
 	}
-	return first, (len(b.Parts) > 1 || b.Home != 0) && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
+	hasOtherEvents := len(b.Parts) > 1 || b.Home != 0
+	return first, hasOtherEvents && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
 }
 
-// complete finds the first records that are in other groups. It leaves out the orders that are stored with another venue.
+// complete points each subscriber to the first record of its booking, which may be in another group, and assigns the places. It omits
+// bookings whose orders are stored with another venue.
 func (s *Season) complete(ctx context.Context, found []*Subscriber) (all []*Subscriber, _ error) {
 	for _, sub := range found {
 		whole, err := recordOf(ctx, s.From.Catalog, sub.from)

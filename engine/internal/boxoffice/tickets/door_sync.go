@@ -19,8 +19,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file keeps a scanner's copy of the door list up to date: the first round returns all valid bookings, and each later one
-// only those that have changed.
+// This file keeps a door scanner's offline copy of an event's valid tickets up to date. The scanner reads in "rounds": the first round
+// returns all valid bookings, and each later round only the bookings that have changed. Changes are ordered by their sequence numbers
+// in the group's feed. A booking over several events stores its order, with the names, in its first event.
 
 // maxScanned is how many bookings one page checks for changes, and maxSearched how many orders a search compares.
 const (
@@ -31,7 +32,7 @@ const (
 // Round goes once through an event's bookings, page by page, and finds those that have changed since the round before. Each page
 // may be read on another node.
 type Round struct {
-	Reset bool // it has begun again with all bookings, so the reader must forget what it has
+	Reset bool // the round has begun again with all bookings, so the reader must forget its copy
 	Done  bool
 
 	at roundPosition
@@ -43,7 +44,7 @@ type roundPosition struct {
 	First   bool   // the reader has nothing, and needs all valid bookings
 	Since   uint64 // unless First: the reader has all changes up to this sequence number of the feed
 	Until   uint64 // Since of the next round: the event's last change when this one began, or less if a node lagged
-	Booking uint32 // the last one that this round has checked; 0: it has not begun
+	Booking uint32 // the last booking that this round has checked; 0 before it has begun
 }
 
 // roundCursor is the content of a cursor.
@@ -72,11 +73,16 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 	}
 	key := v.Seats().FeedKey()
 	epoch := v.Inventory().Epoch()
-	p := &Round{Reset: cursor == "" || c.Epoch != epoch || c.Keyed == key.IsZero(), at: roundPosition{Epoch: epoch, First: true}}
+
+	// A cursor is worthless after a restore or a change of the chart, which change the epoch, or if its key has changed.
+	keyChanged := c.Keyed == key.IsZero()
+	p := &Round{Reset: cursor == "" || c.Epoch != epoch || keyChanged, at: roundPosition{Epoch: epoch, First: true}}
 	if !p.Reset {
 		cursorCipher(key).Decrypt(c.Range[:], c.Range[:])
 		p.at = roundPosition{epoch, c.First, binary.BigEndian.Uint64(c.Range[:]), binary.BigEndian.Uint64(c.Range[8:]), c.Booking}
 	}
+
+	// Fix where the next round will begin: at the start of this round, and again if this node lags behind the previous one.
 	if p.at.Booking == 0 || v.Seats().FeedEnd() < p.at.Until {
 		p.at.Until = 0
 		for n := range v.Inventory().Bookings() {
@@ -149,7 +155,8 @@ func OrderOf(v txn.View, booking uint32) boxoffice.OrderInfo {
 	return v.Office.Order(at.Event, at.Booking)
 }
 
-// recordOn is the inverse of orderRecordOf. It returns 0 if the booking has no record in the view's event.
+// recordOn returns the number of a booking's record in the view's event, given the booking's first record. It returns 0 if there is
+// none.
 func recordOn(v txn.View, first boxoffice.OrderAt) uint32 {
 	if first.Event == v.No {
 		return first.Booking
@@ -178,7 +185,8 @@ func withOrders(v txn.View) []uint32 {
 	return events
 }
 
-// EventToList is catalog.EventID for a page of a door's list. Before the first, it preloads the played nights that have its orders.
+// EventToList returns the target that looks an event up for a page of its door list. Before the first page, it also preloads the
+// earlier events of the series that store its bookings' orders.
 func EventToList(eventID, cursor string) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		ref, _, err := catalog.EventID(eventID)(ctx, c)

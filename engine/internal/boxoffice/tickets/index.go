@@ -11,14 +11,15 @@ import (
 // maxIndexes is how many events' indexes are kept. Each takes four bytes for each seat, and for each booking in an area.
 const maxIndexes = 32
 
-// Lists makes door lists. The log finds the seats of a booking, but not the booking of a seat, so Lists keeps an index for
-// the events that were listed last. The zero value is ready. Its methods are safe for concurrent use.
+// Lists makes door lists, which list an event's valid tickets in the order of its seats. The state knows the seats of a booking, but
+// not the booking of a seat, so Lists keeps an index for the events that were listed last. The zero value is ready. Its methods are
+// safe for concurrent use.
 type Lists struct {
 	mu     sync.Mutex
-	recent []*index // the last one used first
+	recent []*index // the most recently used index first
 }
 
-// index finds the bookings that may have a seat, or places in an area. It can name one that has lost them since.
+// index finds the bookings that may have a seat, or places in an area. It can name a booking that has lost them since.
 type index struct {
 	event eventKey
 
@@ -51,19 +52,22 @@ func (l *Lists) index(v txn.View) *index {
 // catchUp adds what has changed since the last call. A booking gets seats only when it is made, or together with a new hold.
 func (x *index) catchUp(v txn.View) {
 	ev := v.Inventory()
-	if len(x.bySeat) != int(ev.Seats()) || len(x.byArea) != ev.Areas() || !x.addRebooked(v) {
+	fitsChart := len(x.bySeat) == int(ev.Seats()) && len(x.byArea) == ev.Areas()
+	if !fitsChart || !x.addRebooked(v) { // start again
 		x.bookings = 0
 		x.bySeat = make([]uint32, ev.Seats())
 		x.byArea = make([][]uint32, ev.Areas())
 	}
-	for x.holds = ev.LastHold(); x.bookings < ev.Bookings(); {
+	x.holds = ev.LastHold()
+	for x.bookings < ev.Bookings() {
 		x.bookings++
 		x.add(v, x.bookings)
 	}
 }
 
-// addRebooked adds the known bookings that have a new hold. It returns false if the index must be rebuilt: some of these holds
-// are forgotten, they outnumber the bookings, or the view is of a replica that is behind the last one.
+// addRebooked indexes the known bookings again that have got a new hold, and so new seats. It returns false if the index must be
+// rebuilt: some of these holds are forgotten, they outnumber the bookings, or the view is of a replica that is behind the previous
+// view.
 func (x *index) addRebooked(v txn.View) bool {
 	ev := v.Inventory()
 	if x.bookings > ev.Bookings() || x.holds > ev.LastHold() || ev.LastHold()-x.holds > ev.Bookings() {

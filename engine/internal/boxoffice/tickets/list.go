@@ -17,25 +17,29 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Listed is a valid ticket in a door list.
+// This file pages through a door list: the valid tickets of an event, first the seats in the order of the chart, and then the standing
+// areas. A seat has two integers. Its "number" is permanent, and is what bookings store. Its "chart index" is where the present chart
+// shows it, and determines the order.
+
+// Listed is a valid ticket in a door list, with the number of its booking.
 type Listed struct {
 	position
 	boxoffice.Ticket
 }
 
-// position is a cursor in a door list.
+// position identifies a ticket in a door list. A cursor encodes the position of a page's last ticket.
 type position struct {
 	Booking uint32
-	// code is the seat's number. For the booking's nth ticket in an area, counting ended ones, it is inventory.AreaCode(area, n).
-	code uint32
+	// place is the seat's number. For the booking's nth ticket in an area, counting ended tickets, it is inventory.AreaCode(area, n).
+	place uint32
 }
 
-// lister makes one page.
+// lister makes one page. Its index maps seats and areas to their bookings.
 type lister struct {
 	*index
 	v       txn.View
-	tickets map[uint32]boxoffice.TicketList // by booking
-	err     error
+	tickets map[uint32]boxoffice.TicketList // the tickets read so far, by booking
+	err     error                           // the first error of ticketsOf
 }
 
 // ticketsOf returns the tickets of a booking; none if it is cancelled, or cannot be read.
@@ -50,8 +54,8 @@ func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
 	return list
 }
 
-// List returns one page of an event's valid tickets in chart order, areas last, and the cursor of the next page, or "".
-// sections are as in engine.GuestQuery. A cancelled event has no valid tickets.
+// List returns one page of an event's valid tickets, and the cursor of the next page, or "" after the last page. sections names the
+// sections and areas to list, or is empty for all. A cancelled event has no valid tickets.
 func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (page []Listed, next string, err error) {
 	var last position
 	if cursor != "" {
@@ -59,18 +63,20 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 		if !ok || len(b) != 8 {
 			return nil, "", input.ErrCursor
 		}
-		last = position{Booking: binary.BigEndian.Uint32(b), code: binary.BigEndian.Uint32(b[4:])}
+		last = position{Booking: binary.BigEndian.Uint32(b), place: binary.BigEndian.Uint32(b[4:])}
 	}
-	places, areas, err := inSections(v.Chart, sections)
+	seatRanges, areas, err := inSections(v.Chart, sections)
 	if err != nil || v.Office.IsCancelled(v.No) {
 		return nil, "", err
 	}
-	x := l.index(v)
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.catchUp(v)
-	lister := &lister{index: x, v: v, tickets: make(map[uint32]boxoffice.TicketList)}
-	for t := range lister.after(last, places, areas) {
+
+	// Bring the event's index up to date, and collect one ticket more than fits, to learn whether there is a next page.
+	bookings := l.index(v)
+	bookings.mu.Lock()
+	defer bookings.mu.Unlock()
+	bookings.catchUp(v)
+	lister := &lister{index: bookings, v: v, tickets: make(map[uint32]boxoffice.TicketList)}
+	for t := range lister.after(last, seatRanges, areas) {
 		page = append(page, t)
 		if len(page) > limit {
 			break
@@ -81,35 +87,39 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 	}
 	last = page[limit-1].position
 	b := binary.BigEndian.AppendUint32(nil, last.Booking)
-	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.code), "guests", v.ID), nil
+	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.place), "guests", v.ID), nil
 }
 
-// after yields the valid tickets that follow a position, in the list's order; the zero position is before all. spans and areas
-// are ascending.
+// after yields the valid tickets in the given ranges of seats and areas that follow the position last, in the list's order. The zero
+// position comes before all tickets. spans and areas must be ascending.
 func (l *lister) after(last position, spans []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
+		// List the seats. The previous page's last seat is checked again, because a newer booking may have got it since.
 		ev := l.v.Inventory()
-		c := l.v.Chart
-		for _, s := range spans {
-			for index := max(s.from, chartIndexOf(c, last)); index < s.to; index++ {
-				seat := c.Number(index)
-				at := position{l.bySeat[seat], seat}
-				if ev.Status(seat) != inventory.Booked || seat == last.code && at.Booking <= last.Booking {
+		for _, seats := range spans {
+			for chartIndex := max(seats.from, chartIndexOf(l.v.Chart, last)); chartIndex < seats.to; chartIndex++ {
+				seat := l.v.Chart.Number(chartIndex)
+				at := position{Booking: l.bySeat[seat], place: seat}
+				alreadyListed := seat == last.place && at.Booking <= last.Booking
+				if ev.Status(seat) != inventory.Booked || alreadyListed {
 					continue
 				}
-				list := l.ticketsOf(at.Booking)
-				if i := slices.IndexFunc(list, func(t boxoffice.Ticket) bool { return t.Seat == seat && !t.Ended }); i >= 0 && !yield(Listed{at, list[i]}) {
+				tickets := l.ticketsOf(at.Booking)
+				i := slices.IndexFunc(tickets, func(t boxoffice.Ticket) bool { return t.Seat == seat && !t.Ended })
+				if i >= 0 && !yield(Listed{at, tickets[i]}) {
 					return
 				}
 			}
 		}
-		lastArea, _, inArea := inventory.SplitCode(last.code)
+
+		// List the areas, from the area in which the previous page ended, if any.
+		lastArea, _, endedInArea := inventory.SplitCode(last.place)
 		for _, area := range areas {
-			if inArea && area < lastArea {
+			if endedInArea && area < lastArea {
 				continue
 			}
 			from := position{}
-			if inArea && area == lastArea {
+			if endedInArea && area == lastArea {
 				from = last
 			}
 			if !l.inArea(area, from, yield) {
@@ -123,13 +133,18 @@ func (l *lister) after(last position, spans []span, areas []uint32) iter.Seq[Lis
 func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) bool {
 	from, _ := slices.BinarySearch(l.byArea[area], last.Booking)
 	for _, booking := range l.byArea[area][from:] {
-		at := position{booking, inventory.AreaCode(area, 0)}
+		nth := uint32(0) // counts ended tickets too, so that positions stay the same when a ticket ends
 		for _, t := range l.ticketsOf(booking) {
-			if t.Seat != inventory.AreaCode(area, 1) {
+			if t.Seat != inventory.AreaCode(area, 1) { // the Seat of every ticket in this area
 				continue
 			}
-			at.code++
-			if !t.Ended && (booking != last.Booking || at.code > last.code) && !yield(Listed{at, t}) {
+			nth++
+			at := position{Booking: booking, place: inventory.AreaCode(area, nth)}
+			alreadyListed := booking == last.Booking && at.place <= last.place
+			if t.Ended || alreadyListed {
+				continue
+			}
+			if !yield(Listed{at, t}) {
 				return false
 			}
 		}
@@ -137,15 +152,18 @@ func (l *lister) inArea(area uint32, last position, yield func(Listed) bool) boo
 	return true
 }
 
-// chartIndexOf returns the index of a ticket's seat in the chart. Areas come behind all seats, and so does a seat that was removed.
-func chartIndexOf(c *chart.Index, t position) uint32 {
-	if t.Booking == 0 || int(t.code) >= c.Len() {
-		return t.code
+// chartIndexOf returns the chart index from which to continue after a position. For a position in an area, or on a seat that was
+// removed, the result is beyond all seats.
+func chartIndexOf(c *chart.Index, at position) uint32 {
+	isStart := at.Booking == 0
+	isArea := int(at.place) >= c.Len()
+	if isStart || isArea {
+		return at.place // 0 at the start, and an area's code is higher than any chart index
 	}
-	return c.Place(t.code)
+	return c.Place(at.place) // converts a seat's number to its chart index
 }
 
-// span has the indexes of a chart with from ≤ index < to.
+// span is a range of seats by their chart indexes, with from ≤ index < to.
 type span struct{ from, to uint32 }
 
 // inSections returns the seat ranges and areas with these names, both ascending. Without names it returns the whole chart.
@@ -178,6 +196,7 @@ const maxCommas = 8
 func splitSections(c *chart.Index, lists []string) (names []string) {
 	for _, list := range lists {
 		for pieces := strings.Split(list, ","); len(pieces) > 0; {
+			// Take the longest run of pieces that is the name of a section, or else one piece.
 			n := min(len(pieces), maxCommas+1)
 			for ; n > 1; n-- {
 				if _, _, ok := c.Shown().SectionRange(strings.TrimSpace(strings.Join(pieces[:n], ","))); ok {

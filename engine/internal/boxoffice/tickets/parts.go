@@ -16,17 +16,21 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Part is a booking's record in one of its events. Each has its own tickets.
+// A booking can cover several events. It then has one "part" in each event: a record with its own number and its own tickets. An
+// ordinary booking has a single part. This file finds the parts of a booking for the requests that reissue tickets or put names on
+// them. Callers identify the booking by its first event and its number there.
+
+// Part is a booking's share in one of its events.
 type Part struct {
 	Event     *catalog.Event
-	Booking   uint32 // 0: it was lost or never booked, see records.BookedParts
-	TicketIDs []string
+	Booking   uint32   // the part's number in Event; 0 if the part was lost or never booked
+	TicketIDs []string // the tickets of this part that a request names
 }
 
-// partsOf returns the parts of a booking, in order.
-func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []Part, err error) {
+// partsOf returns all parts of a booking, in order.
+func partsOf(ctx context.Context, first *catalog.Event, booking uint32) (parts []Part, err error) {
 	var bundle shard.BundleInfo
-	err = txn.Read(ctx, ref, func(v txn.View) error {
+	err = txn.Read(ctx, first, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
 			return inventory.ErrUnknownBooking
 		}
@@ -34,23 +38,27 @@ func partsOf(ctx context.Context, ref *catalog.Event, booking uint32) (parts []P
 		return nil
 	})
 	if err != nil || bundle.Number == 0 {
-		return []Part{{Event: ref, Booking: booking}}, err
+		return []Part{{Event: first, Booking: booking}}, err
 	}
-	all, err := records.BookedParts(ctx, ref, &bundle)
+	all, err := records.BookedParts(ctx, first, &bundle)
 	for _, p := range all {
 		parts = append(parts, Part{Event: p.Event, Booking: p.Booking})
 	}
 	return parts, err
 }
 
-// ByPart groups ticket ids by the part of the booking that they belong to, which must be of one of eventIDs, if there are any.
-// Without ticket ids it returns those parts that have tickets for an event that is not cancelled, or all if none has. With
-// resales, tickets that are for resale count too.
-func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, ids []string, resales bool) ([]Part, error) {
-	parts, err := partsOf(ctx, ref, booking)
+// ByPart returns the parts of a booking that a request is about. If eventIDs is not empty, only the parts in those events are
+// considered.
+//
+// With ticketIDs, it returns the parts that those tickets belong to, each with its own TicketIDs. Without, it returns the parts that
+// have valid tickets, or all parts if none has. countResales makes tickets that are listed for resale count as valid.
+func ByPart(ctx context.Context, first *catalog.Event, booking uint32, eventIDs, ticketIDs []string, countResales bool) ([]Part, error) {
+	parts, err := partsOf(ctx, first, booking)
 	if err != nil {
 		return nil, err
 	}
+
+	// Narrow the parts to the requested events.
 	for _, id := range eventIDs {
 		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Event.ID == id }) {
 			return nil, input.Invalid("event_ids", "has %s, which is not an event of the booking", id)
@@ -61,12 +69,14 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, i
 	if len(parts) == 0 {
 		return nil, inventory.ErrNotOfBooking
 	}
-	if len(ids) == 0 {
-		return withTickets(ctx, parts, resales)
+	if len(ticketIDs) == 0 {
+		return withTickets(ctx, parts, countResales)
 	}
-	for _, id := range ids {
-		raw, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
-		i := slices.IndexFunc(parts, func(p Part) bool { return p.Event.Group == raw.Group && p.Event.No == raw.Event })
+
+	// Give each ticket to its part. A ticket's id contains its event.
+	for _, id := range ticketIDs {
+		ticket, ok := publicid.ParseTicket(strings.ToLower(strings.TrimSpace(id)))
+		i := slices.IndexFunc(parts, func(p Part) bool { return p.Event.Group == ticket.Group && p.Event.No == ticket.Event })
 		if !ok || i < 0 {
 			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 		}
@@ -75,28 +85,30 @@ func ByPart(ctx context.Context, ref *catalog.Event, booking uint32, eventIDs, i
 	return slices.DeleteFunc(parts, func(p Part) bool { return len(p.TicketIDs) == 0 }), nil
 }
 
-func withTickets(ctx context.Context, parts []Part, resales bool) (others []Part, _ error) {
+// withTickets returns the parts that have tickets for an event that is not cancelled, or all parts if none has.
+func withTickets(ctx context.Context, parts []Part, countResales bool) (partsWithTickets []Part, _ error) {
 	for _, p := range parts {
-		has, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) {
-			empty := len(v.Inventory().BookingSeats(p.Booking)) == 0 && !(resales && v.Office.Resells(v.No, p.Booking))
-			return !empty && !v.Office.IsCancelled(v.No), nil
+		qualifies, err := txn.Get(ctx, p.Event, func(v txn.View) (bool, error) {
+			hasSeats := len(v.Inventory().BookingSeats(p.Booking)) > 0
+			hasTickets := hasSeats || countResales && v.Office.Resells(v.No, p.Booking)
+			return hasTickets && !v.Office.IsCancelled(v.No), nil
 		})
 		if err != nil {
 			return nil, err
 		}
-		if has {
-			others = append(others, p)
+		if qualifies {
+			partsWithTickets = append(partsWithTickets, p)
 		}
 	}
-	if len(others) == 0 {
+	if len(partsWithTickets) == 0 {
 		return parts, nil
 	}
-	return others, nil
+	return partsWithTickets, nil
 }
 
-// Nameable returns the tickets of a booking that can be given names.
-func Nameable(ctx context.Context, ref *catalog.Event, booking uint32) ([]billing.OrderSeats, error) {
-	parts, err := partsOf(ctx, ref, booking)
+// Nameable returns, for each part of a booking, the tickets on which an attendee's name can be put.
+func Nameable(ctx context.Context, first *catalog.Event, booking uint32) ([]billing.OrderSeats, error) {
+	parts, err := partsOf(ctx, first, booking)
 	seats := make([]billing.OrderSeats, len(parts))
 	for i := 0; i < len(parts) && err == nil; i++ {
 		if p := parts[i]; p.Booking != 0 {
@@ -106,18 +118,21 @@ func Nameable(ctx context.Context, ref *catalog.Event, booking uint32) ([]billin
 	return seats, err
 }
 
-// keysOf returns billing.OrderSeats.Keys for a booking's record.
-func keysOf(v txn.View, booking uint32) (map[string]uint32, error) {
-	all, err := billing.Tickets(v, booking)
+// keysOf maps each way of referring to a part's valid tickets to the ticket's Key, under which its attendee's name is stored. A
+// request can give a ticket's id, its seat's id, or for a standing area "AREA#N".
+func keysOf(v txn.View, partNumber uint32) (map[string]uint32, error) {
+	all, err := billing.Tickets(v, partNumber)
 	keys := make(map[string]uint32)
-	inArea := make(map[string]int)
+	countByArea := make(map[string]int)
 	for _, t := range all.List.Valid() {
-		id := v.PlaceID(t.Seat)
+		placeID := v.PlaceID(t.Seat)
 		if t.InArea() {
-			inArea[id]++
-			id = billing.PlaceInArea(id, inArea[id])
+			countByArea[placeID]++
+			placeID = billing.PlaceInArea(placeID, countByArea[placeID])
 		}
-		keys[id], keys[v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)] = t.Key, t.Key
+		ticketID := v.Ciphers.Ticket(v.Group, v.No, partNumber, t.Code)
+		keys[placeID] = t.Key
+		keys[ticketID] = t.Key
 	}
 	return keys, err
 }

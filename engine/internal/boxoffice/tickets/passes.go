@@ -22,7 +22,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds the night and the ticket that a season pass stands for. shard/boxoffice/passes.go explains passes.
+// A pass is the one code for the same seat on every event ("night") of a package or a stay. Each night still has its own ticket for
+// that seat. This file finds the night and the ticket that a scanned pass stands for.
+//
+// A pass consists of its "position" among the booking's passes and its "issue", which rises when the passes are replaced.
+// shard/boxoffice/passes.go explains both in full.
 
 // PassAudience is Payload.EventID of a pass. It is no event's id, so a scanner that does not know passes rejects them.
 const PassAudience = "season"
@@ -39,7 +43,7 @@ const (
 
 var errOtherNight = fmt.Errorf("%w: the pass does not include this one", ErrForeign)
 
-// PassID is engine.PassID.
+// PassID returns the id of the pass in a scanned or typed text, without verifying it. ok is false if the text is not a pass.
 func PassID(text string) (id string, ok bool) {
 	text, _ = keyboard.Recover(strings.TrimSpace(text))
 	id = strings.ToLower(text)
@@ -53,7 +57,7 @@ func PassID(text string) (id string, ok bool) {
 	return id, true
 }
 
-// PassHash is engine.PassHash.
+// PassHash returns the hash by which a door list identifies a pass without revealing its id.
 func PassHash(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return hex.EncodeToString(sum[:16])
@@ -64,7 +68,7 @@ func saleTerms(v txn.View, booking uint32) boxoffice.PriceTerms {
 	return v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, booking).SoldAs, v.Inventory().Booking(booking).Hold))
 }
 
-// PackageOf returns the package or span that a booking was sold in; nil: it has no passes.
+// PackageOf returns the package or span that a booking was sold in, or nil if it was not sold in one.
 func PackageOf(ctx context.Context, first *catalog.Event, booking uint32) (share *boxoffice.PackageShare, _ error) {
 	err := txn.Read(ctx, first, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
@@ -83,16 +87,17 @@ func LongOver(v txn.View) bool {
 	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) < weekAgo
 }
 
-// Night has the tickets of a package's booking on one of its nights. It is valid as long as its view.
+// Night holds a booking's tickets on one night, and links them to its passes. It is valid as long as its view.
 type Night struct {
 	List    boxoffice.TicketList
-	Indexes []int // for each boxoffice.Pass.Position, the index in List; -1: the night has no ticket for that pass
+	Indexes []int // by pass position: the index in List, or -1 if the night has no ticket for that pass
 
 	v       txn.View
 	booking uint32
 }
 
-// NightOf reads a booking's record. The result has no places unless the record was sold in a package or a span, or was added to a span.
+// NightOf reads a booking's record in the view's event. The result is empty unless the record was sold in a package or a span, or was
+// added to a span.
 func NightOf(v txn.View, booking uint32) (Night, error) {
 	terms := saleTerms(v, booking)
 	added := v.Office.OnPasses(v.No, booking)
@@ -113,7 +118,8 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 			n.Indexes = append(n.Indexes, i)
 		}
 	}
-	// Nights may number their seats differently, and rename them later. Only the ids at the time of the sale are the same on all.
+	// Order the sold tickets by the seat ids at the time of the sale, which gives their positions. Nights may number their seats
+	// differently, and rename them later, so only those ids are the same on all nights.
 	soldAs := func(i int) (id string, ordinal uint32) {
 		if area, ordinal, ok := inventory.SplitCode(n.List[i].Key); ok {
 			return sale.Chart.Areas()[area].AreaID, ordinal
@@ -147,7 +153,7 @@ func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 	}
 }
 
-// PositionOf returns the boxoffice.Pass.Position of the ticket with an index; -1: it is on no pass.
+// PositionOf returns the position of the pass for the ticket with an index in List, or -1 if the ticket is on no pass.
 func (n *Night) PositionOf(index int) int { return slices.Index(n.Indexes, index) }
 
 // Issue returns the newest issue of the passes that the night's tickets know of.
@@ -220,7 +226,7 @@ func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
 	}
 }
 
-// recordOfPass is recordOn for a result of FindPass.
+// recordOfPass returns the number of the pass's booking record in the view's event, or 0 if it has none. pass is a result of FindPass.
 func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
 	if pass.Booking > v.Seats().Event(pass.Event).Bookings() {
 		return 0, boxoffice.ErrTicketEnded // this replica is behind
@@ -228,8 +234,9 @@ func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
 	return recordOn(v, boxoffice.OrderAt{Event: pass.Event, Booking: pass.Booking}), nil
 }
 
-// ResolvePass returns the code that a result of FindPass stands for in the view's event, and its Night.Refusal. The log decides
-// even so: it accepts retries, exits and earlier scans of codes that no longer admit.
+// ResolvePass returns the ticket that a pass stands for in the view's event, and the reason why the pass does not admit, if any. pass
+// is a result of FindPass. The state machine still has the last word: it accepts retries, exits and earlier scans of codes that no
+// longer admit.
 func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, refusal string, _ error) {
 	booking, err := recordOfPass(v, pass)
 	if booking == 0 {
@@ -263,8 +270,8 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 	return ref, err
 }
 
-// nightOfDay does not guess between two nights, since a wrong guess would use up the other night's ticket. A night that
-// a stay has given up counts only if there is no other.
+// nightOfDay returns the night of a pass that takes place at the time of a scan. It does not guess between two nights, since a wrong
+// guess would use up the other night's ticket. A night that a stay has given up counts only if there is no other.
 func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
 	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
 	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
@@ -304,8 +311,8 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 	return found, nil
 }
 
-// isDayOf reports whether a time is on an event's date, or so near its start that only midnight lies between. A night that
-// is sold to late guests lasts until its sale ends.
+// isDayOf reports whether a time is on an event's date, or so near its start that only midnight lies between. A night that is sold to
+// late arrivals lasts until its sale ends.
 func isDayOf(ref *catalog.Event, at time.Time) bool {
 	s := &ref.Settings
 	since := at.Sub(s.StartsAt)

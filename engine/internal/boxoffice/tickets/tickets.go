@@ -47,12 +47,15 @@ func Find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	return find(ctx, c, secrets, text, publicid.ParseTicket)
 }
 
-// FindPass is Find for a season pass. It returns the booking's first record, with a boxoffice.Pass.Code.
+// FindPass verifies a signed season pass or a pass's id. It returns the booking's first event and record, with a boxoffice.Pass.Code
+// as the code.
 func FindPass(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string) (*catalog.Event, boxoffice.TicketRef, error) {
 	return find(ctx, c, secrets, text, publicid.ParsePass)
 }
 
+// find verifies a scanned or typed text. parse decodes the id of a ticket or of a pass.
 func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string, parse func(string) (publicid.TicketID, bool)) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
+	// A scanner types like a keyboard, and a wrong layout garbles the text. Repair that if possible, and mention it in the error.
 	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners append Enter or Tab
 	defer func() {
 		if fault != "" && errors.Is(err, ErrInvalid) && !errors.Is(err, ErrLost) {
@@ -62,6 +65,8 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	if text == "" {
 		return nil, t, input.Missing("ticket", ErrInvalid)
 	}
+
+	// The text is a signed token that contains an id, or a bare id. The id names its event.
 	signed := strings.Contains(text, ".")
 	id := strings.ToLower(text) // people type ids in capitals
 	if signed {
@@ -75,6 +80,8 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	if err != nil {
 		return nil, t, err
 	}
+
+	// Verify the id and the signature. A genuine ticket whose sale was lost in a restore gets an error of its own.
 	current := raw.MadeWith(&ref.Ciphers) // false if the id is forged, or was issued for a sale that a restore has lost
 	if !current && !signed && !raw.MadeEarlier(&ref.Ciphers) {
 		return nil, t, ErrInvalid

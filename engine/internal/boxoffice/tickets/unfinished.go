@@ -8,7 +8,7 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// Sale is engine.UnfinishedSale, which documents the fields.
+// Sale identifies a purchase or a paid move that was in flight in a restored backup. It has either a HoldID or a BookingID.
 type Sale struct{ EventID, HoldID, BookingID, HolderID, Email, OrderReference string }
 
 // Unfinished returns the sales of a group's state whose tickets do not all exist yet: payments without a result, also for moves, and

@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Cache decodes each version of a profile once. The zero value is ready, and safe for concurrent use.
+// Cache keeps the decoded profiles of venues, so that each version of a profile is decoded once. The zero value is ready, and safe for
+// concurrent use.
 type Cache struct {
 	mu      sync.Mutex
 	byVenue map[string]decoded
@@ -19,7 +20,7 @@ type decoded struct {
 	profile venue.Profile
 }
 
-// Profile is [Read] without the logo.
+// Profile returns a venue's profile as this replica has it. A venue without a profile has an empty one.
 func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error) {
 	stored, err := load(set, venueID)
 	if err != nil || stored.Details == "" && stored.Logo == "" { // invented ids take no memory

@@ -25,6 +25,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file adds vouchers to an event's voucher list, and withdraws them. The list is stored in the log, apart from the few vouchers
+// in the event's settings. A long request is split into several commands, each of which can be retried with the request's idempotency
+// key.
+
 // perCommand is how many vouchers one command carries. Even with the longest codes, it then stays within the size limit.
 const perCommand = 800
 
@@ -33,8 +37,9 @@ var errTooMany = fmt.Errorf("%w: the limit is %d", boxoffice.ErrTooManyVouchers,
 // Reserve takes room for n more vouchers of an event from its venue's quota.
 type Reserve func(ctx context.Context, ref *catalog.Event, n int) error
 
-// Add adds vouchers, and replaces those whose codes the event has. It returns how many are new, and those that got a
-// generated code. Nothing is added unless all are valid and fit. reserve takes room for the new ones from the venue's quota.
+// Add adds vouchers, and replaces those whose codes the event already has. A voucher without a code gets a generated one. It returns
+// how many vouchers are new, and the vouchers with generated codes. Nothing is added unless all are valid and fit. reserve takes room
+// for the new vouchers from the venue's quota.
 func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key, reserve Reserve) (added int, made []pricing.CodedVoucher, err error) {
 	a, err := planAddition(ctx, ref, list, key)
 	if err != nil {
@@ -75,7 +80,7 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 	if err != nil {
 		return nil, err
 	}
-	fresh, err := makeCodes(ctx, ref, list, key)
+	generatedCodes, err := makeCodes(ctx, ref, list, key)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +91,7 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 			return nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
 		if v.Code == "" {
-			v.Code = fresh[len(a.made)]
+			v.Code = generatedCodes[len(a.made)]
 			a.made = append(a.made, v)
 		}
 		v.Code = pricing.Code(v.Code)
@@ -111,17 +116,17 @@ func (a *addition) check(ctx context.Context, reserve Reserve) error {
 	return makeRoom(ctx, a.ref, a.entries, reserve)
 }
 
-// makeRoom rejects a list that is too long before any part of it is added.
+// makeRoom rejects a list that is too long, before any of it is added, and reserves quota for its new vouchers.
 func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher, reserve Reserve) error {
 	existing := 0
-	fresh := 0
+	newCount := 0
 	for chunk := range slices.Chunk(entries, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			existing = v.Office.VoucherEntries(v.No)
 			for i := range chunk {
 				_, inSettings := v.Settings.Vouchers[chunk[i].Code]
 				if _, listed := v.Office.Voucher(v.No, chunk[i].Code); !listed && !inSettings {
-					fresh++
+					newCount++
 				}
 			}
 			return nil
@@ -130,12 +135,12 @@ func makeRoom(ctx context.Context, ref *catalog.Event, entries []boxoffice.Vouch
 		}
 	}
 	switch {
-	case fresh == 0:
+	case newCount == 0:
 		return nil
-	case existing+fresh > Max:
+	case existing+newCount > Max:
 		return fmt.Errorf("%w, and it has %d", errTooMany, existing)
 	}
-	return reserve(ctx, ref, fresh)
+	return reserve(ctx, ref, newCount)
 }
 
 // makeCodes returns a code for each voucher that has none. A retry with the idempotency key gets the same ones.

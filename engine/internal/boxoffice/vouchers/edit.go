@@ -55,10 +55,13 @@ func (e *Edit) Warnings(next *settings.Settings) []chart.Problem {
 	return WarningsOf(fresh)
 }
 
-// Finish writes the changed settings to a command, whose Priced says whether other prices than vouchers have changed.
+// Finish writes the changed settings and vouchers to cmd. On entry, cmd.Priced must say whether prices other than vouchers have
+// changed.
 func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffice.ChangeEvent) error {
 	ref := e.ref
 	after := next.Vouchers
+
+	// Read the present entries of the voucher list.
 	listed := map[string]boxoffice.Voucher{}
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		for _, code := range e.codes(after) {
@@ -70,8 +73,10 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	}); err != nil {
 		return err
 	}
+
+	// If no other price changes, try to put the changes into the list.
 	stored := *next
-	err := error(nil)
+	var err error
 	if !cmd.Priced {
 		stored.Vouchers, cmd.Vouchers = e.plan(after, listed, false)
 		cmd.Meta, err = stored.Encode()
@@ -79,6 +84,8 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 			return nil
 		}
 	}
+
+	// Otherwise rewrite the vouchers in the settings, which counts as a price change.
 	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, true)
 	cmd.Priced = true
 	cmd.DropOverrides = ref.OverridesVouchers || e.rewrites(stored.Vouchers)
@@ -123,7 +130,11 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 		own, inSettings := e.ref.Settings.Vouchers[code]
 		old, existed := e.before[code]
 		changed, exists := after[code]
-		if inSettings && !rewrite || !inSettings && existed { // the list gets the change
+
+		// The list gets the change if it overrides the settings' voucher, or if the voucher is only in the list.
+		overridesSettings := inSettings && !rewrite
+		isOnlyListed := !inSettings && existed
+		if overridesSettings || isOnlyListed {
 			if inSettings {
 				stored[code] = own
 			}
@@ -134,6 +145,8 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 			}
 			continue
 		}
+
+		// Otherwise the settings get the final voucher.
 		if exists {
 			stored[code] = changed
 		}

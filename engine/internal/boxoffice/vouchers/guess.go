@@ -18,7 +18,7 @@ const (
 	minValuableCode = 8 // of a voucher for a single use, or for half the price or more
 )
 
-// WarningsOf is Warnings for the vouchers in an event's settings.
+// WarningsOf warns about the vouchers in an event's settings whose codes are easy to guess, or whose amounts will be rounded.
 func WarningsOf(byCode map[string]pricing.Voucher) []chart.Problem {
 	var list []pricing.CodedVoucher
 	for _, code := range input.SortedKeys(byCode) {
@@ -35,7 +35,9 @@ func Warnings(list []pricing.CodedVoucher) (warnings []chart.Problem) {
 	for i := range list {
 		v := &list[i]
 		code := pricing.Code(v.Code)
-		if n := utf8.RuneCountInString(code); n > 0 && (n < minCode || n < minValuableCode && (v.Uses == 1 || v.Percent >= 50_00)) {
+		length := utf8.RuneCountInString(code)
+		isValuable := v.Uses == 1 || v.Percent >= 50_00 // hundredths of a percent
+		if length > 0 && (length < minCode || isValuable && length < minValuableCode) {
 			short = append(short, code)
 		}
 		if warnings == nil {

@@ -9,10 +9,11 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
-// This file has what a list of vouchers for several events needs besides Add and Withdraw.
+// This file helps to apply one list of vouchers to several events of a series. The codes are generated once, so that all events get
+// the same codes, and a withdrawal can be previewed for each event.
 
-// WithCodes returns a copy of a list in which each voucher has a code, and those that got one. They are the codes that Add would
-// generate for the event.
+// WithCodes returns a copy of a list in which each voucher has a code, and separately the vouchers whose codes it has generated. They
+// are the codes that Add would generate for the event.
 func WithCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (all, made []pricing.CodedVoucher, _ error) {
 	fresh, err := makeCodes(ctx, ref, list, key)
 	all = slices.Clone(list)
@@ -25,7 +26,7 @@ func WithCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 	return all, made, err
 }
 
-// PreviewWithdraw returns what Withdraw would.
+// PreviewWithdraw returns how many vouchers Withdraw would withdraw for these codes, as staff have typed them.
 func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (int, error) {
 	counted := map[string]bool{}
 	return countWhere(ctx, ref, typed, func(v txn.View, code string) bool {

@@ -33,6 +33,8 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 	if found && !ref.OverridesVouchers {
 		return true, nil
 	}
+
+	// The voucher list may have the code, or override the settings.
 	code := t.Voucher
 	var v boxoffice.Voucher
 	listed := false
@@ -57,7 +59,7 @@ func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	return own, found
 }
 
-// Entry is Find in the form of the log.
+// Entry returns the voucher with a code in the form in which the log stores vouchers.
 func Entry(v txn.View, code string) (boxoffice.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
 		return entry, !entry.Withdrawn

@@ -14,13 +14,15 @@ import (
 	"time"
 )
 
-// This file decides which IP addresses webhooks may connect to, to prevent server-side request forgery (SSRF).
+// This file decides which IP addresses webhooks may connect to, to prevent server-side request forgery (SSRF). A hook from the
+// operator's configuration is trusted to say whether it may reach private addresses. A venue's hook is untrusted, and may reach only
+// public addresses and the operator's Networks.
 
 // ErrForbiddenAddress means that the hook's host name leads to an address that webhooks may not be sent to.
 var ErrForbiddenAddress = errors.New("hooks: the address is not public")
 
-// notPublic has the special-purpose ranges of IANA that netip's predicates do not cover, and the
-// ranges that embed an IPv4 address, which could be any.
+// notPublic lists the special-purpose ranges of IANA that netip's predicates do not cover, and the IPv6 ranges that embed an arbitrary
+// IPv4 address.
 var notPublic = []netip.Prefix{
 	netip.MustParsePrefix("0.0.0.0/8"),
 	netip.MustParsePrefix("100.64.0.0/10"), // carrier-grade NAT
@@ -81,7 +83,8 @@ func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 	})
 }
 
-// allowsHere is allows for this machine. If its addresses cannot be listed, only the opened networks are allowed.
+// allowsHere reports whether an untrusted hook may connect to an address, given this machine's present addresses. If those cannot be
+// listed, only the opened networks are allowed.
 func (n Networks) allowsHere(a netip.Addr, plain bool) bool {
 	own, err := net.InterfaceAddrs()
 	if err != nil {

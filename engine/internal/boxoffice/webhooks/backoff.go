@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Backoff has the shortest and the longest delay between attempts.
+// Backoff holds the shortest and the longest delay between attempts.
 type Backoff struct{ Min, Max time.Duration }
 
 // Next returns how long to wait after try number try (from 0) has failed: Min, doubled each

@@ -11,8 +11,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A message that its receiver keeps rejecting does not block the later ones. It is dead-lettered in the group's log until an
-// operator has it sent again. retry.go decides when. In names such as shard.SetAside, "aside" means dead-lettered.
+// A "receiver" is a shop's webhook or the mail server, and gets the changes of a group's feed as messages. A message that its receiver
+// keeps rejecting must not block the later messages. It is dead-lettered: listed in the group's log until an operator has it sent
+// again. This file writes dead letters and resends them, and retry.go decides when. In names such as shard.SetAside, "aside" means
+// dead-lettered.
 
 // deadLetterAllowance is how many rejected messages in a row are dead-lettered without delay after the receiver has accepted
 // another message. With a limit of one, a receiver that rejects most messages would delay the rest for long. Without a
@@ -36,8 +38,8 @@ type deadLetterRecord struct {
 
 // deadLetteredWithin reports whether a message was dead-lettered less than timeout ago.
 func (r *receiver) deadLetteredWithin(now, timeout time.Duration) bool {
-	m := r.lastDeadLetter.Load()
-	return m != nil && now-m.at < timeout
+	last := r.lastDeadLetter.Load()
+	return last != nil && now-last.at < timeout
 }
 
 // refusesSome reports whether the receiver recently rejected a message for long but accepts others. The next message
@@ -46,17 +48,18 @@ func (r *receiver) refusesSome(now, timeout time.Duration) bool {
 	if !r.deadLetteredWithin(now, timeout) {
 		return false
 	}
-	m := r.lastDeadLetter.Load()
-	return m.allowance > 0 || r.accepted.Load() > m.accepted
+	last := r.lastDeadLetter.Load()
+	return last.allowance > 0 || r.accepted.Load() > last.accepted
 }
 
 // noteDeadLetter records that a message is dead-lettered now.
 func (r *receiver) noteDeadLetter(now, timeout time.Duration) {
 	next := &deadLetterRecord{at: now, accepted: r.accepted.Load()}
-	if m := r.lastDeadLetter.Load(); r.deadLetteredWithin(now, timeout) && next.accepted > m.accepted {
+	last := r.lastDeadLetter.Load()
+	if r.deadLetteredWithin(now, timeout) && next.accepted > last.accepted {
 		next.allowance = deadLetterAllowance
-	} else if m != nil {
-		next.allowance = max(m.allowance-1, 0)
+	} else if last != nil {
+		next.allowance = max(last.allowance-1, 0)
 	}
 	r.lastDeadLetter.Store(next)
 }
@@ -95,12 +98,15 @@ func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
 }
 
 // deadLetter dead-letters a change in the log, and moves the receiver's position past it. It returns false if that fails.
-func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing, a *sendResult) bool {
+func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing, attempt *sendResult) bool {
 	if !d.canDeadLetter(ctx, out.again) {
 		return false
 	}
-	status := a.status
-	run := runOf(a.err)
+
+	// For mail, a long run of rejections may be the account's fault, so the rejection is stored as temporary. And a full list of mail
+	// drops a letter.
+	status := attempt.status
+	run := runOf(attempt.err)
 	if run.isLong() && !RetriesMail(int(status)) {
 		status = codeInLongRun
 	}
@@ -110,6 +116,8 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 			return dropped
 		}
 	}
+
+	// Write the dead letter.
 	before := d.to.countDeadLetters(d.outbox.Replicas)
 	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: out.change.Seq, Step: shard.AsideSet, Status: status})
 	if err != nil {
@@ -119,11 +127,13 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	if run != nil && !RetriesMail(int(status)) {
 		d.mail.doubtful.add(out.change.Seq, run)
 	}
+
+	// Count it, and tell the operators.
 	d.to.noteDeadLetter(d.outbox.Jobs.Now(), d.to.setAsideAfter)
 	d.to.reportedFull[d.group].Store(false)
 	d.to.counts.deadLetter.Inc()
 	problem := "usher: " + d.to.noun() + " rejected a message: it was dead-lettered, and delivery continues."
-	about := []any{"message", item.ID, "type", item.Type, "event", item.Event, "booking", item.Booking, "err", a.err}
+	about := []any{"message", item.ID, "type", item.Type, "event", item.Event, "booking", item.Booking, "err", attempt.err}
 	if before == 0 && !d.to.isMail() || d.to.webhook != nil { // operators need to act once, however many messages follow
 		d.to.alert(problem, d.to.remedy(), about...)
 	} else {
@@ -132,7 +142,8 @@ func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing,
 	return true
 }
 
-// retryCount changes when a dead letter is queued for a retry. Each state counts for itself.
+// retryCount changes when a dead letter is queued for a retry. It includes the state that has counted, because a snapshot replaces the
+// state and restarts its count.
 type retryCount struct {
 	of *shard.State
 	n  uint64
@@ -159,7 +170,7 @@ func (d *delivery) resendLoop(ctx context.Context) {
 	}
 }
 
-// changesToResend returns the dead letters that must be sent again. Those that are unfinished in before, the previous round,
+// changesToResend returns the dead letters that must be sent again. before is the list of the previous round, whose unfinished changes
 // keep their retry state.
 func (d *delivery) changesToResend(before []*outgoing) (all []*outgoing) {
 	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {

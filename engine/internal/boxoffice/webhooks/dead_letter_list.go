@@ -16,14 +16,16 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lets operators list dead letters, and resend or drop them.
+// This file lets operators list dead letters, and resend or drop them. A dead letter is a message that its receiver kept rejecting, so
+// that delivery went on without it ("aside" in package shard). Each Raft group stores its own, by "subscriber", which is the id of a
+// webhook or of the mail server.
 
 // Failed is a dead-lettered message.
 type Failed struct {
 	Hook int // index among the hooks that were asked for
 	Entry
 	Aside              shard.AsideInfo
-	EventID, BookingID string // the second is empty for an event notification
+	EventID, BookingID string // BookingID is empty for an event notification
 	position           failedPosition
 }
 
@@ -33,7 +35,7 @@ type failedPosition struct {
 	since int64
 	group int
 	hook  int
-	at    int64  // of the change; 0 if its id does not have it
+	at    int64  // the time of the change; 0 if the message's id does not contain it
 	tail  uint64 // the last 8 bytes of the message's id
 }
 
@@ -51,6 +53,8 @@ func (p failedPosition) compare(q failedPosition) int {
 
 const failedList = "failed messages"
 
+// seal encodes the position as a cursor: one byte each for the group and the hook, then eight bytes each for since, tail and, unless
+// it is 0, at.
 func (p failedPosition) seal() string {
 	b := binary.BigEndian.AppendUint64([]byte{byte(p.group), byte(p.hook)}, uint64(p.since))
 	b = binary.BigEndian.AppendUint64(b, p.tail)
@@ -153,8 +157,8 @@ func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 	return c, nil
 }
 
-// ResendOrDrop has dead-lettered messages of some subscribers sent again, or drops them. It returns how many it changed, and an
-// error if a write fails. A halted group is an error too, but only after the others have been changed.
+// ResendOrDrop queues dead-lettered messages of some subscribers to be sent again, or drops them, as step says. It returns how many it
+// changed, and an error if a write fails. A halted group is an error too, but only after the other groups have been changed.
 func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choice, step shard.AsideStep) (changed int, err error) {
 	var halted error
 	for group := 1; group < o.Replicas.Groups(); group++ {

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file sends the feed of one Raft group, which lists the changes of its bookings, to one receiver: a shop's webhook or the mail
+// server. Each change has a sequence number, Seq. The receiver's "position" is the Seq up to which it has been served. It is written
+// to the log now and then, so that the next leader can continue from there.
+
 const (
 	// pageSize is how many changes are read at a time.
 	pageSize = 100
@@ -30,9 +34,9 @@ type delivery struct {
 
 	idle, idleResend *jobs.Waiter // on which run and resendLoop wait for work
 
-	view     view
+	view     view   // the part of the feed that is in the receiver's scope
 	at       uint64 // Seq of the last change that was delivered
-	stored   uint64 // the value of at in the log
+	stored   uint64 // the value of at that the log has
 	since    int    // how many messages were delivered since the position was last stored
 	storedAt time.Duration
 	buf      []inventory.FeedEntry
@@ -54,6 +58,7 @@ func (d *delivery) changed() <-chan struct{} {
 
 // run delivers until ctx ends or the receiver is gone.
 func (d *delivery) run(ctx context.Context) {
+	// Wait until the previous delivery to this receiver has ended, and find out where to continue.
 	if d.to.delivering[d.group].Acquire(ctx, 1) != nil { // its successor may have started first
 		return
 	}
@@ -63,6 +68,8 @@ func (d *delivery) run(ctx context.Context) {
 	}
 	d.to.delivers[d.group].Store(true) // not earlier, because only now the receiver's position is known
 	defer d.to.delivers[d.group].Store(false)
+
+	// Resend dead letters in a second goroutine, for as long as this one delivers.
 	ctx, stop := context.WithCancel(ctx)
 	var resending sync.WaitGroup
 	resending.Add(1)
@@ -77,8 +84,9 @@ func (d *delivery) run(ctx context.Context) {
 	} else {
 		d.deliverInOrder(ctx)
 	}
-	// Otherwise the next leader would send these messages again. That may be this process after a
-	// restart.
+
+	// Store the final position. Otherwise the next leader, which may be this process after a restart, would send the last messages
+	// again.
 	d.storeProgress(context.WithoutCancel(ctx))
 }
 

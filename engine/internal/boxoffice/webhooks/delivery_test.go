@@ -37,7 +37,7 @@ func TestMailQueueWaitsWhenAllLettersHavePassed(t *testing.T) {
 			outbox: &Outbox{Config: Config{Jobs: runner}}, to: &receiver{lastSeq: make([]atomic.Uint64, 1)}, storedAt: runner.Now(),
 		}}
 		q.enqueue(l)
-		q.runRound()
+		q.dropFirst()
 		if busy := q.advance(t.Context()); busy || q.turns.Len() > 0 {
 			t.Errorf("busy: %v, with %d turns", busy, q.turns.Len())
 		}

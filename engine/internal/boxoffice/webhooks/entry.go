@@ -13,11 +13,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reads a group's feed, and names its entries. The feed lists the changes of bookings and the news of events, each with a
+// rising sequence number, Seq. A "view" is one reader's filter on the feed, and an Entry is a change with the id and the type that
+// receivers see.
+
 // Feed identifies the feed of one group.
 type Feed struct {
 	Group int
-	Era   uint64 // changes after a restore from a backup
-	key   shard.FeedKey
+	Era   uint64        // changes after a restore from a backup
+	key   shard.FeedKey // hides sequence numbers from readers who may see only some events
 	past  *shard.PastEra
 }
 
@@ -25,7 +29,7 @@ func feedOf(group int, s *shard.State) Feed {
 	return Feed{group, s.FeedEra(), s.FeedKey(), s.PastEras()}
 }
 
-// view is the part of a group's feed that is about the events in a scope. Use it from one goroutine.
+// view filters a group's feed to the events in a scope. Use it from one goroutine.
 type view struct {
 	scope   *access.Identity
 	events  shard.EventSet
@@ -33,11 +37,12 @@ type view struct {
 	past    shard.PastChanges
 }
 
-// maxLoads is how often lockPage loads a page that evictions and late changes keep outdating. Then read parses under the lock.
+// maxLoads limits how often lockPage loads evicted events for one page, which further evictions and late changes can keep outdating.
+// After that, read decodes the events under the lock.
 const maxLoads = 8
 
-// lockPage calls read under the replica's lock, once the evicted events are loaded that the page after seq needs. read may then call
-// after with the same arguments.
+// lockPage calls read under the replica's lock. Before that, and without the lock, it loads the evicted events that the page after seq
+// needs. read may then call v.after with the same arguments.
 func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
 	for loads := 0; ; loads++ {
 		ready := false
@@ -55,7 +60,7 @@ func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shar
 	}
 }
 
-// lockNext is lockPage for a call of next.
+// lockNext prepares the page that v.next will read, and calls read under the replica's lock.
 func (v *view) lockNext(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
 	return v.lockPage(g, max(seq, v.scanned), limit, read)
 }

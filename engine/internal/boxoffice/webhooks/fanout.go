@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// Venues can have their own webhooks, and each gets a "delivery" that sends it the group's feed of changes. With many venues, waking
+// every delivery at every sale would be expensive. So on each leader, one fanout reads the feed, and wakes only the deliveries that
+// have work.
+
 // fanout follows the feed of a group that this process leads, and wakes the deliveries of the venues that have changes. So a
 // sale costs the same however many webhooks other venues have. It never waits for a delivery.
 type fanout struct {
@@ -22,7 +26,7 @@ type fanout struct {
 
 	hooks   *venueHooks
 	running map[*receiver]runningDelivery // only of venues that have events in the group
-	at      uint64                        // Seq of the last change that was handed on
+	at      uint64                        // sequence number of the last change whose deliveries were woken
 	retries uint64                        // shard.State.RetryCount when last read; it changes when dead letters are to be resent
 	buf     []inventory.FeedEntry
 }
@@ -59,6 +63,8 @@ func (f *fanout) follow(hooks *venueHooks) {
 	if len(hooks.byID) == 0 {
 		return
 	}
+
+	// Start the deliveries of the venues that have events in this group.
 	venues := map[string]bool{}
 	_ = f.group.View(func(s *shard.State) { // a replica that has halted has nothing to deliver
 		if len(f.running) == 0 {

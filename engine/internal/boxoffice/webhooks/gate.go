@@ -22,11 +22,11 @@ type Gate struct {
 
 	mu        sync.Mutex
 	failed    int           // attempts in a row that found the receiver down; 0 if it is up
-	nextTry   time.Duration // while it is down: no message that was tried before is tried again earlier
+	nextTry   time.Duration // while it is down: the earliest time to retry a message that has failed
 	notBefore time.Duration // the receiver wants to get no messages until then
 	trying    bool          // while it is down: a try is in progress
 	waiting   []*waiter     // waiting messages, in the order in which they came
-	changes   uint64        // counts the changes to what is known of the receiver
+	changes   uint64        // counts the changes of the receiver's state, so that outdated responses can be recognized
 }
 
 type waiter struct {
@@ -81,7 +81,7 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 	return Permit{}, false
 }
 
-// EnterIfUp is Enter for a fresh message that does not wait. It returns false while the receiver is down.
+// EnterIfUp returns a permit for a message that has not been tried yet, without waiting. It returns false while the receiver is down.
 func (g *Gate) EnterIfUp() (Permit, bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -123,12 +123,16 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	defer g.mu.Unlock()
 	g.end(&p)
 	now := g.jobs.Now()
-	was := g.failed
-	counts := p.since == g.changes && (was == 0 || !p.fresh)
+	failedBefore := g.failed
+
+	// Concurrent failures count once. While the receiver is down, the failure of a fresh message does not lengthen the backoff.
+	counts := p.since == g.changes && (failedBefore == 0 || !p.fresh)
 	if counts {
 		g.nextTry = now + g.pause.Next(g.failed)
 		g.failed++
 	}
+
+	// Respect the receiver's request to wait, with some jitter.
 	if wait > 0 {
 		wait = max(wait, g.pause.Min)
 		g.notBefore = max(g.notBefore, now+wait+rand.N(wait/10+1))
@@ -139,7 +143,7 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 		g.changes++
 	}
 	g.admit()
-	return g.failed > 0, was < triesBeforeAlert && g.failed >= triesBeforeAlert
+	return g.failed > 0, failedBefore < triesBeforeAlert && g.failed >= triesBeforeAlert
 }
 
 // Drop returns the permit because nothing was sent.
@@ -170,7 +174,7 @@ func (g *Gate) end(p *Permit) {
 // timer.
 func (g *Gate) admit() { g.admitFor(nil) }
 
-// admitFor is admit for the goroutine of a waiter, which needs no waking.
+// admitFor lets in the messages that may be sent now. self is the calling goroutine's waiter, which needs no waking, or nil.
 func (g *Gate) admitFor(self *waiter) {
 	if g.failed == 0 {
 		for _, w := range g.waiting {
@@ -182,6 +186,8 @@ func (g *Gate) admitFor(self *waiter) {
 	if g.trying || len(g.waiting) == 0 {
 		return
 	}
+
+	// The receiver is down, so one message goes alone: the first fresh message, or else the oldest once the backoff is over.
 	i := slices.IndexFunc(g.waiting, func(w *waiter) bool { return w.fresh })
 	at := g.notBefore
 	if i < 0 {

@@ -12,11 +12,14 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// The mail server is a receiver like a shop's, but its messages go to different people, so their order does not matter
-// (mail_queue.go). One that is rejected is dead-lettered without another attempt. If the rejection was temporary, it is retried
-// from there.
+// This file starts the delivery of mail, and looks after the mail that has failed. The mail server is a receiver of the feed like a
+// shop's webhook, but its messages go to different people, so their order does not matter (mail_queue.go).
+//
+// A message that the server rejects is dead-lettered (shard.SetAside) without another attempt. If the rejection was temporary,
+// the message is "deferred", and retried from that list. A "long run" is so many unexplained rejections in a row that the account may
+// be at fault (mail_runs.go). Its messages count as deferred too.
 
-// MailSubscriber is the id under which the logs have the position and the dead letters of mail.
+// MailSubscriber is the id under which the logs store the position and the dead letters of mail.
 var MailSubscriber = [16]byte{'m', 'a', 'i', 'l'}
 
 const (
@@ -48,6 +51,8 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	d := o.newDelivery(o.mail, group)
 	d.mail = &mailQueue{d: d}
 	term.Go(func() { d.run(term.Context()) })
+
+	// Review the dead letters when the next one is due, or when there are new ones.
 	var due int64
 	var newest *deadLetterRecord
 	term.Poll(time.Second, func() time.Duration {
@@ -79,7 +84,7 @@ func (d *delivery) reviewDeadMail(ctx context.Context, now int64) (next int64) {
 			wait = min(max(ageAtFailure(a), minMailBackoff), maxMailBackoff)
 		}
 		switch due := a.Since + wait.Milliseconds(); {
-		case a.Retry:
+		case a.Retry: // it is already queued for a retry
 		case due > now:
 			next = min(next, due)
 		default:
@@ -142,7 +147,8 @@ func ageAtFailure(a *shard.AsideInfo) time.Duration {
 // whether it did.
 func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool {
 	out.unreadable++
-	if !out.d.to.isMail() || out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted) {
+	mayClearSoon := out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted)
+	if !out.d.to.isMail() || mayClearSoon {
 		return false
 	}
 	entry := Entry{out.feed, *out.change}

@@ -11,10 +11,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Offers, admissions and renewals are in no booking's mail log, so only a position records that they were sent. A venue whose news
-// overtakes another's backlog is far ahead of the receiver's position, and the next leader would send all of that again. Such a
-// venue therefore gets a mark: a subscriber of its own, whose position says how far its unlogged mail was sent. A lost mark costs
-// only duplicates.
+// This file keeps a new leader from sending some mail twice. Mail about a booking is recorded in that booking's mail log. Mail about
+// offers, admissions and renewals is "unlogged": only the mail's position in the feed records that it was sent.
+//
+// But venues take turns, so one venue's mail can be far ahead of that position, and the next leader would send all of it again. Such a
+// venue therefore gets a "mark": a second position, stored as a subscriber of its own, that says how far its unlogged mail was sent. A
+// lost mark costs only duplicates. A "letter" is a change of the feed in the mail queue.
 
 // markPrefix begins the webhook id of a mark's subscriber.
 const markPrefix = "mail"
@@ -49,7 +51,7 @@ func (o *Outbox) marksInUse(group int) (marks [][16]byte) {
 // newsMarks follows the unlogged letters of a queue. The zero value has none.
 type newsMarks struct{ venues []*venueNews }
 
-// venueNews has the unlogged letters of a venue that its mark has not passed.
+// venueNews holds the unlogged letters of a venue that are after its mark.
 type venueNews struct {
 	venue   string
 	mark    [16]byte

@@ -11,9 +11,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Mail is not sent in the order of the feed. The queue reads the feed ahead, and sends in rounds, in which venues take turns and
-// urgent messages come first. The receiver's position follows in the feed's order, and dead-letters what was rejected on its way.
-// The queue is only in memory: the next leader builds it again from the position.
+// This file has the queue that sends the mail for a group's feed of changes. Mail is not sent in the order of the feed. The queue
+// reads ahead, makes a "letter" of each change, and sends in rounds, in which venues take turns and urgent messages come first.
+//
+// The "position", up to which all mail is settled, follows in the feed's order, and dead-letters the rejected letters that it reaches.
+// Only the position is in the log: the next leader builds the queue again from there.
 
 const (
 	// mailAtOnce is how many messages of one group are sent at a time.
@@ -34,8 +36,8 @@ type letter struct {
 	queued     bool       // it is in mailQueue.turns
 	done       bool       // it was accepted or dead-lettered, or needs no message
 	secondTurn bool       // it was queued again after the server had rejected it, and had then accepted another message
-	attempts   int        // in rounds
-	rejection  *rejection // the result of its last attempt; nil: it was no rejection
+	attempts   int        // how often it was tried in rounds
+	rejection  *rejection // the result of its last attempt; nil unless that was a rejection
 }
 
 // mailQueue sends the mail of one group. Its fields belong to the goroutine of its delivery, but for those that say otherwise.
@@ -124,10 +126,10 @@ func (q *mailQueue) finish(l *letter) {
 // advance moves the position past the letters that are settled. It reports whether it has done anything.
 func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 	d := q.d
-	unlogged := false
+	unlogged := false // the position has moved past mail that nothing else records as sent
 	for efforts := 0; len(q.letters) > 0 && efforts < roundMessages && ctx.Err() == nil; {
 		l := q.letters[0]
-		if !d.probed[l.Seq] {
+		if wasSent := d.probed[l.Seq]; !wasSent {
 			efforts++
 			settled, tried := q.settleFirst(ctx)
 			if !settled {
@@ -137,8 +139,10 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 		}
 		busy = true
 		unlogged = unlogged || isUnlogged(l.Kind)
-		q.runRound()
+		q.dropFirst()
 	}
+
+	// With no letters left, the position catches up with the reading.
 	if len(q.letters) == 0 {
 		q.stall = stall{}
 		q.turns = Turns[*letter]{} // all were sent out of turn. No round would remove them while the server is down, and run would spin
@@ -152,8 +156,8 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 	return busy
 }
 
-// runRound moves the position past the first letter.
-func (q *mailQueue) runRound() {
+// dropFirst removes the first letter, which is settled, and moves the position past it.
+func (q *mailQueue) dropFirst() {
 	d := q.d
 	l := q.letters[0]
 	l.done = true

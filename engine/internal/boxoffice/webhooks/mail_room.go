@@ -12,21 +12,23 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// The venues of a group share one list of dead letters. When it is full, the venue that has the most loses one.
+// Mail that the server has rejected or deferred is kept in a list of dead letters, which the venues of a Raft group share. This file
+// makes room when that list is full: the venue with the most dead letters loses the one that would be missed least. A letter is
+// identified by Seq, its change's number in the feed.
 
 // worth says how much a dead letter would be missed.
 type worth uint8
 
 const (
 	worthHopeless     worth = iota // it was rejected, or deferred for long
-	worthNews                      // it is in no mail log
+	worthNews                      // an offer, admission or renewal, which no booking's mail log records
 	worthOrder                     // it is about a booking
 	worthHopelessPaid              // staff can still correct the address
 	worthPaid                      // paid tickets that may still be delivered; they are never dropped
 )
 
-// makeRoomForMail drops a dead letter from a full list, or else the new one, whose last attempt had the given status. It returns
-// dropped if that was the new one, and room false if nothing could be dropped.
+// makeRoomForMail makes room for a new dead letter, whose last attempt had the given status. room is true if the list has room now.
+// dropped is true if the new letter was itself dropped as the least missed. Both are false if nothing could be dropped.
 func (d *delivery) makeRoomForMail(ctx context.Context, change *inventory.FeedEntry, status uint16) (room, dropped bool) {
 	var victim uint64
 	reader := d.outbox.Replicas.Reader(d.group)
@@ -54,8 +56,8 @@ func (d *delivery) makeRoomForMail(ctx context.Context, change *inventory.FeedEn
 	return err == nil, false
 }
 
-// leastMissed returns the Seq of the oldest letter of the least worth among those of the venue that has the most. It returns 0 if
-// they are all worthPaid.
+// leastMissed chooses a letter to drop, from the venue that has the most. It returns the Seq of that venue's oldest letter of the
+// least worth, or 0 if all of them are worthPaid.
 func (d *delivery) leastMissed(o *boxoffice.Office, letters []shard.AsideInfo) (seq uint64) {
 	byVenue := make(map[string][]*shard.AsideInfo)
 	for i := range letters {

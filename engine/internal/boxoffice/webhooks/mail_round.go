@@ -5,14 +5,18 @@ import (
 	"sync"
 )
 
+// This file sends one round of mail: a few messages, concurrently, with the venues taking turns. A "letter" is a change of the feed
+// that may need a message, and the message is written only when its turn comes. The gate gives a permit for each attempt while the
+// mail server is up.
+
 // round sends the next few messages of a queue, several at a time.
 type round struct {
 	q *mailQueue
 
 	mu       sync.Mutex // guards the queue's letters and turns too
-	messages int        // that were sent, or are in flight
-	changes  int        // that were taken from the queue
-	failed   []*letter  // that could not be written, or met an outage
+	messages int        // messages that were sent, or are in flight
+	changes  int        // letters that were taken from the queue, including those that needed no message
+	failed   []*letter  // letters whose message could not be written, or met an outage
 }
 
 // sendRound sends the messages whose turn it is, while the server is up. A letter that keeps failing without a rejection leaves
@@ -31,6 +35,7 @@ func (q *mailQueue) sendRound(ctx context.Context) {
 	}
 }
 
+// send is one of the round's senders. It sends letters until the round ends or the server is down.
 func (r *round) send(ctx context.Context) {
 	var unused *letter
 	for ctx.Err() == nil {
@@ -52,8 +57,8 @@ func (r *round) send(ctx context.Context) {
 	}
 }
 
-// take returns the next letter, or nil at the end of the round. unused is the sender's last letter if that had no message. Its
-// venue then keeps the turn, so that its tickets do not wait behind thousands of check-ins.
+// take returns the next letter, or nil at the end of the round. unused is the sender's previous letter if that needed no message, and
+// otherwise nil. Its venue then keeps the turn, so that its tickets do not wait behind thousands of check-ins.
 func (r *round) take(unused *letter) *letter {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -8,9 +8,10 @@ import (
 	"github.com/usherhq/usher/engine/mail"
 )
 
-// A mail server that rejects the whole account may do so with a reply that nobody knows, so that it seems to reject one message
-// after the other. A visitor can cause the same with many wrong addresses. A long run of rejections therefore never stops mail:
-// each new message is still tried. The run only keeps its own messages from being given up (mail_waiting.go).
+// This file detects a "run" of rejected mail. A mail server that rejects the whole account may do so with an unfamiliar reply, so that
+// it seems to reject one message after the other. But a visitor can cause the same with many wrong addresses. A long run therefore
+// never stops mail: each new message is still tried. The run only turns its own rejections into deferrals, so that those messages are
+// retried (mail_waiting.go).
 
 const (
 	// longRun is how many unexplained rejections in a row may mean that the account is rejected.

@@ -7,9 +7,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// A rejected letter waits in the queue if a dead letter could get it lost: while the server may be rejecting the account, or while
-// the list is full of paid tickets. The position then stalls before it. New mail is sent all the same, and the queue itself
-// retries the letters that have failed behind the position.
+// This file handles rejected mail that cannot be dead-lettered yet. A "letter" is a change of the feed in the mail queue, and the
+// "position" is how far all letters are settled.
+//
+// A rejected letter waits in the queue if dead-lettering could get it lost: during a "long run" of rejections, when the server may be
+// rejecting the whole account, or while the list of dead letters is full of paid tickets. The position then "stalls" before the
+// letter. New mail is still sent, and the queue itself retries the letters that have failed behind the position.
 
 // rejection is the mail server's reply to a letter.
 type rejection struct {
@@ -71,8 +74,9 @@ func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
 	return false
 }
 
-// mustWait reports whether a rejection may be the account's fault. Once the server has accepted another message and rejected the
-// letter again, it is not. But a sending quota may have let just one message through, so paid tickets wait for longer.
+// mustWait reports whether a letter must stay in the queue because its rejection may be the account's fault. That is ruled out once
+// the server has accepted another message and then rejected the letter again. But a sending quota may have let just one message
+// through, so paid tickets wait for longer.
 func (q *mailQueue) mustWait(l *letter) bool {
 	if !l.rejection.isInLongRun() {
 		return false
@@ -81,8 +85,8 @@ func (q *mailQueue) mustWait(l *letter) bool {
 	return !l.secondTurn || l.rank == RankPaid && age < mailHopelessAfter
 }
 
-// retryStalled queues failed letters again when that is due: all that have failed before the server accepted a message, and else
-// the first letter and one for each venue, to find out whether the server is back.
+// retryStalled queues failed letters again when a retry is due. If the server has accepted a message since some letters failed, it
+// queues all of those. Otherwise it queues only a few probes, to find out whether the server is back.
 func (q *mailQueue) retryStalled() {
 	s := &q.stall
 	now := q.d.outbox.Jobs.Now()
@@ -134,7 +138,7 @@ func (q *mailQueue) queueProbes() {
 		if best == nil {
 			venues = append(venues, l.venue)
 		}
-		if best == nil || l.attempts < best.attempts || l.attempts == best.attempts && l.rank < best.rank {
+		if best == nil || l.attempts < best.attempts || l.attempts == best.attempts && l.rank < best.rank { // urgency breaks a tie
 			chosen[l.venue] = l
 		}
 	}

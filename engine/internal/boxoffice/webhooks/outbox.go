@@ -22,7 +22,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the Outbox, which delivers the feeds of all groups to the receivers of webhooks.
+// This file holds the Outbox, which delivers the feeds of all Raft groups to "receivers": shops' webhooks, and the mail server.
 //
 // A group's feed lists its bookings in the order of their last change (shard/feed.go). For each
 // receiver and group there is one delivery at a time, in the feed's order, on the node that leads
@@ -47,7 +47,7 @@ type Config struct {
 	Replicas *replicas.Set
 	Catalog  *catalog.Catalog
 	Hooks    []Hook
-	Networks Networks // that the webhooks of venues may reach
+	Networks Networks // the private networks that the webhooks of venues may reach
 	Logger   *slog.Logger
 	Wall     func() time.Time
 	// Message returns the message for a change. It returns nil if the booking has changed since,
@@ -100,7 +100,7 @@ type receiver struct {
 	first, whole *access.Identity // the scopes of a booking's first event, and of all its events
 
 	webhook        *directory.Webhook // nil unless it is a venue's
-	lastingSecrets []signed.Secret    // those that stay after webhook.OldUntil; nil if all do
+	lastingSecrets []signed.Secret    // the secrets that stay valid after webhook.OldUntil; nil if all do
 
 	setAsideAfter  time.Duration   // how long a message may be rejected before it is dead-lettered; negative: forever
 	gone           atomic.Bool     // the receiver responded with 410: send nothing more until the process restarts, or the webhook changes

@@ -12,10 +12,13 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file encodes the cursor with which a shop reads the feed of booking changes. The cursor holds one Position for each Raft group.
+// A reader who may see only some events gets encrypted positions, because the sequence numbers would reveal other organizers' sales.
+
 // Position is how far a reader has read a group's feed.
 type Position struct {
 	Era uint64 // changes after a restore from a backup
-	Seq uint64 // of the last change that was read; 0: none
+	Seq uint64 // the sequence number of the last change that was read; 0 at the start
 	// Encrypted means that Era and Seq together are the ciphertext of a position, by the feed's key.
 	Encrypted bool
 }
@@ -34,6 +37,7 @@ func (p Position) encrypt(key *shard.FeedKey) Position {
 // decrypt reverses encrypt. With another key, the result has an era that no feed has.
 func (p Position) decrypt(key *shard.FeedKey) Position { return p.transform(key, cipher.Block.Decrypt) }
 
+// transform encrypts or decrypts Era and Seq as one AES block, and flips Encrypted.
 func (p Position) transform(key *shard.FeedKey, with func(c cipher.Block, dst, src []byte)) Position {
 	c, _ := aes.NewCipher(key.Secret[:]) // the length is valid
 	b := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, p.Era), p.Seq)
@@ -80,6 +84,8 @@ func ParsePositions(text string) (at []Position, ok bool) {
 	return at, ok && len(b) == 0
 }
 
+// uvarint reads a number from the start of b, and returns it with the rest of b. It takes and returns ok so that calls can be chained:
+// after one failure, all later calls fail.
 func uvarint(b []byte, ok bool) (uint64, []byte, bool) {
 	v, n := binary.Uvarint(b)
 	if !ok || n <= 0 {

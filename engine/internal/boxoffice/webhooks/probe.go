@@ -9,8 +9,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// probe finds out whether the receiver is down, or fails only on the blocking change, by sending a later change out of order. If
-// the receiver accepts that one, it is not sent again at its turn.
+// Webhooks are delivered in order, so a message that keeps failing blocks all later messages. Before it is dead-lettered, a "probe"
+// checks that the receiver is not simply down: it sends a later change of the feed out of order. delivery.probed records each probe by
+// its sequence number, with whether it was accepted.
+
+// probe sends one change from after the blocking change. If the receiver accepts it, it is not sent again at its turn.
 func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.FeedEntry) {
 	change := d.chooseProbe(blocking.Seq)
 	if change == nil {
@@ -21,7 +24,7 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 		return
 	}
 	_, res, _ := d.attempt(ctx, permit, feed, change)
-	d.probed[change.Seq] = res.accepted // one without a message counts as tried, or chooseProbe would never start a new round
+	d.probed[change.Seq] = res.accepted // a change without a message counts as tried, or no new round would start
 }
 
 // chooseProbe returns a change after blocking, or nil if none is left to send. The search starts at random, because the next
@@ -35,6 +38,9 @@ func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 		}
 	})
 	maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq < blocking }) // replaced before their turn
+
+	// Search from the random start, and then from the blocking change. If all changes were tried, forget the failed probes and search
+	// once more.
 	for range 2 {
 		for _, after := range []uint64{start, blocking} {
 			if change := d.firstUnprobed(after); change != nil {

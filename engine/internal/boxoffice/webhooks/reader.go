@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file lets a shop poll for the changes of its bookings, instead of receiving webhooks. Each Raft group has its own feed of
+// changes, numbered by Seq. A Reader merges the feeds, and its position holds one Seq for each group. A restore from a backup begins a
+// new "era", in which old positions are invalid.
+
 // ErrReset says that a position is from before a restore from a backup.
 var ErrReset = errors.New("usher: the cluster was restored from a backup: read the feed from the beginning")
 
@@ -31,9 +35,9 @@ type groupReader struct {
 	view
 	feed    Feed
 	at      Position              // encrypted only while this replica lacks the key
-	entries []inventory.FeedEntry // that were read; those from next on are not returned yet
+	entries []inventory.FeedEntry // the entries that were read; those from index next on are not returned yet
 	next    int
-	stalled bool // by a halted group: the reader stays at its position
+	stalled bool // a group has halted, so the reader stays at its position
 }
 
 // NewReader returns a reader that starts after a position from Reader.Position, or at the beginning
@@ -214,7 +218,7 @@ func (r *Reader) read(i, limit int) (err error) {
 	return cmp.Or(replicas.SkipHalted(halted, &g.stalled), err)
 }
 
-// oldest returns the index of the group whose next change is the oldest; -1: there are no changes.
+// oldest returns the index of the group whose next change is the oldest, or -1 if there are no changes.
 func oldest(groups []groupReader) int {
 	best := -1
 	at := int64(0)

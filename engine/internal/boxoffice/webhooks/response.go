@@ -15,6 +15,9 @@ import (
 	"unicode"
 )
 
+// This file interprets a webhook receiver's HTTP response: whether the message was accepted, whether a retry can help, and how long to
+// wait. It also extracts a short text for operators, without any secrets that the receiver has echoed.
+
 const (
 	// MaxWait is the longest wait that a receiver can ask for with Retry-After. Without this limit, a
 	// receiver that asks for a year would get no message for a year.

@@ -10,7 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file retries one message, and decides whether the receiver is down or the message should be dead-lettered.
+// This file retries one message, and decides whether its receiver is down or the message should be dead-lettered, so that later
+// messages can go. A message reports a "change" in the feed. The receiver's "gate" gives a permit for each attempt, and backs off
+// while the receiver is down.
 
 // result says what has become of a change that is sent to a receiver.
 type result uint8
@@ -81,6 +83,7 @@ func (out *outgoing) try(ctx context.Context) {
 // fail handles a change that the receiver did not accept: it dead-letters the change if that is due, and otherwise
 // backs off.
 func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uint64, res *sendResult) {
+	// If the receiver has accepted other messages between two failures of this change, the change is at fault.
 	alone := out.failed > 0 && acceptedBefore > out.acceptedBefore
 	out.failsAlone = out.failsAlone || alone
 	if out.failed == 0 {
@@ -88,6 +91,8 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 	}
 	out.failed++
 	out.acceptedBefore = acceptedBefore
+
+	// If that is still unclear and the change has blocked the others for long, send a later change to find out.
 	if res.suspect && !out.mustDeadLetter(res) && out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again) {
 		out.d.probe(ctx, out.feed, out.change)
 	}
@@ -139,16 +144,19 @@ type sendResult struct {
 	refused  bool   // the receiver is up, and would refuse the message again
 	suspect  bool   // the message itself may cause the failure
 	held     bool   // the receiver is down, and its gate delays the next try
-	status   uint16 // HTTP status; 0: there was no response
+	status   uint16 // the HTTP status or SMTP reply code; 0 if there was no response
 	err      error
 }
 
-// attempt writes the message for a change, and sends it once. item is nil if the receiver needs none, or with the error of a read.
+// attempt writes the message for a change, and sends it once. item is nil if the receiver needs no message, or if the booking could
+// not be read, which err then reports.
 func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
-	if entry := (&Entry{feed, *change}); d.to.isMail() {
-		one := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
-		one.Lock()
-		defer one.Unlock()
+	entry := &Entry{feed, *change}
+	if d.to.isMail() {
+		// Send one message about a booking at a time.
+		bookingLock := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
+		bookingLock.Lock()
+		defer bookingLock.Unlock()
 		item, err = d.outbox.Mail(ctx, entry)
 	} else {
 		item, err = d.outbox.Message(ctx, entry, d.to.whole)
@@ -171,6 +179,8 @@ func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res 
 		err = d.to.sender.Send(ctx, item.ID, now, item.Body)
 	}
 	res.err = err
+
+	// Work out whether the message itself may be at fault.
 	var response *AnswerError
 	var rejected *mail.RejectedError
 	switch {
@@ -184,6 +194,8 @@ func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res 
 	default:
 		res.suspect = !Unreachable(err)
 	}
+
+	// Count the result, and tell the gate. A receiver that refuses a message is up.
 	switch {
 	case err == nil:
 		res.accepted = true

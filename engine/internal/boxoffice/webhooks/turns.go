@@ -20,7 +20,7 @@ type Turns[T any] struct {
 	count   int
 }
 
-// venueQueue has the items of one venue.
+// venueQueue holds the items of one venue.
 type venueQueue[T any] struct {
 	venue  string
 	byRank [mailRanks][]T

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// Organizers can give a venue its own webhooks through the API. The directory (Raft group 0) stores them. This file keeps a
+// "receiver", the state for delivering to one webhook, for each of them, and replaces it when the webhook changes.
+
 // WebhookPrefix begins the public id of a venue's webhook.
 const WebhookPrefix = "wh_"
 
@@ -32,7 +35,7 @@ func newVenueHooks() *venueHooks {
 	return &venueHooks{map[[16]byte]*receiver{}, map[string][]*receiver{}, make(chan struct{})}
 }
 
-// Integrations returns what this replica of the directory has.
+// Integrations returns the venues' integrations, including their webhooks, as this replica of the directory has them.
 func (o *Outbox) Integrations() (x directory.Integrations, err error) {
 	err = o.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { x = d.Integrations() })
 	return x, err
@@ -97,7 +100,7 @@ func (o *Outbox) newVenueReceiver(w *directory.Webhook, before *receiver) *recei
 	return r
 }
 
-// expireOldSecret ends a rotation whose overlap is over.
+// expireOldSecret stops signing with the previous secret once the overlap after a rotation is over.
 func (r *receiver) expireOldSecret(now time.Time) {
 	if r.lastingSecrets != nil && now.UnixMilli() >= r.webhook.OldUntil {
 		_ = r.sender.Replace(r.lastingSecrets) // they are valid

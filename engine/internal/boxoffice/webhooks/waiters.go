@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file serves long polls of the feed, the list of booking changes in each Raft group. A caller whose scope is limited to some
+// venues must be woken only by changes of those venues, so a "watch" filters the feed for it.
+
 // Waiters wakes the readers that wait for the feed. Readers of the same venues share one goroutine that watches it, so a sale
 // costs the same however many calls of another organizer are waiting. The zero value is ready to use.
 type Waiters struct {
