@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file makes and verifies one-off backups; backup_continuous.go configures the continuous backup. A backup holds the state of
+// every group, which is a set of events that share one Raft log. Group 0 is the directory, which knows the charts and the group of
+// each event. All groups are copied at one moment, the "cut", so that they agree with each other.
+
 // Manifest is the table of contents of a backup.
 type Manifest struct {
 	ClusterID string          `json:"cluster_id,omitempty"` // as by ClusterID.String; empty without a cluster
@@ -39,7 +43,7 @@ type BackupReport struct {
 	Isolated   bool             `json:"isolated,omitempty"`         // as in RestoreReport; only Restore sets it
 }
 
-// GroupTotals has the totals of a group's state after the log entry Index.
+// GroupTotals counts what a group's state holds after the log entry Index.
 type GroupTotals struct {
 	Group int    `json:"group"`
 	Index uint64 `json:"index"`
@@ -55,11 +59,11 @@ type Totals struct {
 	Held      uint64 `json:"held"`
 	Booked    uint64 `json:"booked"`
 	Blocked   uint64 `json:"blocked"`
-	Holds     uint64 `json:"holds"`              // active ones
+	Holds     uint64 `json:"holds"`              // active holds
 	Bookings  uint64 `json:"bookings"`           // not cancelled
 	Cancelled uint64 `json:"cancelled_bookings"` // bookings
 	Keys      uint64 `json:"idempotency_keys"`
-	Checkouts int    `json:"open_checkouts"` // those that still need a call to the provider
+	Checkouts int    `json:"open_checkouts"` // checkouts that still need a call to the provider
 	Rooms     int    `json:"waiting_rooms"`
 	Tickets   uint64 `json:"tickets"`  // queue tickets given since the waiting rooms opened
 	Waiting   uint64 `json:"waiting"`  // holders in line or in the lobby
@@ -70,6 +74,7 @@ func manifest(m backup.Manifest) Manifest {
 	return Manifest{m.ClusterID, m.MadeAt, m.Usher, convert(m.Groups, func(g machine.GroupManifest) GroupManifest { return GroupManifest(g) })}
 }
 
+// backupReport converts the results of package backup to the exported types. A report may come together with an error.
 func backupReport(r *backup.Report, err error) (*BackupReport, error) {
 	if r == nil {
 		return nil, ownError(err)
@@ -96,6 +101,8 @@ func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 	if err := e.caughtUp(); err != nil {
 		return err
 	}
+
+	// Only one backup runs at a time.
 	if !e.backups.TryLock() {
 		return fmt.Errorf("%w: a backup is in progress", ErrOverloaded)
 	}
@@ -104,6 +111,8 @@ func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
 	idCtx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	_, _ = e.replicas.Node().BackupID(idCtx)
+
+	// Copy all groups at one moment, and write the copy while they carry on.
 	cut, err := backup.Take(ctx, e.cutGroups)
 	if err != nil {
 		return backupError(err)
@@ -141,6 +150,7 @@ func (e *instance) cutGroups() ([]backup.Group, error) {
 	return all, nil
 }
 
+// manifest returns the header of a backup that is made now. It does not list the groups yet.
 func (e *instance) manifest() backup.Manifest {
 	m := backup.Manifest{MadeAt: e.cfg.Clock.Wall().UTC(), Usher: moduleVersion()}
 	_ = e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica makes no backup anyway

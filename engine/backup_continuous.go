@@ -34,7 +34,7 @@ type ContinuousBackup struct {
 	Interval time.Duration
 }
 
-// filled returns a copy with the defaults, or nil for nil.
+// filled returns a validated copy of the settings in which defaults replace the zero values. It returns nil if b is nil.
 func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 	if b == nil {
 		return nil, nil
@@ -43,6 +43,7 @@ func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 	c := *b
 	c.Retention, c.Interval = cmp.Or(c.Retention, 7*24*time.Hour), cmp.Or(c.Interval, 500*time.Millisecond)
 	c.SnapshotEvery = cmp.Or(c.SnapshotEvery, max(min(6*time.Hour, c.Retention/4), c.Interval))
+
 	switch {
 	case c.Store == nil:
 		return nil, input.Invalid("Backup.Store", "is required")
@@ -56,7 +57,8 @@ func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 	return &c, nil
 }
 
-// openShipper prepares the continuous backup, if there is one.
+// openShipper creates this node's shipper, which uploads the changes, and registers its metrics. It does nothing without
+// Config.Backup.
 func (e *instance) openShipper() error {
 	b := e.cfg.Backup
 	if b == nil {
@@ -115,7 +117,7 @@ type BackupGap struct {
 	To   time.Time `json:"to,omitzero"` // zero while the gap is open: new snapshots are still being uploaded
 }
 
-// Gaps returns the known gaps of the retention time, the oldest first. In JSON they are gaps.
+// Gaps returns the known gaps within the retention time, the oldest first. In JSON they are the field "gaps".
 func (s BackupStatus) Gaps() []BackupGap {
 	if s.gaps == nil {
 		return nil
@@ -130,6 +132,7 @@ type backupStatusJSON struct {
 	Gaps       *[]BackupGap `json:"gaps,omitempty"`
 }
 
+// plainBackupStatus has the fields of BackupStatus but not its methods, so that encoding it does not call MarshalJSON again.
 type plainBackupStatus BackupStatus
 
 // MarshalJSON writes Lag as lag_seconds.
@@ -153,7 +156,10 @@ func (eng *Engine) BackupStatus() BackupStatus {
 		return BackupStatus{}
 	}
 	s := e.shipper.Status()
-	status := BackupStatus{true, s.Shipper, s.Restorable, s.Lag, s.Oldest, s.Newest, s.LastSnapshot, s.Conflict, s.Error, nil}
+	status := BackupStatus{
+		Enabled: true, Shipper: s.Shipper, Restorable: s.Restorable, Lag: s.Lag, Oldest: s.Oldest, Newest: s.Newest,
+		LastSnapshot: s.LastSnapshot, Conflict: s.Conflict, Error: s.Error,
+	}
 	if len(s.Gaps) > 0 {
 		status.gaps = new(convert(s.Gaps, func(g continuous.Gap) BackupGap { return BackupGap(g) }))
 	}

@@ -18,6 +18,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file takes seats and standing places off general sale, and lists what is off sale. They are either blocked, so that nobody
+// can buy them, or reserved for a channel, whose buyers know a key, as in a presale.
+
 // BlockRequest takes seats and standing places off sale, or puts them back on sale, atomically.
 type BlockRequest struct {
 	EventID string
@@ -79,6 +82,8 @@ func (r *BlockRequest) check() error {
 	return cmp.Or(input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel())
 }
 
+// checkChannel validates the channel and its key. With Unblock, Channel and Until only choose among standing places, so they need
+// Areas.
 func (r *BlockRequest) checkChannel() error {
 	switch {
 	case r.Unblock && (r.ChannelKey != "" || r.Channel != "" && len(r.Areas) == 0):
@@ -91,6 +96,7 @@ func (r *BlockRequest) checkChannel() error {
 	return input.CheckOptionalID("channel", r.Channel)
 }
 
+// fields returns the values by which a retry is told from another request with the same idempotency key.
 func (r *BlockRequest) fields() []string {
 	fields := append([]string{strconv.FormatBool(r.Unblock), r.Reason}, r.SeatIDs...)
 	if r.Channel != "" {
@@ -109,6 +115,8 @@ func (r *BlockRequest) fields() []string {
 func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err error) {
 	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
 	c.Override = r.Override && ref.Settings.Guarantees()
+
+	// Resolve the seats, the areas and the end against the event.
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
 		c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats)
 		if err != nil {
@@ -136,8 +144,9 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (comma
 		return nil, err
 	}
 	c.Key = key
+	needsRestrict := c.Override || len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == ""
 	switch {
-	case c.Override || len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == "":
+	case needsRestrict:
 		return c, nil
 	case r.Channel == "":
 		return &shard.Block{Event: ref.No, Seats: c.Seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, nil
@@ -145,7 +154,7 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (comma
 	return &shard.Allot{Event: ref.No, Seats: c.Seats, Name: []byte(r.Channel), Hash: c.Hash, Reason: []byte(r.Reason), Key: key}, nil
 }
 
-// blockEnd returns the end in unix ms; 0: there is none.
+// blockEnd returns r.Until in Unix milliseconds, or 0 if the block has no end.
 func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 	if r.Until == "" {
 		return 0, nil
@@ -154,10 +163,10 @@ func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 	if err != nil {
 		return 0, input.Invalid("until", "%q %v", r.Until, err)
 	}
-	if end.Year() > 9998 { // its year has four digits in any zone
+	if end.Year() > 9998 { // an earlier year has four digits in every time zone
 		return 0, input.Invalid("until", "%q is too far ahead. For no end, leave it out", r.Until)
 	}
-	return max(end.UnixMilli(), 1), nil
+	return max(end.UnixMilli(), 1), nil // at least 1, because 0 means that there is no end
 }
 
 // blockRejected explains the errors of the fields that only the log can check.
@@ -211,6 +220,8 @@ func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error
 		groups.read(v.Chart, v.Inventory())
 		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
 	})
+
+	// Name the seats, now that the state machine is no longer locked.
 	for _, g := range groups.list {
 		item := BlockGroup{SeatIDs: ref.SeatIDs(g.seats), Areas: g.places, Reason: g.label.Reason, Channel: g.label.Channel}
 		if g.label.Until != 0 {
@@ -234,6 +245,7 @@ type blockGroup struct {
 	places []BlockedPlaces
 }
 
+// read adds every seat and standing place of ev that is blocked or reserved for a channel. Seats are added in chart order.
 func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
 	for position := range uint32(x.Shown().Len()) {
 		seat := x.Number(position)
@@ -250,6 +262,7 @@ func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
 	}
 }
 
+// group returns the group with this label, and adds the group if it is new.
 func (b *blockGroups) group(label inventory.Label) *blockGroup {
 	i, ok := b.at[label]
 	if !ok {

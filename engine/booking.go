@@ -28,6 +28,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file defines a booking as callers see it, and has the methods that read one, change its order details and search for
+// bookings. A booking may cover several events, which are its items, or its nights if they belong to one series. A span is a
+// booking of consecutive nights, such as a hotel stay.
+
 // BookingStatus is the state of a booking.
 type BookingStatus string
 
@@ -85,20 +89,21 @@ type Booking struct {
 	Imported      bool          `json:"imported,omitempty"`     // the booking came from another system, which has its money
 	ToReturn      *Money        `json:"to_return,omitempty"`    // what is owed to the buyer and not in Refunded, as for an imported booking; nil if nothing
 	Seller        string        `json:"seller,omitempty"`       // see BookRequest.Seller; buyers are not told
-	// Series is that of all its events, whose tickets can then change night by night; empty: they have none in common.
+	// Series is the series that all its events belong to, or empty if they have none in common. Within a series, tickets can change
+	// night by night.
 	Series string `json:"series,omitempty"`
-	// Package is the name of the package that it was sold as; empty: none.
+	// Package is the name of the package that the booking was sold as, if any.
 	Package string `json:"package,omitempty"`
-	// Through is the last event of a span that has not ended; empty: the booking was neither sold as a span nor extended to one.
-	// The Items and Tickets of a span are ordered by date.
+	// Through is the last event of a span that has not ended. It is empty if the booking was neither sold as a span nor extended to
+	// one. The Items and Tickets of a span are ordered by date.
 	Through string `json:"through,omitempty"`
 
 	// Tax is the tax in Amount; nil if there is none. Ledger.Tax is what refunds have left of it.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
-	// Ledger has every payment and refund. It is nil if nothing has a price, and in the result of Book.
+	// Ledger lists every payment and refund. It is nil if nothing has a price, and in the result of Book.
 	Ledger   *ledger.Ledger   `json:"ledger,omitempty"`
 	Disputes []ledger.Dispute `json:"disputes,omitempty"`
-	// Warnings has the event's rules that a change by staff has overridden. Only CancelBooking and MoveBooking set it.
+	// Warnings lists the event's rules that a change by staff has overridden. Only CancelBooking and MoveBooking set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	OrderDetails
 	// TermsAcceptedAt is when the payment with AcceptedTerms began; nil without them. For an imported booking it is BookedAt.
@@ -148,6 +153,8 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 	if err != nil {
 		return Booking{}, err
 	}
+
+	// Note which details the request sets, and collect their new values.
 	cmd := &boxoffice.ChangeOrder{Event: ref.No, Booking: n}
 	c := &cmd.Change
 	d := billing.OrderDetails{Names: r.Names, Metadata: r.Metadata}
@@ -164,6 +171,8 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		d.BuyerName = *r.BuyerName
 	}
 	c.NoNames, c.NoFree = r.NoNames, r.NoMetadata
+
+	// The whole request, as JSON, tells a retry from another request with the same idempotency key.
 	request, err := json.Marshal(r)
 	if err != nil {
 		return Booking{}, err
@@ -191,7 +200,8 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 	}, n, r.IfRevision))
 }
 
-// checkNewEmail rejects an address to which no mail can be sent, unless booking n has it already: a form sends it back unchanged.
+// checkNewEmail rejects an address to which no mail can be sent. It accepts the address that booking n already has, because a form
+// sends that address back unchanged.
 func checkNewEmail(ctx context.Context, ref *catalog.Event, n uint32, email string) error {
 	invalid := input.CheckRecipient("email", email)
 	if invalid == nil {
@@ -236,6 +246,8 @@ func addOrder(b *Booking, c *catalog.Catalog, o *boxoffice.OrderInfo) {
 	if o.Imported {
 		b.BookedAt = unixMilli(o.BookedAt)
 	}
+
+	// The log stores metadata as text. Give booleans and numbers their types back.
 	for _, f := range o.Free {
 		if b.Metadata == nil {
 			b.Metadata = make(map[string]any)
@@ -317,6 +329,9 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 		return BookingPage{}, err
 	}
 	ctx = replicas.OneRead(ctx)
+
+	// The scan calls read for each record that it finds. A record may be one event's part of a larger booking, so read loads the
+	// whole booking, and checks it against the query again.
 	read := func(r records.Ref) (b Booking, ok bool, err error) {
 		whole, err := records.WholeBooking(ctx, r)
 		if err == nil {
@@ -334,6 +349,8 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 		}
 		return b, true, replicas.Use(ctx, bookingBytes+ticketBytes*len(b.Tickets))
 	}
+
+	// Free text and the newest-first order need a search. Every other query walks the bookings event by event.
 	var page records.Page[Booking]
 	if q.searches() {
 		page, err = bookings.Search(ctx, e.catalog, e.access, bookings.Query{BookingQuery: query, Text: strings.TrimSpace(q.Search), Owed: q.Owed, Scan: (*bookings.Scan)(q.Scan)}, read)
@@ -346,7 +363,7 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 	return BookingPage(page), nil
 }
 
-// About how much memory a Booking takes, and each of its tickets.
+// bookingBytes and ticketBytes estimate the memory that a Booking and each of its tickets take.
 const bookingBytes, ticketBytes = 1 << 10, 400
 
 // maxSearch is the most bytes of BookingQuery.Search. A signed ticket fits.
@@ -359,17 +376,20 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	if err := cmp.Or(input.PageLimit(&q.Limit), input.OneOf("status", q.Status, BookingBooked, BookingCancelled)); err != nil {
 		return out, err
 	}
-	if q.SeatID != "" && (q.EventID == "" || q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != "") {
+	hasCodeOrDetails := q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != ""
+	if q.SeatID != "" && (q.EventID == "" || hasCodeOrDetails) {
 		return out, input.Invalid("seat_id", "requires event_id, and cannot be combined with code, order_reference, email, name or metadata")
 	}
 	switch {
 	case len(q.Search) > maxSearch:
 		return out, input.Invalid("q", "must be at most %d bytes", maxSearch)
-	case q.searches() && q.Code+q.SeatID+q.OrderReference+q.Email+q.Name+q.Metadata != "":
+	case q.searches() && (q.SeatID != "" || hasCodeOrDetails):
 		return out, input.Invalid("q", "and sort can be combined only with event_id, holder_id, status and owed")
-	case !q.searches() && q.EventID+q.HolderID+q.Code+q.OrderReference+q.Email+q.Name+q.Metadata == "":
+	case !q.searches() && q.EventID == "" && q.HolderID == "" && !hasCodeOrDetails:
 		return out, input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
 	}
+
+	// Normalize what the caller has typed.
 	if q.HolderID != "" {
 		q.HolderID, err = input.Holder(q.HolderID)
 		if err != nil {
@@ -385,6 +405,8 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 		out.Code = &code
 	}
 	out.Order, err = billing.OrderQuery(q.OrderReference, q.Email, q.Name, q.Metadata)
+
+	// List identifies the query, so that a page's cursor is not accepted for another query.
 	out.List = func(epoch string) []string {
 		list := []string{"bookings", q.EventID, q.HolderID, string(q.Status), epoch}
 		if !out.Order.IsZero() {
@@ -405,7 +427,12 @@ var bookingStates = map[BookingStatus]inventory.BookingState{BookingBooked: inve
 
 // selects checks what the scan could not: the booking may have been cancelled since, or be of other events.
 func (q *BookingQuery) selects(b *Booking) bool {
-	return InScope(q.Scope, b.HolderID, b.EventID, b.Items) && (q.Status == "" || b.Status == q.Status) &&
-		(!q.Owed || b.Ledger != nil && b.Ledger.Owed > 0) &&
-		(q.EventID == "" || b.EventID == q.EventID || slices.ContainsFunc(b.Items, func(it HoldItem) bool { return it.EventID == q.EventID }))
+	if !InScope(q.Scope, b.HolderID, b.EventID, b.Items) {
+		return false
+	}
+	statusMatches := q.Status == "" || b.Status == q.Status
+	owedMatches := !q.Owed || b.Ledger != nil && b.Ledger.Owed > 0
+	eventMatches := q.EventID == "" || b.EventID == q.EventID ||
+		slices.ContainsFunc(b.Items, func(it HoldItem) bool { return it.EventID == q.EventID })
+	return statusMatches && owedMatches && eventMatches
 }

@@ -26,6 +26,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file cancels bookings, and holds the steps that all changes of a booking's tickets share. A change is first planned from
+// this node's copy of the booking: the plan holds the command for the log, and what must be paid or refunded. If the booking
+// changes before the log applies the command, the log rejects it and the change is planned again. A preview stops after the plan. A
+// night is one event of a booking that covers several events of a series.
+
 // CancelRequest cancels a booking or some of its tickets. Their seats become available again, and their price is refunded. If no
 // ticket and no event is named, the whole booking is cancelled.
 type CancelRequest struct {
@@ -73,15 +78,21 @@ func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking,
 			return Booking{}, err
 		}
 	}
+
+	// After the commit, the booking's other events are told, and the result is read back.
 	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
 	op.Fields, op.NumberedFields = keyFields(r.BookingID, change)
 	op.ReadBack = func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 		e.bundles.TellOfBooking(ctx, ref.Group, ref.No, n)
 		return e.afterChange(ctx, ref, change, res.Version)
 	}
+
+	// Cancelling chosen tickets or nights is planned like any other change of tickets.
 	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
 		return changeTickets(ctx, e, change, nil, op)
 	}
+
+	// Otherwise the whole booking is cancelled. That depends on what this node has read only if money is kept.
 	op.Idempotent = true
 	op.Optimistic = keepsMoney
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -121,11 +132,15 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 	if err != nil {
 		return ledger.Preview{}, err
 	}
+
+	// Preview chosen tickets or nights as a change, unless they turn out to be the whole booking.
 	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
 		if p, err := previewChange(ctx, e, ref, change); err != bookings.ErrWholeBooking {
 			return p, err
 		}
 	}
+
+	// Preview the cancellation of the whole booking.
 	change.Version18 = e.replicas.Supports(shard.OriginsVersion)
 	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, inventory.Key{})
 	if err == nil {
@@ -137,7 +152,8 @@ func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.P
 	return plan.Preview(), nil
 }
 
-// previewChange is changeTickets without the commit.
+// previewChange plans a change of tickets without committing it, and returns what it would cost or refund. If the log would reject
+// the change, it returns that error.
 func previewChange(ctx context.Context, e *instance, ref *catalog.Event, r *bookings.Change) (p ledger.Preview, err error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	r.Version18 = e.replicas.Supports(shard.OriginsVersion)
@@ -181,7 +197,8 @@ func (b *Booking) Revision() string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// ifRevision returns an operation that fails unless a booking has a revision; empty: any. A retry still gets its first response.
+// ifRevision returns op with the added condition that the booking has the given revision. An empty revision adds no condition. A
+// retry still gets its first response.
 //
 // The revision is checked after the command is built, so a concurrent change of tickets fails either this check or the log's.
 func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
@@ -195,6 +212,7 @@ func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revisi
 	return op
 }
 
+// checkRevision returns ErrBookingChanged if revision is neither empty nor the booking's current revision.
 func checkRevision(ctx context.Context, ref *catalog.Event, booking uint32, revision string) error {
 	if revision == "" {
 		return nil
@@ -233,8 +251,9 @@ func (e *instance) afterChange(ctx context.Context, ref *catalog.Event, r *booki
 	return b, err
 }
 
-// changeTickets commits a change of a booking's tickets: see package bookings. op has the event, the key and the read-back.
-// prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if that fails.
+// changeTickets plans and commits a change of a booking's tickets. The caller sets the event, the key, the key's fields and the
+// read-back of op. prepare, which may be nil, runs before each attempt is planned. A retry gets its first response even if prepare
+// fails.
 func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, prepare func(*catalog.Event) error, op txn.Op[T]) (T, error) {
 	r.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic = true
@@ -242,6 +261,9 @@ func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, 
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error {
 		return e.nameAddedNightsInTheWay(ctx, ref, r, changeRejection(ctx, ref, res))
 	}
+
+	// NumberedFields looks the seats up in the booking's first event. If that fails for a booking within one series, the fields
+	// with names are used instead.
 	if numbered := op.NumberedFields; numbered != nil {
 		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
 			fields, err := numbered(ref)
@@ -256,6 +278,8 @@ func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, 
 			})
 		}
 	}
+
+	// Each attempt plans the change anew.
 	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 		if prepare != nil {
 			if err := prepare(ref); err != nil {
@@ -267,7 +291,8 @@ func changeTickets[T any](ctx context.Context, e *instance, r *bookings.Change, 
 	return commit(ctx, ifRevision(ctx, op, r.Booking, r.IfRevision))
 }
 
-// changeRejection is rejection for a change of tickets, which may be about another night than ref.
+// changeRejection converts the log's rejection of a change of tickets to the engine's error. The rejection may be about another
+// night than ref.
 func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result) (err error) {
 	if res.Event != ref.No && slices.ContainsFunc(aboutOneNight, func(kind error) bool { return errors.Is(res.Err, kind) }) {
 		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, res.Event)
@@ -281,12 +306,12 @@ func changeRejection(ctx context.Context, ref *catalog.Event, res *shard.Result)
 	return cmp.Or(checkedInError(ctx, ref, res), rejection(ref, res, nil))
 }
 
-// aboutOneNight has the rejections whose details need their event.
+// aboutOneNight lists the rejections that can only be described with the event that they are about.
 var aboutOneNight = []error{
 	ErrSeatsUnavailable, ErrLimitExceeded, ErrPlacesPromised, ErrTicketTypeSoldOut, ErrTicketTypeNotOnSale, ErrNotOnSale, ErrAlreadyCheckedIn,
 }
 
-// planIn is bookings.PlanChange with the engine's errors.
+// planIn plans a change from the state in v, and converts the planner's errors to the engine's error types.
 func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.PlannedChange, error) {
 	plan, err := bookings.PlanChange(v, r, key)
 	if missing, broken := errors.AsType[*pricing.Missing](err); broken {
@@ -303,6 +328,8 @@ func planIn(v txn.View, r *bookings.Change, key inventory.Key) (*bookings.Planne
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookings.Change, key inventory.Key) (command.Command, error) {
 	r.Mixed = !e.replicas.Supports(raftfsm.Version16) // the cluster has nodes of an earlier release
 	r.Version18 = e.replicas.Supports(shard.OriginsVersion)
+
+	// Plan the change. If it costs money but names no payment method, also find out whether the log would reject it anyway.
 	var rejected shard.Result
 	var plan *bookings.PlannedChange
 	err := r.WithNights(ctx, ref, func(v txn.View) (err error) {
@@ -313,11 +340,15 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 		}
 		return err
 	})
+
+	// A change of single nights needs a cluster version that knows it.
 	if err == nil && plan.Nights != nil {
 		if err = e.replicas.AwaitVersion(ctx, shard.SeasonsVersion, "changes of single nights"); err == nil {
 			err = e.replicas.Upgrade(ctx, ref.Group)
 		}
 	}
+
+	// Return early unless the change is valid, costs money and names a payment method.
 	switch {
 	case err == bookings.ErrWholeBooking:
 		return e.cancelWhole(ctx, ref, r, key)
@@ -335,6 +366,8 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, r *bookin
 	case len(r.Payment.Method) == 0:
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}
+
+	// The caller must be allowed to use the payment method, and the payment must not have been used before.
 	if err := e.payments.Check(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options); err != nil {
 		return nil, err
 	}
@@ -367,7 +400,8 @@ func resolver(s *bookings.Selection) func(*catalog.Event) error {
 	}
 }
 
-// keyFields returns txn.Op's Fields and NumberedFields for a change of selected tickets.
+// keyFields returns the values that identify a change of selected tickets under its idempotency key, in two forms: with the seats'
+// names, and as a function that gives them with the seats' numbers. They are txn.Op's Fields and NumberedFields.
 func keyFields(bookingID string, r *bookings.Change) ([]string, func(*catalog.Event) ([]string, error)) {
 	return r.KeyFields(bookingID, false), func(ref *catalog.Event) ([]string, error) {
 		err := resolver(&r.Selection)(ref)

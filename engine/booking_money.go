@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file changes a booking's money without changing its tickets. It records refunds that were paid out by hand, corrects whether
+// a payment was cash or card (its tender), refunds money that a cancellation has kept, and records disputes, which are chargebacks.
+// Each method plans its command from the booking's journal, the list of its payments and refunds.
+
 // PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
 type PayoutRequest struct {
 	BookingID      string

@@ -18,13 +18,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// readBooking returns a booking's current state. With sold, it returns the booking as it was sold: with its tickets even if it
-// was cancelled since, and with the sale's amount in place of the ledger.
-func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, sold bool) (Booking, error) {
+// readBooking builds the Booking that callers see from the log's records. n is the booking's number in the event ref. The log
+// stores one record for each event, or night, of a booking; the first record also holds the order details.
+//
+// It returns the booking's current state, unless asSold is true. Then it returns the booking as it was sold: with its tickets even
+// if it was cancelled since, and with the sale's amount in place of the ledger.
+func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, asSold bool) (Booking, error) {
 	var b Booking
 	var order boxoffice.OrderInfo
 	var first *catalog.Event
 	caller := identityFrom(ctx)
+
+	// Visit the nights in order. The first gives the booking's own fields, and each adds its tickets. The booking keeps its series
+	// and package only if all its nights are in that series.
 	whole, err := billing.Read(ctx, ref, n, reader, func(v txn.View, money *account.Booking, i int) error {
 		night := &money.Nights[i]
 		if i == 0 {
@@ -38,8 +44,8 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 			b.Series = ""
 			b.Package = ""
 		}
-		if night.Sold || !sold {
-			addTickets(&b, v, money, i, &order.Order, sold || b.Status == BookingBooked)
+		if night.Sold || !asSold {
+			addTickets(&b, v, money, i, &order.Order, asSold || b.Status == BookingBooked)
 		}
 		return nil
 	})
@@ -51,17 +57,23 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		b.Series = ""
 		b.Package = ""
 	}
+
+	// Add the order details. Buyers are not told who sold the booking.
 	addOrder(&b, ref.Catalog, &order)
 	sale := whole.Sale()
 	if caller == nil || caller.Role != access.Buyer {
 		b.Seller = sale.Entry.Seller
 	}
-	if sold {
+
+	// A booking as it was sold shows only the items and the amount of the sale.
+	if asSold {
 		addItems(&b, whole.Booking, whole.ItemsAsSold)
 		b.Amount = billing.Money(sale.Entry.Amount, sale.Currency)
 		b.Tax = whole.TaxOfSale()
 		return b, nil
 	}
+
+	// The current state shows today's items, the ledger and the disputes.
 	if whole.IsStay() && b.Series != "" {
 		b.Through = first.ID // also for a single night that has been extended
 	}
@@ -83,7 +95,8 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 	}
 }
 
-// setVersion sets the version of a booking's EventID after a change. first is that of its first event.
+// setVersion sets b.Version to the version that the event b.EventID has after a change. first is the version of the event in which
+// the booking was first recorded, which may be another event.
 func setVersion(b *Booking, first uint64) {
 	b.Version = first
 	i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID })
@@ -92,6 +105,7 @@ func setVersion(b *Booking, first uint64) {
 	}
 }
 
+// setMoney copies the payment status and the sums from a booking's statement to b.
 func setMoney(b *Booking, s *account.Statement) {
 	b.PaymentStatus = paymentStatus[s.State]
 	if s.Ledger == nil {
@@ -158,7 +172,7 @@ var paymentStatus = map[inventory.MoneyState]PaymentStatus{
 
 var itemStatus = map[shard.NightEnd]ItemStatus{shard.NightCancelled: ItemCancelled, shard.NightCalledOff: ItemCancelled, shard.NightExchanged: ItemExchanged}
 
-// addItems lists the events of a booking that has several. The booking's own event is the first that has not ended.
+// addItems lists the events of a booking that has several, and chooses which of them the booking's own fields describe.
 func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 	for i, part := range parts {
 		item := holdItem(part)
@@ -169,6 +183,8 @@ func addItems(b *Booking, money *account.Booking, parts []records.Part) {
 		sortByDate(b, parts)
 		b.Through = lastEventOf(b.Through, b.Items)
 	}
+
+	// The booking's own event is the first that has not ended (its status is empty), or else the first that was cancelled.
 	for _, status := range []ItemStatus{"", ItemCancelled} {
 		i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.Status == status })
 		if i >= 0 {

@@ -16,11 +16,12 @@ const MaxGroupEvents = shard.MaxEvents
 
 // Capacity says how near a cluster is to the limits that come with its age.
 type Capacity struct {
-	// GroupEvents has, for the groups from 1 on, how much of MaxGroupEvents each has used.
+	// GroupEvents holds, for each group from 1 on, how much of MaxGroupEvents the group has used. A group is a set of events that
+	// share one Raft log.
 	GroupEvents []int
 	// Evicted counts the events that this node has evicted from memory: see Config.ArchiveAfter.
 	Evicted int
-	// NeverEnding has the ids of the events that took place more than 30 days ago, but whose sale has not ended. They stay in
+	// NeverEnding lists the ids of the events that took place more than 30 days ago, but whose sale has not ended. They stay in
 	// memory until it has. Standalone waiting rooms are left out, since they are meant to stay open.
 	NeverEnding []string
 }
@@ -35,6 +36,8 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	if err := e.checkReady(ctx); err != nil {
 		return c, err
 	}
+
+	// Count the events that each group has ever been given, and the events that this node has evicted.
 	if err := e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		for group := 1; group <= d.Groups(); group++ {
 			_, placed := d.EventsIn(group)
@@ -46,6 +49,8 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	for group := 1; group < e.replicas.Groups(); group++ {
 		_ = txn.Group(e.replicas, group, func(s *shard.State) { c.Evicted += s.CountArchived() }) // a halted replica has none
 	}
+
+	// Find the past events that are still on sale.
 	now := e.cfg.Clock.Wall()
 	past, err := e.catalog.List(catalog.Filter{To: now.AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})
 	if err != nil {
@@ -54,7 +59,8 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	caller := identityFrom(ctx)
 	for l := range past {
 		isStandalone := !slices.ContainsFunc(l.Charts, func(u directory.ChartUse) bool { return u.ChartID != "" })
-		if !l.Halted && l.Active && !isStandalone && (l.Offsale == 0 || l.Offsale > now.UnixMilli()) && caller.IsStaffOf(l.ID) {
+		stillOnSale := l.Active && (l.Offsale == 0 || l.Offsale > now.UnixMilli())
+		if !l.Halted && stillOnSale && !isStandalone && caller.IsStaffOf(l.ID) {
 			c.NeverEnding = append(c.NeverEnding, l.ID)
 		}
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file tells a buyer which places a channel opens to them. A channel is a set of seats and standing places that are reserved
+// for buyers who know its key, or who belong to it. Its presale, if any, is the time in which they may buy.
+
 // ChannelRequest names a channel by its key, or else by the channels that a buyer belongs to.
 type ChannelRequest struct {
 	EventID, ChannelKey string
@@ -39,10 +42,15 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 	var seats []uint32
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
+
+		// List the candidates: the channel that the key opens, or else the buyer's channels, beginning with the one whose presale
+		// is next.
 		names := append([]string{v.Settings.NextPresale(r.Channels, v.Now)}, r.Channels...)
 		if r.ChannelKey != "" {
 			names = []string{ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))}
 		}
+
+		// Take the first candidate that exists. An unknown channel has a key of zeros.
 		i := slices.IndexFunc(names, func(name string) bool { return ev.KeyOf(name) != [16]byte{} })
 		if i < 0 {
 			return ErrUnknownChannel
@@ -54,6 +62,7 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 	}); err != nil {
 		return ChannelAccess{}, err
 	}
+
 	if p, has := ref.Settings.Presales[a.Channel]; has {
 		a.Presale = &p
 	}
@@ -70,6 +79,8 @@ func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequ
 		}
 	}
 	reach, _ := ev.ReachOf(v.Now, ev.KeyOf(channel), true)
+
+	// Count only the channel's own free places in each area, without those on general sale.
 	for no, area := range v.Chart.Areas() {
 		if free := ev.PlacesIn(uint32(no), inventory.Reach{Channel: reach.Channel, Only: true}); free > 0 {
 			areas = append(areas, AreaRequest{AreaID: area.AreaID, Quantity: int(free)})

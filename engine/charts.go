@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file stores, reads, lists and deletes charts. A chart is a venue's seat map, which many events share. Storing a chart under
+// an existing id adds a version, identified by the SHA-256 of its canonical JSON. Events keep the version that they are on.
+
 // ChartInfo describes a stored chart.
 type ChartInfo struct {
 	ChartID    string `json:"chart_id"`
@@ -39,6 +42,8 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	if err := e.check(ctx); err != nil {
 		return ChartInfo{}, false, err
 	}
+
+	// Read the condition, if any. NoChart is sent as a checksum of zeros.
 	ifSHA256 := takeChartCondition(ctx)
 	cmd := &directory.NameChart{ChartID: chartID, Conditional: ifSHA256 != ""}
 	if ifSHA256 != NoChart {
@@ -47,6 +52,7 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		}
 		_, _ = hex.Decode(cmd.If[:], []byte(ifSHA256)) // it was checked
 	}
+
 	canonical, sum, err := prepareChart(chartID, c)
 	if err != nil {
 		return info, false, err
@@ -68,6 +74,8 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 			}
 		}
 	}
+
+	// Check that the caller may store the chart, and store it.
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
 	}
@@ -89,6 +97,7 @@ var ErrChartReplaced = directory.ErrChartReplaced
 
 type chartConditionKey struct{}
 
+// chartCondition is the value that WithChartCondition puts in a context.
 type chartCondition struct {
 	ifSHA256 string
 	arrived  atomic.Bool
@@ -104,6 +113,7 @@ func WithChartCondition(ctx context.Context, ifSHA256 string) (_ context.Context
 	return context.WithValue(ctx, chartConditionKey{}, c), c.arrived.Load
 }
 
+// takeChartCondition returns the context's condition, or "" if there is none, and notes that the condition has arrived.
 func takeChartCondition(ctx context.Context) (ifSHA256 string) {
 	c, ok := ctx.Value(chartConditionKey{}).(*chartCondition)
 	if !ok {
@@ -146,7 +156,7 @@ func CheckChart(chartID string, c *chart.Chart) (ChartInfo, error) {
 	return chartInfo(chartID, c, sum), nil
 }
 
-// prepareChart calls arrangeChart, and returns the chart's canonical JSON with the SHA-256.
+// prepareChart validates and arranges a chart, and returns its canonical JSON and the SHA-256 of that JSON.
 func prepareChart(chartID string, c *chart.Chart) (canonical []byte, sum [32]byte, err error) {
 	if err := arrangeChart(chartID, c); err != nil {
 		return nil, sum, err
@@ -191,7 +201,7 @@ func (eng *Engine) Chart(ctx context.Context, chartID, sha256 string) (canonical
 	return canonical, info, err
 }
 
-// FindChart is Chart without the document, which it does not read.
+// FindChart returns the same info and errors as Chart, but does not read the document.
 func (eng *Engine) FindChart(ctx context.Context, chartID, sha256 string) (ChartInfo, error) {
 	info, _, err := instanceOf(eng).findChart(ctx, chartID, sha256)
 	return info, err

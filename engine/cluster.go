@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
+// This file is the operator's interface to a cluster: it reports the state of nodes, groups and replicas, adds and removes nodes,
+// moves leadership, and resumes a halted group. A group is a set of events that share one Raft log, and a replica is one node's
+// copy of a group. Package raftfsm does the work; the types here are the exported forms of its types.
+
 // OtherClusterError explains why an engine has stepped down in favour of another cluster. It serves no requests until an operator
 // decides which of the two to keep. Ready returns it.
 type OtherClusterError struct {
@@ -87,8 +91,8 @@ type ClusterNode struct {
 	Zone        string    `json:"zone,omitempty"`
 	ReadReplica bool      `json:"read_replica,omitempty"`
 	Version     uint32    `json:"version"` // the highest cluster version that its release supports
-	Leads       int       `json:"leads"`   // groups
-	Votes       int       `json:"votes"`   // groups
+	Leads       int       `json:"leads"`   // how many groups it leads
+	Votes       int       `json:"votes"`   // how many groups it votes in
 	Since       time.Time `json:"since"`   // when the node joined
 	// Certificate is the node's peer certificate. It is nil when the node does not respond, has none, or runs an earlier
 	// release.
@@ -102,8 +106,8 @@ type ClusterNode struct {
 
 // Gateway is a gateway that is connected to a node.
 type Gateway struct {
-	Address string    `json:"address"`            // from which it has connected
-	KeyName string    `json:"key_name,omitempty"` // of its API key
+	Address string    `json:"address"`            // the address from which it has connected
+	KeyName string    `json:"key_name,omitempty"` // the name of its API key
 	Since   time.Time `json:"since"`
 }
 
@@ -127,7 +131,7 @@ type ClusterGroup struct {
 	Lag     map[string]uint64 `json:"lag"`
 	Selling bool              `json:"selling"` // an event of the group is on sale
 	Quorum  bool              `json:"quorum"`  // a majority of the voters follows the leader
-	// Panics has the replicas that have halted because of a panic, by node id.
+	// Panics maps the id of each node whose replica has halted because of a panic to that panic.
 	Panics map[string]*GroupPanic `json:"panics,omitempty"`
 }
 
@@ -259,6 +263,8 @@ func (eng *Engine) TransferLead(ctx context.Context, group int, from, to string)
 		}
 		return []int{group}, nil
 	}
+
+	// A negative group means all the groups that the node from leads. One failure does not stop the other transfers.
 	if from == "" {
 		return nil, input.Invalid("group", "a group, or a node to move leadership away from, is required")
 	}

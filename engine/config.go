@@ -28,6 +28,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file defines the configuration of an engine, validates it, and fills in its defaults.
+
 // LogStore names the log's storage: LogStoreWAL or LogStoreBolt.
 type LogStore string
 
@@ -148,10 +150,14 @@ func (c *Config) fill() error {
 	if err := c.Router.Validate(); err != nil {
 		return input.Invalid("Router", "%v", err)
 	}
+
+	// Check the limits and durations.
+	lowestMailLimit := min(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork)
+	highestMailLimit := max(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork)
 	switch {
 	case c.Mail != nil && len(c.Hooks) == maxHooks:
 		return input.Invalid("Hooks", "%d webhooks, but at most %d are allowed together with mail", maxHooks, maxHooks-1)
-	case min(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork) < 0 || max(c.MailLimits.PerRecipient, c.MailLimits.PerNetwork) > guest.MaxMailLimit:
+	case lowestMailLimit < 0 || highestMailLimit > guest.MaxMailLimit:
 		return input.Invalid("MailLimits", "%+v are not between 1 and %d", c.MailLimits, guest.MaxMailLimit)
 	case c.MaxInFlight < 0:
 		return input.Invalid("MaxInFlight", "%d is negative", c.MaxInFlight)
@@ -160,7 +166,9 @@ func (c *Config) fill() error {
 	case c.PaymentGrace > maxGrace:
 		return input.Invalid("PaymentGrace", "%v is more than the maximum, %v", c.PaymentGrace, maxGrace)
 	}
-	c.PaymentGrace = max(cmp.Or(c.PaymentGrace, defaultGrace), 0)
+	c.PaymentGrace = max(cmp.Or(c.PaymentGrace, defaultGrace), 0) // a negative grace means none
+
+	// A node of a cluster has settings of its own, and only one replica.
 	if c.Cluster == nil {
 		return nil
 	}
@@ -184,6 +192,7 @@ func (c *Config) checkDir() error {
 	return nil
 }
 
+// The default and the maximum of Config.PaymentGrace.
 const (
 	defaultGrace = 30 * time.Second
 	maxGrace     = time.Hour
@@ -367,6 +376,8 @@ func (c *Cluster) check() error {
 	case c.ReplaceAfter < 0:
 		return input.Invalid("Cluster.ReplaceAfter", "%v is negative", c.ReplaceAfter)
 	}
+
+	// The advertised address must be one that other nodes can dial. Without one, Listen is advertised, so it cannot be a wildcard.
 	if host, port, err := net.SplitHostPort(c.Advertise); c.Advertise != "" && (err != nil || host == "" || port == "" || port == "0") {
 		return input.Invalid("Cluster.Advertise", "%q is not a HOST:PORT that other nodes can reach", c.Advertise)
 	}
@@ -374,6 +385,7 @@ func (c *Cluster) check() error {
 		(host == "" || net.ParseIP(host).IsUnspecified()) {
 		return input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", c.Listen)
 	}
+
 	for _, addr := range c.Join {
 		if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" {
 			return input.Invalid("Cluster.Join", "%q is not HOST:PORT", addr)

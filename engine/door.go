@@ -26,6 +26,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file serves the door of a venue. It checks tickets in and out, and lists the valid tickets, either for print (Guests) or for
+// scanners that keep a copy and work offline (DoorList). A pass is one code for the same seat on every night of a package. A
+// booking that covers several events is a bundle, with a record in each event; whether it is cancelled, and its code, may be known
+// only to another of those events.
+
 // Errors at the door.
 var (
 	ErrAlreadyCheckedIn = boxoffice.ErrAlreadyCheckedIn // *CheckedInError says when and where
@@ -119,16 +124,22 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 	if !identityFrom(ctx).Reaches(ref.ID) {
 		return Checkin{}, ErrTicketForeign
 	}
+
+	// An offline scan brings its own time, which must be recent.
 	if !r.ScannedAt.IsZero() {
 		if age := e.cfg.Clock.Wall().Sub(r.ScannedAt); age > maxScanAge || age < -maxScanLead {
 			return Checkin{}, input.Invalid("scanned_at", "must be within the last %d days: %s", maxScanAge/(24*time.Hour), ref.Settings.Format(r.ScannedAt))
 		}
 		cmd.At = r.ScannedAt.UnixMilli()
 	}
+
 	if r.EventID != "" && r.EventID != ref.ID {
 		return Checkin{}, fmt.Errorf("%w: %s (%s)", ErrTicketForeign, ref.ID, ref.Settings.Title())
 	}
-	var duplicate error // the log stores a late scan that conflicts with another, since an exit may still come between them
+
+	// Commit the scan. The log stores a late scan even if it conflicts with another, since an exit may still come between them. The
+	// caller is told of the conflict all the same.
+	var duplicate error
 	in, err := commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -160,7 +171,7 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 }
 
 // checkOtherEvents returns ErrTicketEnded for a ticket that its own event still considers valid, although its multi-event booking
-// is cancelled. The retry of an earlier check-in passes; keyHash is the hash of its idempotency key.
+// is cancelled. The retry of an earlier check-in is not rejected; keyHash is the hash of its idempotency key.
 func checkOtherEvents(ctx context.Context, ref *catalog.Event, t boxoffice.TicketRef, keyHash [16]byte) error {
 	if cancelled, err := records.CancelledElsewhere(ctx, records.Ref{Event: ref, Number: t.Booking}); !cancelled {
 		return err
@@ -208,10 +219,13 @@ func (eng *Engine) CheckinByID(ctx context.Context, checkinID string) (Checkin, 
 	return read(ctx, instanceOf(eng), tickets.CheckinID(checkinID, new(uint32)), checkinOf)
 }
 
+// localCheckin reads check-in n from this node's replica.
 func localCheckin(ctx context.Context, ref *catalog.Event, n uint32) (Checkin, error) {
 	return txn.Get(ctx, ref, func(v txn.View) (Checkin, error) { return checkinOf(v, n) })
 }
 
+// checkinOf converts the record of check-in n. The ticket's earlier scans show whether it is a re-entry, or an exit without an
+// entry.
 func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 	c, known := v.Office.Checkin(v.No, n)
 	if !known {
@@ -233,9 +247,9 @@ func checkinOf(v txn.View, n uint32) (out Checkin, err error) {
 // CheckinCounts counts an event's check-ins.
 type CheckinCounts struct {
 	EventID   string       `json:"event_id"`
-	Tickets   int          `json:"tickets"`    // the currently valid ones
+	Tickets   int          `json:"tickets"`    // the tickets that are valid now
 	CheckedIn int          `json:"checked_in"` // including tickets that have left, or were cancelled since
-	Inside    int          `json:"inside"`     // those of CheckedIn that have not left
+	Inside    int          `json:"inside"`     // the tickets in CheckedIn that have not left
 	Doors     []DoorCounts `json:"doors"`      // by name
 }
 
@@ -298,6 +312,8 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 	if err := e.check(ctx); err != nil {
 		return GuestPage{}, err
 	}
+
+	// Read a page of tickets from this event, and note the bookings that also cover other events.
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[string]records.Ref) // by booking id
 	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
@@ -318,6 +334,8 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), BookingCode: v.BookingCode(t.Booking), Door: in.Door,
 				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: tickets.OrderOf(v, t.Booking).Reference,
 			}
+
+			// Add the exit, if that was the last scan, and the pass that stands for the ticket.
 			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
 				page.Items[i].LeftAt = new(unixMilli(last.At))
 			}
@@ -327,6 +345,8 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 		}
 		return page, err
 	}, invalid)
+
+	// For each multi-event booking, drop its tickets if it was cancelled through another event, and show the whole booking's code.
 	for id, b := range multiEvent {
 		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
 			return GuestPage{}, err
@@ -363,14 +383,14 @@ type DoorList struct {
 	// SoldAfter is on the last page. The ids of tickets that are sold later sort after it, and all others before.
 	SoldAfter string `json:"sold_after,omitempty"`
 	Cancelled bool   `json:"cancelled,omitempty"` // the event is cancelled, so no ticket admits
-	// SectionNames and AreaNames come with Reset. They have what buyers see in place of Ticket.Section and Ticket.AreaID.
+	// SectionNames and AreaNames come with Reset. They map Ticket.Section and Ticket.AreaID to the names that buyers see.
 	SectionNames map[string]string `json:"section_names,omitempty"`
 	AreaNames    map[string]string `json:"area_names,omitempty"`
 	// Lost comes with Reset. A ticket with a valid signature and an id in one of these ranges was sold, but a restore has lost the sale.
 	Lost []TicketRange `json:"lost,omitempty"`
 }
 
-// TicketRange has the ticket ids that sort between From and To.
+// TicketRange is the range of ticket ids that sort between From and To.
 type TicketRange struct {
 	From string `json:"from"`
 	To   string `json:"to"`
@@ -409,11 +429,15 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	if err := e.check(ctx); err != nil {
 		return DoorList{}, err
 	}
+
+	// Read a page of bookings from this event, and note those that also cover other events.
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[int]records.Ref) // by index in the page
 	list, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (list DoorList, err error) {
 		list.Items = []DoorBooking{}
 		list.Cancelled = v.Office.IsCancelled(v.No)
+
+		// add appends a booking to the page, and reports whether there is room for more.
 		ticketsLeft := q.Limit
 		add := func(booking uint32) bool {
 			if v.Inventory().Booking(booking).Bundle != 0 {
@@ -425,10 +449,14 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 			ticketsLeft -= max(len(b.Tickets), 1)
 			return ticketsLeft > 0 && err == nil
 		}
+
+		// A search by name is one page without a cursor.
 		if q.Name != "" {
 			tickets.Named(v, q.Name, add)
 			return list, err
 		}
+
+		// Otherwise continue from the cursor with the bookings that have changed since.
 		round, err := tickets.Resume(v, q.After)
 		if err != nil {
 			return list, err
@@ -451,6 +479,8 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	if err != nil {
 		return DoorList{}, err
 	}
+
+	// Complete each multi-event booking with what only its other events may know: its cancellation, its code and its buyer's name.
 	for i, b := range multiEvent {
 		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
 			return DoorList{}, err
@@ -469,6 +499,7 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	return list, nil
 }
 
+// doorBooking describes a booking for a scanner. It has no tickets if it or its event is cancelled.
 func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
 	passes, err := doorPasses(v, booking)
 	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}

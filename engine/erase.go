@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file erases personal data on request, and reports how far an erasure has come. The data first disappears from responses, and
+// later from the files of every node. Package erasures does the work.
+
 // ErrUnknownErasure means that there is no erasure with this id in the caller's scope.
 var ErrUnknownErasure = erasures.ErrUnknown
 
@@ -78,6 +81,8 @@ func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	if err := e.checkReady(ctx, invalid, input.CheckOptionalText("Idempotency-Key", r.IdempotencyKey), needWholeVenues(ctx, "erase")); err != nil {
 		return Erasure{}, err
 	}
+
+	// Limit the erasure to the caller's venues. An event outside them counts as unknown.
 	caller := CallerFrom(ctx)
 	if i := caller.Identity; i != nil {
 		request.Venues, request.Organizer = slices.Sorted(slices.Values(i.Venues)), slices.Sorted(slices.Values(callerVenues(ctx)))
@@ -92,11 +97,13 @@ func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 		}
 		request.Subject = ref.ID
 	}
+
 	request.Caller = caller.Name
 	request.Key = r.IdempotencyKey
 	return erasure(e.erasures.Begin(ctx, request))
 }
 
+// convert validates the request, and returns the kind and the subject of the erasure. For an event, Erase sets the subject.
 func (r *EraseRequest) convert() (to erasures.Request, err error) {
 	switch given := cmp.Or(r.HolderID, r.Email, r.EventID); {
 	case given == "":
@@ -134,12 +141,14 @@ func (eng *Engine) Erasure(ctx context.Context, erasureID string) (Erasure, erro
 	return out, err
 }
 
+// isVisibleTo reports whether the caller is unrestricted, or has every venue to which the erasure is limited.
 func (r *Erasure) isVisibleTo(i *access.Identity) bool {
 	return !i.Limited() || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(venue string) bool { return !i.Reaches(venue) })
 }
 
 var erasedBy = map[directory.ErasureKind]string{directory.OfHolder: "holder_id", directory.OfEmail: "email", directory.OfEvent: "event_id"}
 
+// erasure converts the results of package erasures to an Erasure.
 func erasure(p erasures.Progress, err error) (Erasure, error) {
 	if err != nil {
 		return Erasure{}, err

@@ -179,7 +179,7 @@ func (e *DirInUseError) Error() string { return (*disk.DirInUseError)(e).Error()
 
 // ownError lets errors.As find this package's type instead of a lower layer's. The text stays the same.
 func ownError(err error) error {
-	var own, below error
+	var own, below error // this package's error, and the lower layer's error that it replaces
 	var inUse *disk.DirInUseError
 	var other *raftfsm.OtherClusterError
 	switch {
@@ -192,13 +192,15 @@ func ownError(err error) error {
 	default:
 		return err
 	}
+
+	// If err only wraps the lower layer's error, keep err for its text and its other causes.
 	if err == below {
 		return own
 	}
 	return &wrappedOwn{err, own}
 }
 
-// wrappedOwn wraps one of this package's errors with more detail.
+// wrappedOwn is an error with its original text, in which errors.As also finds own, an error of this package.
 type wrappedOwn struct {
 	error
 	own error
@@ -242,7 +244,7 @@ func (e *AlreadyBookedError) Is(target error) bool {
 	return target == ErrAlreadyBooked || e.remembered && target == ErrRemembered
 }
 
-// PaymentDeclinedError has the provider's reason. payment.DeclineCode tells the common ones apart.
+// PaymentDeclinedError holds the provider's reason for declining a payment. payment.DeclineCode tells the common reasons apart.
 type PaymentDeclinedError struct {
 	Reason string
 	// StillHeld means that the hold stays held until it expires, so that the holder can try again; see

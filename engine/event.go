@@ -32,6 +32,10 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
+// This file defines an event as callers see it, and reads and lists events and venues. What a caller sees depends on who they are:
+// unpublished events are only for staff, and the prices and presales of a channel only for staff and that channel's buyers.
+// event_change.go creates and changes events.
+
 // The settings of an event. Package [eventspec] documents their fields.
 type (
 	// EventSpec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
@@ -171,7 +175,7 @@ type Event struct {
 	Version         uint64      `json:"version"` // grows with each change of seats
 	Seats           SeatCounts  `json:"seats"`
 	Areas           []AreaCount `json:"areas,omitempty"` // in chart order
-	// TicketTypeStates has the ticket types with dates or a cap that the caller may see.
+	// TicketTypeStates holds the state of each ticket type that has dates or a cap, and that the caller may see.
 	TicketTypeStates map[string]TicketTypeState `json:"ticket_type_states,omitempty"`
 	// Stale means that this process has not heard from a leader of the event's group for a few seconds; see Engine.Stale.
 	Stale  bool        `json:"stale,omitempty"`
@@ -213,13 +217,17 @@ func (eng *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 	return e.describe(ctx, ref, txn.Fresh, false)
 }
 
-// describe returns an event with its current state. withChannels is for callers who may change the event.
+// describe returns an event with its current state. withChannels adds the counts of its channels, and is only for callers who may
+// change the event.
 func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.Reader, withChannels bool) (ev Event, err error) {
 	var cancelled boxoffice.Cancellation
 	now := e.cfg.Clock.Wall()
-	if withChannels || ref.OverridesVouchers { // the head has neither
+	if withChannels || ref.OverridesVouchers {
+		// An evicted event keeps only a summary in memory, its head, which lacks channels and vouchers. Pin keeps it loaded.
 		defer e.replicas.Reader(ref.Group).Pin(ref.No)()
 	}
+
+	// Read the settings and the counts, as far as the caller may see them.
 	if err := reader.ViewHead(ctx, ref, func(v txn.View) error {
 		ev = eventOf(v, now)
 		cancelled = v.Office.Cancellation(v.No)
@@ -235,6 +243,8 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 	}); err != nil {
 		return Event{}, err
 	}
+
+	// A cancelled event also shows when and why it was cancelled, and the progress of its refunds.
 	ev.Stale = e.replicas.StaleFor(ref.Group) > 0
 	if cancelled.At != 0 {
 		ev.Status = EventCancelled
@@ -267,6 +277,8 @@ func eventOf(v txn.View, now time.Time) Event {
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),
 		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - removed)},
 	}
+
+	// Copy the settings that are pointers.
 	if s.Limits != nil {
 		ev.Limits = new(*s.Limits)
 	}
@@ -282,6 +294,7 @@ func eventOf(v txn.View, now time.Time) Event {
 	return ev
 }
 
+// isUniform reports whether every caller sees the same settings of an event.
 func isUniform(ref *catalog.Event) bool {
 	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices() && len(ref.Settings.Presales) == 0
 }
@@ -300,11 +313,15 @@ func pricesFor(i *access.Identity, ref *catalog.Event) (PriceSettings, string) {
 	}
 }
 
-// presalesFor returns the presales that a caller may see. They are the same for an Event.Audience.
+// presalesFor returns the presales that a caller may see. All callers of one Event.Audience see the same presales.
 func presalesFor(i *access.Identity, ref *catalog.Event) map[string]Presale {
 	all := maps.Clone(ref.Settings.Presales)
 	maps.DeleteFunc(all, func(channel string, _ Presale) bool {
-		return !i.IsStaffOf(ref.ID) && !(i.Reaches(ref.ID) && slices.Contains(i.Channels, channel))
+		if i.IsStaffOf(ref.ID) {
+			return false
+		}
+		inChannel := i.Reaches(ref.ID) && slices.Contains(i.Channels, channel)
+		return !inChannel
 	})
 	return all
 }
@@ -476,7 +493,7 @@ func filterMatches(f *EventFilter, l *catalog.Listing, s *catalog.Summary, folde
 	return f.Status == "" || f.Status == statusAt(s.StartsAt, l.Offsale, now)
 }
 
-// firstMatching returns the first page of those events of a list that the caller may see, and that have the filter's name and status.
+// firstMatching returns the first page of the listed events that the caller may see and that match the filter.
 func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
 	page := EventPage{Items: []Event{}}
 	last := ""
@@ -484,6 +501,7 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 	now := e.cfg.Clock.Wall()
 	folded := spelling.Fold(f.Query)
 	for l := range list {
+		// Filter by the event's summary first, which does not load the event.
 		if f.Own && !caller.IsStaffOf(l.ID) {
 			continue
 		}
@@ -503,10 +521,14 @@ func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Lis
 				continue // its creation is not complete, and cannot be completed now
 			}
 		}
+
+		// There is another match, so a full page is not the last.
 		if len(page.Items) == f.Limit {
 			page.Next = base64.RawURLEncoding.EncodeToString([]byte(last))
 			return page, nil
 		}
+
+		// Read the event itself.
 		var ev Event
 		ref, err := e.catalog.Event(ctx, l.ID)
 		if err == nil {
@@ -560,6 +582,7 @@ func filterFinds(f *EventFilter, ref *catalog.Event) bool {
 	return containsQuery(ref.ID) || containsQuery(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
 }
 
+// containsFolded reports whether a name contains a query, both after spelling.Fold. An empty query matches nothing.
 func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }
 
 // Currency returns the code of the event's currency. It is empty if the event has no prices or fees that the caller may see.

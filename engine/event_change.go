@@ -21,6 +21,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file creates, changes, cancels and deletes events, moves them to other charts, and previews some of these operations.
+// Package events plans each change; the methods here commit its command and describe the event afterwards.
+
 // CreateEvent creates an event on a chart, in three steps: the directory places it, which makes its id unique; its
 // group creates it; the directory marks it active. The next call that needs the event completes an interrupted
 // creation. Errors: *InvalidError, ErrUnknownChart, ErrEventExists, ErrEventDeleted, ErrIdempotencyMismatch, *quota.Error,
@@ -36,6 +39,8 @@ func (eng *Engine) CreateEvent(ctx context.Context, spec EventSpec) (Event, erro
 	if err != nil {
 		return Event{}, err
 	}
+
+	// Read the event back. Unless it has been changed or cancelled since, show it as it was created, even to a retry.
 	var ev Event
 	ref, err := e.catalog.Event(ctx, set.EventID())
 	if err == nil {
@@ -107,7 +112,8 @@ func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error
 	return instanceOf(eng).changeEvent(ctx, r, nil)
 }
 
-// changeEvent is ChangeEvent. nights are as in events.Change.
+// changeEvent does the work of ChangeEvent. nights is nil unless the change is made to several events of a series; it is then
+// forwarded as events.Change.Nights.
 func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []string) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {
@@ -161,7 +167,7 @@ type ChartChange struct {
 	Override bool
 }
 
-// fingerprint returns the fields that a retry must repeat. Those that are not set add nothing to the first four.
+// fingerprint returns the text that a retry must repeat. The optional fields add nothing to it unless they are set.
 func (r *ChartChange) fingerprint() (string, error) {
 	fields := []any{r.ChartID, r.Renamed, r.Prices, r.IfVersion}
 	if len(r.RenamedCategories) > 0 {
@@ -249,7 +255,8 @@ func (eng *Engine) PreviewUpload(ctx context.Context, chartID string, c *chart.C
 	return moves, nil
 }
 
-// previewMove returns the preview even with an error, if it is the log that would reject the move.
+// previewMove previews the move of an event to another chart. If the log would reject the move, it returns the preview together
+// with that error.
 func (e *instance) previewMove(ctx context.Context, eventID string, ifVersion uint32, to events.Move) (preview.ChartChange, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID), input.CheckOptionalSum("chart_sha256", to.SHA256))
 	if err == nil {
@@ -353,6 +360,8 @@ func initialChannelCounts(first inventory.ChannelChanges) (counts map[string]Cha
 	if len(first) == 0 {
 		return nil, 0
 	}
+
+	// Find the channel that owns each seat. IfFree holds the seats that a channel gets through whole sections.
 	owner := make(map[uint32]string)
 	counts = make(map[string]ChannelCount)
 	for _, c := range first {
@@ -366,6 +375,8 @@ func initialChannelCounts(first inventory.ChannelChanges) (counts map[string]Cha
 			owner[seat] = c.Name
 		}
 	}
+
+	// Count each channel's seats, which are all available at first.
 	for _, name := range owner {
 		n := counts[name].Total + 1
 		counts[name] = ChannelCount{Total: n, Available: n}

@@ -22,6 +22,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file copies an event. That takes several writes: the copy is created unpublished, gets the source's blocks and vouchers, and
+// is then published by a change of its settings. Each write has an idempotency key that is derived from the request, so a retry
+// continues where an earlier attempt stopped. A channel is a set of seats that is reserved for buyers who know its key.
+
 // EventCopy creates an event from another one.
 type EventCopy struct {
 	// EventChange names the source. Its Change gives the copy a date, and may change any other setting.
@@ -48,6 +52,8 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 	if r.IfVersion != 0 && r.IfVersion != source.Version {
 		return Event{}, ErrSettingsChanged
 	}
+
+	// Work out the settings, create the copy, and complete it. The steps need a key even if the caller gave none.
 	c := eventCopier{EventCopy: r, eng: eng, source: source}
 	c.IdempotencyKey = cmp.Or(r.IdempotencyKey, rand.Text())
 	if err := c.prepare(ctx); err != nil {
@@ -65,7 +71,7 @@ func (eng *Engine) CopyEvent(ctx context.Context, r EventCopy) (Event, error) {
 	return ev, nil
 }
 
-// eventCopier has what the steps of CopyEvent share.
+// eventCopier holds the state that the steps of CopyEvent share.
 type eventCopier struct {
 	EventCopy
 	eng    *Engine
@@ -75,7 +81,7 @@ type eventCopier struct {
 	inSpec     map[string]Voucher // the vouchers that Change has seen, and so has decided about
 	sameSeats  []string           // the channels that get the seats and places that they have in the source
 	warnings   []chart.Problem
-	incomplete bool
+	incomplete bool // a block or the vouchers were rejected, so the copy stays unpublished
 }
 
 // key returns the idempotency key of a step. It covers the request, so a mismatch can only mean that the source has changed.
@@ -98,12 +104,16 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
+	// Let the caller change the source's settings.
 	channels := input.SortedKeys(spec.Channels)
 	spec.IDSuffix = 0
 	spec.Vouchers = maps.Clone(c.inSpec)
 	if err := c.Change(spec); err != nil {
 		return err
 	}
+
+	// Adapt the vouchers, the limits and the end of the sale to the copy.
 	for code, v := range spec.Vouchers {
 		spec.Vouchers[code] = c.scoped(v)
 	}
@@ -113,6 +123,8 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	if end := was.OffsaleAt; end != nil && spec.OffsaleAt != nil && spec.OffsaleAt.Equal(*end) {
 		spec.OffsaleAt = new(movedWithStart(*end, &was.Spec, spec))
 	}
+
+	// Adapt the source's channels that the caller has kept: their keys, their seats and their presales.
 	sameSale := (&settings.Settings{Spec: *spec}).Onsale() == was.Onsale()
 	for _, name := range channels {
 		channel, kept := spec.Channels[name]
@@ -136,7 +148,7 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	return nil
 }
 
-// create creates the copy unpublished, or finds that of an earlier attempt, and returns its id.
+// create creates the copy unpublished, or finds the copy that an earlier attempt has created, and returns its id.
 func (c *eventCopier) create(ctx context.Context) (string, error) {
 	spec := c.spec
 	spec.Unpublished = true
@@ -146,7 +158,7 @@ func (c *eventCopier) create(ctx context.Context) (string, error) {
 	switch {
 	case errors.Is(err, ErrIdempotencyMismatch):
 		return (&settings.Settings{Spec: spec}).EventID(), nil
-	case err != nil && OutcomeOf(err) == OutcomeApplied: // only this step was
+	case err != nil && OutcomeOf(err) == OutcomeApplied: // only this step was applied, not the whole copy
 		return "", replicas.MaybeApplied(err)
 	}
 	return ev.EventID, err
@@ -163,6 +175,8 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 	if err == nil {
 		ref, err = e.catalog.Current(ctx, ref)
 	}
+
+	// A copy whose settings are still of version 1 has not been completed yet.
 	if err == nil && ref.Version == 1 && !c.WithoutBlocks {
 		err = c.copyBlocks(ctx, ref)
 	}
@@ -172,6 +186,8 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 	if err != nil {
 		return Event{}, err
 	}
+
+	// Give the copy the visibility that was asked for, unless that was done before or something is missing.
 	if ref.Version > 1 || c.incomplete {
 		return e.describe(ctx, ref, txn.Fresh, true)
 	}
@@ -181,7 +197,8 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 	}})
 }
 
-// afterStep turns the rejection of a step into a warning, and waits for the next turn.
+// afterStep turns the rejection of a step into a warning. It then waits until the call may run again, since it gave up its turn for
+// the step's commit.
 func (c *eventCopier) afterStep(ctx context.Context, where string, err error) error {
 	if replicas.IsRejection(err) {
 		c.warn(where, "not all were copied, so the event stays unpublished: %s", strings.TrimPrefix(err.Error(), "usher: "))
@@ -191,6 +208,8 @@ func (c *eventCopier) afterStep(ctx context.Context, where string, err error) er
 	return cmp.Or(err, replicas.Resume(ctx))
 }
 
+// copyBlocks repeats the source's blocks and channel seats in the copy ref. It warns about seats and areas that the copy's chart
+// lacks.
 func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
 	list, err := c.eng.Blocks(ctx, c.EventID)
 	var missing []string
@@ -198,6 +217,8 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 		if g.Channel != "" && !slices.Contains(c.sameSeats, g.Channel) {
 			continue
 		}
+
+		// The block's end moves with the start of the event. A block that would already have ended is left out.
 		r := BlockRequest{EventID: ref.ID, Reason: g.Reason, Channel: g.Channel}
 		if g.Until != nil {
 			end := movedWithStart(*g.Until, &c.source.Settings.Spec, &c.spec)
@@ -206,6 +227,8 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 				continue
 			}
 		}
+
+		// Keep the seats and areas that the copy's chart has.
 		var seats []string
 		for _, id := range g.SeatIDs {
 			if _, has := ref.Chart.Find(id); has {
@@ -221,6 +244,8 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 				missing = append(missing, a.AreaID)
 			}
 		}
+
+		// One command can block only a limited number of seats. The areas go with the first chunk.
 		for chunk := 0; len(seats)+len(r.Areas) > 0; chunk++ {
 			r.IdempotencyKey = c.key(r.Channel, r.Reason, r.Until, chunk)
 			r.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
@@ -238,7 +263,8 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 	return err
 }
 
-// scoped makes a series' voucher count for the copy alone if that is in no series, which would otherwise reject it.
+// scoped returns a voucher as the copy can take it. A copy outside any series would reject a voucher for a whole series, so there
+// the voucher counts for the copy alone.
 func (c *eventCopier) scoped(v Voucher) Voucher {
 	if c.spec.Series == "" && v.Scope == "series" {
 		v.Scope = ""
@@ -246,9 +272,10 @@ func (c *eventCopier) scoped(v Voucher) Voucher {
 	return v
 }
 
+// copyVouchers adds to the copy ref the source's vouchers that Change has not decided about. It warns about limits that start anew.
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
 	var list []CodedVoucher
-	renewed := 0
+	renewed := 0 // vouchers whose limits count from zero in the copy
 	for q, more := (VoucherQuery{EventID: c.EventID}), true; more; more = q.After != "" {
 		page, err := c.eng.ListVouchers(ctx, q)
 		if err != nil {

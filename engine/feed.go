@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reads the feed, and manages the webhook messages that receivers have rejected. The feed lists bookings in the order of
+// their last change, so that a shop can keep its own records current. It can also carry event notifications, which the code calls
+// news. Each group of events has its own entries, and a reader merges them. Webhooks push the same items.
+
 // maxFeedWait is the longest FeedQuery.Wait.
 const maxFeedWait = 30 * time.Second
 
@@ -104,6 +108,9 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	if q.Wait == 0 {
 		return e.feedPage(ctx, r, &q)
 	}
+
+	// Long polling: read a page, and while it is empty, sleep until something changes. The channel is taken before each read, so
+	// that no change is missed.
 	nextChange, leave := e.outbox.Waiters.Join(e.replicas, q.Scope)
 	defer leave()
 	timeout := time.NewTimer(q.Wait)
@@ -130,6 +137,7 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	}
 }
 
+// feedPage reads the next entries from r, and describes those that the query asks for.
 func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
 	entries, more, err := r.Next(q.Limit)
 	if err != nil {
@@ -160,7 +168,9 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 		// If the booking has changed again since r.Next, there is more to read. The next read reports a halted replica.
 		_ = txn.Event(e.replicas, f.Group, f.Event, func(s *shard.State) { page.More = page.More || s.NewestPosition(&f.FeedEntry) > f.Seq })
 	}
-	if stalled && len(page.Items) == 0 { // the changes that are held back may have filled the page
+
+	// The changes that are held back may have filled the page. Read again; the stalled groups are now skipped.
+	if stalled && len(page.Items) == 0 {
 		return e.feedPage(ctx, r, q)
 	}
 	page.Next = r.Position()
@@ -168,8 +178,9 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 	return page, nil
 }
 
-// afterEntries returns the context in which to describe entries that have been read. A booking's parts in other groups are then no
-// older than its entry, which may be the last that a shop gets. A booking in one group waits for nothing.
+// afterEntries returns the context in which to describe feed entries that have already been read. It makes reads of other groups
+// current, so that a booking's parts there are no older than its entry, which may be the last that a shop gets. A booking within
+// one group waits for nothing.
 func afterEntries(ctx context.Context) context.Context {
 	if replicas.LevelOf(ctx) != replicas.Local {
 		ctx = replicas.WithLevel(ctx, replicas.Linearizable)
@@ -177,16 +188,18 @@ func afterEntries(ctx context.Context) context.Context {
 	return replicas.OneRead(ctx)
 }
 
-// feedItem returns the feed's item for an entry. It returns nil if the booking has changed again, since a
-// later entry has that change, for the parts of a booking whose first event is in another group, and for what is out of scope.
+// feedItem returns the feed's item for an entry. It returns nil in three cases: the booking has changed again, so that a later
+// entry has the change; the entry is about a part of a booking whose first event is in another group; or the item is out of scope.
 func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
+	// Skip an entry that is outdated. Notifications of renewals are only for mail.
 	isLatest := false
 	check := func(s *shard.State) {
 		isLatest = s.NewestPosition(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
 	}
-	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal { // that is only for mail
+	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal {
 		return nil, err
 	}
+
 	item, err := describeChange(ctx, e, f)
 	if item != nil && !item.InScope(scope) {
 		item = nil
@@ -242,7 +255,7 @@ type hookBody struct {
 	Data any       `json:"data"`
 }
 
-// hookMessage returns the webhook message for an entry of the feed, or nil if feedItem does.
+// hookMessage returns the webhook message for an entry of the feed, or nil if the entry has no feed item.
 func (e *instance) hookMessage(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
 	item, err := e.feedItem(afterEntries(ctx), f, scope)
 	if err != nil || item == nil {

@@ -24,6 +24,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file opens the links that Usher mails to buyers. A link is an id, a dot and a signature that also covers the address it was
+// sent to. The id names one of four targets: an order, an offer from the waiting list, a renewal, or a turn (an admission) in a
+// waiting room. Opening a link gives a short-lived buyer token for that target. A guest is a buyer without an account.
+
 const (
 	linkTokenLife = 15 * time.Minute // short, because a token outlives a correction of the address
 	// bookedOfferLife is how long the link of an offer works after it was booked, so that its page can show the tickets.
@@ -33,9 +37,9 @@ const (
 // linkTarget is what a link opens.
 type linkTarget struct {
 	guest.LinkToken
-	email        string
-	scope        guests.Claims
-	offerBooking string // the id of the booking that the offer has become
+	email        string        // what the signature must cover: the address that the link was mailed to
+	scope        guests.Claims // what the token may reach
+	offerBooking string        // the id of the booking that the offer has become
 }
 
 // OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking, and that
@@ -48,6 +52,8 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	if err := e.checkReady(ctx, input.Required("link", link != "")); err != nil {
 		return guest.LinkToken{}, err
 	}
+
+	// Read what the link names, and verify the link's signature against the address that is stored there.
 	var t linkTarget
 	var secret *directory.GuestSecret
 	err := e.readLinkTarget(ctx, id, func(read linkTarget, err error) error {
@@ -59,21 +65,27 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 		}
 		return err
 	})
-	// Whoever reads a confirmed guest's mail can sign in as that guest anyway.
+
+	// The token must not reach orders of another address. A turn's link for a confirmed guest needs no such check: whoever reads
+	// that guest's mail can sign in as the guest anyway.
 	if err == nil && (t.Ticket == "" || !hasConfirmed(secret, t.EventID, t.HolderID, t.email)) {
 		err = e.checkOwnOrders(ctx, &t)
 	}
+
+	// The caller is not told whether the target exists.
 	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownHold) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent) {
 		err = guest.ErrLinkInvalid
 	}
 	if err != nil {
 		return guest.LinkToken{}, err
 	}
+
 	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, linkTokenLife, t.scope)
 	return t.LinkToken, err
 }
 
-// readLinkTarget passes what a link's id names to verify. If that fails on a replica that lags, it catches up and tries again.
+// readLinkTarget reads the target that a link's id names, and calls verify with the result. If verify fails on a replica that lags,
+// the replica catches up and both are tried again.
 func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(linkTarget, error) error) error {
 	if ticket, holder, email, ok := guests.ParseTurnID(id); ok {
 		room, n, err := e.findTicket(ctx, ticket)
@@ -82,6 +94,8 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 		}
 		return e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error { return verify(e.turnLinkTarget(ctx, room, n, holder, email)) })
 	}
+
+	// The kind of id tells an offer and a renewal from an order.
 	target := catalog.BookingID(id)
 	read := orderLinkTarget
 	if _, isOffer := publicid.Parse(publicid.Party, id); isOffer {
@@ -98,7 +112,8 @@ func (e *instance) readLinkTarget(ctx context.Context, id string, verify func(li
 	return txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return verify(read(ctx, ref, n)) })
 }
 
-// checkOwnOrders rejects a link whose token would reach orders of another address. The link's own may be mistyped.
+// checkOwnOrders rejects a link whose token would reach orders with another address, because the link may have gone to a mistyped
+// address.
 func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	own, err := e.reachedOrders(ctx, t)
 	if slices.ContainsFunc(own, func(b Booking) bool {
@@ -121,8 +136,8 @@ func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Book
 	return all, nil
 }
 
-// checkNotReissued ends a link that was mailed before a booking was made, once tickets of that booking have been reissued. The buyer
-// then gets a link to the order.
+// checkNotReissued returns guest.ErrLinkInvalid if tickets of a booking have been reissued. That ends the links that were mailed
+// before the booking was made; the buyer then gets a link to the order.
 func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error {
 	ctx = WithCaller(ctx, Caller{})
 	ref, n, err := e.find(ctx, catalog.BookingID(bookingID))
@@ -136,7 +151,7 @@ func (e *instance) checkNotReissued(ctx context.Context, bookingID string) error
 	return err
 }
 
-// checkNoneReissued is checkNotReissued for all orders that a link reaches, which it returns.
+// checkNoneReissued returns the orders that a link reaches. It fails with guest.ErrLinkInvalid if any of them has reissued tickets.
 func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]Booking, error) {
 	own, err := e.reachedOrders(ctx, t)
 	for i := 0; err == nil && i < len(own); i++ {
@@ -145,6 +160,8 @@ func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]Book
 	return own, err
 }
 
+// orderLinkTarget returns the target of a link to booking n. The signature also covers the number of reissues, so a reissue ends
+// earlier links.
 func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
 	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
 	if err != nil {
@@ -160,6 +177,8 @@ func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTar
 	return linkTarget{guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID}, guests.OrderSubject(b.Email, reissues), scope, ""}, err
 }
 
+// offerLinkTarget returns the target of a link to the offer for entry n of the waiting list. The link works only for a guest, while
+// the offer is open and for a short time after it was booked.
 func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
 	w, err := localParty(ctx, ref, n)
 	open := w.Status == WaitOffered
@@ -179,16 +198,20 @@ func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n ui
 	return t, err
 }
 
-// turnLinkTarget rejects the link if the admission has ended, unless the guest still has a hold or has just
-// booked. email is what the link says, and is not verified yet.
+// turnLinkTarget returns the target of a link to queue ticket n. It rejects the link if the admission has ended, unless the guest
+// still has a hold or has just booked. email is what the link says, and is not verified yet.
 func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder, email string) (t linkTarget, _ error) {
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return t, err
 	}
+
+	// The queue ticket must belong to the holder that the link names.
 	p, err := e.positionOf(ctx, room, n)
 	if entrant := room.EntrantID(holder); err != nil || p.Entrant != hex.EncodeToString(entrant[:]) {
 		return t, cmp.Or(err, guest.ErrLinkInvalid)
 	}
+
+	// The token reaches the ticket's events at this venue.
 	venue := access.VenueOf(p.EventID)
 	t.LinkToken = guest.LinkToken{HolderID: holder, EventID: p.EventID, Ticket: p.Ticket, Email: email}
 	t.scope = guests.Claims{Venues: []string{venue}, Events: []string{p.EventID}}
@@ -201,6 +224,7 @@ func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint3
 		t.scope.Channels = []string{p.Channel}
 	}
 
+	// Read the ticket's address and state, and whether it is the guest's newest ticket. A running admission needs no more checks.
 	var state waitroom.TicketState
 	var newest bool
 	if err := room.View(func(r *waitroom.Room, _ int64) {

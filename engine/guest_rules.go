@@ -14,8 +14,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A guest's token is for a whole venue, and may be older than an event's settings. This file decides where it may buy.
+// This file decides where a guest, a buyer without an account, may buy. A guest's token is for a whole venue, and may be older
+// than an event's settings, so the settings are checked at each use. A guest is confirmed after proving an e-mail address.
 
+// checkSellsToGuests returns an error unless an event has guest checkout, and the guest is confirmed or need not be.
 func checkSellsToGuests(ref *catalog.Event, confirmed bool) error {
 	switch {
 	case !ref.Settings.GuestCheckout:
@@ -34,7 +36,8 @@ func checkGuestCaller(ctx context.Context, ref *catalog.Event) error {
 	return nil
 }
 
-// guestNights checks that a guest may queue for an event and for the wanted nights, and returns JoinRequest.Nights.
+// guestNights checks that a guest may queue for an event and for the wanted nights, which are events that share its waiting room.
+// It returns the nights to wait for, as in JoinRequest.Nights.
 func (e *instance) guestNights(ctx context.Context, ref *catalog.Event, holder string, wanted []string) (nights []string, _ error) {
 	err := txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
 		sharing, err := e.sharingRoom(ctx, ref)
@@ -46,14 +49,15 @@ func (e *instance) guestNights(ctx context.Context, ref *catalog.Event, holder s
 	return nights, err
 }
 
-// chooseGuestNights is guestNights, given the events that share the waiting room. A guest who wants any night waits only for those
-// that its token can buy. So a place that was taken anonymously, or at another venue, is no second chance at a night with ConfirmEmail.
+// chooseGuestNights returns the nights for which a guest waits, given the events that share the waiting room. A guest who wants any
+// night waits only for the nights that its token can buy. So a queue ticket that was taken anonymously, or at another venue, is no
+// second chance at a night with ConfirmEmail.
 func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
 	if err := checkSellsToGuests(ref, confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err
 	}
 	possible := []string{ref.ID}
-	all := true
+	all := true // the guest can buy every night
 	for _, other := range sharing {
 		switch err := checkSellsToGuests(other, confirmed); {
 		case other.ID == ref.ID:
@@ -108,6 +112,8 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.Sa
 	if err != nil {
 		return c, err
 	}
+
+	// Find the problems, and choose the most serious one as the warning.
 	c.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses)
 	c.AnonymousGuests = ref.Settings.IsUnprotected()
 	c.CanBuy = q.Trusting || !lacksShop

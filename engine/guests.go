@@ -21,6 +21,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file signs guests in. A guest is a buyer without an account, whose token the cluster signs itself. A guest is anonymous, or
+// confirmed by a code that was mailed to their address, and comes back later with a refresh token. Tokens and codes are derived
+// from one secret of the cluster, so none of them is stored.
+
 const guestTokenLife = time.Hour
 
 // GuestToken issues a buyer token for the event's venue, without writing to the log. A returning guest gets one whatever the event's
@@ -35,6 +39,8 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 	if err != nil {
 		return t, err
 	}
+
+	// Find out who the guest is: somebody who presents a mailed code, somebody who returns, or a new anonymous guest.
 	venue := ref.Settings.VenueID
 	now := e.cfg.Clock.Wall()
 	var address string
@@ -50,6 +56,8 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 	if err != nil {
 		return guest.Token{}, err
 	}
+
+	// Sign a refresh token and a buyer token.
 	secret, err := guests.EnsureSecret(ctx, e.replicas, now)
 	if err != nil {
 		return guest.Token{}, err
@@ -70,6 +78,7 @@ func (e *instance) acceptsAddresses(ctx context.Context) bool {
 	return err == nil && version >= guests.AddressVersion
 }
 
+// confirmedGuest verifies a mailed code, and returns the holder id that belongs to the address at this venue.
 func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Request) (holder, address string, _ error) {
 	address, badAddress := guests.PlainAddress(r.Email)
 	code, badCode := guests.CleanCode(r.Code)
@@ -89,11 +98,16 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 // errRefreshToken does not wrap ErrUnauthenticated, for which a lagging node would not catch up.
 var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
 
+// returningGuest verifies a refresh token, and returns its holder and its address, if it has one.
 func (e *instance) returningGuest(ctx context.Context, venue, text string) (holder, address string, _ error) {
 	refreshToken, address, wellFormed := guests.CutAddress(text)
 	_, err := guests.Verify(ctx, e.replicas, errRefreshToken, func(s *directory.GuestSecret) (ok bool) {
 		holder, ok = guests.RefreshedHolder(s, e.cfg.Clock.Wall(), venue, refreshToken)
-		return ok && wellFormed && (address == "" || holder == guests.ConfirmedHolder(s, venue, mail.Mailbox(address)))
+		if !ok || !wellFormed {
+			return false
+		}
+		// The address is not signed, but it must be the one from which the holder id is derived.
+		return address == "" || holder == guests.ConfirmedHolder(s, venue, mail.Mailbox(address))
 	})
 	if err == errRefreshToken {
 		err = fmt.Errorf("%w: %w", access.ErrUnauthenticated, err)
@@ -135,6 +149,8 @@ func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none
 	if err != nil {
 		return none, err
 	}
+
+	// Derive the code from the secret, and queue the mail.
 	now := e.cfg.Clock.Wall()
 	secret, err := guests.EnsureSecret(ctx, e.replicas, now)
 	if err != nil {
@@ -168,7 +184,7 @@ func (eng *Engine) RotateGuestSecret(ctx context.Context, r guest.Rotation) (out
 	if err != nil {
 		return out, err
 	}
-	out = (guest.Secret{Revision: int(s.Revision), CreatedAt: unixMilli(s.Created)})
+	out = guest.Secret{Revision: int(s.Revision), CreatedAt: unixMilli(s.Created)}
 	if s.OldUntil != 0 {
 		out.OldSecretExpiresAt = unixMilli(s.OldUntil)
 	}

@@ -17,6 +17,7 @@ import (
 
 // This file exposes an event's heat: how contested its seats are, measured by claims and viewers. Package heat does the counting.
 
+// newHeat returns empty counts with the default limits.
 func newHeat() *heat.Heat {
 	h, err := heat.New(heat.Config{})
 	if err != nil {
@@ -83,7 +84,8 @@ func (viewer *HeatViewer) Look(at Sight) error { return viewer.LookAs(1, at) }
 // maxCrowd keeps the counts of viewers, which have 32 bits, far from overflowing.
 const maxCrowd = 1 << 24
 
-// LookAs is Look for a viewer that stands for 1…2²⁴ people with the same sight, at the cost of one.
+// LookAs sets the focus of a viewer that stands for 1…2²⁴ people who all view the same thing. It costs no more than one viewer, and
+// has the errors of Look.
 func (viewer *HeatViewer) LookAs(people int, at Sight) error {
 	v := viewer.impl.(*heatViewer)
 	if err := input.InRange("people", people, 1, maxCrowd); err != nil {
@@ -92,11 +94,14 @@ func (viewer *HeatViewer) LookAs(people int, at Sight) error {
 	if v.e.closed.Load() {
 		return ErrClosed
 	}
+
+	// If the event has moved to another chart, its heat is counted under a new key, so the viewer moves too.
 	if ref, err := v.e.catalog.ByNumber(context.Background(), v.ref.Group, v.ref.No); err == nil && ref.HeatKey() != v.ref.HeatKey() {
-		v.viewer.Close() // the event has moved to another chart
+		v.viewer.Close()
 		v.viewer = v.e.heat.Viewer(ref.HeatKey(), ref.Shape)
 		v.ref = ref
 	}
+
 	focus, err := at.Focus(v.ref.Chart.Shown(), v.ref.Shape)
 	if err != nil {
 		return err
@@ -142,10 +147,10 @@ func (at Sight) Focus(x *chart.Index, shape *heat.Shape) (HeatFocus, error) {
 
 // The parts of heat frames. Package [heat] defines the classes 0…7, from quiet to hot.
 type (
-	// HeatClasses has the classes of all seats in Seats and of all sections in Sections, two in a byte, the lower
+	// HeatClasses holds the classes of all seats in Seats, and of all sections in Sections. Each byte holds two classes, the lower
 	// four bits first.
 	HeatClasses = heat.Snapshot
-	// HeatChange has the new classes: Seats and Sections are lists of HeatClass. More is true if other changes
+	// HeatChange lists the classes that have changed: Seats and Sections are lists of HeatClass. More is true if other changes
 	// follow in the next frame.
 	HeatChange = heat.Change
 	// HeatClass is the new Class of the seat or section with this Index in chart order.
@@ -167,7 +172,7 @@ type heatFrames struct {
 	frames *heat.Frames
 }
 
-// HeatFrames begins with the event's current heat.
+// HeatFrames returns a source of frames whose Classes are the event's current heat.
 func (eng *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames, error) {
 	e := instanceOf(eng)
 	ctx = orBackground(ctx)
@@ -241,6 +246,8 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatRep
 	if err != nil {
 		return HeatReport{}, err
 	}
+
+	// The report identifies sections and seats by their index in the chart. Add their names.
 	r := e.heat.Report(ref.HeatKey(), ref.Shape, seats, available)
 	r.EventID = ref.ID
 	sections := ref.Chart.Shown().Chart().Sections
@@ -253,8 +260,8 @@ func (eng *Engine) Heat(ctx context.Context, eventID string, seats int) (HeatRep
 	return r, nil
 }
 
-// availability returns a function that reports whether the seat at a position of the chart was available, for all seats at one
-// moment.
+// availability copies the status of all of an event's seats at one moment. It returns a function that reports from that copy
+// whether the seat at a position in chart order was available.
 func availability(ref *catalog.Event) (func(position uint32) bool, error) {
 	var packed []byte
 	err := txn.Local(context.Background(), ref, func(v txn.View) error {

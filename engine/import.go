@@ -26,6 +26,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file imports bookings that another system has sold. Each item is checked and converted alone, so that one bad item does not
+// stop the others. The valid items are then grouped into batches of one event each, and every batch is one command in the log. An
+// order reference identifies an item within its event, which makes an import safe to retry. A dry run only reads.
+
 const (
 	// MaxImport is the maximum number of bookings per call of ImportBookings.
 	MaxImport = 1000
@@ -39,7 +43,7 @@ const (
 	importBytes = boxoffice.MaxCommand / 2
 )
 
-// ImportRequest has bookings from another system.
+// ImportRequest lists bookings from another system.
 type ImportRequest struct {
 	Items  []ImportItem // 1…MaxImport
 	DryRun bool         // validate the items without importing them
@@ -112,6 +116,8 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 	if err := e.replicas.AwaitVersion(ctx, raftfsm.BoxOfficeVersion, "imports"); err != nil {
 		return nil, err
 	}
+
+	// Check and convert each item, and put it into a batch. An error that is not the item's fault ends the call.
 	m := importer{e: e, results: make([]ImportResult, len(r.Items)), seen: make(map[[2]string]int), events: make(map[string]*catalog.Event)}
 	m.planned = make(map[plannedPlace]uint32)
 	for i := range r.Items {
@@ -126,6 +132,8 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 			m.results[i] = m.rejected(ctx, &r.Items[i], err)
 		}
 	}
+
+	// Import the batches, or only try them.
 	for done, b := range m.batches {
 		var err error
 		if r.DryRun {
@@ -141,7 +149,8 @@ func (eng *Engine) ImportBookings(ctx context.Context, r ImportRequest) ([]Impor
 	return m.results, nil
 }
 
-// warn sets the warnings for the new bookings of a batch. items are those of the request.
+// warn sets the warnings for the new bookings of a batch. items are the items of the whole request, and ofEvent are warnings that
+// apply to every booking of the batch.
 func (m *importer) warn(b *importBatch, items []ImportItem, ofEvent []chart.Problem) {
 	own := b.ref.Prices.Currency
 	for i, index := range b.indexes {
@@ -164,11 +173,12 @@ func (m *importer) warn(b *importBatch, items []ImportItem, ofEvent []chart.Prob
 	}
 }
 
+// importer is the state of one call of ImportBookings.
 type importer struct {
 	e       *instance
 	results []ImportResult
 	batches []*importBatch
-	seen    map[[2]string]int         // items by event and order reference
+	seen    map[[2]string]int         // the index of each item so far, by event id and order reference
 	events  map[string]*catalog.Event // by id, as their leaders had them when the import began
 	planned map[plannedPlace]uint32   // how many tickets the earlier items of a dry run would have taken
 }
@@ -179,12 +189,12 @@ type plannedPlace struct {
 	place   uint32
 }
 
-// importBatch has items of one event that the log takes together.
+// importBatch holds items of one event that go into one command.
 type importBatch struct {
 	ref     *catalog.Event
-	indexes []int // of the caller's items
+	indexes []int // the index of each item in the request
 	items   []boxoffice.ImportedBooking
-	size    int
+	size    int // of the encoded items, in bytes
 }
 
 // event finds an event, and catches up with its leader once, so that a lagging node rejects no item from old state.
@@ -211,13 +221,17 @@ func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) Im
 	if ref == nil {
 		return result
 	}
+
+	// Only those two causes can reject an item that was imported successfully before.
 	seats, resolveErr := resolvePlaces(ref, it.SeatIDs, it.Areas)
 	renamed := ref.Chart.Shown() != ref.Chart && (errors.Is(resolveErr, ErrUnknownSeat) || errors.Is(resolveErr, ErrUnknownArea))
 	order, err := billing.ConvertOrder(ctx, m.e.catalog, &billing.OrderDetails{OrderReference: it.OrderReference}, nil)
 	if err != nil || !renamed && !errors.Is(cause, ErrEventCancelled) {
 		return result
 	}
-	_ = txn.Local(ctx, ref, func(v txn.View) error { // after an error the item has failed
+
+	// Look for the earlier import. If the read fails, the item stays failed.
+	_ = txn.Local(ctx, ref, func(v txn.View) error {
 		n, match := v.Office.Known(v.No, &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, Order: order})
 		if n != 0 && (renamed || match == boxoffice.ImportKnown) {
 			result = ImportResult{Status: ImportKnown, BookingID: v.BookingID(n)}
@@ -229,6 +243,7 @@ func (m *importer) rejected(ctx context.Context, it *ImportItem, cause error) Im
 
 // prepare checks an item, and converts it to its form in the log.
 func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog.Event, *boxoffice.ImportedBooking, error) {
+	// The event must be open, and have the item's seats and areas.
 	ref, err := m.event(ctx, it.EventID)
 	if err != nil {
 		return nil, nil, err
@@ -240,6 +255,8 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 	if err = cmp.Or(err, input.Required("seat_ids", len(seats) > 0)); err != nil {
 		return nil, nil, err
 	}
+
+	// The order needs a reference that no other item of the request has for this event.
 	b := &boxoffice.ImportedBooking{Import: shard.Import{Seats: seats}, BookedAt: it.BookedAt.UnixMilli()}
 	b.Order, err = m.convertOrder(ctx, ref, it)
 	if err != nil {
@@ -253,6 +270,8 @@ func (m *importer) prepare(ctx context.Context, i int, it *ImportItem) (*catalog
 		return nil, nil, input.Invalid("order_reference", "%q is also that of item %d: put all seats of an order into one item for each event", b.Order.Reference, other)
 	}
 	m.seen[key] = i
+
+	// Fill in the time of the booking, its holder and its payment.
 	now := m.e.replicas.Reader(ref.Group).Now()
 	if it.BookedAt.IsZero() {
 		b.BookedAt = now
@@ -299,16 +318,21 @@ func (m *importer) checkNotSold(ctx context.Context, eventID string, it *ImportI
 	if _, ours := publicid.Parse(publicid.Booking, id); !ours {
 		return nil
 	}
-	switch b, err := m.e.BookingByID(ctx, id); {
-	case errors.Is(err, ErrUnknownBooking):
-	case err != nil:
+	b, err := m.e.BookingByID(ctx, id)
+	if errors.Is(err, ErrUnknownBooking) {
+		return nil
+	}
+	if err != nil {
 		return err
-	case !b.Imported && b.Status == BookingBooked && slices.ContainsFunc(b.Tickets, func(t Ticket) bool { return t.EventID == eventID }):
+	}
+	isOfEvent := slices.ContainsFunc(b.Tickets, func(t Ticket) bool { return t.EventID == eventID })
+	if !b.Imported && b.Status == BookingBooked && isOfEvent {
 		return input.Invalid("order_reference", "the event already has this order, as booking %s", id)
 	}
 	return nil
 }
 
+// setPayment validates what an item says about money, and writes its tickets' prices, its total and its payment id to b.
 func (m *importer) setPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.ImportedBooking) error {
 	if a := it.Amount; a != nil {
 		if a.Amount < 0 || !payment.IsCurrency(a.Currency) {
@@ -318,6 +342,8 @@ func (m *importer) setPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.I
 			return input.Invalid("amount", "%d is more than %d minor units", a.Amount, int64(maxImported))
 		}
 	}
+
+	// Divide the amount among the tickets.
 	total, err := billing.ImportTickets(ref, convert(it.Tickets, func(t ImportTicket) billing.ImportedTicket { return billing.ImportedTicket(t) }), it.Amount, b)
 	if err != nil {
 		return err
@@ -329,6 +355,8 @@ func (m *importer) setPayment(ref *catalog.Event, it *ImportItem, b *boxoffice.I
 	if len(it.Tickets) == 0 && !m.e.replicas.Supports(raftfsm.Version16) {
 		b.Places = nil // older nodes take the booking without them
 	}
+
+	// The log stores the payment as METHOD:ID.
 	const limit = inventory.MaxPaymentLen - len(importedBy) - 1
 	if !input.Printable(it.PaymentID, limit) {
 		return input.Invalid("payment_id", "is longer than %d bytes, or has characters that cannot be printed", limit)
@@ -363,14 +391,18 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 	if err != nil {
 		return err
 	}
+
+	// The result has one grant for each item. An import reuses the fields of a claim's grant: Hold is the booking, Token says how
+	// the item compares with an earlier import, and Version counts the places left if a guarantee has refused the item.
 	for i, g := range res.Granted {
 		if g.Token == boxoffice.ImportPromised {
 			m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: &PromisedError{EventID: b.ref.ID, Available: int(g.Version)}}
 			continue
 		}
 		conflicts := slices.DeleteFunc(slices.Clone(res.Conflicts), func(c inventory.Conflict) bool { return int(c.Item) != i })
-		m.setResult(b, i, g.Hold, g.Token, conflicts, res.Version) // for an import, Hold is the booking and Token the match
+		m.setResult(b, i, g.Hold, g.Token, conflicts, res.Version)
 	}
+
 	select {
 	case <-time.After(time.Since(began)):
 		return nil
@@ -381,9 +413,11 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 
 // dryRun finds out what run would do with a batch.
 func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
-	return txn.Read(ctx, b.ref, func(v txn.View) error { // which runs once, since it rejects nothing
+	return txn.Read(ctx, b.ref, func(v txn.View) error { // the function runs only once, since it returns no rejection
 		for i := range b.items {
 			existing, match := v.Office.Known(b.ref.No, &b.items[i])
+
+			// An item that is new must get past the event's state, and past the earlier items of the dry run.
 			var out shard.Result
 			if existing == 0 {
 				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)
@@ -391,6 +425,8 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 			if existing == 0 && out.Err == nil {
 				out.Conflicts = m.plan(v, b.items[i].Seats)
 			}
+
+			// setResult handles known items and taken seats. Any other item is valid, unless it was rejected.
 			m.setResult(b, i, existing, match, out.Conflicts, out.Version)
 			if existing == 0 && len(out.Conflicts) == 0 {
 				m.results[b.indexes[i]] = ImportResult{Status: ImportValid}
@@ -403,7 +439,9 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 	})
 }
 
-// plan takes the seats and places of an item in a dry run. If earlier items have taken some, it returns those, and takes nothing.
+// plan notes the seats and places of an item as taken for the rest of a dry run. If earlier items have taken some of them, it
+// returns these as conflicts, and notes nothing. Each element of seats is a seat's number, or a code for a number of places in an
+// area.
 func (m *importer) plan(v txn.View, seats []uint32) (conflicts []inventory.Conflict) {
 	ev := v.Inventory()
 	terms := inventory.Terms{Channel: ev.ChannelIn(seats)}
@@ -421,6 +459,7 @@ func (m *importer) plan(v txn.View, seats []uint32) (conflicts []inventory.Confl
 	if len(conflicts) > 0 {
 		return conflicts
 	}
+
 	for i, code := range seats {
 		m.planned[plannedPlace{v.ID, boxoffice.TicketPlace(code)}] += inventory.People(seats[i : i+1])
 	}

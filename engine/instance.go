@@ -32,7 +32,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// instance has the state and the unexported methods of an Engine.
+// instance holds the state of an Engine, and has its unexported methods.
 //
 // The two are separate for the sake of build times. Go compiles the methods of a generic type again in every package that
 // can reach the type through fields, signatures or inlined bodies, even unexported ones. The state reaches about 900 such
@@ -41,48 +41,48 @@ import (
 // are marked go:noinline. TestImportersCompileNoInternals checks the result.
 type instance struct {
 	Engine
-	cfg        Config
-	replicas   *replicas.Set
-	bundles    *claims.Coordinator // for holds that span several groups
-	charts     *catalog.ChartStore
-	catalog    *catalog.Catalog
-	warmer     *catalog.Warmer
-	access     *access.Access
-	events     *events.Manager
-	erasures   *erasures.Service
-	router     *claims.Router
-	lines      sync.Map // *queue.Room → *Line
-	watchers   *watch.Table
-	payments   *checkout.Service
-	queues     *queue.Queues
-	doorLists  tickets.Lists
-	profiles   venues.Cache
-	heat       *heat.Heat // counts nothing if Config.HeatOff is set
-	metrics    *metrics.Counts
-	backups    sync.Mutex          // held while a backup is made
-	shipper    *continuous.Shipper // nil without Config.Backup
-	registered *metrics.Registry
-	guard      *guard.Guard // runs the embedder's code
-	isolation  *isolation
-	outbox     *webhooks.Outbox
-	mail       *mailing.Service
-	sandboxLog atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
+	cfg Config
 
+	// Seats and events.
+	replicas *replicas.Set
+	bundles  *claims.Coordinator // for holds that span several groups
+	charts   *catalog.ChartStore
+	catalog  *catalog.Catalog
+	warmer   *catalog.Warmer
+	access   *access.Access
+	events   *events.Manager
+	erasures *erasures.Service
+	router   *claims.Router
+	lines    sync.Map // *queue.Room → *Line
+	watchers *watch.Table
+	// The services around a sale.
+	payments       *checkout.Service
+	queues         *queue.Queues
+	doorLists      tickets.Lists
+	profiles       venues.Cache
+	heat           *heat.Heat // counts nothing if Config.HeatOff is set
+	metrics        *metrics.Counts
+	backups        sync.Mutex          // held while a backup is made
+	shipper        *continuous.Shipper // nil without Config.Backup
+	registered     *metrics.Registry
+	guard          *guard.Guard // runs the embedder's code
+	isolation      *isolation
+	outbox         *webhooks.Outbox
+	mail           *mailing.Service
+	sandboxLog     atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
 	guestAddresses guests.AddressGauge
-
-	integrations *integration.Service
-	reports      *report.Service
-
-	lock   *disk.DirLock   // on the data directory, if the nodes have directories of their own
+	integrations   *integration.Service
+	reports        *report.Service
+	lock           *disk.DirLock // on the data directory, if the nodes have directories of their own
+	// Background work.
 	ctx    context.Context // cancelled by Close, for goroutines that outlive a call
 	cancel context.CancelFunc
-	jobs   *jobs.Runner // background work; ends with ctx
-
-	// The jobs of leaders end with the engine, also if an error has stopped only one of its replicas.
+	jobs   *jobs.Runner // ends with ctx
+	// leaderJobs runs the jobs of leaders. They end with the engine, also if an error has stopped only one of its replicas.
 	leaderJobs  *jobs.Runner
-	stopLeading context.CancelFunc
-
-	wg      sync.WaitGroup
+	stopLeading context.CancelFunc // ends leaderJobs
+	wg          sync.WaitGroup
+	// The engine's life cycle.
 	opened  chan struct{} // closed once all nodes are open
 	done    chan struct{} // closed once err is set
 	err     atomic.Pointer[error]
@@ -93,6 +93,7 @@ type instance struct {
 // unopened stands for an Engine that is nil, or was not made by Open or Start.
 var unopened instance
 
+// instanceOf returns the state of an Engine. It never returns nil.
 func instanceOf(eng *Engine) *instance {
 	if eng == nil || eng.impl == nil {
 		return &unopened

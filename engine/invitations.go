@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file manages the invitations of a waiting room that only invited people may join. An invitation is a code, chosen by the
+// organizer or generated here. The first holder who joins with a code owns it.
+
 // Limits of invitations.
 const (
 	MaxInvitations     = waitroom.MaxInvitations // 500,000 in a waiting room
@@ -30,7 +33,7 @@ type Invitation struct {
 	// booked: 1…1000. 0 means no limit but that of the event. The Seats of several invitations of a holder add up.
 	Seats int `json:"seats,omitempty"`
 
-	// These are only in the results of Invitations.
+	// The next two fields are set only in the results of Invitations.
 	HolderID    string `json:"holder_id,omitempty"`    // who has used it; empty: nobody yet
 	HolderSeats int    `json:"holder_seats,omitempty"` // what the holder has in the event now, held plus booked
 }
@@ -38,7 +41,7 @@ type Invitation struct {
 // InvitationCounts counts the invitations of a waiting room.
 type InvitationCounts struct {
 	Total int `json:"total"` // at most 500,000
-	Used  int `json:"used"`  // those of Total that have a holder
+	Used  int `json:"used"`  // the invitations that have a holder
 }
 
 // InviteRequest adds invitations to an event's waiting room.
@@ -53,7 +56,7 @@ type InviteRequest struct {
 type Invited struct {
 	Added   int          `json:"added"`   // how many are new
 	Changed int          `json:"changed"` // already existed: they keep their holders and take the new Seats
-	Made    []Invitation `json:"made"`    // those that got a new code, in the order of the request; never nil
+	Made    []Invitation `json:"made"`    // the invitations that got a new code, in the order of the request; never nil
 }
 
 // Invite adds invitations to an invitation-only waiting room. Errors: *InvalidError, ErrUnknownEvent, ErrNoWaitingRoom,
@@ -83,8 +86,10 @@ func (e *instance) invitedRoom(ctx context.Context, eventID string) (*catalog.Ro
 	return room, err
 }
 
-// newInvitations checks the request's list, and gives a code to each invitation that has none.
+// newInvitations checks the request's list, and gives a code to each invitation that has none. It returns the whole list for the
+// log, and the invitations whose codes it has made.
 func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (list []waitroom.Invitation, made []Invitation, err error) {
+	// Generate the missing codes. With an idempotency key they are derived from it, so that a retry gets the same codes.
 	missing := 0
 	for i := range q.List {
 		missing += countIf(q.List[i].Code == "")
@@ -94,6 +99,8 @@ func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (lis
 		seed = CallerFrom(ctx).Name + "\x00" + q.IdempotencyKey
 	}
 	codes := r.MakeCodes(seed, missing)
+
+	// Validate each invitation, and reject a code that is there twice.
 	list = make([]waitroom.Invitation, len(q.List))
 	made = make([]Invitation, 0, missing)
 	seen := make(map[string]bool, len(q.List))
@@ -166,6 +173,8 @@ func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (Invitati
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
 		return InvitationPage{}, err
 	}
+
+	// Read the page from the waiting room.
 	page := InvitationPage{Items: []Invitation{}}
 	next := uint32(0)
 	event := uint32(0)
@@ -180,6 +189,8 @@ func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (Invitati
 	if next != 0 {
 		page.Next = strconv.Itoa(int(next))
 	}
+
+	// Add how many seats each holder has in the event.
 	return page, txn.Group(e.replicas, room.Group, func(s *shard.State) {
 		for i := range page.Items {
 			if v := &page.Items[i]; v.HolderID != "" {

@@ -36,7 +36,8 @@ type isolation struct {
 	known    atomic.Pointer[bool] // set once, since only a restore changes it
 }
 
-// read does not wait. A copy's log begins with the snapshot that isolates it, so any entry of the directory decides.
+// read reports whether the cluster is an isolated copy, and whether this node knows that yet. It does not wait. A copy's log begins
+// with the snapshot that isolates it, so the answer is known once the directory has applied any entry.
 func (i *isolation) read() (isolated, known bool, err error) {
 	if cached := i.known.Load(); cached != nil {
 		return *cached, true, nil
@@ -77,7 +78,8 @@ func (i *isolation) announce(ctx context.Context, log *slog.Logger, waitReady fu
 	}
 }
 
-// gateFor returns the gate of a provider, or nil for the built-in providers that contact nobody, with which a rehearsal can sell.
+// gateFor returns a function to call before each call of a provider, which fails in an isolated copy. It returns nil for the
+// built-in providers that contact nobody, with which a rehearsal can sell.
 func (i *isolation) gateFor(p payment.Provider) func(context.Context) error {
 	switch p.(type) {
 	case *payment.Sandbox, *payment.External:
@@ -94,8 +96,8 @@ func (i *isolation) gateFor(p payment.Provider) func(context.Context) error {
 	}
 }
 
-// silence makes an isolated copy's outbox find no message for any change. Hooks, the webhooks of venues and queued mail all get
-// their messages from these two functions.
+// silence wraps the two functions from which the outbox gets all webhook messages and all queued mail, so that in an isolated copy
+// they find no message for any change.
 func (i *isolation) silence(outbox *webhooks.Config) {
 	message := outbox.Message
 	outbox.Message = func(ctx context.Context, e *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {

@@ -15,12 +15,16 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file handles a late payment, which succeeds after its hold has expired, for a hold over several events. Such a hold is a
+// bundle with one part in each event, and its events may be in different groups, whose logs are separate. So the engine claims the
+// seats anew. If that succeeds the payment books them, and otherwise it is refunded.
+
 // lateTTL is how long seats that a late payment has reserved again wait to be booked.
 const lateTTL = time.Minute
 
-// reserveAgain handles a payment that arrived after its hold over several events had expired. It reserves the seats
-// again, in one or more groups, and writes the result to s. After an error the result is not known yet, and the
-// provider's response must be recorded later.
+// reserveAgain claims the seats of checkout c again, if its hold over several events has expired and the provider reports that it
+// was paid. s is the command that records the provider's report; reserveAgain adds the new hold to it, or marks the seats as gone.
+// After an error the result is not known yet, and the provider's response must be recorded later.
 //
 // The process may crash before s is in the log. The next call then finds the same hold by its key, or makes
 // a new one if that has expired.
@@ -29,6 +33,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 	if c.State != shard.CheckoutLapsed || !paid {
 		return nil
 	}
+
 	again, err := e.claimAgain(ctx, ref, c.Hold)
 	if errors.Is(err, ErrUnknownHold) {
 		s.Gone = true // the seats cannot be reserved again, so the payment is refunded
@@ -37,12 +42,16 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 	if err != nil || again == nil {
 		return err
 	}
-	for n := 0; ; n++ { // each n gives another key; the loop skips keys whose holds have ended
+
+	// Claim under one idempotency key after another. A key that an earlier call has used returns that call's hold, and is skipped
+	// if that hold has ended.
+	for n := 0; ; n++ {
 		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(c.Number)) + "." + strconv.Itoa(n)} // wording:keep. The same for every caller
 		again.key, _, err = key.For(ctx, ref, "")
 		if err != nil {
 			return err
 		}
+
 		var h Hold
 		err := again.count(again.run(ctx, &h))
 		switch {
@@ -52,6 +61,8 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 		case err != nil:
 			return err
 		}
+
+		// Read the hold's current state, since the claim may have returned a stored response.
 		_, number, err := catalog.HoldID(h.HoldID)(ctx, e.catalog)
 		if err != nil {
 			return err
@@ -70,6 +81,8 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 			s.Anew = number // the new hold, which the payment books
 			return nil
 		}
+
+		// This hold has ended. All groups must know that before the next claim.
 		if _, _, err := e.readEndedHold(ctx, ref, number); err != nil {
 			return err
 		}
@@ -96,6 +109,8 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 	if err != nil {
 		return nil, err
 	}
+
+	// Build a claim with the same holder, seats, prices and channels. It needs no admission by a waiting room.
 	c := &claim{e: e, holder: info.Holder, mode: ModeDirect, ttl: lateTTL, admission: claimAdmission{ok: true}}
 	if info.Lease {
 		c.mode = ModeLease
@@ -129,6 +144,8 @@ func (e *instance) readEndedHold(ctx context.Context, ref *catalog.Event, hold u
 	if err := txn.Group(e.replicas, ref.Group, read); err != nil || len(b.Pending) == 0 {
 		return info, b, err
 	}
+
+	// Some groups have not been told of the end. Tell them, and read again.
 	e.bundles.TellGroups(ctx, ref.Group, b.Number)
 	if err := errors.Join(e.replicas.AwaitWrites(ctx, ref.Group), txn.Group(e.replicas, ref.Group, read)); err != nil {
 		return info, b, err

@@ -24,6 +24,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file connects the engine to package mailing, which decides when to send mail. It has the methods by which staff and buyers
+// ask for mail, and the functions that describe a booking for a message, with the names that buyers see. A pass is one code for the
+// same seat on every night of a package or a span.
+
 // SendsMail reports whether the engine has a Config.Mail.
 //
 //go:noinline
@@ -111,6 +115,8 @@ func (eng *Engine) SendOrderLinks(ctx context.Context, q mail.OrderSearch) error
 	if e.cfg.Mail == nil {
 		return mail.ErrOff
 	}
+
+	// Count the request, and find the address's bookings at the venue.
 	if err := e.countMail(ctx, q.Email); err != nil {
 		return err
 	}
@@ -157,7 +163,8 @@ func (e *instance) newMailing() *mailing.Service {
 	return s
 }
 
-// mailOrder is mailing.Service.Order.
+// mailOrder describes a booking for a message, with its receipt, tickets and refunds. signed adds the text of each ticket's QR
+// code. It implements mailing.Service.Order.
 func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (o mail.Order, _ error) {
 	b, err := readBooking(ctx, ref.Event, ref.Number, txn.Fresh, false)
 	if err != nil {
@@ -167,6 +174,8 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if b.Ledger != nil {
 		mailing.SetReceipt(&o, b.Ledger)
 	}
+
+	// Add the passes. Only the tickets that no pass stands for need codes of their own.
 	onPass, err := e.addMailPasses(ctx, &o, ref)
 	codes := make(map[string]string)
 	if err == nil && signed {
@@ -179,6 +188,8 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 	if err != nil {
 		return o, err
 	}
+
+	// Describe each event, with its tickets and with the places that are listed for resale or were resold.
 	resale, err := readResale(ctx, ref.Event, ref.Number, txn.AsIs)
 	if err != nil {
 		return o, err
@@ -213,6 +224,7 @@ func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) 
 		}
 		o.Events = append(o.Events, ev)
 	}
+
 	if b.Ledger != nil {
 		mailing.SetRefunds(&o, b.Ledger, b.PaymentStatus == PaymentDisputed)
 	}
@@ -224,7 +236,9 @@ func mailedEventIDs(ctx context.Context, ref records.Ref, b *Booking) (ids []str
 	if b.Through == "" {
 		return slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)), nil
 	}
-	err := records.EachPart(ctx, ref, func(v txn.View, _ uint32) error { // the items of a stay are ordered by date
+
+	// The items of a stay are ordered by date, so the order must come from the records.
+	err := records.EachPart(ctx, ref, func(v txn.View, _ uint32) error {
 		ids = append(ids, v.ID)
 		return nil
 	})
@@ -268,6 +282,8 @@ func mailPackage(ref *catalog.Event, name string) mail.Package {
 	return mail.Package{Name: name, DisplayName: cmp.Or(ref.Settings.Packages[name].DisplayName, name)}
 }
 
+// mailTicket converts a ticket for a message. It replaces the names of the category, the section and the area by those that buyers
+// see.
 func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
 	out := mail.Ticket{
 		TicketID: t.TicketID, QRCode: t.Signed, SeatID: t.SeatID, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,

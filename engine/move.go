@@ -20,6 +20,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file moves a booking's tickets: to other seats, to other ticket types, or to another night, which is another event of the
+// same series. A stay is a booking of consecutive nights, and a move can change its first and last night. Package bookings plans
+// the change. If the new tickets cost more, the move is made only once the difference, the surcharge, has been paid.
+
 // Errors of moves.
 var (
 	ErrPaymentRequired = errors.New("usher: the new seats cost more") // *PaymentRequiredError has the difference
@@ -49,7 +53,7 @@ type MoveRequest struct {
 	PaymentOptions json.RawMessage
 	Seller         string // who takes that payment, as in BookRequest
 	IdempotencyKey string
-	// TicketTypes has the new types of tickets, by old seat_id or by ticket_id. The empty type means none.
+	// TicketTypes maps an old seat_id, or a ticket_id, to the ticket's new type. The empty type means none.
 	TicketTypes map[string]string
 	// Override allows splitting a table that is sold whole, an exchange for a night that is over or beyond a limit per holder, and
 	// taking places that WaitingRoom.Guarantee keeps. Booking.Warnings then says so.
@@ -91,10 +95,14 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 			return err
 		}
 	}
+
+	// A change of a stay names its new first and last night.
 	if r.Through != "" {
 		change.Stay = &bookings.Stay{FirstID: r.EventID, LastID: r.Through}
 		return ref, change, e.checkStayRequest(ctx, r)
 	}
+
+	// An exchange names another night, which must be in the same series.
 	if r.EventID == "" {
 		return ref, change, nil
 	}
@@ -167,6 +175,8 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 			return Booking{}, err
 		}
 	}
+
+	// Plan and commit the move. A rejected request may be the retry of a move that its payment has already bought.
 	op := txn.Op[shard.Result]{
 		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
 		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
@@ -176,6 +186,8 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	if replicas.IsRejection(err) {
 		return e.movedBefore(ctx, ref, change, err)
 	}
+
+	// A move with a surcharge is complete only when the payment is. The version of the first command is then out of date.
 	if move := res.PendingMove(); err == nil && move != 0 {
 		res.Version = 0
 		err = e.awaitMovePayment(ctx, ref, move)
@@ -183,6 +195,7 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 	if err != nil {
 		return Booking{}, err
 	}
+
 	b, err := e.afterChange(ctx, ref, change, res.Version)
 	return b, replicas.Applied(err)
 }
@@ -192,6 +205,8 @@ func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, err
 func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, move uint32) error {
 	var info boxoffice.MoveInfo
 	var outcome error
+
+	// ended reads the move's state, and sets outcome if the move has failed.
 	ended := func() bool {
 		outcome = txn.Local(ctx, ref, func(v txn.View) error {
 			info, _ = v.Office.Move(move)
@@ -199,19 +214,22 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 			case boxoffice.MoveNotNeeded:
 				return ErrBookingChanged
 			case boxoffice.MoveUnpaid:
-				if c, known := v.Seats().Checkout(info.Checkout); known && c.Reason == "" && c.State != shard.CheckoutDeclined {
+				c, known := v.Seats().Checkout(info.Checkout)
+				switch {
+				case !known:
+					return &PaymentDeclinedError{Reason: reasonOfDecline("")}
+				case c.Reason == "" && c.State != shard.CheckoutDeclined:
 					return fmt.Errorf("%w: the new seats were not paid for in time", ErrHoldExpired)
-				} else if known && saga.KeptHold(&c) { // a move has no hold that could be paid again
+				case saga.KeptHold(&c): // a move has no hold that could be paid again
 					return &PaymentDeclinedError{Reason: reasonOfDecline(saga.Reason(&c))}
-				} else if known {
-					return paymentError(&c)
 				}
-				return &PaymentDeclinedError{Reason: reasonOfDecline("")}
+				return paymentError(&c)
 			}
 			return nil
 		})
 		return info.State == boxoffice.MoveDone || info.State == boxoffice.MoveNotNeeded || info.State == boxoffice.MoveUnpaid
 	}
+
 	if !ended() {
 		replicas.Pause(ctx) // after a retried search, the call still counts as running: see Pauser
 		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {

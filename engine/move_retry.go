@@ -17,8 +17,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file does for the surcharge of a move what book_retry.go does for a sale. A shop may give several moves of one booking the same
-// reference, such as its order number. So a request counts as a retry only if the booking also has the tickets that it asks for.
+// This file recognizes the retry of a move whose surcharge, the price difference, was prepaid: the caller has taken the money
+// itself, and names it by a method and a reference. Such a payment must not buy two moves. A shop may give several moves of one
+// booking the same reference, such as its order number. So a request counts as a retry only if the booking also has the tickets
+// that it asks for.
 
 var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for could not be made, and the ledger has its refund. A new move needs another reference", ErrBookingChanged)
 
@@ -36,6 +38,8 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, r *booki
 	if paid.Reference == "" || errors.Is(rejection, ErrIdempotencyMismatch) {
 		return Booking{}, rejection
 	}
+
+	// Let an earlier request with this payment finish, and see what the payment has bought.
 	if err := e.awaitPrepaidMove(ctx, ref, r.Booking, &paid); err != nil {
 		return Booking{}, err
 	}
@@ -74,6 +78,7 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 	return nil
 }
 
+// receiptOf returns what a move says about its prepaid payment. The Reference is empty if there is none to go by.
 func (e *instance) receiptOf(ctx context.Context, r *bookings.Change) checkout.Receipt {
 	return e.payments.Receipt(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options)
 }
@@ -83,6 +88,8 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 	if err := e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
 		return err
 	}
+
+	// Find the move of the booking that is being paid, if any.
 	var move uint32
 	var open shard.CheckoutInfo
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -95,6 +102,8 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 	}); err != nil {
 		return err
 	}
+
+	// Wait for that move only if it uses this payment.
 	awaitsCapture := paid.Names(open.Method, open.Payment)
 	if !paid.IsPaying(&open) && !awaitsCapture {
 		return nil
@@ -113,6 +122,8 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 	if err != nil {
 		return s, b, err
 	}
+
+	// The first payment is the sale's; the others are surcharges.
 	for _, p := range money.Payments[1:] {
 		matches := paid.Matches(p.EnteredAs, p.Entry.PaymentID, *billing.Money(p.Entry.Amount, p.Currency))
 		s.used = s.used || p.Spent && paid.Names(p.EnteredAs, p.Entry.PaymentID)
@@ -127,16 +138,19 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 
 // hasMoved reports whether a booking's tickets have the night, the places and the types that a move asks for.
 func hasMoved(b *Booking, r *bookings.Change) bool {
+	// A stay must have the requested first and last night.
 	if stay := r.Stay; stay != nil && (b.Through != stay.LastID || stay.FirstID != "" && b.EventID != stay.FirstID) {
 		return false
 	}
+
+	// Collect the places and types that the booking has on the nights in question.
 	nights := r.EventIDs
 	if r.To != nil {
 		nights = []string{r.To.ID}
 	}
 	places := make(map[string]bool)
 	types := make(map[string]bool)
-	present := make(map[string]bool)
+	present := make(map[string]bool) // the ids of tickets and seats that the booking still has
 	for _, t := range b.Tickets {
 		present[t.TicketID] = true
 		if len(nights) == 0 || slices.Contains(nights, t.EventID) {
@@ -145,6 +159,8 @@ func hasMoved(b *Booking, r *bookings.Change) bool {
 			present[t.SeatID] = true
 		}
 	}
+
+	// Every target of the move must be among them.
 	done := len(places) > 0
 	for _, to := range r.Seats {
 		done = done && places[to]

@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the steps of a move that differ if it changes the nights of a stay.
+// This file has the steps that are special to a move that changes the nights of a stay. A stay is a booking of consecutive events
+// of a series, such as nights in a hotel, and MoveRequest.Through names its new last night.
 
 // checkStayRequest rejects a request with Through that no booking could accept.
 func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
@@ -29,7 +30,8 @@ func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
 	return e.replicas.AwaitVersion(ctx, shard.SpansVersion, "changes of stays")
 }
 
-// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError. It returns any other error unchanged.
+// nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the added nights
+// on which they are taken. It returns any other error unchanged.
 func (e *instance) nameAddedNightsInTheWay(ctx context.Context, ref *catalog.Event, r *bookings.Change, err error) error {
 	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
 	if !isRefusal || r.Stay == nil {

@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file lists how much of an event each network has: held places, queue tickets and entries on the waiting list. Guests are
+// buyers without accounts, so one person could pose as many; the guests of one network may therefore have only a share of an event.
+// networks_remove.go removes a network.
+
 // Networks shows what the guests of each network have of an event, and removes a network that runs a script. A network is an IPv4
 // address or an IPv6 prefix: see [guest.NetworkOf]. The engine learns it from Caller.Address.
 type Networks struct {
@@ -36,6 +40,7 @@ func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList,
 		return guest.NetworkList{}, err
 	}
 
+	// Count the held places and the waiting list's entries.
 	var list guest.NetworkList
 	found := networkCounts{}
 	err = txn.Read(ctx, ref, func(v txn.View) error {
@@ -54,6 +59,7 @@ func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList,
 		return guest.NetworkList{}, err
 	}
 
+	// Count the queue tickets.
 	group := e.replicas.Reader(ref.Group)
 	now := group.Now()
 	err = group.ViewRooms(func(rooms *waitroom.Rooms) {
@@ -70,6 +76,7 @@ func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList,
 	return list, nil
 }
 
+// shareOrZero returns a network's share as the API shows it, where 0 means that there is no limit.
 func shareOrZero(s network.Share) int {
 	if s == network.Unbounded {
 		return 0
@@ -77,7 +84,8 @@ func shareOrZero(s network.Share) int {
 	return int(s)
 }
 
-// linesInMemory returns the lines of an event's waiting room, the general one first. Those that are evicted admit nobody.
+// linesInMemory returns the lines of an event's waiting room: the general queue first, then those of channels. It leaves out
+// evicted lines, which admit nobody.
 func linesInMemory(rooms *waitroom.Rooms, event uint32) (lines []*waitroom.Room) {
 	for _, no := range rooms.Family(event) {
 		if _, evicted := rooms.Archived(no); !evicted {
@@ -87,9 +95,10 @@ func linesInMemory(rooms *waitroom.Rooms, event uint32) (lines []*waitroom.Room)
 	return lines
 }
 
-// networkCounts has the items of a guest.NetworkList while they are being counted, without their ids.
+// networkCounts holds the items of a guest.NetworkList while they are being counted. Their NetworkID is not set yet.
 type networkCounts map[network.ID]guest.Network
 
+// change applies a change to a network's counts, and adds the network if it is new.
 func (all networkCounts) change(id network.ID, change func(*guest.Network)) {
 	counts := all[id]
 	change(&counts)
@@ -114,7 +123,7 @@ func (all networkCounts) addTickets(lines []*waitroom.Room) {
 	}
 }
 
-// largest returns the items of the list.
+// largest returns the networks that have the most, in descending order, and at most guest.MaxNetworksListed of them.
 func (all networkCounts) largest() []guest.Network {
 	total := func(id network.ID) int {
 		c := all[id]

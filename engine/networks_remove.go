@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file removes a network, such as one that runs a script, from an event. A network is an IPv4 address or an IPv6 prefix, and
+// its guests are the buyers without accounts who came from it.
+
 // Remove ends what the guests of a network have of an event: their entries on its waiting list, their positions in its waiting room, which
 // the nights of a series may share, and their unpaid holds. Bookings stay, and so do holds that are being paid for. The guests can come
 // back, behind everybody who waits. It is safe to retry. Errors: *InvalidError, ErrUnknownEvent, and consensus errors.
@@ -49,13 +52,13 @@ type networkRemoval struct {
 	removed guest.RemovedNetwork
 }
 
-// How much a removal scans while the group is locked, and how many of its releases are in flight.
 const (
-	ticketsPerScan = 1 << 17
-	holdsPerScan   = 1 << 12
-	removedAtOnce  = 512
+	ticketsPerScan = 1 << 17 // queue tickets that are scanned with one lock of the group
+	holdsPerScan   = 1 << 12 // holds that are scanned with one lock of the group
+	removedAtOnce  = 512     // releases in flight
 )
 
+// endParties takes the network's entries off the event's waiting list.
 func (r *networkRemoval) endParties(ctx context.Context) error {
 	var leaves []command.Command
 	err := txn.Local(ctx, r.ref, func(v txn.View) error {
@@ -73,6 +76,7 @@ func (r *networkRemoval) endParties(ctx context.Context) error {
 	return err
 }
 
+// endTickets takes the network's queue tickets out of every line of the waiting room: the general queue, and those of channels.
 func (r *networkRemoval) endTickets(ctx context.Context) error {
 	group := r.e.replicas.Reader(r.ref.Group)
 	var lines []uint32
@@ -80,7 +84,7 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 		return err
 	}
 
-	// The deferred tickets leave first, or they would be promoted to the places of the others.
+	// A deferred ticket is one beyond its network's share. These leave first, or they would be promoted when the others leave.
 	var deferred, queued []command.Command
 	for _, line := range lines {
 		note := func(ticket uint32, state waitroom.TicketState) {
@@ -91,7 +95,7 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 				queued = append(queued, leave)
 			}
 		}
-		for from := uint32(1); from != 0; {
+		for from := uint32(1); from != 0; { // each scan returns the ticket to continue with, or 0 at the end
 			err := group.ViewRooms(func(rooms *waitroom.Rooms) {
 				from = rooms.Room(line).TicketsOfNetwork(r.id, from, ticketsPerScan, note)
 			})
@@ -100,11 +104,13 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 			}
 		}
 	}
+
 	var err error
 	r.removed.Queued, err = r.e.replicas.CommitMany(ctx, r.ref.Group, append(deferred, queued...))
 	return err
 }
 
+// endHolds releases the network's holds, except those that must be kept.
 func (r *networkRemoval) endHolds(ctx context.Context) error {
 	numbers, err := r.findHolds(ctx)
 	if err != nil {
@@ -133,7 +139,7 @@ func (r *networkRemoval) endHolds(ctx context.Context) error {
 	return nil
 }
 
-// findHolds returns the numbers of the network's holds that are held.
+// findHolds returns the numbers of the network's active holds. It scans in rounds, so that the group is never locked for long.
 func (r *networkRemoval) findHolds(ctx context.Context) (numbers []uint32, _ error) {
 	for after, more := uint32(0), true; more; {
 		err := txn.Local(ctx, r.ref, func(v txn.View) error {

@@ -20,7 +20,7 @@ func (e *instance) findNights(ctx context.Context, eventID, name, lastID string)
 	return e.catalog.Span(ctx, eventID, lastID)
 }
 
-// nightsToSell is findNights for a claim or a quote. All nights must be in the caller's scope.
+// nightsToSell finds a package or a span for a claim or a quote. All its nights must be in the caller's scope.
 func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {
 	p, err := e.findNights(ctx, eventID, name, lastID)
 	if err != nil {
@@ -44,8 +44,8 @@ func checkSpanIsOpen(p *catalog.Package) error {
 	return saleOver(p.Closed, p.Closed.Replicas.Reader(p.Closed.Group).Now())
 }
 
-// readNights is txn.Read for a package or a span: it calls read with the result of find. It calls both again if a night has changed
-// in between, and once more after catching up with the leader if read rejects the request.
+// readNights reads from a package or a span: it calls read with the result of find. It calls both again if a night has changed in
+// between. If read rejects the request and this replica may be behind, it catches up with the leader and tries once more.
 func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package, error), read func(*catalog.Package) error) error {
 	caughtUp := false
 	for try := 1; ; try++ {
@@ -61,6 +61,7 @@ func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package
 			err = read(p)
 		}
 
+		// Try again only if newer state could change the result.
 		nightHasChanged := errors.Is(err, ErrSettingsChanged) || errors.Is(err, ErrUnknownEvent)
 		mayBeStale := !caughtUp && e.replicas.MayBeBehind(ctx, err)
 		if try == txn.MaxTries || !nightHasChanged && !mayBeStale {

@@ -15,16 +15,20 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file searches the nights of a package or a span on this replica: for the best seats, and for the nights that a refusal names.
+// This file searches this replica for seats that are free on several nights. The nights are events of one series that are sold
+// together: a package, which has a name, or a span of consecutive nights. A claim for them has one part for each night. The search
+// finds the best seats for such a claim or, after a refusal, the nights that are in the way.
 
-// addBestOfNights replaces a request's Best by the best seats that are free on all nights. held has the nights of the hold that
-// is being changed; nil: there is none.
+// addBestOfNights replaces a request's Best by the best seats that are free on all nights. held lists the nights of the hold that
+// is being changed, and is nil for a new hold.
 func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []heldNight) error {
 	first := c.pkg.Nights[0]
 	named, err := resolvePlaces(first, r.SeatIDs, nil)
 	if err != nil {
 		return err
 	}
+
+	// The candidates are the seats that are free on every night, apart from those that the request names anyway.
 	search, err := c.readSearch(ctx, r, held)
 	if err != nil {
 		return err
@@ -36,6 +40,8 @@ func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []held
 	for _, seat := range named {
 		free.Remove(seat)
 	}
+
+	// Search among the candidates, and put the result into the request as named seats.
 	adjacent, err := c.freeOnAdjacent(ctx)
 	if err != nil {
 		return err
@@ -48,7 +54,7 @@ func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []held
 	return r.addSeats(first.SeatIDs(seats))
 }
 
-// nightsSearch has what a search over several nights needs. Seats are numbered as on the first night.
+// nightsSearch holds the input of a search over several nights. Seats are numbered as on the first night.
 type nightsSearch struct {
 	plan   *seating.Plan
 	best   *seating.Best
@@ -56,8 +62,8 @@ type nightsSearch struct {
 	free   []seating.SeatSet // by night: the seats that the caller may have
 }
 
-// askForBest gives each part the request's search and its channel, which is enough for openChannels. It returns the search in the
-// numbers of the first night.
+// askForBest gives each part of the claim the request's search and its channel, which is all that openChannels needs. It returns
+// the search, in the seat numbers of the first night.
 func (c *claim) askForBest(r *HoldRequest) (*seating.Best, error) {
 	first := c.pkg.Nights[0]
 	best, err := (&itemBuilder{ref: first, in: ItemRequest{Best: r.Best}}).best()
@@ -85,6 +91,7 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 	if err := cmp.Or(c.checkChannelKeys(ctx), c.openChannels(ctx, r.Channels)); err != nil {
 		return nil, err
 	}
+
 	search := &nightsSearch{best: best, policy: settings.OrphanPolicies[r.Orphans]}
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
 		ofNight := v.Inventory().FreeIn(nil, c.reach(v, &c.parts[i].item))
@@ -135,7 +142,7 @@ type SpanUnavailableError struct {
 	// the best seats, they are the events that have no such seats left. If each event has some, but not the same ones, they are
 	// events that together leave none, and no event can be left out of the list.
 	EventIDs []string
-	// Cause has the seats and areas that one of these events lacks.
+	// Cause lists the seats and areas that one of these events lacks.
 	Cause *SeatsUnavailableError
 }
 
@@ -170,6 +177,7 @@ func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err erro
 		}
 	}
 
+	// List the nights by date. The refusal's own event counts only if the refusal names seats or areas, or nothing else was found.
 	refusal := &SpanUnavailableError{Cause: taken}
 	namesItsNight := len(taken.Conflicts)+len(taken.Areas) > 0 || len(inTheWay) == 0
 	for i, ref := range c.pkg.Nights {
@@ -177,6 +185,8 @@ func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err erro
 			refusal.EventIDs = append(refusal.EventIDs, ref.ID)
 		}
 	}
+
+	// Otherwise make the cause name a night that is in the way.
 	if !namesItsNight && refusal.EventIDs[0] != taken.EventID {
 		taken.EventID = refusal.EventIDs[0]
 		taken.Version = 0 // it was that of the span's first event
@@ -207,6 +217,8 @@ func (s *nightsSearch) nightsInTheWay() (nights []int) {
 		_, found := s.plan.FindBest(s.best, free, s.policy, &buffers)
 		return found
 	}
+
+	// If some nights have no such seats even alone, these nights are the answer.
 	for i, free := range s.free {
 		if !hasSeats(free) {
 			nights = append(nights, i)
@@ -216,7 +228,8 @@ func (s *nightsSearch) nightsInTheWay() (nights []int) {
 		return nights
 	}
 
-	// freeFrom[i] has the seats that are free on night i and on all later nights.
+	// Otherwise the nights have seats, but not the same ones. freeFrom[i] holds the seats that are free on night i and all later
+	// nights.
 	freeFrom := make([]seating.SeatSet, len(s.free)+1)
 	freeFrom[len(s.free)] = seating.AllSeats(s.plan.Count())
 	for i, free := range slices.Backward(s.free) {

@@ -13,9 +13,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file prices a package or a span before it is claimed: for a quote, and for the terms of a span.
+// This file prices several nights that are sold together, before they are claimed. They are a package, which has a price of its
+// own, or a span of consecutive nights at their usual prices. A claim has one part for each night, and each part has terms: what
+// determines its price, such as ticket types, voucher and channel.
 
-// quoteNights is Quote for a package or a span.
+// quoteNights returns what a package or a span would cost now. It builds a claim, but does not commit it.
 func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (q Quote, _ error) {
 	wanted := r.claim()
 	if err := wanted.checkNights(); err != nil {
@@ -57,6 +59,8 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err e
 	if err := c.checkOneCurrency(); err != nil {
 		return err
 	}
+
+	// Choose the seats, and plan and check each night's part as a real claim would.
 	if r.Best != nil {
 		if err := c.addBestOfNights(ctx, &r, nil); err != nil {
 			return err
@@ -74,6 +78,8 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err e
 			return err
 		}
 	}
+
+	// Price the parts.
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
 	}
@@ -82,7 +88,8 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err e
 	return err
 }
 
-// priceOfParts returns what the planned parts cost. old is as in planNights.
+// priceOfParts returns what the planned parts cost together. old lists the nights of the hold that they replace, and is nil for a
+// new hold.
 func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money, price *Price, _ error) {
 	err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
 		sale, err := c.quotePart(v, i, old)
@@ -94,7 +101,8 @@ func (c *claim) priceOfParts(ctx context.Context, old []heldNight) (amount Money
 	return amount, price, err
 }
 
-// quotePart returns what one part would cost now. If the log is to search its seats, it prices others of their category.
+// quotePart returns what part i would cost now. If the log has yet to search for its seats, it prices other seats of their
+// category. old is nil unless the claim replaces a hold.
 func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, error) {
 	part := &c.parts[i]
 	seats := part.item.Seats
@@ -113,7 +121,7 @@ func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, err
 // sampleOfBest returns seats that cost what the result of a search will, provided that canPriceBest holds. They are copies of one seat
 // of the category. There are none if the category has no seats, and the search then fails.
 func sampleOfBest(ref *catalog.Event, best *seating.Best) []uint32 {
-	category := ref.Chart.Chart().Categories[max(best.Category, 1)-1].Name
+	category := ref.Chart.Chart().Categories[max(best.Category, 1)-1].Name // Category counts from 1; 0 means any, so the first will do
 	for seat := range uint32(ref.Chart.Len()) {
 		if ref.Chart.Category(seat) == category {
 			return slices.Repeat([]uint32{seat}, int(best.Quantity))
@@ -138,6 +146,8 @@ func (c *claim) canPriceBest(best *BestRequest) bool {
 	if !c.needsSpanTotal() {
 		return true
 	}
+
+	// The total must be the same for any seats that the search may find: they need one category, and no special prices.
 	if best.Category == "" && len(c.parts[0].ref.Chart.Chart().Categories) != 1 {
 		return false
 	}
@@ -147,12 +157,14 @@ func (c *claim) canPriceBest(best *BestRequest) bool {
 	})
 }
 
-// shareSpanPrice writes into the terms of a span's nights the amounts that depend on the other nights. Each night can then be priced
-// by itself, even when the others are evicted. old is as in planNights.
+// shareSpanPrice writes into the terms of a span's nights the amounts that depend on the other nights. Each night can then be
+// priced by itself, even when the others are evicted. old is nil unless the claim replaces a hold.
 func (c *claim) shareSpanPrice(ctx context.Context, old []heldNight) error {
 	if !c.needsSpanTotal() {
 		return nil
 	}
+
+	// Add up the prices of each night's places.
 	sums := make([]int64, len(c.parts))
 	currency := ""
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
@@ -168,6 +180,8 @@ func (c *claim) shareSpanPrice(ctx context.Context, old []heldNight) error {
 	}); err != nil {
 		return err
 	}
+
+	// Divide the voucher among the nights, and give each night its share.
 	first := &c.parts[0]
 	voucher := billing.VoucherOf(first.ref.Prices.Settings, &first.terms.HoldTerms).Voucher
 	for i, share := range pricing.ShareSpan(sums, voucher, currency) {

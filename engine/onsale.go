@@ -13,7 +13,7 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// OnSale has the live figures of an event's sale. Package [onsale] says what each covers.
+// OnSale holds the live numbers of an event's sale. Package [onsale] says what each covers.
 type OnSale struct {
 	onsale.Figures
 	Room *Room `json:"room,omitempty"` // nil without a waiting room
@@ -36,11 +36,14 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 	if err != nil {
 		return OnSale{}, err
 	}
+
+	// Count the seats and standing places by category, from the seat map.
 	areas := make([]onsale.Places, len(m.Areas))
 	for i, a := range m.Areas {
 		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
 	}
 	out.Places, out.Categories = events.FiguresByCategory(m.Chart, m.Packed, areas)
+
 	if ref.Settings.WaitingRoom != nil {
 		room, err := e.Room(ctx, eventID)
 		if err != nil {
@@ -71,13 +74,17 @@ func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsa
 		}
 	}
 	s, err := sale.Summary(ctx, q.Minutes)
-	if event.OffsaleAt != nil && s.SellOutSeconds > 0 && event.OffsaleAt.Sub(s.History[len(s.History)-1].At) < time.Duration(s.SellOutSeconds)*time.Second {
-		s.SellOutSeconds = 0 // the sale ends before it would sell out
+	if event.OffsaleAt != nil && s.SellOutSeconds > 0 {
+		untilSaleEnds := event.OffsaleAt.Sub(s.History[len(s.History)-1].At)
+		if untilSaleEnds < time.Duration(s.SellOutSeconds)*time.Second {
+			s.SellOutSeconds = 0 // the sale ends before it would sell out
+		}
 	}
 	return s, err
 }
 
-// addRoom adds a sale's waiting room, and the places of those of its events that are published.
+// addRoom adds to a sale its waiting room, the requests of those who wait, and the places left in the events that share the room.
+// Other events count only if they are published.
 func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) error {
 	room, err := e.events.Room(ctx, sale.Event)
 	if err != nil {

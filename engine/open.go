@@ -34,6 +34,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
+// This file starts and stops an engine. Start wires the internal services together, opens the replicas of the Raft groups, and
+// starts the background jobs. Close undoes that in the opposite order.
+
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
 // Other errors: *InvalidError for an invalid cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.
 func Open(ctx context.Context, cfg Config) (*Engine, error) {
@@ -58,6 +61,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	if err := cfg.fill(); err != nil {
 		return nil, err
 	}
+
+	// Guard the embedder's code, such as payment providers, so that its panics do not end the process.
 	alarms := metrics.NewAlarms()
 	isolation := new(isolation)
 	g := cfg.guarded(alarms.Inc, isolation)
@@ -65,6 +70,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	if cfg.Clock == nil {
 		cfg.Clock = clock.System()
 	}
+
+	// Create the instance with its set of replicas, which is still empty.
 	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
 	e.impl = e
 	e.sandboxLog.Store(sandboxLog)
@@ -72,11 +79,15 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	isolation.replicas = e.replicas
 	e.isolation = isolation
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
+
+	// Background work runs until Close. The jobs of leaders also end when an error stops the engine.
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	running, stop := context.WithCancel(e.ctx)
 	e.jobs = scheduler.NewRunner(e.ctx)
 	e.leaderJobs = scheduler.NewRunner(running)
 	e.stopLeading = stop
+
+	// Create the services. None of them reads a replica yet.
 	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
 	e.access.RequireAudience(cfg.TokenAudience)
 	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
@@ -107,9 +118,13 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	if t := e.replicas.Tracer; t != nil {
 		t.OnPropose = e.payments.NoteCause
 	}
+
+	// Open the data directory and the replicas.
 	if err := e.open(ctx); err != nil {
 		return nil, errors.Join(err, e.Close())
 	}
+
+	// Create what needs the replicas or the outbox, and start the background work.
 	e.integrations = integration.New(e.outbox, e.checkReady)
 	e.reports = report.New(e.catalog, e.checkReady)
 	e.payments.Open()
@@ -131,6 +146,8 @@ func (e *instance) open(ctx context.Context) error {
 	if e.cfg.tuning != nil {
 		node.Tuning = *e.cfg.tuning
 	}
+
+	// Register the metrics.
 	var err error
 	add := e.registered.Add
 	e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames())
@@ -143,6 +160,8 @@ func (e *instance) open(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
+
+	// Open the replicas. A new node of a cluster waits here until it has joined.
 	cfg := replicas.NodeConfig{Node: node, Replicas: e.cfg.Replicas, Assembling: e.cfg.Assembling}
 	if c := e.cfg.Cluster; c != nil {
 		cfg.Cluster = &replicas.Cluster{
@@ -156,6 +175,8 @@ func (e *instance) open(ctx context.Context) error {
 	if err != nil {
 		return ownError(err)
 	}
+
+	// Open the outbox, which sends webhooks and mail, and the continuous backup.
 	outbox := webhooks.Config{
 		Jobs: e.jobs, Replicas: e.replicas, Catalog: e.catalog, Networks: e.cfg.WebhookNetworks,
 		Hooks:  convert(e.cfg.Hooks, func(h Hook) webhooks.Hook { return webhooks.Hook(h) }),
@@ -172,7 +193,7 @@ func (e *instance) open(ctx context.Context) error {
 	return e.openShipper()
 }
 
-// settingsChanged is raftfsm.Config.OnSettingsChanged.
+// settingsChanged tells the caches that the settings of some events have changed. It is called as raftfsm.Config.OnSettingsChanged.
 func (e *instance) settingsChanged(group int, events []uint32) {
 	e.catalog.SettingsChanged(group, events)
 	e.warmer.Changed(group, events)
@@ -180,6 +201,7 @@ func (e *instance) settingsChanged(group int, events []uint32) {
 
 // startJobs starts all background work.
 func (e *instance) startJobs() {
+	// This work runs on every node.
 	e.warmer.Start()
 	for _, n := range e.replicas.Nodes() {
 		e.wg.Go(func() { e.endIfStopped(n) })
@@ -195,12 +217,16 @@ func (e *instance) startJobs() {
 		return jobs.Never
 	})
 	e.jobs.Every(queue.SampleEvery, e.queues.Sample)
+
+	// These jobs stop as soon as the engine does.
 	e.payments.Refunds.Watch(e.leaderJobs)
 	e.payments.WatchDisputes(e.leaderJobs)
 	e.erasures.Start(e.leaderJobs)
 	if !e.cfg.PauseVenueWebhooks {
 		e.outbox.WatchVenues()
 	}
+
+	// These jobs run for each group while this node leads it.
 	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		e.replicas.KeepUpgraded(term, g)
 		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
@@ -215,6 +241,7 @@ func (e *instance) startJobs() {
 	})
 }
 
+// init gives package testhook access to what only tests and the simulator may use.
 func init() {
 	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
 	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
@@ -266,11 +293,16 @@ func (e *instance) leaveCluster() {
 	}
 }
 
+// close does the work of Close, once.
 func (e *instance) close() error {
 	blocked := time.AfterFunc(flushGrace, e.leaveCluster)
 	defer blocked.Stop()
+
+	// Flush the audit log and the continuous backup while the replicas still run.
 	e.access.AwaitEnds()
 	e.shipper.Finish()
+
+	// Stop the background work.
 	blocked.Reset(jobsGrace)
 	e.end(ErrClosed)
 	e.cancel()
@@ -278,6 +310,8 @@ func (e *instance) close() error {
 	e.jobs.Close()
 	e.queues.AwaitEnd()
 	e.outbox.Close()
+
+	// Close all nodes at once, and unlock the data directory.
 	errs := make([]error, len(e.replicas.Nodes()))
 	var wg sync.WaitGroup
 	for i, n := range e.replicas.Nodes() {
@@ -288,6 +322,8 @@ func (e *instance) close() error {
 	if e.lock != nil {
 		errs = append(errs, e.lock.Close())
 	}
+
+	// Free the caches, and wake the callers who still watch events.
 	e.registered.Forget()
 	e.forgetEvents()
 	e.watchers.WakeAll()

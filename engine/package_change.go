@@ -14,23 +14,29 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file plans the change of a hold on several nights: a package, or a span of consecutive events. Such a hold has one part on
+// each night, and the command has one change for each part. A change that only gives seats back is planned by shrink. Any other is
+// planned like a new claim, by plan.
+
 // packageChange is a planned change of the hold of a package or a span. Its slices are by index in pkg.Nights, which are those of the
 // hold's nights that stay.
 type packageChange struct {
 	*claim
 	r      *HoldChange
-	old    []heldNight
-	wanted HoldRequest
-	nights []boxoffice.ChangeHold
+	old    []heldNight            // what the hold has now
+	wanted HoldRequest            // what it is to have on each night
+	nights []boxoffice.ChangeHold // the commands that are being built
 }
 
-// preparePackageChange is prepareChange for the hold of a package or a span. first is its first night.
+// preparePackageChange returns the command that changes the hold of a package or a span. first is the hold's first night, and base
+// is the command that a hold on one event would get.
 func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *heldNight, base *boxoffice.ChangeHold) (*boxoffice.ChangePackageHold, error) {
 	cmd := &boxoffice.ChangePackageHold{Event: first.ref.No, Hold: base.Hold, Token: base.Token, Key: base.Key}
 	held, err := txn.Get(ctx, first.ref, func(v txn.View) ([]shard.Part, error) { return v.Seats().HoldParts(v.No, base.Hold), nil })
 	if err != nil {
 		return nil, err
 	}
+
 	c.renewal = first.Renewal
 	find := func() (*catalog.Package, error) { return c.nightsOfHold(ctx, first, held) }
 	return cmd, c.e.readNights(ctx, find, func(p *catalog.Package) error {
@@ -43,7 +49,9 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		if r.Best == nil && len(change.wanted.SeatIDs)+len(change.wanted.Areas) == 0 {
 			return errNoSeatsLeft
 		}
-		if len(change.nights) == len(held) && r.Best == nil && !change.sharesPrice() {
+
+		keepsAllNights := len(change.nights) == len(held)
+		if keepsAllNights && r.Best == nil && !change.sharesPrice() {
 			if done, err := change.shrink(ctx); done {
 				return err
 			}
@@ -93,7 +101,8 @@ func (c *packageChange) sharesPrice() bool {
 	return slices.ContainsFunc(c.old, func(night heldNight) bool { return night.terms.Package.Off != 0 || night.terms.Package.Total != 0 })
 }
 
-// checkSameNights rejects the change of a hold whose package has gained or lost nights. It would buy a part of the package.
+// checkSameNights rejects the change of a hold whose package has gained or lost nights, since the hold would then buy only some of
+// the package.
 func checkSameNights(p *catalog.Package, first *heldNight) error {
 	then, err := first.ref.PricesAt(first.Number)
 	if err != nil || len(p.Nights) == 0 {
@@ -114,12 +123,15 @@ func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard
 	if err := eachPackageNight(ctx, c.pkg, func(_ int, v txn.View) error {
 		hold := held[slices.IndexFunc(held, func(p shard.Part) bool { return p.Event == v.No })].Hold
 		old, err := readHeldNight(v, hold, c.r)
-		c.old, waived = append(c.old, old), append(waived, old.waived...)
+		c.old = append(c.old, old)
+		waived = append(waived, old.waived...)
 		c.nights = append(c.nights, boxoffice.ChangeHold{Hold: hold, Buyer: base.Buyer, Long: base.Long, Override: base.Override})
 		return err
 	}); err != nil {
 		return err
 	}
+
+	// A fee that was waived on any night stays waived on all.
 	waived = slices.Compact(slices.Sorted(slices.Values(waived)))
 	for i := range c.old {
 		c.old[i].waived = waived
@@ -130,7 +142,7 @@ func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard
 	return nil
 }
 
-// shrink completes the commands if the change only gives seats back.
+// shrink completes the commands if the change only gives seats back. Otherwise done is false, and the commands are unchanged.
 func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 	nights := slices.Clone(c.nights)
 	for i, old := range c.old {
@@ -153,6 +165,7 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 
 // plan completes the commands with the steps of a claim.
 func (c *packageChange) plan(ctx context.Context) error {
+	// A change that adds seats needs the admission that a claim needs, on every night. A renewal does not.
 	seats, err := resolvePlaces(c.old[0].ref, c.wanted.SeatIDs, c.wanted.Areas)
 	if _, added := inventory.Difference(c.old[0].Seats, seats); (len(added) > 0 || c.r.Best != nil) && !c.old[0].Renewal {
 		for i, approved := 0, c.approved; err == nil && i < len(c.nights); i++ {
@@ -160,6 +173,8 @@ func (c *packageChange) plan(ctx context.Context) error {
 			err = c.admitChange(ctx, c.old[i].ref, &c.wanted, &c.nights[i])
 		}
 	}
+
+	// Choose the seats, and work out each night's channel and price.
 	c.wanted.Best = c.r.Best
 	if err == nil && c.r.Best != nil {
 		err = c.addBestOfNights(ctx, &c.wanted, c.old)
@@ -179,6 +194,8 @@ func (c *packageChange) plan(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
+	// Copy the planned terms and channels into the commands.
 	for i := range c.parts {
 		p := &c.parts[i]
 		c.nights[i].Terms = p.termsOrUsual()
@@ -187,9 +204,10 @@ func (c *packageChange) plan(ctx context.Context) error {
 	return nil
 }
 
-// openChannelsOfNewSeats puts the planned seats into the commands, and gives each part the channel of those that its night gains. The
-// seats that the hold has already need no channel's key.
+// openChannelsOfNewSeats puts the planned seats into the commands, and gives each part the channel of the seats that its night
+// gains. The seats that the hold has already need no channel's key.
 func (c *packageChange) openChannelsOfNewSeats(ctx context.Context) error {
+	// openChannels looks at the seats of each part, so leave only the new seats there for the call.
 	for i := range c.parts {
 		item := &c.parts[i].item
 		c.nights[i].Seats = item.Seats
@@ -202,7 +220,7 @@ func (c *packageChange) openChannelsOfNewSeats(ctx context.Context) error {
 	return err
 }
 
-// refuseRise returns a *PricesChangedError if what the hold has already costs more on some night.
+// refuseRise returns a *PricesChangedError if the seats that the hold has already would now cost more on some night.
 func (c *packageChange) refuseRise(ctx context.Context) error {
 	risen := false
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
@@ -216,7 +234,7 @@ func (c *packageChange) refuseRise(ctx context.Context) error {
 	return cmp.Or[error](err, &PricesChangedError{EventID: c.pkg.Nights[0].ID, Amount: amount})
 }
 
-// nightOr returns the event of the claim that has a number, or else ref.
+// nightOr returns the claim's event with the number no, or ref if the claim has no such event.
 func (c *claim) nightOr(ref *catalog.Event, no uint32) *catalog.Event {
 	if i := slices.IndexFunc(c.parts, func(p claimPart) bool { return p.ref.No == no }); i >= 0 {
 		return c.parts[i].ref
@@ -231,6 +249,8 @@ func readChangedHold(ctx context.Context, ref *catalog.Event, old uint32, res *s
 		event, _ := v.Office.ReplacementOf(v.No, old)
 		return event, nil
 	})
+
+	// If the change has dropped the first night, the new hold belongs to another event.
 	if err == nil && home != ref.No {
 		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, home)
 		res = nil // its version is that of the night that was dropped

@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file makes one seat map for several nights that are sold together: a package, or a span of consecutive events. The map shows
+// what a buyer can get on all of the nights.
+
 // PackageSeatsQuery asks which seats can be had as a package.
 type PackageSeatsQuery struct {
 	EventID     string // any event of the package's series
@@ -37,7 +40,7 @@ func (eng *Engine) PackageSeats(ctx context.Context, q PackageSeatsQuery) (*Seat
 	return e.nightsSeatMap(ctx, find, channelChoice{q.ChannelKey, q.Channels}, q.VersionOnly)
 }
 
-// nightsSeatMap returns the map of a package or a span.
+// nightsSeatMap returns the map of the package or span that find returns. versionOnly leaves out the seats and areas.
 func (e *instance) nightsSeatMap(ctx context.Context, find func() (*catalog.Package, error), channel channelChoice, versionOnly bool) (m *SeatMap, _ error) {
 	err := e.readNights(ctx, find, func(p *catalog.Package) error {
 		stock, err := readNightsStock(ctx, p, channel, versionOnly)
@@ -66,28 +69,34 @@ func nightsEpoch(p *catalog.Package, reaches []inventory.Reach) string {
 	return hex.EncodeToString(epoch.Sum(nil)[:16])
 }
 
-// packNights returns SeatMap.Packed for the seats that are free on all nights.
+// packNights returns the statuses of a package's seats as in SeatMap.Packed: two bits for each seat, in chart order. free holds the
+// seats that are free on all nights.
 func packNights(p *catalog.Package, free seating.SeatSet) []byte {
 	first := p.Nights[0].Chart
 	sold := p.Seats()
 	packed := make([]byte, (first.Shown().Len()+3)/4)
 	for position := range uint32(first.Shown().Len()) {
-		if seat := first.Number(position); !sold.Has(seat) {
-			packed[position>>2] |= byte(SeatBlocked) << (2 * (position & 3))
-		} else if !free.Has(seat) {
-			packed[position>>2] |= byte(SeatBooked) << (2 * (position & 3))
+		seat := first.Number(position)
+		index, shift := position/4, 2*(position%4)
+		switch {
+		case !sold.Has(seat):
+			packed[index] |= byte(SeatBlocked) << shift
+		case !free.Has(seat):
+			packed[index] |= byte(SeatBooked) << shift
 		}
 	}
 	return packed
 }
 
-// channelChoice has HoldRequest.ChannelKey and HoldRequest.Channels. The zero value is the general sale.
+// channelChoice is how a caller asks for a channel, a set of reserved seats: by its key, or by the names of the channels that the
+// caller belongs to. The zero value is the general sale.
 type channelChoice struct {
 	key   string
 	names []string
 }
 
-// reach returns which seats of a night the caller may have. It chooses among channels as Engine.ChannelAccess does.
+// reach returns which seats of a night the caller may have. Without a key it takes the first of the caller's channels that the
+// night has, beginning with the channel whose presale is next.
 func (c channelChoice) reach(caller *access.Identity, v txn.View) (inventory.Reach, error) {
 	var it inventory.Item
 	switch {

@@ -11,11 +11,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file works out what is left of a package or a span. Both are several events of a series, the nights, that are sold together
+// with the same seat. So a seat is left only if it is free on every night.
+
 // nightsStock is what is free on all nights of a package or a span at one moment. Seats and areas are those of the first night.
 type nightsStock struct {
 	now     int64             // log time, in unix ms
 	version uint64            // the sum of the versions of the nights' seats
-	reaches []inventory.Reach // the caller's, by night
+	reaches []inventory.Reach // by night: which seats the caller may have, given their channel
 	plan    *seating.Plan
 	seats   seating.SeatSet
 	areas   []AreaCount // in chart order
@@ -29,6 +32,8 @@ func readNightsStock(ctx context.Context, p *catalog.Package, channel channelCho
 	places := make([][]uint32, len(p.Nights))
 	caller := identityFrom(ctx)
 	var closed *catalog.Event // the list of the series may not know yet that it was cancelled
+
+	// Copy each night's free seats and places while the group is locked.
 	err := txn.Local(ctx, p.Nights[0], func(v txn.View) (err error) {
 		stock.now = v.Now
 		stock.plan = v.Inventory().Plan()
@@ -70,8 +75,8 @@ func readNightsStock(ctx context.Context, p *catalog.Package, channel channelCho
 	return stock, nil
 }
 
-// fewestPlaces returns the areas of the first night, each with the fewest free places of any night. places is by night, and then by the
-// area's number there.
+// fewestPlaces returns the areas of the first night, each with the fewest free places of any night. places holds the free places by
+// night, and then by the area's number on that night.
 func fewestPlaces(p *catalog.Package, places [][]uint32) (areas []AreaCount) {
 	for _, a := range p.Nights[0].Chart.Shown().Areas() {
 		if !p.Sells("", a.AreaID) {

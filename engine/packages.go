@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file defines, deletes and describes packages. A package is a set of events of one series, its nights, that are sold together
+// with the same seat at one price. Every night stores the definition in its own settings, and a catalog.Season gathers the
+// definitions of a whole series.
+
 // PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
 type PackageSpec = eventspec.Package
 
@@ -72,7 +76,7 @@ type PackageOffer struct {
 	SoldOut bool `json:"sold_out,omitempty"`
 }
 
-// PackageList has the packages of a series.
+// PackageList lists the packages of a series.
 type PackageList struct {
 	Items []Package `json:"items"` // by name; never nil
 }
@@ -102,6 +106,7 @@ func (eng *Engine) PutPackage(ctx context.Context, r PackageChange) (Package, er
 	if err != nil {
 		return Package{}, err
 	}
+
 	var p Package
 	s, err = e.catalog.Season(ctx, r.EventID)
 	if err == nil {
@@ -120,6 +125,7 @@ func (eng *Engine) DeletePackage(ctx context.Context, id PackageID) error {
 	return e.events.DeletePackage(ctx, s, id.Name)
 }
 
+// seasonToChange validates a package's name, and reads its series with all the writes that have been committed so far.
 func (e *instance) seasonToChange(ctx context.Context, id PackageID) (*catalog.Season, error) {
 	if err := e.checkReady(ctx, input.CheckID("name", id.Name)); err != nil {
 		return nil, err
@@ -171,11 +177,14 @@ func describeNight(ref *catalog.Event) PackageNight {
 	return PackageNight{ref.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt}
 }
 
+// describePackage returns a package of a season as the caller may see it.
 func describePackage(ctx context.Context, s *catalog.Season, name string) (Package, error) {
 	p, err := s.Package(ctx, name)
 	if err != nil {
 		return Package{}, err
 	}
+
+	// List the nights that are still to come. The package goes on sale when the last of them does.
 	out := Package{Name: name, Status: PackageOpen, Nights: []PackageNight{}, Offers: []PackageOffer{}}
 	for _, ref := range p.Nights {
 		set := &ref.Settings
@@ -184,6 +193,8 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 			out.OnsaleAt = new(*set.OnsaleAt)
 		}
 	}
+
+	// Only an open package has offers.
 	spec := s.Packages[name]
 	types := commonTypes(identityFrom(ctx), p.Nights)
 	switch {
@@ -198,6 +209,8 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 			return Package{}, err
 		}
 	}
+
+	// Copy the definition, which is shared, without the ticket types that the caller may not see.
 	out.PackageSpec = PackageSpec{DisplayName: spec.DisplayName, EventIDs: slices.Clone(spec.EventIDs), Prices: maps.Clone(spec.Prices), TicketTypes: maps.Clone(spec.TicketTypes)}
 	for name, prices := range out.TicketTypes {
 		out.TicketTypes[name] = maps.Clone(prices)
@@ -223,7 +236,8 @@ func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []stri
 	return types
 }
 
-// typesFor returns the ticket types of pricesFor, without a copy of all prices. Callers must not change them.
+// typesFor returns the ticket types of an event that a caller may see, with their prices. The result is shared, and must not be
+// changed.
 func typesFor(i *access.Identity, ref *catalog.Event) map[string]map[string]Money {
 	switch s := &ref.Settings; {
 	case len(s.ReservedTypes) == 0 || i.IsStaffOf(ref.ID):
@@ -235,7 +249,7 @@ func typesFor(i *access.Identity, ref *catalog.Event) map[string]map[string]Mone
 	}
 }
 
-// packageOffers returns the offers without a ticket type, and those with one of some types, which are in order.
+// packageOffers returns a package's offers without a ticket type, and those with one of the given types, which must be sorted.
 func packageOffers(p *catalog.Package, types []string) []PackageOffer {
 	prices := p.Prices(pricePackagePlaces)
 	offers := make([]PackageOffer, 0, len(prices))
@@ -265,7 +279,7 @@ func pricePackagePlaces(p *catalog.Package) (prices []catalog.PackagePrice) {
 	return prices
 }
 
-// pricePackagePlace prices one place. categories has its category on each night.
+// pricePackagePlace prices one place on all nights. categories holds the place's category on each night.
 func pricePackagePlace(p *catalog.Package, categories []string, ticketType string) catalog.PackagePrice {
 	sum := catalog.PackagePrice{Category: categories[0], TicketType: ticketType}
 	for i, ref := range p.Nights {

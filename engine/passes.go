@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file issues season passes and checks them in. A booking of a package or a span has a ticket for each place on each night,
+// and a pass is one code for all the tickets of one place. A pass is not stored: it is derived from the booking, the place's
+// position among the booking's tickets, and an issue number that grows when the booking is reissued.
+
 // Pass is a season pass: one code for a place on all nights of a package. [Engine.CheckIn] takes it for that night's ticket.
 type Pass struct {
 	PassID string `json:"pass_id"` // unguessable
@@ -72,6 +76,7 @@ type DoorPass struct {
 	Reason   string `json:"reason,omitempty"`    // why not, as in PassError
 }
 
+// doorPasses lists a booking's passes for the event in v, each with its ticket or with the reason why it does not admit.
 func doorPasses(v txn.View, booking uint32) (all []DoorPass, _ error) {
 	night, err := tickets.NightOf(v, booking)
 	for id, p := range night.Passes {
@@ -115,7 +120,7 @@ func (eng *Engine) PassByText(ctx context.Context, text string) (found Pass, _ e
 	return found, err
 }
 
-// pass is instance.ticket for a season pass.
+// pass returns a target for find that locates the booking of a scanned or typed pass, and stores the pass's reference in t.
 func (e *instance) pass(text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
 		ref, *t, err = tickets.FindPass(ctx, c, e.access, text)
@@ -133,11 +138,15 @@ type passTicket struct {
 	weight int // in the choice of the place that the pass shows
 }
 
+// passes returns the signed passes of a booking that admit to some night, and for which wanted is true. first is the booking's
+// first event. There are none unless the booking is of a package or a span.
 func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uint32, wanted func(boxoffice.Pass) bool) (all []Pass, _ error) {
 	share, err := tickets.PackageOf(ctx, first, booking)
 	if share == nil {
 		return nil, err
 	}
+
+	// Collect, for each position, the tickets that a pass still stands for. Nights that are still on sale weigh most.
 	byPosition := make(map[int][]passTicket)
 	var issue uint32 // the newest: nights that are long over may have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
@@ -159,6 +168,8 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	}); err != nil {
 		return nil, err
 	}
+
+	// Build and sign one pass for each position.
 	key, err := tickets.Key(ctx, e.access, first.ID)
 	if err != nil {
 		return nil, err
@@ -184,7 +195,7 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 	return all, nil
 }
 
-// passFor returns a pass with what follows from its tickets.
+// passFor returns a pass that lists the given tickets, and shows the place whose tickets weigh most together.
 func passFor(nights []passTicket) (p Pass) {
 	weights := make(map[[3]string]int)
 	most := 0
@@ -208,13 +219,16 @@ func passFor(nights []passTicket) (p Pass) {
 	return p
 }
 
-// checkInPass is CheckIn for a season pass. cmd lacks its ticket.
+// checkInPass finds the ticket that a season pass stands for on the night of the scan, and checks it in. cmd has its door, but no
+// ticket yet.
 func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxoffice.CheckIn) (Checkin, error) {
 	var pass boxoffice.TicketRef
 	first, _, err := e.find(ctx, e.pass(r.Ticket, &pass), checkDoor(cmd.Door))
 	if err != nil {
 		return Checkin{}, err
 	}
+
+	// Find the night that the scan is for.
 	at := r.ScannedAt
 	if at.IsZero() {
 		at = e.cfg.Clock.Wall()
@@ -223,6 +237,8 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 	if err != nil {
 		return Checkin{}, err
 	}
+
+	// Find the pass's ticket on that night.
 	var refusal string
 	resolve := func(v txn.View) (err error) {
 		cmd.Ticket, refusal, err = tickets.ResolvePass(v, pass)
@@ -231,7 +247,9 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 	if err := txn.Read(ctx, ref, resolve); err != nil {
 		return Checkin{}, err
 	}
-	for range txn.MaxTries { // a move gives the ticket another code, and this replica may not have known of it
+
+	// A move gives the ticket another code, which this replica may not have known. So if the ticket has ended, look it up again.
+	for range txn.MaxTries {
 		in, err := e.checkIn(ctx, ref, r, cmd)
 		if !errors.Is(err, ErrTicketEnded) {
 			return in, err

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file is the operator's view of payments. A checkout is the series of steps, such as authorize, capture and refund, that
+// Usher takes with a payment provider. Operators list the checkouts that still need a step, and resolve by hand those that the
+// provider will never complete. The providers' own webhooks also arrive here.
+
 // PaymentQuery selects a page of payments of all events.
 type PaymentQuery struct {
 	After string // Next of the previous page
@@ -101,6 +105,8 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 			p.Problem = checkout.Withheld
 		}
 	}
+
+	// The first page also lists the refunds that have failed at the providers.
 	if err != nil || q.After != "" {
 		return page, err
 	}

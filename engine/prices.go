@@ -23,9 +23,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file exposes prices. It quotes what a hold would cost, by taking the steps of a claim without committing it, and it manages
+// an event's vouchers, which are discount codes. Package pricing does the arithmetic. A claim's terms are what determines its
+// price: its ticket types, voucher and channel.
+
 // Settings of an event's prices; see the fields of EventSpec.
 type (
-	// PriceSettings has all of them besides EventSpec.Prices, which are the prices by category.
+	// PriceSettings holds all price settings besides EventSpec.Prices, which are the prices by category.
 	PriceSettings = eventspec.PriceSettings
 	// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
 	ChannelPrices = pricing.ChannelPrices
@@ -41,7 +45,7 @@ type (
 	TicketRule = pricing.TicketRule
 	// ReservedType says who may have a ticket type besides staff.
 	ReservedType = eventspec.ReservedType
-	// TicketTypeInfo has the display name, the taxes, the dates and the cap of a ticket type.
+	// TicketTypeInfo holds the display name, the taxes, the dates and the cap of a ticket type.
 	TicketTypeInfo = eventspec.TicketTypeInfo
 	// Percent is a percentage in hundredths: 1250 is 12.5 %.
 	Percent = pricing.Percent
@@ -115,12 +119,15 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	if r.HolderID != "" {
 		c.holder, err = input.Holder(r.HolderID)
 	}
+
+	// A package or a span covers several events, and has a path of its own.
 	if r.Package != "" || r.Through != "" {
 		if err := cmp.Or(e.check(ctx), err, settings.CheckOrphans(r.Orphans)); err != nil {
 			return q, err
 		}
 		return e.quoteNights(ctx, c.holder, &r)
 	}
+
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), err, settings.CheckOrphans(r.Orphans))
 	if err != nil {
 		return q, err
@@ -128,6 +135,8 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 	if err := cmp.Or(e.catalog.CheckVisible(ctx, ref), e.replicas.AwaitFreshness(ctx, ref.Group)); err != nil {
 		return q, err
 	}
+
+	// If the event's settings change during the quote, try again with the new ones.
 	for range txn.MaxTries {
 		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) (err error) {
 			q, err = c.quote(ctx, ref, &r)
@@ -140,7 +149,7 @@ func (eng *Engine) Quote(ctx context.Context, r QuoteRequest) (q Quote, err erro
 		if err != nil {
 			break
 		}
-		err = ErrSettingsChanged
+		err = ErrSettingsChanged // the result if this was the last try
 	}
 	if err != nil {
 		return Quote{}, err
@@ -157,6 +166,7 @@ func (r *QuoteRequest) claim() HoldRequest {
 	}
 }
 
+// onlyChecksVoucher reports whether the request has a voucher, but no seats to price.
 func (r *QuoteRequest) onlyChecksVoucher() bool {
 	return r.Voucher != "" && r.Best == nil && len(r.SeatIDs)+len(r.Areas)+len(r.Tickets) == 0
 }
@@ -178,10 +188,12 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		return q, err
 	}
 	wanted := r.claim()
-	q = (Quote{EventID: ref.ID, SeatIDs: []string{}})
+	q = Quote{EventID: ref.ID, SeatIDs: []string{}}
 	if r.onlyChecksVoucher() {
 		return q, checkVoucher(ctx, ref, r.Voucher)
 	}
+
+	// Plan the claim: its seats, its terms and its channel.
 	p, err := c.resolveOne(ref, &wanted)
 	if err == nil {
 		err = cmp.Or(c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, nil), c.pairCompanions(ctx, ref, &p.item, nil, r.AtCounter))
@@ -192,6 +204,8 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	if err != nil {
 		return q, err
 	}
+
+	// Check the terms, and search for the best seats, as the log would.
 	terms := p.termsOrUsual()
 	seats := p.item.Seats
 	if err := checkTerms(ctx, ref, &terms, p.item.Channel); err != nil {
@@ -204,6 +218,8 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		}
 		seats = append(best, seats...)
 	}
+
+	// Price the seats, provided that the settings are still those of the plan.
 	q.SeatIDs, q.Areas = placesOf(ref, seats)
 	return q, txn.Local(ctx, ref, func(v txn.View) error {
 		if v.Version != ref.Version {
@@ -227,11 +243,15 @@ func checkVoucher(ctx context.Context, ref *catalog.Event, code string) error {
 	return checkTerms(ctx, ref, &terms, [16]byte{})
 }
 
-// checkTerms returns the error that the log would have for a claim's terms, or for the hash of its channel's key.
+// checkTerms returns the error with which the log would reject a claim's terms or its channel. key is the hash of the channel's
+// key, or zero for the general sale.
 func checkTerms(ctx context.Context, ref *catalog.Event, terms *boxoffice.EventTerms, key [16]byte) error {
 	var res shard.Result
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		if !v.Office.Refuses(v.Now, &boxoffice.Terms{Events: []boxoffice.EventTerms{*terms}}, &res) && key != [16]byte{} && v.Inventory().ChannelWithKey(key) == "" {
+		if refused := v.Office.Refuses(v.Now, &boxoffice.Terms{Events: []boxoffice.EventTerms{*terms}}, &res); refused {
+			return nil // res has the reason
+		}
+		if key != [16]byte{} && v.Inventory().ChannelWithKey(key) == "" {
 			res.Err = ErrUnknownChannel
 		}
 		return nil
@@ -311,6 +331,8 @@ func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPag
 		} else if one, found := vouchers.Find(v, code); found {
 			list = append(list, CodedVoucher{Code: code, Voucher: one})
 		}
+
+		// Add how often each voucher has been used.
 		page.Items = make([]VoucherUse, len(list))
 		for i, one := range list {
 			used := vouchers.Usage(v, &one)

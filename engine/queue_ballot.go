@@ -14,7 +14,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// The entrants of a ballot do not watch the line. This file describes their admissions for the feed and for mail.
+// This file describes a buyer's admission for the feed and for mail. That is needed in a ballot: a waiting room whose admissions
+// last long enough for an e-mail to be read, so that buyers need not watch the line. The log announces such an admission, a buyer's
+// turn, with an entry in the feed.
 
 // QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed has it only
 // while it lasts. It lacks the queue ticket and the admission token, since readers of the feed may have no permission to buy.
@@ -24,7 +26,7 @@ type QueueAdmission struct {
 	Email    string `json:"email"`
 	Language string `json:"language,omitempty"`
 
-	Channel      string       `json:"channel,omitempty"` // this and the following are as in Place
+	Channel      string       `json:"channel,omitempty"` // this field and the next three are as in Place
 	HoldID       string       `json:"hold_id,omitempty"`
 	NoHold       NoHoldReason `json:"no_hold_reason,omitempty"`
 	TypesDropped bool         `json:"types_dropped,omitempty"`
@@ -34,8 +36,12 @@ type QueueAdmission struct {
 // confirmedAddress returns where to announce the turn of a guest who joins without an address: the one in their token. It returns ""
 // if no mail would be sent, so that no address is stored without need. The mail is about tickets, which a standalone room lacks.
 func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, holder string) string {
+	if !guests.IsConfirmed(holder) {
+		return ""
+	}
 	set := ref.Settings
-	if !guests.IsConfirmed(holder) || !set.IsBallot() || set.WaitingRoom.Standalone || set.MailTo == MailToNobody || e.cfg.Mail == nil {
+	sendsMail := set.IsBallot() && !set.WaitingRoom.Standalone && set.MailTo != MailToNobody && e.cfg.Mail != nil
+	if !sendsMail {
 		return ""
 	}
 	if caller := identityFrom(ctx); caller.IsGuest() && caller.Holder == holder {
@@ -44,17 +50,19 @@ func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, hol
 	return ""
 }
 
+// announcedAdmission is a QueueAdmission with the details that only mail needs.
 type announcedAdmission struct {
 	QueueAdmission
-	ticket     string
-	hold       uint32 // 0: none
-	guaranteed uint32
-	mark       network.Mark
+	ticket     string       // the queue ticket's id
+	hold       uint32       // the number of the hold that the admission has made, or 0
+	guaranteed uint32       // how many places are kept for the holder
+	mark       network.Mark // the network of a guest
 }
 
 // announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
 // ended, or its address was erased.
 func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
+	// Read the queue ticket and its address.
 	var ticketRef waitroom.TicketRef
 	var contact *waitroom.Contact
 	var t waitroom.TicketInfo
@@ -70,6 +78,8 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	}); err != nil || contact == nil || t.Deadline <= now {
 		return nil, err
 	}
+
+	// Describe the admission.
 	room, err := e.queues.RoomByNumber(ctx, ref.Group, ticketRef.Room)
 	if err != nil {
 		return nil, err
@@ -81,6 +91,8 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if a.hold != 0 {
 		a.HoldID = ref.HoldID(a.hold)
 	}
+
+	// The admission is of no use once the sale has ended, so it expires then at the latest.
 	return a, txn.Local(ctx, ref, func(v txn.View) error {
 		if end := a.saleEnd(v); end != 0 && end < t.Deadline {
 			a.ExpiresAt = unixMilli(end)
@@ -89,17 +101,20 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	})
 }
 
-// saleEnd returns when the admission stops being of use for an event, in unix ms; 0: never. A hold outlasts the end of a presale.
+// saleEnd returns when the admission stops being of use for an event, in Unix milliseconds, or 0 for never. For a channel's buyer
+// without a hold that is the end of the presale, if the general sale has not begun by then. Otherwise it is the end of the sale.
 func (a *announcedAdmission) saleEnd(v txn.View) int64 {
 	for _, p := range v.Settings.StoredPresales() {
-		if p.Channel == a.Channel && a.hold == 0 && v.Now < p.Until && p.Until < v.Settings.Onsale() {
+		endsEarly := v.Now < p.Until && p.Until < v.Settings.Onsale()
+		if p.Channel == a.Channel && a.hold == 0 && endsEarly {
 			return p.Until
 		}
 	}
 	return v.Head().OffsaleAt()
 }
 
-// mailTurn is mailing.Service.Turn.
+// mailTurn returns the message that tells a buyer of their admission, or nil if the admission has ended. It implements
+// mailing.Service.Turn.
 func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint32) (*mailing.Turn, error) {
 	m, err := mailing.AboutEvent(ctx, ref, mail.QueueAdmitted) // first, because it waits until the replica is current
 	if err != nil {
@@ -109,6 +124,7 @@ func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint3
 	if a == nil {
 		return nil, err
 	}
+
 	m.To = a.Email
 	m.Language = a.Language
 	m.NoHoldReason = string(a.NoHold)

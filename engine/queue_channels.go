@@ -18,8 +18,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Besides its general line, a waiting room has a line for each channel that has a presale, or whose buyers have asked for one. Each has
-// its own lobby, draw and limits. It admits to the channel's seats and, during a presale of all seats, to those of the general sale.
+// This file chooses the line that a buyer joins, or that a call is about. A channel is a set of seats that is reserved for some
+// buyers. Besides its general line, a waiting room has a line for each channel that has a presale, or whose buyers have asked for
+// one. Each line has its own lobby, draw and limits. It admits to the channel's seats and, during a presale of all seats, to those
+// of the general sale. A night is one of the events that share a waiting room.
 
 // ChannelLine is the line of a channel in a waiting room.
 type ChannelLine struct {
@@ -44,7 +46,8 @@ func LineFrom(ctx context.Context) string {
 	return id
 }
 
-// eventLine is eventRoom for the line that the context names.
+// eventLine returns an event and the line of its waiting room that the context names. That is the general line unless WithLine was
+// used.
 func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, room, err := e.eventRoom(ctx, eventID)
 	id := LineFrom(ctx)
@@ -62,7 +65,8 @@ func (e *instance) eventLine(ctx context.Context, eventID string) (*catalog.Even
 	return ref, room, err
 }
 
-// channelLines returns Room.Lines.
+// channelLines describes the channels' lines of a waiting room, for Room.Lines. It returns none to a caller who is not staff, or if
+// room is itself a channel's line.
 func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (lines []ChannelLine, _ error) {
 	if room.Channel != "" || !identityFrom(ctx).IsStaffOf(ref.ID) {
 		return nil, nil
@@ -71,7 +75,10 @@ func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (
 	for _, r := range rooms {
 		err = cmp.Or(err, r.View(func(line *waitroom.Room, now int64) {
 			i := line.Info(now)
-			lines = append(lines, ChannelLine{r.Channel, r.LineID, localtime.Optional(i.Config.OpensAt), int(i.InLobby + i.Waiting + i.Deferred), int(i.Admitted + i.InShop)})
+			lines = append(lines, ChannelLine{
+				Channel: r.Channel, LineID: r.LineID, OpensAt: localtime.Optional(i.Config.OpensAt),
+				Waiting: int(i.InLobby + i.Waiting + i.Deferred), Inside: int(i.Admitted + i.InShop),
+			})
 		}))
 	}
 	return lines, err
@@ -85,6 +92,7 @@ func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
 // chooseLine returns the line that a holder joins. A channel that has nothing to sell any more sends its buyers to the general one.
 // It limits r.Nights to the events at which the holder has the channel.
 func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *catalog.Room, r *JoinRequest) (*catalog.Room, error) {
+	// Find the channel: by its key, by its name, or else as the holder's channel whose presale is next.
 	channel := ""
 	err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
@@ -100,6 +108,8 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	if err != nil || channel == "" {
 		return general, err
 	}
+
+	// Fall back to the general line if the channel is spent on every night, unless the holder is already admitted through it.
 	nights, err := e.channelNights(ctx, ref, channel, r)
 	if err != nil {
 		return nil, err
@@ -111,6 +121,8 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 	if spent && !general.IsInside(ref.No, channel, input.NFC(r.HolderID)) { // its own offer may have the last seats
 		return general, nil
 	}
+
+	// Open the channel's line if this is its first buyer.
 	room, err := general.OpenChannel(ctx, ref.No, channel)
 	if errors.Is(err, ErrTooManyLines) && r.ChannelKey+r.Channel == "" { // the holder has not asked for it
 		return general, nil
@@ -130,13 +142,15 @@ func isSpent(v txn.View, channel string) bool {
 	return ev.HasSeatsLeft() && !ev.SaleOf(channel, max(v.Now, ev.OnsaleAt(), sale.OpensAt)).Left
 }
 
-// channelNights returns those wanted events at which the holder has a channel. Its name alone proves nothing: at another event it may
-// have another key, or be another organizer's.
+// channelNights returns the wanted events at which the holder has a channel. The channel's name alone proves nothing: at another
+// event it may have another key, or be another organizer's.
 func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channel string, r *JoinRequest) ([]string, error) {
 	sharing, err := e.sharingRoom(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
+
+	// Collect the events of the waiting room that have the channel, with the same key if the holder has given one.
 	open := []string{ref.ID}
 	err = txn.Group(e.replicas, ref.Group, func(s *shard.State) {
 		for _, other := range sharing {
@@ -151,6 +165,8 @@ func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channe
 	if err != nil || len(r.Nights) == 0 {
 		return open, err
 	}
+
+	// Keep only those of these events that the holder wants.
 	wanted := slices.DeleteFunc(slices.Clone(r.Nights), func(id string) bool { return !slices.Contains(open, id) })
 	if len(wanted) == 0 {
 		return nil, input.Invalid("nights", "has no event of this waiting room that the channel is for")

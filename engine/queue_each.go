@@ -12,7 +12,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file has the batch forms of Join and QueuePlace, for servers that handle many callers at once.
+// This file has the batch forms of Join and QueuePlace, for servers that handle many callers at once. A call groups its items by
+// waiting room, and serves each room with few locks and commands. An item that needs more, such as a room that is not cached or a
+// request that looks invalid, takes the ordinary path alone on a worker, so that it does not delay the others.
 
 // JoinEach is Join for the requests of many callers, at a fraction of its cost. rs[i] is made by CallerFrom(callers[i]), and nothing
 // else of that context is used. Unless there is a context for each request, all requests get an *InvalidError.
@@ -27,6 +29,8 @@ func (eng *Engine) JoinEach(ctx context.Context, callers []context.Context, rs [
 	if err == nil && (len(callers) != len(rs) || slices.Contains(callers, nil)) {
 		err = input.Invalid("callers", "must have a context for each of the %d requests", len(rs))
 	}
+
+	// Sort the requests by room, and serve all rooms.
 	var rooms byRoom[*catalog.Room, int]
 	for i := range rs {
 		if err != nil {
@@ -100,7 +104,7 @@ func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
 	}
 }
 
-// positionsCall is a call of QueuePlaces, or a part of a joinCall.
+// positionsCall is the state of a call of QueuePlaces. A joinCall also uses it, to read the positions of the new tickets.
 type positionsCall struct {
 	e       *instance
 	ctx     context.Context
@@ -111,11 +115,12 @@ type positionsCall struct {
 
 // queued is an item of a call whose ticket is known.
 type queued struct {
-	index  int
-	ticket uint32
-	isNew  bool
+	index  int    // of the item in the call
+	ticket uint32 // its number in the room
+	isNew  bool   // the holder had no position before
 }
 
+// deliver gives the caller the result of item i.
 func (c *positionsCall) deliver(i int, p Place, err error) {
 	if c.answer != nil { // the guard logs a panic of answer, and there is no caller to return it to
 		_ = c.e.guard.Run(c.method, "answer", func() error { c.answer(i, p, err); return nil })
@@ -133,12 +138,14 @@ func (c *positionsCall) later(i int, result func() (Place, error)) {
 // positionsPerView is how many tickets are read under one lock, during which the group cannot apply entries.
 const positionsPerView = 128
 
-// read delivers the positions of a room's tickets, or err unless that is nil. wrap gives errors their outcome.
+// read delivers the position of each of a room's tickets in list. If err is not nil, it delivers that error for each instead. wrap
+// adds to each error whether the call has taken effect.
 func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
 	var s queue.TicketView
 	var tickets [positionsPerView]waitroom.TicketInfo
 	var found [positionsPerView]bool
 	for chunk := range slices.Chunk(list, positionsPerView) {
+		// Copy the chunk's tickets with one lock of the room.
 		clear(found[:])
 		if err == nil {
 			_ = room.View(func(r *waitroom.Room, now int64) { // after an error, positionOf decides
@@ -149,6 +156,8 @@ func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap fu
 				}
 			})
 		}
+
+		// Build the positions without the lock. What neighbouring tickets have in common is worked out only once.
 		var common Place
 		var codec *requestCodec
 		haveCommon := false // common is valid for tickets that want the same events as s.Ticket
@@ -164,6 +173,8 @@ func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap fu
 				common, commonErr = c.e.commonPosition(c.ctx, room, &s)
 				haveCommon = commonErr == nil
 			}
+
+			// A ticket that could not be read this way takes the ordinary path, which also finds the right error.
 			if !haveCommon {
 				c.later(q.index, func() (Place, error) {
 					p, err := c.e.positionOf(c.ctx, room, q.ticket)
@@ -172,6 +183,7 @@ func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap fu
 				})
 				continue
 			}
+
 			p := common
 			p.New = q.isNew
 			setQueueTicket(&p, room, &s, q.ticket)
@@ -184,21 +196,22 @@ func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap fu
 	}
 }
 
-// joinCall is a call of JoinEach.
+// joinCall is the state of a call of JoinEach.
 type joinCall struct {
 	positionsCall
 	callers []context.Context
 	rs      []JoinRequest
 }
 
-// alone passes request i to Join, which asks the leader before it rejects anything.
+// alone hands request i to Join, which asks the leader before it rejects anything.
 func (c *joinCall) alone(i int) {
 	c.later(i, func() (Place, error) { return c.e.Join(WithCaller(c.ctx, CallerFrom(c.callers[i])), c.rs[i]) })
 }
 
-// join sends the requests with these indexes together.
+// join sends the requests with these indexes to one room together, and delivers their results.
 func (c *joinCall) join(room *catalog.Room, indexes []int) {
-	// Check the requests locally, as an anonymous visitor: what passes is valid for any caller. The others go through Join.
+	// Check the requests locally, as an anonymous visitor: a request that is valid then is valid for any caller. The others go
+	// through Join.
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
 	batch := room.NewJoins(len(indexes))
 	sent := indexes[:0]
@@ -206,6 +219,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	var codec *requestCodec
 	for _, i := range indexes {
 		r := &c.rs[i]
+
+		// A guest, or a caller with a limited scope, may wait only for some of the events that share the room.
 		if guests.IsHolder(r.HolderID) || len(r.Nights) == 0 && room.Shared() && identityFrom(c.callers[i]).Limited() {
 			r = c.withNights(visitor, i, &sharing)
 			if r == nil {
@@ -213,6 +228,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 				continue
 			}
 		}
+
+		// A request for seats needs a codec that the log is prepared for.
 		if r.Request != nil && codec == nil {
 			codec, _ = c.e.localCodec(visitor, room.Room) // after an error, Join decides
 		}
@@ -220,6 +237,7 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 			c.alone(i)
 			continue
 		}
+
 		var invitee waitroom.Invitee
 		entrant, err := c.e.entrant(visitor, room, r, codec)
 		if guests.IsHolder(r.HolderID) { // spares all other joins the lookup of their caller
@@ -235,6 +253,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 		batch.Add(c.callers[i], invitee)
 		sent = append(sent, i)
 	}
+
+	// Commit the batch, and sort its results.
 	joined := make([]queued, 0, len(sent))
 	fresh := 0
 	var rejected []int
@@ -252,6 +272,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	if len(joined)+len(rejected) == 0 {
 		return
 	}
+
+	// Deliver the positions, and then the reasons of the rejections.
 	c.e.metrics.Joins(len(joined), fresh, nil)
 	c.read(room.Room, joined, c.e.replicas.AwaitWrites(c.ctx, room.Group), replicas.Applied)
 	for _, k := range rejected { // this replica now has the state that has rejected them
@@ -259,8 +281,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	}
 }
 
-// withNights returns request i with the nights that its caller may wait for, or nil if Join must decide. sharing keeps the result of
-// sharingRoom for the room's other requests.
+// withNights returns a copy of request i with the nights that its caller may wait for, or nil if Join must decide. sharing caches
+// the events that share the room, for the room's other requests.
 func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Event) *JoinRequest {
 	r := c.rs[i]
 	caller := identityFrom(c.callers[i])

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reports on a waiting room's guarantee, which keeps enough free places for the buyers whom the room has admitted. Staff
+// can override the guarantee, and then get a warning if too few places are left.
+
 // ReasonGuarantee is the Place.Reason of those in line while WaitingRoom.Guarantee keeps the free places for the buyers inside.
 const ReasonGuarantee = "guarantee"
 
@@ -47,6 +50,8 @@ func (e *instance) overrideWarnings(ctx context.Context, eventID string, overrid
 	return warnings
 }
 
+// brokenPromises waits until this replica has the caller's write, and returns a problem if too few places are left for admitted
+// buyers.
 func (e *instance) brokenPromises(ctx context.Context, ref *catalog.Event) ([]chart.Problem, error) {
 	if err := e.replicas.AwaitWrites(ctx, ref.Group); err != nil {
 		return nil, err
@@ -54,7 +59,7 @@ func (e *instance) brokenPromises(ctx context.Context, ref *catalog.Event) ([]ch
 	return txn.Get(ctx, ref, func(v txn.View) ([]chart.Problem, error) { return v.BrokenPromises(), nil })
 }
 
-// warnOfOverride adds the overrideWarnings of each of a hold's events to it.
+// warnOfOverride adds a warning to a hold for each of its events in which an override has left too few places for admitted buyers.
 func (e *instance) warnOfOverride(ctx context.Context, h *Hold) {
 	if len(h.Items) == 0 {
 		h.Warnings = append(h.Warnings, e.overrideWarnings(ctx, h.EventID, true)...)

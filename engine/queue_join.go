@@ -21,6 +21,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file lets a buyer join and leave a waiting room. The log knows a buyer as an entrant: the hash of the holder id, with the
+// tier, the wanted events (nights) and the wanted seats. An invitee is an entrant with an invitation code, which is empty unless
+// the room needs one. The log answers with a queue ticket, which stands for the buyer's position.
+
 // JoinRequest asks for a position in the waiting room of an event or of its series.
 type JoinRequest struct {
 	EventID  string
@@ -38,7 +42,8 @@ type JoinRequest struct {
 	// ChannelKey or Channel joins the line of a channel, by its key or by its name. A holder can also wait in the general line. The
 	// engine does not verify that the holder belongs to Channel, or to Channels.
 	ChannelKey, Channel string
-	// Channels, without those two, joins the line of the one whose presale is the earliest that has not ended, if there is one.
+	// Channels applies only without ChannelKey and Channel. If one of these channels has a presale that has not ended, the holder
+	// joins the line of the channel with the earliest such presale.
 	Channels []string
 	// Email is told of the admission, if the holder gets mail: see EventSpec.MailTo. It needs WaitingRoom.FirstUseSeconds above 300.
 	// A guest who has confirmed an address can give no other, and with their own token need not give it. Language is as in OrderDetails.
@@ -54,6 +59,8 @@ type JoinRequest struct {
 // ErrTooManyLines, guest.ErrNetworkLimit, those of SetRequest, ErrOverloaded, and consensus errors.
 func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	e := instanceOf(eng)
+
+	// Find the line to join, and narrow the wanted nights to those at which the caller may buy.
 	ref, room, err := e.eventRoom(ctx, r.EventID)
 	if err == nil && identityFrom(ctx).IsGuest() {
 		r.Nights, err = e.guestNights(ctx, ref, identityFrom(ctx).Holder, r.Nights)
@@ -70,6 +77,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
+
+	// Convert the request to the log's form. The mark identifies a guest's network, which may have only a share of the line.
 	emailGiven := r.Email != ""
 	if !emailGiven {
 		r.Email = e.confirmedAddress(ctx, ref, r.HolderID)
@@ -86,6 +95,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if entrant.Mark == 0 && r.VisitorAddress.IsValid() {
 		entrant.Mark = guests.VisitorMark(e.replicas, r.VisitorAddress)
 	}
+
+	// Join. Ticket 0 means that the log has rejected the entrant.
 	var got waitroom.Joined
 	invitee, err := checkedInvitee(ctx, room, entrant, &r)
 	if err == nil {
@@ -98,7 +109,10 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
-	if contact.Email != "" && !emailGiven && !got.New { // the token's address must not replace a contact that the guest has given
+
+	// Store the address to which the admission is announced. An address from the token must not replace one that the guest has
+	// given.
+	if contact.Email != "" && !emailGiven && !got.New {
 		if p, err := e.positionAfterWrite(ctx, room.Room, got.Ticket); err != nil || p.HasEmail {
 			return p, err
 		}
@@ -108,12 +122,14 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 			return Place{}, replicas.AfterSteps(1, err)
 		}
 	}
+
 	p, err := e.positionAfterWrite(ctx, room.Room, got.Ticket)
 	p.New = got.New
 	return p, err
 }
 
-// nightsInScope returns the events at which a caller could use a hold; nil: all of them.
+// nightsInScope returns the ids of those events in sharing that the caller may buy at. It returns nil if the caller may buy at all
+// of them.
 func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []string) {
 	if !slices.ContainsFunc(sharing, func(ref *catalog.Event) bool { return !i.Reaches(ref.ID) }) {
 		return nil
@@ -126,7 +142,8 @@ func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []strin
 	return nights
 }
 
-// contactOf returns whom to tell of the admission; the zero value: nobody.
+// contactOf validates a request's e-mail address, and returns whom to tell of the admission. It returns the zero value if there is
+// no address.
 func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err error) {
 	c.Email, err = billing.Email(r.Email)
 	if err != nil || c.Email == "" {
@@ -228,6 +245,7 @@ func joinRejection(r *catalog.Room, e *waitroom.Entrant) error {
 	return cmp.Or(err, why)
 }
 
+// countIf returns 1 for true and 0 for false.
 func countIf(b bool) int {
 	if b {
 		return 1
@@ -235,8 +253,8 @@ func countIf(b bool) int {
 	return 0
 }
 
-// entrant checks a request, and converts it to the log's form: the holder's hash, the tier's lane (0: none), the wanted events
-// and seats. codec is one that is ready, or nil.
+// entrant checks a request, and converts it to the log's form: the holder's hash, the lane, and the wanted events and seats. The
+// lane is the tier's number from 1, or 0 without a tier. codec packs the wanted seats; if it is nil, entrant gets one itself.
 func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest, codec *requestCodec) (waitroom.Entrant, error) {
 	holder, err := CanonicalHolderID(q.HolderID)
 	if err != nil {
@@ -251,6 +269,8 @@ func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinReque
 	}
 	nights, err := e.nights(ctx, room, q.Nights)
 	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane), Wanted: nights}
+
+	// Pack the request for seats, if there is one.
 	switch {
 	case err != nil || q.Request == nil:
 		return out, err

@@ -17,6 +17,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file joins up to a million holders to one waiting room in a single call. The requests are cut into commands of many entrants
+// each, and a few goroutines build and commit these commands in parallel.
+
 const (
 	maxJoinMany = 1 << 20
 	// manyInFlight is how many joins of one call are pending at once: one command is being hashed while
@@ -27,7 +30,7 @@ const (
 // Joined is the result of one join in JoinMany. It is a tenth of the size of a Place, because a million
 // Places would cost more garbage collection than all their joins.
 type Joined struct {
-	Ticket string // part of one string with all tickets: clone a few tickets to free the rest
+	Ticket string // a substring of one string with all tickets: clone a few tickets to free the rest
 	State  QueueState
 	New    bool // the holder had no position before
 }
@@ -53,17 +56,20 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 	if err := m.check(); err != nil {
 		return nil, err
 	}
-	if m.perCommand == waitroom.MaxJoinRequests {
+	if hasSeatRequests := m.perCommand == waitroom.MaxJoinRequests; hasSeatRequests {
 		m.codec, err = e.readyCodec(ctx, room.Room)
 		if err != nil {
 			return nil, err
 		}
 	}
+
+	// Start one worker for each command that may be in flight.
 	var wg sync.WaitGroup
 	for range m.commandsFor(min(manyInFlight, len(rs))) {
 		wg.Go(func() { m.work(ctx) })
 	}
 	wg.Wait()
+
 	if err := m.result(ctx); err != nil {
 		return nil, err
 	}
@@ -80,8 +86,8 @@ type manyJoins struct {
 	eventID      string
 	rs           []JoinRequest
 	positions    []Joined
-	perCommand   int
-	codec        *requestCodec // nil: there are no requests
+	perCommand   int           // joins in one command; fewer if they have requests for seats
+	codec        *requestCodec // packs requests for seats; nil if there are none
 	next         atomic.Int64  // number of the next command
 	sent         atomic.Int64  // how many commands were applied
 	someRejected atomic.Bool   // some holder got no position
@@ -102,6 +108,7 @@ func (m *manyJoins) rejection() error {
 	return ErrRoomClosed
 }
 
+// check rejects what JoinMany does not support, and lowers perCommand if any join has a request for seats.
 func (m *manyJoins) check() error {
 	for i := range m.rs {
 		r := &m.rs[i]
@@ -126,6 +133,7 @@ func (m *manyJoins) check() error {
 	return nil
 }
 
+// commandsFor returns how many commands this many joins take.
 func (m *manyJoins) commandsFor(joins int) int { return (joins + m.perCommand - 1) / m.perCommand }
 
 // work sends commands until none are left or one has failed.
@@ -146,6 +154,7 @@ func (m *manyJoins) work(ctx context.Context) {
 // entrantBuffers keeps the slices of finished commands for reuse: new memory costs page faults.
 var entrantBuffers = sync.Pool{New: func() any { return new([waitroom.MaxJoin]waitroom.Entrant) }}
 
+// send commits one command for the requests rs[from:to], and fills in their results.
 func (m *manyJoins) send(ctx context.Context, from, to int) error {
 	buf := entrantBuffers.Get().(*[waitroom.MaxJoin]waitroom.Entrant)
 	entrants := buf[:to-from]
@@ -156,19 +165,21 @@ func (m *manyJoins) send(ctx context.Context, from, to int) error {
 		}
 		entrants[i] = one
 	}
+
 	joined, err := m.join(ctx, entrants, from)
 	m.count(len(entrants), joined, err)
 	if err != nil {
 		return err // do not reuse buf: the log may still be using it
 	}
 	entrantBuffers.Put(buf)
+
 	if err := m.e.replicas.AwaitWrites(ctx, m.room.Group); err != nil {
 		return replicas.Applied(err)
 	}
 	return replicas.Applied(m.describe(joined, m.positions[from:to]))
 }
 
-// join sends the entrants of the requests from number from on.
+// join commits entrants, with their invitations if the room needs them. from is the index of the first entrant's request.
 func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from int) ([]waitroom.Joined, error) {
 	if !m.room.Invited {
 		return m.room.JoinAll(ctx, entrants)
@@ -184,6 +195,7 @@ func (m *manyJoins) join(ctx context.Context, entrants []waitroom.Entrant, from 
 	return m.room.JoinInvitees(ctx, invitees)
 }
 
+// count records the results of a command of n joins in the metrics, and notes whether any was rejected.
 func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
 	fresh := 0
 	rejected := 0
@@ -200,7 +212,7 @@ func (m *manyJoins) count(n int, joined []waitroom.Joined, err error) {
 
 // describe fills in the results of one command.
 func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
-	// All ids are parts of one string: a million small strings would cost more than their text.
+	// All ids are substrings of one string: a million small strings would cost more than their text.
 	var ids strings.Builder
 	ids.Grow(publicid.Len * len(joined))
 	var id [publicid.Len]byte
@@ -215,6 +227,8 @@ func (m *manyJoins) describe(joined []waitroom.Joined, out []Joined) error {
 			out[i].New = got.New
 		}
 	}
+
+	// Add each ticket's state.
 	return m.room.View(func(room *waitroom.Room, _ int64) {
 		for i, got := range joined {
 			if state, _, ok := room.State(got.Ticket); ok {
@@ -246,6 +260,8 @@ func (m *manyJoins) result(ctx context.Context) error {
 		}
 		err = ctx.Err()
 	}
+
+	// Replace the outcome of the one command by that of the whole call.
 	if marked, ok := errors.AsType[*outcome.Error](err); ok {
 		err = marked.Err
 	}

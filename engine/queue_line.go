@@ -9,18 +9,22 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file gives servers and tests direct access to a line, which is one queue of a waiting room. They refer to queue tickets by
+// their numbers in the line, and read many of them under one lock.
+
 // Line gives callers that follow many tickets of a waiting room cheap access to their positions. Each room
 // has one Line, which needs no Close.
 type Line struct {
 	impl any // *roomLine, hidden to keep builds fast: see instance.go
 }
 
+// roomLine is the state behind a Line.
 type roomLine struct {
 	e    *instance
 	room *queue.Room
 
-	codec     atomic.Pointer[requestCodec] // the last one
-	preparing chan struct{}                // locks readyCodec
+	codec     atomic.Pointer[requestCodec] // the latest codec for the line's seat requests
+	preparing chan struct{}                // a lock, held while readyCodec prepares the log
 }
 
 // Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, and read errors.

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file takes a shop's reports about its own health. A waiting room with an automatic pace uses them to decide how many buyers
+// to admit in a minute.
+
 // Pacing takes measurements for the automatic pace of waiting rooms.
 type Pacing struct {
 	eng *Engine

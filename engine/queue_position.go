@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file tells a buyer where they stand in a waiting room. A queue ticket stands for a buyer's position, and the exported type
+// Place describes it. Buyers who come before the opening wait in the lobby, until a random draw puts them in line. A waiting room
+// may be shared by several events, its nights, and each ticket wants some of them.
+
 // QueueState is the state of a queue ticket.
 type QueueState string
 
@@ -127,7 +131,8 @@ func (e *instance) positionOf(ctx context.Context, room *queue.Room, n uint32) (
 	return p, err
 }
 
-// positionAfterWrite is positionOf for a ticket that the caller has just changed.
+// positionAfterWrite returns the state of a ticket that the caller has just changed, once this replica has that change. Its errors
+// say that the write was applied.
 func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
 	if err := e.replicas.AwaitWrites(ctx, room.Group); err != nil {
 		return Place{}, replicas.Applied(err)
@@ -136,7 +141,8 @@ func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n u
 	return p, replicas.Applied(err)
 }
 
-// setRequest adds a ticket's request and its result to a position. codec keeps the codec for other tickets with the same s.Room.
+// setRequest adds to p the seats that a ticket has requested, and the hold that the request got or the reason why it got none.
+// *codec may be nil. It caches the request codec for other tickets with the same s.Room.
 func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s *queue.TicketView, codec **requestCodec) (err error) {
 	t := &s.Ticket
 	if t.Request.Quantity() == 0 {
@@ -148,6 +154,7 @@ func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s
 			return err
 		}
 	}
+
 	p.Request = (*codec).unpack(t.Wanted, &t.Request)
 	p.NoHold = noHoldReasons[t.Offer.Miss]
 	p.TypesDropped = t.Offer.TypesLost
@@ -177,7 +184,7 @@ func (e *instance) commonPosition(ctx context.Context, room *queue.Room, s *queu
 	return p, err
 }
 
-// setQueueTicket completes a result of commonPosition for ticket n.
+// setQueueTicket adds what is particular to ticket n to p, which comes from commonPosition.
 func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	t := &s.Ticket
 	info := &s.Room
@@ -188,6 +195,8 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 	p.NothingLeft = !t.Possible
 	p.SaleOver = t.Over
 	p.HasEmail = t.Mailed
+
+	// Add the fields that apply to the ticket's state.
 	p.State, p.Reason = queueState(t.State)
 	switch p.State {
 	case QueueLobby:
@@ -208,6 +217,8 @@ func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
 		p.SaleOver = false
 	}
 	p.ETA = (*Span)(queue.Estimate(s))
+
+	// An admitted ticket gets its token and its deadline.
 	if p.State == QueueAdmitted {
 		p.ExpiresAt = new(unixMilli(t.Deadline))
 		p.SessionStarted = t.State == waitroom.InShop
@@ -241,7 +252,8 @@ func queueState(s waitroom.TicketState) (QueueState, string) {
 	return QueueLeft, "left"
 }
 
-// nights converts the ids of the wanted events to the log's form.
+// nights converts the ids of the wanted events to the log's form, which is their indexes among the room's events. It rejects an
+// event that does not share the room.
 func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string) (none waitroom.Nights, _ error) {
 	if len(ids) == 0 {
 		return none, nil
@@ -276,8 +288,9 @@ func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string)
 	return n, nil
 }
 
-// wantedNights returns the ids of a ticket's events in order of preference. first is the first one with something left, or else
-// the first of all. Deleted and unpublished events are left out; if there is no other, the first one stays.
+// wantedNights returns the ids of a ticket's events in order of preference. first is the first of these events that has something
+// left, or else the first of all. Deleted and unpublished events are left out, unless no event would remain; then the ticket's
+// first event stays.
 func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, n waitroom.Nights) (first string, ids []string, err error) {
 	list := n.List(len(info.Events))
 	if len(list) == 0 {
@@ -291,7 +304,8 @@ func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *wai
 		}
 		if err == nil && !ref.Settings.Unpublished {
 			ids = append(ids, ref.ID)
-			if first == "" && info.Left>>i&1 != 0 {
+			hasSomethingLeft := info.Left>>i&1 != 0 // Left has one bit for each of the room's events
+			if first == "" && hasSomethingLeft {
 				first = ref.ID
 			}
 		}

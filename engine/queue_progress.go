@@ -19,6 +19,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file builds a waiting room's progress document, which all waiting buyers share. Besides how far the line has moved, it shows
+// each event's stock: how many places are left in each category, and at what prices. A channel is a set of reserved seats, and has
+// a line of its own with its own stock.
+
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
 func (eng *Engine) Progress(ctx context.Context, eventID string) (*progress.Document, error) {
@@ -31,6 +35,8 @@ func (eng *Engine) Progress(ctx context.Context, eventID string) (*progress.Docu
 	return report.Document, err
 }
 
+// report returns the line's progress document, and builds a new one if it is older than maxAge. Deleted and unpublished events get
+// no id and no stock in it.
 func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Report, error) {
 	return l.room.Progress(maxAge, func(event uint32, at int64) (string, *progress.Stock, error) {
 		var stock *progress.Stock
@@ -48,8 +54,8 @@ func (l *roomLine) report(ctx context.Context, maxAge time.Duration) (queue.Repo
 	})
 }
 
-// stockOf returns what an event has for the line of a channel ("": the general one), with the prices of a time in unix ms; nil: it
-// sells nothing to that line.
+// stockOf returns what an event has left for a channel's line, or for the general line if channel is empty. The prices are those at
+// the time at, in Unix milliseconds. It returns nil if the event sells nothing to that line.
 func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) (*progress.Stock, error) {
 	categories := []progress.Category{}
 	stock, err := scanStock(ctx, ref, channel, at, func(c progress.Category) { categories = append(categories, c) })
@@ -59,11 +65,14 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 	return stock, err
 }
 
-// scanStock is stockOf for a caller that does not keep the categories. It passes each to visit, and leaves them out of the result.
+// scanStock works out an event's stock for a line, or nil if the event sells nothing to it. It calls visit with each category
+// instead of listing the categories in the result.
 func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64, visit func(progress.Category)) (*progress.Stock, error) {
 	if ref.Offsale != 0 && at >= ref.Offsale { // it may be archived
 		return nil, nil
 	}
+
+	// Copy the counts of free places and the states of the ticket types while the group is locked.
 	var pools []freePool
 	var types map[string]TicketTypeState
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -78,14 +87,18 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	}); err != nil || pools == nil {
 		return nil, err
 	}
+
+	// Find the ticket types that pages select by default, and that are on sale.
 	var preselected []string
 	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
 		if ref.Settings.TicketTypeInfo[name].Preselect && cmp.Or(types[name].Status, TypeOnSale) == TypeOnSale {
 			preselected = append(preselected, name)
 		}
 	}
+
+	// Count and price each category.
 	stock := &progress.Stock{Currency: ref.Prices.Currency}
-	free := make([]settings.FreePlaces, len(pools)) // of one category after the other
+	free := make([]settings.FreePlaces, len(pools)) // reused for each category
 	for i, c := range ref.Chart.Chart().Categories {
 		left := 0
 		for k, pool := range pools {
@@ -104,14 +117,15 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	return stock, nil
 }
 
-// freePool has what is free on general sale, or among the seats and places of one channel. The two may have different prices.
+// freePool holds what is free on general sale, or among the seats and places of one channel. The two may have different prices.
 type freePool struct {
 	channel string
 	left    []uint32        // by category
 	seats   seating.SeatSet // nil unless some seat has a price of its own
 }
 
-// poolsOf returns the pools that the line of a channel ("": the general one) buys from at v.Now. There is at least one.
+// poolsOf returns the pools from which a channel's line buys at v.Now. An empty channel means the general line. There is at least
+// one pool.
 func poolsOf(v txn.View, channel string) (pools []freePool) {
 	ev := v.Inventory()
 	add := func(channel string, reach inventory.Reach) {
@@ -121,6 +135,8 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 		}
 		pools = append(pools, pool)
 	}
+
+	// A channel's buyers have the channel's own pool, and the general one too unless they are limited to the channel.
 	var reach inventory.Reach
 	if channel != "" {
 		reach, _ = ev.ReachOf(v.Now, ev.KeyOf(channel), true)
@@ -132,7 +148,8 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 	return pools
 }
 
-// pricedCategory has the prices of the cheapest preselected type with a price for the category, as pages do.
+// pricedCategory returns a category with the price range that pages show: that of the cheapest preselected ticket type with a price
+// for the category, or else that without a type.
 func pricedCategory(ref *catalog.Event, name, channel string, preselected []string, free []settings.FreePlaces) progress.Category {
 	prices := ref.Prices.ByCategory()
 	shown := prices.Range(name, channel, "", free...)
@@ -186,7 +203,7 @@ type LineUpdate struct {
 	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because an event
 	// was published.
 	Basis string `json:"basis"`
-	// Changed has the numbers of the tickets whose state, events or admission token have changed, except by the draw.
+	// Changed lists the numbers of the tickets whose state, events or admission token have changed, except by the draw.
 	Changed []uint32 `json:"changed,omitempty"`
 	// Gap means that the changes are no longer known: any ticket may have changed.
 	Gap bool `json:"gap,omitempty"`

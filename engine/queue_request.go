@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file lets buyers ask for seats while they wait. When such a buyer is admitted, the log holds seats for the request by
+// itself. That hold is called an offer. The waiting room knows a buyer only by a hash, so an offer is pending until the buyer
+// accepts it and becomes its holder.
+
 // Limits of a SeatRequest.
 const (
 	MaxRequestQuantity   = waitroom.MaxQuantity // 15
@@ -65,7 +69,7 @@ type RequestChange struct {
 	Request *SeatRequest // nil withdraws it
 }
 
-// SetRequest replaces or withdraws the request of a holder who waits, and who keeps the place. It is safe to retry. Errors:
+// SetRequest replaces or withdraws the request of a holder who waits. The holder keeps their position. It is safe to retry. Errors:
 // *InvalidError, *ClaimSizeError, *TicketsMissingError, ErrUnknownTicket, ErrNotWaiting, and consensus errors.
 func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, error) {
 	e := instanceOf(eng)
@@ -119,6 +123,8 @@ func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error
 	return h, replicas.Applied(err)
 }
 
+// acceptHold commits the command that gives offer n to its holder. A guest must be allowed to buy at the event, or have been when
+// the offer was made.
 func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
 	if err := checkGuestCaller(ctx, ref); err != nil && !offeredBeforeChange(ctx, ref, n) {
 		return err
@@ -140,18 +146,21 @@ func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool
 	return before
 }
 
-// findHold is find for a hold. It accepts one that a waiting room has offered to the calling buyer, and reports whether it was such a
-// hold. One that has ended stays without its holder.
+// findHold returns the event and the number of a hold. If a waiting room has offered the hold to the calling buyer, findHold
+// accepts the offer, and offered is true. An offer that has ended is not assigned to the buyer. invalid are the caller's validation
+// errors, as for find.
 func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
 	ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...)
 	if err != nil {
 		return ref, n, false, err
 	}
+
 	caller := identityFrom(ctx)
 	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
 		return ref, n, false, nil
 	}
-	// The settings cannot rule out an offer: this replica may not know yet that a waiting room was added.
+	// Find out whether the hold is a pending offer. The settings cannot rule that out: this replica may not know yet that a waiting
+	// room was added.
 	var pending inventory.HoldInfo
 	if err = txn.Confirm(ctx, ref, func(current *catalog.Event) error {
 		return txn.Local(ctx, current, func(v txn.View) error {
@@ -166,10 +175,14 @@ func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error
 	}); err != nil || pending.Number == 0 {
 		return ref, n, false, err
 	}
+
+	// The offer must have been made to this buyer.
 	room, err := e.events.Room(ctx, ref)
 	if err != nil || pending.Holder != string(group.PendingHolder(room.EntrantID(caller.Holder))) {
 		return ref, n, false, err
 	}
+
+	// Accept it, unless it has ended.
 	if pending.State == inventory.HoldHeld {
 		if err = acceptHold(ctx, ref, n, caller.Holder); errors.Is(err, ErrHoldExpired) || errors.Is(err, ErrHoldReleased) {
 			err = nil
@@ -189,6 +202,8 @@ func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Reque
 	if err != nil {
 		return out, err
 	}
+
+	// Read the counts. They name categories and events by number, which the codec translates.
 	var info waitroom.RoomInfo
 	var list []waitroom.Demand
 	if err := room.View(func(r *waitroom.Room, now int64) {
@@ -201,10 +216,11 @@ func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Reque
 	if err != nil {
 		return out, err
 	}
+
 	out.People = int(info.InLobby + info.Waiting)
 	for _, d := range list {
 		item := onsale.RequestCount{Category: c.categoryNames[d.Category], Quantity: d.Quantity, Requests: d.Requests}
-		if d.Night > 0 && c.nights[d.Night-1] != nil {
+		if d.Night > 0 && c.nights[d.Night-1] != nil { // Night counts from 1
 			item.EventID = c.nights[d.Night-1].ID
 		}
 		out.Tickets += d.Requests * d.Quantity

@@ -24,22 +24,25 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file validates a buyer's request for seats in a waiting room, and packs it into the few bytes that the log stores for each
+// queue ticket. Names of categories and ticket types become small numbers, from a table that the room keeps. The events that share
+// a room are its nights, and a set of nights is a uint64 with one bit for each. The loop `for ; set != 0; set &= set - 1` visits
+// such a set from its lowest bit.
+
 // requestCodec converts between a SeatRequest and the log's form, for one version of a line's events. A crowd brings a million
-// requests a second, so what each event allows is prepared as bit sets of nights. It never changes.
+// requests a second, so what each event allows is worked out in advance, as sets of nights. A codec never changes once it is built.
 type requestCodec struct {
-	channel string
-	nights  []*catalog.Event // nil: deleted
-	names   waitroom.Names   // that the room has
-
-	// What the log lacks to serve requests.
-	allow        *waitroom.AllowRequests
-	withoutRules []*catalog.Event
-
-	categories, types numberedNames
-	categoryNames     [1 + waitroom.MaxCategoryNames]string
+	channel string           // of the line; empty for the general line
+	nights  []*catalog.Event // by bit; nil for a deleted event
+	names   waitroom.Names   // the room's table of names
+	// What must be written to the log before it can serve requests.
+	allow             *waitroom.AllowRequests               // nil if the room takes requests, and has all the names
+	withoutRules      []*catalog.Event                      // the events whose rules for offers are not stored yet
+	categories, types numberedNames                         // for packing
+	categoryNames     [1 + waitroom.MaxCategoryNames]string // for unpacking, by number
 	typeNames         [1 + waitroom.MaxTypeNames]string
-	sizes             [1 + waitroom.MaxQuantity]uint64 // the nights that allow a party
-	existing, public  uint64
+	sizes             [1 + waitroom.MaxQuantity]uint64 // by the size of a party: the nights that allow it
+	existing, public  uint64                           // the nights that are not deleted, and those of them that are neither hidden nor over
 }
 
 // numberedNames is a list, because a room has few names, and a scan of those is faster than a map.
@@ -47,14 +50,14 @@ type numberedNames []numberedName
 
 type numberedName struct {
 	name   string
-	number uint8  // in waitroom.Names; 0: there was no room for it
-	nights uint64 // that have it
+	number uint8  // in waitroom.Names, from 1; 0 if the table does not have the name
+	nights uint64 // the nights that have the name
 }
 
 // isAt reports whether the name can be requested for all these nights.
 func (n numberedName) isAt(nights uint64) bool { return nights&^n.nights == 0 && n.number != 0 }
 
-// find returns the zero value for an unknown name.
+// find returns the entry for a name, or the zero value if there is none.
 func (list numberedNames) find(name string) numberedName {
 	for _, n := range list {
 		if n.name == name {
@@ -86,10 +89,14 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 			return nil, err
 		}
 	}
+
+	// The cached codec is still good if no event's settings have changed, and the room has no new names.
 	cached := &e.lineOf(room).impl.(*roomLine).codec
 	if c := cached.Load(); c != nil && slices.Equal(c.nights, nights) && c.names.Len() == info.Names.Len() {
 		return c, nil
 	}
+
+	// Build a new codec night by night, and collect all the names that the room needs.
 	c := &requestCodec{channel: room.Channel, nights: nights, names: info.Names}
 	all := info.Names
 	for i, ref := range nights {
@@ -111,6 +118,8 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 		}
 		all = all.With(c.addNight(1<<i, ref, ref.Prices.OfferRules().After(stored, nil), over))
 	}
+
+	// Note the command that the room still needs, if any.
 	if !info.TakesRequests || all.Len() > info.Names.Len() {
 		c.allow = &waitroom.AllowRequests{Room: room.No, Names: all}
 	}
@@ -118,17 +127,22 @@ func (e *instance) codecOf(ctx context.Context, room *queue.Room, info *waitroom
 	return c, nil
 }
 
-// addNight adds what an event allows, and returns the names that the room needs for it.
+// addNight adds to the codec what one event allows. night is the event's bit, and over says that its sale has ended. It returns the
+// names that the room needs for the event.
 func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *inventory.OfferRules, over bool) (names waitroom.Names) {
 	c.existing |= night
 	if !rules.Hidden && !over {
 		c.public |= night
 	}
+
+	// Note the sizes of party that the event's limits allow.
 	for size := range c.sizes {
 		if most := ref.Settings.MostPerHolder(); settings.AllowsClaim(ref.Settings.Limits, size) && (most == 0 || size <= most) {
 			c.sizes[size] |= night
 		}
 	}
+
+	// Add the categories. The rules identify each by its number in the chart, and by the hash of the name that it had then.
 	for _, category := range rules.Categories {
 		all := ref.Chart.Chart().Categories
 		number := uint8(1 + slices.Index(c.names.Categories, category.Name))
@@ -145,8 +159,10 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 			c.categoryNames[number] = name
 		}
 	}
+
+	// Add the ticket types that are not hidden from this line.
 	for i, name := range rules.Types {
-		if hash := inventory.NameHash(name); rules.List(c.channel).Hidden>>i&1 == 0 {
+		if hash := inventory.NameHash(name); rules.List(c.channel).Hidden>>i&1 == 0 { // Hidden has one bit for each type
 			number := uint8(1 + slices.Index(c.names.Types, hash))
 			c.types = c.types.with(name, number, night)
 			c.typeNames[number] = name
@@ -159,7 +175,7 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 // ready reports whether the log can serve what the codec packs.
 func (c *requestCodec) ready() bool { return c.allow == nil && len(c.withoutRules) == 0 }
 
-// localCodec is codecOf for the state that this replica has.
+// localCodec returns the codec for the room's state on this replica. The codec may not be ready.
 func (e *instance) localCodec(ctx context.Context, room *queue.Room) (*requestCodec, error) {
 	var info waitroom.RoomInfo
 	if err := room.View(func(r *waitroom.Room, now int64) { info = r.Info(now) }); err != nil {
@@ -174,12 +190,16 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	if err != nil || c.ready() {
 		return c, err
 	}
+
+	// A standalone room sells no seats, and an older cluster does not know requests.
 	if i := slices.IndexFunc(c.nights, func(ref *catalog.Event) bool { return ref != nil && ref.Settings.IsStandalone() }); i >= 0 {
 		return nil, c.nights[i].Settings.NeedSeats("quantity")
 	}
 	if err := e.replicas.AwaitVersion(ctx, shard.RequestsVersion, "requests in waiting rooms"); err != nil {
 		return nil, err
 	}
+
+	// Take the line's lock, unless the caller gives up first.
 	line := e.lineOf(room).impl.(*roomLine)
 	select {
 	case line.preparing <- struct{}{}:
@@ -187,6 +207,8 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	case <-ctx.Done():
 		return nil, replicas.NotApplied(ctx.Err())
 	}
+
+	// Write what is missing, and build the codec again, until nothing is.
 	for try := 0; ; try++ {
 		c, err = e.localCodec(ctx, room)
 		if err != nil || c.ready() {
@@ -202,6 +224,7 @@ func (e *instance) readyCodec(ctx context.Context, room *queue.Room) (*requestCo
 	}
 }
 
+// prepareLog commits what the log lacks to serve requests: the events' rules for offers, and then the room's permission and names.
 func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupNo int) error {
 	for _, ref := range c.withoutRules {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
@@ -225,7 +248,8 @@ func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupN
 	return set.AwaitWrites(ctx, groupNo)
 }
 
-// packRequest checks and packs one request. It asks the leader before it rejects it.
+// packRequest checks and packs one request. If this replica would reject the request, it catches up with the leader and tries
+// again.
 func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights waitroom.Nights, r *SeatRequest) (p waitroom.PackedRequest, _ error) {
 	err := e.replicas.RetryAfterCatchUp(ctx, room.Group, func() error {
 		c, err := e.readyCodec(ctx, room)
@@ -240,11 +264,13 @@ func (e *instance) packRequest(ctx context.Context, room *queue.Room, nights wai
 // pack checks a request for some nights. Its party and each of its categories must be possible at one of them. Its ticket types and
 // its currency must be right for all.
 func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.PackedRequest, _ error) {
+	// Check against the wanted nights that exist, and only against the public ones if there are any. An empty set wants all nights.
 	wanted := cmp.Or(n.Set(), c.existing) & c.existing
 	wanted = cmp.Or(wanted&c.public, wanted)
 	if wanted == 0 {
 		return none, ErrSaleOver
 	}
+
 	q := waitroom.Request{Quantity: uint8(r.Quantity), Accessible: uint8(r.Accessible), Companion: uint8(r.Companion), Apart: r.Apart}
 	if err := c.checkParty(wanted, r); err != nil {
 		return none, err
@@ -255,6 +281,8 @@ func (c *requestCodec) pack(n waitroom.Nights, r *SeatRequest) (none waitroom.Pa
 	if err := c.packTypes(wanted, r, &q); err != nil {
 		return none, err
 	}
+
+	// A maximum price must be in the currency of every night.
 	for rest := wanted; r.MaxPrice != nil && rest != 0; rest &= rest - 1 {
 		if err := checkMaxPrice(c.first(rest), r.MaxPrice); err != nil {
 			return none, err
@@ -280,6 +308,7 @@ func checkMaxPrice(ref *catalog.Event, price *Money) error {
 	return nil
 }
 
+// checkParty checks the number of seats. At least one of the wanted nights must allow it.
 func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 	err := input.InRange("quantity", r.Quantity, 1, waitroom.MaxQuantity)
 	if err == nil && (r.Accessible != 0 || r.Companion != 0) {
@@ -292,6 +321,8 @@ func (c *requestCodec) checkParty(wanted uint64, r *SeatRequest) error {
 	return cmp.Or(checkClaimSize(ref, r.Quantity), input.Invalid("quantity", "is %d, but %s allows %d for each holder", r.Quantity, ref.ID, ref.Settings.MostPerHolder()))
 }
 
+// checkSpecialSeats checks the numbers of accessible and companion seats. At least one of the wanted nights must allow their
+// combination; otherwise alone is the last night's error.
 func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (alone error) {
 	for ; wanted != 0; wanted &= wanted - 1 {
 		alone = checkCompanions(c.first(wanted), r.Accessible, r.Companion)
@@ -306,6 +337,7 @@ func (c *requestCodec) checkSpecialSeats(wanted uint64, r *SeatRequest) (alone e
 	)
 }
 
+// packCategories writes the numbers of the named categories to q, in order of preference.
 func (c *requestCodec) packCategories(wanted uint64, names []string, q *waitroom.Request) error {
 	if len(names) > waitroom.MaxRanked {
 		return input.Invalid("categories", "%d categories, at most %d are allowed", len(names), waitroom.MaxRanked)
@@ -325,10 +357,13 @@ func (c *requestCodec) packCategories(wanted uint64, names []string, q *waitroom
 	return nil
 }
 
+// packTypes writes the request's ticket types and their counts to q, and checks them against each wanted night's ticket rules.
 func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, q *waitroom.Request) error {
 	if len(r.Types) == 0 {
 		return nil
 	}
+
+	// Pack the valid types, in the order of their numbers. types fills the array q.Types in place.
 	types := q.Types[:0]
 	untyped := r.Quantity
 	for i := 0; i < len(c.types) && len(types) < len(r.Types); i++ { // a few lookups cost less than ranging over the map
@@ -342,6 +377,8 @@ func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, q *waitroom.Requ
 			untyped -= count
 		}
 	}
+
+	// If a type was left out, find out why.
 	if len(types) < len(r.Types) {
 		if err := c.checkTypes(wanted, r); err != nil {
 			return err
@@ -350,6 +387,8 @@ func (c *requestCodec) packTypes(wanted uint64, r *SeatRequest, q *waitroom.Requ
 	if untyped < 0 {
 		return input.Invalid("ticket_types", "has %d tickets, but quantity is %d", r.Quantity-untyped, r.Quantity)
 	}
+
+	// Some types are sold only together with others.
 	for ; wanted != 0; wanted &= wanted - 1 {
 		if ref := c.first(wanted); len(ref.Prices.TicketRules) > 0 {
 			count := maps.Clone(r.Types)
@@ -375,6 +414,7 @@ func (c *requestCodec) checkTypes(wanted uint64, r *SeatRequest) error {
 	return nil
 }
 
+// unknownType returns the error for a ticket type that cannot be requested at an event.
 func (c *requestCodec) unknownType(ref *catalog.Event, name string) error {
 	if _, has := ref.Settings.TypesFor([]string{c.channel}).TicketTypes[name]; has {
 		return input.Invalid("ticket_types."+name, "only the first %d ticket types of a waiting room can be requested", waitroom.MaxTypeNames)
@@ -399,6 +439,8 @@ func (c *requestCodec) unpack(n waitroom.Nights, p *waitroom.PackedRequest) *Sea
 			r.Types[name] = int(t.Count)
 		}
 	}
+
+	// The log stores no currency, so take that of the first wanted night that has one.
 	for wanted := cmp.Or(n.Set(), c.existing) & c.existing; q.HasMaxPrice && wanted != 0 && r.MaxPrice == nil; wanted &= wanted - 1 {
 		if currency := c.first(wanted).Prices.Currency; currency != "" {
 			r.MaxPrice = &Money{Amount: q.MaxPrice, Currency: currency}

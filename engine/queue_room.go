@@ -22,7 +22,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// eventRoom is find for an operation on the general line of an event's waiting room.
+// This file is the operator's interface to a waiting room: its counts and settings, the keys that sign its admission tokens, and
+// its draw. Buyers who come before the opening wait in the lobby, and the draw then puts them in a random order that anyone can
+// verify. A room has a general line, and may have one more line for each channel.
+
+// eventRoom returns the event with this id, and the general line of its waiting room.
 func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
@@ -31,7 +35,8 @@ func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Even
 	return e.confirmedRoom(ctx, ref)
 }
 
-// confirmedRoom returns an event's waiting room, even if that was added since this replica's last entry, and the event that has it.
+// confirmedRoom returns an event's waiting room, and the version of the event that has it. If this replica knows no room, it
+// catches up first, since the room may just have been added.
 func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*catalog.Event, *catalog.Room, error) {
 	room := ref.Room.Load()
 	if room != nil {
@@ -45,7 +50,7 @@ func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*cata
 	return ref, room, err
 }
 
-// findTicket is find for an operation on a queue ticket. A malformed or forged id gives ErrUnknownTicket.
+// findTicket returns the line of a queue ticket, and the ticket's number there. A malformed or forged id gives ErrUnknownTicket.
 func (e *instance) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
 	if err := e.check(ctx); err != nil {
 		return nil, 0, err
@@ -56,7 +61,7 @@ func (e *instance) findTicket(ctx context.Context, ticket string) (*queue.Room, 
 	return e.queues.RoomOfTicket(ctx, ticket)
 }
 
-// Room has a waiting room's counts and settings, for operators.
+// Room holds a waiting room's counts and settings, for operators.
 // InLobby + Waiting + Admitted + InShop + Over == Joined.
 type Room struct {
 	RoomID  string     `json:"room_id"`            // event/… or series/…
@@ -159,6 +164,8 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 	if info.Config.Invited {
 		out.Invitations = &InvitationCounts{Total: int(info.Invitations), Used: int(info.Invited)}
 	}
+
+	// List the room's events, without the deleted ones.
 	for _, no := range info.Events {
 		id, deleted, err := e.catalog.IDOf(ctx, room.Group, no)
 		if err != nil {
@@ -202,6 +209,8 @@ func (eng *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (R
 // command checks a change and turns it into the log's command. info is the room's current state.
 func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Set, error) {
 	set := &waitroom.Set{Room: room}
+
+	// The three numeric settings are handled alike. Mask tells the log which fields of the command are set.
 	for _, f := range []struct {
 		name string
 		v    *int
@@ -224,6 +233,7 @@ func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Se
 	return set, c.checkRest(set, info)
 }
 
+// checkRest validates the other fields of the change, and the pace against the room's limit, and completes set.
 func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error {
 	maxPace := info.Config.NewPerMinute
 	if c.NewPerMinute != nil {
@@ -243,6 +253,7 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 	case c.Message != nil && !input.Printable(*c.Message, MaxRoomMessage):
 		return input.Invalid("message", "has line breaks or other control characters, or more than %d bytes", MaxRoomMessage)
 	}
+
 	if c.Message != nil {
 		set.Announce = true
 		set.Message = strings.TrimSpace(*c.Message)
@@ -250,6 +261,7 @@ func (c *RoomChange) checkRest(set *waitroom.Set, info *waitroom.RoomInfo) error
 	if c.RotateKey {
 		set.Mask |= waitroom.SetNewKey
 	}
+
 	if c.State == nil {
 		return nil
 	}
@@ -330,6 +342,8 @@ func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk 
 	if err != nil {
 		return nil, err
 	}
+
+	// Look for the draw in all of the room's lines. If none has it, that may be because a draw is still to come.
 	found := false
 	err = e.replicas.RetryAfterCatchUp(ctx, general.Group, func() error { // the document may be another node's
 		rooms, err := general.ChannelRooms(ctx, ref.No) // the id of a draw names its line
@@ -378,6 +392,8 @@ func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Write
 	if err != nil {
 		return err
 	}
+
+	// Copy the entrants in batches, so that the room is not locked while w is written. Entrants returns 0 after the last batch.
 	out := csv.NewWriter(w)
 	if err := out.Write([]string{"entrant", "tier", "place"}); err != nil {
 		return err

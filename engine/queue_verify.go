@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file verifies admission tokens for shops. An admission is a buyer's permission from the waiting room to enter the shop. It
+// must be used before a deadline; its first use begins the session, which has a deadline of its own.
+
 // VerifyRequest asks whether an admission token is valid. It is for shops that sell without Usher and use
 // only its waiting room.
 type VerifyRequest struct {
@@ -63,6 +66,7 @@ func (eng *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (Verifi
 	return v, err
 }
 
+// verifyAdmission does the work of VerifyAdmission, apart from its first checks and its metric.
 func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v VerifiedAdmission, err error) {
 	ref, general, err := e.eventRoom(ctx, r.EventID)
 	switch {
@@ -77,6 +81,8 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 			return v, err
 		}
 	}
+
+	// Find the line that has issued the token, and check the token against the ticket's state there.
 	room, err := general.Issuer(ctx, r.Token)
 	if err != nil {
 		return v, err
@@ -91,6 +97,8 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v Ver
 	if err != nil {
 		return v, err
 	}
+
+	// Begin or extend the session if the request asks for that. Otherwise only check the deadline.
 	until := s.Deadline
 	started := s.State == waitroom.InShop
 	var sessionEnd time.Time
@@ -127,8 +135,12 @@ func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.
 	running := func(p inventory.Presale) bool {
 		return p.Channel == room.Channel && p.From <= s.Now && s.Now < ref.Settings.Onsale() && (p.Until == 0 || s.Now < p.Until)
 	}
-	if err == nil && (s.Ticket.Wanted.Set()>>night&1 == 0 || !slices.ContainsFunc(ref.Settings.StoredPresales(), running)) {
+	if err != nil {
+		return err
+	}
+	wantsNight := s.Ticket.Wanted.Set()>>night&1 != 0 // the set has one bit for each of the room's events
+	if !wantsNight || !slices.ContainsFunc(ref.Settings.StoredPresales(), running) {
 		return fmt.Errorf("%w: it is from the line of a channel, and not for a presale of %s that is running", ErrAdmissionForeign, ref.ID)
 	}
-	return err
+	return nil
 }

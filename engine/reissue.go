@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file gives a booking's tickets new ids, so that the old ones no longer admit. A booking over several events has one part in
+// each. If the events are nights of one series, one command changes all parts; otherwise each part has a command of its own.
+
 // ReissueRequest names tickets of a booking that get new ids. If none are given, it means all valid ones.
 type ReissueRequest struct {
 	BookingID      string
@@ -41,6 +44,8 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	if err != nil {
 		return Booking{}, err
 	}
+
+	// Decide whether one command can reissue all nights at once.
 	share, err := tickets.PackageOf(ctx, ref, n)
 	atOnce := share != nil
 	if err == nil && !atOnce && ref.Settings.Series != "" && e.replicas.Supports(shard.SeasonsVersion) {
@@ -53,6 +58,8 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	if err != nil {
 		return Booking{}, err
 	}
+
+	// Commit, and read the booking back.
 	op := txn.Op[uint64]{
 		Event: ref, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
 		Fields:   slices.Concat([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs)), slices.Sorted(slices.Values(r.EventIDs))),
@@ -79,6 +86,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		return 0, err
 	}
 	for i, p := range parts {
+		// Before the first part is changed, check that the other parts can be too.
 		var checkRest func(*catalog.Event) error
 		if i == 0 {
 			checkRest = func(*catalog.Event) error {
@@ -89,7 +97,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		changed, err := changeTickets(ctx, e, bookings.Reissue(p), checkRest, op)
 		switch {
 		case err != nil && i > 0:
-			// The earlier parts are reissued. This announcement has no key, so that it does not replace that of a retry.
+			// Shops must still hear of the earlier parts. This announcement has no key, so that it does not replace that of a retry.
 			_ = announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:
@@ -98,6 +106,7 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 			version = changed
 		}
 	}
+
 	if slices.ContainsFunc(parts, func(p tickets.Part) bool { return p.Event.Group != first.Group }) {
 		return version, replicas.Applied(announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}

@@ -18,7 +18,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// renewalLink returns a subscriber's link. It names the first hold, so it survives changes of seats and of the deadline.
+// This file makes, mails and opens the links of renewals. A renewal is a long hold of a package for a subscriber, somebody who had
+// these seats last season. A campaign is the start of all renewals of one package. The link lets the subscriber pay without an
+// account.
+
+// renewalLink returns a subscriber's link. It names the renewal's first hold, so it survives changes of seats and of the deadline.
+// g is the number of the renewal's group.
 func (e *instance) renewalLink(ctx context.Context, g int, r *boxoffice.Renewal, p *renewals.Person) (string, error) {
 	first, err := e.catalog.ByNumber(ctx, g, r.FirstEvent)
 	if err != nil {
@@ -41,6 +46,7 @@ func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.O
 	return r, c, err
 }
 
+// renewalLinkTarget returns what the link to a renewal's hold opens, or guest.ErrLinkInvalid.
 func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, hold uint32) (t linkTarget, _ error) {
 	ctx = WithCaller(ctx, Caller{}) // the browser may still have the token of another link
 	r, c, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.RenewalOfHold(ref.No, hold) })
@@ -54,6 +60,8 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 	if err != nil {
 		return t, err
 	}
+
+	// The token reaches only this renewal, at the venues of all the series' events.
 	t.LinkToken = guest.LinkToken{HolderID: p.Holder, EventID: cmp.Or(it.EventID, ref.ID), Email: p.Email, Renewal: &renewal.Offer{
 		Status: it.Status, Package: c.Package, Deadline: cmp.Or(it.ExpiresAt, unixMilli(r.Deadline)), Places: int(r.Places),
 		HoldID: it.HoldID, BookingID: it.BookingID, BuyerName: p.BuyerName,
@@ -72,7 +80,8 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 	return t, err
 }
 
-// checkStillOwn ends the link of a renewal whose booking was erased or reissued, or has another address than the link was sent to.
+// checkStillOwn returns guest.ErrLinkInvalid if a renewal's booking no longer belongs to the subscriber: it was erased or reissued,
+// or has another address than the link was sent to. A new address counts only some time after the booking was made.
 func (e *instance) checkStillOwn(ctx context.Context, bookingID string, p *renewals.Person) error {
 	b, err := e.BookingByID(ctx, bookingID)
 	moved := b.Email != "" && mail.Mailbox(b.Email) != mail.Mailbox(p.Email) && e.cfg.Clock.Wall().After(b.BookedAt.Add(bookedOfferLife))
@@ -85,7 +94,8 @@ func (e *instance) checkStillOwn(ctx context.Context, bookingID string, p *renew
 	return e.checkNotReissued(ctx, bookingID)
 }
 
-// mailRenewal is mailing.Service.Renewal.
+// mailRenewal returns the message that offers renewal n to its subscriber, or nil if none is due. It implements
+// mailing.Service.Renewal.
 func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error) {
 	r, c, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.Renewal(n) })
 	if err != nil || r.Status != boxoffice.RenewalHeld {
@@ -98,6 +108,7 @@ func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32
 	if err != nil || p.Email == "" || it.Link == "" || ref.Settings.MailTo == MailToNobody {
 		return nil, err
 	}
+
 	m, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)
 	m.To = p.Email
 	m.Name = p.BuyerName

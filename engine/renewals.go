@@ -20,6 +20,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file starts the renewals of a season and reports on them. A subscriber is somebody who has booked last season's package, a
+// set of nights that are sold together. A renewal holds the subscriber's seats in the new package until a deadline. The leader of
+// the package's group makes these holds in the background; package renewals has that job.
+
 // StartRenewals makes the group's leader hold last season's places for each subscriber, as a hold of a package that lasts until a
 // deadline. It returns at once, with a report without items. Another call tries again those that were not held or have expired, and
 // moves the deadline of those that are held. What was paid or declined is never held again.
@@ -50,6 +54,7 @@ func (eng *Engine) StartRenewals(ctx context.Context, r renewal.Request) (renewa
 	})
 }
 
+// previewRenewals validates a request and counts its subscribers, but starts nothing.
 func previewRenewals(ctx context.Context, ref *catalog.Event, r *renewal.Request) (renewal.Report, error) {
 	ctx = replicas.OneRead(ctx)
 	c, season, err := renewals.Check(ctx, ref, r, identityFrom(ctx))
@@ -74,6 +79,7 @@ func (eng *Engine) Renewals(ctx context.Context, q renewal.Query) (renewal.Repor
 	return e.renewalReport(replicas.OneRead(ctx), ref, &q)
 }
 
+// renewalReport returns the counts of a package's renewals, and the page of subscribers that q asks for.
 func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *renewal.Query) (none renewal.Report, _ error) {
 	nights, err := renewals.Nights(ctx, ref, q.Package, identityFrom(ctx))
 	if err != nil {
@@ -95,6 +101,8 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 	return report, nil
 }
 
+// renewalItem describes one renewal of group g, and returns its subscriber. Only a caller with the permission access.Run gets the
+// subscriber's link.
 func (e *instance) renewalItem(ctx context.Context, g int, r *boxoffice.Renewal) (it renewal.Item, p renewals.Person, err error) {
 	p, err = renewals.PersonOf(ctx, e.catalog, r.From)
 	if err != nil {
@@ -108,6 +116,7 @@ func (e *instance) renewalItem(ctx context.Context, g int, r *boxoffice.Renewal)
 	if err != nil || it.Status == renewal.NotHeld {
 		return it, p, err
 	}
+
 	if err = e.addRenewalHold(ctx, &it, g, r); err == nil && !p.Erased && identityFrom(ctx).May(access.Run) {
 		it.Link, err = e.renewalLink(ctx, g, r, &p)
 	}
@@ -117,6 +126,7 @@ func (e *instance) renewalItem(ctx context.Context, g int, r *boxoffice.Renewal)
 	return it, p, err
 }
 
+// addRenewalHold adds a renewal's seats to it, and its booking or its active hold.
 func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, r *boxoffice.Renewal) error {
 	ref, err := e.catalog.ByNumber(ctx, g, r.Event)
 	if err != nil {

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file lists booked tickets for resale, and takes them back. A listed ticket no longer admits, and its seat is on sale again.
+// Its owner is refunded only when somebody else has paid for the seat.
+
 // ErrNotForResale means that the booking has not listed the seat for resale, or that it has already been sold.
 var ErrNotForResale = boxoffice.ErrNotForResale
 
@@ -63,12 +66,12 @@ type ResaleItem struct {
 	EventID    string `json:"event_id,omitempty"` // only in a booking of several nights
 }
 
-// Resale has the tickets that a booking has listed for resale, by night and in the order in which they were listed. A ticket
-// that was withdrawn and listed again appears once. Withdrawn tickets may be dropped after 24 hours, or beyond 1,000.
+// Resale holds the tickets that a booking has listed for resale, by night and in the order in which they were listed. A ticket that
+// was withdrawn and listed again appears once. Withdrawn tickets may be dropped after 24 hours, or beyond 1,000.
 type Resale struct {
 	BookingID string       `json:"booking_id"`
 	Items     []ResaleItem `json:"items"`
-	// Warnings has the rules that a request has overridden. Only GiveBack and TakeBack set it.
+	// Warnings lists the rules that a request has overridden. Only GiveBack and TakeBack set it.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 }
 
@@ -93,6 +96,8 @@ func (eng *Engine) TakeBack(ctx context.Context, r ResaleRequest) (Resale, error
 	return instanceOf(eng).changeResale(ctx, &r, "take-back", boxoffice.ActionTakeBack)
 }
 
+// changeResale commits a GiveBack or a TakeBack, and returns the booking's listings afterwards. operation keeps their idempotency
+// keys apart.
 func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation string, action boxoffice.Action) (Resale, error) {
 	named := selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets)
 	ref, n, err := e.find(ctx, catalog.BookingID(r.BookingID), named.Check())
@@ -123,6 +128,7 @@ func (eng *Engine) Resale(ctx context.Context, bookingID string) (Resale, error)
 	return readResale(ctx, ref, n, txn.Fresh)
 }
 
+// readResale returns a booking's listings on all its nights.
 func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader txn.Reader) (s Resale, err error) {
 	if err := reader.View(ctx, ref, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
@@ -144,6 +150,7 @@ func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader 
 	return s, err
 }
 
+// resaleItem converts a listing of booking b. It may change r.EndedAt.
 func resaleItem(ref *catalog.Event, r *boxoffice.Resale, b *inventory.Booking) ResaleItem {
 	it := ResaleItem{Status: resaleStatus[r.Status], GivenAt: unixMilli(r.GivenAt), TicketType: r.Type}
 	if b.Bundle != 0 {
@@ -152,10 +159,14 @@ func resaleItem(ref *catalog.Event, r *boxoffice.Resale, b *inventory.Booking) R
 	if r.Ticket != 0 {
 		it.TicketID = ref.Ciphers.Ticket(ref.Group, ref.No, r.Booking, r.Code)
 	}
-	if b.State == inventory.BookingCancelled && (r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled && r.EndedAt > b.CancelledAt) {
+
+	// A listing ends with its booking, even if the log ends it only later.
+	outlivedBooking := r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled && r.EndedAt > b.CancelledAt
+	if b.State == inventory.BookingCancelled && outlivedBooking {
 		it.Status = ResaleCancelled
 		r.EndedAt = b.CancelledAt
 	}
+
 	if no, _, area := inventory.SplitCode(r.Seat); area {
 		it.AreaID = ref.Chart.Areas()[no].AreaID
 	} else {

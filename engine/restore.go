@@ -21,6 +21,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file creates a new data directory from old data: from a backup file (Restore), from a continuous backup (RestoreFrom), or
+// from the directory of a stopped node (Recover). The result is a new cluster of one node. Some decisions that were made after the
+// restored moment must not be undone, so erasures of personal data, revocations of keys and changes of access are applied again
+// where a continuous backup knows of them.
+
 // UnfinishedSale is a purchase or a paid move that was in flight in the restored data. The buyer may already have its tickets from the old
 // cluster. The new one completes or refunds it, and its tickets then have other ids: send them again.
 type UnfinishedSale struct {
@@ -38,6 +43,7 @@ type restoredFacts struct {
 	isolated   bool
 }
 
+// add collects the facts from one group's restored state.
 func (f *restoredFacts) add(group int, m machine.Machine) {
 	switch m := m.(type) {
 	case *machine.Directory:
@@ -185,6 +191,8 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	if err != nil {
 		return nil, err
 	}
+
+	// Before the new directory is written, apply the later erasures and decisions about access to the recovered state.
 	var reapplied erasures.Reapplied
 	var access AccessReport
 	var facts restoredFacts
@@ -198,6 +206,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 		access, err = later.repeatAccess(ctx, s, later.stores())
 		return err
 	}
+
 	r, err := f.Recover(ctx, from)
 	if r == nil {
 		return nil, ownError(err)
@@ -211,6 +220,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	}, restoreError(ownError(err))
 }
 
+// restoreFolder validates the options, and describes the data directory to create. It writes nothing yet.
 func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error) {
 	if dir == "" {
 		return f, input.Invalid("Dir", "is required")
@@ -228,6 +238,8 @@ func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error)
 	if o.LogStore != "" && o.LogStore != LogStoreWAL && o.LogStore != LogStoreBolt {
 		return f, input.Invalid("LogStore", "%q is neither %q nor %q", o.LogStore, LogStoreWAL, LogStoreBolt)
 	}
+
+	// The last step of the restore saves the node's identity in the directory.
 	rand.Read(f.Seed[:])
 	name := f.NodeID
 	f.Finish = func(groups int, kind store.Kind) error {
@@ -239,7 +251,7 @@ func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error)
 
 // BackupSource says which continuous backup to restore, and to which cut: a consistent state of all groups at one moment.
 type BackupSource struct {
-	// Store has the backup. A restore only reads it.
+	// Store holds the backup. A restore only reads it.
 	Store objectstore.Store
 	// Decrypt undoes ContinuousBackup.Encrypt. It may be nil if the backup is not encrypted.
 	Decrypt func(sealed []byte) ([]byte, error)
@@ -252,8 +264,8 @@ type BackupSource struct {
 	AllowPartial bool
 	// Progress, if not nil, is called after each object that was read. total changes if the restore has to fall back.
 	Progress func(done, total int)
-	// ErasuresFrom has more continuous backups whose erasures and decisions about access are applied: those of the clusters that were
-	// restored from this data before. Decrypt must open them too.
+	// ErasuresFrom lists more continuous backups whose erasures and decisions about access are applied: the backups of the clusters
+	// that were restored from this data before. Decrypt must open them too.
 	ErasuresFrom []objectstore.Store
 }
 
@@ -271,7 +283,7 @@ type RestoreReport struct {
 	Partial bool `json:"partial"`
 	// Warnings names corrupt objects, and says what is missing because of them or of a gap.
 	Warnings []string `json:"warnings"`
-	// RevokedKeys has the ids of the API keys that were revoked after the cut, and were revoked again.
+	// RevokedKeys lists the ids of the API keys that were revoked after the cut, and were revoked again.
 	RevokedKeys []string         `json:"revoked_keys,omitempty"`
 	Unfinished  []UnfinishedSale `json:"unfinished_sales,omitempty"`
 	Access      AccessReport     `json:"access,omitzero"`
@@ -309,7 +321,7 @@ func VerifyFrom(ctx context.Context, from BackupSource) (*RestoreReport, error) 
 	})
 }
 
-// load reads the cut, and passes it to use.
+// load reads the cut, applies the later erasures and decisions about access to it, and calls use with the result.
 func (from BackupSource) load(ctx context.Context, use func(*continuous.State) error) (*RestoreReport, error) {
 	switch {
 	case ctx == nil:
@@ -319,12 +331,15 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 	case from.File != nil && !from.At.IsZero():
 		return nil, input.Invalid("At", "must be zero with File: a backup file has one moment")
 	}
+
 	s, err := continuous.Load(ctx, continuous.Source{
 		Store: from.Store, Decrypt: from.Decrypt, At: from.At, File: from.File, AllowPartial: from.AllowPartial, Progress: from.Progress,
 	})
 	if err != nil {
 		return nil, err
 	}
+
+	// Apply again what must not be undone.
 	reapplied, err := from.reapply(ctx, s)
 	if err != nil {
 		return nil, err
@@ -332,13 +347,15 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Partial: s.Partial}
 	r.Warnings = append([]string{}, reapplied.Warnings...)
 	later := from.stores()
-	if from.File == nil && from.At.IsZero() && !s.Partial { // the cut is the end of Store
+	if from.File == nil && from.At.IsZero() && !s.Partial { // the cut is the end of Store, so Store knows nothing later
 		later = later[1:]
 	}
 	r.Access, err = from.repeatAccess(ctx, s, later)
 	if err != nil {
 		return nil, err
 	}
+
+	// Count the groups' contents before use gets the state.
 	var facts restoredFacts
 	for group, m := range s.Machines {
 		facts.add(group, m)

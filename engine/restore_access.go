@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
+// This file keeps a restore from giving access back to somebody who has lost it since the restored moment, the cut. Each store
+// holds a continuous backup. Its directory at the end is compared with an earlier one, and the differences in access are repeated
+// on the restored state.
+
 // AccessReport says which later decisions about access a restore has repeated: changes of staff, rotations of the guest secret,
 // changes and deletions of the venues' webhooks, and removals of their origins. The texts are for operators.
 type AccessReport struct {
@@ -23,11 +27,12 @@ type AccessReport struct {
 // laterAccess is what one store knows about the time after the restored cut.
 type laterAccess struct {
 	erasures.AccessHistory
-	ends time.Time
-	own  bool // the store belongs to the cluster whose data is restored
+	ends time.Time // the last moment that the store has
+	own  bool      // the store belongs to the cluster whose data is restored
 }
 
-// compare puts the cluster's own stores first, since its successors overrule it even if it has outlived them.
+// compare orders stores for repeating their decisions: the restored cluster's own stores first, and otherwise by their ends. The
+// clusters that succeeded it overrule it even if it has outlived them.
 func (a laterAccess) compare(b laterAccess) int {
 	switch {
 	case a.own == b.own:
@@ -41,6 +46,7 @@ func (a laterAccess) compare(b laterAccess) int {
 // repeatAccess applies the later decisions of the stores to s. A store whose end is unreadable only gives a warning, because that
 // may be the very reason for restoring an earlier moment.
 func (from BackupSource) repeatAccess(ctx context.Context, s *continuous.State, stores []objectstore.Store) (r AccessReport, _ error) {
+	// Load what each store knows about the time after the cut.
 	var all []laterAccess
 	for _, store := range stores {
 		src := continuous.Source{Store: store, Decrypt: from.Decrypt}
@@ -64,6 +70,8 @@ func (from BackupSource) repeatAccess(ctx context.Context, s *continuous.State, 
 		}
 		all = append(all, later)
 	}
+
+	// Repeat the decisions, so that the last store wins.
 	slices.SortStableFunc(all, laterAccess.compare)
 	for _, later := range all {
 		repeated, unknown := erasures.RepeatAccess(s.Machines, later.AccessHistory)
@@ -73,7 +81,8 @@ func (from BackupSource) repeatAccess(ctx context.Context, s *continuous.State, 
 	return r, ctx.Err()
 }
 
-// loadLaterAccess finds the state with which a store's end must be compared. After an error, the result has only that end.
+// loadLaterAccess returns the two states between which a store's decisions lie. After is the store's end. Before is the restored
+// state for the cluster's own store, and otherwise the store's state at the restored time. After an error both are the end.
 func loadLaterAccess(ctx context.Context, src continuous.Source, s *continuous.State, end *continuous.DirectoryCut) (later laterAccess, _ error) {
 	restored := s.Directory()
 	later.After = end.Access()

@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/engine/guard"
 )
 
+// This file warns about an engine that serves buyers with the default payment provider, the sandbox, which charges nothing.
+
 const sandboxWarning = "buyers get seats for free, because engine.Config.Payments is nil and the default sandbox charges nothing: " +
 	"set a payment provider, or list payment.NewSandbox there if this is intended"
 

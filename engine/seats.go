@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reads the status of an event's seats: as a whole map, or as the changes since a version. An event's version counts the
+// changes of its seats. Its epoch is the scope of that count, and changes with a restore or a new chart. The log knows a seat by a
+// number that never changes, while callers know it by its position in the current chart, so each result is converted.
+
 // SeatStatus is a seat's status, in the two-bit code of SeatMap.Packed.
 type SeatStatus uint8
 
@@ -30,7 +34,7 @@ func (s SeatStatus) String() string {
 	return [...]string{"available", "held", "booked", "blocked"}[s&3]
 }
 
-// SeatMap has the status of every seat at one version of the event.
+// SeatMap holds the status of every seat at one version of the event.
 type SeatMap struct {
 	EventID string
 	Epoch   string // 32 hex digits
@@ -44,8 +48,8 @@ type SeatMap struct {
 	// Stale is the result of Engine.Stale at the time of the read: 0 unless the map may be stale.
 	Stale time.Duration
 
-	// Versions has the event's version at the last change of each seat, AreaVersions that of each area; 0
-	// means never changed. Only Engine.SeatVersions fills them.
+	// Versions holds the event's version at the last change of each seat, and AreaVersions at that of each area. 0 means never
+	// changed. Only Engine.SeatVersions fills them.
 	Versions, AreaVersions []uint64
 }
 
@@ -80,7 +84,7 @@ type Delta struct {
 	Areas    []AreaFree // also at most once, ascending
 }
 
-// Changes has the changes since several versions, all read at the same moment.
+// Changes holds the changes since several versions, all read at the same moment.
 type Changes struct {
 	Epoch   string
 	Version uint64  // the current version: To of every delta
@@ -93,7 +97,7 @@ func (eng *Engine) SeatMap(ctx context.Context, eventID string, minVersion uint6
 	return instanceOf(eng).seatMap(ctx, eventID, minVersion, func(*catalog.Event, *SeatMap, *inventory.Event) {})
 }
 
-// SeatVersions is SeatMap with the versions of all seats and areas.
+// SeatVersions returns what SeatMap returns, and also the version of each seat and area.
 func (eng *Engine) SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*SeatMap, error) {
 	return instanceOf(eng).seatMap(ctx, eventID, minVersion, func(ref *catalog.Event, m *SeatMap, ev *inventory.Event) {
 		m.Versions = make([]uint64, m.Seats)
@@ -118,6 +122,8 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 	if err != nil {
 		return nil, err
 	}
+
+	// Copy the statuses while the group is locked, and put them in chart order afterwards.
 	var m *SeatMap
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
@@ -152,7 +158,8 @@ func (e *instance) awaitVersion(ctx context.Context, ref *catalog.Event, version
 	}
 }
 
-// packedCapacity returns the capacity that Packed needs, since it copies pages of 256 seats.
+// packedCapacity returns the bytes that the inventory needs to copy the statuses of this many seats. It copies whole pages of 256
+// seats, which take 64 bytes each.
 func packedCapacity(seats int) int { return (seats + 255) / 256 * 64 }
 
 // SeatVersion returns the event's epoch and version. It is much cheaper than SeatMap, and has the same errors.
@@ -219,6 +226,7 @@ func areaCounts(ref *catalog.Event, ev inventory.Head) []AreaCount {
 	return out
 }
 
+// areasSince returns the free places of each area that has changed since a version, in chart order.
 func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaFree {
 	var out []AreaFree
 	for _, no := range ev.AreasChangedSince(version, nil) {
@@ -242,6 +250,8 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 	if err = cmp.Or(err, input.InRange("max", max, 1, MaxAlternatives)); err != nil {
 		return nil, err
 	}
+
+	// Find the wanted seats, and read the seat map.
 	var wanted []uint32
 	if err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
 		ref = current
@@ -254,6 +264,8 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 	if err != nil {
 		return nil, err
 	}
+
+	// Search around the wanted seats' positions in the chart. Each result is the first seat of a group.
 	var out [][]string
 	wanted = ref.Chart.Places(wanted)
 	if len(wanted) < len(seatIDs) || ref.Chart.Shown() != m.Chart {

@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file lists the events of a series, its nights, for a calendar in which visitors choose a date. Each entry says whether the
+// night is on sale, how much is left, and the lowest price.
+
 // CalendarQuery selects a page of the events of a series.
 type CalendarQuery struct {
 	EventID     string // any event of the series
@@ -87,10 +90,13 @@ func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, err
 	if err != nil {
 		return Calendar{}, err
 	}
+
 	page := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}
 	last := ""
 	for _, n := range all {
-		if n.Key <= f.After || !n.between(f.From, f.To) || n.past && f.From == "" || n.Unpublished && !q.Unpublished {
+		onEarlierPage := n.Key <= f.After
+		hidden := n.past && f.From == "" || n.Unpublished && !q.Unpublished
+		if onEarlierPage || hidden || !n.between(f.From, f.To) {
 			continue
 		}
 		if len(page.Items) == f.Limit {
@@ -115,6 +121,7 @@ type datedNight struct {
 	past bool // it has begun, and its sale is over
 }
 
+// between reports whether the night's date is from from through to. Both are YYYY-MM-DD, or empty for no bound.
 func (n datedNight) between(from, to string) bool {
 	return n.EventDate >= from && (to == "" || n.EventDate <= to)
 }
@@ -130,24 +137,27 @@ func (e *instance) datedNights(ctx context.Context, ref *catalog.Event, period c
 			return nil, err
 		}
 		if !s.Corrupt && (!s.Unpublished || caller.IsStaffOf(l.ID)) {
-			all = append(all, datedNight{l, s, l.Offsale != 0 && l.Offsale <= now.UnixMilli() && !now.Before(s.StartsAt)})
+			saleIsOver := l.Offsale != 0 && l.Offsale <= now.UnixMilli()
+			all = append(all, datedNight{Listing: l, Summary: s, past: saleIsOver && !now.Before(s.StartsAt)})
 		}
 	}
 	return all, err
 }
 
-// calendarEntry does not load an event that sells no more, since it may be archived.
+// calendarEntry describes one night. It does not load an event that sells no more, since that may be archived.
 func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEntry, error) {
 	now := e.cfg.Clock.Wall().UnixMilli()
 	c := CalendarEntry{EventID: n.ID, VenueID: n.Venue(), EventDate: n.EventDate, ShowTime: n.ShowTime, StartsAt: n.StartsAt, Unpublished: n.Unpublished}
-	c.Status = CalendarCancelled
 	if n.Cancelled {
+		c.Status = CalendarCancelled
 		return c, nil
 	}
 	c.Status = CalendarSaleOver
 	if n.Offsale != 0 && n.Offsale <= now {
 		return c, nil
 	}
+
+	// Count the seats and places that are left.
 	ref, err := e.catalog.Event(ctx, n.ID)
 	if err != nil {
 		return c, err
@@ -170,6 +180,8 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 		return c, err
 	}
 	c.Categories = nameCategories(ref, byCategory)
+
+	// Work out the status from the start of the sale and those counts.
 	onsale := ref.Settings.Onsale()
 	c.Name = ref.Settings.Name
 	c.OnsaleAt = localtime.Optional(onsale)
@@ -179,6 +191,9 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	} else if c.Left == 0 {
 		c.Status = CalendarSoldOut
 	}
+
+	// Find the lowest price among the categories that have something left. An upcoming night shows the prices at the start of its
+	// sale.
 	var cheapest progress.Category
 	stock, err := scanStock(ctx, ref, "", max(now, onsale), func(category progress.Category) {
 		if category.Left > 0 && (cheapest.Left == 0 || category.Price < cheapest.Price) {
@@ -192,7 +207,8 @@ func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEnt
 	return c, err
 }
 
-// nameCategories converts counts by the category's index, and leaves out categories without seats or places. The result is nil if there are none.
+// nameCategories gives names to counts that are indexed by category, and leaves out categories without seats or places. It returns
+// nil if counts is nil.
 func nameCategories(ref *catalog.Event, counts []uint32) *[]CategoryCount {
 	if counts == nil {
 		return nil

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/engine/preview"
 )
 
+// This file applies one change to many events of a series, which are called its nights. It selects the nights, and runs the
+// ordinary operation on each in turn; series_steps.go has these steps. The change is not atomic, and the result reports on each
+// night.
+
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
 	MaxChangedNights = 20_000
@@ -98,6 +102,8 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	if err != nil {
 		return SeriesResult{}, err
 	}
+
+	// Select the nights, and bound the work and the size of the result.
 	out := SeriesResult{Series: ref.Settings.Series, DryRun: r.DryRun}
 	out.Items, err = e.selectNights(ctx, ref, &r.Nights)
 	if err != nil {
@@ -111,6 +117,9 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 		return SeriesResult{}, fmt.Errorf("%w: %d codes on %d nights are more than %d in one request", ErrTooManyVouchers, codes, nights, MaxVouchers)
 	}
 	listed := maxPerNight * MaxSeriesChange / max(nights, MaxSeriesChange) // the length of each night's lists
+
+	// Run the step on each night. A rejection is recorded in that night's result, and any other error ends the call. So does an
+	// idempotency key that belongs to another request, if no night has been changed yet.
 	step, err := stepOfSeries(ctx, eng, ref, &r, &out)
 	if err != nil {
 		return SeriesResult{}, err
@@ -141,7 +150,7 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	return out, nil
 }
 
-// check returns the event that names the series, and the number of vouchers.
+// check validates the request. It returns the event that names the series, and the number of voucher codes to add or withdraw.
 func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	var ids []string
 	if s := r.Settings; s != nil {
@@ -172,7 +181,7 @@ func (r *SeriesChange) check() (eventID string, codes int, err error) {
 	return ids[0], codes, err
 }
 
-// selectNights returns a result for each selected night. Only those to skip have a status.
+// selectNights returns an empty result for each night that the filter selects. Only the nights to skip have a status.
 func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *NightFilter) (selected []NightResult, _ error) {
 	if ref.Settings.Series == "" {
 		return nil, input.Invalid("event_id", "%s is not in a series", ref.ID)
@@ -186,6 +195,8 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 	if err != nil {
 		return nil, err
 	}
+
+	// Apply the filter. found maps the id of each night that the filter names to whether the caller may use that night.
 	caller := identityFrom(ctx)
 	found := make(map[string]bool)
 	for _, id := range f.EventIDs {
@@ -198,7 +209,9 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 			continue
 		}
 		day, _ := time.Parse(time.DateOnly, n.EventDate)
-		if !n.between(f.From, f.To) || len(f.Weekdays) > 0 && !slices.Contains(f.Weekdays, day.Weekday()) || f.ShowTime != "" && f.ShowTime != n.ShowTime {
+		wrongDay := len(f.Weekdays) > 0 && !slices.Contains(f.Weekdays, day.Weekday())
+		wrongTime := f.ShowTime != "" && f.ShowTime != n.ShowTime
+		if !n.between(f.From, f.To) || wrongDay || wrongTime {
 			continue
 		}
 		r := NightResult{EventID: n.ID, EventDate: n.EventDate, ShowTime: n.ShowTime}
@@ -215,6 +228,8 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 		}
 		selected = append(selected, r)
 	}
+
+	// Every named night must have been found, and at least one night selected.
 	switch missing := slices.IndexFunc(f.EventIDs, func(id string) bool { return !found[id] }); {
 	case missing >= 0:
 		return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, f.EventIDs[missing])
@@ -234,7 +249,7 @@ func nightsToChange(selected []NightResult) (ids []string) {
 	return ids
 }
 
-// changeOneNight runs the step, and keeps the first listed differences and warnings.
+// changeOneNight runs the step on one night, and sets the night's status. listed is how many differences and warnings it keeps.
 func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seriesStep, dryRun bool, listed int) error {
 	ref, err := e.catalog.Event(ctx, n.EventID)
 	if err == nil {
@@ -243,8 +258,10 @@ func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seri
 	if err != nil {
 		return err
 	}
-	n.Status = ChangeNeedless
-	if err = step(ref, n); !dryRun {
+
+	n.Status = ChangeNeedless // the step of a dry run may change this
+	err = step(ref, n)
+	if !dryRun {
 		n.Status = ChangeApplied
 	} else if n.Changed > 0 {
 		n.Status = ChangePossible
@@ -253,6 +270,7 @@ func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seri
 	return err
 }
 
+// reject records that a night has rejected the change. listed is how many seats the error may name.
 func (n *NightResult) reject(err error, listed int) {
 	if taken, ok := errors.AsType[*SeatsUnavailableError](err); ok {
 		taken.Conflicts = firstOf(taken.Conflicts, listed)

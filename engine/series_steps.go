@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file has the four operations that a SeriesChange can apply to the events of a series, its nights: a change of settings, a
+// block, and the addition and the withdrawal of vouchers. Each becomes a step, which is called once for each night.
+
 // seriesStep applies the operation of a SeriesChange to one night, or previews it. All nights get the caller's idempotency key,
 // since a key's scope is one event.
 type seriesStep func(*catalog.Event, *NightResult) error
@@ -28,6 +31,8 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 	case r.WithdrawVouchers != nil:
 		return withdrawalStep(ctx, eng, *r.WithdrawVouchers, r.DryRun), nil
 	}
+
+	// What remains is the addition of vouchers. Their codes are generated once, so that all nights get the same.
 	key := r.AddVouchers.IdempotencyKey
 	list, made, err := vouchers.WithCodes(ctx, ref, r.AddVouchers.List, idempotencyKey(ctx, "add vouchers", key))
 	if !r.DryRun {
@@ -46,6 +51,7 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 	}, err
 }
 
+// withdrawalStep returns the step that withdraws vouchers.
 func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRun bool) seriesStep {
 	return func(night *catalog.Event, n *NightResult) (err error) {
 		r.EventID = night.ID
@@ -58,6 +64,7 @@ func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRu
 	}
 }
 
+// settingsStep returns the step that changes a night's settings. selected are the results of all selected nights.
 func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []NightResult, dryRun bool) seriesStep {
 	nights := nightsToChange(selected)
 	return func(night *catalog.Event, n *NightResult) (err error) {
@@ -77,6 +84,7 @@ func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []Ni
 	}
 }
 
+// blockStep returns the step that blocks or unblocks seats. ref is the event for which the block's end was given.
 func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange) (seriesStep, error) {
 	end, err := blockEnd(r.Block, ref)
 	return func(night *catalog.Event, n *NightResult) error {
@@ -97,6 +105,7 @@ func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesCh
 	}, err
 }
 
+// previewBlock records in n what a block would change on a night, or returns the error with which the log would reject it.
 func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, n *NightResult) error {
 	cmd, err := restriction(r, night)
 	if err != nil {
@@ -114,13 +123,14 @@ func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, n 
 	return err
 }
 
-// movedWithStart returns the time that is as long before the event to as t is before the event from. It goes by the venues' clocks,
-// so noon of the day before stays noon when they change.
+// movedWithStart returns the time that is as long before the start of the event to as t is before the start of the event from. It
+// goes by the venues' wall clocks, so noon of the day before stays noon across a change of daylight saving time.
 func movedWithStart(t time.Time, from, to *EventSpec) time.Time {
-	start := func(s *EventSpec) int64 {
-		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event cannot be created with others
+	startMinute := func(s *EventSpec) int64 {
+		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event's date and time are valid
 		return at.Unix() / 60
 	}
 	t = t.In(localtime.Zone(from.Timezone))
-	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute()+int(start(to)-start(from)), t.Second(), t.Nanosecond(), localtime.Zone(to.Timezone))
+	shift := int(startMinute(to) - startMinute(from))
+	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute()+shift, t.Second(), t.Nanosecond(), localtime.Zone(to.Timezone))
 }

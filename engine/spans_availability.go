@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file counts and prices what is left of a span: consecutive events of a series, its nights, that are sold together with the
+// same seat, such as a hotel stay. Most seats cost what their category does, so each category is priced once, and only the
+// exceptions are priced seat by seat.
+
 // Availability is what the public can buy of a span.
 type Availability struct {
 	EventID string `json:"event_id"`
@@ -22,7 +26,7 @@ type Availability struct {
 	// has nothing left.
 	Status   CalendarStatus `json:"status"`
 	OnsaleAt *time.Time     `json:"onsale_at,omitempty"` // only if the span is upcoming
-	// Categories has the categories of the first event by name. Each counts its seats, and the places of its areas.
+	// Categories holds the categories of the first event by name. Each counts its seats, and the places of its areas.
 	Categories map[string]SpanOffer `json:"categories"`
 	Areas      map[string]SpanOffer `json:"areas"` // by area_id
 }
@@ -66,6 +70,7 @@ func (s *Spans) Availability(ctx context.Context, span SpanQuery) (a Availabilit
 	return a, err
 }
 
+// spanAvailability works out the availability of a span from this replica.
 func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, error) {
 	pricer, err := newSpanPricer(p)
 	if err != nil {
@@ -79,6 +84,7 @@ func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, er
 		return Availability{}, ErrNoPlan
 	}
 
+	// Nothing is offered until the sale of every night has begun.
 	a := emptyAvailability(p)
 	var onsale int64
 	for _, ref := range p.Nights {
@@ -90,6 +96,7 @@ func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, er
 		return a, nil
 	}
 
+	// Offer the seats with prices of their own, then the other seats by category, and then the areas.
 	offer := func(offers map[string]SpanOffer, name string, places int, amount Money) {
 		o := offers[name]
 		o.add(places, amount)
@@ -134,8 +141,8 @@ func emptyAvailability(p *catalog.Package) Availability {
 	return a
 }
 
-// takeIrregularSeats removes from free, and returns, the seats that may not cost what their category does. On some night, they have a
-// price of their own or another category. Each other chart takes one scan.
+// takeIrregularSeats removes from free, and returns, the seats that may not cost what their category does, because on some night
+// they have a price of their own or another category.
 func takeIrregularSeats(p *catalog.Package, free seating.SeatSet) (irregular []uint32) {
 	first := p.Nights[0]
 	take := func(seat uint32) {
@@ -148,6 +155,8 @@ func takeIrregularSeats(p *catalog.Package, free seating.SeatSet) (irregular []u
 				take(seat)
 			}
 		}
+
+		// Categories can differ only on another chart, and each such chart is scanned once.
 		if i == 0 || slices.ContainsFunc(p.Nights[:i], ref.NumbersSeatsLike) {
 			continue
 		}
@@ -174,6 +183,7 @@ type spanPricer struct {
 	currency string
 }
 
+// newSpanPricer returns a pricer for a span. It fails if the nights have different currencies.
 func newSpanPricer(p *catalog.Package) (*spanPricer, error) {
 	s := &spanPricer{nights: p.Nights, lists: make([]*pricing.List, len(p.Nights)), places: make([]pricing.Place, len(p.Nights))}
 	for i, ref := range p.Nights {

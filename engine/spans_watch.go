@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/watch"
 )
 
+// This file follows the seat map of several events that are sold together, the nights of a span or a package. The watcher is
+// signalled when the seats of any night change, and by a timer. It then reads the combined map again.
+
 // recheckNightsEvery is how often a SpanWatcher looks for what changes no seat: a new night, and the end of a sale.
 const recheckNightsEvery = 2 * time.Second
 
@@ -21,19 +24,20 @@ type SpanWatcher struct {
 	impl any // *nightsWatcher, hidden to keep builds fast: see instance.go
 }
 
+// nightsWatcher is the state behind a SpanWatcher.
 type nightsWatcher struct {
 	e       *instance
-	find    func(context.Context) (*catalog.Package, error)
+	find    func(context.Context) (*catalog.Package, error) // returns the current nights
 	channel channelChoice
-	signal  chan struct{}
+	signal  chan struct{} // gets a value when the map may have changed
 	closed  chan struct{}
-
+	// Only the reader uses these fields.
 	nights   *catalog.Package // of the last read
 	read     *SeatMap         // the result of the last read
 	returned *SeatMap         // the last result of Next
-
+	// mu guards the rest, which Close also uses.
 	mu       sync.Mutex
-	followed []*watch.One
+	followed []*watch.One // one subscription for each night
 	recheck  *time.Timer
 	isClosed bool
 }
@@ -47,13 +51,14 @@ func (s *Spans) Watch(ctx context.Context, q SpanSeatsQuery) (*SpanWatcher, erro
 	return e.watchNights(ctx, find, channelChoice{q.ChannelKey, q.Channels})
 }
 
-// WatchPackage is Watch for the map that [Engine.PackageSeats] returns.
+// WatchPackage follows the map that [Engine.PackageSeats] returns. The caller must close the watcher.
 func (s *Spans) WatchPackage(ctx context.Context, q PackageSeatsQuery) (*SpanWatcher, error) {
 	e := instanceOf(s.eng)
 	find := func(ctx context.Context) (*catalog.Package, error) { return e.catalog.Package(ctx, q.EventID, q.Name) }
 	return e.watchNights(ctx, find, channelChoice{q.ChannelKey, q.Channels})
 }
 
+// watchNights returns a watcher of the nights that find returns. It reads their map once, to report errors at once.
 func (e *instance) watchNights(ctx context.Context, find func(context.Context) (*catalog.Package, error), channel channelChoice) (*SpanWatcher, error) {
 	w := &nightsWatcher{e: e, find: find, channel: channel, signal: make(chan struct{}, 1), closed: make(chan struct{})}
 	w.recheck = time.AfterFunc(recheckNightsEvery, w.wake)
@@ -89,7 +94,7 @@ func (watcher *SpanWatcher) Next(ctx context.Context) (*SeatMap, error) {
 //go:noinline
 func (watcher *SpanWatcher) Signal() <-chan struct{} { return watcher.impl.(*nightsWatcher).signal }
 
-// Poll is Next without the wait. While no event has changed, it returns the same pointer.
+// Poll returns the current map without waiting. While no event has changed, it returns the same pointer.
 //
 //go:noinline
 func (watcher *SpanWatcher) Poll(ctx context.Context) (*SeatMap, error) {
@@ -101,6 +106,7 @@ func (watcher *SpanWatcher) Poll(ctx context.Context) (*SeatMap, error) {
 //go:noinline
 func (watcher *SpanWatcher) Close() { watcher.impl.(*nightsWatcher).close() }
 
+// poll returns the current map.
 func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 	if err := w.e.check(ctx); err != nil {
 		return nil, err
@@ -108,6 +114,8 @@ func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 	if !w.scheduleRecheck() {
 		return nil, ErrClosed
 	}
+
+	// Compare the versions first, which is much cheaper than reading the map.
 	find := func() (*catalog.Package, error) { return w.findAndFollow(ctx) }
 	if last := w.read; last != nil {
 		now, err := w.e.nightsSeatMap(ctx, find, w.channel, true)
@@ -147,7 +155,7 @@ func (w *nightsWatcher) findAndFollow(ctx context.Context) (*catalog.Package, er
 	return p, nil
 }
 
-// scheduleRecheck returns false if the watcher is closed.
+// scheduleRecheck restarts the timer. It returns false if the watcher is closed.
 func (w *nightsWatcher) scheduleRecheck() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

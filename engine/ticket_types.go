@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reports on limited ticket types, such as an early-bird price. A limited type is on sale only between two dates, or only
+// up to a number of tickets, its cap.
+
 // MaxTypeTickets is the largest TicketTypeInfo.Tickets.
 const MaxTypeTickets = settings.MaxTypeTickets // 100,000,000
 
@@ -33,7 +36,7 @@ type TicketTypeState struct {
 	Left   *int             `json:"left,omitempty"` // of TicketTypeInfo.Tickets; nil: the type has no cap
 }
 
-// typeStates returns the states of those limited types that are in visible; nil: there are none.
+// typeStates returns the state of each limited type that is in visible, or nil if there is none.
 func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[string]TicketTypeState) {
 	if len(visible) == 0 {
 		return nil
@@ -124,8 +127,8 @@ func (e *TicketTypeError) Unwrap() error {
 	return ErrTicketTypeNotOnSale
 }
 
-// ticketTypeError describes the log's rejection of a ticket type. The log has checked that it has the settings of ref, except for a
-// late payment.
+// ticketTypeError describes the log's rejection of a ticket type. res.Number is the type's index among the event's limits. The log
+// has used the same settings as ref, except for a late payment.
 func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
 	if int(res.Number) >= len(ref.Prices.TypeLimits) {
 		return res.Err

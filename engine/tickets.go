@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file describes and signs tickets. A ticket is the entitlement to one seat, or to one place in a standing area. Its QR code
+// is a signed text that a scanner can verify offline. Within a booking the log knows a ticket by a number, its code, from which the
+// public id is derived.
+
 // Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
 type Ticket struct {
 	TicketID string `json:"ticket_id"` // unguessable, even from another ticket of the booking
@@ -59,7 +63,8 @@ type TicketKey struct {
 	Use       string `json:"use"` // sig
 }
 
-// addTickets adds the attendees' names of one night to a booking and, if listed is true, its tickets. v is the view of that night.
+// addTickets adds the attendees' names of one night to a booking and, if listed is true, that night's tickets. index is the night's
+// index in money.Nights, and v is the view of its event.
 func addTickets(b *Booking, v txn.View, money *account.Booking, index int, order *boxoffice.Order, listed bool) {
 	if !listed && len(order.Names) == 0 {
 		return
@@ -116,7 +121,7 @@ func ticketAtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
 	return out
 }
 
-// ticketWithCode is ticketAtDoor for the ticket that has or had ref.Code, the number that identifies it within its booking.
+// ticketWithCode returns the ticket that has or had ref.Code, with its type and its name.
 func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
 	all, err := billing.Tickets(v, ref.Booking)
 	t := boxoffice.SoldTicket(ref.Code) // if it ended before the booking's tickets were listed
@@ -147,6 +152,7 @@ func (eng *Engine) SignedTickets(ctx context.Context, bookingID string) ([]Signe
 	return instanceOf(eng).sign(ctx, b.Tickets, b.Code)
 }
 
+// sign returns tickets with their signed texts. Each event has a key of its own.
 func (e *instance) sign(ctx context.Context, list []Ticket, bookingCode string) ([]SignedTicket, error) {
 	out := make([]SignedTicket, len(list))
 	var key tickets.SigningKey
@@ -171,6 +177,8 @@ func (e *instance) sign(ctx context.Context, list []Ticket, bookingCode string) 
 // ErrEventCancelled, read errors.
 func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket, error) {
 	e := instanceOf(eng)
+
+	// Find the ticket, and check that it is still valid in its event and in the other events of its booking.
 	var t boxoffice.TicketRef
 	var ref *catalog.Event
 	found, err := read(ctx, e, e.ticket(text, &t), func(v txn.View, _ uint32) (Ticket, error) {
@@ -186,6 +194,7 @@ func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket,
 	if err != nil {
 		return SignedTicket{}, err
 	}
+
 	code, err := records.Code(ctx, records.Ref{Event: ref, Number: t.Booking})
 	if err != nil {
 		return SignedTicket{}, err

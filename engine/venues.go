@@ -9,6 +9,8 @@ import (
 	"github.com/usherhq/usher/engine/venue"
 )
 
+// This file reads and changes a venue's profile: the public details and the logo that buyers see.
+
 // VenueProfile returns a venue's profile, which is public. If there is none, it has only VenueID, whether or not the venue has
 // events. Errors: *InvalidError, read errors.
 func (eng *Engine) VenueProfile(ctx context.Context, venueID string) (venue.Profile, error) {
@@ -29,6 +31,8 @@ func (eng *Engine) VenueLogo(ctx context.Context, venueID string) (venue.Logo, e
 	return logo, err
 }
 
+// awaitProfile validates a read of a profile, and waits until the directory (group 0), which stores the profiles, is as current as
+// ctx demands.
 func (e *instance) awaitProfile(ctx context.Context, venueID string) error {
 	if err := e.checkReady(ctx, input.CheckID("venue_id", venueID)); err != nil {
 		return err

@@ -23,6 +23,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file manages the waiting list of a sold-out event. A party is the people of one entry. When seats that suit a party become
+// free, the log holds them for it; that hold is the party's offer. A waiting list is not a waiting room, which is the queue before
+// a sale.
+
 // Errors of waiting lists.
 var (
 	// ErrSeatsLeft means that matching seats are still available. Claim them instead.
@@ -188,6 +192,8 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
+
+	// Build what the command needs apart from the event's settings: the holder, the contact and the maximum price.
 	cmd := &boxoffice.JoinWaitlist{Event: ref.No, Holder: []byte(holder), Offer: int64(ref.Settings.HoldSeconds) * 1000, Mark: markOf(ctx, e.replicas)}
 	cmd.Contact.Email, err = billing.Email(r.Email)
 	if err != nil {
@@ -203,6 +209,8 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 	if r.Choices != nil && r.Choices.MaxPrice != nil {
 		cmd.MaxPrice = new(r.Choices.MaxPrice.Amount)
 	}
+
+	// fields identifies the request under its idempotency key. The category is given either by its name or by its number.
 	w := &cmd.Wish
 	fields := func(category string) []string {
 		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
@@ -211,10 +219,13 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		}
 		return append([]string{holder, wish + cmd.Contact.Email}, r.Tickets.fingerprint()...)
 	}
+
+	// The rules of the event's waiting room apply to the party too.
 	room, err := e.joinThroughRoom(ctx, ref, &r, cmd)
 	if err != nil {
 		return WaitlistEntry{}, err
 	}
+
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
 		Fields: fields(strconv.Quote(r.Category)), // a retry may come after the category was renamed
@@ -318,8 +329,8 @@ func withoutBest(err error) error {
 	return err
 }
 
-// joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. That is nil if there
-// is none, or if some node of the cluster is too old to apply its rules to waiting lists.
+// joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. It returns nil if there
+// is no room, or if some node of the cluster is too old to apply a room's rules to waiting lists.
 func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
 	if ref.Settings.WaitingRoom == nil { // one may have been added since this replica's last entry
 		current, err := e.catalog.Current(ctx, ref)
@@ -331,6 +342,7 @@ func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *W
 	if ref.Settings.WaitingRoom == nil || !e.replicas.Supports(raftfsm.Version16) {
 		return nil, nil
 	}
+
 	if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
 		return nil, err
 	}
@@ -391,6 +403,8 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 	if err != nil {
 		return WaitlistPage{}, err
 	}
+
+	// The cursor is the number of the last party that was scanned, sealed for this query.
 	scope := []string{"waitlist", ref.ID, string(q.Status)}
 	after := uint32(0)
 	if q.After != "" {
@@ -400,8 +414,11 @@ func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage,
 		}
 		after = binary.BigEndian.Uint32(b)
 	}
+
+	// Scan the parties in batches until the page is full. The lock is released between batches, and only the first waits for the
+	// replica to be current.
 	page := WaitlistPage{Items: []WaitlistEntry{}}
-	for more, reader := true, txn.Fresh; more && page.Next == ""; reader = txn.AsIs { // the lock is released between steps
+	for more, reader := true, txn.Fresh; more && page.Next == ""; reader = txn.AsIs {
 		if err := reader.View(ctx, ref, func(v txn.View) error {
 			found := v.Office.Parties(v.No, after, input.MaxPage)
 			more = len(found) == input.MaxPage
@@ -435,6 +452,8 @@ func partyID(id string) catalog.Target {
 		if err != nil {
 			return nil, 0, err
 		}
+
+		// The id must have been made with the party's own cipher, or it is forged.
 		return ref, raw.Number, txn.Read(ctx, ref, func(v txn.View) error {
 			if p, found := v.Office.Party(v.No, raw.Number); !found || !raw.MadeWith(new(v.Ciphers.At(p.FirstHold, p.Salt))) {
 				return ErrUnknownEntry
@@ -444,10 +463,12 @@ func partyID(id string) catalog.Target {
 	}
 }
 
+// localParty reads entry n of an event's waiting list from this replica.
 func localParty(ctx context.Context, ref *catalog.Event, n uint32) (WaitlistEntry, error) {
 	return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, n) })
 }
 
+// partyOf returns entry n of the waiting list in v, or ErrUnknownEntry.
 func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
 	p, found := v.Office.Party(v.No, n)
 	if !found {
@@ -464,6 +485,7 @@ func expireAfterSale(v txn.View, p *boxoffice.Party) {
 	}
 }
 
+// waitlistEntry converts the log's record of a party.
 func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 	ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
 	w := WaitlistEntry{
@@ -489,6 +511,7 @@ func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
 	return w
 }
 
+// entryTickets returns a party's ticket types and the state of its voucher, or nil if it has asked for neither.
 func entryTickets(p *boxoffice.Party) *EntryTickets {
 	t := EntryTickets{TypesDropped: p.TypesLost}
 	switch {

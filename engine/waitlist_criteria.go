@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file converts between what a party on a waiting list asks for and the log's form of it, a boxoffice.Wish. A party is the
+// people of one entry. The log knows a category by its number in the chart, from 1; 0 means any.
+
 // waitCriteria converts what a party wants to the log's form.
 func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 	if err := input.InRange("quantity", r.Quantity, 1, MaxParty); err != nil {
@@ -33,7 +36,8 @@ func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 	return withChoices(ref, w, r)
 }
 
-// withChoices gives a party the categories that the admission of such a request would try now.
+// withChoices adds a party's acceptable categories to w, without those that cost more than its maximum price now. It chooses them
+// as a waiting room would for the same request.
 func withChoices(ref *catalog.Event, w boxoffice.Wish, r *WaitRequest) (boxoffice.Wish, error) {
 	q := boxoffice.QueueOffer{Party: w}
 	names := r.Choices.Categories
@@ -46,6 +50,8 @@ func withChoices(ref *catalog.Event, w boxoffice.Wish, r *WaitRequest) (boxoffic
 	case r.Category != "":
 		names = []string{r.Category}
 	}
+
+	// Convert the categories to their numbers.
 	for i, name := range names {
 		n := uint32(1 + slices.IndexFunc(all, func(c chart.Category) bool { return c.Name == name }))
 		if n == 0 {
@@ -55,6 +61,8 @@ func withChoices(ref *catalog.Event, w boxoffice.Wish, r *WaitRequest) (boxoffic
 		}
 		q.Categories = append(q.Categories, n)
 	}
+
+	// What a category costs the party depends on its ticket types.
 	if price := r.Choices.MaxPrice; price != nil {
 		if err := checkMaxPrice(ref, price); err != nil {
 			return w, err
@@ -73,6 +81,7 @@ func withChoices(ref *catalog.Event, w boxoffice.Wish, r *WaitRequest) (boxoffic
 	return w, nil
 }
 
+// entryChoices returns a party's categories and maximum price, or nil if it has neither several categories nor a maximum.
 func entryChoices(ref *catalog.Event, p *boxoffice.Party) *WaitChoices {
 	if p.MaxPrice == nil && p.Wish.Fallbacks[0] == 0 {
 		return nil

@@ -18,12 +18,18 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file lets callers follow changes on this node's replicas: the seats of one event (Watcher), the seats of many events
+// (AllWatcher), and what some holders have at an event (HolderWatcher). Nothing is queued. A watcher remembers the version that its
+// caller knows, and reads the net change since then. Versions count within an epoch, which changes when an event is restored or
+// moves to another chart.
+
 // Watcher follows the seats of one event on the local replica. It has no queue: a slow reader gets one
 // larger delta. It must not be used concurrently, except for Close.
 type Watcher struct {
 	impl any // *eventWatcher, hidden to keep builds fast: see instance.go
 }
 
+// eventWatcher is the state behind a Watcher.
 type eventWatcher struct {
 	e       *instance
 	ref     *catalog.Event
@@ -49,6 +55,7 @@ func (eng *Engine) Watch(ctx context.Context, eventID string, from Cursor) (*Wat
 	return &Watcher{e.watch(ref, from.Version)}, nil
 }
 
+// watch returns a watcher for a caller who knows an event up to the version at.
 func (e *instance) watch(ref *catalog.Event, at uint64) *eventWatcher {
 	return &eventWatcher{e: e, ref: ref, at: at, changed: e.watchers.Follow(watch.Event{Group: ref.Group, No: ref.No}), closed: make(chan struct{})}
 }
@@ -96,7 +103,7 @@ func (w *eventWatcher) cursor() (c Cursor, err error) {
 	if deleted {
 		return c, fmt.Errorf("%w: %s was deleted", ErrUnknownEvent, w.ref.ID)
 	}
-	c.Epoch = w.ref.Epoch
+	c.Epoch = w.ref.Epoch // encoded again only if it has changed
 	if epoch != w.ref.RawEpoch {
 		c.Epoch = hex.EncodeToString(epoch[:])
 	}
@@ -176,10 +183,11 @@ type AllWatcher struct {
 	impl any // *allWatcher, hidden to keep builds fast: see instance.go
 }
 
+// allWatcher is the state behind an AllWatcher.
 type allWatcher struct {
 	e       *instance
 	filter  EventFilter
-	from    map[string]Cursor        // by event id; only of events that are not in at
+	from    map[string]Cursor        // the caller's cursors by event id; used only for events that are not in at yet
 	at      map[watch.Event]uint64   // the version up to which the caller knows an event
 	epochs  map[watch.Event][16]byte // the epoch of that version
 	changed *watch.All
@@ -265,9 +273,14 @@ func (watcher *AllWatcher) Next(ctx context.Context) (EventDelta, error) {
 
 // read returns what has changed in an event, or nil if the caller knows it or does not want it.
 func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, error) {
+	// Compare the event's version and epoch with what the caller knows.
 	var version uint64
 	var epoch [16]byte
-	err := txn.Group(w.e.replicas, ev.Group, func(s *shard.State) { version, epoch = s.Facts(ev.No).Version, s.Facts(ev.No).Epoch })
+	err := txn.Group(w.e.replicas, ev.Group, func(s *shard.State) {
+		facts := s.Facts(ev.No)
+		version = facts.Version
+		epoch = facts.Epoch
+	})
 	at, known := w.at[ev]
 	moved := known && at != notSelected && epoch != w.epochs[ev] // to another chart
 	if err != nil || version <= at && !moved {
@@ -277,6 +290,9 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 	if err != nil {
 		return nil, err
 	}
+
+	// Choose the version to report from: the beginning after a move, and the caller's cursor for an event that is new to the
+	// watcher.
 	if moved {
 		at = 0
 	}
@@ -288,6 +304,8 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 			return nil, nil
 		}
 	}
+
+	// Read the changes, and remember how far the caller now knows the event.
 	var c Changes
 	ref, c, err = changesSince(ctx, ref, txn.AsIs, at)
 	if err != nil {
@@ -304,7 +322,7 @@ func (w *allWatcher) read(ctx context.Context, ev watch.Event) (*EventDelta, err
 	return &EventDelta{EventID: ref.ID, Cursor: Cursor{Epoch: ref.Epoch, Version: c.Version}, Delta: c.Deltas[0], Chart: ref.Chart.Shown()}, nil
 }
 
-// begin returns the version from which an event's changes are reported.
+// begin returns the version from which an event's changes are first reported, or notSelected if the filter leaves the event out.
 func (w *allWatcher) begin(ref *catalog.Event) uint64 {
 	if f := &w.filter; !catalogFilter(f).Selects(ref) || !filterFinds(f, ref) {
 		return notSelected

@@ -30,7 +30,7 @@ func (w *workers) later(work func()) {
 	})
 }
 
-// nextWork returns nil if the worker must end.
+// nextWork takes the next work from the queue. If there is none it returns nil, and the worker must end.
 func (w *workers) nextWork() (work func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -27,6 +27,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file loads events and caches them. Events are spread over groups, each with a Raft log of its own. The directory, group 0,
+// has each event's placement: its group, and whether its creation is complete. Within its group an event has a number. An Event is
+// a snapshot of one version of the settings, so the cache drops it when they change.
+
 // Catalog finds and caches events. Set its exported fields before the first call.
 type Catalog struct {
 	Replicas *replicas.Set
@@ -39,7 +43,8 @@ type Catalog struct {
 
 	CollectedByShop func(method string) bool // whether the shop itself collects and refunds the payments of a method
 
-	// TellGroups sends the state of a reservation over several groups to those that lack it, and to the groups in again.
+	// TellGroups sends the state of a bundle, a reservation over several groups, to the groups that lack it, and also to those in
+	// again.
 	TellGroups func(ctx context.Context, home int, bundle uint32, again ...int)
 
 	events sync.Map // event id → *Event
@@ -65,8 +70,8 @@ func (c *Catalog) Forget() {
 	c.Charts.Forget()
 }
 
-// SettingsChanged forgets events whose settings have changed in a group; nil: all events of the group. It is called while no
-// entry is applied, and does not block.
+// SettingsChanged forgets the events of a group whose settings have changed, or all its events if events is nil. It is called while
+// no entry is applied, and does not block.
 func (c *Catalog) SettingsChanged(group int, events []uint32) {
 	for _, no := range events {
 		if ref, ok := c.byNo.LoadAndDelete(Key{group, no}); ok {
@@ -106,6 +111,8 @@ func (c *Catalog) Prune() {
 	if c.listed.Load() != nil {
 		_, _ = c.index() // the next list reports the error
 	}
+
+	// Forget the events that are not needed, and note the charts of the others.
 	cached := 0
 	for range c.events.Range {
 		cached++
@@ -121,7 +128,7 @@ func (c *Catalog) Prune() {
 				version = s.Facts(ref.No).Version
 			}
 		})
-		isIdle := ref.prunedAt.Swap(version+1) == version+1
+		isIdle := ref.prunedAt.Swap(version+1) == version+1 // no seat has changed since the last Prune
 		if archived || isIdle && cached > manyCached && ref.Chart.Len() <= smallChart {
 			c.SettingsChanged(ref.Group, []uint32{ref.No})
 			continue
@@ -131,6 +138,7 @@ func (c *Catalog) Prune() {
 			inUse[x] = true
 		}
 	}
+
 	c.Charts.Prune(inUse)
 }
 
@@ -246,7 +254,7 @@ func (c *Catalog) ByNumber(ctx context.Context, group int, no uint32) (*Event, e
 	return ref, err
 }
 
-// IDOf returns the id of the event with a number in a group, without loading the event. It may be deleted.
+// IDOf returns the id of the event with a number in a group, and whether the event was deleted. It does not load the event.
 func (c *Catalog) IDOf(ctx context.Context, group int, no uint32) (id string, deleted bool, err error) {
 	if ref, ok := c.byNo.Load(Key{group, no}); ok {
 		return ref.(*Event).ID, false, nil
@@ -265,7 +273,7 @@ func (c *Catalog) IDOf(ctx context.Context, group int, no uint32) (id string, de
 	return id, deleted, err
 }
 
-// load reads an active event from its group, and again if its settings change meanwhile.
+// load reads an active event from its group and caches it. It starts again if the event's settings change meanwhile.
 func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, error) {
 	for {
 		ref := &Event{Replicas: c.Replicas, Catalog: c, ID: p.Create.ID, Group: int(p.Group), Nonce: p.Nonce(), SeriesNo: p.SeriesNo}
@@ -280,7 +288,10 @@ func (c *Catalog) load(ctx context.Context, p *directory.Placement) (*Event, err
 	}
 }
 
+// loadOnce fills in ref, which has only its placement so far, and caches it. If another goroutine has cached the event first, it
+// returns that Event.
 func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
+	// Read the settings from the group.
 	var secret [32]byte
 	var eras []inventory.Era
 	if err := c.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return ref.readFromGroup(&secret, &eras) }); err != nil {
@@ -289,6 +300,8 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	if err := ref.findOverrides(); err != nil {
 		return nil, err
 	}
+
+	// Derive what operations need: the ciphers of the event's ids, its chart and its prices.
 	ref.Gated = ref.Settings.Rules().Gated
 	var err error
 	ref.Ciphers, err = publicid.NewCiphers(secret, eras)
@@ -306,6 +319,8 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	ref.Scale = c.Charts.Scale(ref.Chart.Shown())
 	ref.Attempts = c.Heat.Counter(ref.HeatKey(), ref.Shape)
 	ref.Prices = newPriceList(&ref.Settings, ref.Chart)
+
+	// Older holds keep the settings that they were made with, so those charts are needed too.
 	ref.pastLists = make(pastPrices, len(ref.past))
 	ref.pastCharts = make([]*chart.Index, len(ref.past))
 	for i := range ref.past {
@@ -314,6 +329,8 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 			return nil, err
 		}
 	}
+
+	// Publish the event.
 	actual, _ := c.events.LoadOrStore(ref.ID, ref)
 	ref = actual.(*Event)
 	c.byNo.Store(Key{ref.Group, ref.No}, ref)
@@ -354,6 +371,7 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 	}); err != nil {
 		return err
 	}
+
 	if deleted {
 		return unknownEvent(ref.ID)
 	}
@@ -366,7 +384,7 @@ func (ref *Event) readFromGroup(secret *[32]byte, eras *[]inventory.Era) error {
 	return err
 }
 
-// findOverrides sets OverridesVouchers.
+// findOverrides sets OverridesVouchers if a voucher code in the event's settings is also in its separate list of vouchers.
 func (ref *Event) findOverrides() error {
 	if len(ref.Settings.Vouchers) == 0 || !ref.hasVoucherList {
 		return nil

@@ -11,9 +11,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// draftSum returns the hash that identifies the design or the pictures of a draft, an editor's unfinished chart. The prefix keeps
-// it apart from a chart or a plan with the same bytes, and the chart id from the documents of other drafts, so that nobody can tell
-// from a quick save what another organizer has stored.
+// This file stores drafts, the unfinished charts of the chart designer. A draft is a design and optional pictures. Both are
+// compressed and kept as documents in the directory (group 0), identified by their hashes.
+
+// draftSum returns the hash that identifies the design or the pictures of a draft. The prefix keeps it apart from a chart or a plan
+// with the same bytes. The chart id keeps it apart from the documents of other drafts, so that nobody can tell from a quick save
+// what another organizer has stored.
 func draftSum(chartID string, data []byte) ChartSum {
 	h := sha256.New()
 	fmt.Fprintf(h, "usher draft\x00%s\x00", chartID)
@@ -21,8 +24,8 @@ func draftSum(chartID string, data []byte) ChartSum {
 	return ChartSum(h.Sum(nil))
 }
 
-// SaveDraft sends a draft's design and its pictures, which may be nil, and then cmd, whose documents it sets. It sends nothing for
-// a save that the directory would reject. The result is that of cmd.
+// SaveDraft sends a draft's design and its pictures, which may be nil, and then commits cmd with their hashes and sizes. It sends
+// nothing for a save that the directory would reject. The result is that of cmd.
 func (s *ChartStore) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, design, pictures []byte) (res shard.Result, err error) {
 	cmd.Design = directory.DraftDocument{Sum: draftSum(cmd.ChartID, design), Bytes: uint32(len(design))}
 	if pictures != nil {
@@ -65,7 +68,7 @@ func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Sco
 	return r, design, pictures, err
 }
 
-// Drafts returns the drafts of some venues, or of all, by chart id. It is as fresh as Draft.
+// Drafts returns the drafts of some venues, or of all, by chart id, as of the latest save on any node.
 func (s *ChartStore) Drafts(ctx context.Context, by directory.Scope) (all []*directory.Draft, err error) {
 	err = s.readLatest(ctx, func(d *directory.Directory) error {
 		all = d.OwnedDrafts(by)
@@ -82,6 +85,7 @@ func (s *ChartStore) readLatest(ctx context.Context, read func(*directory.Direct
 	return s.view(read)
 }
 
+// unpackDraft decompresses a document of a draft, and verifies its checksum.
 func unpackDraft(chartID string, packed *shard.Chart) ([]byte, error) {
 	data, err := unpack(packed)
 	if err == nil && draftSum(chartID, data) != packed.Sum {

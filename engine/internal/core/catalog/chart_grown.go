@@ -31,10 +31,12 @@ func (s *ChartStore) Numbered(group int, sum, plan ChartSum) (*chart.Index, erro
 	return g.index, nil
 }
 
+// grown returns a chart with the seat numbers of a plan, from the cache if possible.
 func (s *ChartStore) grown(group int, sum, plan ChartSum) (*grown, error) {
 	return cached(s, &s.numbered, numberedBy{sum, plan}, "numbers %x", func() (*grown, error) { return s.number(group, sum, plan) })
 }
 
+// number builds what grown caches.
 func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	x, err := s.Index(sum)
 	if err != nil {
@@ -57,7 +59,8 @@ func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	return g, nil
 }
 
-// numbersOf returns the numbers that a plan gives to its seats, or nil.
+// numbersOf returns the numbers that a plan gives to its seats. It returns nil if there is no plan, or if the plan has no numbers
+// of its own.
 func (s *ChartStore) numbersOf(group int, plan ChartSum) (*seating.Numbers, error) {
 	if plan == (ChartSum{}) {
 		return nil, nil
@@ -77,9 +80,9 @@ func (s *ChartStore) numbersOf(group int, plan ChartSum) (*seating.Numbers, erro
 	return p.Numbers(), nil
 }
 
-// Grow prepares the move of an event on the chart from, with the plan fromPlan, to the chart next. It returns the plan that the event's
-// group needs beside the chart, and the new chart by number. Both are nil if the chart is too large to have a plan. See
-// [chart.Grown.GrowRenaming] for renamed, categories and errors.
+// Grow prepares the move of an event from the chart from, with the plan fromPlan, to the chart next. renamed and categories map old
+// ids and category names to new ones; [chart.Grown.GrowRenaming] has their rules and errors. Grow returns the plan that the event's
+// group needs beside the chart, and the new chart indexed by seat number. Both are nil if the chart is too large to have a plan.
 func (s *ChartStore) Grow(group int, from, fromPlan ChartSum, next *chart.Index, renamed, categories map[string]string) (plan *shard.Chart, x *chart.Index, err error) {
 	old, err := s.grown(group, from, fromPlan)
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file stores charts in the Raft log, and caches in memory what is computed from
-// them.
+// This file stores charts in the Raft log, and caches in memory what is computed from them. A chart's floor plan is the compact
+// form of it in which the log searches for seats. The directory is group 0, which holds what is common to the whole cluster.
 //
 // A chart is compressed and sent in chunks, first to the directory and from there to each group that has an event on it. Its floor
 // plan is sent in the same way, under its own SHA-256, or sum. Creating an event takes several steps, and another node may finish
@@ -65,9 +65,12 @@ func (s *ChartStore) Forget() {
 	}
 }
 
-// Prune removes from the cache the charts that the directory no longer has, and the numberings that are neither in use nor warm.
+// Prune removes from the cache the charts that the directory no longer has, and the numberings that are neither in use nor kept
+// warm for a coming sale. inUse holds the charts of the cached events.
 func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	s.pruneWarm(inUse)
+
+	// Drop the deleted charts, and then what was derived from them.
 	kept := make(map[any]bool)
 	for sum, x := range s.charts.Range {
 		kept[x] = s.hasDocument(0, sum.(ChartSum))
@@ -88,6 +91,7 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 			s.summaries.Delete(sum)
 		}
 	}
+
 	for key, g := range s.numbered.Range {
 		if !inUse[g.(*grown).index] {
 			s.numbered.Delete(key)
@@ -108,7 +112,7 @@ func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats ui
 	return res.Changed() > 0, err
 }
 
-// precheck returns why the directory would reject a command, so that its documents need not be sent.
+// precheck returns why the directory would reject a command, so that its documents need not be sent. refuse asks the directory.
 func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Directory) error) error {
 	if s.view(refuse) == nil {
 		return nil
@@ -119,6 +123,7 @@ func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Direct
 	return ExplainQuota(shard.Result{}, s.view(refuse))
 }
 
+// view calls read with this replica of the directory.
 func (s *ChartStore) view(read func(*directory.Directory) error) (err error) {
 	viewErr := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { err = read(d) })
 	return cmp.Or(viewErr, err)
@@ -163,7 +168,7 @@ func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() 
 	}
 }
 
-// Pack compresses a chart's canonical JSON, or a part of a draft, into the document that is sent through the log.
+// Pack compresses a chart's canonical JSON, or a draft's design or pictures, into the document that is sent through the log.
 func (s *ChartStore) Pack(sum ChartSum, seats uint32, canonical []byte) *shard.Chart {
 	z, ok := s.encoders.Get().(*zstd.Encoder)
 	if !ok {
@@ -201,6 +206,7 @@ func (s *ChartStore) Send(ctx context.Context, group int, c *shard.Chart) error 
 	return nil
 }
 
+// hasDocument reports whether this replica of a group has the whole of a chart or a plan.
 func (s *ChartStore) hasDocument(group int, sum ChartSum) (found bool) {
 	if group == 0 {
 		_ = s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { found = d.Chart(sum) != nil })
@@ -226,6 +232,7 @@ func (s *ChartStore) Find(ctx context.Context, chartID, hexSum string) (sum Char
 	return sum, err
 }
 
+// findHere looks a chart up in this replica of the directory, without waiting.
 func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) {
 	found := false
 	if err := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
@@ -277,8 +284,8 @@ func (s *ChartStore) Index(sum ChartSum) (*chart.Index, error) {
 	})
 }
 
-// cached returns what a cache has under a key, or else builds and stores it. Concurrent calls share one build, because that of a
-// large chart takes hundreds of megabytes. format prints the key, differently for each cache.
+// cached returns the value under a key in a cache, or else builds and stores it. Concurrent calls share one build, because building
+// a large chart takes hundreds of megabytes. format turns the key into the name of the build, and must differ between caches.
 func cached[K comparable, V any](s *ChartStore, cache *sync.Map, key K, format string, build func() (V, error)) (V, error) {
 	if v, ok := cache.Load(key); ok {
 		return v.(V), nil

@@ -47,7 +47,7 @@ func (s *ChartStore) Summary(sum ChartSum) (ChartSummary, error) {
 	})
 }
 
-// nameReaders has zstd decoders. A new one takes longer than reading a name.
+// nameReaders is a pool of zstd decoders. Creating one takes longer than reading a name.
 var nameReaders = reuse.Pool{Pool: sync.Pool{New: func() any {
 	z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1))
 	if err != nil {
@@ -56,7 +56,8 @@ var nameReaders = reuse.Pool{Pool: sync.Pool{New: func() any {
 	return z
 }}}
 
-// Name returns a chart's name, cached. A search needs those of all charts, so it reads only the beginning of the canonical JSON.
+// Name returns a chart's name, cached. A search needs the names of all charts, so Name reads only the beginning of the canonical
+// JSON.
 func (s *ChartStore) Name(sum ChartSum) (string, error) {
 	return cached(s, &s.names, sum, "name %x", func() (name string, err error) {
 		stored, err := s.stored(sum)
@@ -67,7 +68,7 @@ func (s *ChartStore) Name(sum ChartSum) (string, error) {
 		defer nameReaders.Put(z)
 		err = z.Reset(bytes.NewReader(stored.Data))
 		tokens := json.NewDecoder(z)
-		for i := 0; i < 2 && err == nil; i++ { // { and "name"
+		for i := 0; i < 2 && err == nil; i++ { // skip the opening brace and the key "name", which comes first
 			_, err = tokens.Token()
 		}
 		if err == nil {

@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// This file builds the charts that a Warmer chooses, and keeps them from being pruned.
+// This file warms charts: it builds their indexes before a sale opens, so that the first buyers need not wait for that. A Warmer
+// chooses the charts, and Prune leaves them in the cache although no cached event uses them yet.
 
 // warm builds what events need of these charts, one at a time so that a sale in progress keeps the other CPUs. Prune keeps the charts
 // until the next call.
@@ -22,6 +23,7 @@ func (s *ChartStore) warm(ctx context.Context, charts []warmChart) (err error) {
 	return err
 }
 
+// build puts a chart into the cache, with everything that is derived from it.
 func (s *ChartStore) build(c warmChart) error {
 	x, err := s.Numbered(c.group, c.chart, c.plan)
 	if err != nil {
@@ -34,8 +36,10 @@ func (s *ChartStore) build(c warmChart) error {
 	return err
 }
 
-// pruneWarm adds the warm charts to inUse. It drops those that were warm and that no event uses, which would otherwise add up.
+// pruneWarm adds the charts of the last call of warm to inUse. It drops the charts that were warmed earlier and that no event uses,
+// which would otherwise pile up.
 func (s *ChartStore) pruneWarm(inUse map[*chart.Index]bool) {
+	// A chart is needed if it is still to be kept warm, or if an event uses one of its numberings.
 	needed := make(map[ChartSum]bool)
 	if wanted := s.wanted.Load(); wanted != nil {
 		for _, c := range *wanted {
@@ -50,6 +54,7 @@ func (s *ChartStore) pruneWarm(inUse map[*chart.Index]bool) {
 			needed[key.(numberedBy).chart] = true
 		}
 	}
+
 	for sum := range s.warmed.Range {
 		if !needed[sum.(ChartSum)] {
 			s.warmed.Delete(sum)

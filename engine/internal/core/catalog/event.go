@@ -20,8 +20,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Event has one version of an event's settings, and what follows from them. They are read once, so that claims work with
-// numbers in place of names. When the settings change, the catalog makes a new Event. Only Attempts, Signals, Room and caches are
+// Event holds one version of an event's settings, and what follows from them. They are read once, so that claims work with numbers
+// in place of names. When the settings change, the catalog makes a new Event. Only Attempts, Signals, Room and the caches are
 // mutable.
 type Event struct {
 	Replicas *replicas.Set
@@ -38,7 +38,7 @@ type Event struct {
 	Settings settings.Settings
 	Version  uint32       // of the settings, from 1
 	Gated    bool         // a claim needs an admission token
-	Evicted  bool         // it was when this Event was made; the catalog makes a new one after an eviction
+	Evicted  bool         // the event was evicted when this Event was made; the catalog makes a new Event after an eviction
 	Chart    *chart.Index // by the numbers that seats have in the log; Chart.Shown is in chart order
 	Shape    *heat.Shape  // of Chart.Shown
 	Scale    *Scale       // of Chart.Shown
@@ -53,13 +53,13 @@ type Event struct {
 	Signals           Signals
 	Room              atomic.Pointer[Room] // nil until events.Manager.Room has found it
 
-	hasVoucherList bool          // when this Event was made
+	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made
 	prunedAt       atomic.Uint64 // one more than the version of its seats at the last Prune
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
 	pastCharts []*chart.Index           // by index in past
-	packages   sync.Map                 // name → *Package, of those whose first night to come this is
+	packages   sync.Map                 // name → *Package, for the packages whose first night to come is this event
 }
 
 // Signals caches the router's inputs for an event. claims.Router maintains it.
@@ -109,7 +109,8 @@ func (ref *Event) SeatIDs(seats []uint32) []string {
 	return out
 }
 
-// PlaceID returns the id of a seat, or of the area that a place is in.
+// PlaceID returns the id of a seat, or of the area that a place is in. code is a seat's number, or an inventory code for places in
+// an area.
 func (ref *Event) PlaceID(code uint32) string {
 	if no, _, ok := inventory.SplitCode(code); ok {
 		return ref.Chart.Areas()[no].AreaID
@@ -122,9 +123,9 @@ func (ref *Event) Resolve(ids []string, limit int) ([]uint32, error) {
 	return input.Seats(ref.Chart, ids, limit, nil)
 }
 
-// Covering returns the Event whose chart has these seats and places, and the codes. That is ref, unless the event has moved to
-// another chart since ref was read. If this replica has not applied that change yet, Covering waits. If the engine ends meanwhile, the
-// codes that have no name are left out.
+// Covering returns an Event whose chart has all the seats and places in codes, and the codes themselves. That Event is ref, unless
+// the event has moved to another chart since ref was read. If this replica has not applied that change yet, Covering waits. If the
+// engine ends meanwhile, the codes that ref cannot name are left out.
 func (ref *Event) Covering(codes []uint32) (*Event, []uint32) {
 	for ref.lacks(codes) {
 		newer, err := ref.Catalog.ByNumber(context.Background(), ref.Group, ref.No)
@@ -139,6 +140,7 @@ func (ref *Event) Covering(codes []uint32) (*Event, []uint32) {
 	return ref, codes
 }
 
+// lacks reports whether any of the codes is beyond the seats and areas of ref's chart.
 func (ref *Event) lacks(codes []uint32) bool {
 	for _, c := range codes {
 		no, _, area := inventory.SplitCode(c)
@@ -149,7 +151,7 @@ func (ref *Event) lacks(codes []uint32) bool {
 	return false
 }
 
-// InChartOrder converts a seat map of two bits a seat whose seats are in the order of their numbers to one in chart order.
+// InChartOrder reorders a seat map, with two bits for each seat, from the order of the seats' numbers in the log to chart order.
 func (ref *Event) InChartOrder(packed []byte) []byte {
 	x := ref.Chart
 	if x.Shown() == x {
@@ -158,7 +160,8 @@ func (ref *Event) InChartOrder(packed []byte) []byte {
 	out := make([]byte, (x.Shown().Len()+3)/4)
 	for position := range uint32(x.Shown().Len()) {
 		n := x.Number(position)
-		out[position>>2] |= packed[n>>2] >> (2 * (n & 3)) & 3 << (2 * (position & 3))
+		status := (packed[n/4] >> (2 * (n % 4))) & 3
+		out[position/4] |= status << (2 * (position % 4))
 	}
 	return out
 }

@@ -36,10 +36,11 @@ func FloorPlan(x *chart.Index) *seating.PlanSpec {
 	return m.spec
 }
 
+// planMaker is the state of one call of FloorPlan.
 type planMaker struct {
 	index    *chart.Index
 	spec     *seating.PlanSpec
-	category map[string]uint16
+	category map[string]uint16 // the number of each category, by name
 	scale    *Scale
 	apart    []bool // by seat: apart from the seat before it
 }
@@ -72,6 +73,8 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	if spec == nil || tooLargeForPlan(c) {
 		return nil
 	}
+
+	// Replace the numbers of categories and sections in chart order by the stable ones.
 	categories := make(map[string]uint16)
 	sections := make(map[string]uint16)
 	for n := range c.Categories {
@@ -92,6 +95,8 @@ func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	for i := range c.Areas {
 		spec.Areas = append(spec.Areas, seating.PlanArea{Capacity: uint32(c.Areas[i].Capacity), Category: categories[c.Areas[i].Category]})
 	}
+
+	// Add the seats' stable numbers.
 	seats, count := g.Numbers()
 	spec.Numbers = seating.NumbersOf(count, seats)
 	spec.Numbers.Memo = g.Memo()

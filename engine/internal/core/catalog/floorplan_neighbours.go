@@ -7,13 +7,16 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file suggests alternatives to a buyer whose seats are taken: groups of adjacent free seats near the wanted ones. Neighbours
+// scans the chart row by row, and keeps the nearest groups.
+
 // neighbourSearch finds groups of adjacent free seats near the wanted ones. It keeps the max nearest groups
 // that share no seat, and skips candidates that are farther away than all of these.
 type neighbourSearch struct {
 	chart    *chart.Index
 	free     func(seat uint32) bool
 	apart    []bool // by seat: not adjacent to the previous seat
-	size     uint32
+	size     uint32 // seats in a group
 	max      int
 	category string
 	floor    string
@@ -21,6 +24,7 @@ type neighbourSearch struct {
 	found    []seatGroup // nearest first, at most max
 }
 
+// seatGroup is a run of adjacent free seats, from the seat first on.
 type seatGroup struct {
 	first      uint32
 	distance   float64 // squared distance between its centre and that of the wanted seats
@@ -43,11 +47,15 @@ func (g seatGroup) compare(h seatGroup) int {
 // other floors last. apart reports for each seat whether it is separated from the previous one.
 func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
 	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
+
+	// Distances are measured from the centre of the wanted seats.
 	for _, i := range wanted {
 		x, y := coordinates(s.chart, i)
-		s.x += x/float64(len(wanted))
-		s.y += y/float64(len(wanted))
+		s.x += x / float64(len(wanted))
+		s.y += y / float64(len(wanted))
 	}
+
+	// Search each row. A table that is sold whole counts only if it has exactly the wanted size.
 	for i := uint32(0); i < uint32(x.Len()); {
 		from, to := x.RowRange(i)
 		if whole := x.SoldWhole(from); !whole || to-from == s.size {
@@ -64,7 +72,7 @@ func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wante
 // row searches seats from…to-1, which are one row in order. The seats of a whole table are adjacent regardless of
 // position.
 func (s *neighbourSearch) row(from, to uint32, whole bool) {
-	together := uint32(0)
+	together := uint32(0)                                         // the length of the run of suitable seats that ends at i
 	otherFloor := s.floor != "" && s.chart.Floor(from) != s.floor // Floor has to search, so it is only called if there are floors
 	for i := from; i < to; i++ {
 		if !s.free(i) || s.chart.Category(i) != s.category {
@@ -86,6 +94,7 @@ func (s *neighbourSearch) row(from, to uint32, whole bool) {
 	}
 }
 
+// group returns the group that begins at a seat, with its distance.
 func (s *neighbourSearch) group(first uint32, otherFloor bool) seatGroup {
 	ax, ay := coordinates(s.chart, first)
 	bx, by := coordinates(s.chart, first+s.size-1)

@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Scale converts a chart's coordinates to a plan's.
+// Scale converts a chart's coordinates to those of its floor plan, the form in which the log searches for seats. A plan has integer
+// coordinates from 0 to seating.MaxCoordinate.
 type Scale struct {
 	left, top, right, bottom float64 // bounds of everything with coordinates
 	factor                   float64
@@ -34,6 +35,7 @@ func newScale(x *chart.Index) *Scale {
 	return s
 }
 
+// include extends the bounds to a point, if it has coordinates.
 func (s *Scale) include(x, y *float64) {
 	if x == nil || y == nil {
 		return

@@ -17,13 +17,17 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file keeps the index from which events are listed. Each event has a Listing in it. The index is brought up to date on
+// demand: a stamp of each group's replica shows whether anything has changed, and the replica can usually tell which events. Group
+// 0 is the directory, which says which events exist and where; the other groups have their settings.
+
 // index is an immutable, sorted list of all events. When events are added, changed or removed, the next index shares all other
 // listings and most nodes of its trees with this one. So a change costs the same beside a million other events.
 type index struct {
-	stamps []stamp // by group, including the directory: the state that the index has, at least
-	groups []int   // that have events
-	// seen has the newest stamp of each replica that this index or an earlier one was made from. A process may have several replicas
-	// of a group, and reads whichever is ahead.
+	stamps []stamp // by group, including the directory: the index is at least as new as these states
+	groups []int   // the groups that have events
+	// seen maps each replica to the newest stamp from which this index or an earlier one was made. A process may have several
+	// replicas of a group, and reads whichever is ahead.
 	seen map[*raftfsm.Group]stamp
 
 	byKey    *listings
@@ -51,19 +55,22 @@ const listedAtOnce = 1024
 // indexer makes each index from the one before. It is used under its lock.
 type indexer struct {
 	sync.Mutex
-	// byID has the listings of last by their event's id, so that a changed event's old listing can be removed. A tree takes a quarter
-	// of the memory of a map.
+	// byID holds the listings of last by their event's id, so that a changed event's old listing can be removed. A tree takes a
+	// quarter of the memory of a map.
 	byID *listings
 	last *index // nil: the next index must be built from all events
 }
 
 // index returns the index of what this process's replicas have now.
 func (c *Catalog) index() (*index, error) {
+	// Usually nothing has changed, which takes no lock to find out.
 	if x := c.listed.Load(); x != nil {
 		if now, err := c.stamps(); err != nil || slices.Equal(x.stamps, now) {
 			return x, err
 		}
 	}
+
+	// Check again under the lock: another caller may have made the next index meanwhile.
 	c.indexer.Lock()
 	defer c.indexer.Unlock()
 	now, err := c.stamps()
@@ -71,6 +78,7 @@ func (c *Catalog) index() (*index, error) {
 	if err != nil || old != nil && slices.Equal(old.stamps, now) {
 		return old, err
 	}
+
 	c.indexer.last = nil // byID is about to change, and matches no index after an error
 	x, err := c.nextIndex(old, now)
 	if err != nil {
@@ -81,8 +89,8 @@ func (c *Catalog) index() (*index, error) {
 	return x, nil
 }
 
-// indexOfGroup is index for a caller that lists only the events of one group. It does not wait for the locks of the other groups,
-// whose events may be out of date in the result.
+// indexOfGroup returns an index for a caller that lists only the events of one group. It does not wait for the locks of the other
+// groups, whose events may be out of date in the result.
 func (c *Catalog) indexOfGroup(group int) (*index, error) {
 	x := c.listed.Load()
 	if x == nil {
@@ -109,6 +117,7 @@ func (c *Catalog) forgetIndex() {
 	c.listed.Store(nil)
 }
 
+// stamps returns the current stamp of every group.
 func (c *Catalog) stamps() (_ []stamp, err error) {
 	stamps := make([]stamp, c.Replicas.Groups())
 	for group := 0; group < len(stamps) && err == nil; group++ {
@@ -136,6 +145,7 @@ var errChangesUnknown = errors.New("the changes are unknown")
 
 // nextIndex returns an index that is at least as new as the stamps. old may be nil.
 func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
+	// Find out which events have changed. If that is unknown, the index is rebuilt from all events.
 	ids, err := c.changedSince(old, now)
 	rebuild := errors.Is(err, errChangesUnknown)
 	if err != nil && !rebuild {
@@ -148,6 +158,8 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 	for _, s := range now {
 		x.seen[s.replica] = s
 	}
+
+	// Read these events from the directory, and their listings from their groups.
 	var placed []*directory.Listed
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
 		x.groups = groupsWithEvents(d, now)
@@ -168,6 +180,7 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 		return nil, err
 	}
 
+	// Begin with empty trees, or with copies of the old trees, which share their nodes.
 	if rebuild {
 		c.indexer.byID = btree.NewBTreeGOptions(func(a, b *Listing) bool { return a.ID < b.ID }, btree.Options{NoLocks: true})
 		x.byKey = newListings(noPrefix)
@@ -182,6 +195,8 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 			return changed
 		})
 	}
+
+	// Replace the listings of the changed events.
 	for _, id := range ids {
 		c.indexer.remove(x, id)
 	}
@@ -200,11 +215,13 @@ func groupsWithEvents(d *directory.Directory, stamps []stamp) (groups []int) {
 	return groups
 }
 
-// changedSince returns the sorted ids of the events that may have changed since old was made.
+// changedSince returns the sorted ids of the events that may have changed since old was made, or errChangesUnknown.
 func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) {
 	if old == nil {
 		return nil, errChangesUnknown
 	}
+
+	// Ask the directory, and then each group whose stamp differs, for its changed and its new events.
 	known := false
 	seen := old.seen
 	err := now[0].replica.ViewDirectory(func(d *directory.Directory) { ids, known = d.Changes().Since(seen[now[0].replica].changes) })
@@ -231,6 +248,7 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 			}
 		})
 	}
+
 	if err == nil && !known {
 		return nil, errChangesUnknown
 	}
@@ -248,6 +266,8 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 			byGroup[p.Group] = append(byGroup[p.Group], p)
 		}
 	}
+
+	// Read each group's events in chunks, so that the group is never locked for long.
 	for group, events := range byGroup {
 		for some := range slices.Chunk(events, listedAtOnce) {
 			if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
@@ -259,6 +279,8 @@ func (c *Catalog) listingsOf(placed []*directory.Listed, stamps []stamp) (list [
 			}
 		}
 	}
+
+	// New listings get their sort keys without a lock.
 	for _, l := range list {
 		if l.Key != "" || l.Halted {
 			continue
@@ -278,6 +300,7 @@ func (b *indexer) find(p *directory.Listed) (l *Listing) {
 	return l
 }
 
+// add puts a listing into the trees of x, or into its list of halted events.
 func (b *indexer) add(x *index, l *Listing) {
 	if l.Halted {
 		x.halted = append(x.halted, l)
@@ -291,6 +314,7 @@ func (b *indexer) add(x *index, l *Listing) {
 	}
 }
 
+// remove takes an event's listing out of the trees of x, if it is there.
 func (b *indexer) remove(x *index, id string) {
 	if l, found := b.byID.Delete(&Listing{Listed: &directory.Listed{ID: id}}); found {
 		x.byKey.Delete(l)

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file lists events in the order of their dates. It walks one of the sorted trees of the index in index.go, in which each
+// event is a Listing with a sort key of the form date!show time!id.
+
 // Filter selects events by what their ids and the directory tell. Empty fields select all.
 type Filter struct {
 	Series, VenueID string
@@ -39,8 +42,9 @@ func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	return x.list(f), nil
 }
 
-// list is Catalog.List for this index.
+// list returns the events of this index that a filter selects.
 func (x *index) list(f Filter) iter.Seq[*Listing] {
+	// Walk the tree in which the wanted events are adjacent: that of the series, that of the venue, or the general one.
 	tree := x.byKey
 	prefix := noPrefix
 	switch {
@@ -66,7 +70,8 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 			if prefix(l) != prefix(start) || !f.matchesDate(l.date()) {
 				return false
 			}
-			return l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.Venue()) || yield(l)
+			skip := l.Key == f.After || !f.matchesSeriesAndVenue(l.Series, l.Venue())
+			return skip || yield(l)
 		})
 	}
 }

@@ -18,7 +18,7 @@ import (
 // events, most of them archived.
 type Listing struct {
 	*directory.Listed
-	Key       string // sorts by date, show time and id: '!' sorts before all characters in dates and ids
+	Key       string // date!show time!id, for sorting: '!' sorts before all characters in dates and ids
 	LowerID   string // for searches
 	Offsale   int64  // as in Event
 	Cancelled bool
@@ -90,7 +90,7 @@ func (l *Listing) IsAt(date, showTime string) bool {
 	return strings.HasPrefix(l.Key, date+"!"+showTime+"!")
 }
 
-// Summary has the settings that lists need. There is one for every event that has ever ended, so each byte counts.
+// Summary holds the settings that lists need. There is one for every event that has ever ended, so each byte counts.
 type Summary struct {
 	EventDate   string
 	ShowTime    string
@@ -120,6 +120,8 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 	if s := l.summary.Load(); s != nil {
 		return s, nil
 	}
+
+	// Read the settings from the event's group or, if it is not there yet, from its placement in the directory.
 	var meta []byte
 	var chart [32]byte
 	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
