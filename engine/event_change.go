@@ -112,8 +112,8 @@ func (eng *Engine) ChangeEvent(ctx context.Context, r EventChange) (Event, error
 	return instanceOf(eng).changeEvent(ctx, r, nil)
 }
 
-// changeEvent does the work of ChangeEvent. nights is nil unless the change is made to several events of a series; it is then
-// forwarded as events.Change.Nights.
+// changeEvent does the work of ChangeEvent. If the change adds a waiting room to a series, nights are the events that get the room.
+// With none, these are all events whose sale has not ended.
 func (e *instance) changeEvent(ctx context.Context, r EventChange, nights []string) (Event, error) {
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), input.Required("change", r.Change != nil))
 	if err != nil {

@@ -77,7 +77,8 @@ func packNights(p *catalog.Package, free seating.SeatSet) []byte {
 	packed := make([]byte, (first.Shown().Len()+3)/4)
 	for position := range uint32(first.Shown().Len()) {
 		seat := first.Number(position)
-		index, shift := position/4, 2*(position%4)
+		index := position / 4
+		shift := 2 * (position % 4)
 		switch {
 		case !sold.Has(seat):
 			packed[index] |= byte(SeatBlocked) << shift

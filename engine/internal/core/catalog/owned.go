@@ -12,14 +12,15 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file lists the charts and venues that a caller owns, and checks the ownership of charts.
+// This file lists the charts and venues that a caller owns, and checks the ownership of charts. A caller may be limited to some
+// venues, and then owns the charts of these venues. All of this is read from the directory, which is group 0.
 
 // ListedChart is a chart in a list.
 type ListedChart struct {
 	directory.ChartVersion
 	ChartSummary
 	Name   string
-	Events int // of the caller, on any of its versions
+	Events int // how many of the caller's events are on any of its versions
 }
 
 // OwnCharts returns up to limit charts of the caller's venues, sorted by id. It selects those whose id sorts after the cursor, and
@@ -32,6 +33,8 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
 		return nil, err
 	}
+
+	// Read the caller's charts, and sort those that come after the cursor.
 	var owned []directory.ChartVersion
 	var events []*directory.Listed
 	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
@@ -43,6 +46,8 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	}
 	owned = slices.DeleteFunc(owned, func(v directory.ChartVersion) bool { return v.ChartID <= after })
 	slices.SortFunc(owned, func(a, b directory.ChartVersion) int { return strings.Compare(a.ChartID, b.ChartID) })
+
+	// Count the caller's events on each chart. An event that uses several versions of a chart counts once.
 	uses := make(map[string]int)
 	for _, l := range events {
 		for i, u := range l.Charts {
@@ -52,6 +57,8 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 			}
 		}
 	}
+
+	// Fill the page with the charts that match. Only these need their summaries, which cost more than their names.
 	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
 		one := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
@@ -97,7 +104,8 @@ func ChartSearch(query string) func(chartID, name string) bool {
 	}
 }
 
-// WholeVenues returns the venues whose charts the caller owns; none: all. A caller that is limited to some events is rejected.
+// WholeVenues returns the venues whose charts the caller owns. An empty result means all venues. A caller that is limited to some
+// events is rejected.
 func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
 	switch i := c.Identity(ctx); {
 	case i == nil:
@@ -109,7 +117,7 @@ func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
 	}
 }
 
-// CheckChartOwner rejects a caller whose WholeVenues do not own a chart id.
+// CheckChartOwner rejects a caller whose venues do not own a chart id.
 func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	venues, err := c.WholeVenues(ctx)
 	if len(venues) == 0 {

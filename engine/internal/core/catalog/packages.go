@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file finds packages. A package is a named set of events of one series, its nights, that are sold together. Each night stores
+// a copy of the definition in its settings, with a revision. A package is saved night by night, so it is incomplete, and not on
+// sale, while the copies differ.
+
 // Errors of packages.
 var (
 	// ErrUnknownPackage means that the series has no such package, or that the caller may not see it.
@@ -38,7 +42,7 @@ type Season struct {
 // The list of nights comes from the directory, and the packages from the series' group. If this node's directory lags behind that
 // group, Season waits for it at any consistency level. A package would otherwise be sold without its newest nights.
 func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
-	var confirmed []string // the directory's leader does not list these nights either
+	var confirmed []string // nights that were still unlisted after catching up, and so are not waited for again
 	for {
 		s, err := c.readSeason(ctx, eventID)
 		if err != nil {
@@ -87,6 +91,7 @@ func (s *Season) unlistedNights() ([]string, error) {
 
 // readSeason returns a series as this node's replicas have it.
 func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, error) {
+	// Find the event's series and group. The directory's entry is usually enough, which spares loading the event.
 	var named *directory.Listed
 	if err := c.Ready(); err != nil {
 		return nil, err
@@ -101,6 +106,8 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 		}
 		named = &directory.Listed{Group: uint16(ref.Group), Series: ref.Settings.Series, SeriesNo: ref.SeriesNo}
 	}
+
+	// Collect the newest copy of each package from the summaries of the series' events.
 	listings, err := c.seriesListings(ctx, int(named.Group), named.Series, named.SeriesNo, Period{})
 	s := &Season{int(named.Group), listings, make(map[string]settings.Package), c}
 	for _, l := range listings {
@@ -120,7 +127,7 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 	return s, err
 }
 
-// ToCome loads those of some events that can still be sold as part of a package, by date.
+// ToCome loads the events with these ids that have not begun and can still be sold, in the order of their dates.
 func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ error) {
 	now := s.catalog.Replicas.Reader(s.Group).Now()
 	for _, l := range s.Listings {
@@ -141,19 +148,17 @@ func (s *Season) ToCome(ctx context.Context, ids []string) (nights []*Event, _ e
 
 // Package is a package or a span as it is sold at one moment. It is shared, and immutable.
 type Package struct {
-	Name     string   // empty: a span
-	Nights   []*Event // by date; of a named package only those to come
-	Complete bool     // they all have the newest definition
-	Closed   *Event   // of a span: its first event that is cancelled or whose sale is over; nil: there is none
-
-	revision uint64
-	sold     uint64 // boxoffice.PackageShare.Nights
-
+	Name     string   // empty for a span
+	Nights   []*Event // by date; for a named package, only the nights to come
+	Complete bool     // all nights have the newest definition
+	Closed   *Event   // a span's first event that is cancelled or whose sale is over; nil if there is none
+	revision uint64   // of the newest definition
+	sold     uint64   // one bit for each night that is sold, as in boxoffice.PackageShare.Nights
+	// These caches are filled on first use.
 	matching sync.Once
 	matched  *packageSeats
-
-	pricing sync.Once
-	prices  []PackagePrice
+	pricing  sync.Once
+	prices   []PackagePrice
 }
 
 // PackagePrice is what one place costs on all nights of a package, in minor units.
@@ -182,6 +187,8 @@ func (s *Season) Package(ctx context.Context, name string) (*Package, error) {
 	case len(nights) == 0:
 		return newPackage(name, newest.Revision, nil), nil
 	}
+
+	// The first night caches the package, with its matched seats and its prices, until a night changes.
 	cached, _ := nights[0].packages.Load(name)
 	p, _ := cached.(*Package)
 	if p == nil || p.revision != newest.Revision || !slices.Equal(p.Nights, nights) {
@@ -199,12 +206,12 @@ func newPackage(name string, revision uint64, nights []*Event) *Package {
 	for _, ref := range nights {
 		own := ref.Settings.Packages[name]
 		p.Complete = p.Complete && own.Revision == revision
-		p.sold |= 1<<own.Night
+		p.sold |= 1 << own.Night
 	}
 	return p
 }
 
-// maxIncompleteWaits is how often Catalog.Package waits for a package that is being saved.
+// maxIncompleteWaits is how many times Catalog.Package waits for a package that is being saved.
 const maxIncompleteWaits = 15
 
 // Package returns a package that is on sale. eventID is any event of its series. Errors: shard.ErrUnknownEvent, ErrUnknownPackage,
@@ -277,7 +284,7 @@ func (p *Package) CheckOnSale() error {
 	return nil
 }
 
-// Only returns the package with those of its nights that have these numbers, in this order.
+// Only returns a package with just the nights that have these event numbers, in this order.
 func (p *Package) Only(events []uint32) *Package {
 	var nights []*Event
 	for _, no := range events {
@@ -291,7 +298,7 @@ func (p *Package) Only(events []uint32) *Package {
 	return newPackage(p.Name, p.revision, nights)
 }
 
-// Share returns the part of the terms of Nights[i] that says what it is sold with. For a span it lacks the amounts.
+// Share returns what a hold on Nights[i] must record about the package that it is sold with. For a span it lacks the amounts.
 // Callers must not change it.
 func (p *Package) Share(i int) *boxoffice.PackageShare {
 	if p.IsSpan() {

@@ -13,7 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// PriceList has the prices of an event with one version of its settings.
+// This file prepares an event's prices for claims. A hold keeps the prices that it was made with, so an event also has a price list
+// for each earlier version of its settings that holds have used.
+
+// PriceList holds the prices of an event with one version of its settings.
 type PriceList struct {
 	*pricing.List
 	ForBuyers *pricing.Settings // the ticket types and rules that a buyer without a channel sees
@@ -37,6 +40,8 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	p.laterNight = sync.OnceValue(func() *pricing.List { return p.InSpan(pricing.SpanShare{}) })
 	p.Currency = p.List.Currency()
 	p.NeedsTerms = !p.OnlyByPlace()
+
+	// If a price depends only on the seat, list it for each seat, so that a claim only adds numbers.
 	if p.Currency == "" || p.NeedsTerms {
 		return p
 	}
@@ -77,6 +82,7 @@ type pastPrices []atomic.Pointer[PriceList]
 
 // PricesAt returns the price list that a hold was made with.
 func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
+	// Find the oldest earlier settings that lasted until this hold. If there are none, the hold has the current prices.
 	i, _ := slices.BinarySearchFunc(ref.past, hold, func(p boxoffice.PastSettings, hold uint32) int {
 		return int(int64(p.LastHold) - int64(hold))
 	})
@@ -95,7 +101,8 @@ func (ref *Event) PricesAt(hold uint32) (*PriceList, error) {
 	return p, nil
 }
 
-// CurrencyInUse returns the currency of the event's bookings and live holds; empty: there are none, or they cost nothing.
+// CurrencyInUse returns the currency of the event's bookings and active holds. It is empty if there are none, or if they cost
+// nothing.
 func (ref *Event) CurrencyInUse() (currency string, err error) {
 	held := false
 	err = ref.Replicas.Reader(ref.Group).View(func(s *shard.State) {
@@ -113,8 +120,10 @@ func (ref *Event) CurrencyInUse() (currency string, err error) {
 	if err != nil || currency != "" || !held {
 		return currency, err
 	}
+
+	// Only holds are left to go by. They may be from before all prices were removed, so use the latest list with a currency.
 	list := ref.Prices
-	for i := len(ref.past) - 1; i >= 0 && list.Currency == ""; i-- { // the holds may be from before all prices were removed
+	for i := len(ref.past) - 1; i >= 0 && list.Currency == ""; i-- {
 		list, err = ref.PricesAt(ref.past[i].LastHold)
 		if err != nil {
 			return "", err

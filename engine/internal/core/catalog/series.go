@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file lists the events of a series. A series is a set of events that belong together, such as a run or a season. It is
+// identified by its name together with its number, SeriesNo, and all its events are in one group.
+
 // SameSeries reports whether both events belong to one series, and so share a group.
 func (ref *Event) SameSeries(other *Event) bool {
 	return ref.Settings.Series != "" && ref.Settings.Series == other.Settings.Series && ref.SeriesNo == other.SeriesNo
@@ -26,11 +29,13 @@ type Period struct {
 	WithoutPast bool
 }
 
-// SeriesListingsIn is SeriesListings for a period.
+// SeriesListingsIn returns the events of ref's series in a period, in the order of their dates, without loading them.
 func (ref *Event) SeriesListingsIn(ctx context.Context, p Period) ([]*Listing, error) {
 	return ref.Catalog.seriesListings(ctx, ref.Group, ref.Settings.Series, ref.SeriesNo, p)
 }
 
+// seriesListings returns the completely created events of the series with this name and number. It first waits until the directory
+// (group 0) and the series' group are as current as ctx demands.
 func (c *Catalog) seriesListings(ctx context.Context, group int, series string, no uint32, p Period) (all []*Listing, _ error) {
 	if series == "" {
 		return nil, nil
@@ -84,7 +89,7 @@ func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 	return first, nil
 }
 
-// SeriesEvents loads the events of SeriesListings.
+// SeriesEvents loads all events of ref's series, in the order of their dates.
 func (ref *Event) SeriesEvents(ctx context.Context) (all []*Event, _ error) {
 	listings, err := ref.SeriesListings(ctx)
 	for _, l := range listings {

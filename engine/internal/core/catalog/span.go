@@ -74,6 +74,7 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 		return nil, err
 	}
 
+	// Load each night, and note the first that no longer sells.
 	nights := make([]*Event, len(listings))
 	var closed *Event
 	now := c.Replicas.Reader(first.Group).Now()
@@ -95,7 +96,8 @@ func (c *Catalog) readSpan(ctx context.Context, first *Event, lastID string, cau
 	return p, nil
 }
 
-// CachedSpan is Span for a caller that must not wait. It returns nil unless all events are in the cache, published and on sale.
+// CachedSpan returns a span for a caller that must not wait. It returns nil unless all its events are in the cache, published and
+// on sale.
 func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
 	last := c.Cached(lastID)
 	if last == nil || checkEnds(first, last) != nil {
@@ -130,7 +132,8 @@ func checkEnds(first, last *Event) error {
 	return nil
 }
 
-// listSpan returns the listings from first through last.
+// listSpan returns the listings from first through last, or errUnlisted. An event that is still being created is skipped if the
+// replicas have caught up, and otherwise gives errUnlisted.
 func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, _ error) {
 	x, err := c.indexOfGroup(first.Group)
 	if err != nil {
@@ -199,7 +202,8 @@ func (p *Package) Adjacent(ctx context.Context) ([]*Event, error) {
 	return p.adjacent(func(id string) (*Event, error) { return p.Nights[0].Catalog.Event(ctx, id) })
 }
 
-// CachedAdjacent is Adjacent for a caller that must not wait. It returns false if one of the events is not in the cache.
+// CachedAdjacent returns what Adjacent does, for a caller that must not wait. It returns false if one of the events is not in the
+// cache.
 func (p *Package) CachedAdjacent() ([]*Event, bool) {
 	adjacent, err := p.adjacent(func(id string) (*Event, error) {
 		if ref := p.Nights[0].Catalog.Cached(id); ref != nil {
@@ -210,6 +214,7 @@ func (p *Package) CachedAdjacent() ([]*Event, bool) {
 	return adjacent, err == nil
 }
 
+// adjacent returns the events beside a span. find loads an event.
 func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Event, _ error) {
 	if !p.IsSpan() {
 		return nil, nil

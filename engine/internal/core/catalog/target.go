@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file resolves the ids in requests. The id of a hold or a booking contains the group and the number of its event, its own
+// number, and a signature that only the event's ciphers can make.
+
 // Target resolves the id in a request to an event, and to the number of the hold, booking or other record in it.
 type Target func(context.Context, *Catalog) (ref *Event, number uint32, err error)
 
@@ -35,6 +38,7 @@ func BookingID(id string) Target {
 	}
 }
 
+// find resolves the id of a hold or a booking, and verifies its signature.
 func (c *Catalog) find(ctx context.Context, kind publicid.Kind, id string, notFoundErr error) (*Event, uint32, error) {
 	if id == "" {
 		return nil, 0, input.Missing(kind.Field(), notFoundErr)

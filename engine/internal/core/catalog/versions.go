@@ -12,6 +12,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file lists the versions of a chart. Each upload under a chart id adds a version, which is identified by its SHA-256.
+
 // ListedVersion is a version of a chart in a list. Its Events are those on this version.
 type ListedVersion struct {
 	ListedChart
@@ -32,6 +34,8 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	if err != nil {
 		return nil, err
 	}
+
+	// The page begins after the cursor's version, or with the newest if there is no cursor.
 	first := 1 + slices.IndexFunc(versions, func(v directory.ChartVersion) bool { return hex.EncodeToString(v.Sum[:]) == after })
 	if first == 0 && after != "" {
 		return nil, input.ErrCursor
@@ -40,6 +44,7 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	if err != nil {
 		return nil, err
 	}
+
 	for i := first; i < len(versions) && len(list) < limit; i++ {
 		one := ListedVersion{ListedChart{ChartVersion: versions[i], Events: events[versions[i].Sum]}, i == 0}
 		one.Name, err = c.Charts.Name(one.Sum)
@@ -65,6 +70,8 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 	}); err != nil {
 		return nil, ForeignChart(err)
 	}
+
+	// A caller who may make charts sees all versions. Others see only what the events on the chart show them.
 	i := c.Identity(ctx)
 	if i.May(access.Make) {
 		return versions, nil

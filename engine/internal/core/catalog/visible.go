@@ -9,7 +9,7 @@ import (
 // An unpublished event exists only for its organizer's staff. That is decided wherever a caller names an event by its id. The ids
 // of holds, bookings and tickets are unguessable and need no such check, so buyers keep what they already have.
 
-// Visible finds an event like Catalog.Event, but reports it as unknown if the caller may not see it.
+// Visible finds an event by its id, but reports it as unknown if the caller may not see it.
 func (c *Catalog) Visible(ctx context.Context, id string) (*Event, error) {
 	ref, err := c.Event(ctx, id)
 	if err != nil {
@@ -27,6 +27,8 @@ func (c *Catalog) CheckVisible(ctx context.Context, ref *Event) error {
 	return c.checkAtLeader(ctx, ref)
 }
 
+// checkAtLeader returns the error for an unknown event if the event is unpublished and the caller is not its staff. Unless the read
+// is local, it goes by the leader's settings.
 func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 	if c.Identity(ctx).IsStaffOf(ref.ID) {
 		return nil
@@ -43,7 +45,8 @@ func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 	return nil
 }
 
-// visibleAtLevel is Visible with the consistency level of ctx.
+// visibleAtLevel finds an event that the caller may see. If ctx demands a current read, it also notices that the event has just
+// been unpublished through another node.
 func (c *Catalog) visibleAtLevel(ctx context.Context, id string) (*Event, error) {
 	ref, err := c.Event(ctx, id)
 	if err == nil && (ref.Settings.Unpublished || !c.Replicas.Alone() && replicas.LevelOf(ctx) > replicas.Stale) {

@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// A caller sees a version of a chart if it may see an event on that version, or may replace the chart. A version without events may
-// be a near copy of an unpublished event's version, so it is shown only to callers who see every version that has events.
+// This file decides which versions of a chart a caller may see, so that a chart does not give away an unpublished event. A caller
+// sees a version if it may see an event on that version, or may replace the chart. A version without events may be a near copy of
+// an unpublished event's version, so it is shown only to callers who see every version that has events.
 
 // VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
 // private means that other callers may get another result. The error for a hidden version is that for an unknown one.
@@ -20,6 +21,8 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 	if err != nil {
 		return sum, false, err
 	}
+
+	// What a visitor may see is public. Anything else depends on the caller.
 	users, err := c.usersOf(chartID)
 	if err != nil || users.isVisible(visitor, sum) {
 		return sum, false, err
@@ -36,8 +39,10 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 	return sum, true, unknownChart(chartID, hexSum)
 }
 
+// visitor is a caller without any permission.
 var visitor = &access.Identity{Role: access.Nobody}
 
+// newestShown returns the newest version of a chart that the events on it let a caller see.
 func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUsers) (sum [32]byte, _ error) {
 	var versions []directory.ChartVersion // none if the chart has just been deleted
 	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
@@ -50,11 +55,13 @@ func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUs
 	return versions[0].Sum, nil
 }
 
-// ChartForEvent is VisibleChart for a chart that the caller wants to put an event on, since an event shows its chart. It asks the
-// leader: another node may just have stored a version.
+// ChartForEvent returns the version of a chart on which the caller wants to put an event. The caller must be allowed to see that
+// version, since an event shows its chart. It asks the leader: another node may just have stored a version.
 func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([32]byte, error) {
 	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Linearizable), chartID, hexSum)
-	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) { // only then must all events be searched
+
+	// The full check searches all events, so it is left out where a cheaper one shows that the caller knows the chart.
+	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) {
 		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
 	}
 	return sum, err
@@ -104,6 +111,7 @@ func (u *chartUsers) hasVisibleEvent(i *access.Identity, sum [32]byte) bool {
 	return u.published[sum] || slices.ContainsFunc(u.hidden[sum], i.IsStaffOf)
 }
 
+// allVisible reports whether a caller sees an event on every version that has events.
 func (u *chartUsers) allVisible(i *access.Identity) bool {
 	for sum := range u.hidden {
 		if !u.hasVisibleEvent(i, sum) {
@@ -121,6 +129,7 @@ func (u *chartUsers) onlyVisible(i *access.Identity, versions []directory.ChartV
 	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.hasVisibleEvent(i, v.Sum) })
 }
 
+// usersOf returns which events are on the versions of a chart. The result is cached until the index of events changes.
 func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	x, err := c.index()
 	if err != nil {
@@ -129,6 +138,8 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	if known, ok := x.charts.Load(chartID); ok {
 		return known.(*chartUsers), nil
 	}
+
+	// Sort the events by version. A version is decided once it has a published event, so most events need not be read.
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
 	for l := range x.byKey.Reverse { // archived events come last, and are seldom needed
@@ -148,6 +159,8 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 			delete(u.hidden, sum)
 		}
 	}
+
+	// The settings of a halted group's events cannot be read, so they count as unpublished.
 	for _, l := range x.halted {
 		for _, use := range l.Charts {
 			if undecided(use) {

@@ -15,13 +15,16 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file chooses the charts to keep warm, which means built in memory before a buyer needs them. A background job tracks the
+// sales of all events with large charts, and picks those that have opened or are about to, within a budget of seats.
+
 const (
 	// warmAhead is how long before a sale or a presale opens its chart is built.
 	warmAhead = 10 * time.Minute
 	// warmSeats bounds the seats of all warm charts, and so their memory and the time that they add to a start. The largest chart fits.
 	warmSeats = 1_000_000
 
-	// A chart is retried if this replica of the directory does not have it yet.
+	// The backoff before a chart is built again, for example because this replica of the directory did not have it yet.
 	minWarmBackoff, maxWarmBackoff = 50 * time.Millisecond, 5 * time.Minute
 )
 
@@ -66,7 +69,7 @@ func (w *Warmer) Start() {
 	w.runner.Go(func() { w.run(w.runner.Context()) })
 }
 
-// Changed notes that events of a group were created, changed or deleted; nil: all of them. It does not block.
+// Changed notes that events of a group were created, changed or deleted. nil means all of them. It does not block.
 func (w *Warmer) Changed(group int, events []uint32) {
 	if group == 0 {
 		return
@@ -101,6 +104,7 @@ func (w *Warmer) Ready() bool {
 	return true
 }
 
+// run is the job. Each round reads the changes, builds the chosen charts, and sleeps until the next change or opening.
 func (w *Warmer) run(ctx context.Context) {
 	for backoff := minWarmBackoff; ctx.Err() == nil; {
 		caughtUp := w.ready.Load() || w.catalog.Ready() == nil
@@ -115,7 +119,7 @@ func (w *Warmer) run(ctx context.Context) {
 			w.ready.Store(true) // even after an error, which the events' own calls report
 		}
 
-		// The wait is monotonic, so it is limited in case the wall clock is set forward.
+		// Sleep until the choice is due to change. The wait is monotonic, so it is limited in case the wall clock is set forward.
 		until := jobs.Never
 		if due != math.MaxInt64 {
 			until = w.runner.Now() + time.Duration(min(due-w.wall().UnixMilli(), warmAhead.Milliseconds()/2))*time.Millisecond
@@ -140,6 +144,7 @@ func (w *Warmer) readChanges() {
 	w.busy = true
 	w.mu.Unlock()
 
+	// For a group that was reset, all events with large charts count as changed.
 	for group := range reset {
 		maps.DeleteFunc(w.sales, func(k Key, _ sale) bool { return k.Group == group })
 		_ = w.catalog.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
@@ -150,6 +155,7 @@ func (w *Warmer) readChanges() {
 			}
 		})
 	}
+
 	for event := range changed {
 		if s, ok := w.readSale(event); ok {
 			w.sales[event] = s
@@ -165,7 +171,7 @@ func hasLargeChart(o *boxoffice.Office, no uint32) bool {
 	return int(no) < s.Events() && !s.Archived(no) && !s.Deleted(no) && s.Event(no).Seats() > smallChart
 }
 
-// readSale returns false for an event that needs no warming.
+// readSale returns when an event needs which charts. It returns false for an event that needs no warming.
 func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 	var id string
 	var meta []byte
@@ -199,6 +205,7 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 // open last win, because the crowd comes at the opening. That order changes only when an opening draws near, so charts do not
 // take turns.
 func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
+	// Find the charts of the sales that have an opening in the past or the near future.
 	due = math.MaxInt64
 	needed := make(map[numberedBy]warmChart)
 	for event, s := range w.sales {
@@ -206,7 +213,7 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 			delete(w.sales, event)
 			continue
 		}
-		near, _ := slices.BinarySearch(s.openings, now+warmAhead.Milliseconds()+1) // how many are near or past
+		near, _ := slices.BinarySearch(s.openings, now+warmAhead.Milliseconds()+1) // how many openings are near or past
 		if near < len(s.openings) {
 			due = min(due, s.openings[near]-warmAhead.Milliseconds())
 		}
@@ -222,6 +229,7 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 		}
 	}
 
+	// Take them in order of priority, as far as the budget of seats goes.
 	left := warmSeats
 	for _, c := range slices.SortedFunc(maps.Values(needed), warmChart.compare) {
 		if c.seats <= left {
@@ -235,7 +243,7 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 // warmChart is a chart to keep warm.
 type warmChart struct {
 	numberedBy
-	group int // one that has the plan
+	group int // a group that has the plan
 	seats int
 	opens int64 // the latest opening of its events
 }

@@ -30,6 +30,8 @@ func Append(to []byte, n int, unit uint64) []byte {
 	if size%unit != 0 {
 		to = append(to, '.')
 	}
+
+	// Write the decimals one by one until the rest is zero.
 	for size %= unit; size != 0; size %= unit {
 		unit /= 10
 		to = append(to, byte('0'+size/unit))
@@ -37,7 +39,8 @@ func Append(to []byte, n int, unit uint64) []byte {
 	return to
 }
 
-// Share returns (amount × numerator + half) / whole, without overflow. No operand is negative, and numerator is at most whole.
+// Share returns (amount × numerator + half) / whole, without overflow. half is what is added for rounding. No operand is negative,
+// and numerator is at most whole.
 func Share(amount, numerator, whole, half int64) int64 {
 	hi, lo := bits.Mul64(uint64(amount), uint64(numerator))
 	lo, carry := bits.Add64(lo, uint64(half), 0)

@@ -6,8 +6,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 )
 
-// The cluster does not store the address that a guest has confirmed, so the guest's refresh token carries it. The address needs no
-// signature of its own: the holder id is its keyed hash.
+// This file adds an e-mail address to a refresh token, with which a guest, a buyer without an account, comes back. The cluster does
+// not store the address that a guest has confirmed, so the token carries it. The address needs no signature of its own: the holder
+// id is its keyed hash.
 
 // AddressVersion is the first cluster version whose nodes all accept a refresh token with an address.
 const AddressVersion = 18

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file makes and checks the six-digit codes with which a guest, a buyer without an account, confirms an e-mail address. The
+// client gets a signed challenge, and the mailbox gets a code that is derived from it. So nothing is stored, and any node can check
+// the pair.
+
 // CodeLife is how long a code is valid.
 const CodeLife = 10 * time.Minute
 
@@ -21,6 +25,7 @@ func NewCode(s *directory.GuestSecret, venue, mailbox string, expires time.Time)
 	return challenge, codeOf(&s.Signing, challenge)
 }
 
+// codeOf derives a challenge's six digits.
 func codeOf(key *[32]byte, challenge string) string {
 	return fmt.Sprintf("%06d", binary.BigEndian.Uint64(mac(key, "code", challenge))%1_000_000)
 }
@@ -42,7 +47,8 @@ func CleanCode(text string) (string, error) {
 		if !unicode.IsDigit(c) {
 			return c
 		}
-		zero := c // Unicode has decimal digits only in runs from 0 to 9
+		// A digit's value is its distance from the start of its run: Unicode has decimal digits only in runs from 0 to 9.
+		zero := c
 		for unicode.IsDigit(zero - 1) {
 			zero--
 		}

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file makes the holder ids of guests, who are buyers without an account. An anonymous guest gets a random id. A guest who has
+// confirmed an e-mail address gets a keyed hash of the mailbox and the venue, and so the same id each time.
+
 const (
 	// HolderPrefix begins the holder id of every guest.
 	HolderPrefix = "usher-guest-"

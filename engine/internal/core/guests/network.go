@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
+// This file identifies the network that a guest calls from: an IPv4 address or an IPv6 prefix. Guests have no accounts, so limits
+// apply to all guests of a network together. A guest's commands carry a mark, which holds a keyed hash of the network and says
+// whether the guest has confirmed an e-mail address.
+
 // Mark returns the mark for the commands of a buyer who calls from an address. It is 0 unless the buyer is a guest, and until all nodes
 // know marks.
 func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
@@ -41,7 +45,8 @@ func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {
 	n += copy(input[n:], purpose)
 	copy(input[n:], first[:])
 	sum := sha256.Sum256(input[:])
-	return max(network.ID(binary.LittleEndian.Uint32(sum[:])>>(32-network.IDBits)), 1)
+	id := network.ID(binary.LittleEndian.Uint32(sum[:]) >> (32 - network.IDBits))
+	return max(id, 1) // 0 means unknown
 }
 
 // AddressGauge tells whether a node knows the IP addresses of its latest guests. The zero value has seen none.
@@ -61,7 +66,8 @@ func (g *AddressGauge) Note(a netip.Addr) {
 	}
 }
 
-// MostlyUnknown reports whether most of the latest addresses were unknown. If guests give no evidence, it returns suspected.
+// MostlyUnknown reports whether most of the latest addresses were unknown. If there were none, or as many of each kind, it returns
+// suspected.
 func (g *AddressGauge) MostlyUnknown(suspected bool) bool {
 	now := g.unknown.Load()
 	return now > 0 || now == 0 && suspected

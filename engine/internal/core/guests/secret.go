@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reads, creates and rotates that secret, which is stored in the directory (group 0). It has two keys: Identity, from
+// which holder ids are derived and which never changes, and Signing, which signs credentials and can be replaced.
+
 // localSecret returns this replica's secret, or nil.
 func localSecret(set *replicas.Set) (s *directory.GuestSecret, err error) {
 	err = set.Reader(0).ViewDirectory(func(d *directory.Directory) { s = d.GuestSecret() })
@@ -36,6 +39,8 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 	if s, err := currentSecret(ctx, set); err != nil || s != nil {
 		return s, err
 	}
+
+	// Neither this replica nor the leader has a secret. If another node creates one at the same moment, the first one counts.
 	if err := set.AwaitVersion(ctx, shard.GuestVersion, "guests and mail"); err != nil {
 		return nil, err
 	}
@@ -65,11 +70,14 @@ func anyKey(s *directory.GuestSecret, now time.Time, valid func(key *[32]byte) b
 	return valid(&s.Signing) || now.UnixMilli() < s.OldUntil && valid(&s.Old)
 }
 
-// Rotate replaces the signing key, unless the same request has set it. A zero request is like no other.
+// Rotate replaces the signing key, and keeps the old key valid for the time overlap. request is the hash of an idempotency key: if
+// that request has set the current key, nothing changes. A zero request is never a retry.
 func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.Duration, request [16]byte) (*directory.GuestSecret, error) {
 	if request == [16]byte{} {
 		rand.Read(request[:]) // the commit itself may be retried
 	}
+
+	// Replace the secret that was read. If somebody else has replaced it first, read it and try again.
 	was, err := EnsureSecret(ctx, set, now)
 	for err == nil && was.Rotation != request {
 		next := directory.GuestSecret{Identity: was.Identity, Rotation: request, Created: now.UnixMilli(), Revision: was.Revision + 1}
@@ -88,6 +96,8 @@ func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.
 			return nil, replicas.MaybeApplied(err)
 		}
 	}
+
+	// This is a retry, so it must ask for the same overlap.
 	if err == nil && max(was.OldUntil-was.Created, 0) != overlap.Milliseconds() {
 		return nil, inventory.ErrIdempotencyMismatch
 	}

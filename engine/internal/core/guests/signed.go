@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file signs and verifies the texts that guests, buyers without an account, bring back: refresh tokens and mailed links. Each
+// signature includes its purpose, so that a text of one kind is never valid as another.
+
 // mac returns the HMAC of some texts for one purpose. Only the last text may contain a zero byte.
 func mac(key *[32]byte, purpose string, texts ...string) []byte {
 	h := hmac.New(sha256.New, key[:])
@@ -18,6 +21,7 @@ func mac(key *[32]byte, purpose string, texts ...string) []byte {
 	return h.Sum(nil)
 }
 
+// signature returns a shortened MAC as text.
 func signature(key *[32]byte, purpose string, texts ...string) string {
 	return publicid.Encoding.EncodeToString(mac(key, purpose, texts...)[:20])
 }
@@ -25,7 +29,8 @@ func signature(key *[32]byte, purpose string, texts ...string) string {
 // equal compares in constant time.
 func equal(a, b string) bool { return hmac.Equal([]byte(a), []byte(b)) }
 
-// seal signs a value without dots until a Unix time. The result is valid only in a scope, which it does not contain.
+// seal returns VALUE.EXPIRES.SIGNATURE. The value must have no dots, and expires is in Unix seconds. The signature also covers
+// scope, such as a venue, which the result does not contain.
 func seal(key *[32]byte, purpose, value string, expires int64, scope ...string) string {
 	text := value + "." + strconv.FormatInt(expires, 10)
 	return text + "." + signature(key, purpose, strings.Join(scope, "\x00"), text)
@@ -66,7 +71,8 @@ func Link(key *[32]byte, id, email string) string {
 	return id + "." + signature(key, "link", id, strings.ToLower(email))
 }
 
-// OrderSubject returns what takes the place of the address in the Link to a booking, so that a reissue of its tickets ends the link too.
+// OrderSubject returns the text that a link to a booking is signed for in place of the bare address. It includes the number of
+// reissues, so that a reissue of the tickets ends the link too.
 func OrderSubject(email string, reissues uint32) string {
 	if email == "" || reissues == 0 {
 		return email

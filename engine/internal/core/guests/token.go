@@ -10,8 +10,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// KeyPrefix begins the kid of the cluster's own tokens, and the secret's revision ends it. Gateways of all releases take it for
-// the id of an API key, though none of those has a second underscore.
+// This file signs the JWTs of guests, buyers without an account. They have the form of the tokens that a shop signs for its own
+// buyers, but the key is derived from the cluster's secret.
+
+// KeyPrefix begins the key id (kid) of the cluster's own tokens, and the secret's revision ends it. Gateways of all releases take
+// it for the id of an API key, though no API key's id has a second underscore.
 const KeyPrefix = "key_guests_"
 
 // tokenPrefix begins each result of Sign. Its 33 bytes fill whole groups of base64, so what follows does not change it.
@@ -31,6 +34,7 @@ func Keys(s *directory.GuestSecret) (keys []*directory.Key) {
 	return keys
 }
 
+// keyOf returns the key of one revision of the secret. expires is in Unix milliseconds, or 0 for never.
 func keyOf(secret *[32]byte, revision uint32, expires int64) *directory.Key {
 	return &directory.Key{ID: fmt.Sprint(KeyPrefix, revision), Name: "guests", Signing: string(mac(secret, "token")), Expires: expires}
 }

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file validates holder ids, by which a shop names its buyers. An id is converted to Unicode normal form C first, so that one
+// name has one spelling.
+
 // MaxHolder is the maximum length of a holder_id, in characters.
 const MaxHolder = 128
 
@@ -29,13 +32,13 @@ func IsReservedHolder(id string) bool {
 	return id == shard.ExchangeHolder || strings.HasPrefix(id, group.PendingPrefix) || group.IsPseudonym(id)
 }
 
-// Claimant is Holder for a holder who is to get seats.
+// Claimant normalizes and checks the id of a holder who is to get seats. It also rejects the ids that the engine reserves.
 func Claimant(id string) (string, error) {
 	id = NFC(id)
 	return id, CheckClaimant(id)
 }
 
-// CheckClaimant is CheckHolder for a holder who is to get seats.
+// CheckClaimant checks the id, in normal form C, of a holder who is to get seats. It also rejects the ids that the engine reserves.
 func CheckClaimant(v string) error {
 	if IsReservedHolder(v) {
 		return Invalid("holder_id", "is reserved for Usher's own use")

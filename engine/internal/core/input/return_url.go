@@ -12,6 +12,9 @@ import (
 	"unicode/utf8"
 )
 
+// This file validates return URLs: the addresses to which a waiting room sends a buyer who has been admitted. A room lists the
+// addresses that it allows, so that it cannot be used to send buyers elsewhere.
+
 const maxReturnURLLen = 500 // bytes
 
 // ParseReturnURL parses an address to which an admitted holder may be sent. The error says what is wrong with it.
@@ -26,16 +29,22 @@ func ParseReturnURL(raw string, standalone bool) (*url.URL, error) {
 	if strings.Contains(raw, "\\") || !utf8.ValidString(raw) || strings.ContainsFunc(raw, unicode.IsControl) {
 		return nil, errors.New("contains characters that are not allowed in a URL")
 	}
+
 	u, err := url.Parse(raw)
 	barePath := standalone && strings.HasPrefix(raw, "/") && !strings.HasPrefix(raw, "//")
 	switch {
 	case err != nil:
 		return nil, errors.New("is not a URL")
-	case u.Hostname() == "" && !barePath || u.Opaque != "" || u.User != nil || strings.Contains(raw, "#"):
+	case u.Hostname() == "" && !barePath, u.Opaque != "", u.User != nil, strings.Contains(raw, "#"):
 		return nil, errors.New("must be an absolute URL with a host, and without user or fragment")
-	case !barePath && u.Scheme != "https" && !(u.Scheme == "http" && (standalone || isLoopback(u.Hostname()))):
+	}
+	allowsHTTP := standalone || isLoopback(u.Hostname())
+	schemeIsAllowed := barePath || u.Scheme == "https" || u.Scheme == "http" && allowsHTTP
+	pathIsClean := u.Path == "" || strings.TrimSuffix(path.Clean(u.Path), "/") == strings.TrimSuffix(u.Path, "/")
+	switch {
+	case !schemeIsAllowed:
 		return nil, errors.New("is not https; http is allowed only for localhost, and in a standalone room")
-	case u.Path != "" && strings.TrimSuffix(path.Clean(u.Path), "/") != strings.TrimSuffix(u.Path, "/") || u.RawPath != "":
+	case !pathIsClean || u.RawPath != "":
 		return nil, errors.New("has a path with escapes, empty segments or dot segments")
 	}
 	return u, nil
@@ -58,6 +67,7 @@ func isLoopback(host string) bool {
 	return strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback()
 }
 
+// origin returns a URL's scheme, host and port in one spelling, with the default port written out.
 func origin(u *url.URL) string {
 	port := u.Port()
 	if port == "" {

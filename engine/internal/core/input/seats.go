@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/invalid"
 )
 
-// Seats converts up to limit seat ids to their numbers in a chart, in ascending order. seats is nil, or has the result of
-// x.FindAll for the ids; its memory is reused.
+// Seats converts up to limit seat ids to their numbers in the chart x, in ascending order. It rejects unknown ids and duplicates. A
+// caller that has already looked the ids up with x.FindAll gives that result as seats, whose memory is reused; otherwise seats is
+// nil.
 func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, error) {
 	if len(ids) == 0 || len(ids) > limit {
 		return nil, Invalid("seat_ids", "has %d seats, but must have 1 to %d", len(ids), limit)
@@ -18,6 +19,8 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 		seats = make([]uint32, len(ids))
 		x.FindAll(ids, seats)
 	}
+
+	// Report all unknown ids at once.
 	var unknownIDs []string
 	for i, n := range seats {
 		if n == chart.NoSeat {
@@ -27,6 +30,8 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 	if unknownIDs != nil {
 		return nil, &invalid.UnknownSeatError{SeatIDs: unknownIDs}
 	}
+
+	// After sorting, duplicates are neighbours. The error names the second occurrence in ids.
 	if !slices.IsSorted(seats) {
 		slices.Sort(seats)
 	}

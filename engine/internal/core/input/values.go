@@ -67,7 +67,7 @@ func CheckID(field, v string) error {
 	return nil
 }
 
-// CheckOptionalID is CheckID for an id that may be empty.
+// CheckOptionalID checks an id that may be empty.
 func CheckOptionalID(field, v string) error {
 	if v == "" {
 		return nil
@@ -104,7 +104,7 @@ func CheckText(field, v string) error {
 	return CheckOptionalText(field, v)
 }
 
-// CheckOptionalText is CheckText for a text that may be empty.
+// CheckOptionalText allows up to 128 printable ASCII characters, or none.
 func CheckOptionalText(field, v string) error {
 	if len(v) > MaxKeyLen {
 		return Invalid(field, "has %d characters, at most %d are allowed", len(v), MaxKeyLen)

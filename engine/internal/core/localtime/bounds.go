@@ -18,7 +18,7 @@ func InRange(t time.Time) bool { return 1 <= t.UTC().Year() && t.UTC().Year() <=
 // bad value cannot break a list.
 func FromLog(ms int64) time.Time { return time.UnixMilli(min(ms, LastMilli)).UTC() }
 
-// Optional is FromLog for a time where 0 means none.
+// Optional converts a stored time for a response, and returns nil for 0, which means that there is none.
 func Optional(ms int64) *time.Time {
 	if ms == 0 {
 		return nil

@@ -41,27 +41,33 @@ func Parse(text, timezone string) (time.Time, error) {
 // localTime matches a date, a time, and the abbreviation of a zone. Where there is none in use, the tz database has the offset.
 var localTime = regexp.MustCompile(`^([\d-]+)[ T]([\d:.,]+)(?: ([A-Za-z]{3,5}|[+-]\d\d(?:\d\d)?))?$`)
 
+// parse reads a trimmed text in either form, without checking the range.
 func parse(text, timezone string) (time.Time, error) {
 	if at, err := time.Parse(time.RFC3339, text); err == nil {
 		return at.UTC(), nil
 	}
+
+	// A local time is a date, a time with or without seconds, and perhaps the abbreviation of a zone.
 	groups := localTime.FindStringSubmatch(strings.Join(strings.Fields(text), " "))
 	if groups == nil {
 		return time.Time{}, errNoTime
 	}
+	date := groups[1]
+	timeOfDay := groups[2]
+	abbreviation := groups[3]
 	for _, layout := range []string{minutes, seconds} {
-		clock, err := time.Parse(layout, groups[1]+" "+groups[2])
+		clock, err := time.Parse(layout, date+" "+timeOfDay)
 		if err != nil {
 			continue
 		}
-		if strings.EqualFold(groups[3], "UTC") {
+		if strings.EqualFold(abbreviation, "UTC") {
 			return clock, nil
 		}
 		zone, ok := load(timezone)
 		if !ok {
 			return clock, fmt.Errorf("is a local time, and %w", CheckZone(timezone))
 		}
-		return inZone(clock, zone, groups[3])
+		return inZone(clock, zone, abbreviation)
 	}
 	return time.Time{}, errNoTime
 }
@@ -89,6 +95,7 @@ func inZone(clock time.Time, zone *time.Location, abbreviation string) (time.Tim
 // none if clocks go forward over it, two if they go back. It relies on clock changes being smaller than a day and more than two
 // days apart.
 func Occurrences(clock time.Time, zone *time.Location) (found []time.Time) {
+	// Try the zone's offset of the day before and that of the day after. An offset fits if it is in force at the resulting time.
 	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {
 		_, offset := clock.Add(shift).In(zone).Zone()
 		at := clock.Add(-time.Duration(offset) * time.Second).In(zone)

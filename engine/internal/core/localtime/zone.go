@@ -13,6 +13,9 @@ import (
 	"unicode"
 )
 
+// This file loads time zones by name. All nodes of a cluster must agree on which names exist, whatever their operating systems, so
+// only the proper names of the IANA database are accepted for new events.
+
 // zoneName matches the names of the tz database. A machine's zoneinfo directory has more files, such as posix/Europe/Berlin and
 // localtime, which other machines and browsers do not know.
 var zoneName = regexp.MustCompile(`^[A-Z][\w+-]*(/[A-Z][\w+-]*)*$`)
@@ -79,6 +82,7 @@ func trimZonePrefix(name string) string {
 // suggestZone returns the IANA name that was probably meant: Europe/Berlin for "berlin", America/New_York for "New York". If
 // no name fits, it returns Europe/Berlin as an example.
 func suggestZone(name string) string {
+	// Write the name as the database does: with underscores, and with a capital at the start of each word.
 	start := true
 	name = strings.Map(func(r rune) rune {
 		if r == ' ' {
@@ -92,6 +96,8 @@ func suggestZone(name string) string {
 		start = r == '_' || r == '/'
 		return r
 	}, trimZonePrefix(strings.TrimSpace(name)))
+
+	// A city alone may be in any area.
 	for _, area := range []string{"", "Europe/", "America/", "Asia/", "Africa/", "Australia/", "Pacific/", "Atlantic/", "Indian/"} {
 		if _, ok := load(area + name); ok && isZoneName(area+name) {
 			return area + name
@@ -107,13 +113,16 @@ func NextDay(date time.Time, zone *time.Location) time.Time {
 	next := date.AddDate(0, 0, 1)
 	t := time.Date(next.Year(), next.Month(), next.Day(), 12, 0, 0, 0, zone)
 	for {
+		// Go back to midnight by t's offset. That is right unless the offset has changed since then.
 		changed, _ := t.ZoneBounds()
 		h, m, s := t.Clock()
 		midnight := t.Add(-(time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(s)*time.Second + time.Duration(t.Nanosecond())))
 		if changed.IsZero() || midnight.After(changed) {
 			return midnight
 		}
-		before := changed.Add(-1)
+
+		// If the change itself began the day, it is the answer. Otherwise continue from just before it.
+		before := changed.Add(-time.Nanosecond)
 		if before.Day() != next.Day() {
 			return changed
 		}

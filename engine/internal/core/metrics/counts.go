@@ -12,7 +12,8 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Counts counts what the engine's methods return.
+// Counts holds the Prometheus counters for the results of claims, of joins to waiting rooms, and of admission checks. A pattern is
+// the way in which a claim gets its seats, an engine.Mode.
 type Counts struct {
 	Claims []Claims             // by the number of the pattern: a map would slow down every claim
 	routes []prometheus.Counter // the patterns that the router chose, indexed in the same way
@@ -56,6 +57,8 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	if err := reg.Add(claims, routed, joins, shown); err != nil {
 		return nil, err
 	}
+
+	// Look up each combination of labels once, so that counting needs no lookup.
 	c := &Counts{
 		fresh: joins.WithLabelValues("new"), known: joins.WithLabelValues("known"),
 		refused: joins.WithLabelValues("refused"), failed: joins.WithLabelValues("failed"),
@@ -72,8 +75,8 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	return c, nil
 }
 
-// NewAlarms returns the counter of problems that need an operator. It is not part of Counts because
-// the guard of the embedder's code needs it first.
+// NewAlarms returns the counter of problems that need an operator. It is separate from Counts because the guard of the embedder's
+// code needs it first.
 func NewAlarms() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Namespace: "usher", Name: "checkout_alarms_total",
@@ -121,7 +124,9 @@ func (c *Counts) Joins(n, fresh int, err error) {
 // admission itself, or the claim was to begin the session and has failed.
 func (c *Counts) AdmissionOfClaim(err error, begins bool) {
 	ofAdmission := func(r admissionResult) bool { return errors.Is(err, r.err) }
-	if err != nil && !slices.ContainsFunc(admissionResults, ofAdmission) && !(begins && isFailure(err)) {
+	rejectedAdmission := err != nil && slices.ContainsFunc(admissionResults, ofAdmission)
+	failedToBegin := err != nil && begins && isFailure(err)
+	if !rejectedAdmission && !failedToBegin {
 		err = nil
 	}
 	c.Admission(err)

@@ -1,5 +1,9 @@
 package pace
 
+// This file estimates how much load a shop can take. The shop's reports are summed over windows of ten seconds, and a window is
+// healthy if few of its responses were slow. The estimate is set at the end of each overload, and creeps up while the shop is
+// healthy. regulator.go turns it into a pace of admissions.
+
 const (
 	severeShare  = 0.15 // an overload is severe if a window has more than this share of slow responses
 	briefShare   = 0.4  // and brief if none has this share
@@ -35,6 +39,8 @@ type overload struct {
 	nearlyIdle          int // windows with less than a quarter of the first load
 }
 
+// beginOverload notes that the shop has become slow, unless it already is. before is the previous window, and binding means that
+// people are waiting because of the pace.
 func (c *capacityEstimate) beginOverload(before measurement, binding bool) {
 	if c.overload != nil {
 		return
@@ -45,6 +51,7 @@ func (c *capacityEstimate) beginOverload(before measurement, binding bool) {
 	}
 }
 
+// learn updates the estimate with a window that has ended.
 func (c *capacityEstimate) learn(m measurement) {
 	switch {
 	case !m.timed:
@@ -57,6 +64,7 @@ func (c *capacityEstimate) learn(m measurement) {
 	}
 }
 
+// add extends the overload by a window.
 func (o *overload) add(m measurement) {
 	if o.first == 0 {
 		o.first = m.load
@@ -69,6 +77,7 @@ func (o *overload) add(m measurement) {
 	}
 }
 
+// endOverload sets a new target from the overload that has just ended.
 func (c *capacityEstimate) endOverload() {
 	o := c.overload
 	c.overload = nil
@@ -77,6 +86,7 @@ func (c *capacityEstimate) endOverload() {
 		return
 	}
 
+	// Estimate the load at which the shop became slow.
 	c.slowAt = max(o.before, o.first, o.last)
 	if o.before < o.first*steep {
 		c.slowAt = max(c.slowAt, o.peak*peakFraction)
@@ -84,6 +94,8 @@ func (c *capacityEstimate) endOverload() {
 	if o.worstShare < briefShare { // an alarm has ended it within a window, whose average load therefore says little
 		c.slowAt = max(c.slowAt, c.target)
 	}
+
+	// Aim below that load after a severe overload, and always below the previous target.
 	target := c.slowAt * mildMargin
 	c.calm = 0
 	if o.worstShare > severeShare {
@@ -96,6 +108,7 @@ func (c *capacityEstimate) endOverload() {
 	c.target = target
 }
 
+// creepUp raises the target after a healthy window with this load, or drops it if the shop has clearly grown.
 func (c *capacityEstimate) creepUp(load float64) {
 	c.calm++
 	switch {

@@ -41,7 +41,7 @@ func (c Counts) Plus(other Counts) Counts {
 
 func (c Counts) slowShare() float64 { return float64(c.Slow) / float64(max(c.Requests, 1)) }
 
-// Input has the state of a line, and what was measured since the last step.
+// Input holds the state of a line, one queue of a waiting room, and what was measured since the last step.
 type Input struct {
 	Now       time.Time
 	Limit     uint32 // new_per_minute
@@ -71,7 +71,7 @@ type Controller struct {
 	window paymentWindow
 }
 
-// paymentWindow has what was measured since payments were last judged.
+// paymentWindow holds what was measured since payments were last judged.
 type paymentWindow struct {
 	Counts
 	began    time.Time
@@ -97,6 +97,8 @@ func (c *Controller) Step(in Input) Decision {
 	if !in.Admitting {
 		return c.last
 	}
+
+	// Update the two brakes, and take the lowest of the three paces.
 	c.judgeClaims(in)
 	c.judgePayments(in)
 
@@ -114,6 +116,7 @@ func (c *Controller) Step(in Input) Decision {
 	return c.last
 }
 
+// judgeClaims tightens or loosens the claims' brake after each step.
 func (c *Controller) judgeClaims(in Input) {
 	if in.ClaimLatency > SlowClaim {
 		c.claims.tighten(c.last.Pace, in.Limit)
@@ -122,6 +125,7 @@ func (c *Controller) judgeClaims(in Input) {
 	}
 }
 
+// judgePayments collects the payments of a step, and tightens or loosens their brake at the end of each Window.
 func (c *Controller) judgePayments(in Input) {
 	w := &c.window
 	w.Counts = w.Plus(in.Payments)

@@ -2,17 +2,20 @@ package pace
 
 import "github.com/usherhq/usher/waitroom"
 
+// This file sets a waiting room's pace, in admissions a minute, from the shop's load, in requests a minute. It acts once in each
+// window of about ten seconds.
+//
 // A shop's load follows admissions only over the length of a visit, and nobody can be sent out again. A pace that merely rose until
 // the shop is slow would swing between overload and idleness. So the regulator overloads the shop once, to learn its capacity. From
 // then on, the pace is a target load below that capacity, divided by the requests of a visit.
 //
 // The constants here and in capacity.go were tuned on the simulated shops of goal_test.go.
 const (
-	growth    = 1.6  // of the pace in a window, while the capacity is unknown
+	growth    = 1.6  // the factor by which the pace grows in a window, while the capacity is unknown
 	settled   = 1.15 // if the load per admission grows by more than this in a window, visits are still piling up
 	alarmCut  = 0.05 // what remains of the pace after an alarm
-	gainBelow = 0.06 // the part of the distance to the target load that one window corrects, from below
-	gainAbove = 0.3  // and from above
+	gainBelow = 0.06 // the fraction of the distance to the target load that one window corrects, from below
+	gainAbove = 0.3  // the same from above
 	foresight = 1.4  // for how many windows a rising load is expected to go on rising
 
 	// The averages cover at least this many windows, and this many visits.
@@ -80,6 +83,7 @@ func (r *regulator) judge(m measurement) {
 	r.previous = m
 }
 
+// learnVisits updates the moving averages of load and admissions, and the estimate of entryCost.
 func (r *regulator) learnVisits(m measurement) {
 	memory := max(memoryWindows, memoryVisits*r.visitWindows())
 	r.averageLoad += (m.load - r.averageLoad) / memory
@@ -94,7 +98,7 @@ func (r *regulator) learnVisits(m measurement) {
 	r.entryCost = cost
 }
 
-// visitWindows estimates how many windows a visit lasts, up to ten minutes; 0: unknown.
+// visitWindows estimates how many windows a visit lasts, up to ten minutes. It returns 0 if that is unknown.
 func (r *regulator) visitWindows() float64 {
 	if r.entryCost == 0 {
 		return 0
@@ -122,6 +126,7 @@ func (r *regulator) followDemand(m measurement) {
 
 // probe raises the pace whenever the load has shown the whole effect of the present one.
 func (r *regulator) probe(m measurement) {
+	// The load per admission is still growing. Both sides are multiplied out, since admissions may be 0.
 	pilingUp := m.load*r.previous.admissions > settled*r.previous.load*m.admissions
 	if r.previous.sustained && !pilingUp {
 		r.pace = max(r.pace*growth, r.pace+step)

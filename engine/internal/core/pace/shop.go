@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file collects a shop's health reports into windows, and hands each window to the regulator, which sets the waiting room's
+// pace. A step is one second. The pace is binding while people wait only because of it.
+
 const (
 	// Silence is the time without a report after which reports count as stopped.
 	Silence = 30 * time.Second
@@ -26,7 +29,7 @@ const (
 func (c Counts) isHealthy() bool { return c.slowShare() <= slowShopShare }
 func (c Counts) isSlow() bool    { return !c.isHealthy() && c.Slow >= minSlowResponses }
 
-// shop has the pace that the shop allows. It collects reports into windows, and has the regulator judge each.
+// shop holds the pace that the shop allows, and the window of reports that is being collected.
 type shop struct {
 	regulator
 	reports    waitroom.Reports
@@ -44,6 +47,7 @@ func newShop(now time.Time, from Decision) shop {
 	return shop{regulator: r, reports: from.Reports, lastReport: now}
 }
 
+// bottleneck reports whether the shop is why the pace is below the room's limit.
 func (s *shop) bottleneck(in Input) waitroom.Bottleneck {
 	if s.wasSlow && s.pace < float64(in.Limit) {
 		return waitroom.SlowShop
@@ -51,7 +55,9 @@ func (s *shop) bottleneck(in Input) waitroom.Bottleneck {
 	return waitroom.NothingSlow
 }
 
+// step takes one second's input, and updates the pace. last is the controller's previous decision.
 func (s *shop) step(in Input, last Decision) {
+	// Note whether reports are arriving.
 	reported := !in.ReportedAt.IsZero()
 	if reported {
 		s.reports = waitroom.ReportsArriving
@@ -59,6 +65,8 @@ func (s *shop) step(in Input, last Decision) {
 	} else if s.reports == waitroom.ReportsArriving && in.Now.Sub(s.lastReport) > Silence {
 		s.reports = waitroom.ReportsStopped
 	}
+
+	// Add the step to the window. The shop's pace is not what people wait for while a brake holds it lower.
 	s.counts = s.counts.Plus(in.Shop)
 	s.admitted += in.Admitted
 
@@ -67,6 +75,8 @@ func (s *shop) step(in Input, last Decision) {
 	if binding {
 		s.bindingSteps++
 	}
+
+	// React at once to a shop that is very slow, and otherwise at the end of the window.
 	if in.Admitting && s.counts.isSlow() && in.Shop.slowShare() > alarmShare {
 		s.alarm(binding)
 	}
@@ -98,6 +108,7 @@ func (s *shop) beginWindow(at time.Time) {
 	s.bindingSteps = 0
 }
 
+// measure converts the window that has ended to rates a minute.
 func (s *shop) measure(binding bool) measurement {
 	m := measurement{Counts: s.counts, binding: binding, timed: !s.began.IsZero()}
 	m.sustained = s.bindingSteps >= sustainedSteps

@@ -75,6 +75,7 @@ var codeAlphabet = strings.ToUpper(alphabet)
 // checkDigit evaluates the nine digits as a polynomial over GF(32), modulo x^5 + x^2 + 1. Each position thus has a weight of its
 // own that is not zero, as in a Reed-Solomon code with one check symbol.
 func checkDigit(bits uint64) (sum uint64) {
+	// Each round adds a digit, and multiplies the sum by x.
 	for shift := bodyBits + tagBits - 5; shift >= 0; shift -= 5 {
 		sum = (sum ^ bits>>shift&31) << 1
 		if sum >= 32 {
@@ -99,6 +100,8 @@ func ParseCode(text string) (Code, error) {
 			return Code{}, ErrCodeForm
 		}
 	}
+
+	// The last digit is the check digit, and the two before it are the masked tag.
 	switch {
 	case digits != codeDigits:
 		return Code{}, ErrCodeForm

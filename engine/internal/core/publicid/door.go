@@ -8,7 +8,9 @@ import (
 	"strings"
 )
 
-// This file has the ids that are scanned or issued at the door: it parses those of tickets, and makes and parses those of check-ins.
+// This file has the ids that are scanned or issued at the door: it parses the ids of tickets and season passes, and makes and
+// parses the ids of check-ins. An id is a prefix and then, in base 32: the group (1 byte), the event's number (3 bytes), the
+// record's numbers (4 bytes each), and a MAC, a signature that only the event's ciphers can make.
 
 // TicketID is the id of a ticket or a season pass, as ParseTicket or ParsePass has read it. Verify it with MadeWith.
 type TicketID struct {
@@ -68,12 +70,15 @@ const (
 // Checkin returns the id of a check-in: its number, with the booking of its ticket, and the time in unix ms. After a restore
 // another check-in can have the number, but then it has another id.
 func (c *Ciphers) Checkin(group int, event, number, booking uint32, at int64) string {
+	// The MAC is the start of one AES block over what identifies the check-in.
 	var mac [aes.BlockSize]byte
 	mac[0], mac[1] = byte(checkin), byte(group)
 	binary.BigEndian.PutUint32(mac[4:], number)
 	binary.BigEndian.PutUint32(mac[8:], booking)
 	binary.BigEndian.PutUint32(mac[12:], uint32(at))
 	c.cipherFor(Booking, booking).Encrypt(mac[:], mac[:])
+
+	// The text has the group, the event and the number in plain, followed by the MAC.
 	var raw [plainLen + macLen]byte
 	raw[0] = byte(group)
 	raw[1] = byte(event >> 16)

@@ -117,6 +117,7 @@ func saltedKey(secret [32]byte, salt []byte) [32]byte {
 	return sha256.Sum256(append(secret[:], salt...))
 }
 
+// covers reports whether a number was assigned in this era or a later one.
 func (a *era) covers(kind Kind, number uint32) bool {
 	if kind == Booking {
 		return uint64(number) >= a.booking
@@ -129,6 +130,7 @@ func (c *Ciphers) cipherFor(kind Kind, number uint32) cipher.Block {
 	return c.eraOf(kind, number).cipher
 }
 
+// eraOf returns the era in which a number was assigned.
 func (c *Ciphers) eraOf(kind Kind, number uint32) *era {
 	if c.now.covers(kind, number) {
 		return &c.now
@@ -163,6 +165,7 @@ func (c *Ciphers) Put(text *[Len]byte, kind Kind, group int, event, number uint3
 
 // encode is a faster Encoding.Encode, because every hold that is granted needs an id.
 func encode(dst, raw []byte) {
+	// Five bytes make eight digits.
 	for ; len(raw) >= 5; dst, raw = dst[8:], raw[5:] {
 		acc := uint64(raw[0])<<32 | uint64(binary.BigEndian.Uint32(raw[1:]))
 		d := dst[:8]
@@ -175,6 +178,8 @@ func encode(dst, raw []byte) {
 		d[6] = alphabet[acc>>5&31]
 		d[7] = alphabet[acc&31]
 	}
+
+	// The remaining bytes are padded with zero bits to whole digits.
 	acc := uint64(0)
 	bits := 0
 	for _, b := range raw {
@@ -187,7 +192,7 @@ func encode(dst, raw []byte) {
 	}
 }
 
-// digitValues has the value of each digit of alphabet, and 255 for all other bytes.
+// digitValues maps each digit of alphabet to its value, and all other bytes to 255.
 var digitValues = func() (values [256]byte) {
 	for i := range values {
 		values[i] = 255
@@ -219,7 +224,7 @@ func decode(dst []byte, digits string) bool {
 			dst = dst[1:]
 		}
 	}
-	return acc&(1<<bits-1) == 0
+	return acc&(1<<bits-1) == 0 // the bits of padding must be zero
 }
 
 // macOf returns an id's MAC. block is scratch space from the caller, because a local array would escape to the heap.

@@ -8,6 +8,10 @@ import (
 	"slices"
 )
 
+// This file makes the ids of tickets and season passes. An id is a prefix and then, in base 32, the group, the event, the booking,
+// the ticket's code within the booking, and a MAC. The ids of an event sort by booking, so an offline scanner can tell from an id
+// whether the ticket was sold after its list was made. An era is the time between two restores from a backup.
+
 const (
 	ticketPrefix = "tkt_"
 	passPrefix   = "pass_"
@@ -26,13 +30,14 @@ func (c *Ciphers) Ticket(group int, event, booking, code uint32) string {
 
 const pass Kind = 47 // separates the MACs of season passes from those of tickets
 
-// Pass returns the id of a season pass. It is that of a ticket with another prefix and MAC, for a booking's first record.
+// Pass returns the id of a season pass. It has the form of a ticket's id, with another prefix and another MAC. event and booking
+// are those of the booking's first record.
 func (c *Ciphers) Pass(group int, event, booking, code uint32) string {
 	return passPrefix + c.eraOf(Booking, booking).ticket(pass, group, event, booking, code)[len(ticketPrefix):]
 }
 
-// ticketStart appends what the era's ticket ids begin with. Those of a later restore sort after those of all earlier eras, also of
-// eras that the restored data has never heard of. So no lost ticket looks like one that was sold after a scanner got its list.
+// ticketStart appends what the era's ticket ids begin with. The ids of a later restore sort after those of all earlier eras, also
+// of eras that the restored data has never heard of. So no lost ticket looks like one that was sold after a scanner got its list.
 func (a *era) ticketStart(text []byte) []byte {
 	text = append(text, ticketPrefix...)
 	if a.at == 0 {
@@ -45,6 +50,7 @@ func (a *era) ticketStart(text []byte) []byte {
 	return text
 }
 
+// ticket returns the id of a ticket of this era. kind goes only into the MAC.
 func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	var in, mac [aes.BlockSize]byte
 	in[0], in[1] = byte(kind), byte(group)
@@ -52,6 +58,8 @@ func (a *era) ticket(kind Kind, group int, event, booking, code uint32) string {
 	binary.BigEndian.PutUint32(in[8:], booking)
 	binary.BigEndian.PutUint32(in[12:], code)
 	a.cipher.Encrypt(mac[:], in[:])
+
+	// The text has the group, the event, the booking and the code in plain, followed by the MAC.
 	var raw [ticketPlain + macLen]byte
 	raw[0] = byte(group)
 	raw[1] = byte(event >> 16)

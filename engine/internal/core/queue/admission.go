@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file verifies admissions and begins their sessions. An admission is a buyer's permission from a waiting room to make claims.
+// The buyer shows it as a signed token that names their queue ticket. The signature proves only that the ticket was admitted once,
+// so the ticket's present state is always read as well.
+
 // ErrInvalid says that an admission token is malformed, forged, or signed with a key that was
 // replaced.
 var ErrInvalid = errors.New("usher: the admission token is not valid")
@@ -45,9 +49,11 @@ func (r *Room) Read(ctx context.Context, event, holder, token string) (Admission
 	return a, err
 }
 
+// errBehind means that a token is validly signed, but this replica does not know its admission or its key yet.
 var errBehind = fmt.Errorf("%w: an admission is missing", replicas.ErrNotHere)
 
-// ReadLocal is Read without waiting. It returns replicas.ErrNotHere if this replica may be behind.
+// ReadLocal verifies a token against this replica, without waiting. It returns replicas.ErrNotHere if the replica may be behind,
+// and otherwise has the errors of Read.
 func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
 	t, err := r.verify(event, token)
 	if err != nil {
@@ -124,14 +130,17 @@ func AdmissionError(err error) error {
 	return err
 }
 
-// Visit is Enter for a shop that names its visitor's session, or an idle timeout in ms: see waitroom.Visit. It also returns the
-// latest end that the session can get. A call that would change nothing stays out of the log.
+// Visit starts or continues a session for a shop that names its visitor's browser (session), or gives an idle timeout in
+// milliseconds: see waitroom.Visit. It returns the session's end, and the latest end that it can get. A call that would change
+// nothing stays out of the log.
 func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session string, idle int64) (until, lastEnd int64, err error) {
 	cmd := &waitroom.Visit{TicketRef: r.TicketRef(a.Ticket), Event: event, Idle: idle}
 	if session != "" {
 		hash := r.derive("session " + session)
 		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // 0 would mean none
 	}
+
+	// If the admission is already bound to a browser, this replica can reject another one, or accept the same one.
 	var bound uint64
 	readSession := func(room *waitroom.Room, _ int64) { bound, lastEnd = room.Session(a.Ticket) }
 	if err := r.View(readSession); err != nil {
@@ -146,6 +155,7 @@ func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session st
 		}
 	}
 
+	// Otherwise the log decides.
 	if err := r.q.Replicas.AwaitVersion(ctx, waitroom.OptionsVersion, "admissions with session or idle_seconds"); err != nil {
 		return 0, 0, err
 	}

@@ -8,7 +8,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file finds the rooms of channels, which the API calls lines. Its methods are those of a general room.
+// This file finds the lines of channels. A channel is a set of seats that is reserved for some buyers, who wait in a line of their
+// own. Each line is a Room here. An event's general room and the rooms of its channels form a family, which shares the keys that
+// sign admission tokens. Call the methods in this file on the general room.
 
 // ChannelRooms returns the rooms of an event's channels that this replica has.
 func (r *Room) ChannelRooms(ctx context.Context, event uint32) (rooms []*Room, _ error) {
@@ -56,13 +58,14 @@ func (r *Room) IsInside(event uint32, channel, holder string) (inside bool) {
 	return inside
 }
 
-// ChannelOfToken returns the number of the channel's room that has issued a token, if it is of r's family, which shares its keys.
-// The caller must still Read the token in that room.
+// ChannelOfToken returns the number of the channel's room that has issued a token. ok is false unless that is another room of r's
+// family. The caller must still Read the token in that room.
 func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
 	t, ok := c.parse(text)
-	return t.ticket.Event, ok && t.ticket.Group == r.Group && t.ticket.Event != r.No && hmac.Equal(c.sign(r, t.key), c.mac)
+	isOfOtherRoom := ok && t.ticket.Group == r.Group && t.ticket.Event != r.No // Event is the room's number here
+	return t.ticket.Event, isOfOtherRoom && hmac.Equal(c.sign(r, t.key), c.mac)
 }
 
 // Issuer returns the room of r's family in which to Read a token.

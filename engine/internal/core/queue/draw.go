@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file publishes the result of a waiting room's draw, the random order of the buyers who came before the opening. The result
+// is cut into chunks, in which a buyer's page looks up its own position.
+
 // DrawID names the result of a room's draw; "" until there is one. It is the same on all replicas. The epoch is new for each room and
 // after each restore, and the rest tells apart the draws of two copies of a data directory.
 func DrawID(room *waitroom.Room, epoch [16]byte) string {
@@ -22,7 +25,8 @@ func DrawID(room *waitroom.Room, epoch [16]byte) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// DrawChunk encodes a chunk of a room's draw. It is empty if the draw has no such chunk.
+// DrawChunk encodes a chunk of a room's draw: the drawn position of each ticket, as 4 big-endian bytes. It is empty if the draw has
+// no such chunk.
 func DrawChunk(room *waitroom.Room, chunk int) []byte {
 	if chunk < 0 || chunk > math.MaxUint32/progress.ChunkTickets {
 		return nil

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file estimates how long a buyer will wait in a waiting room. It works out how fast the line moves: from the admissions of
+// the last minute where they say something about the next, and otherwise from the room's settings. Package progress turns that into
+// a range of times. A standalone room guards a website, and sells no seats.
+
 const (
 	// A room's own rate is used once it was measured for minMeasured. The estimate stays wider
 	// until it was measured for steadyAfter.
@@ -22,18 +26,18 @@ const (
 // Span is a range for a time from now, in whole seconds; Low <= High.
 type Span = progress.Span
 
-// estimateInput has what the estimate of a wait is computed from. The shop is the set of admitted buyers, at most MaxActive.
+// estimateInput holds what the estimate of a wait is computed from. The shop is the set of admitted buyers, at most MaxActive.
 type estimateInput struct {
 	Position int           // position in the line, from 1
 	Waiting  int           // tickets in the whole line
-	Possible int           // those of Waiting for whom something is left; the others are skipped
+	Possible int           // the waiting tickets for which something is left; the others are skipped
 	Base     time.Duration // time until admission begins
 	Admitted int           // admissions in the last minute
-	Near     int           // those of Waiting that are near the front
+	Near     int           // the waiting tickets that are near the front
 	GaveUp   int           // tickets near the front that gave up in the last minute
-	Measured time.Duration // the part of the last minute that Admitted covers
+	Measured time.Duration // how much of the last minute Admitted covers
 	PerMin   float64       // the room's pace: planned admissions a minute
-	Free     int           // free places in the shop
+	Free     int           // how many more buyers the shop can take
 	Turnover float64       // sessions a minute that end while the shop is full
 	InBursts bool          // the last minute says nothing about the next
 }
@@ -46,6 +50,7 @@ func (f *estimateInput) rate() (perSecond float64, measured bool) {
 	return min(f.PerMin, f.Turnover) / 60, false
 }
 
+// inputOf returns the input for a room, without Position and Base.
 func inputOf(info *waitroom.RoomInfo) estimateInput {
 	f := estimateInput{
 		Waiting: int(info.Waiting), Possible: int(info.Possible), Admitted: int(info.AdmittedMinute), Near: int(info.Near), GaveUp: int(info.GaveUpNear),
@@ -65,8 +70,8 @@ func inputOf(info *waitroom.RoomInfo) estimateInput {
 	return f
 }
 
-// followGuarantee shrinks the shop to as many buyers as the free places cover. The rate at which it has filled says nothing about
-// the rate at which they leave.
+// followGuarantee applies a room's guarantee, which admits only as many buyers as the free places cover. The rate at which such a
+// shop has filled says nothing about the rate at which its buyers leave.
 func (f *estimateInput) followGuarantee(info *waitroom.RoomInfo) {
 	shop := info.Config
 	shop.MaxActive = info.Admitted + info.InShop + info.Covered
@@ -75,8 +80,8 @@ func (f *estimateInput) followGuarantee(info *waitroom.RoomInfo) {
 	f.InBursts = f.InBursts || f.Measured < steadyAfter || f.Admitted <= int(info.Admitted+info.InShop)
 }
 
-// pace returns how fast the line moves. If the rate was not measured, it uses the settings: free places are filled at the
-// room's pace, and the others as sessions end.
+// pace returns how fast the line moves. If the rate was not measured, it uses the settings: the shop fills at the room's pace, and
+// then takes new buyers as sessions end.
 func (f *estimateInput) pace() progress.Pace {
 	rate, measured := f.rate()
 	p := progress.Pace{PerSecond: rate, FreePerSecond: rate, Share: 1, Steady: measured && f.Measured >= steadyAfter}
@@ -96,9 +101,8 @@ func (f *estimateInput) pace() progress.Pace {
 // eta returns how long the queue ticket at Position will wait; nil if the line does not move.
 func (f *estimateInput) eta() *Span { return f.pace().Wait(f.Position, f.Base) }
 
-// Estimate returns how long a queue ticket will wait. It returns nil for a ticket that does not
-// wait, and while nobody is admitted. In the lobby the range covers all places that the draw may
-// give.
+// Estimate returns how long a queue ticket will wait. It returns nil for a ticket that does not wait, and while nobody is admitted.
+// In the lobby the range covers all positions that the draw may give.
 func Estimate(s *TicketView) *Span {
 	t := &s.Ticket
 	info := &s.Room

@@ -14,7 +14,9 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
-// This file takes a shop's health reports to the leader of the room's group, which keeps them in memory until its pacer runs.
+// This file takes a shop's health reports, which count its requests and the slow ones, to the leader of the waiting room's group.
+// Reports do not go through the log. The leader keeps them in memory until its pacer, the job that sets the rate of admissions,
+// takes them.
 
 // healthReport is a report on its way to the leader.
 type healthReport struct {
@@ -41,7 +43,7 @@ type reported struct {
 	at     time.Time // the log time at which the last one arrived
 }
 
-// healthInbox has the reports that no pacer has taken yet.
+// healthInbox holds the reports that no pacer has taken yet.
 type healthInbox struct {
 	mu     sync.Mutex
 	groups map[int]map[uint32]reported // by group and general room
@@ -64,6 +66,7 @@ func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) healthReceipt {
 	return healthReceipt{}
 }
 
+// take removes and returns a group's reports, by general room.
 func (b *healthInbox) take(group int) map[uint32]reported {
 	b.mu.Lock()
 	defer b.mu.Unlock()

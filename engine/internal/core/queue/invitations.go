@@ -16,17 +16,20 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file stores and checks the invitation codes of a waiting room that only invited people may join, and sends their joins to
+// the log.
+
 // minCode is the smallest number of letters and digits in an invitation code.
 const minCode = 4
 
-// CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type
-// codes on all kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. problem says what is
-// wrong with a code that cannot be one; "" if nothing is.
+// CleanCode returns a code in the form in which it is kept: ASCII, without spaces and dashes at its ends. People type codes on all
+// kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. If the text is not a valid code, problem says
+// why.
 func CleanCode(text string) (code, problem string) {
 	if len(text) > 10*waitroom.MaxCode {
 		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
 	}
-	bad := rune(0)
+	bad := rune(0) // the first character that is not allowed
 	code = strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
@@ -57,6 +60,7 @@ func CleanCode(text string) (code, problem string) {
 	return code, ""
 }
 
+// Each letter of cyrillic looks like the letter of latin at the same position.
 const (
 	cyrillic = "АВЕІКМНОРСТУХЅЈ"
 	latin    = "ABEIKMHOPCTYXSJ"
@@ -132,6 +136,7 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(invitees))
 	for len(invitees) > 0 {
+		// Take as many invitees as fit into one command, and note which optional fields any of them uses.
 		n := 0
 		size := 0
 		requests := false
@@ -147,6 +152,7 @@ func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([
 			marked = marked || invitees[n].Mark != 0
 			n++
 		}
+
 		joined, err := r.proposeJoin(ctx, &waitroom.JoinInvited{Room: r.No, Invitees: invitees[:n:n], Requests: requests, Wide: wide, Marked: marked}, n)
 		if err != nil {
 			return nil, err

@@ -17,7 +17,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file batches the joins of a waiting room, so that concurrent callers share log entries.
+// This file batches the joins of a waiting room, so that concurrent callers share log entries. A caller queues a joiner and sleeps.
+// A sender, a goroutine that lives as long as joiners wait, takes them from the queue, commits them as one command, and wakes their
+// callers. An invitee is the log's form of a buyer who joins, with an invitation code if the room needs one.
 
 // maxSenders is how many of a room's join commands may be in progress at the same time. Joins that
 // arrive meanwhile wait for the next command. The more people arrive, the more of them share a log
@@ -54,7 +56,8 @@ type joinQueue struct {
 	senders int // goroutines: 0…maxSenders
 }
 
-// add queues the first n joiners, as many as fit. start reports that the caller must start another sender.
+// add queues as many of the joiners as fit below limit, and returns how many that were. start reports that the caller must start
+// another sender.
 func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -67,7 +70,8 @@ func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
 	return n, true
 }
 
-// take returns the joiners for the next command, which has one API key: that of the first. nil means that the sender must end.
+// take returns the joiners for the next command. A command carries one API key, so they all have the key of the first joiner in the
+// queue. If take returns nil, the sender must end.
 func (q *joinQueue) take() []*joiner {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -112,6 +116,8 @@ func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joi
 	j.err = nil
 	j.state = joinWaits
 	j.key = r.q.Replicas.APIKey(ctx)
+
+	// Queue the joiner, and make sure that a sender runs.
 	added, start := r.joins.add(r.q.MaxWaiting, j)
 	if added == 0 {
 		joiners.Put(j)
@@ -120,6 +126,8 @@ func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joi
 	if start {
 		r.q.joins.start(r)
 	}
+
+	// Wait for the result. A joiner whose caller gives up is not reused, since a sender may still have it.
 	select {
 	case <-j.done:
 		got, err := j.got, j.err
@@ -149,6 +157,7 @@ func (b *Joins) Invitee(i int) *waitroom.Invitee { return &b.all[i].invitee }
 
 // Send waits for all joins, and then calls each with what Room.Join would return, in the order of Add.
 func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, err error)) {
+	// Queue the joiners that fit. They all signal on one channel.
 	r := b.room
 	done := make(chan struct{}, len(b.all))
 	list := make([]*joiner, len(b.all))
@@ -160,6 +169,8 @@ func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, 
 	if start {
 		r.q.joins.start(r)
 	}
+
+	// Wait until all have their results, or ctx ends.
 	left := added
 	for left > 0 && ctx.Err() == nil {
 		select {
@@ -168,6 +179,7 @@ func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, 
 		case <-ctx.Done():
 		}
 	}
+
 	for i, j := range list {
 		switch {
 		case i >= added:
@@ -203,6 +215,7 @@ func (s *joinSenders) start(r *Room) {
 	}
 }
 
+// sendWaiting is a sender. It commits batch after batch until no joiner waits.
 func (r *Room) sendWaiting() {
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
 		joined, err := r.sendBatch(batch)
@@ -210,6 +223,7 @@ func (r *Room) sendWaiting() {
 	}
 }
 
+// sendBatch commits the joins of a batch, and returns their results in the same order.
 func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	ctx := replicas.WithAPIKey(r.q.ctx, batch[0].key)
 	if r.Invited {
@@ -226,6 +240,7 @@ func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	return r.JoinAll(ctx, entrants)
 }
 
+// deliver gives each joiner of a batch its result, or err, and wakes its caller.
 func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error) {
 	q.mu.Lock()
 	for i, j := range batch {
@@ -253,6 +268,7 @@ func (s *joinSenders) close() {
 // JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests, nights or marks need two. After an error the log may
 // still use the slice, so the caller must not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
+	// Note which optional fields any entrant uses. They make each entrant larger, so that fewer fit into the command.
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
 		c.Requests = c.Requests || entrants[i].Request.Quantity() > 0
@@ -262,6 +278,7 @@ func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]wait
 	if len(entrants) <= c.MaxEntrants() {
 		return r.proposeJoin(ctx, c, len(entrants))
 	}
+
 	first, err := r.JoinAll(ctx, entrants[:c.MaxEntrants()])
 	if err != nil {
 		return nil, err

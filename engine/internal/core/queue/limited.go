@@ -2,13 +2,14 @@ package queue
 
 import "github.com/usherhq/usher/waitroom"
 
-// This file says what holds a line back, in the words of the API.
+// This file says what holds a line back, in the words of the API. A line is one queue of a waiting room. It may be held back by its
+// pace, the admissions in a minute, or by a lack of space in the shop.
 
 var bottleneckNames = [...]string{
 	waitroom.NothingSlow: "ramp_up", waitroom.SlowClaims: "usher", waitroom.SlowPayments: "payments", waitroom.SlowShop: "shop",
 }
 
-// ReportsNames has the names of waitroom.Reports.
+// ReportsNames maps each waitroom.Reports to its name in the API.
 var ReportsNames = [...]string{waitroom.NoReports: "", waitroom.ReportsArriving: "arriving", waitroom.ReportsStopped: "stopped"}
 
 // LimitedBy returns what limits a line's admissions, or "". Whatever has lowered an automatic pace is named even if nobody waits.
@@ -45,7 +46,7 @@ func waitsForPace(info *waitroom.RoomInfo) bool {
 	return isAdmitting(info) && anybodyWaits(info) && lackOfSpace(info) == ""
 }
 
-// anybodyWaits leaves out those who wait only for seats to come back.
+// anybodyWaits reports whether somebody waits who could be admitted. It leaves out the buyers who wait only for seats to come back.
 func anybodyWaits(info *waitroom.RoomInfo) bool {
 	return info.Possible > 0 || info.Deferred > 0 && info.Left != 0
 }

@@ -10,7 +10,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file gives measurements to the controllers of package pace, and writes their decisions to the log.
+// This file runs the automatic pace of waiting rooms: how many buyers each line admits in a minute. Once a second, the leader of a
+// group gives its measurements to a controller of package pace for each line, and writes the decisions that have changed to the
+// log.
 
 // paceWait bounds the time for one room, so that it does not delay the others.
 const paceWait = 2 * time.Second
@@ -30,7 +32,8 @@ type pacer struct {
 // pacedLine is a general line or that of a channel. The lines of a room get the same measurements, since they load the same shop.
 type pacedLine struct {
 	controller *pace.Controller
-	// The room has one of these, depending on whether the last write has succeeded. Anything else is an operator's change.
+	// read is the decision that the room had at the last run, and decided is the controller's latest. The room now has one of the
+	// two, depending on whether the last write has succeeded. Anything else is an operator's change.
 	read, decided pace.Decision
 }
 
@@ -48,7 +51,9 @@ func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments Payme
 	term.Every(pace.Interval, func() { p.run(term.Context()) })
 }
 
+// run takes one step for every line.
 func (p *pacer) run(ctx context.Context) {
+	// Collect what has happened since the last run.
 	now := p.g.Now()
 	states := p.readLines(now)
 	reports := p.q.health.take(p.g.No())
@@ -56,6 +61,7 @@ func (p *pacer) run(ctx context.Context) {
 	latency := p.g.ClaimLatency()
 	p.lastRun = now
 
+	// Step each line's controller. Lines that are gone are dropped with the old map.
 	lines := make(map[uint32]*pacedLine, len(states))
 	for i := range states {
 		s := &states[i]
@@ -106,6 +112,7 @@ func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
 
 // write commits a line's decision, if it changes anything.
 func (p *pacer) write(ctx context.Context, s *lineState, line *pacedLine) {
+	// An older cluster can store only the pace, without its explanation.
 	adjust := &waitroom.AdjustPace{Room: s.No, From: s.Pace, To: line.decided.Pace, Pacing: line.decided.Pacing}
 	var command waitroom.Command = adjust
 	if !p.q.Replicas.Supports(waitroom.OptionsVersion) {

@@ -13,14 +13,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file builds a room's progress document, from which waiting buyers compute their own positions: see package progress. A night
-// is one of the room's events, and a lane is the line of one tier; lane 0 is the general one.
+// This file builds a waiting room's progress document, from which waiting buyers compute their own positions: see package progress.
+// A night is one of the room's events, and a lane is the queue of one tier; lane 0 is the general one. A waitroom.Outline is the
+// room's summary of who waits where, and a stock is what an event has left.
 
 const (
 	// positionsPerSecond is the target rate at which buyers fetch their positions after the draw: see Document.SpreadSeconds.
 	positionsPerSecond = 5000
 	maxPollSeconds     = 30
-	minNear            = 100 // positions
+	minNear            = 100 // the lowest Document.Near, in positions
 )
 
 // PhaseNames are the names of a room's phases in the API.
@@ -50,6 +51,8 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 	if time.Since(latest.made) < maxAge {
 		return latest.Report, nil
 	}
+
+	// Describe the room's events, without holding its lock. Before the opening, the stock is that at the opening.
 	var events []uint32
 	var at int64
 	err := r.View(func(room *waitroom.Room, now int64) {
@@ -70,6 +73,8 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 		ids[event] = id
 		stocks[id] = stock
 	}
+
+	// Build the document from the room's state, and add the stocks.
 	err = r.View(func(room *waitroom.Room, now int64) {
 		latest.Report = latest.next(room, now, ids)
 		latest.made = time.Now()
@@ -89,8 +94,10 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 	d.Clock = int64(outline.Clock)
 	d.DrawID = DrawID(room, info.Epoch)
 	d.Requested = requestedAhead(room, &info)
-	basis := append([]byte("usher progress"), info.Secret[:]...) // keyed, because it covers unpublished nights
-	var listed []int
+
+	// List the nights. The basis hashes what the document does not show of them, and is keyed because it covers unpublished nights.
+	basis := append([]byte("usher progress"), info.Secret[:]...)
+	var listed []int // the indexes of the listed nights among the room's events
 	for i, event := range info.Events {
 		night := progress.Night{EventID: ids[event], NothingLeft: outline.WithSeats>>i&1 == 0, SaleOver: outline.Selling>>i&1 == 0}
 		if night.EventID == "" {
@@ -98,8 +105,11 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 			continue
 		}
 		basis = fmt.Appendln(basis, night.EventID)
-		listed, d.Nights = append(listed, i), append(d.Nights, night)
+		listed = append(listed, i)
+		d.Nights = append(d.Nights, night)
 	}
+
+	// List the lanes, with the ratio in which each tier is admitted.
 	for i, from := range outline.Lanes {
 		l := newLane(from, listed)
 		if i > 0 {
@@ -112,7 +122,9 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 		}
 		d.Lanes = append(d.Lanes, l)
 	}
-	if len(info.Events) > len(listed) { // holders who were admitted for an unpublished event cannot see that in the document
+
+	// A holder who was admitted for an unpublished event cannot see that in the document. CheckUpTo makes such holders ask.
+	if len(info.Events) > len(listed) {
 		room.EachUnusedAdmission(func(lane uint8, position uint32, n waitroom.Nights) {
 			shows := func(i int) bool {
 				return (n.Set() == 0 || n.Set()>>i&1 == 1) && position < outline.Lanes[lane].Fronts[i]
@@ -122,6 +134,7 @@ func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Repo
 			}
 		})
 	}
+
 	sum := sha256.Sum256(basis)
 	return Report{d, hex.EncodeToString(sum[:8]), outline}
 }
@@ -150,7 +163,8 @@ func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
 	return d
 }
 
-// requestedAhead returns Document.Requested. Its positions grow by a quarter each, so ten million need 70 pairs.
+// requestedAhead returns Document.Requested: pairs of a position in the line, and of how many tickets are requested up to there.
+// The positions grow by a quarter each, so ten million buyers need 70 pairs.
 func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) {
 	if info.Requests == 0 || info.Phase == waitroom.Drawing {
 		return nil
@@ -162,6 +176,7 @@ func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) 
 	return pairs
 }
 
+// newLane converts a lane's outline. listed holds the indexes of the nights that the document lists.
 func newLane(from waitroom.LaneOutline, listed []int) progress.Lane {
 	l := progress.Lane{Waiting: int(from.Waiting), Runs: make([]int, 0, 2*len(from.Runs)), Fronts: make([]int, len(listed))}
 	for _, run := range from.Runs {

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file finds waiting rooms, by event, by queue ticket or by number, and caches them. Each room belongs to a group, a set of
+// events with one Raft log, and has a number there.
+
 // defaultWaiting is the default of Config.MaxWaiting.
 const defaultWaiting = 65_536
 
@@ -63,8 +66,8 @@ func (q *Queues) ForgetArchived() {
 	}
 }
 
-// RoomOfEvent returns an event's room, and the event's index among the room's events. ErrNotHere: the
-// event has no room yet.
+// RoomOfEvent returns an event's room, and the event's index among the room's events. It returns replicas.ErrNotHere if the event
+// has no room yet.
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
 	var info waitroom.RoomInfo
 	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {
@@ -86,6 +89,7 @@ func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room
 	return room, slices.Index(info.Events, event), err
 }
 
+// cacheRoom returns the cached Room for a room's state, and makes it if there is none.
 func (q *Queues) cacheRoom(group int, info *waitroom.RoomInfo) (*Room, error) {
 	if known := q.cachedRoom(group, info.No); known != nil {
 		return known, nil
@@ -119,7 +123,7 @@ func (q *Queues) RoomOfTicket(ctx context.Context, ticket string) (*Room, uint32
 	return room, id.Number, err
 }
 
-// Cached is RoomOfTicket for a valid ticket of a room that was read before. It returns nil for any other.
+// Cached returns the room and the number of a valid queue ticket, if its room is in the cache. Otherwise it returns nil.
 func (q *Queues) Cached(ticket string) (*Room, uint32) {
 	if id, ok := publicid.Parse(publicid.QueueTicket, ticket); ok {
 		if room := q.cachedRoom(id.Group, id.Event); room != nil && id.MadeWith(&room.tickets) {
@@ -129,7 +133,8 @@ func (q *Queues) Cached(ticket string) (*Room, uint32) {
 	return nil, 0
 }
 
-// RoomByNumber returns the room with a number, for ids of tickets.
+// RoomByNumber returns the room with a number in a group. Such numbers come from the ids of queue tickets, so the error for an
+// unknown room is waitroom.ErrUnknownTicket.
 func (q *Queues) RoomByNumber(ctx context.Context, group int, no uint32) (*Room, error) {
 	if room := q.cachedRoom(group, no); room != nil {
 		return room, nil

@@ -15,23 +15,22 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// Room holds the parts of a waiting room that never change while the process runs. Everything else
-// is read from the group's state.
+// Room is the handle of one line of a waiting room: the general line, or that of a channel, which is a set of reserved seats. It
+// holds what never changes while the process runs. Everything else is read from the state of the room's group.
 type Room struct {
-	ID      string // event/…, series/… or channel/…
-	Group   int
-	No      uint32   // in its group
-	Tiers   []string // each tier waits in its own lane: Tiers[i] in lane i+1, and everybody else in lane 0
-	Invited bool     // as in waitroom.Config
-	Channel string   // as in waitroom.RoomInfo, like General
-	General uint32
-	LineID  string // with a Channel: a secret of those who wait in it, which keeps its prices and its name from others
-
+	ID          string // event/…, series/… or channel/…
+	Group       int
+	No          uint32   // in its group
+	Tiers       []string // each tier waits in its own lane: Tiers[i] in lane i+1, and everybody else in lane 0
+	Invited     bool     // as in waitroom.Config
+	Channel     string   // empty for the general line
+	General     uint32   // the number of the room's general line
+	LineID      string   // with a Channel: a secret of those who wait in it, which keeps its prices and its name from others
 	q           *Queues
-	tokenFields string // the part of a token's payload between the key and the ticket
-	secret      [32]byte
-	tickets     publicid.Ciphers
-	entrants    waitroom.EntrantKey
+	tokenFields string              // the fields of a token's payload between the key and the ticket
+	secret      [32]byte            // all the room's keys are derived from it
+	tickets     publicid.Ciphers    // for the ids of queue tickets
+	entrants    waitroom.EntrantKey // for the hashes of holders
 	joins       joinQueue
 	report      latestReport
 	samples     samples
@@ -44,6 +43,8 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 	for _, t := range info.Config.Tiers {
 		r.Tiers = append(r.Tiers, t.Name)
 	}
+
+	// Derive the keys. An era is the time between two restores, and has a cipher of its own.
 	eras := make([]inventory.Era, len(info.Eras))
 	for i, era := range info.Eras {
 		eras[i] = inventory.Era{Hold: uint64(era.First), Salt: era.Salt}
@@ -54,6 +55,7 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 		return nil, err
 	}
 	r.entrants = waitroom.NewEntrantKey(r.secret)
+
 	r.Channel = info.Channel
 	r.General = info.General
 	if sum := r.derive("line " + r.Channel); r.Channel != "" {
@@ -67,17 +69,18 @@ func (r *Room) derive(purpose string) [32]byte {
 	return sha256.Sum256(append(r.secret[:len(r.secret):len(r.secret)], "usher "+purpose...))
 }
 
-// View calls fn with the room as the Reader replica has it, and the group's log time.
+// View calls fn with the room as this process's most current replica has it, and with the group's log time in Unix milliseconds.
 func (r *Room) View(fn func(room *waitroom.Room, now int64)) error {
 	return r.ViewIn(r.q.Replicas.Reader(r.Group), fn)
 }
 
-// ViewIn is View for a given replica, which may be behind.
+// ViewIn calls fn with the room as the replica g has it, which may be behind.
 func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64)) error {
 	return viewRoom(g, r.No, func(room *waitroom.Room) { fn(room, g.Now()) })
 }
 
-// viewRoom returns ErrNotHere if the replica does not have the room.
+// viewRoom calls fn with room no of a replica, while that is locked. It returns replicas.ErrNotHere if the replica does not have
+// the room.
 func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	var room *waitroom.Room
 	defer g.PinRoom(no)()

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file keeps a history of each waiting room's counts, for the graph of a sale. Every node samples its own replicas, and keeps
+// a bounded number of samples in memory.
+
 const (
 	// SampleEvery is the interval at which to call Queues.Sample.
 	SampleEvery = 5 * time.Second
@@ -17,13 +20,13 @@ const (
 	maxSamples, newestSamples = 400, 140
 )
 
-// Sample has a room's counts from a moment until the next sample.
+// Sample holds a room's counts from a moment until the next sample.
 type Sample struct {
 	At int64 // unix seconds
 	onsale.Line
 }
 
-// samples is the history of a room's counts, for the graph of a sale. Each node keeps its own, since the log's state has none.
+// samples is the history of a room's counts. The log's state has no history, so it is lost when the process ends.
 type samples struct {
 	mu   sync.Mutex
 	list []Sample
@@ -89,12 +92,17 @@ func (s *samples) add(next Sample) {
 	if len(s.list) <= maxSamples {
 		return
 	}
+
+	// Without a sample, the one before it would stand for its time too. The error is its duration times its difference.
 	drop := 0
 	least := int64(math.MaxInt64)
 	diff := func(a, b int) int64 { return int64(max(a-b, b-a)) }
 	for i := 1; i < len(s.list)-newestSamples; i++ {
-		a, b := s.list[i-1], s.list[i]
-		if area := (s.list[i+1].At - b.At) * (diff(a.Waiting, b.Waiting) + diff(a.Inside, b.Inside) + diff(a.AdmittedMinute, b.AdmittedMinute)); area < least {
+		before := s.list[i-1]
+		sample := s.list[i]
+		seconds := s.list[i+1].At - sample.At
+		change := diff(before.Waiting, sample.Waiting) + diff(before.Inside, sample.Inside) + diff(before.AdmittedMinute, sample.AdmittedMinute)
+		if area := seconds * change; area < least {
 			drop = i
 			least = area
 		}

@@ -17,7 +17,7 @@ type signer struct {
 	headPayload []byte // what that encodes
 
 	hash                    resumable
-	inner, afterHead, outer []byte // states of hash
+	inner, afterHead, outer []byte // states of hash: after the inner key, after that and head, and after the outer key
 	sum                     [sha256.Size]byte
 }
 
@@ -61,6 +61,7 @@ func (s *signer) sign(text []byte) []byte {
 	return s.finish(s.outer, s.finish(state, text))
 }
 
+// finish resumes the hash from a state, and returns the sum after text.
 func (s *signer) finish(state, text []byte) []byte {
 	if err := s.hash.UnmarshalBinary(state); err != nil {
 		panic(err) // the sum would be one without the key

@@ -34,6 +34,8 @@ var tokenEncoding = base64.RawURLEncoding.Strict()
 func (r *Room) Token(keyNo, n uint32, entrant [16]byte, until int64) string {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
+
+	// Write the payload, encode it after the prefix, and append the signature.
 	p := append(r.beginPayload(c.payload[:0], keyNo), r.TicketID(n)...)
 	p = hex.AppendEncode(append(p, `","e":"`...), entrant[:])
 	c.payload = append(strconv.AppendInt(append(p, `","exp":`...), until/1000, 10), '}')
@@ -60,13 +62,13 @@ type token struct {
 	entrant [16]byte
 }
 
-// codec has the buffers for making or reading one token, and cached signers, since setting up a key takes longer than signing.
+// codec holds the buffers for making or reading one token, and cached signers, since setting up a key takes longer than signing.
 // Verifying a token is then so cheap that tokens need no cache.
 type codec struct {
 	signed  []byte // the token up to its last dot
 	payload []byte
-	room    []byte      // the part of the payload that is the same in all tokens of a room
-	mac     []byte      // that the token shows
+	room    []byte      // the fields of the payload that are the same in all tokens of a room
+	mac     []byte      // the signature that the token shows
 	signers [64]*signer // by room and key
 	last    *signer     // the one that was used last; may be nil
 }
@@ -85,11 +87,15 @@ func (c *codec) sign(r *Room, keyNo uint32) []byte {
 
 // parse reads a token without verifying it. ok is false if it is malformed.
 func (c *codec) parse(text string) (t token, ok bool) {
+	// Check the outer form. The decoder would ignore line breaks. In the payload they change what is signed; after it, the length.
 	dot := strings.LastIndexByte(text, '.')
-	// The decoder would ignore line breaks. In the payload they change what is signed; after it, the length.
-	if len(text) > maxTokenLen || !strings.HasPrefix(text, tokenPrefix) || dot < len(tokenPrefix) || len(text)-dot-1 != tokenEncoding.EncodedLen(sha256.Size) {
+	hasPayload := strings.HasPrefix(text, tokenPrefix) && dot >= len(tokenPrefix)
+	macFits := len(text)-dot-1 == tokenEncoding.EncodedLen(sha256.Size)
+	if len(text) > maxTokenLen || !hasPayload || !macFits {
 		return t, false
 	}
+
+	// Decode the signature.
 	all := append(c.signed[:0], text...)
 	c.signed = all[:dot]
 	var err error
@@ -97,6 +103,8 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	if err != nil {
 		return t, false
 	}
+
+	// Decode the payload. If it begins like the tokens of the last signer, that beginning is decoded already.
 	decoded := c.payload[:0]
 	encoded := c.signed[len(tokenPrefix):]
 	if s := c.last; s != nil && bytes.HasPrefix(c.signed, s.head) {
@@ -107,6 +115,8 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	if err != nil {
 		return t, false
 	}
+
+	// Find the fields. The key comes first, and the ticket and the entrant have fixed lengths before the last comma.
 	rest, ok := bytes.CutPrefix(c.payload, []byte(`{"v":1,"k":`))
 	keyEnd := bytes.IndexByte(rest, ',')
 	entrantEnd := bytes.LastIndexByte(rest, ',') - 1
@@ -115,6 +125,7 @@ func (c *codec) parse(text string) (t token, ok bool) {
 	if !ok || keyEnd < 0 || ticket < keyEnd {
 		return t, false
 	}
+
 	key, keyErr := strconv.ParseUint(string(rest[:keyEnd]), 10, 32)
 	_, err = hex.Decode(t.entrant[:], rest[entrant:entrantEnd])
 	t.key = uint32(key)

@@ -16,6 +16,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file lists bookings page by page. It walks the groups and their events in order, and scans a bounded number of records under
+// each lock; walk.go has that loop. An order is what a shop has stored with a booking, such as names and an order number. A booking
+// over several events has one part in each.
+
 // BookingQuery is an engine.BookingQuery after validation.
 type BookingQuery struct {
 	EventID, HolderID string
@@ -35,15 +39,17 @@ type BookingQuery struct {
 type bookingWalk struct {
 	walk
 	BookingQuery
-	sieve  *boxoffice.Sieve
-	found  []position // by the last scan
-	want   int        // how many a scan should find
-	orders int        // how many orders the last scan was allowed to check
+	sieve  *boxoffice.Sieve // decides which evicted events can have a match, and loads them
+	found  []position       // the matches of the last scan
+	want   int              // how many a scan should find
+	orders int              // how many orders the last scan was allowed to check
 }
 
-// Bookings returns one page of bookings. read may get one event's part of a multi-event booking: see WholeBooking. In a search for
-// orders or a code it also gets bookings of other events than the query's, since their later parts may be in that event.
+// Bookings returns one page of bookings. It calls read for each record that it finds, which may be one event's part of a
+// multi-event booking: see WholeBooking. In a search by order or by code, read also gets bookings of other events than the query's,
+// since their later parts may be in that event.
 func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, read Read[T]) (out Page[T], err error) {
+	// Decide which events to walk, and where to resume.
 	w := bookingWalk{BookingQuery: q}
 	w.walk, err = newWalk(ctx, c, q.Scope, q.EventID)
 	if err == nil && (!q.Order.IsZero() || q.Code != nil) {
@@ -55,6 +61,8 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	if err != nil {
 		return out, err
 	}
+
+	// Scan and read until the page is full and one more booking shows that there is a next page.
 	w.Order.Reaches = q.Scope.Reaches
 	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order)
 	defer w.sieve.Close()
@@ -76,6 +84,8 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	}); err != nil || !p.more {
 		return Page[T]{p.items, "", w.partial}, err
 	}
+
+	// The cursor names the page's last booking.
 	ref, err := c.ByNumber(ctx, p.last.group, p.last.event)
 	if err != nil {
 		return out, err
@@ -114,6 +124,8 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 			w.at.number = 0
 			continue
 		}
+
+		// Scan the event. ScanBookings updates After to where it has stopped, and Look to the budget that is left.
 		scan := shard.BookingScan{
 			Event: w.at.event, After: w.at.number, Holder: w.HolderID, State: w.State, Parts: w.onlyEvent != nil,
 			Look: budget, Most: w.want - len(w.found),
@@ -122,7 +134,8 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 		for _, n := range w.buf {
 			w.found = append(w.found, position{w.at.group, w.at.event, n})
 		}
-		budget, w.at.number = scan.Look, scan.After
+		budget = scan.Look
+		w.at.number = scan.After
 		if scan.After >= s.Event(w.at.event).Bookings() {
 			w.at.event++
 			w.at.number = 0
@@ -150,7 +163,10 @@ func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 // selects reports whether a booking that a search has found has the query's state and holder, and can be of its event.
 func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
 	ev := o.Seats().Event(at.Event)
-	if w.State != 0 && ev.Booking(at.Booking).State != w.State || w.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.HolderID {
+	if w.State != 0 && ev.Booking(at.Booking).State != w.State {
+		return false
+	}
+	if w.HolderID != "" && string(ev.BookingHolder(at.Booking)) != w.HolderID {
 		return false
 	}
 	return w.EventID == "" || ev.ID() == w.EventID || ev.Booking(at.Booking).Bundle != 0
@@ -170,6 +186,8 @@ func (w *bookingWalk) resume(ctx context.Context) (position, error) {
 	if !w.Scope.Reaches(ref.ID) {
 		return at, nil // earlier releases gave out such cursors
 	}
+
+	// The cursor's booking must exist.
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		if _, known := v.Inventory().BookingInfo(at.number); !known {
 			return inventory.ErrUnknownBooking

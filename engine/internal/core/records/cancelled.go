@@ -13,10 +13,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file finds out whether a booking over several events is cancelled before its own event knows. Such a booking is a bundle,
+// with one part in each event. The events may be in different groups, each with its own log, and the group of the first event, the
+// home, lists all parts.
+
 // CancelledElsewhere reports whether a booking is part of a multi-event booking that is cancelled, or that is bound to be because
 // one of its events was cancelled with refunds. The part's own record learns that only later, in the background. The groups of
 // all parts are read at the consistency level of ctx. A booking of one event costs one local read.
 func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) {
+	// Find the booking's bundle. A split bundle is one whose nights change alone, so it is never cancelled elsewhere.
 	ref := b.Event
 	set := b.Event.Replicas
 	var info inventory.BookingInfo
@@ -43,7 +48,7 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 		}
 		return set.Reader(group).ViewOffice(fn)
 	}
-	// home is the group that lists all parts, and at is the bundle's number there.
+	// Read the whole bundle from its home. at is the bundle's number there.
 	home := ref.Group
 	at := bundle.Number
 	if bundle.Home != 0 { // here and in Part.Group, 0 means the group that stores the record
@@ -57,6 +62,8 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 	if err != nil || !slices.ContainsFunc(bundle.Parts, isPart) { // after a recovery, another booking may have this number
 		return false, err
 	}
+
+	// Ask each part's group whether its event is cancelled in a way that cancels the whole booking.
 	cancelled = bundle.State == shard.BundleCancelled
 	for _, p := range bundle.Parts {
 		if err := view(cmp.Or(int(p.Group), home), func(o *boxoffice.Office) { cancelled = cancelled || o.CancelsWhole(p.Event, &bundle) }); err != nil {

@@ -13,15 +13,19 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds bookings by their short codes, and reads the code and the buyer of a booking from one of its parts.
+// This file finds bookings by their short codes, and reads the code and the buyer of a booking from one of its parts. A part is one
+// event's record of a booking over several events. A code is the booking's encrypted number together with a tag of its event, so a
+// search decrypts it for each event with that tag.
 
 // scanCode tries the next event of a group that can have the query's code. Few can, so it reads hardly any archived event.
 func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
+	// Skip to the next event with the code's tag. Only every CodeTags-th event has it.
 	at := w.at
-	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 { // only every CodeTags-th event can
+	if skipped := (w.Code.FirstEvent(at.group) - at.event) % publicid.CodeTags; skipped > 0 {
 		at.event += skipped
 		at.number = 0
 	}
+
 	exists := false
 	wanted := false
 	bookings := uint32(0)
@@ -36,13 +40,17 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	}); err != nil {
 		return err
 	}
-	w.at = (position{group: at.group, event: at.event + 1})
+
+	// The next scan continues after this event, or with the next group.
+	w.at = position{group: at.group, event: at.event + 1}
 	if !exists {
 		w.at = position{group: at.group + 1}
 	}
 	if !wanted {
 		return nil
 	}
+
+	// Decrypt the code to the booking numbers that it can stand for. Most are beyond the event's bookings.
 	ref, err := w.catalog.ByNumber(ctx, at.group, at.event)
 	if errors.Is(err, shard.ErrUnknownEvent) {
 		return nil // it was deleted meanwhile
@@ -54,6 +62,8 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	if len(numbers) == 0 || numbers[0] > bookings {
 		return nil
 	}
+
+	// Check these bookings against the rest of the query.
 	defer g.Pin(at.event)()
 	return g.ViewOffice(func(o *boxoffice.Office) {
 		for _, n := range numbers {
@@ -77,8 +87,8 @@ func Code(ctx context.Context, b Ref) (string, error) {
 	return whole.Event.BookingCode(whole.Number), nil
 }
 
-// BuyerName returns the buyer's name of the booking that contains b, or "". It reads the name locally, and does not wait for
-// freshness.
+// BuyerName returns the buyer's name of the booking that contains b, or "". It reads the name from this replica, without waiting
+// for it to be current.
 func BuyerName(ctx context.Context, b Ref) (name string, err error) {
 	whole, err := WholeBooking(ctx, b)
 	if errors.Is(err, inventory.ErrUnknownBooking) {

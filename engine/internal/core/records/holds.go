@@ -12,7 +12,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// HoldQuery has the fields of engine.HoldQuery, after validation.
+// HoldQuery holds the fields of engine.HoldQuery, after validation.
 type HoldQuery struct {
 	HolderID, EventID, After string
 	Limit                    int
@@ -34,6 +34,8 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 			return out, input.ErrCursor
 		}
 	}
+
+	// Each step scans to the next event in which the holder has holds, and offers these to the page.
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
 	err = w.run(ctx, func(g *raftfsm.Group) (bool, error) {
 		at := w.at
@@ -54,6 +56,7 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 		}
 		return true, nil
 	})
+
 	out.Items = p.items
 	out.Incomplete = w.partial
 	if p.more {

@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file leads from a bundle to its parts, and from a part to the whole. A part is one event's hold or booking record. The
+// events of a bundle may be in different groups, each with its own log. The group of the first event is the bundle's home, and the
+// first part stands for the whole.
+
 // Part is one event's part of a bundle.
 type Part struct {
 	Event          *catalog.Event // has no settings and no chart if it was deleted; Booking is then 0
@@ -31,6 +35,7 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 	ctx = replicas.OneRead(ctx)
 	parts := make([]Part, len(b.Parts))
 	for i, p := range b.Parts {
+		// Find the part's event, which may have been deleted.
 		ref, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
 		if errors.Is(err, shard.ErrUnknownEvent) && b.State == shard.BundleCancelled {
 			parts[i], err = deletedPart(ctx, home, p)
@@ -44,6 +49,8 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 		if err != nil {
 			return nil, err
 		}
+
+		// Read the part. If its records are gone it stays without seats, unless this replica may just be behind.
 		err = txn.Read(ctx, ref, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
 			parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p)
@@ -75,6 +82,8 @@ func partSeats(s *shard.State, t shard.Txn, p shard.Part) (seats []uint32, booki
 	if info, ok := ev.HoldInfo(p.Hold); ok {
 		return info.Seats, info.Booking
 	}
+
+	// For a part in another group, only that group's own record of the bundle has the booking's number.
 	if p.Group != 0 {
 		joined, _ := s.JoinedBundle(t)
 		for _, q := range joined.Parts {
@@ -106,6 +115,8 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	}); err != nil || bundle.Number == 0 {
 		return b, err
 	}
+
+	// If another group is the home, read the list of parts there.
 	home := ref.Group
 	at := bundle.At
 	if bundle.Home != 0 {
@@ -128,7 +139,8 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 	return Ref{first, bundle.Parts[0].Booking}, err
 }
 
-// WholeHold is WholeBooking for a hold. Its error is then ErrUnknownHold.
+// WholeHold returns the hold that contains one event's hold: the first part of its bundle, or else h itself. The error is
+// ErrUnknownHold if the group of the first event does not know the bundle.
 func WholeHold(ctx context.Context, h Ref) (Ref, error) {
 	whole, ok, err := wholeHold(h.Event.Replicas, position{h.Event.Group, h.Event.No, h.Number})
 	if !ok || err != nil {
@@ -170,6 +182,7 @@ func Reissues(ctx context.Context, whole Ref) (count uint32, err error) {
 
 // EachPart calls fn with each event of a whole booking, and the booking's number there. The caller must have awaited freshness.
 func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32) error) error {
+	// A booking of one event has no bundle, and is its own only part.
 	var bundle shard.BundleInfo
 	if err := txn.Local(ctx, whole.Event, func(v txn.View) error {
 		info, _ := v.Inventory().BookingInfo(whole.Number)
@@ -181,6 +194,7 @@ func EachPart(ctx context.Context, whole Ref, fn func(v txn.View, booking uint32
 	}); err != nil {
 		return err
 	}
+
 	parts, err := BookedParts(ctx, whole.Event, &bundle)
 	for i := 0; err == nil && i < len(parts); i++ {
 		if p := parts[i]; p.Booking != 0 {

@@ -11,18 +11,20 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A bundle is booked or cancelled in its home group first, and in its other groups a moment later. A node's replicas of these groups
-// also lag by different times. This file makes a read of the booking wait until they agree.
+// This file makes a read of a booking over several events wait until their groups agree. Such a booking is a bundle, with one part
+// in each event. It is booked or cancelled in its home, the group of its first event, and in its other groups a moment later. A
+// node's replicas of these groups also lag by different times.
 
 // errPartBehind is an ErrNoQuorum, so that callers retry.
 var errPartBehind = fmt.Errorf("%w: the group of one of the reservation's events is behind the others", outcome.ErrNoQuorum)
 
-// BookedParts is Parts for a bundle that is booked or cancelled. It waits until this node has every part's booking, or returns a
-// retryable error. A part then lacks its booking only if a recovery has lost it, or an earlier release has cancelled the bundle
-// before it had booked the part. If another group shows that b was cancelled since it was read, so does the home's replica afterwards.
+// BookedParts reads the parts of a bundle that is booked or cancelled. It waits until this node has every part's booking, or
+// returns a retryable error. A part then lacks its booking only if a recovery has lost it, or an earlier release has cancelled the
+// bundle before it had booked the part. If another group shows that b was cancelled since it was read, BookedParts also waits until
+// the home's replica shows that.
 func BookedParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	for _, p := range b.Parts {
-		if p.Group == 0 {
+		if p.Group == 0 { // the part is in the home itself
 			continue
 		}
 		if err := awaitGroup(ctx, home, b, p); err != nil {
@@ -68,6 +70,7 @@ func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p
 		}
 	}
 
+	// If the group is now ahead of the home's replica, that replica must catch up instead.
 	switch {
 	case isBehind(state, b.State):
 		return errPartBehind

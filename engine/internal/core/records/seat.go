@@ -32,7 +32,7 @@ func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	})
 }
 
-// bookingWith returns the number of the booking that has a seat; 0: none.
+// bookingWith returns the number of the booking that has a seat, or 0 if there is none.
 func bookingWith(e *inventory.Event, seat uint32) uint32 {
 	if e.Status(seat) != inventory.Booked {
 		return 0

@@ -16,10 +16,14 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file walks the holds or bookings of many events, to fill one page of a list. The walk goes through the groups, which are
+// sets of events with one Raft log, then through each group's events, and then through each event's records by number. It proceeds
+// in short steps, so that no group is locked for long.
+
 // ScanAtOnce is how many records are scanned under one lock of a group's state, which takes about 100 µs.
 const ScanAtOnce = 4096
 
-// position is the place of a hold or a booking in a list. Lists are in ascending order of positions.
+// position says where a hold or a booking is in a list. Lists are in ascending order of positions.
 type position struct {
 	group         int
 	event, number uint32
@@ -71,7 +75,7 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 // all events leaves out the groups that have halted.
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
-	for freshGroup := 0; w.at.group <= w.last; {
+	for freshGroup := 0; w.at.group <= w.last; { // freshGroup is the last group for which the walk has waited
 		more := false
 		err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
 		if err == nil && freshGroup != w.at.group {

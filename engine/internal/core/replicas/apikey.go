@@ -10,12 +10,15 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
+// This file attaches the caller's API key to the commands that are proposed for it, and logs revocations. Every group's log checks
+// the key itself, so a revoked key is rejected even if the node that authenticated it has not heard of that yet.
+
 // CallerKey is the context key of the caller. Its value is a [Caller], unless the engine acts by itself.
 type CallerKey struct{}
 
 // Caller is on whose behalf commands are proposed.
 type Caller interface {
-	// APIKey returns the key that the caller was authenticated by; 0: none.
+	// APIKey returns the key by which the caller was authenticated, or 0 if there is none.
 	APIKey() apikey.ID
 }
 

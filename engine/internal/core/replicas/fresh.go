@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/shard/apikey"
 )
 
+// This file makes reads as current as their callers need. A read is served by Reader, this process's most current replica of a
+// group, which may lag behind the group's leader. The context's Level says how much lag is acceptable. A rejection that was decided
+// on a lagging replica is confirmed before the caller gets it.
+
 // StaleWait is how long a read of level Stale waits for this process's own writes to arrive.
 const StaleWait = 500 * time.Millisecond
 
@@ -34,6 +38,7 @@ func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	return err
 }
 
+// awaitLevel waits as the level l demands: for the leader's state, briefly for this process's own writes, or not at all.
 func (s *Set) awaitLevel(ctx context.Context, group int, l Level) error {
 	switch {
 	case l != Local && l != Stale:
@@ -103,6 +108,7 @@ func (s *Set) CatchUp(ctx context.Context, group int, l Level) error {
 	return Resume(ctx)
 }
 
+// catchUp asks the leader for the index of its last committed entry, and waits until Reader has applied that.
 func (s *Set) catchUp(ctx context.Context, group int, l Level) (err error) {
 	ctx, wait := s.BeginWait(ctx, timing.CatchUp, group)
 	defer func() { wait.End(err) }()
@@ -181,6 +187,7 @@ func IsRejection(err error) bool {
 	return err != nil && !ofConsensus && !slices.ContainsFunc(failures, func(failure error) bool { return errors.Is(err, failure) })
 }
 
+// failures are the errors that say nothing about the request.
 var failures = []error{
 	outcome.ErrStarting, outcome.ErrNoQuorum, outcome.ErrNotLeader, outcome.ErrClosed, outcome.ErrHalted, outcome.ErrOverload, disk.ErrDamaged,
 	apikey.ErrRevoked, context.Canceled, context.DeadlineExceeded,

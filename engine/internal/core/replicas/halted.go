@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file deals with halted groups. A replica halts when it cannot continue, for example after a command has panicked. The other
+// groups keep running, so calls that cover all groups go on without it.
+
 // Halted reports whether this process cannot read a group because its replica has halted. Calls that cover all groups skip such a
 // group, and mark their result as incomplete.
 func (s *Set) Halted(group int) bool { return s.Reader(group).Halted() }

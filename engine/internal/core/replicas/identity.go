@@ -42,7 +42,7 @@ type Identity struct {
 	Member *Membership `json:"member,omitempty"`
 }
 
-// DirSettings holds the engine's configuration. A zero field accepts what the directory has.
+// DirSettings is what the engine's configuration asks of the data directory. A zero field accepts what the directory has.
 type DirSettings struct {
 	Dir      string
 	Replicas int
@@ -106,7 +106,9 @@ func readIdentityFile(dir string) (*Identity, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s cannot be used: %w", disk.ErrDamaged, path, err)
 	}
-	if id.RenameTo != "" { // an earlier rename was interrupted
+
+	// Finish an interrupted rename, or upgrade the file of an earlier release.
+	if id.RenameTo != "" {
 		return &id, id.rename(dir, id.RenameTo)
 	}
 	if !hasChecksum {
@@ -172,6 +174,7 @@ func FreshNodeID() string {
 	return "node-" + hex.EncodeToString(b[:])
 }
 
+// makeIdentity creates and saves the identity of a new data directory.
 func makeIdentity(w *DirSettings) (*Identity, error) {
 	if err := w.Check(); err != nil {
 		return nil, err

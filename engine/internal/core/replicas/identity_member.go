@@ -14,7 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// Membership is the part of the identity that concerns the cluster.
+// This file keeps the cluster's share of a data directory's identity, the file that names its node and its fixed settings. It
+// decides at startup whether the node is new, already belongs to a cluster, or is a single node that now starts one.
+
+// Membership holds the fields of the identity that concern the cluster.
 type Membership struct {
 	Cluster     directory.ID128    `json:"cluster"`
 	Incarnation directory.ID128    `json:"incarnation"` // random; tells this data directory from others with the node's name
@@ -30,15 +33,16 @@ func (id *Identity) Joined() bootstrap.Joined {
 	return bootstrap.Joined{Cluster: m.Cluster, Founders: m.Founders, Groups: id.Groups, Voters: m.Voters}
 }
 
-// loadMember is loadIdentity for a node of a cluster. The directory of a single node becomes that of a new
-// cluster's first node, under the name in w. If the directory has data, settings that apply only to
-// new directories are ignored, so that every node can always be started with the same
-// configuration.
+// loadMember reads or creates the identity of a node of a cluster. The directory of a single node becomes that of a new cluster's
+// first node, under the name in w. If the directory has data, settings that apply only to new directories are ignored, so that
+// every node can always be started with the same configuration.
 func loadMember(w *DirSettings) (*Identity, error) {
 	id, err := readIdentity(w.Dir)
 	if err != nil {
 		return nil, err
 	}
+
+	// A directory that is in use keeps its settings. Any other is checked or created like that of a single node.
 	if id != nil && (hasData(w.Dir) || id.Member != nil && !id.Member.Cluster.IsZero()) {
 		w.logIgnored(id)
 	} else {
@@ -52,13 +56,16 @@ func loadMember(w *DirSettings) (*Identity, error) {
 	if len(id.NodeIDs) > 1 {
 		return nil, input.Invalid("Cluster", "%s cannot join a cluster: it has %d replicas for one process", w.Dir, len(id.NodeIDs))
 	}
+
 	voters := cmp.Or(w.Voters, 3)
+	wantsOtherName := w.NodeID != "" && w.NodeID != id.NodeIDs[0]
 	switch {
-	case id.Member != nil && id.Member.Cluster.IsZero() && (w.NodeID != "" && w.NodeID != id.NodeIDs[0] || id.Member.Voters != voters):
+	case id.Member != nil && id.Member.Cluster.IsZero() && (wantsOtherName || id.Member.Voters != voters):
 		// The node has never been admitted to a cluster, so no other node knows its old name.
 		return id, id.becomeNewMember(w, voters)
 	case id.Member != nil:
-		if w.NodeID != "" && w.NodeID != id.NodeIDs[0] && peertls.ReplacementNumber(id.NodeIDs[0], w.NodeID) == 0 {
+		// A member keeps its name, which may be that of a replacement of the wanted one, such as n1.2 for n1.
+		if wantsOtherName && peertls.ReplacementNumber(id.NodeIDs[0], w.NodeID) == 0 {
 			return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", w.Dir, id.NodeIDs[0], w.NodeID)
 		}
 		return id, nil

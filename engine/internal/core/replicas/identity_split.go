@@ -43,6 +43,7 @@ func Split(dir string, nodes int) (ids []string, err error) {
 		}
 	}
 
+	// Give each remaining node its identity.
 	for _, i := range remaining {
 		member := cluster
 		member.Incarnation = cluster.Founders[i].Incarnation

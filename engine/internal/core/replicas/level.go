@@ -22,7 +22,7 @@ const (
 // levelKey is the context key of the consistency level. Its value is a Level or a *read.
 type levelKey struct{}
 
-// read is one read of many records.
+// read is the state of one read of many records: see OneRead.
 type read struct {
 	level Level
 	fresh [shard.MaxGroups + 1]atomic.Bool // the groups that have reached the level since the read began

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
+// This file proposes many commands to one group at once, so that they share log entries. Proposing and waiting are separate steps,
+// which lets a caller have batches in several groups in flight.
+
 // Many is a batch of commands that were proposed together in one group. Each has its own result.
 type Many struct {
 	set   *Set
@@ -26,13 +29,15 @@ func (s *Set) ProposeMany(ctx context.Context, group int, rs []*propose.Request)
 	return s.ProposeWithKeys(ctx, group, rs)
 }
 
-// ProposeWithKeys is ProposeMany for commands that already carry the API keys of their callers.
+// ProposeWithKeys proposes commands that already carry the API keys of their callers. The caller must call Wait with the same
+// context.
 func (s *Set) ProposeWithKeys(ctx context.Context, group int, rs []*propose.Request) *Many {
 	m := &Many{set: s, group: group}
 	m.propose(ctx, rs)
 	return m
 }
 
+// propose hands the requests to the group's leader: directly if it is in this process, and otherwise through the node.
 func (m *Many) propose(ctx context.Context, rs []*propose.Request) {
 	m.batch = propose.NewBatch(rs)
 	if err := ctx.Err(); err != nil {
@@ -73,6 +78,8 @@ func (m *Many) Wait(ctx context.Context, retryable func(*propose.Request) bool) 
 		if len(retries) == 0 {
 			return
 		}
+
+		// Back off, unless the time for an election is up, and propose the failed commands again.
 		if deadline.IsZero() {
 			deadline = time.Now().Add(ElectionWait)
 		}
@@ -102,7 +109,8 @@ func (m *Many) Err(r *propose.Request) error {
 // committedAtOnce is how many commands of a CommitMany are in flight, and so the most in one log entry. Each may admit others.
 const committedAtOnce = 128
 
-// CommitMany is Commit for a list of commands, which share log entries. It returns how many were accepted; a rejection is no error.
+// CommitMany commits a list of commands that are safe to retry, in shared log entries. It returns how many were accepted; a
+// rejection is no error.
 func (s *Set) CommitMany(ctx context.Context, group int, commands []command.Command) (accepted int, _ error) {
 	for chunk := range slices.Chunk(commands, committedAtOnce) {
 		requests := make([]*propose.Request, len(chunk))

@@ -20,14 +20,14 @@ import (
 
 // NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
 type NodeConfig struct {
-	// Node has the settings that all replicas share. Groups and LogStore are zero if the caller has not chosen them.
+	// Node holds the settings that all replicas share. Groups and LogStore are zero if the caller has not chosen them.
 	Node       raftfsm.Config
 	Replicas   int
 	Cluster    *Cluster
 	Assembling func(string)
 }
 
-// opener is one call of OpenNodes.
+// opener is the state of one call of OpenNodes.
 type opener struct {
 	NodeConfig
 	set  *Set
@@ -43,6 +43,7 @@ func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, er
 	return o.lock, disk.ExplainDeniedFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))
 }
 
+// open decides which kind of process this is, and opens its replicas.
 func (o *opener) open(ctx context.Context) (err error) {
 	if cfg := o.Node; cfg.InMemory {
 		cfg.NodeID = "memory"
@@ -63,6 +64,7 @@ func (o *opener) open(ctx context.Context) (err error) {
 	if o.Cluster != nil {
 		return o.openMember(ctx)
 	}
+
 	id, err := loadIdentity(o.wanted())
 	switch {
 	case err != nil:
@@ -72,6 +74,8 @@ func (o *opener) open(ctx context.Context) (err error) {
 	case len(id.NodeIDs) > 1:
 		return o.openSeveral(id)
 	}
+
+	// A single node is the only voter of its groups, and takes over the lock.
 	cfg := o.nodeConfig(id, 0)
 	cfg.Voters = id.NodeIDs
 	cfg.Resolve = func(string) (string, error) { return "", nil }
@@ -131,6 +135,8 @@ func (o *opener) openSeveral(id *Identity) error {
 		})
 	}
 	wg.Wait()
+
+	// Add the nodes that have opened even after an error, so that the caller closes them.
 	for _, n := range nodes {
 		if n != nil {
 			o.set.Add(n)

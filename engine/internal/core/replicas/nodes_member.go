@@ -15,7 +15,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// Cluster has the fields of engine.Cluster, and the engine's callbacks.
+// This file starts a node of a cluster. It reads the identity of the data directory, opens the port for other nodes, waits until
+// the node has joined or bootstrapped a cluster, and only then opens the logs.
+
+// Cluster holds the fields of engine.Cluster, and the engine's callbacks.
 type Cluster struct {
 	NodeID, Listen, Advertise, API, Zone string
 	Listener                             net.Listener
@@ -41,6 +44,7 @@ func (o *opener) openMember(ctx context.Context) error {
 		}
 		return err
 	}
+
 	port, err := o.openPort(c, id)
 	if err != nil {
 		return err
@@ -51,6 +55,8 @@ func (o *opener) openMember(ctx context.Context) error {
 	if err := id.markUsed(o.Node.Dir); err != nil {
 		return errors.Join(err, port.Close())
 	}
+
+	// Open the logs. The node takes over the port and the directory's lock.
 	cfg := o.nodeConfig(id, 0)
 	cfg.Lock = o.lock
 	cfg.MustExist = true
@@ -64,6 +70,7 @@ func (o *opener) openMember(ctx context.Context) error {
 	return o.add(cfg)
 }
 
+// openPort opens the port on which other nodes connect. After an error the listener is closed.
 func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	ln := c.Listener
 	var err error
@@ -73,6 +80,8 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 			return nil, fmt.Errorf("usher: cannot open the port for other nodes: %w", err)
 		}
 	}
+
+	// Load the certificates. Plaintext is allowed only on loopback.
 	var security *peertls.Security
 	if !c.Insecure {
 		security, err = peertls.Load(c.TLS, o.Node.Logger)
@@ -85,6 +94,8 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 	} else if a, ok := ln.Addr().(*net.TCPAddr); ok && !a.IP.IsLoopback() {
 		return nil, errors.Join(input.Invalid("Cluster.Insecure", "%s is not a loopback address, and plaintext is allowed only on loopback", a), ln.Close())
 	}
+
+	// Find the address under which other nodes reach this one.
 	advertise := c.Advertise
 	if advertise == "" {
 		advertise = ln.Addr().String()
@@ -106,6 +117,7 @@ func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identit
 	if !id.Member.Cluster.IsZero() {
 		return nil
 	}
+
 	c := o.Cluster
 	report := func(why string) { o.Node.Logger.Info("usher: no cluster yet", "why", why) }
 	if o.Assembling != nil {
@@ -119,6 +131,8 @@ func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identit
 	if err != nil {
 		return err
 	}
+
+	// Adopt what the cluster has decided, and save it before other nodes are told.
 	if o.Node.Groups != 0 && o.Node.Groups != j.Groups {
 		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number applies", "groups", j.Groups, "groups_asked", o.Node.Groups)
 	}

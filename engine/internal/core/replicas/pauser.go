@@ -59,8 +59,8 @@ func Acquire(ctx context.Context, lock chan struct{}) error {
 	return err
 }
 
-// Use announces that a read is about to keep so many more bytes for its result. A long scan calls it between its steps, with 0 if
-// it keeps nothing. It may wait as CatchUp does.
+// Use announces that a read is about to keep this many more bytes for its result. A long scan calls it between its steps, with 0 if
+// it keeps nothing. It may wait for the call's turn, so the caller must hold no lock but one from Acquire.
 func Use(ctx context.Context, bytes int) error {
 	if m, ok := ctx.Value(pauserKey{}).(meter); ok {
 		return m.Use(ctx, bytes)

@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file sends one command to the leader of a group, and retries it through elections. Every error carries an outcome, which
+// says whether the command was applied, was not, or may have been. A rejection by the state machine, such as a taken seat, is a
+// result and not an error.
+
 // Propose runs a command in a group and returns the state machine's result. The caller must not use
 // the request afterwards. Propose waits out elections. It retries a command whose outcome is
 // unknown only if retryable says that this is safe: the command has an idempotency key, or is
@@ -26,7 +30,8 @@ func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, retrya
 	return res.Result, err
 }
 
-// ProposeFull is Propose for commands whose result has more than shard.Result, such as joins.
+// ProposeFull runs a command as Propose does, and returns the whole result, which for commands such as joins has more than
+// shard.Result.
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
 	if minVersion := r.Since(); minVersion > 1 { // a node halts at a command that it does not know
 		if err := s.AwaitVersion(ctx, minVersion, "requests of this kind"); err != nil {
@@ -38,14 +43,16 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 	if err != nil {
 		return command.Result{}, err
 	}
+
+	// Copy the result out of the request, whose memory is reused.
 	res := r.Result
 	res.Conflicts = append([]inventory.Conflict(nil), res.Conflicts...)
 	r.Free()
 	return res, nil
 }
 
-// Decide is Propose without a copy of the result: it is in the request that Decide returns, which the caller must free. That
-// may be another request than r.
+// Decide runs a command as Propose does, but does not copy the result. The result is in the request that Decide returns, which the
+// caller must free. That may be another request than r.
 func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
 	r.APIKey = s.APIKey(ctx)
 	ctx, wait := s.BeginWait(ctx, timing.Log, group)
@@ -62,7 +69,8 @@ func (s *Set) retry(ctx context.Context, group int, r *propose.Request, retryabl
 	return s.retryWith(ctx, r, retryable, err, func(r *propose.Request) error { return s.proposeOnce(ctx, group, r) })
 }
 
-// retryWith is retry with the function that makes an attempt.
+// retryWith repeats attempt, with a backoff, until it succeeds, fails in a way that must not be retried, or ElectionWait is over.
+// err is the error of the first attempt.
 func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool, err error, attempt func(*propose.Request) error) (*propose.Request, error) {
 	deadline := time.Now().Add(ElectionWait)
 	maybeApplied := false // whether an earlier attempt may have been applied
@@ -79,6 +87,8 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 		r = next
 		err = attempt(r)
 	}
+
+	// An earlier attempt of an extension may have been applied already, which changes how its result must be read.
 	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}
@@ -99,6 +109,7 @@ func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (e
 		// result while the engine is being closed.
 		return NotApplied(s.owner.Err())
 	}
+
 	if err == nil && r.Result.Err == apikey.ErrRevoked {
 		return NotApplied(apikey.ErrRevoked) // not a result, since it says nothing of an earlier attempt
 	}

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
+// This file holds the replicas of this process, and chooses among them. A group is a set of events with one Raft log; group 0, the
+// directory, lists the events of all others. A node has one replica of every group, and a process usually has one node.
+
 // MaxGroups is the highest number of groups, without the directory.
 const MaxGroups = 64
 

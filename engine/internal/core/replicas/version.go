@@ -14,7 +14,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file has the version gates of rolling upgrades: a feature is used only once all nodes support its cluster version.
+// This file has the version gates of rolling upgrades. Each release supports some cluster version, and the directory (group 0)
+// records the highest that all nodes support. A feature is used only once that version includes it, because an older node could not
+// apply its commands.
 
 // KnowFormerKeys reports whether all nodes accept a command's FormerKey: its idempotency key as hashed for a caller without an API
 // key. It does not wait for an upgrade: API keys need the same version, so until then no request has two hashes.

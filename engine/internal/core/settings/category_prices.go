@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file works out the price range of each category, as buyers in a waiting room see it. Within a category, prices vary with the
+// ticket type, with the channel (a set of reserved seats, whose buyers wait in a line of their own), and for seats with a price of
+// their own.
+
 // CategoryPrices finds out what the tickets of an event's categories cost those who wait in one of its lines.
 type CategoryPrices struct {
 	settings *Settings
@@ -21,11 +25,11 @@ type numberedSeat struct {
 	number uint32 // in the log
 }
 
-// CategoryPrices takes a scan of the chart, which is indexed by the log's numbers.
+// CategoryPrices scans the chart x, which is indexed by the log's seat numbers, and returns the prices of its categories.
 func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
 	c := &CategoryPrices{s, s.Pricing().List(), map[string][]numberedSeat{}, map[string]bool{}}
 	shown := x.Shown()
-	last := ""
+	last := "" // the category of the previous plain seat, which spares most writes to the map
 	for i := range uint32(shown.Len()) {
 		seat := shown.Seat(i)
 		if _, own := s.SeatPrices[seat.SeatID]; own {
@@ -53,19 +57,22 @@ type FreePlaces struct {
 	Seats   seating.SeatSet // of all categories; it may be nil if no seat has a price of its own
 }
 
-// PriceRange has the lowest and the highest pricing.List.FirstPrice of some places.
+// PriceRange holds the lowest and the highest price of some places, each with all fees of an order of only that place.
 type PriceRange struct {
 	Low, High int64
 	PlusTax   bool
 }
 
-// Range returns the prices of a ticket type in a category that has seats or places, in the line of a channel ("": the general one).
+// Range returns the prices of a ticket type in a category that has seats or places, for the line of a channel. An empty channel
+// means the general line.
 //
 // Low is the price of the cheapest of the free places, or of all places if none is free. High is always that of all places, because
 // the log compares a request's maximum price with it.
 func (c *CategoryPrices) Range(category, channel, ticketType string, free ...FreePlaces) PriceRange {
 	r := PriceRange{Low: math.MaxInt64}
 	lowestFree := int64(math.MaxInt64)
+
+	// add includes one place's price in the range, and returns it. An empty seatID means the price of the category.
 	add := func(seatID, channel string) int64 {
 		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
 		r = PriceRange{min(r.Low, price), max(r.High, price), r.PlusTax || plusTax}
@@ -87,6 +94,8 @@ func (c *CategoryPrices) Range(category, channel, ticketType string, free ...Fre
 			lowestFree = min(lowestFree, add("", free[i].Channel))
 		}
 	}
+
+	// Include the category's own price even if none of these places is free.
 	if c.plain[category] {
 		add("", channel)
 		if c.settings.Presales[channel].AllSeats {

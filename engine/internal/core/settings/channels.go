@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// Channels are not part of an event's stored settings: the log keeps them with the seats, where Block changes them too.
-// A change of settings therefore carries only the difference.
+// This file converts the channels that an event is to have to changes for the log. A channel is a set of seats that is reserved for
+// buyers who know its key. Channels are not stored in an event's settings: the log keeps them with the seats, where Block changes
+// them too. A change of settings therefore carries only the difference.
 
 // channelEditor converts the channels that an event is to have to changes for the log.
 type channelEditor struct {
@@ -20,7 +21,7 @@ type channelEditor struct {
 	chart    *chart.Index // indexed by the log's seat numbers
 	existing []string     // the names of the event's channels, in order
 
-	// The channel that has listed each key, section and seat so far.
+	// These map each key, section and seat to the channel that has listed it so far.
 	keys, sections map[string]string
 	seats          map[uint32]string
 }
@@ -32,6 +33,8 @@ func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[
 	if len(want) > inventory.MaxChannels {
 		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
 	}
+
+	// End the channels that are no longer wanted, and then add or change the others.
 	for _, name := range d.existing {
 		if _, stays := want[name]; !stays {
 			changes = append(changes, inventory.ChannelChange{Name: name, End: true})
@@ -52,8 +55,11 @@ func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[
 	return changes, nil
 }
 
+// change returns the change for one wanted channel. A key or seats that want leaves out stay as they are.
 func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
 	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
+
+	// A new channel needs a key and seats. With a presale of all seats it may have none of its own.
 	if !slices.Contains(d.existing, name) {
 		switch {
 		case want.Key == "":
@@ -64,6 +70,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 			return c, input.Invalid("seat_ids", "or sections is required for a new channel")
 		}
 	}
+
 	if want.Key != "" {
 		if err := CheckChannelKey("key", want.Key); err != nil {
 			return c, err
@@ -74,6 +81,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 		c.Hash = ChannelHash(d.eventID, want.Key)
 		d.keys[want.Key] = name
 	}
+
 	c.Seats, err = d.namedSeats(name, want.SeatIDs)
 	if err != nil {
 		return c, err
@@ -82,6 +90,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 	return c, err
 }
 
+// namedSeats resolves the seats that a channel lists by id. No other channel may list them.
 func (d *channelEditor) namedSeats(name string, ids []string) (inventory.SeatRuns, error) {
 	if len(ids) == 0 {
 		return nil, nil
@@ -99,6 +108,7 @@ func (d *channelEditor) namedSeats(name string, ids []string) (inventory.SeatRun
 	return inventory.RunsOf(seats), nil
 }
 
+// seatsOfSections returns all seats of the sections that a channel lists. No other channel may list them.
 func (d *channelEditor) seatsOfSections(name string, sections []string) (inventory.SeatRuns, error) {
 	var seats []uint32
 	for i, section := range sections {

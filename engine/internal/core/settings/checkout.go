@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
+// This file validates what buyers see at the checkout: the questions that they are asked, and the display names of ticket types and
+// fees.
+
 // maxDisplayName is the maximum length of the display name of a ticket type or a fee, in bytes.
 const maxDisplayName = 128
 

@@ -8,10 +8,13 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
+// This file validates two settings of a waiting room. Its guarantee keeps places free for each buyer whom it admits. Its limit per
+// holder counts over all the events that share the room, such as a tour.
+
 // Guarantees reports whether the event's waiting room promises places to those whom it admits.
 func (s *Settings) Guarantees() bool { return s.WaitingRoom != nil && s.WaitingRoom.Guarantee }
 
-// tourLimit returns the limit per holder over all events of the waiting room; 0: there is none.
+// tourLimit returns the limit per holder over all events of the waiting room, or 0 if there is none.
 func (s *Settings) tourLimit() int {
 	if s.WaitingRoom == nil {
 		return 0
@@ -19,7 +22,7 @@ func (s *Settings) tourLimit() int {
 	return s.WaitingRoom.PerHolder
 }
 
-// MostPerHolder returns the stricter of the event's and its waiting room's limits per holder; 0: there is neither.
+// MostPerHolder returns the stricter of the event's and its waiting room's limits per holder, or 0 if there is neither.
 func (s *Settings) MostPerHolder() int {
 	tour := s.tourLimit()
 	switch {
@@ -31,8 +34,8 @@ func (s *Settings) MostPerHolder() int {
 	return min(tour, s.Limits.PerHolder)
 }
 
-// checkRoomLimits rejects a waiting room's limit per holder that allows no claim, and a guarantee that could not be kept. The room has
-// its defaults.
+// checkRoomLimits rejects a waiting room's limit per holder that allows no claim, and a guarantee that could not be kept. The
+// room's defaults must have been filled in.
 func (s *Settings) checkRoomLimits() error {
 	if tour := s.tourLimit(); tour != 0 && s.Limits != nil && tour < s.Limits.MinPerClaim {
 		return input.Invalid("limits.min_per_claim", "%d is more than waiting_room.per_holder, %d: nothing could be sold", s.Limits.MinPerClaim, tour)

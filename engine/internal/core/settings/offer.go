@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides which prices and ticket types a caller sees.
+// This file decides which prices and ticket types a caller sees. A channel is a group of buyers with seats, and perhaps prices, of
+// its own. A ticket type may be reserved for staff and for some channels, and is hidden from all other buyers.
 
 // hides returns a function that reports whether a ticket type is reserved for others than the buyers of these channels.
 func (s *Settings) hides(channels []string) func(ticketType string) bool {
@@ -43,8 +44,8 @@ func (s *Settings) StaffPrices() eventspec.PriceSettings {
 	return clonePrices(&p)
 }
 
-// BuyerPrices is StaffPrices for a buyer who belongs to these channels. It names no other channel, and no ticket type that is
-// reserved for others.
+// BuyerPrices returns a copy of the price settings for a buyer who belongs to these channels. It has no vouchers, and names no
+// other channel and no ticket type that is reserved for others.
 func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 	p := s.StaffPrices()
 	maps.DeleteFunc(p.ChannelPrices, func(name string, _ pricing.ChannelPrices) bool { return !slices.Contains(channels, name) })
@@ -52,6 +53,8 @@ func (s *Settings) BuyerPrices(channels []string) eventspec.PriceSettings {
 	if len(s.ReservedTypes) == 0 {
 		return p
 	}
+
+	// Remove the hidden ticket types wherever they are named.
 	hidden := s.hides(channels)
 	types := s.TypesFor(channels)
 	p.TicketTypeInfo = without(p.TicketTypeInfo, hidden)

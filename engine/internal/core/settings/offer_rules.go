@@ -10,12 +10,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file condenses an event's settings for the log's offers. A buyer in a waiting room can request seats, and the log then holds
+// seats for the request by itself, as an offer. The log cannot read the settings, so it gets the limits, names and highest prices
+// that it needs as inventory.OfferRules.
+
 // OfferRules returns what the log needs to serve requests. The chart is indexed by the log's numbers.
 func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	r := &inventory.OfferRules{HoldSeconds: uint32(s.HoldSeconds), Hidden: s.Unpublished, Paired: s.PairCompanions}
 	if s.Limits != nil {
 		r.Min, r.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
 	}
+
+	// List the first categories, by the hashes of their names and their numbers from 1.
 	prices := s.CategoryPrices(x)
 	categories := x.Chart().Categories
 	categories = categories[:min(len(categories), inventory.MaxOfferCategories)]
@@ -24,14 +30,18 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 			r.Categories = append(r.Categories, inventory.NamedCategory{Name: inventory.NameHash(c.Name), Number: uint32(i + 1)})
 		}
 	}
+
+	// List the ticket types that some buyer may have, with the rules on which types need the company of others.
 	channels := s.channelsWithOwnOffers()
 	r.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
 	r.Types = r.Types[:min(len(r.Types), inventory.MaxOfferTypes)]
-	types := append([]string{""}, r.Types...)
-	room := inventory.MaxOfferPrices
+	types := append([]string{""}, r.Types...) // with the base type first
 	for i := 0; i < len(r.Types) && len(s.TicketRules) > 0; i++ {
 		r.Company = append(r.Company, s.companyOf(r.Types[i], types))
 	}
+
+	// Add a price list for the general sale and for each channel, as far as there is room for prices.
+	room := inventory.MaxOfferPrices
 	for _, channel := range append([]string{""}, channels...) {
 		l := inventory.OfferList{Channel: inventory.NameHash(channel)}
 		for i, name := range r.Types {
@@ -48,19 +58,22 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	return r
 }
 
-// companyOf converts the ticket rule of one of some types.
+// companyOf converts the ticket rule of the type name. The result has one bit for each of types whose tickets count as its company.
 func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany {
 	rule, ruled := s.TicketRules[name]
 	c := inventory.TypeCompany{Ruled: ruled, PerNeeded: uint32(min(rule.PerNeeded, waitroom.MaxQuantity))}
 	for i, other := range types {
-		if _, hasRule := s.TicketRules[other]; slices.Contains(rule.Needs, other) || len(rule.Needs) == 0 && !hasRule {
+		_, hasRule := s.TicketRules[other]
+		anyWillDo := len(rule.Needs) == 0 && !hasRule // a rule that names no types accepts all that have no rule themselves
+		if slices.Contains(rule.Needs, other) || anyWillDo {
 			c.Needs |= 1 << i
 		}
 	}
 	return c
 }
 
-// highest returns inventory.OfferList.Prices. Nobody can afford a category without seats.
+// highest returns the highest price of each category with each type, as in inventory.OfferList.Prices. A category without seats
+// gets a price that nobody can afford.
 func (c *CategoryPrices) highest(categories []chart.Category, channel string, types []string) (prices []int64) {
 	for _, category := range categories {
 		for _, name := range types {

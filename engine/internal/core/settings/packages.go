@@ -10,10 +10,13 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
+// This file stores and validates packages. A package is a set of events of one series, its nights, that are sold together at one
+// price, such as a season ticket.
+
 // Limits of packages.
 const (
-	MaxPackages      = 16 // that one event is a night of
-	MaxPackageNights = 60 // below shard.MaxItems, since the fees per booking and exchanged nights take parts of a booking too
+	MaxPackages      = 16 // how many packages one event can be a night of
+	MaxPackageNights = 60 // below shard.MaxItems, since fees per booking and exchanged nights also count among a booking's items
 )
 
 // Package is one night's copy of a package. Each night has the whole definition, so its past settings price its bookings.

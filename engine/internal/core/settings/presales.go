@@ -12,7 +12,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// fillPresales checks the presales of channels, and stores them. old is nil for a new event.
+// This file validates and reads presales. A presale lets the buyers of a channel, who know its key or belong to it, buy before the
+// general sale begins. It opens the channel's own seats or, with AllSeats, those of the general sale too.
+
+// fillPresales checks the presales of channels, and stores them. A channel that gives no presale keeps the one that it has in old,
+// which is nil for a new event.
 func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Settings) error {
 	for _, name := range input.SortedKeys(channels) {
 		var p eventspec.Presale
@@ -38,6 +42,7 @@ func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Sett
 	return nil
 }
 
+// normalizePresale checks a presale's times, and gives them their stored form.
 func (s *Settings) normalizePresale(p *eventspec.Presale) error {
 	typed := *p
 	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", false), s.normalizeTime(&p.Until, "until", true))
@@ -58,7 +63,7 @@ func (s *Settings) StoredPresales() (list []inventory.Presale) {
 	return list
 }
 
-// FirstPresale returns when the first presale begins, in unix ms; 0: none does before the general sale.
+// FirstPresale returns when the first presale begins, in Unix milliseconds, or 0 if none begins before the general sale.
 func (s *Settings) FirstPresale() int64 {
 	if all := s.StoredPresales(); len(all) > 0 && all[0].From < s.Onsale() {
 		return all[0].From
@@ -66,10 +71,12 @@ func (s *Settings) FirstPresale() int64 {
 	return 0
 }
 
-// NextPresale returns the one of some channels whose presale is the earliest that has not ended at now; "": there is none.
+// NextPresale returns which of these channels has the earliest presale that has not ended at now, or "" if none has.
 func (s *Settings) NextPresale(channels []string, now int64) string {
 	for _, p := range s.StoredPresales() {
-		if max(now, p.From) < s.Onsale() && (p.Until == 0 || now < p.Until) && slices.Contains(channels, p.Channel) {
+		beforeGeneralSale := max(now, p.From) < s.Onsale()
+		hasEnded := p.Until != 0 && now >= p.Until
+		if beforeGeneralSale && !hasEnded && slices.Contains(channels, p.Channel) {
 			return p.Channel
 		}
 	}

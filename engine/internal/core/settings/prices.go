@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 )
 
+// This file validates and compares an event's price settings, and carries them over to another chart. Package pricing computes what
+// places cost.
+
 // onlyByCategory reports whether only Prices decide what places cost.
 func (s *Settings) onlyByCategory() bool {
 	p := &s.PriceSettings
@@ -140,12 +143,15 @@ func categoryNames(c *chart.Chart) map[string]bool {
 	return names
 }
 
-// OnChart returns the settings for an event that moves to the chart x. Prices of what the chart lacks are left out. renamed has the
-// new ids of seats, and categories the new names of categories.
+// OnChart returns the settings for an event that moves to the chart x. Prices of what the chart lacks are left out. renamed maps
+// old seat ids to new ones, and categories maps old names of categories to new ones. newPrices overrides the prices of some
+// categories.
 func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories map[string]string, newPrices map[string]payment.Money) *Settings {
 	next := *s
 	next.ChartID = chartID
 	next.PriceSettings = clonePrices(&s.PriceSettings)
+
+	// fit converts a map of prices by category to the new chart, and fitTypes does that for each ticket type.
 	inChart := categoryNames(x.Shown().Chart())
 	fit := func(old map[string]payment.Money) map[string]payment.Money {
 		prices := maps.Clone(old)
@@ -165,6 +171,8 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories m
 		}
 		return types
 	}
+
+	// Convert every setting that names categories or seats.
 	next.TicketTypes = fitTypes(s.TicketTypes)
 	for channel, c := range next.ChannelPrices {
 		next.ChannelPrices[channel] = pricing.ChannelPrices{Prices: fit(c.Prices), TicketTypes: fitTypes(c.TicketTypes)}
@@ -184,7 +192,8 @@ func (s *Settings) OnChart(chartID string, x *chart.Index, renamed, categories m
 	return &next
 }
 
-// renameSeatPrices gives the prices of single seats the ids that these have in a chart.
+// renameSeatPrices moves the prices of single seats to the ids that these seats have in the chart x, and drops those of removed
+// seats.
 func (s *Settings) renameSeatPrices(renamed map[string]string, x *chart.Index) {
 	old := s.SeatPrices
 	if old == nil {

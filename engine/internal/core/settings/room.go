@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file validates the settings of an event's waiting room, fills in their defaults, and converts them for the log. A tier is a
+// class of buyers that is admitted in a fixed ratio to everybody else.
+
 // MaxRoomLimit is the highest value of a waiting room's limits.
 const MaxRoomLimit = 10_000_000
 
@@ -35,12 +38,15 @@ func (s *Settings) fillRoom() error {
 	}
 	s.WaitingRoom = new(*s.WaitingRoom)
 	w := (*room)(s.WaitingRoom)
-	w.SessionSeconds, w.FirstUseSeconds = cmp.Or(w.SessionSeconds, defaultSessionSeconds), cmp.Or(w.FirstUseSeconds, defaultFirstUseSeconds)
-	w.Pace, w.Lobby = cmp.Or(w.Pace, "fixed"), cmp.Or(w.Lobby, new(true))
+	w.SessionSeconds = cmp.Or(w.SessionSeconds, defaultSessionSeconds)
+	w.FirstUseSeconds = cmp.Or(w.FirstUseSeconds, defaultFirstUseSeconds)
+	w.Pace = cmp.Or(w.Pace, "fixed")
+	w.Lobby = cmp.Or(w.Lobby, new(true))
 	if w.Scope == "" && s.Series != "" {
 		w.Scope = eventspec.ScopeSeries
 	}
 	w.Scope = cmp.Or(w.Scope, eventspec.ScopeEvent)
+
 	return input.WithPath("waiting_room.", cmp.Or(
 		input.InRange("max_active", w.MaxActive, 1, MaxRoomLimit),
 		input.InRange("new_per_minute", w.NewPerMinute, 1, MaxRoomLimit),

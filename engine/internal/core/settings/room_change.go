@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
+// This file supports changes of a waiting room's settings. A room may be shared by many events of a series, its nights, and each
+// stores the room in its own settings as JSON. FindRoomText and RoomText let a change replace just the room in that text.
+
 // checkRoomChange rejects a change of a waiting room that would be unfair to those who wait, or that the log cannot make. Either room
 // may be nil.
 func checkRoomChange(was, next *eventspec.WaitingRoom) error {
@@ -28,7 +31,7 @@ func checkRoomChange(was, next *eventspec.WaitingRoom) error {
 	return nil
 }
 
-// WithRoom returns the settings with the waiting room of another night, which has its defaults.
+// WithRoom returns a copy of the settings with the waiting room of another night. That room's defaults must be filled in.
 func (s *Settings) WithRoom(room *eventspec.WaitingRoom) (*Settings, error) {
 	next := *s
 	next.WaitingRoom = room
@@ -50,6 +53,8 @@ func FindRoomText(meta []byte) (from, to uint32, _ error) {
 	if _, err := d.Token(); err != nil {
 		return 0, 0, err
 	}
+
+	// Go through the object's members. from and to are the offsets at which the previous and the current member end.
 	for d.More() {
 		from = to
 		name, err := d.Token()

@@ -12,6 +12,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file validates the rules of an event's sale, and converts them to the forms in which the log enforces them. They are its
+// mode (how a claim gets its seats), its policy on orphans (single free seats between taken ones), its limits on holders and holds,
+// and its rules for guests, who are buyers without an account.
+
 var modes = [...]eventspec.Mode{eventspec.ModeDirect, eventspec.ModeSkipLocked, eventspec.ModeOptimistic, eventspec.ModeLease, eventspec.ModeQueue, eventspec.ModeAuto}
 
 // ModeNumber returns the mode's index in modes, or -1 if it is unknown.
@@ -26,7 +30,7 @@ func ModeNames() []string {
 	return names
 }
 
-// OrphanPolicies has the form of each policy in the log.
+// OrphanPolicies maps each policy to its form in the log.
 var OrphanPolicies = map[eventspec.Orphans]seating.Orphans{
 	"": seating.OrphansAllow, eventspec.OrphansAllow: seating.OrphansAllow, eventspec.OrphansAvoid: seating.OrphansAvoid, eventspec.OrphansForbid: seating.OrphansForbid,
 }
@@ -74,7 +78,8 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	return l
 }
 
-// LimitsToStore returns HoldLimits with the parts that are too costly to compute for each claim, except for OfferRules.
+// LimitsToStore returns HoldLimits together with the limits of ticket types and the presales, which are too costly to compute for
+// each claim. It leaves out the OfferRules.
 func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	l := s.HoldLimits()
 	if types := s.TypeLimits(); len(types) > 0 {
@@ -109,7 +114,7 @@ func (s *Settings) GuestWarnings() []chart.Problem {
 	}}
 }
 
-// AllowsClaim reports whether a claim may be for so many seats and places. l may be nil.
+// AllowsClaim reports whether the limits allow a claim for this many seats and places. l may be nil.
 func AllowsClaim(l *eventspec.Limits, people int) bool {
 	return l == nil || people >= l.MinPerClaim && (l.MaxPerClaim == 0 || people <= l.MaxPerClaim)
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 )
 
+// This file works out when an event's sale ends, if its settings say so: at a fixed time, or some seconds before the event starts.
+
 // ChosenOffsale returns the end of the sale that OffsaleAt or OffsaleBeforeSeconds sets. ok is false if the event has neither.
 func (s *Settings) ChosenOffsale() (end time.Time, ok bool) {
 	switch {

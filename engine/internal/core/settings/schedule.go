@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file works out an event's times from its date, show time and time zone: when it starts, when its sale ends, and when it is
+// over. Daylight saving may skip a local time or repeat it, so each conversion handles both cases.
+
 // Local returns a time in the venue's time zone.
 func (s *Settings) Local(t time.Time) time.Time { return t.In(localtime.Zone(s.Timezone)) }
 
@@ -34,7 +37,7 @@ func (s *Settings) starts() ([]time.Time, error) {
 		return nil, err
 	}
 	zone := localtime.Zone(s.Timezone)
-	found := []time.Time{localtime.NextDay(day.AddDate(0, 0, -1), zone)}
+	found := []time.Time{localtime.NextDay(day.AddDate(0, 0, -1), zone)} // the first moment of the day
 	if s.ShowTime != "" {
 		clock, err := time.Parse(time.DateOnly+" 15:04", s.EventDate+" "+s.ShowTime)
 		if err != nil || len(s.ShowTime) != 5 || strings.Contains(s.ShowTime, " ") {
@@ -51,8 +54,8 @@ func (s *Settings) starts() ([]time.Time, error) {
 	return found, nil
 }
 
-// setStart sets StartsAt. old has the event's settings before a change; nil: the event is new. What stays as it was is not checked
-// again, because earlier releases accepted more time zones, and took either of two equal show times.
+// setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event. What stays as it was is not
+// checked again, because earlier releases accepted more time zones, and took either of two equal show times.
 func (s *Settings) setStart(old *Settings) error {
 	if old == nil || old.Timezone != s.Timezone {
 		if err := localtime.CheckZone(s.Timezone); err != nil {
@@ -124,7 +127,7 @@ func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 }
 
 // missedAt returns from when a seat is of no use any more: the show time, or else the end of the event's day. A later end of sale
-// that is relative to the start counts instead, because it says that late guests are expected.
+// that is relative to the start counts instead, because it says that late arrivals are expected.
 func (s *Settings) missedAt() time.Time {
 	missed := s.StartsAt
 	if s.ShowTime == "" {

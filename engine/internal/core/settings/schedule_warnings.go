@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 )
 
+// This file warns an organizer about dates that are valid but probably not meant, such as an event in the past, or a sale that ends
+// weeks before it. Each function for one field returns the text of its warning, or "" if there is none.
+
 // An end of sale is probably mistyped outside of these bounds.
 const (
 	earliestOffsale = 7 * 24 * time.Hour // before the event starts
@@ -42,7 +45,8 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 		warn("onsale_at", s.onsaleWarning(old, now))
 	}
 	for _, p := range s.StoredPresales() {
-		if p.From >= s.Onsale() && (old.Settings == nil || s.Onsale() != old.Onsale() || s.Presales[p.Channel] != old.Presales[p.Channel]) {
+		changed := old.Settings == nil || s.Onsale() != old.Onsale() || s.Presales[p.Channel] != old.Presales[p.Channel]
+		if p.From >= s.Onsale() && changed {
 			warn("channels."+p.Channel+".presale", fmt.Sprintf("begins %s, which is not before the general sale: for a presale, set a later onsale_at", s.Format(time.UnixMilli(p.From))))
 		}
 	}
@@ -56,6 +60,7 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	return all
 }
 
+// dateWarning warns of an event that has passed.
 func (s Schedule) dateWarning(now time.Time) string {
 	switch {
 	case now.Before(s.missedAt()):
@@ -68,6 +73,7 @@ func (s Schedule) dateWarning(now time.Time) string {
 	return s.When() + " has passed, and seats can still be sold until " + s.Format(time.UnixMilli(s.Offsale))
 }
 
+// showTimeWarning warns of a show time that daylight saving repeats.
 func (s Schedule) showTimeWarning() string {
 	found, _ := s.starts()
 	if len(found) < 2 {
@@ -76,6 +82,7 @@ func (s Schedule) showTimeWarning() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
+// onsaleWarning warns of a sale that begins too late, or whose future start has stayed while the event has moved.
 func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
 		if old.Settings != nil && s.Onsale() == old.Onsale() && s.Onsale() > now.UnixMilli() {
@@ -90,11 +97,15 @@ func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 	return problem
 }
 
+// offsaleWarning warns of a sale that opens again, has ended early, or ends far from the event.
 func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	changed := old.Settings != nil
-	if s.OffsaleAt == nil && changed && old.saleOver(now) && !s.saleOver(now) && s.MovedFrom(old.Settings) {
+	reopens := changed && old.saleOver(now) && !s.saleOver(now) && s.MovedFrom(old.Settings)
+	if s.OffsaleAt == nil && reopens {
 		return "the sale had ended, and opens again because its end moves with the date: set an end of sale to keep it closed"
 	}
+
+	// The other warnings are about an end that the organizer has chosen. Without OffsaleAt, that end is relative to the start.
 	end, chosen := s.ChosenOffsale()
 	if !chosen {
 		return ""
@@ -146,7 +157,7 @@ func distance(t, start time.Time) string {
 	return span + " " + side + " the start of"
 }
 
-// HoldWarnings has a warning if a hold outlasts the event, which has this id. Times are in unix ms.
+// HoldWarnings returns a warning if a hold outlasts the event, which has this id. Times are in Unix milliseconds.
 func (s *Settings) HoldWarnings(eventID string, now, expires int64) []chart.Problem {
 	if !s.Outlasts(now)(expires) {
 		return nil

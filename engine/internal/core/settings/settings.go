@@ -22,8 +22,8 @@ import (
 type Settings struct {
 	eventspec.Spec
 	StartsAt time.Time `json:"starts_at"`
-	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil
-	// here, because it has the keys.
+	// FirstChannels are the channels of a new event, as encoded inventory.ChannelChanges. Spec.Channels is always nil here, because
+	// it would reveal the channels' keys.
 	FirstChannels []byte `json:"first_channels,omitempty"`
 	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in the currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
@@ -44,9 +44,11 @@ const (
 // depends on the chart.
 func New(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, nil) }
 
-// Changed is like New, for a change of an existing event whose current settings are s.
+// Changed returns the settings that replace s when an existing event gets a new spec. It fills in defaults and validates as New
+// does.
 func (s *Settings) Changed(spec *eventspec.Spec) (*Settings, error) { return fromSpec(spec, s) }
 
+// fromSpec makes validated settings from a spec. old is nil for a new event.
 func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	s := &Settings{Spec: *spec}
 	s.Channels = nil
@@ -56,6 +58,8 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	s.Timezone = cmp.Or(s.Timezone, "UTC")
 	s.HoldSeconds = cmp.Or(s.HoldSeconds, defaultHoldSeconds)
 	s.Strategy = cmp.Or(s.Strategy, eventspec.ModeDirect)
+
+	// The venue and the start come first, since the later checks need them.
 	if err := cmp.Or(input.CheckID("venue_id", s.VenueID), s.fillStandalone(old), input.CheckOptionalID("series", s.Series)); err != nil {
 		return nil, err
 	}
@@ -166,7 +170,7 @@ func (s *Settings) CheckImmutable(next *Settings) error {
 	return checkRoomChange(s.WaitingRoom, next.WaitingRoom)
 }
 
-// NeedsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore; empty: there is none.
+// NeedsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore. It returns "" if there is none.
 func (s *Settings) NeedsBoxOffice() string {
 	switch {
 	case !s.onlyByCategory():
@@ -181,7 +185,8 @@ func (s *Settings) NeedsBoxOffice() string {
 	return ""
 }
 
-// NeedsVersion16 names a setting that nodes before raftfsm.Version16 would ignore, and lose in a change; empty: there is none.
+// NeedsVersion16 names a setting that nodes before raftfsm.Version16 would ignore, and lose in a change. It returns "" if there is
+// none.
 func (s *Settings) NeedsVersion16() string {
 	for _, v := range s.Vouchers {
 		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
@@ -205,7 +210,8 @@ func (s *Settings) NeedsVersion16() string {
 	return ""
 }
 
-// NeedsVersion17 is like NeedsVersion16, for the next cluster version. It leaves out the settings for guests.
+// NeedsVersion17 names a setting that nodes before cluster version 17 do not know, or returns "". It leaves out the settings for
+// guests.
 func (s *Settings) NeedsVersion17() string {
 	for name, t := range s.TicketTypeInfo {
 		if t != (eventspec.TicketTypeInfo{DisplayName: t.DisplayName}) {
@@ -241,7 +247,7 @@ func (s *Settings) NeedsVersion17() string {
 	return ""
 }
 
-// NeedsVersion18 is like NeedsVersion16, for that cluster version.
+// NeedsVersion18 names a setting that nodes before cluster version 18 do not know, or returns "".
 func (s *Settings) NeedsVersion18() string {
 	switch {
 	case s.GuestRules().Percent != 0:

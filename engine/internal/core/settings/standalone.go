@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 )
 
+// This file handles standalone events. Such an event has no chart and sells no seats: it exists only for its waiting room, which
+// guards another website.
+
 // The default limits of a standalone waiting room.
 const (
 	standaloneMaxActive    = 500

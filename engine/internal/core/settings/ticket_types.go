@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file validates limited ticket types, and converts their limits for the log. A limited type, such as an early-bird price, is
+// on sale only between two dates, or only up to a number of tickets, its cap. The base type, whose name is empty, is the ticket
+// without a type.
+
 // MaxTypeTickets is the largest cap of a ticket type.
 const MaxTypeTickets = 100_000_000
 
@@ -67,7 +71,7 @@ func (s *Settings) isNeeded(name string) bool {
 	return false
 }
 
-// typeTaxes returns the taxes of the ticket types that have their own; nil: none has.
+// typeTaxes returns the taxes of the ticket types that have their own, or nil if none has.
 func (s *Settings) typeTaxes() (all map[string]tax.Rates) {
 	for name, t := range s.TicketTypeInfo {
 		if t.Taxes == nil {

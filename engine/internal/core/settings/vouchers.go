@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file gives vouchers, which are discount codes, their stored form. Staff type times as local times or dates, and the settings
+// store them in RFC 3339. Presales and ticket types use the same conversion.
+
 // NormalizeVoucher replaces a voucher's ValidUntil and Scope, as they were typed, by their stored forms. path prefixes field names in
 // errors.
 func (s *Settings) NormalizeVoucher(v *pricing.Voucher, path string) error {
@@ -30,6 +33,8 @@ func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
 	if *text == "" {
 		return nil
 	}
+
+	// A bare date starts a period when that day begins, and ends one when the next day begins.
 	at, err := time.Parse(time.DateOnly, strings.TrimSpace(*text))
 	if err == nil {
 		if !isEnd {

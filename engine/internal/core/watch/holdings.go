@@ -44,7 +44,7 @@ type follower struct {
 	truncated       bool
 	holdStamp       uint64    // a hash of the holds' state when they were last read
 	partyStamp      uint64    // a hash of the waiting list entry when it was last read
-	reported        *Holdings // nil: the next poll reports it in any case
+	reported        *Holdings // the last report; if it is nil, the next poll reports the holder in any case
 }
 
 type set map[*follower]struct{}
@@ -52,16 +52,17 @@ type set map[*follower]struct{}
 // Tracker follows holders of one event. The zero value is ready. It must not be used concurrently.
 type Tracker struct {
 	followers map[string]*follower
-	newcomers map[string]*follower // whose older records have not been scanned for
+	newcomers map[string]*follower // the followers whose older records have not been searched yet
 	owners    map[uint32]*follower // by booking, because an erasure changes a booking's holder
-	dirty     set                  // to be described by the next poll
-	holding   set                  // with an active hold
-	waiting   set                  // with an entry
-	bundled   set                  // with a record over several events, whose changes this event does not show
+	// These sets of followers tell a poll what to read.
+	dirty   set // to be described by the next poll
+	holding set // with an active hold
+	waiting set // with an entry of the waiting list
+	bundled set // with a record over several events, whose changes this event does not show
 
 	epoch string   // the event's epoch, for which the fields below are valid; empty before the first poll
-	at    position // up to which new records have been scanned
-	seq   uint64   // up to which the feed has been read
+	at    position // how far new records have been scanned
+	seq   uint64   // how far the feed has been read
 	list  uint64   // the waiting list's stamp when the entries were last compared
 
 	pending []uint32 // ascending: the scanned holds that get their holder only when they are accepted
@@ -123,12 +124,19 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 		*t = Tracker{} // or the next poll would read all that has happened meanwhile
 		return nil, nil
 	}
-	for _, step := range []func(context.Context, *catalog.Event) error{t.begin, t.scanForNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries} {
+
+	// Mark the followers whose records may have changed.
+	steps := []func(context.Context, *catalog.Event) error{
+		t.begin, t.scanForNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
+	}
+	for _, step := range steps {
 		if err := step(ctx, ref); err != nil {
 			return nil, err
 		}
 	}
 	maps.Copy(t.dirty, t.bundled)
+
+	// Describe these followers, and report those that differ from their last report.
 	for f := range t.dirty {
 		current, err := t.describe(ctx, ref, f)
 		if err != nil {

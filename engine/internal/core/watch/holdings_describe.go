@@ -34,6 +34,9 @@ type part struct {
 // describe reads what a follower has now, and forgets the records that are no longer theirs.
 func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower) (*Holdings, error) {
 	h := &Holdings{Holder: f.holder, Truncated: f.truncated}
+
+	// Read the follower's holds, bookings and entry in this event. Parts of multi-event records are only noted, since their ids
+	// belong to other events.
 	var holds, bookings []part
 	var secret [32]byte
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -50,6 +53,7 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 				h.Holds = append(h.Holds, Holding{v.HoldID(n), revision(&secret, holdsStamp(v, []uint32{n}))})
 			}
 		}
+
 		f.bookings = slices.DeleteFunc(f.bookings, func(n uint32) bool {
 			gone := string(ev.BookingHolder(n)) != f.holder
 			if gone {
@@ -64,6 +68,7 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 				h.Bookings = append(h.Bookings, Holding{v.BookingID(n), revision(&secret, bookingStamp(b))})
 			}
 		}
+
 		f.holdStamp = holdsStamp(v, f.holds)
 		f.partyStamp = partyStamp(v, f.holder)
 		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
@@ -74,9 +79,13 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 	}); err != nil {
 		return nil, err
 	}
+
+	// Note what later polls must check for this follower.
 	t.holding.put(f, len(f.holds) > 0)
 	t.waiting.put(f, len(h.Entries) > 0)
 	t.bundled.put(f, len(holds)+len(bookings) > 0)
+
+	// Report each part under the id of the whole, with a revision that covers both.
 	for _, p := range holds {
 		whole, err := records.WholeHold(ctx, records.Ref{Event: ref, Number: p.number})
 		if err == nil {
@@ -113,6 +122,7 @@ func isMissing(err error) bool {
 		errors.Is(err, shard.ErrUnknownEvent) || errors.Is(err, outcome.ErrHalted)
 }
 
+// put adds a follower to the set if member is true, and otherwise removes it.
 func (s set) put(f *follower, member bool) {
 	if member {
 		s[f] = struct{}{}
@@ -138,6 +148,7 @@ func holdsStamp(v txn.View, holds []uint32) (stamp uint64) {
 // bookingStamp changes with the booking's sequence number in the feed. It includes the state, for bookings older than the feed.
 func bookingStamp(b *inventory.Booking) uint64 { return frame.Mix(b.Seq, uint64(b.State)) }
 
+// partyStamp changes with a holder's entry of the waiting list, and with the rounded number of parties ahead of it.
 func partyStamp(v txn.View, holder string) uint64 {
 	stamp, ahead := v.Office.PartyStamp(v.No, v.Office.PartyOf(v.No, holder), v.Now)
 	if ahead > exactAhead {

@@ -12,12 +12,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the steps of Tracker.Poll. They find the followers (followed holders) whose records changed, and mark them dirty.
+// This file has the steps of Tracker.Poll. They find the followers (followed holders) whose records have changed, and mark them
+// dirty. A party is an entry of the waiting list. A pending hold is one that a waiting room has offered, and that has no holder
+// until it is accepted. A stamp is a hash of a record's state.
 
 // comparedAtOnce is how many followers are compared under one lock. Each takes several cache misses.
 const comparedAtOnce = records.ScanAtOnce / 8
 
-// position has the numbers of the last records of each kind that a scan has passed.
+// position holds the number of the last record of each kind that a scan has read.
 type position struct{ hold, booking, party uint32 }
 
 // inSteps calls step, with the lock released in between, until it returns false.
@@ -53,6 +55,7 @@ func (t *Tracker) begin(ctx context.Context, ref *catalog.Event) error {
 	return nil
 }
 
+// scanForNewcomers scans the event's holds and bookings from the beginning, for the holders that are new since the last poll.
 func (t *Tracker) scanForNewcomers(ctx context.Context, ref *catalog.Event) error {
 	if len(t.newcomers) == 0 {
 		return nil
@@ -65,11 +68,13 @@ func (t *Tracker) scanForNewcomers(ctx context.Context, ref *catalog.Event) erro
 	return nil
 }
 
+// scanNewRecords scans the records that are new since the last poll, for all followers.
 func (t *Tracker) scanNewRecords(ctx context.Context, ref *catalog.Event) error {
 	return inSteps(ctx, ref, func(v txn.View) bool { return t.scan(v, t.followers, &t.at) })
 }
 
-// scan adds the records after at to their holders in among, and advances at. It returns true if there may be more.
+// scan gives the records after at to those of their holders that are in among, and advances at. It returns true if there may be
+// more.
 func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) bool {
 	ev := v.Inventory()
 	budget := records.ScanAtOnce
@@ -144,7 +149,8 @@ func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) 
 	t.disown(f, dropped)
 }
 
-// add inserts n into an ascending list. If that exceeds MaxHoldings, it drops the oldest number and returns it; 0: none.
+// add inserts n into an ascending list. If the list then exceeds MaxHoldings, add drops the oldest number and returns it; otherwise
+// dropped is 0.
 func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 	if i, found := slices.BinarySearch(list, n); !found {
 		list = slices.Insert(list, i, n)
@@ -157,6 +163,7 @@ func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 	return slices.Delete(list, 0, 1), dropped
 }
 
+// readFeed marks the followers whose bookings the feed has listed as changed since the last poll.
 func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
 	var onlyEvent shard.EventSet
 	var changes []inventory.FeedEntry
@@ -165,7 +172,7 @@ func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
 			return false
 		}
 		if onlyEvent == nil {
-			onlyEvent = append(make(shard.EventSet, v.No), true)
+			onlyEvent = append(make(shard.EventSet, v.No), true) // the set is indexed by the event's number
 		}
 		changes = v.Seats().FeedOf(onlyEvent, t.seq, comparedAtOnce, changes[:0])
 		for _, c := range changes {
@@ -185,6 +192,7 @@ func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
 	})
 }
 
+// compareHolds marks the followers whose active holds have changed.
 func (t *Tracker) compareHolds(ctx context.Context, ref *catalog.Event) error {
 	return t.compare(ctx, ref, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
 }

@@ -39,7 +39,7 @@ type One struct {
 // Follow follows an event until Drop.
 func (t *Table) Follow(ev Event) *One { return t.FollowWith(ev, make(chan struct{}, 1)) }
 
-// FollowWith is Follow with a Signal that several events may share. The channel must have a buffer of one.
+// FollowWith follows an event until Drop, with a signal that several events may share. The channel must have a buffer of one.
 func (t *Table) FollowWith(ev Event, signal chan struct{}) *One {
 	o := &One{Signal: signal, event: ev}
 	t.mu.Lock()
