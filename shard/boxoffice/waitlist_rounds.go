@@ -36,9 +36,9 @@ const (
 type round struct {
 	State roundState
 	Next  uint32 // the first party that has not had its turn
-	// Passed lists the queues in which a party was skipped because of its holder. In any other queue with a party before Next, the
+	// Skipped lists the queues in which a party was skipped because of its holder. In any other queue with a party before Next, the
 	// search has failed.
-	Passed []Wish
+	Skipped []Wish
 }
 
 type roundState uint8
@@ -53,9 +53,9 @@ const (
 func (r *round) Fields(f *fields.Fields) {
 	fields.Enum(f, &r.State, roundBehindQueue)
 	f.U32(&r.Next)
-	fields.List(f, &r.Passed, MaxWaiting, func(f *fields.Fields, w *Wish) { w.list(f) })
-	for i := range r.Passed {
-		r.Passed[i].listChoices(f)
+	fields.List(f, &r.Skipped, MaxWaiting, func(f *fields.Fields, w *Wish) { w.list(f) })
+	for i := range r.Skipped {
+		r.Skipped[i].listChoices(f)
 	}
 }
 
@@ -163,14 +163,14 @@ func (o *Office) continueRounds(now int64) {
 // and not on their lengths.
 func (o *Office) serve(now int64, f *file, r round, work int) round {
 	w := &f.waitlist
-	passed := make(map[Wish]bool, len(r.Passed))
-	for _, wish := range r.Passed {
-		passed[wish] = true
+	skipped := make(map[Wish]bool, len(r.Skipped))
+	for _, wish := range r.Skipped {
+		skipped[wish] = true
 	}
-	r.Passed = slices.Clone(r.Passed)
+	r.Skipped = slices.Clone(r.Skipped)
 
 	// Give each party its turn, the earliest first. next holds the first remaining party of each queue.
-	next := o.firstInQueues(f, r.Next, passed)
+	next := o.firstInQueues(f, r.Next, skipped)
 	limit := o.worked + work
 	for first := true; len(next) > 0; first = false {
 		n := heap.Pop(&next).(uint32)
@@ -179,7 +179,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		err := inventory.ErrLimitExceeded // an uninvited holder is skipped like one at the limit
 		switch {
 		case o.isolated() && !first && o.worked >= limit:
-			return round{roundInterrupted, n, slices.DeleteFunc(r.Passed, func(wish Wish) bool { return !passed[wish] })}
+			return round{roundInterrupted, n, slices.DeleteFunc(r.Skipped, func(wish Wish) bool { return !skipped[wish] })}
 		case o.isBehindQueue(f.event, p):
 			return round{State: roundBehindQueue, Next: n}
 		case !o.isUninvited(f.event, p):
@@ -189,14 +189,14 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		switch err {
 		case nil: // the party has left its queue
 		case inventory.ErrLimitExceeded: // the holder may have no more seats
-			if !passed[wish] {
-				passed[wish] = true
-				r.Passed = append(r.Passed, wish)
+			if !skipped[wish] {
+				skipped[wish] = true
+				r.Skipped = append(r.Skipped, wish)
 			}
 		case inventory.ErrNotOnSale, inventory.ErrTooManyHolds:
 			return round{}
 		default: // no free seats meet the criteria
-			delete(passed, wish)
+			delete(skipped, wish)
 			continue
 		}
 
@@ -211,7 +211,7 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 
 // firstInQueues returns, for each queue that the free seats may suit, its first party with a number of at least from. It leaves out
 // the queues whose search has failed earlier in the round.
-func (o *Office) firstInQueues(f *file, from uint32, passed map[Wish]bool) (next turns) {
+func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (next turns) {
 	e := o.seats.Event(f.event)
 	w := &f.waitlist
 	if !e.HasSeatsLeft() {
@@ -226,7 +226,7 @@ func (o *Office) firstInQueues(f *file, from uint32, passed map[Wish]bool) (next
 		if !free.mayMeet(&wish) {
 			continue
 		}
-		if i, _ := slices.BinarySearch(queue, from); i < len(queue) && (i == 0 || passed[wish]) {
+		if i, _ := slices.BinarySearch(queue, from); i < len(queue) && (i == 0 || skipped[wish]) {
 			next = append(next, queue[i])
 		}
 	}
