@@ -33,7 +33,7 @@ func (r *Room) continueDraw(concurrentDraws uint32) {
 
 // The most work that one piece of a draw does.
 const (
-	scanPiece = 1 << 18 // entrants listed
+	scanPiece = 1 << 18 // tickets scanned
 	drawPiece = 1 << 16 // slots given out
 )
 
@@ -69,14 +69,14 @@ func (r *Room) startDraw(now int64) {
 	}
 }
 
-// listEntrants is the first stage. It scans the tickets in order of arrival, and lists up to limit more entrants.
+// listEntrants is the first stage. It scans up to limit more tickets, in order of arrival, and lists the entrants among them.
 func (r *Room) listEntrants(limit uint32) {
 	if r.draw.hash == nil {
 		r.beginListing()
 	}
 
-	// A ticket that has left the lobby since the opening was marked as in the draw when it left. It remains an entrant, because the
-	// number of entrants was fixed at the opening.
+	// Every entrant gets a mark, which lasts after the draw. A buyer who leaves after the opening is marked at that moment, and
+	// remains an entrant, because the number of entrants was fixed at the opening.
 	for limit > 0 && r.listed < r.entrants {
 		limit--
 		r.scanned++
@@ -124,7 +124,7 @@ func (r *Room) drawSlots(limit uint32) {
 	draw := &r.draw
 	stop := min(r.entrants, r.drawn+limit)
 	for r.drawn < stop {
-		// Choose who comes next, in batches of readAhead entrants.
+		// Choose who comes next. readAhead is the number of entrants that are handled together, so that their cache misses overlap.
 		batchEnd := min(stop, r.drawn+readAhead)
 		draw.sink += shuffle(draw.rng, draw.list, r.drawn, batchEnd)
 		batch := draw.list[r.drawn:batchEnd]
@@ -164,7 +164,7 @@ func (r *Room) assignDrawnSlot(number uint32) {
 		return
 	}
 
-	// Everybody else now waits to be admitted.
+	// Everybody else now waits to be admitted. The lane notes what each buyer wants, since admission depends on what is left.
 	r.recordWants(lane, slot, number)
 	r.setTicketState(number, Waiting)
 }

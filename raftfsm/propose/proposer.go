@@ -83,7 +83,8 @@ func (p *Proposer) run() {
 		case <-requestsArrived:
 		}
 
-		// An entry that has just completed woke many callers. Let them run first, so that their next requests share one entry.
+		// While an entry is in flight there is no hurry. Let the callers run that an earlier entry has woken, so that their next
+		// requests share one entry.
 		if len(p.inFlight) > 0 {
 			runtime.Gosched()
 		}

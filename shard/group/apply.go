@@ -15,6 +15,7 @@ import (
 //   - g.Office, the box office, with prices, vouchers and the waiting lists for sold-out events.
 //
 // Apply hands each command to its component. A claim, which is a request for seats, involves all three: see applyClaim.
+// The leader's Decided predicts rejections with the same checks in the same order, so a change to a check belongs in both.
 
 // Apply applies the command in e, and writes its result to out. now is the time of the log entry, in unix ms. A rejection, such as
 // a seat that is taken, is a result like any other, and is in out.Err. Apply returns false only for an unknown type of command.
@@ -93,30 +94,36 @@ func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 	return true
 }
 
-// applyClaim applies the claim in e. It checks the claim's pricing terms (its ticket types, voucher and sales channel), then its
-// admission, and then the seats. The leader's Decided predicts rejections by making the same checks in the same order.
+// applyClaim applies the claim in e, in five steps. A step that rejects the claim writes the reason to out.
 //
-// A retry, recognized by its idempotency key, gets its first result, whatever has become of its terms or its admission since.
+// A claim whose idempotency key is already known is a retry. A retry must get its first result, even if its voucher or its
+// admission has expired since, so no step rejects a retry.
 func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *shard.Result) {
-	// Check the terms, unless this is a retry. If a ticket type is not available, a claim that lists alternative events may
-	// still succeed at another event: reconsider returns the claim that is left, or nil if out is final.
-	hasNewTerms := e.Terms != nil && !g.replay(now, e, out)
-	if hasNewTerms && g.Office.Refuses(now, e.Terms, out) {
+	// The terms of a claim are its ticket types, its voucher and its presale. A claim at list prices has none.
+	mustCheckTerms := false
+	if e.Terms != nil {
+		isRetry := g.replay(now, e, out)
+		mustCheckTerms = !isRetry
+	}
+
+	// Step 1: check the terms. If a claim offers several events as alternatives, reconsider narrows it to the events whose terms
+	// are valid, and returns nil if none is left.
+	if mustCheckTerms && g.Office.Refuses(now, e.Terms, out) {
 		claim = g.reconsider(now, e, out)
 		if claim == nil {
-			return
+			return // Nothing has changed yet, so the box office has nothing to react to.
 		}
 	}
 
-	// Buyers on a waiting list come before this claim, so first offer them the seats of holds that have expired.
+	// Step 2: buyers on a waiting list come before this claim, so offer them the seats of holds that have expired.
 	officeInUse := g.Office.HasFiles()
 	if officeInUse && !g.serveWaitingLists(now, e, out) {
 		g.Office.After(now)
 		return
 	}
 
-	// Those offers may have used up the claim's voucher or ticket types, so check the terms again.
-	if hasNewTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
+	// Step 3: those offers may have used up the claim's voucher or ticket types, so check the terms again.
+	if mustCheckTerms && g.Office.RefusesAfterOffers(now, e.Terms, out) {
 		claim = g.reconsider(now, e, out)
 		if claim == nil {
 			g.Office.After(now)
@@ -124,21 +131,16 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		}
 	}
 
-	// Grant or refuse the seats. For a retry, State.Apply repeats the first result.
+	// Step 4: grant or refuse the seats. For a retry, State.Apply repeats the first result.
 	if e.HasAdmission() {
-		isRetry := !hasNewTerms && g.replay(now, e, out)
-		if isRetry || g.enter(now, e, out) { // enter checks the admission, and writes a rejection to out
-			g.State.Apply(now, claim, out)
-			if isNew(out) {
-				g.noteGrant(e, out) // the waiting room tracks the holds of each admission
-			}
-		}
+		knownToBeNew := mustCheckTerms // In that case the key was looked up above, and not found.
+		g.applyWithAdmission(now, e, claim, knownToBeNew, out)
 	} else {
 		g.State.Apply(now, claim, out)
 	}
 
-	// Record what the seats cost. NoteSettings reports in out.Count which version of the event's prices applies. A claim for
-	// several events gets no such report, because its out.Count may say which event was granted.
+	// Step 5: record what the seats cost. For a single event, the result also names the version of the prices, which saves the
+	// caller a read.
 	if officeInUse && e.ClaimedItems() == 1 {
 		g.Office.NoteSettings(e.ClaimedEvent(0), out)
 	}
@@ -146,11 +148,31 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 		g.Office.NoteTerms(e.Terms, out)
 	}
 
-	// Let the box office react. This comes last, so that its offers count the claim's voucher as used. As on the fast path, it is
-	// skipped for a plain hold while the box office is not in use.
+	// Let the box office react, unless it is unused and the claim is a plain hold. This comes last, so that the box office's
+	// offers count the claim's voucher as used.
 	hold, isHold := claim.(*shard.Hold)
-	if officeInUse || !isHold || !isPlainHold(hold) {
+	isPlain := isHold && isPlainHold(hold)
+	if officeInUse || !isPlain {
 		g.Office.After(now)
+	}
+}
+
+// applyWithAdmission applies a claim whose buyer has come through a waiting room. knownToBeNew means that the caller has already
+// ruled out a retry, which saves a second lookup of the key.
+func (g *Group) applyWithAdmission(now int64, e *Envelope, claim shard.Command, knownToBeNew bool, out *shard.Result) {
+	isRetry := false
+	if !knownToBeNew {
+		isRetry = g.replay(now, e, out)
+	}
+
+	// A new claim needs an admission that is still valid. If it has none, enter writes the rejection to out.
+	if !isRetry && !g.enter(now, e, out) {
+		return
+	}
+
+	g.State.Apply(now, claim, out)
+	if isNew(out) {
+		g.noteGrant(e, out) // The waiting room tracks the holds of each admission.
 	}
 }
 
@@ -170,8 +192,7 @@ func (g *Group) serveWaitingLists(now int64, e *Envelope, out *shard.Result) (pr
 	return true
 }
 
-// replay reports whether a claim is a retry, which means that its idempotency key is known. If so, it writes the claim's first
-// result to out.
+// replay looks up a claim's idempotency key. If the key is known, replay writes the claim's first result to out, and returns true.
 func (g *Group) replay(now int64, e *Envelope, out *shard.Result) (isRetry bool) {
 	event, key := e.RequestKey()
 	hasKey := key != nil && !key.IsZero()

@@ -1,9 +1,6 @@
 package inventory
 
-import (
-	"github.com/usherhq/usher/shard/network"
-	"github.com/usherhq/usher/shard/seating"
-)
+import "github.com/usherhq/usher/shard/seating"
 
 // This file decides a claim, which is a request for seats of one event. The decision has two steps: Refuse looks for a reason to
 // reject the claim and, if there is none, Grant turns the seats into a hold, which keeps them for their holder until it is booked,
@@ -11,16 +8,20 @@ import (
 // steps. That is why no seat is sold twice.
 //
 // A claim lists its seats by number, in ascending order. Standing areas have no seat numbers, so the list may end with area codes,
-// each of which stands for a quantity of places in one area. Times are unix milliseconds, and come from the log.
+// each of which stands for a quantity of places in one area. The claim's Terms say who makes it, for how long, and with which
+// privileges. Times are unix milliseconds, and come from the log.
+//
+// Refuse handles the common claim, which names seats of the general sale. A claim may instead search for the best seats, or present
+// the key of a channel, a set of seats that is kept for a group such as a fan club. claim.go checks those, and they too end in Grant.
 
-// Refuse returns the reason why a claim for exactly these seats cannot be granted at the time now, or nil if it can. Details, such
-// as the seats that are taken, are written to out. key is the claim's idempotency key.
+// Refuse returns the reason why a claim for exactly these seats cannot be granted at the time now, or nil if it finds none. Details,
+// such as the seats that are taken, are written to out. key is the claim's idempotency key.
 //
-// scratch is working memory for the last rule, which forbids orphans: single free seats that the claim would leave behind. A
-// caller that must not write anything passes nil. That rule is then skipped, so a nil error does not promise a grant.
+// Limits count the seats that are held, so the caller must first end the event's expired holds if the claim is a buyer's, or if
+// [Event.MustSweepFirst] says so.
 //
-// Some rules count what is held in the whole event. If [Event.MustSweepFirst] says that such a rule applies, or if the claim is a
-// buyer's, the caller must end the event's expired holds first.
+// The state machine passes working memory in scratch. The leader also calls Refuse, to reject losers before they enter the log, and
+// passes nil. It then gets only the rejections that can be found without that memory.
 func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratch *Scratch, out *Outcome) error {
 	out.Event = e.no
 	out.Version = e.version
@@ -39,16 +40,18 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 		return err
 	}
 
-	// Even free seats can be refused by a rule: a limit per holder, a ban on orphans, a table that is sold only whole, or the
-	// limits that apply to every buyer.
+	// Even free seats can be refused by a rule: a limit per holder or per buyer, a table that is sold only whole, or a ban on
+	// orphans, which are single free seats that the claim would leave behind.
 	rulesApply := e.rules.needWholeEvent() || e.hasWhole() || terms.Buyer
 	if rulesApply {
 		if err := e.refuseRules(now, terms, seats, scratch, out); err != nil {
 			return err
 		}
+
+		// The search for orphans needs scratch. If it was skipped, stop here: a later check might give another reason than the
+		// state machine will.
 		orphansUnchecked := scratch == nil && e.rules.Orphans != seating.OrphansAllow
 		if orphansUnchecked {
-			// The full check may still return ErrOrphanSeats, which takes precedence over the errors below.
 			return nil
 		}
 	}
@@ -121,55 +124,6 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 	out.Expires = expires
 }
 
-// Terms describe a claim, apart from its seats: who makes it, for how long, and with which privileges.
-type Terms struct {
-	// TTL is how long the hold lasts, from MinTTL to MaxLongTTL milliseconds.
-	TTL int64
-	// Holder identifies the owner of the hold, in 1 to MaxHolderLen bytes.
-	Holder []byte
-	// Admitted means that the holder has an admission, as from a waiting room. An event with Rules.Gated requires one.
-	Admitted bool
-	// Lease means that the hold can be booked or released only with its fencing token.
-	Lease bool
-	// Buyer means that the claim comes from the public, and not from the organizer's staff or backend. A buyer may hold only a
-	// limited number of seats at a time.
-	Buyer bool
-	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
-	Orphans seating.Orphans
-	// Channel is the number of the channel whose key the claim presents, or 0. A channel is a set of seats that is kept for buyers
-	// who know its key, such as a fan club.
-	Channel uint8
-	// MaxSeats is the most seats and places that this holder may have, if that is less than Rules.PerHolder. With 0, the holder
-	// has no individual limit.
-	MaxSeats uint32
-	// Mark identifies the IP network of a guest, a buyer without an account. The guests of a network share one limit. Mark is set
-	// only together with Buyer.
-	Mark network.Mark
-	// orphansChecked means that a search chose the seats, and has already applied the policy on orphans.
-	orphansChecked bool
-	// ByLine means that the holder was admitted from a channel's own line in the waiting room. That line must not be a way past
-	// the general line, so the claim gets seats of the general sale only in a presale that opens them.
-	ByLine bool
-	// Override lets staff take places that a waiting room has promised to others.
-	Override bool
-	// Replaces means that the hold replaces other seats, so Grant does not deduct it from what its holder was promised.
-	Replaces bool
-
-	// The package sets the remaining fields itself while it checks the claim.
-	channelOnly bool // the claim may have only the seats of its channel
-	early       bool // the claim need not wait for the event's sale to begin
-	renewal     bool // the claim changes a subscriber's renewal, so a presale does not limit it to its channel
-}
-
-// Reach returns which seats the claim may have. The result is valid once [Event.CheckItem] has accepted the claim.
-func (t *Terms) Reach() Reach { return Reach{Channel: t.Channel, Only: t.channelOnly} }
-
-// Reach says which seats and places a claim may have. The zero value means the general sale.
-type Reach struct {
-	Channel uint8 // if not 0, the claim may also have the seats of the channel with this number
-	Only    bool  // the claim may not have seats of the general sale
-}
-
 // checkTerms returns the reason to refuse a claim whichever seats it asks for, or nil.
 func (e *Event) checkTerms(now int64, terms *Terms) error {
 	switch {
@@ -189,8 +143,8 @@ func (e *Event) checkTerms(now int64, terms *Terms) error {
 	return nil
 }
 
-// conflicts appends to out.Conflicts every seat and area that a claim with this reach cannot have. It returns ErrSeatsUnavailable
-// if there is any.
+// conflicts appends to out.Conflicts every seat and area that a claim cannot have, and returns ErrSeatsUnavailable if there is any.
+// reach names the channel whose seats the claim may have, if any, and says whether it may have only those.
 func (e *Event) conflicts(now int64, seats []uint32, reach Reach, out *Outcome) (err error) {
 	for _, seat := range seats {
 		// A standing area must have enough places left. Its conflict tells the caller how many there are.

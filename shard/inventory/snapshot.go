@@ -20,16 +20,16 @@ func (e *Event) Write(f *frame.Writer) {
 
 // WriteBody writes all frames of the event but the first.
 func (e *Event) WriteBody(f *frame.Writer) {
-	for slot, page := range e.seatPages {
+	for pageNo, page := range e.seatPages {
 		if page.last != [seatsInPage]seatChange{} { // a page in which no seat ever changed is omitted
-			page.write(f, uint32(slot))
+			page.write(f, uint32(pageNo))
 		}
 	}
 	for first, page := range e.holdPages() {
 		page.write(f, first)
 	}
-	for slot, page := range e.bookingPages {
-		page.write(f, uint32(slot))
+	for pageNo, page := range e.bookingPages {
+		page.write(f, uint32(pageNo))
 	}
 	e.keys.write(f)
 	e.writeLimits(f)

@@ -16,7 +16,7 @@ import (
 )
 
 // This file reads the bytes of a request's body. It reserves their memory in the budget, of which each caller has a share, so that
-// no caller can exhaust the server with large or slow bodies. A small body reserves nothing.
+// no caller can exhaust the server with large or slow bodies. A body that costs little reserves nothing.
 
 // readBody reads a body of at most limit bytes. The body must arrive within the timeout, and may not pause for longer than
 // [request.BodyTimeout]. A body whose declared length is too large is not read at all.

@@ -21,7 +21,8 @@ import (
 //  3. Authorization: does the caller's role have the permission that the route needs? A route is one method at one path.
 //
 // Two callers are special. The role access.Nobody is an anonymous visitor, who has only the public permissions. A nil identity is
-// a trusted caller, who has full access: that is every caller until the first API key is created.
+// a trusted caller, who has full access. Unless the server is configured otherwise, callers without credentials are trusted until
+// the first API key is created.
 
 // Serve serves one request and sends its response. [Pipeline.Match] must have looked up the request's path.
 func (p *Pipeline) Serve(r *Request) {
@@ -60,7 +61,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 	// signature instead. A webhook that is nested in a batch or a websocket frame is checked like any other call.
 	isDirectWebhook := route.FromServers && !r.Nested
 	if isDirectWebhook {
-		r.ctx = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{})
+		r.ctx = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}) // a trusted caller
 		r.Backend = p.Backend
 	} else if err := p.checkCaller(r, route.Needs, route.exemptions); err != nil {
 		return Response{}, err
@@ -90,7 +91,7 @@ func (p *Pipeline) checkCaller(r *Request, needs access.Right, exempt exemptions
 	if authErr != nil {
 		// The error is not returned yet. The caller continues as an anonymous visitor, so that guessing tokens is rate-limited.
 		r.Caller = engine.Caller{Identity: &access.Identity{Role: access.Nobody}, Address: r.Caller.Address}
-		r.callerChanged = true
+		r.callerChanged = true // The caller in ctx is outdated now.
 	}
 
 	// The later steps reach the server through the request.

@@ -11,7 +11,8 @@ import "github.com/usherhq/usher/engine"
 // the seats that changed between two versions. Both also give the free places of the event's standing areas.
 //
 // A subscription begins as a newcomer, whose browser has no seat map, or an old one from before it reconnected. Once it
-// has been brought up to date it is a follower, and needs only deltas.
+// has been brought up to date it is a follower, and needs only deltas. h.turns holds the followers, because in a large
+// crowd they take turns: each tick serves only some, and the others get a larger delta later.
 
 // advance brings the hub to the event's current version, and sends the changes to followers and newcomers. It reads the
 // event once for all of them. It returns errEpochMoved if the epoch changed during the read; the hub then tries again.
@@ -60,7 +61,8 @@ func (h *hub) advance() error {
 func (h *hub) enterEpoch(current engine.Cursor) error {
 	// The ID may belong to a new event, created after the old one was deleted, so the hub needs a new watcher to wake it.
 	// A hub that combines the seat maps of several nights keeps its watcher.
-	if h.nights == nil {
+	isSingleEvent := h.nights == nil
+	if isSingleEvent {
 		watcher, err := h.server.backend.Watch(h.ctx, h.eventID, current)
 		if err != nil {
 			return err

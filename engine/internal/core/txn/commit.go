@@ -21,53 +21,68 @@ import (
 //   - Fresh checks. This node's replica may lag behind the leader, so it catches up before a request is rejected.
 //   - Retries after conflicts. An "optimistic" Op builds its command from the current state. If that state changes before the command
 //     is applied, the log rejects the command, and Commit builds it again.
+//
+// A Request is one attempt at an Op. It carries the hashed key, and a catalog.Event: this node's immutable copy of the event's
+// settings and chart.
 
 // Commit performs a write, and returns its response. explain converts a rejection by the log to the error that the caller returns.
 func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *shard.Result) error) (T, error) {
 	var none T
-
-	// Identify the request by its idempotency key.
 	request, err := op.newRequest(ctx)
 	if err != nil {
 		return none, err
 	}
 
-	// Build the command, and send it through the log. There are two ways to fail: err means that the log has given no result, and
-	// result.Err means that the log has rejected the command.
 	result, err := op.decide(ctx, &request)
-
-	// A rejection by the log is normally final, and is returned without waiting for this replica to catch up. Two kinds need the
-	// next step. If the caller has already taken money (Prepaid), the rejection must be stored under the key, so that no delayed
-	// attempt succeeds after the caller has refunded that money. And ErrRemembered only says that such a stored rejection exists.
-	if err == nil && result.Err != nil {
-		err = op.explainRejection(request.Event, &result, explain)
-		isFinal := !request.Prepaid && result.Err != inventory.ErrRemembered
-		if isFinal {
-			return none, err
+	switch {
+	case err != nil:
+		// The log has given no result: a check has failed, or the cluster is unavailable.
+		return op.settleFailure(ctx, &request, err)
+	case result.Err != nil:
+		// The log has rejected the command.
+		rejection := op.explainRejection(request.Event, &result, explain)
+		if isFinal(&request, &result) {
+			return none, rejection
 		}
+		return op.settleFailure(ctx, &request, rejection)
+	default:
+		return op.respond(ctx, request.Event, &result)
 	}
-
-	// This attempt has failed, but all attempts must agree. Reject returns the result of another attempt if there is one, which may
-	// be a success. Otherwise it returns the error, after storing it if the request is prepaid.
-	if err != nil {
-		result, err = request.Reject(ctx, err)
-		if err != nil {
-			return none, err
-		}
-	}
-
-	return op.respond(ctx, request.Event, &result)
 }
 
-// newRequest returns the request with its hashed idempotency key. If the caller sent no key, a named operation gets a random key, so
-// that its command can safely be proposed again when a result is lost. An Idempotent operation is safe to repeat without a key.
+// isFinal reports whether a rejection by the log can be returned to the caller as it is.
+func isFinal(request *Request, rejected *shard.Result) bool {
+	// The caller of a prepaid request has taken money, and refunds it after a rejection. So the rejection must first be stored
+	// under the key, or a delayed attempt could still succeed.
+	if request.Prepaid {
+		return false
+	}
+	// ErrRemembered says that an earlier attempt has stored such a rejection, which the caller must get instead.
+	return rejected.Err != inventory.ErrRemembered
+}
+
+// settleFailure ends a failed attempt in a way that all attempts of the request agree on. If another attempt has a result, the
+// caller gets that result, even if it is a success. Otherwise the caller gets failure, which is stored if the request is prepaid.
+func (op *Op[T]) settleFailure(ctx context.Context, request *Request, failure error) (T, error) {
+	otherSuccess, err := request.Reject(ctx, failure)
+	if err != nil {
+		var none T
+		return none, err
+	}
+	return op.respond(ctx, request.Event, &otherSuccess)
+}
+
+// newRequest returns the request, with the hash of the caller's idempotency key.
 func (op *Op[T]) newRequest(ctx context.Context) (Request, error) {
 	request, err := op.Key.Request(ctx, op.Event, op.Prepaid)
 	if err != nil {
 		return request, err
 	}
-	needsKey := op.Key.Operation != "" && !op.Idempotent
-	if needsKey && request.Key.IsZero() {
+
+	// If the caller sent no key, make a random one, so that the command can be proposed again when its result is lost. That is
+	// unnecessary if the operation takes no keys, or if applying it twice does no harm.
+	takesKeys := op.Key.Operation != ""
+	if request.Key.IsZero() && takesKeys && !op.Idempotent {
 		request.Key = op.Key.Random(op.Event)
 	}
 	return request, nil
@@ -77,9 +92,8 @@ func (op *Op[T]) newRequest(ctx context.Context) (Request, error) {
 const MaxTries = 16
 
 // decide builds the command and proposes it, and repeats both after a conflict. It returns the log's result, which may be a
-// rejection. request.Event is an immutable version of the event's settings and chart; decide leaves there the version for which the
-// command was built.
-func (op *Op[T]) decide(ctx context.Context, request *Request) (result shard.Result, err error) {
+// rejection. Afterwards, request.Event is the version of the event for which the command was built.
+func (op *Op[T]) decide(ctx context.Context, request *Request) (shard.Result, error) {
 	maxTries := cmp.Or(op.MaxTries, MaxTries)
 	for try := 1; ; try++ {
 		mayTryAgain := op.Optimistic && try < maxTries
@@ -88,23 +102,30 @@ func (op *Op[T]) decide(ctx context.Context, request *Request) (result shard.Res
 		if op.Optimistic {
 			current, err := request.Event.Catalog.Current(ctx, request.Event)
 			if err != nil {
-				return result, err
+				return shard.Result{}, err
 			}
 			request.Event = current
 		}
 
-		// Build the command. If the event has changed meanwhile, an error may only mean that something that Command read is gone.
-		cmd, alreadyDecided, err := op.build(ctx, request, &result)
-		if err != nil && mayTryAgain && request.Event.Stale() {
-			continue
-		}
-		if err != nil || alreadyDecided {
-			return result, err
+		// Build the command. If that fails, Confirm lets this replica catch up with the leader, and builds it once more.
+		var built plan
+		err := Confirm(ctx, request.Event, func(event *catalog.Event) (err error) {
+			request.Event = event
+			built, err = op.build(request)
+			return err
+		})
+		switch {
+		case err != nil && mayTryAgain && request.Event.Stale():
+			continue // The event has changed meanwhile, which may be the cause of the error.
+		case err != nil:
+			return shard.Result{}, err
+		case built.isRetry:
+			return built.earlierResult, nil
 		}
 
-		// Propose the command. If its outcome is unknown, as after an election, Propose repeats it where that is allowed.
+		// Propose the command. If its outcome is unknown, as after an election, Propose repeats it, unless the operation forbids that.
 		mayRepeat := !op.AtMostOnce
-		result, err = request.Propose(ctx, cmd, mayRepeat)
+		result, err := request.Propose(ctx, built.command, mayRepeat)
 		if err == nil && mayTryAgain && isConflict(result.Err) {
 			continue
 		}
@@ -112,33 +133,35 @@ func (op *Op[T]) decide(ctx context.Context, request *Request) (result shard.Res
 	}
 }
 
-// build returns the command for a request. If the request is the retry of an optimistic operation whose result this replica
-// already has, build writes that result to earlier instead, and reports alreadyDecided.
-func (op *Op[T]) build(ctx context.Context, request *Request, earlier *shard.Result) (cmd command.Command, alreadyDecided bool, err error) {
-	// If this function rejects the request, Confirm lets the replica catch up with the leader, and calls the function once more.
-	err = Confirm(ctx, request.Event, func(event *catalog.Event) (err error) {
-		request.Event = event
+// A plan says how a request gets its result: by proposing a command or, for a retry, from an earlier attempt.
+type plan struct {
+	command       command.Command
+	isRetry       bool
+	earlierResult shard.Result // valid if isRetry is set
+}
 
-		// The fingerprint is a hash of the request's fields. It tells a retry from a different request that reuses the key.
-		if err := op.setFingerprint(request); err != nil {
-			return err
+// build checks a request against this replica's state, and returns its plan.
+func (op *Op[T]) build(request *Request) (plan, error) {
+	// The fingerprint is a hash of the request's fields. It tells a retry from a different request that reuses the key.
+	if err := op.setFingerprint(request); err != nil {
+		return plan{}, err
+	}
+
+	if op.Optimistic {
+		// Look for an earlier result before any check, because the first attempt may itself have changed what the checks read.
+		var earlier shard.Result
+		if request.Recall(&earlier) {
+			return plan{isRetry: true, earlierResult: earlier}, nil
 		}
 
-		// Look for an earlier result first, because the first attempt may itself have changed the state that the checks read.
-		if op.Optimistic {
-			alreadyDecided = request.Recall(earlier)
-			if alreadyDecided {
-				return nil
-			}
-			if op.IfVersion != 0 && op.IfVersion != event.Version { // the caller insists on one version of the settings
-				return boxoffice.ErrSettingsChanged
-			}
+		// The caller may insist on one version of the event's settings.
+		if op.IfVersion != 0 && op.IfVersion != request.Event.Version {
+			return plan{}, boxoffice.ErrSettingsChanged
 		}
+	}
 
-		cmd, err = op.Command(event, request.Key)
-		return err
-	})
-	return cmd, alreadyDecided, err
+	cmd, err := op.Command(request.Event, request.Key)
+	return plan{command: cmd}, err
 }
 
 // isConflict reports whether the log has rejected a command because another command changed what it was built from.

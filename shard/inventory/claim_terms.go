@@ -1,0 +1,54 @@
+package inventory
+
+import (
+	"github.com/usherhq/usher/shard/network"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// Terms describe a claim, apart from its seats: who makes it, for how long, and with which privileges.
+type Terms struct {
+	// TTL is how long the hold lasts, from MinTTL to MaxLongTTL milliseconds.
+	TTL int64
+	// Holder identifies the owner of the hold, in 1 to MaxHolderLen bytes.
+	Holder []byte
+	// Admitted means that the holder has an admission, as from a waiting room. An event with Rules.Gated requires one.
+	Admitted bool
+	// Lease means that the hold can be booked or released only with its fencing token.
+	Lease bool
+	// Buyer means that the claim comes from the public, and not from the organizer's staff or backend. A buyer may hold only a
+	// limited number of seats at a time.
+	Buyer bool
+	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
+	Orphans seating.Orphans
+	// Channel is the number of the channel whose key the claim presents, or 0. A channel is a set of seats that is kept for buyers
+	// who know its key, such as a fan club. A presale gives that key a start time, and may let it open the general sale too.
+	Channel uint8
+	// MaxSeats is the most seats and places that this holder may have, if that is less than Rules.PerHolder. With 0, the holder
+	// has no individual limit.
+	MaxSeats uint32
+	// Mark identifies the IP network of a guest, a buyer without an account. The guests of a network share one limit. Mark is set
+	// only together with Buyer.
+	Mark network.Mark
+	// ByLine means that the holder was admitted from a channel's own line in the waiting room. That line must not be a way past
+	// the general line, so the claim gets seats of the general sale only in a presale that opens them.
+	ByLine bool
+	// Override lets staff take places that a waiting room has promised to others.
+	Override bool
+	// Replaces means that the hold replaces other seats, so Grant does not deduct it from what its holder was promised.
+	Replaces bool
+
+	// The package sets the remaining fields itself while it checks the claim.
+	orphansChecked bool // a search chose the seats, and has already applied the policy on orphans
+	channelOnly    bool // the claim may have only the seats of its channel
+	early          bool // the claim need not wait for the event's sale to begin
+	renewal        bool // the claim changes a subscriber's renewal, so a presale does not limit it to its channel
+}
+
+// Reach returns which seats the claim may have. The result is valid once [Event.CheckItem] has accepted the claim.
+func (t *Terms) Reach() Reach { return Reach{Channel: t.Channel, Only: t.channelOnly} }
+
+// Reach says which seats and places a claim may have. The zero value means the general sale.
+type Reach struct {
+	Channel uint8 // if not 0, the claim may also have the seats of the channel with this number
+	Only    bool  // the claim may not have seats of the general sale
+}
