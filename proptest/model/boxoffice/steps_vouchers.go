@@ -159,6 +159,28 @@ func (h *House) setPartyVoucher() error {
 			source = fromList
 		}
 	}
+	if err := h.setPartyTerms(p, c, source, want); err != nil {
+		return err
+	}
+	return h.resendPartyVoucher(p.Number)
+}
+
+// resendPartyVoucher sets a party's voucher once more, if the party's own offer has taken what was left of the voucher. That use must
+// not count against the party. Random steps rarely get this far.
+func (h *House) resendPartyVoucher(number uint32) error {
+	p, _ := h.First.Office.Party(0, number)
+	tickets := int(p.Wish.Quantity)
+	_, forOthers := h.currentTerms(tickets, 0)
+	terms, forParty := h.currentTerms(tickets, p.Hold)
+	if p.Status != boxoffice.PartyOffered || forOthers == nil || forParty != nil {
+		return nil
+	}
+	c := &boxoffice.SetPartyTerms{Party: number, Key: h.NewKey(), Terms: boxoffice.Terms{Events: []boxoffice.EventTerms{terms}}}
+	return h.setPartyTerms(p, c, sourceOf(terms.HoldTerms), nil)
+}
+
+// setPartyTerms applies a command that changes a party's terms, expects the error want, and updates the model.
+func (h *House) setPartyTerms(p boxoffice.Party, c *boxoffice.SetPartyTerms, source partyVoucher, want error) error {
 	was, _ := h.event().HoldInfo(p.Hold)
 	if hold, ok := h.event().Hold(p.Hold); ok && hold.Paying() {
 		want = shard.ErrPaymentOpen
