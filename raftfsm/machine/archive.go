@@ -25,19 +25,69 @@ import (
 // written.
 const evictAtOnce = 64
 
-// Archiving says where the ended events of a group go.
+// ArchiveEnded evicts the events whose sales ended long enough before now, in unix ms, with all that belongs to them. It also
+// frees what reads have left in memory. It returns how many events it archived.
+func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
+	// Two calls at once would store the same events, and the slower would return while events are left.
+	f.archiveMu.Lock()
+	defer f.archiveMu.Unlock()
+	defer f.forgetIdle()
+
+	// Group 0 is the directory, which has the cluster's metadata and no seats. It evicts only placements, its records of how events
+	// were created.
+	if f.group == 0 {
+		choosePlacements := func(m *Directory) []directory.Eviction {
+			return m.Dir.EvictablePlacements(m.archiving.endedBefore(now), evictAtOnce)
+		}
+		removePlacements := func(m *Directory, list []directory.Eviction) int { return m.Dir.Evict(list) }
+		_, err = archiveAll(f, choosePlacements, removePlacements)
+		return 0, err
+	}
+
+	// Every other group is a shard group, whose machine is a *Seats. It first evicts the events themselves.
+	chooseEvents := func(m *Seats) []shard.Eviction {
+		return m.State.EvictableEvents(m.archiving.endedBefore(now), evictAtOnce)
+	}
+	removeEvents := func(m *Seats, list []shard.Eviction) int { return m.State.Evict(list) }
+	done, eventsErr := archiveAll(f, chooseEvents, removeEvents)
+
+	// The box office's records of those events follow. The box office calls the records of one event a file.
+	chooseFiles := func(m *Seats) []boxoffice.Eviction { return m.Office.EvictableFiles(evictAtOnce) }
+	removeFiles := func(m *Seats, list []boxoffice.Eviction) int { return m.Office.Evict(list) }
+	_, filesErr := archiveAll(f, chooseFiles, removeFiles)
+
+	// The waiting rooms of evicted events go last.
+	chooseRooms := func(m *Seats) []waitroom.Eviction { return m.Rooms.EvictableRooms(m.State.Archived, evictAtOnce) }
+	removeRooms := func(m *Seats, list []waitroom.Eviction) int { return m.Rooms.Evict(list, m.State.Archived) }
+	_, roomsErr := archiveAll(f, chooseRooms, removeRooms)
+
+	// Announce all events that are now in the archive.
+	var archived []uint32
+	viewErr := f.View(func(m Machine) {
+		if s, ok := m.(*Seats); ok {
+			archived = s.State.ArchivedEvents()
+		}
+	})
+	if len(archived) > 0 && f.onEvicted != nil {
+		f.onEvicted(archived) // the engine then drops what it has cached about these events
+	}
+	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
+}
+
+// Archiving says where and when the ended events of a group are evicted.
 type Archiving struct {
-	Dir   string        // the directory for the archive; empty: compressed, in memory
-	After time.Duration // how long after the end of its sale an event stays; negative: forever
-	// OnParse is called whenever an evicted event, its box office records or its waiting room are parsed for a read or a command. pinned
-	// means that this happens without the FSM's lock. It may be nil.
+	Dir   string        // the directory for the archive; if empty, evicted events are compressed and stay in memory
+	After time.Duration // how long after the end of its sale an event stays in memory; if negative, forever
+	// OnParse is called whenever an evicted event, its box office records or its waiting room are parsed for a read or a command.
+	// pinned is true if they are parsed in advance, without the FSM's lock. OnParse may be nil.
 	OnParse func(pinned bool)
 
 	shared bool // Dir is for temporary files: other processes use it too, and it is not fit for personal data
 }
 
-// NewOffline returns an empty machine that no node runs: that of a check, a restore or the verification of a backup. It evicts
-// every event that has ended to a temporary file, so that its memory does not grow with the history.
+// NewOffline returns an empty machine for a check, a restore or the verification of a backup, which run without a node. number is
+// the machine's group, and groups the number of shard groups. The machine evicts every event that has ended to a temporary file,
+// so that its memory does not grow with the history.
 func NewOffline(number, groups int) Machine {
 	m := New(number, groups)
 	m.SetArchiving(Archiving{Dir: os.TempDir(), shared: true})
@@ -63,7 +113,8 @@ func (a *Archiving) endedFor() int64 {
 	return a.After.Milliseconds()
 }
 
-// endedBefore returns the time by which a sale must have ended for its event to be evicted at now, both in unix ms.
+// endedBefore returns the time by which a sale must have ended for its event to be evicted at now, both in unix ms. It returns 0
+// if events stay forever.
 func (a *Archiving) endedBefore(now int64) int64 {
 	if a.After < 0 {
 		return 0
@@ -83,46 +134,6 @@ func (m *Directory) SetArchiving(a Archiving) {
 	m.archiving = a
 }
 
-// ArchiveEnded evicts the events whose sales ended long enough before now, in unix ms, with all that belongs to them. It also
-// frees what reads have left in memory. It returns how many events it archived.
-func (f *FSM) ArchiveEnded(now int64) (done int, err error) {
-	// Two calls at once would store the same events, and the slower would return while events are left.
-	f.archiveMu.Lock()
-	defer f.archiveMu.Unlock()
-	defer f.forgetIdle()
-
-	// The directory has only placements to evict, its records of how events were created.
-	if f.group == 0 {
-		_, err = archiveAll(f, func(m *Directory) []directory.Eviction {
-			return m.Dir.EvictablePlacements(m.archiving.endedBefore(now), evictAtOnce)
-		}, func(m *Directory, list []directory.Eviction) int { return m.Dir.Evict(list) })
-		return 0, err
-	}
-
-	// A shard group evicts the events themselves, then their box office records, and then their waiting rooms.
-	done, eventsErr := archiveAll(f, func(m *Seats) []shard.Eviction {
-		return m.State.EvictableEvents(m.archiving.endedBefore(now), evictAtOnce)
-	}, func(m *Seats, list []shard.Eviction) int { return m.State.Evict(list) })
-	_, filesErr := archiveAll(f, func(m *Seats) []boxoffice.Eviction {
-		return m.Office.EvictableFiles(evictAtOnce)
-	}, func(m *Seats, list []boxoffice.Eviction) int { return m.Office.Evict(list) })
-	_, roomsErr := archiveAll(f, func(m *Seats) []waitroom.Eviction {
-		return m.Rooms.EvictableRooms(m.State.Archived, evictAtOnce)
-	}, func(m *Seats, list []waitroom.Eviction) int { return m.Rooms.Evict(list, m.State.Archived) })
-
-	// Announce all events that are now in the archive.
-	var archived []uint32
-	viewErr := f.View(func(m Machine) {
-		if s, ok := m.(*Seats); ok {
-			archived = s.State.ArchivedEvents()
-		}
-	})
-	if len(archived) > 0 && f.onEvicted != nil {
-		f.onEvicted(archived) // the engine then drops what it has cached about these events
-	}
-	return done, cmp.Or(eventsErr, filesErr, roomsErr, viewErr)
-}
-
 // forgetIdle drops the cached values of the archive that nobody is using.
 func (f *FSM) forgetIdle() {
 	_ = changeArchived(f, func(m archiver) { // its only error is a panic
@@ -136,12 +147,16 @@ func (f *FSM) forgetIdle() {
 func (f *FSM) WipeArchive() error {
 	f.archiveMu.Lock()
 	defer f.archiveMu.Unlock()
+
+	// List the blocks of the archive that the state still refers to. All others are wiped.
 	var in *diskArchive
 	var keep []frame.Stored
 	err := f.View(func(m Machine) {
 		if s, ok := m.(*Seats); ok { // the directory archives only settings
 			in, _ = s.archiveTo().(*diskArchive)
-			keep = s.Rooms.AppendStored(s.Office.AppendStored(s.State.AppendStored(nil)))
+			keep = s.State.AppendStored(nil)
+			keep = s.Office.AppendStored(keep)
+			keep = s.Rooms.AppendStored(keep)
 		}
 	})
 	if err != nil || in == nil {
@@ -156,7 +171,8 @@ type archiver interface{ archiveTo() frame.Archive }
 func (m *Seats) archiveTo() frame.Archive     { return m.State.ArchiveTo() }
 func (m *Directory) archiveTo() frame.Archive { return m.archive }
 
-// eviction is something that is about to be moved to the archive.
+// eviction is a pointer to an L, a value that is about to be moved to the archive. The constraint is needed because Store has a
+// pointer receiver.
 type eviction[L any] interface {
 	*L
 	Store(frame.Archive) error
@@ -166,29 +182,38 @@ type eviction[L any] interface {
 // choose picks a batch, and remove takes it out of memory once it is stored. Only these two run under the FSM's lock. archiveAll
 // returns the sum of remove's results.
 func archiveAll[M archiver, L any, P eviction[L]](f *FSM, choose func(M) []L, remove func(M, []L) int) (done int, err error) {
-	var to frame.Archive
-	for removed := 1; removed > 0 && err == nil; done += removed {
-		var list []L
-		if err := changeArchived(f, func(m M) {
-			to = m.archiveTo()
-			list = choose(m)
-		}); err != nil || len(list) == 0 {
+	for {
+		// Choose a batch, under the lock.
+		var archive frame.Archive
+		var batch []L
+		err = changeArchived(f, func(m M) {
+			archive = m.archiveTo()
+			batch = choose(m)
+		})
+		if err != nil || len(batch) == 0 {
 			return done, err
 		}
-		for i := range list {
-			if err := storeEviction(P(&list[i]).Store, to); err != nil {
+
+		// Write the batch to the archive, while commands are applied as usual.
+		for i := range batch {
+			if err := storeEviction(P(&batch[i]).Store, archive); err != nil {
 				return done, fmt.Errorf("group %d: archiving an event: %w", f.group, err)
 			}
 		}
-		removed = 0
+
+		// Remove the batch from memory, under the lock again.
+		removed := 0
 		err = changeArchived(f, func(m M) {
-			if m.archiveTo() == to { // otherwise a snapshot has replaced the state
-				removed = remove(m, list)
+			if m.archiveTo() == archive { // otherwise a snapshot has replaced the state
+				removed = remove(m, batch)
 				f.noteEvicted()
 			}
 		})
+		done += removed
+		if removed <= 0 || err != nil {
+			return done, err
+		}
 	}
-	return done, err
 }
 
 // storeEviction calls the Store method of an eviction, and turns a panic into an error.
@@ -221,6 +246,7 @@ func (f *FSM) recoverArchive(err *error) {
 	}
 }
 
+// haltForArchive halts the replica, so that it applies no entries and serves no reads, because its archive cannot be read.
 func (f *FSM) haltForArchive(err error) {
 	f.Halt(fmt.Errorf("%w: group %d: %w: %w", outcome.ErrHalted, f.group, disk.ErrDamaged, err))
 	f.signal.raise() // wakes the waiters, which then see that the replica has halted
@@ -229,14 +255,15 @@ func (f *FSM) haltForArchive(err error) {
 // reloadedAtMost is how many bookings a replay brings back from the archive before it evicts their events again.
 const reloadedAtMost = 1 << 16
 
-// evictReloaded keeps a replay from collecting the old events that its entries change, as the erasure of a past year does. A
-// running replica has a job for that.
+// evictReloaded is called after each entry of a replay of the log. An entry that changes an evicted event loads the event back,
+// so the erasure of a past year would fill the memory. evictReloaded evicts such events again once they have reloadedAtMost
+// bookings. A running replica has a background job for that.
 func (f *FSM) evictReloaded() {
 	m, ok := f.machine.(*Seats)
 	if !ok || m.State.ReloadedBookings() < f.reloaded+reloadedAtMost {
 		return
 	}
 	f.reloaded = m.State.ReloadedBookings()
-	m.takeDirty(nil)
+	m.takeDirty(nil)               // a replay announces no changes, so the list of changed events is dropped
 	_, _ = f.ArchiveEnded(m.Now()) // what cannot be evicted stays in memory
 }

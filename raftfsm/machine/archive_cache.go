@@ -8,21 +8,23 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// This file caches what was parsed from the archive, which stores the ended events that were evicted from memory. Two kinds of
+// value get special treatment. A pinned value stays until its reader releases it. A linked value belongs to an event with
+// bookings over several events. Reading such a booking needs all its events at once, so linked values have a larger budget.
+
 const (
-	// cacheBytes limits the data whose parsed form stays in memory after a read.
+	// cacheBytes limits the cache. It counts the encoded size of the values that stay in memory after a read.
 	cacheBytes = 256 << 10
 	// alwaysKept is how many values are cached regardless of size. One read needs an event and its box office records, and
 	// two readers must not evict each other's.
 	alwaysKept = 4
-	// linkedKept and linkedBytes limit the frame.Linked values, which do not count against the other limits. They are enough for the
-	// nights of one booking, and for a season of a large stadium.
+	// linkedKept and linkedBytes limit the linked values, which do not count against the other limits. They are enough for the
+	// events of one booking, and for a season of a large stadium.
 	linkedKept  = 2 * shard.MaxItems
 	linkedBytes = 256 << 20
 )
 
-// parseCache is an LRU cache of decoded values from the archive, which stores the ended events that were evicted from memory. A
-// pinned value stays until it is released. A linked value is one that is read together with others, such as the nights of one
-// booking.
+// parseCache is an LRU cache of the decoded values of one archive. It is safe for concurrent use.
 type parseCache struct {
 	onParse func(pinned bool) // see Archiving.OnParse; may be nil
 
@@ -32,29 +34,34 @@ type parseCache struct {
 
 // parsed is one entry of the cache.
 type parsed struct {
-	from frame.Stored
+	from frame.Stored // the block of the archive, which is also the key of the entry
 
 	once  sync.Once // sets value and err, without the cache's lock: a large event takes tens of milliseconds
 	value any
 	err   error
 
-	size   int // of the data, in bytes
-	linked bool
-	used   bool // it was read since the last forgetIdle
-	pins   int  // it stays while there are any
+	// The cache's mu guards the remaining fields.
+	size   int  // the length of the encoded data, in bytes
+	linked bool // the value is a linked one; see frame.Linked
+	used   bool // the entry was read since the last forgetIdle
+	pins   int  // how many readers have pinned the entry; it is not evicted while there are any
 }
 
 // get returns the decoded value of stored data, and calls parse only if the value is not cached.
-func (r *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
-	p := r.touch(from, 0)
-	r.fill(p, parse, false)
-	return p.value, p.err
+func (c *parseCache) get(from frame.Stored, parse func([]byte) (any, error)) (any, error) {
+	const pins, pinned = 0, false
+	entry := c.touch(from, pins)
+	c.fill(entry, parse, pinned)
+	return entry.value, entry.err
 }
 
 // pin decodes stored data, and keeps the value in the cache until release is called.
-func (r *parseCache) pin(from frame.Stored, parse func([]byte) (any, error)) (release func()) {
-	p := r.touch(from, 1)
-	// Nothing recovers for the caller of pin. After a panic, the read that follows parses the data again and reports it.
+func (c *parseCache) pin(from frame.Stored, parse func([]byte) (any, error)) (release func()) {
+	const pins, pinned = 1, true
+	entry := c.touch(from, pins)
+
+	// The caller of pin does not recover from panics, so a panic of parse becomes an error here. The entry then leaves the cache,
+	// and the read that follows parses the data again and reports the fault.
 	safely := func(data []byte) (value any, err error) {
 		err = CatchPanic(func() (err error) {
 			value, err = parse(data)
@@ -62,86 +69,95 @@ func (r *parseCache) pin(from frame.Stored, parse func([]byte) (any, error)) (re
 		})
 		return value, err
 	}
-	r.fill(p, safely, true)
+	c.fill(entry, safely, pinned)
 	return func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		p.pins--
-		r.shrink()
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		entry.pins--
+		c.shrink()
 	}
 }
 
-// fill parses an entry's data, unless that has been done. An entry with an error leaves the cache.
-func (r *parseCache) fill(p *parsed, parse func([]byte) (any, error), pinned bool) {
-	p.once.Do(func() {
-		if r.onParse != nil {
-			r.onParse(pinned)
+// fill parses an entry's data, unless that has been done. An entry with an error leaves the cache. pinned is only
+// reported to onParse.
+func (c *parseCache) fill(entry *parsed, parse func([]byte) (any, error), pinned bool) {
+	entry.once.Do(func() {
+		if c.onParse != nil {
+			c.onParse(pinned)
 		}
 		var data []byte
-		data, p.err = p.from.Load()
-		if p.err == nil {
-			p.value, p.err = parse(data)
+		data, entry.err = entry.from.Load()
+		if entry.err == nil {
+			entry.value, entry.err = parse(data)
 		}
-		value, ok := p.value.(frame.Linked)
-		linked := ok && p.err == nil && value.IsLinked()
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		p.size = len(data)
-		p.linked = linked
-		if p.err != nil {
-			r.list = slices.DeleteFunc(r.list, func(q *parsed) bool { return q == p })
+		value, ok := entry.value.(frame.Linked)
+		linked := ok && entry.err == nil && value.IsLinked()
+
+		// Now that the size is known, make room for the value.
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		entry.size = len(data)
+		entry.linked = linked
+		if entry.err != nil {
+			c.list = slices.DeleteFunc(c.list, func(other *parsed) bool { return other == entry })
 		}
-		r.shrink()
+		c.shrink()
 	})
 }
 
 // touch makes an entry the newest, and adds to its pins. It adds an entry if there is none.
-func (r *parseCache) touch(from frame.Stored, pins int) *parsed {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	i := slices.IndexFunc(r.list, func(p *parsed) bool { return p.from == from })
+func (c *parseCache) touch(from frame.Stored, pins int) *parsed {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	i := slices.IndexFunc(c.list, func(entry *parsed) bool { return entry.from == from })
 	if i < 0 {
-		i = len(r.list)
-		r.list = append(r.list, &parsed{from: from})
+		i = len(c.list)
+		c.list = append(c.list, &parsed{from: from})
 	}
-	p := r.list[i]
-	copy(r.list[1:], r.list[:i])
-	r.list[0] = p
-	p.used = true
-	p.pins += pins
-	return p
+
+	// Move the entry to the front.
+	entry := c.list[i]
+	copy(c.list[1:], c.list[:i])
+	c.list[0] = entry
+	entry.used = true
+	entry.pins += pins
+	return entry
 }
 
-// shrink evicts the oldest values until the rest fit within the limits.
-func (r *parseCache) shrink() {
+// shrink evicts the oldest values until the rest fit within the limits. The caller holds mu.
+func (c *parseCache) shrink() {
 	var linked, others struct{ values, bytes int }
 
 	// Go from the newest value to the oldest. Linked values have a budget of their own, and use the common one after that.
-	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool {
-		if p.linked && linked.values < linkedKept && linked.bytes+p.size <= linkedBytes {
+	c.list = slices.DeleteFunc(c.list, func(entry *parsed) bool {
+		if entry.linked && linked.values < linkedKept && linked.bytes+entry.size <= linkedBytes {
 			linked.values++
-			linked.bytes += p.size
+			linked.bytes += entry.size
 			return false
 		}
 		others.values++
-		others.bytes += p.size
-		return others.bytes > cacheBytes && others.values > alwaysKept && p.pins == 0
+		others.bytes += entry.size
+		overBudget := others.bytes > cacheBytes && others.values > alwaysKept
+		return overBudget && entry.pins == 0
 	})
 }
 
 // forget drops all values that are not pinned.
-func (r *parseCache) forget() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool { return p.pins == 0 })
+func (c *parseCache) forget() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.list = slices.DeleteFunc(c.list, func(entry *parsed) bool { return entry.pins == 0 })
 }
 
 // forgetIdle keeps only the pinned values, and the linked ones that were read since its last call.
-func (r *parseCache) forgetIdle() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.list = slices.DeleteFunc(r.list, func(p *parsed) bool { return p.pins == 0 && (!p.linked || !p.used) })
-	for _, p := range r.list {
-		p.used = false
+func (c *parseCache) forgetIdle() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.list = slices.DeleteFunc(c.list, func(entry *parsed) bool {
+		linkedAndInUse := entry.linked && entry.used
+		return entry.pins == 0 && !linkedAndInUse
+	})
+	for _, entry := range c.list {
+		entry.used = false
 	}
 }

@@ -13,42 +13,8 @@ import (
 // read or change an event pins it first: the event is parsed without the lock, and stays in the archive's cache until it is
 // released. Nothing but speed depends on a pin.
 
-// evictedSet says, by number, which events and rooms were evicted when it was made. It can be read without the lock, and never
-// changes.
-type evictedSet struct{ events, rooms []bool }
-
-func has(set []bool, no uint32) bool { return int(no) < len(set) && set[no] }
-
-// noteEvicted rebuilds the evictedSet. It must be called when more may have been evicted. The caller holds the lock, at least for
-// reading.
-func (f *FSM) noteEvicted() {
-	m, ok := f.machine.(*Seats)
-	if !ok {
-		return
-	}
-	set := &evictedSet{make([]bool, m.State.Events()), make([]bool, m.Rooms.Len())}
-	found := false
-	for no := range set.events {
-		set.events[no] = m.Office.Archived(uint32(no))
-		found = found || set.events[no]
-	}
-	for no := range set.rooms {
-		_, set.rooms[no] = m.Rooms.Archived(uint32(no))
-	}
-	if !found {
-		set = nil
-	}
-	f.evicted.Store(set)
-}
-
-// mayBeEvicted reports whether an event is in the evictedSet. That may still be so for an event that a command has reloaded, until
-// its next Pin. It takes no lock.
-func (f *FSM) mayBeEvicted(event uint32) bool {
-	set := f.evicted.Load()
-	return set != nil && has(set.events, event)
-}
-
-// Pin parses what is evicted of an event, and keeps it in memory until release. For an event in memory it takes no lock.
+// Pin parses the evicted data of an event, and keeps it in memory until release is called. For an event in memory it takes no
+// lock.
 func (f *FSM) Pin(event uint32) (release func()) {
 	if !f.mayBeEvicted(event) {
 		return func() {}
@@ -74,13 +40,14 @@ func (f *FSM) PinRoom(room uint32) (release func()) {
 	})
 }
 
-// pin calls find under the lock, and then runs the loaders that find returns without the lock.
+// pin calls find under the lock, and then runs the loaders that find returns without the lock. A loader parses one block of the
+// archive, and returns the function that releases it.
 func (f *FSM) pin(find func(*Seats) []frame.Loader) (release func()) {
 	var loaders []frame.Loader
 	_ = f.View(func(m Machine) { // the read or command that follows reports a halted replica
 		loaders = find(m.(*Seats))
 		if len(loaders) == 0 {
-			f.noteEvicted() // a command has reloaded it, and its sale may have resumed
+			f.noteEvicted() // the set is out of date: a command has loaded the data back, and the sale may have resumed
 		}
 	})
 	releases := make([]func(), len(loaders))
@@ -94,7 +61,44 @@ func (f *FSM) pin(find func(*Seats) []frame.Loader) (release func()) {
 	}
 }
 
-// EvictedEventOf returns the event that a command is for, if that may be evicted.
+// evictedSet says which events and waiting rooms were evicted when the set was made. Its slices are indexed by their numbers in
+// the group. It never changes, so it can be read without the lock.
+type evictedSet struct{ events, rooms []bool }
+
+// has reports whether a slice of an evictedSet contains a number. Numbers beyond its end were given out later.
+func has(set []bool, no uint32) bool { return int(no) < len(set) && set[no] }
+
+// noteEvicted rebuilds the evictedSet. It must be called whenever more events or rooms may have been evicted. The caller holds
+// the FSM's lock, at least for reading.
+func (f *FSM) noteEvicted() {
+	m, ok := f.machine.(*Seats)
+	if !ok {
+		return // the machine of group 0 holds no events
+	}
+	set := &evictedSet{events: make([]bool, m.State.Events()), rooms: make([]bool, m.Rooms.Len())}
+	anyEvicted := false
+	for no := range set.events {
+		set.events[no] = m.Office.Archived(uint32(no))
+		anyEvicted = anyEvicted || set.events[no]
+	}
+	for no := range set.rooms {
+		_, set.rooms[no] = m.Rooms.Archived(uint32(no))
+	}
+	if !anyEvicted {
+		set = nil // a room is evicted only after its event
+	}
+	f.evicted.Store(set)
+}
+
+// mayBeEvicted reports whether an event is in the evictedSet. An event that a command has loaded back stays in the set until its
+// next Pin. mayBeEvicted takes no lock.
+func (f *FSM) mayBeEvicted(event uint32) bool {
+	set := f.evicted.Load()
+	return set != nil && has(set.events, event)
+}
+
+// EvictedEventOf returns the event that a command is for. It returns false if the command is for no event, or if the event is
+// certainly in memory.
 func (f *FSM) EvictedEventOf(c command.Command) (event uint32, ok bool) {
 	if f.evicted.Load() == nil {
 		return 0, false
@@ -107,6 +111,7 @@ func (f *FSM) EvictedEventOf(c command.Command) (event uint32, ok bool) {
 // field named Event. So a new command needs no method.
 func eventOf(c command.Command) (event uint32, ok bool) {
 	if keyed, isKeyed := c.(shard.Keyed); isKeyed { // the frequent commands need no reflection
+		// A Keyed command may carry an idempotency key. Without a key it counts as being for no event.
 		event, key := keyed.RequestKey()
 		return event, key != nil
 	}

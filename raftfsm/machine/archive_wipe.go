@@ -8,40 +8,13 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
-// This file overwrites stale data in the archive's file, so that erased personal data leaves the disk. The archive holds the ended
-// events that were evicted from memory.
+// This file overwrites stale data in the archive's file, so that erased personal data leaves the disk. The archive holds the
+// ended events that were evicted from memory, each as a block of the file. The state refers to a block through a handle, an
+// inFile.
 
-// generation keeps wiped data readable for as long as something refers to it. Each stored value (inFile) points to a generation.
-// Wipe moves the values that it keeps to a new generation, and leaves an in-memory copy of the rest in the old one, which the
-// garbage collector frees with the last wiped value. A list of all values would add a quarter to the memory of an ended event.
-type generation struct {
-	*diskArchive
-	copies atomic.Pointer[[]extent] // by position; set before the file is overwritten
-}
-
-// extent is a range of bytes in the archive's file.
-type extent struct {
-	at, end int64
-	data    []byte // only in generation.copies
-}
-
-// copyOf returns the bytes of the file from at to end if the generation's Wipe has overwritten them, and otherwise nil.
-func (g *generation) copyOf(at, end int64) []byte {
-	copies := g.copies.Load()
-	if copies == nil {
-		return nil
-	}
-	i, _ := slices.BinarySearchFunc(*copies, end, func(x extent, end int64) int { return cmp.Compare(x.end, end) })
-	if i == len(*copies) || (*copies)[i].at > at {
-		return nil
-	}
-	x := &(*copies)[i]
-	return x.data[at-x.at : end-x.at]
-}
-
-// Wipe overwrites everything in the file except for keep. The file is only appended to, so it has the old versions of events that
-// were reloaded and changed. Whatever is still referenced stays readable, from memory: a snapshot in flight may need it.
-// Nothing may be stored between the moment at which keep was listed and the call.
+// Wipe overwrites everything in the file except for the blocks in keep. The file is only appended to, so it has the old versions
+// of events that were reloaded and changed. A wiped block stays readable from memory, because a snapshot in flight may need it.
+// Nothing may be stored between the moment at which the caller lists keep and this call.
 func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	a.ForgetParsed()
 	a.mu.Lock()
@@ -79,11 +52,43 @@ func (a *diskArchive) Wipe(keep []frame.Stored) error {
 	return a.overwrite(unused)
 }
 
-// gaps returns the ranges of a file of this size that none of the extents covers, by position. It sorts the extents.
+// generation keeps wiped blocks readable for as long as a handle refers to them. Each handle points to a generation. Wipe moves
+// the handles that it keeps to a new generation, and leaves a copy of the other blocks in the old generation. The garbage
+// collector frees that copy together with the last handle that points to it. The alternative, a list of all handles, would add a
+// quarter to the memory of an ended event.
+type generation struct {
+	*diskArchive
+	copies atomic.Pointer[[]extent] // the wiped ranges, sorted by offset; set before the file is overwritten
+}
+
+// extent is a range of bytes in the archive's file.
+type extent struct {
+	at, end int64
+	data    []byte // the bytes from before the wipe; set only in generation.copies
+}
+
+// copyOf returns the bytes of the file from at to end if the generation's Wipe has overwritten them, and otherwise nil.
+func (g *generation) copyOf(at, end int64) []byte {
+	copies := g.copies.Load()
+	if copies == nil {
+		return nil
+	}
+
+	// Only the first copy that ends at or after end can contain the range.
+	i, _ := slices.BinarySearchFunc(*copies, end, func(x extent, end int64) int { return cmp.Compare(x.end, end) })
+	if i == len(*copies) || (*copies)[i].at > at {
+		return nil
+	}
+	wiped := &(*copies)[i]
+	return wiped.data[at-wiped.at : end-wiped.at]
+}
+
+// gaps returns the ranges of a file of this size that none of the extents covers, in order. It sorts the extents.
 func gaps(extents []extent, size int64) (found []extent) {
 	slices.SortFunc(extents, func(a, b extent) int { return cmp.Compare(a.at, b.at) })
-	at := int64(0)
-	for _, x := range append(extents, extent{at: size}) {
+	at := int64(0)                // everything before this offset is covered, or is in found
+	endOfFile := extent{at: size} // closes the last gap
+	for _, x := range append(extents, endOfFile) {
 		if x.at > at {
 			found = append(found, extent{at: at, end: x.at})
 		}

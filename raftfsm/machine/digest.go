@@ -4,9 +4,10 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
-
-	"github.com/usherhq/usher/raftfsm/disk"
 )
+
+// This file holds digests, the checksums by which the replicas of a group compare their states. The command shard.Checksum makes
+// every replica compute its digest at the same entry of the log, and note it for the leader to collect.
 
 // Digest is a checksum of a group's state: equal states have equal digests. In texts and JSON it is
 // written as 16 hexadecimal digits, because JavaScript has no 64-bit integers.
@@ -27,14 +28,14 @@ func (d *Digest) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// NotedDigest is a replica's digest right after it applied entry Index, which had a shard.Checksum.
+// NotedDigest is a replica's digest right after it applied the entry at Index, which had a shard.Checksum command.
 type NotedDigest struct {
 	Index  uint64 `json:"index"`
 	Digest Digest `json:"digest"`
 }
 
-// DigestsKept is how many digests a replica keeps. The leader asks for its own newest one, and a replica may
-// have later ones by then.
+// DigestsKept is how many digests a replica keeps. The leader asks for the digest at the index of its own newest digest, and a
+// replica may have noted later digests by then.
 const DigestsKept = 4
 
 // DigestNotes holds the newest digests of a replica, oldest first. A group's leader collects them to check that all replicas have
@@ -85,13 +86,3 @@ func (n *DigestNotes) Newest() (NotedDigest, bool) {
 
 // HexDigest returns a digest as 16 hexadecimal digits.
 func HexDigest(d uint64) string { return Digest(d).String() }
-
-// CatchPanic calls f and turns a panic into an error that wraps disk.ErrDamaged: reading a corrupt state may panic.
-func CatchPanic(f func() error) (err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("%w: %v", disk.ErrDamaged, p)
-		}
-	}()
-	return f()
-}

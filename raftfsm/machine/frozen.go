@@ -13,6 +13,22 @@ import (
 // This file hands a group's state to a backup. To freeze a state is to take a cheap copy, which can be written out while the state
 // machine goes on applying entries.
 
+// FreezeAt freezes the present state. A backup pauses the group's proposals, and expects the entry at index to be the last one
+// applied. If it is not, the pause must have ended, and the error wraps outcome.ErrPauseEnded.
+func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	defer f.recoverChange(&err)
+	if err := f.HaltedErr(); err != nil {
+		return nil, err
+	}
+	if at := f.applied.Load(); at != index {
+		return nil, fmt.Errorf("%w: entry %d came after entry %d", outcome.ErrPauseEnded, at, index)
+	}
+	m := GroupManifest{Index: index, Time: f.machine.Now(), Digest: HexDigest(f.machine.Digest())}
+	return &Frozen{GroupManifest: m, State: f.machine.Freeze()}, nil
+}
+
 // GroupManifest describes one group's state in a backup.
 type GroupManifest struct {
 	Group  int    `json:"group"`
@@ -48,21 +64,7 @@ func compress(w io.Writer, state io.WriterTo) (err error) {
 	return z.Close()
 }
 
-// FreezeAt returns the present state. If the last applied entry is not the one at index, the error wraps outcome.ErrPauseEnded.
-func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	defer f.recoverChange(&err)
-	if err := f.HaltedErr(); err != nil {
-		return nil, err
-	}
-	if at := f.applied.Load(); at != index {
-		return nil, fmt.Errorf("%w: entry %d came after entry %d", outcome.ErrPauseEnded, at, index)
-	}
-	m := GroupManifest{Index: index, Time: f.machine.Now(), Digest: HexDigest(f.machine.Digest())}
-	return &Frozen{GroupManifest: m, State: f.machine.Freeze()}, nil
-}
-
+// countedWriter counts in n the bytes that are written through it.
 type countedWriter struct {
 	io.Writer
 	n int64
@@ -77,12 +79,12 @@ func (w *countedWriter) Write(b []byte) (int, error) {
 // Stream returns a reader of the bytes that WriteTo writes. The caller must close it.
 func (z *Frozen) Stream() io.ReadCloser { return &frozenStream{z: z} }
 
-// frozenStream has a WriteTo, so io.Copy needs no goroutine. Read does need one, which Close
-// ends.
+// frozenStream reads the compressed snapshot of a Frozen. io.Copy uses its WriteTo method, which needs no goroutine. The first
+// Read starts a goroutine that writes the snapshot into a pipe, and Close ends that goroutine.
 type frozenStream struct {
-	z    *Frozen
-	pipe *io.PipeReader
-	done chan struct{}
+	z    *Frozen        // nil after Close
+	pipe *io.PipeReader // nil until the first Read
+	done chan struct{}  // closed when the goroutine has ended
 }
 
 func (s *frozenStream) WriteTo(w io.Writer) (int64, error) {

@@ -1,33 +1,77 @@
 package machine
 
 import (
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
-	"github.com/klauspost/compress/zstd"
 
 	"github.com/usherhq/usher/raftfsm/clock"
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/raftfsm/wire"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file is where committed log entries reach a group's state. Raft calls the FSM with each entry. The FSM decodes the entry's
-// commands, and hands them one by one to the Machine, which holds the state and decides. The FSM also guards that state with a
-// lock for readers, and takes and restores snapshots.
+// This file is where committed log entries reach the state of a group, the events that share one Raft log. Raft calls the FSM
+// with each entry. The FSM decodes the entry's commands, and hands them one by one to the Machine, which holds the state and
+// decides. The FSM also guards that state with a lock for readers. Its snapshots are in fsm_snapshot.go.
 //
 // A replica that cannot apply an entry halts: it applies nothing more and serves no reads, because its state could differ from
 // that of the others. If the cause was a panic, an operator may skip the command, and the replica then resumes.
+
+// FSM connects raft to a machine: the FSM decodes and dispatches commands, the machine
+// decides. raft calls Apply, ApplyBatch, Snapshot and Restore from one goroutine. Methods
+// that only read may be called from any goroutine.
+type FSM struct {
+	// These fields are copies of the fields of FSMConfig, and never change.
+	group              int
+	clock              *clock.Logical
+	results            *ResultTable
+	recovery           Recovery
+	skips              Skips
+	onSeatsChanged     func([]uint32)
+	onSettingsChanged  func([]uint32)
+	onEvicted          func([]uint32)
+	onCheckoutsChanged func()
+	onHalt             func(error)
+	onSnapshot         func(time.Duration, int64)
+	onApplied          func(uint64, Machine)
+
+	// These fields say how far the replica has come. They can be read without mu.
+	halted  atomic.Pointer[error] // why the replica has halted; nil if it has not
+	applied atomic.Uint64         // the index of the last applied entry; it stays as it is after a halt
+	term    atomic.Uint64         // the term of that entry, which is stored after applied
+	signal  appliedSignal         // raised when applied grows
+	bytes   atomic.Int64          // the size of the entries applied since the last snapshot
+	Notes   DigestNotes           // recent digests (checksums) of the state, for the comparison of replicas
+
+	// These fields serve the eviction of ended events from memory to an archive on disk (archive.go).
+	archiveMu sync.Mutex                 // held during ArchiveEnded; taken before mu
+	evicted   atomic.Pointer[evictedSet] // nil if no event is evicted
+	reloaded  uint64                     // the state's count of reloaded bookings at the last evictReloaded
+
+	mu      sync.RWMutex // guards machine and its state
+	machine Machine
+
+	// These fields are the working memory of the goroutine that applies the entries.
+	reader      command.Reader     // decodes the current entry
+	prefetch    inventory.Prefetch // collects the memory that the next claims will touch
+	wanted      [][]command.Result // the memory into which the proposer wants the results of the entry's next commands
+	unwanted    command.Result     // receives results that nobody waits for
+	dirty       []uint32           // the events whose seats changed in the last batch
+	changed     []uint32           // the events whose settings changed in the last batch
+	digestAsked bool               // the current entry has a shard.Checksum, the command that asks for a digest
+	position    uint32             // the position of the current command in its entry, from 1; 0 outside a command
+	replaced    bool               // the last batch has discarded or rebuilt the state
+	changeCount uint64             // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
+}
+
+var _ raft.BatchingFSM = (*FSM)(nil)
 
 // FSMConfig is what an FSM needs.
 type FSMConfig struct {
@@ -40,15 +84,18 @@ type FSMConfig struct {
 	Recovery Recovery
 	// Skips lists the commands that ApplyEntry leaves out. A replica with a Recovery needs none.
 	Skips Skips
-	// OnSeatsChanged is called after a batch, with the numbers of the events that changed, and after a restore, with nil. The FSM's lock is
-	// free then. It must not block. It may be nil.
+	// The next two callbacks and OnCheckoutsChanged are called while the FSM's lock is free. They must not block, and may be nil.
+	//
+	// OnSeatsChanged gets the numbers of the events whose seats a batch of entries has changed. After a restore it gets nil.
 	OnSeatsChanged func(events []uint32)
-	// OnSettingsChanged is called after a batch that created events or changed settings, with the numbers of the events, and after a restore, with nil. The
-	// rules of OnSeatsChanged hold for it.
+	// OnSettingsChanged gets the numbers of the events that a batch has created, or whose settings it has changed. After a
+	// restore it gets nil.
 	OnSettingsChanged func(events []uint32)
-	// OnEvicted is called by each ArchiveEnded, with the numbers of all evicted events. If it is nil, OnSettingsChanged is called instead.
+	// OnEvicted is called by each ArchiveEnded, with the numbers of all events that are evicted from memory. If it is nil,
+	// OnSettingsChanged is called instead.
 	OnEvicted func(events []uint32)
-	// OnCheckoutsChanged is called after a batch that changed the result of Machine.changeCount, and after a restore. The rules of OnSeatsChanged hold for it.
+	// OnCheckoutsChanged is called after a restore, and after a batch that changed a checkout, the feed of bookings, or a venue's
+	// integrations, all of which Machine.changeCount counts.
 	OnCheckoutsChanged func()
 	// OnSnapshot is called after each written snapshot, with the time it took and its size in bytes. It may be nil.
 	OnSnapshot func(time.Duration, int64)
@@ -62,53 +109,21 @@ func NewFSM(c FSMConfig) *FSM {
 		c.OnEvicted = c.OnSettingsChanged
 	}
 	return &FSM{
-		group: c.Group, clock: c.Clock, results: c.Results, machine: c.Machine, recovery: c.Recovery, skips: c.Skips, onHalt: c.OnHalt, onApplied: c.OnApplied,
-		onSeatsChanged: c.OnSeatsChanged, onSettingsChanged: c.OnSettingsChanged, onCheckoutsChanged: c.OnCheckoutsChanged, onSnapshot: c.OnSnapshot,
-		onEvicted: c.OnEvicted,
+		group:              c.Group,
+		clock:              c.Clock,
+		results:            c.Results,
+		machine:            c.Machine,
+		recovery:           c.Recovery,
+		skips:              c.Skips,
+		onHalt:             c.OnHalt,
+		onApplied:          c.OnApplied,
+		onSeatsChanged:     c.OnSeatsChanged,
+		onSettingsChanged:  c.OnSettingsChanged,
+		onCheckoutsChanged: c.OnCheckoutsChanged,
+		onSnapshot:         c.OnSnapshot,
+		onEvicted:          c.OnEvicted,
 	}
 }
-
-// FSM connects raft to a machine: the FSM decodes and dispatches commands, the machine
-// decides. raft calls Apply, ApplyBatch, Snapshot and Restore from one goroutine. Methods
-// that only read may be called from any goroutine.
-type FSM struct {
-	group              int
-	clock              *clock.Logical
-	results            *ResultTable // this field and the following ones, up to onApplied, come from FSMConfig
-	recovery           Recovery
-	skips              Skips
-	onSeatsChanged     func([]uint32)
-	onSettingsChanged  func([]uint32)
-	onEvicted          func([]uint32)
-	onCheckoutsChanged func()
-	onHalt             func(error)
-	onSnapshot         func(time.Duration, int64)
-	onApplied          func(uint64, Machine)
-	halted             atomic.Pointer[error]      // why the replica has halted; nil if it has not
-	applied            atomic.Uint64              // index of the last applied entry; stays as it is after a halt
-	term               atomic.Uint64              // term of that entry; stored after applied
-	signal             appliedSignal              // raised when applied grows
-	bytes              atomic.Int64               // size of the entries applied since the last snapshot
-	Notes              DigestNotes                // recent digests of the state, for the comparison of replicas
-	archiveMu          sync.Mutex                 // held during ArchiveEnded; taken before mu
-	evicted            atomic.Pointer[evictedSet] // nil: no event is evicted
-	reloaded           uint64                     // the state's count of reloaded bookings at the last evictReloaded
-
-	mu          sync.RWMutex // guards machine and its state
-	machine     Machine
-	reader      command.Reader
-	prefetch    inventory.Prefetch
-	wanted      [][]command.Result // where the results of the entry's next commands go, see ResultTable
-	unwanted    command.Result     // receives results that nobody waits for
-	dirty       []uint32           // events whose seats changed in the last batch
-	changed     []uint32           // events whose settings changed in the last batch
-	digestAsked bool               // the entry being applied has a shard.Checksum
-	position    uint32             // of the command being applied in its entry, from 1; 0: none is
-	replaced    bool               // the last batch has discarded or rebuilt the state
-	changeCount uint64             // machine.changeCount() at the end of the last batch; only raft's goroutine uses it
-}
-
-var _ raft.BatchingFSM = (*FSM)(nil)
 
 // Apply applies one entry, and returns nil or an error.
 func (f *FSM) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
@@ -120,7 +135,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.dirty = f.dirty[:0]
 	f.changed = f.changed[:0]
 
-	// Apply the entries. One that skips an earlier command rebuilds the whole state.
+	// Apply the entries. An entry that skips an earlier command rebuilds the whole state without that command.
 	for i, l := range logs {
 		if skip := skipIn(l); skip != nil && f.recovery != nil {
 			responses[i] = f.applySkip(l, skip)
@@ -169,7 +184,8 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 		}
 	}
 
-	// The Recovery must learn of the entry before anybody sees its effects.
+	// The Recovery records which entries the replica has never applied, so it must learn of the entry before anybody sees its
+	// effects.
 	if err == nil && f.recovery != nil {
 		if err = f.recovery.Applied(l.Index); err != nil {
 			err = f.haltAt(l, err)
@@ -190,8 +206,8 @@ func (f *FSM) applyOne(l *raft.Log) (err error) {
 	return nil
 }
 
-// ApplyEntry applies one entry without raft, see Replay. An entry that cannot be applied halts the replica, and no later entry
-// is applied.
+// ApplyEntry applies one entry during a replay of the log, which runs without raft and without the lock. An entry that cannot be
+// applied halts the replica, and no later entry is applied.
 func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 	defer f.recoverEntry(l, &err)
 	if err := f.HaltedErr(); err != nil {
@@ -206,23 +222,24 @@ func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 
 // applyEntry decodes an entry and applies its commands. It keeps f.position up to date, for the report of a panic.
 func (f *FSM) applyEntry(l *raft.Log) error {
+	// An entry that skips an earlier command changes nothing itself. The state must have been built without that command.
 	if command.SkipIn(l.Data) != nil {
 		return f.checkSkipped(l)
 	}
 
 	// Open the entry, advance the machine's time to its stamp, and find out where its results are wanted.
-	r := &f.reader
+	reader := &f.reader
 	skipped := f.skips[l.Index]
-	if err := r.Open(l.Data); err != nil {
+	if err := reader.Open(l.Data); err != nil {
 		return f.haltAt(l, err)
 	}
-	now := f.machine.Advance(r.Head.Stamp)
-	f.wanted = f.results.take(r.Head)
+	now := f.machine.Advance(reader.Head.Stamp)
+	f.wanted = f.results.take(reader.Head)
 	seats, _ := f.machine.(*Seats)
 
 	// Decode the commands in blocks. The memory of a block's claims is loaded into the CPU cache before they are applied.
 	first := uint32(1) // the position of the block's first command
-	for block := r.NextBlock(); len(block) > 0; block = r.NextBlock() {
+	for block := reader.NextBlock(); len(block) > 0; block = reader.NextBlock() {
 		for i := 0; seats != nil && skipped == nil && i < len(block); i++ {
 			f.position = first + uint32(i)
 			seats.Prefetch(&f.prefetch, &block[i].Envelope)
@@ -233,23 +250,23 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 			if skipped != nil && slices.Contains(skipped, f.position) {
 				continue // nobody waits for the results of a replay
 			}
-			e := &block[i].Envelope
-			if !f.machine.Apply(now, e, f.nextResult()) {
-				return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, e.Cmd.Op().Number))
+			envelope := &block[i].Envelope
+			if !f.machine.Apply(now, envelope, f.nextResult()) {
+				return f.haltAt(l, fmt.Errorf("%w: group %d cannot apply command %d", wire.ErrBadEntry, f.group, envelope.Cmd.Op().Number))
 			}
-			if _, ok := e.Cmd.(*shard.Checksum); ok {
+			if _, ok := envelope.Cmd.(*shard.Checksum); ok {
 				f.digestAsked = true
 			}
 		}
 		first += uint32(len(block))
 		f.position = 0
 	}
-	if r.Err != nil {
-		return f.haltAt(l, r.Err)
+	if reader.Err != nil {
+		return f.haltAt(l, reader.Err)
 	}
 
-	// Let the group's clock follow the entry's time.
-	f.clock.Follow(now, r.Head.Origin == f.results.Origin)
+	// Let the group's clock follow the entry's time. The origin tells whether this process proposed the entry.
+	f.clock.Follow(now, reader.Head.Origin == f.results.Origin)
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
 	return nil
@@ -290,7 +307,9 @@ func (f *FSM) HaltQuietly(err error) bool {
 	for {
 		was := f.halted.Load()
 		if was != nil {
-			if _, wasResumable := (*was).(*Panic); resumable || !wasResumable {
+			_, wasResumable := (*was).(*Panic)
+			becomesPermanent := wasResumable && !resumable
+			if !becomesPermanent {
 				return false
 			}
 		}
@@ -301,7 +320,7 @@ func (f *FSM) HaltQuietly(err error) bool {
 }
 
 // LockSeats read-locks the seats until UnlockSeats, and returns them with the index of the last applied entry. Claims may be refused
-// from this state. LockSeats returns nil, and locks nothing, in three cases: for the directory; after the replica has halted, because
+// from this state. LockSeats returns nil, and locks nothing, in three cases: for group 0, which has no seats; after the replica has halted, because
 // its last entry may be half applied; and, if wait is false, while an entry is being applied.
 func (f *FSM) LockSeats(wait bool) (m *Seats, applied uint64) {
 	if wait {
@@ -382,16 +401,6 @@ func (f *FSM) RaiseApplied(index uint64) {
 // BytesSinceSnapshot returns the size of the entries that were applied since the last snapshot.
 func (f *FSM) BytesSinceSnapshot() int64 { return f.bytes.Load() }
 
-// Watch lets the caller wait for entries to be applied, until it calls unwatch. more returns a channel that is closed when the next
-// entry has been applied.
-func (f *FSM) Watch() (more func() <-chan struct{}, unwatch func()) {
-	f.signal.waiting.Add(1)
-	return f.signal.more, func() { f.signal.waiting.Add(-1) }
-}
-
-// Watchers returns the number of Watch calls that have not ended.
-func (f *FSM) Watchers() int { return int(f.signal.waiting.Load()) }
-
 // Release frees the state after raft has ended, so that a closed node that is still referenced uses little memory. Reads
 // return outcome.ErrClosed from then on.
 func (f *FSM) Release(empty Machine) {
@@ -412,32 +421,6 @@ func (f *FSM) HaltedErr() error {
 	return nil
 }
 
-// Snapshot freezes the present state. Entries are applied as usual while the snapshot is written.
-func (f *FSM) Snapshot() (_ raft.FSMSnapshot, err error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	defer f.recoverChange(&err)
-	if err := f.HaltedErr(); err != nil {
-		return nil, err
-	}
-	z := f.machine.Freeze()
-	f.bytes.Store(0)
-	return &fsmSnapshot{z, f.onSnapshot, f.haltForArchive}, nil
-}
-
-// Restore replaces the state by a snapshot's, which resumes a replica that has panicked. On an error the state stays as it was.
-func (f *FSM) Restore(in io.ReadCloser) error {
-	defer in.Close()
-	if err := f.HaltedErr(); err != nil && f.Panic() == nil {
-		return err
-	}
-	if err := f.restore(in); err != nil {
-		return fmt.Errorf("group %d: %w: %w", f.group, disk.ErrDamaged, err)
-	}
-	f.announceReplaced()
-	return nil
-}
-
 // announceReplaced reports that anything may have changed.
 func (f *FSM) announceReplaced() {
 	if f.onSettingsChanged != nil {
@@ -449,95 +432,10 @@ func (f *FSM) announceReplaced() {
 	f.noteChangeCount(f.machine.changeCount())
 }
 
+// noteChangeCount remembers the machine's new change count, and calls FSMConfig.OnCheckoutsChanged.
 func (f *FSM) noteChangeCount(count uint64) {
 	f.changeCount = count
 	if f.onCheckoutsChanged != nil {
 		f.onCheckoutsChanged()
 	}
-}
-
-func (f *FSM) restore(in io.Reader) error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if err := Load(in, f.machine); err != nil {
-		return err
-	}
-	f.beginAnew()
-	return nil
-}
-
-// Load replaces a machine's state by that of a snapshot which Persist has written.
-func Load(snapshot io.Reader, m Machine) error {
-	z, err := zstd.NewReader(snapshot, zstd.WithDecoderConcurrency(1))
-	if err != nil {
-		return err
-	}
-	defer z.Close()
-	return CatchPanic(func() error { return m.Restore(z) })
-}
-
-// fsmSnapshot writes a frozen state, compressed. raft calls it from its snapshot
-// goroutine, concurrently with Apply.
-type fsmSnapshot struct {
-	frozen     io.WriterTo
-	onSnapshot func(time.Duration, int64) // may be nil
-	onCorrupt  func(error)                // called if an archived event cannot be read; may be nil
-}
-
-// Persist writes a machine's state as a snapshot, and closes the sink.
-func Persist(sink raft.SnapshotSink, m Machine) error {
-	return (&fsmSnapshot{frozen: m.Freeze()}).Persist(sink)
-}
-
-// Persist streams the snapshot into the sink.
-func (s *fsmSnapshot) Persist(sink raft.SnapshotSink) error {
-	begin := time.Now()
-	out := &countedWriter{Writer: sink}
-	if err := compress(out, s.frozen); err != nil {
-		if corrupt := (*frame.ArchiveError)(nil); errors.As(err, &corrupt) && s.onCorrupt != nil {
-			s.onCorrupt(corrupt)
-		}
-		_ = sink.Cancel() // the first error shows the cause
-		return err
-	}
-	if err := sink.Close(); err != nil {
-		return err
-	}
-	if s.onSnapshot != nil {
-		s.onSnapshot(time.Since(begin), out.n)
-	}
-	return nil
-}
-
-func (s *fsmSnapshot) Release() { s.frozen = nil }
-
-// appliedSignal wakes goroutines that wait for entries to be applied. While none waits, it costs the
-// state machine one atomic load per entry.
-type appliedSignal struct {
-	waiting atomic.Int32
-	mu      sync.Mutex
-	next    chan struct{} // closed when the next entry has been applied; nil: nobody waits on it
-}
-
-// raise wakes the waiting goroutines. It is called after each entry, whether it was applied or halted the replica.
-func (s *appliedSignal) raise() {
-	if s.waiting.Load() == 0 {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.next != nil {
-		close(s.next)
-		s.next = nil
-	}
-}
-
-// more returns a channel that is closed when the next entry has been applied.
-func (s *appliedSignal) more() <-chan struct{} {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.next == nil {
-		s.next = make(chan struct{})
-	}
-	return s.next
 }

@@ -24,8 +24,10 @@ type Machine interface {
 	Freeze() io.WriterTo
 	// Restore replaces the state by a snapshot's. On an error the state stays as it was.
 	Restore(r io.Reader) error
-	// BeginEra is called after a restore from a backup, so that later epochs, ids and fencing tokens differ from the old cluster's.
+	// BeginEra is called after a restore from a backup, so that later ids, fencing tokens and epochs (the scopes of events'
+	// version numbers) differ from the old cluster's.
 	BeginEra(seed [32]byte, at int64) error
+	// Digest returns a checksum of the state. Equal states have equal digests.
 	Digest() uint64
 	// Check verifies every invariant. It parses all evicted events, one at a time.
 	Check() error
@@ -33,11 +35,12 @@ type Machine interface {
 	CheckLive() error
 	// SetArchiving enables the eviction of ended events. It must be called before the machine is used.
 	SetArchiving(Archiving)
-	// takeDirty appends to buf the numbers of the events that changed since the last call.
+	// takeDirty appends to buf the numbers of the events whose seats changed since the last call.
 	takeDirty(buf []uint32) []uint32
 	// takeChanged appends to buf the numbers of the events that were created, or whose settings changed, since the last call.
 	takeChanged(buf []uint32) []uint32
-	// changeCount returns a count that grows with every change of a checkout, of the feed, or of a venue's integrations. After a restore it may have any value.
+	// changeCount returns a count that grows with every change of a checkout, of the feed of bookings, or of a venue's
+	// integrations, such as its webhooks. After a restore it may have any value.
 	changeCount() uint64
 }
 
@@ -49,7 +52,8 @@ func New(number, groups int) Machine {
 	return NewSeats()
 }
 
-// Seats is the machine of a shard group.
+// Seats is the machine of a shard group. The embedded Group implements most of Machine. Its State holds the seats, and its Office
+// the box office's records.
 type Seats struct {
 	group.Group
 
@@ -59,7 +63,8 @@ type Seats struct {
 // NewSeats returns the machine of a shard group without events. It evicts none.
 func NewSeats() *Seats {
 	m := &Seats{Group: group.New()}
-	m.SetArchiving(Archiving{After: -1})
+	const never = -1
+	m.SetArchiving(Archiving{After: never})
 	return m
 }
 
@@ -69,6 +74,7 @@ func (m *Seats) takeChanged(buf []uint32) []uint32 { return m.Office.TakeChanged
 
 func (m *Seats) changeCount() uint64 { return m.State.ChangeCount() }
 
+// Restore replaces the state by a snapshot's, whose ended events go to a new archive.
 func (m *Seats) Restore(r io.Reader) error {
 	defer m.forgetParsed()
 	return m.Group.Restore(r, m.archiving.newArchive(), m.archiving.endedFor())
@@ -84,7 +90,7 @@ func (m *Seats) BeginEra(seed [32]byte, at int64) error {
 	return m.Group.BeginEra(seed, at)
 }
 
-// forgetParsed frees what a scan of the history has left in the archive's cache.
+// forgetParsed empties the archive's cache of parsed events. It follows the operations that may read all evicted events.
 func (m *Seats) forgetParsed() { m.State.ArchiveTo().ForgetParsed() }
 
 // Directory is the machine of group 0.
@@ -101,8 +107,10 @@ func (m *Directory) Advance(stamp int64) int64 {
 
 func (m *Directory) Now() int64 { return m.Dir.Now() }
 
+// Apply applies a command, or refuses it if its API key has been revoked. It returns false if the command is not for the
+// directory.
 func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) bool {
-	out.Joined = nil
+	out.Joined = nil // out is reused, and the directory issues no queue tickets
 	if m.Dir.IsRevoked(e.APIKey) {
 		*out = command.Refusal(now, apikey.ErrRevoked)
 		return directory.Applies(e.Cmd)
@@ -112,12 +120,14 @@ func (m *Directory) Apply(now int64, e *command.Envelope, out *command.Result) b
 
 func (m *Directory) BeginEra(seed [32]byte, at int64) error { return m.Dir.Restored(seed, at) }
 
+// The directory has neither seats nor settings of events, so takeDirty and takeChanged append nothing.
 func (m *Directory) takeDirty(buf []uint32) []uint32 { return buf }
 
 func (m *Directory) takeChanged(buf []uint32) []uint32 { return buf }
 
 func (m *Directory) changeCount() uint64 { return m.Dir.Integrations().Changes }
 
+// Restore reads the snapshot into a new directory, and adopts that only if the snapshot is valid.
 func (m *Directory) Restore(r io.Reader) error {
 	next := &Directory{Dir: directory.New(m.Dir.Groups())}
 	if m.archive != nil {
@@ -130,3 +140,8 @@ func (m *Directory) Restore(r io.Reader) error {
 	}
 	return err
 }
+
+// Check verifies every invariant of the directory. CheckLive does the same.
+func (m *Directory) Check() error { return m.Dir.Check() }
+
+func (m *Directory) CheckLive() error { return m.Dir.Check() }

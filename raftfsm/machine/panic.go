@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/outcome"
 	"github.com/usherhq/usher/shard/frame"
 )
@@ -24,12 +25,13 @@ type Panic struct {
 	// Index and Term are those of the entry that was being applied; 0 if the panic was in other work on the state.
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
-	// Position is that of the command among the entry's Commands, from 1; 0 if the panic was not in a command.
+	// Position is the position of the command in the entry, from 1, or 0 if the panic was not in a command. Commands is the
+	// number of commands in the entry.
 	Position uint32 `json:"position"`
 	Commands uint32 `json:"commands"`
 	Command  string `json:"command"` // its Go type, e.g. "boxoffice.CheckIn"
 	Version  uint32 `json:"version"` // the cluster version that the shard group had recorded by then
-	Cause    string `json:"cause"`   // see describePanic
+	Cause    string `json:"cause"`   // the runtime's error or the type of the panic's value, and the function that panicked
 	Stack    string `json:"-"`       // functions and lines, without the values of arguments
 }
 
@@ -60,17 +62,18 @@ func describePanic(value any) (cause, stack string) {
 	}
 
 	// List the frames below the runtime's panic: they are the code that panicked, and its callers.
+	const maxFrames = 64
 	var lines []string
-	pcs := make([]uintptr, 64)
+	pcs := make([]uintptr, maxFrames)
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
-	panicking := false
+	belowPanic := false
 	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		if panicking && !strings.HasPrefix(f.Function, "runtime.") {
-			lines = append(lines, fmt.Sprintf("%s (%s:%d)", path.Base(f.Function), path.Base(f.File), f.Line))
+		var call runtime.Frame
+		call, more = frames.Next()
+		if belowPanic && !strings.HasPrefix(call.Function, "runtime.") {
+			lines = append(lines, fmt.Sprintf("%s (%s:%d)", path.Base(call.Function), path.Base(call.File), call.Line))
 		}
-		panicking = panicking || f.Function == "runtime.gopanic"
+		belowPanic = belowPanic || call.Function == "runtime.gopanic"
 	}
 	if len(lines) > 0 {
 		cause += ", in " + lines[0]
@@ -114,8 +117,8 @@ func (f *FSM) ViewOrHalt(do func(Machine)) (err error) {
 	return nil
 }
 
-// recoverChange is deferred while the state is locked for other work than entries. After a panic it halts the replica, and
-// sets err to the reason.
+// recoverChange is deferred while the state is locked for any work other than applying an entry. After a panic it halts the
+// replica, and sets err to the reason.
 func (f *FSM) recoverChange(err *error) {
 	if value := recover(); value != nil {
 		*err = f.haltForPanic(&Panic{}, value)
@@ -125,10 +128,13 @@ func (f *FSM) recoverChange(err *error) {
 // haltForPanic completes p, halts the replica, and returns why it has halted. The caller has recovered value, and still
 // holds the lock.
 func (f *FSM) haltForPanic(p *Panic, value any) error {
+	// A read of an evicted event panics if the archive on disk is corrupt. No command is at fault, so that halt is permanent.
 	if corrupt, ok := value.(*frame.ArchiveError); ok {
 		f.haltForArchive(corrupt)
 		return f.HaltedErr()
 	}
+
+	// Only a replica with a Recovery can resume. Its halt is quiet, which means that FSMConfig.OnHalt is not called.
 	p.Group = f.group
 	p.Cause, p.Stack = describePanic(value)
 	if f.recovery == nil {
@@ -166,10 +172,21 @@ func (f *FSM) discard() {
 	f.bytes.Store(0)
 }
 
-// recoverFrozen is deferred while a frozen state is written. That changes nothing, so a panic is only an error.
+// recoverFrozen is deferred while a frozen state, a copy for a snapshot or the archive, is written. Writing it does not change
+// the live state, so a panic becomes an error and halts nothing.
 func recoverFrozen(err *error) {
 	if value := recover(); value != nil {
 		cause, _ := describePanic(value)
 		*err = fmt.Errorf("usher: the state could not be written: %s", cause)
 	}
+}
+
+// CatchPanic calls f and turns a panic into an error that wraps disk.ErrDamaged: reading a corrupt state may panic.
+func CatchPanic(f func() error) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("%w: %v", disk.ErrDamaged, p)
+		}
+	}()
+	return f()
 }

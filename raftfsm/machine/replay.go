@@ -16,6 +16,57 @@ import (
 // skip a command that panics. The skip is itself a later log entry, so a replay reads the log twice: first to collect the skips,
 // and then to apply everything else.
 
+// Replay brings m, the machine of a group, from the state after the entry at index from to the state after the entry at index to.
+// It leaves out the commands that the entries in between skip. read loads one entry, and is called twice for each. reached is the
+// last entry that was applied.
+//
+// After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has already
+// applied a command that is skipped.
+func Replay(ctx context.Context, group int, m Machine, from, to uint64, read func(index uint64, l *raft.Log) error) (reached uint64, err error) {
+	// Collect the skips. An error is ignored here, because the second scan stops at the same error, and returns it.
+	var skips Skips
+	_, _ = scanCommands(ctx, from, to, read, func(l *raft.Log) error {
+		skips.Note(l)
+		return nil
+	})
+
+	// No skip may be for a command that m has already applied.
+	for index := range skips {
+		if index <= from {
+			return from, notSkipped(index)
+		}
+	}
+
+	// Apply the entries.
+	reached, err = scanCommands(ctx, from, to, read, NewReplayFSM(group, m, skips).ApplyEntry)
+
+	// Drop the machine's lists of changed events. The caller has to treat all events as changed anyway.
+	m.takeDirty(nil)
+	m.takeChanged(nil)
+	return reached, err
+}
+
+// scanCommands reads the entries after from, up to and including to, and calls do with each that holds commands. It stops at the
+// first error, and returns the index of the last entry before that.
+func scanCommands(ctx context.Context, from, to uint64, read func(uint64, *raft.Log) error, do func(*raft.Log) error) (reached uint64, err error) {
+	for reached = from; reached < to; reached++ {
+		var l raft.Log
+		if err := ctx.Err(); err != nil {
+			return reached, err
+		}
+		if err := read(reached+1, &l); err != nil {
+			return reached, fmt.Errorf("entry %d: %w", reached+1, err)
+		}
+		if l.Type != raft.LogCommand {
+			continue
+		}
+		if err := do(&l); err != nil {
+			return reached, err
+		}
+	}
+	return reached, nil
+}
+
 // Skips lists the commands that a replay leaves out. It maps the index of an entry to the positions, from 1, of its skipped
 // commands.
 type Skips map[uint64][]uint32
@@ -23,15 +74,15 @@ type Skips map[uint64][]uint32
 // Note adds the command that l skips, if l is such an entry. A skip comes after the command, so a replay notes all its
 // entries before it applies the first. Note returns the index of the command's entry, or 0 if it has added nothing.
 func (s *Skips) Note(l *raft.Log) (index uint64) {
-	c := skipIn(l)
-	if c == nil || slices.Contains((*s)[c.Index], c.Position) {
+	skip := skipIn(l)
+	if skip == nil || slices.Contains((*s)[skip.Index], skip.Position) {
 		return 0
 	}
 	if *s == nil {
 		*s = Skips{}
 	}
-	(*s)[c.Index] = append((*s)[c.Index], c.Position)
-	return c.Index
+	(*s)[skip.Index] = append((*s)[skip.Index], skip.Position)
+	return skip.Index
 }
 
 // skipIn returns the skip in an entry, or nil. A skip counts only if it was logged in the term in which the leader checked it.
@@ -50,6 +101,7 @@ func (f *FSM) checkSkipped(l *raft.Log) error {
 	return nil
 }
 
+// notSkipped returns the error for a state that has applied a skipped command of the entry at index.
 func notSkipped(index uint64) error {
 	return fmt.Errorf("%w: a command of entry %d is skipped, but this state has it", outcome.ErrDiverged, index)
 }
@@ -58,45 +110,4 @@ func notSkipped(index uint64) error {
 func NewReplayFSM(group int, m Machine, skips Skips) *FSM {
 	halt := func(error) {} // ApplyEntry returns the error too
 	return NewFSM(FSMConfig{Group: group, Machine: m, Clock: clock.NewLogical(clock.System(), 1), Results: NewResultTable(0), OnHalt: halt, Skips: skips})
-}
-
-// Replay applies the entries after from, up to and including to, to the machine of a group, which has the state at from. It
-// leaves out the commands that these entries skip. read gets each entry twice. reached is the last entry that was applied.
-// After an error m must not be used. The error wraps a *Panic if a command panicked, and outcome.ErrDiverged if m has a command
-// that is skipped.
-func Replay(ctx context.Context, group int, m Machine, from, to uint64, read func(index uint64, l *raft.Log) error) (reached uint64, err error) {
-	// each calls do with every command entry in the range, and keeps reached up to date.
-	each := func(do func(*raft.Log) error) error {
-		for reached = from; reached < to; reached++ {
-			var l raft.Log
-			if err := ctx.Err(); err != nil {
-				return err
-			}
-			if err := read(reached+1, &l); err != nil {
-				return fmt.Errorf("entry %d: %w", reached+1, err)
-			}
-			if l.Type != raft.LogCommand {
-				continue
-			}
-			if err := do(&l); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-
-	// Collect the skips. None may be for a command that m already has.
-	var skips Skips
-	_ = each(func(l *raft.Log) error { skips.Note(l); return nil }) // the second scan stops at the same error, and returns it
-	for index := range skips {
-		if index <= from {
-			return from, notSkipped(index)
-		}
-	}
-
-	// Apply the entries.
-	err = each(NewReplayFSM(group, m, skips).ApplyEntry)
-	m.takeDirty(nil) // whoever gets m has to look at all events
-	m.takeChanged(nil)
-	return reached, err
 }

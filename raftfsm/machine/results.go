@@ -9,13 +9,12 @@ import (
 // ResultTable tells the FSM where to write the results of commands that this process has proposed. For each entry, the proposer
 // registers slices of results, which the FSM fills in order: first all of the first slice, then the next.
 //
-// The proposer drops an entry that failed: if it commits anyway, nobody reads its results. The table does not refer to the
-// proposer's entry, because the proposer may reuse a failed entry while the FSM applies its commands, which the next leader
-// committed.
+// The proposer drops an entry that failed, but the next leader may commit that entry anyway, and nobody then reads its results.
+// The proposer may be reusing its own record of the entry by that time, so the table holds only the slices and not that record.
 type ResultTable struct {
 	Origin uint64 // identifies this process's proposer; chosen at random at start
 	mu     sync.Mutex
-	open   map[uint64][][]command.Result // by sequence number
+	open   map[uint64][][]command.Result // by the sequence number that the proposer gave the entry
 }
 
 // NewResultTable returns the table for a proposer whose entries have this origin.

@@ -29,14 +29,15 @@ type Recovery interface {
 	Resumed()
 }
 
-// applySkip applies the entry l, which skips the command c: it replaces the state by a replay without that command. Normally
-// the replica has halted there. But one whose binary is fixed, and that had not received l yet, has applied the command.
-func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
+// applySkip applies the entry l, which holds skip: it replaces the state by a replay of the log without the skipped command.
+// Normally the replica has halted at that command. But a replica that runs a fixed binary, and had not received l yet, has
+// applied the command, and must rebuild its state too.
+func (f *FSM) applySkip(l *raft.Log, skip *command.Skip) error {
 	// Halt the replica, if it has not halted yet, and drop its state. A permanent halt stays.
 	f.mu.Lock()
-	f.HaltQuietly(&Panic{Group: f.group, Index: c.Index, Cause: "another binary panicked, and the command is being skipped"})
+	f.HaltQuietly(&Panic{Group: f.group, Index: skip.Index, Cause: "another binary panicked, and the command is being skipped"})
 	halted := f.halted.Load()
-	if f.Panic() == nil {
+	if isPermanent := f.Panic() == nil; isPermanent {
 		f.mu.Unlock()
 		return *halted
 	}
@@ -45,7 +46,7 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 	f.announceReplaced()
 
 	// Rebuild the state without the lock, so that readers get their error at once.
-	m, err := f.recovery.Rebuild(l.Index)
+	rebuilt, err := f.recovery.Rebuild(l.Index)
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -53,7 +54,7 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 	// The replay may have panicked at another command, or failed.
 	if next, ok := errors.AsType[*Panic](err); ok {
 		f.recovery.Panicked(next)
-		f.halted.CompareAndSwap(halted, new(error(next)))
+		f.halted.CompareAndSwap(halted, new(error(next))) // unless a permanent halt has come meanwhile
 		return next
 	}
 	if errors.Is(err, outcome.ErrClosed) {
@@ -63,11 +64,11 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 		err = f.recovery.Applied(l.Index)
 	}
 	if err != nil {
-		return f.haltAt(l, fmt.Errorf("rebuilding the state without a command of entry %d: %w", c.Index, err))
+		return f.haltAt(l, fmt.Errorf("rebuilding the state without a command of entry %d: %w", skip.Index, err))
 	}
 
 	// Resume with the new state.
-	f.machine = m
+	f.machine = rebuilt
 	f.applied.Store(l.Index)
 	f.term.Store(l.Term)
 	f.beginAnew()
@@ -76,10 +77,13 @@ func (f *FSM) applySkip(l *raft.Log, c *command.Skip) error {
 
 // beginAnew is called after the state was replaced. It resumes a replica that had panicked. The caller holds the lock.
 func (f *FSM) beginAnew() {
+	// Reset what described the old state: its digests, the set of evicted events, its time, and the bytes since the snapshot.
 	f.Notes.Forget()
 	f.noteEvicted()
 	f.clock.Applied(f.machine.Now())
 	f.bytes.Store(0)
+
+	// End a halt that a panic has caused. Any other halt is permanent.
 	if halted := f.halted.Load(); f.Panic() != nil && f.halted.CompareAndSwap(halted, nil) {
 		f.recovery.Resumed()
 		f.signal.raise()

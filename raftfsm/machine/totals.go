@@ -5,6 +5,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file sums up a group's state: its seats, holds, bookings and waiting rooms. Events and rooms are numbered from 0 in their
+// group. An archived event or room has been evicted from memory, and has left only a summary there.
+
 // Totals counts what is in a group's state. The directory, group 0, fills in only Charts and Events (the events that it has
 // assigned to groups).
 type Totals struct {
@@ -19,10 +22,10 @@ type Totals struct {
 	Bookings  uint64 `json:"bookings"` // not cancelled
 	Cancelled uint64 `json:"cancelled_bookings"`
 	Keys      uint64 `json:"idempotency_keys"`
-	Checkouts int    `json:"open_checkouts"` // those about which Usher must still ask the provider
+	Checkouts int    `json:"open_checkouts"` // payments about which Usher must still ask the provider
 	Rooms     int    `json:"waiting_rooms"`
 	Tickets   uint64 `json:"tickets"`  // queue tickets given since the rooms opened
-	Waiting   uint64 `json:"waiting"`  // people in line or in the lobby
+	Waiting   uint64 `json:"waiting"`  // people in line or in the lobby, where they wait for the draw
 	Admitted  uint64 `json:"admitted"` // admissions not used yet, and sessions
 }
 
@@ -39,31 +42,33 @@ func TotalsOf(m Machine) Totals {
 	return Totals{}
 }
 
-func shardTotals(s *shard.State) Totals {
-	t := Totals{Charts: s.Charts.Len(), Checkouts: s.CountOpenCheckouts()}
-	for no := range uint32(s.Events()) {
-		if s.Deleted(no) {
+// shardTotals counts the events of a shard group, with their seats, holds and bookings.
+func shardTotals(state *shard.State) Totals {
+	totals := Totals{Charts: state.Charts.Len(), Checkouts: state.CountOpenCheckouts()}
+	for event := range uint32(state.Events()) {
+		if state.Deleted(event) {
 			continue
 		}
-		e := s.Head(no)
-		t.Events++
-		c := e.Counts()
-		t.Seats += uint64(e.Seats())
-		t.Available += uint64(c.Available)
-		t.Held += uint64(c.Held)
-		t.Booked += uint64(c.Booked)
-		t.Blocked += uint64(c.Blocked)
-		cancelled := s.CancelledBookings(no)
-		t.Cancelled += uint64(cancelled)
-		t.Bookings += uint64(e.Bookings() - cancelled)
-		if !s.Archived(no) { // an archived event has neither keys nor holds
-			t.Keys += uint64(s.Event(no).Keys())
-			t.Holds += uint64(s.Event(no).ActiveHolds())
+		summary := state.Head(event)
+		totals.Events++
+		counts := summary.Counts()
+		totals.Seats += uint64(summary.Seats())
+		totals.Available += uint64(counts.Available)
+		totals.Held += uint64(counts.Held)
+		totals.Booked += uint64(counts.Booked)
+		totals.Blocked += uint64(counts.Blocked)
+		cancelled := state.CancelledBookings(event)
+		totals.Cancelled += uint64(cancelled)
+		totals.Bookings += uint64(summary.Bookings() - cancelled)
+		if !state.Archived(event) { // an archived event has neither keys nor holds
+			totals.Keys += uint64(state.Event(event).Keys())
+			totals.Holds += uint64(state.Event(event).ActiveHolds())
 		}
 	}
-	return t
+	return totals
 }
 
+// addRooms fills in the totals of the waiting rooms.
 func (t *Totals) addRooms(m *Seats) {
 	r := TotalsOfRooms(m.Rooms, m.Now())
 	t.Rooms = r.Rooms
@@ -79,26 +84,26 @@ type RoomTotals struct {
 	Lobby   uint64 // people who wait for the draw
 	Waiting uint64 // people in line
 	Unused  uint64 // admissions not used yet
-	Shop    uint64 // sessions
+	Shop    uint64 // sessions: admitted buyers who have begun to shop
 	Minute  uint64 // admissions of the last 60 s
 }
 
 // TotalsOfRooms returns the sums over all rooms at the time now.
-func TotalsOfRooms(rs *waitroom.Rooms, now int64) RoomTotals {
-	t := RoomTotals{Rooms: rs.Len()}
-	for no := range uint32(t.Rooms) {
-		if left, archived := rs.Archived(no); archived {
-			t.Joined += uint64(left.Joined)
-			t.Waiting += uint64(left.Waiting)
+func TotalsOfRooms(rooms *waitroom.Rooms, now int64) RoomTotals {
+	totals := RoomTotals{Rooms: rooms.Len()}
+	for room := range uint32(totals.Rooms) {
+		if summary, archived := rooms.Archived(room); archived {
+			totals.Joined += uint64(summary.Joined)
+			totals.Waiting += uint64(summary.Waiting)
 			continue
 		}
-		info := rs.Room(no).Info(now)
-		t.Joined += uint64(info.Joined)
-		t.Lobby += uint64(info.InLobby)
-		t.Waiting += uint64(info.Waiting + info.Deferred)
-		t.Unused += uint64(info.Admitted)
-		t.Shop += uint64(info.InShop)
-		t.Minute += uint64(info.AdmittedMinute)
+		info := rooms.Room(room).Info(now)
+		totals.Joined += uint64(info.Joined)
+		totals.Lobby += uint64(info.InLobby)
+		totals.Waiting += uint64(info.Waiting + info.Deferred)
+		totals.Unused += uint64(info.Admitted)
+		totals.Shop += uint64(info.InShop)
+		totals.Minute += uint64(info.AdmittedMinute)
 	}
-	return t
+	return totals
 }

@@ -25,31 +25,40 @@ import (
 // Layout of the response: the leader's applied index, which is not before the entries of these commands (8), number of
 // commands (4), and for each command, in order, 0 and its result, or 1 and its error.
 //
-// From cluster version 16 on, the bit withCauses is set in the group's number. The batch then ends with the sender's vector clock,
-// and the response with the leader's term (8).
+// From cluster version 16 on, the bit withCauses is set in the group's number. The batch then ends with the sender's vector
+// clock, and the response with the leader's term (8). The vector clock is the newest entry of each group that the sender knows
+// of. A backup uses it to tell which entries the commands may depend on.
+
 const (
-	withCauses       = 1 << 15
-	termSize         = 8
-	batchHeader      = 2 + 4
+	withCauses = 1 << 15 // a flag in the group's number
+
+	// These are sizes in bytes.
+	batchHeader     = 2 + 4
+	responseHeader  = 8 + 4
+	termSize        = 8
+	minCommandBytes = 4 + 1 // a command has at least its timeout and the number of its operation
+
+	// These values of the first byte say what the response to one command holds.
+	responseResult = 0
+	responseError  = 1
+
 	maxBatchCommands = 4096
-	responseHeader   = 8 + 4
-	responseResult   = 0
-	responseError    = 1
 	maxForwardTime   = 30 * time.Second // the longest time that a forwarded command may take
 )
 
-var (
-	errBadResponse = errors.New("usher: the response to forwarded commands is corrupt")
-)
+// resultVariant selects among the encodings of a type in package fields. A result has only one.
+const resultVariant = 0
+
+var errBadResponse = errors.New("usher: the response to forwarded commands is corrupt")
 
 // Batch is a batch of commands that a leader has received.
 type Batch struct {
 	Group    int
-	causes   command.Vector // what the sender knew of all groups; nil if it did not say
+	causes   command.Vector // the sender's vector clock; nil if it sent none
 	requests []*propose.Request
 	budgets  []time.Duration // how long the caller of each request still waits
-	traces   []traced
-	spans    []trace.Span // one for each of traces, or none
+	traces   []traced        // the commands whose callers record a trace
+	spans    []trace.Span    // one for each of traces, or none
 }
 
 // The kinds of calls of this package, see peer.Calls. Package raftfsm defines the others.
@@ -63,7 +72,8 @@ const (
 func appendBatch(buf []byte, group int, budgets []time.Duration) []byte {
 	buf = wire.PutU32(wire.PutU16(buf, uint16(group)), uint32(len(budgets)))
 	for _, d := range budgets {
-		buf = wire.PutU32(buf, uint32(min(max(d, time.Millisecond), maxForwardTime)/time.Millisecond))
+		timeout := min(max(d, time.Millisecond), maxForwardTime) // ReadBatch rejects any other
+		buf = wire.PutU32(buf, uint32(timeout/time.Millisecond))
 	}
 	return buf
 }
@@ -76,7 +86,7 @@ func ReadBatch(body []byte) (*Batch, error) {
 
 	// Read the head, and split off the sender's vector clock.
 	b := &Batch{Group: int(binary.LittleEndian.Uint16(body))}
-	n := binary.LittleEndian.Uint32(body[2:])
+	count := binary.LittleEndian.Uint32(body[2:])
 	if b.Group&withCauses != 0 {
 		commands, vector, err := command.SplitVector(body[batchHeader:])
 		if err == nil {
@@ -90,35 +100,35 @@ func ReadBatch(body []byte) (*Batch, error) {
 	}
 
 	// Read each command's timeout.
-	rd := command.NewReader(body[batchHeader:], n)
-	if n == 0 || n > maxBatchCommands || uint64(len(rd.Buf)) < uint64(n)*5 { // each has a 4-byte timeout and an op
-		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, n, len(body))
+	reader := command.NewReader(body[batchHeader:], count)
+	if count == 0 || count > maxBatchCommands || uint64(len(reader.Buf)) < uint64(count)*minCommandBytes {
+		return nil, fmt.Errorf("%w: %d commands in %d bytes", outcome.ErrBadBatch, count, len(body))
 	}
-	for range n {
-		d := time.Duration(rd.U32()) * time.Millisecond
-		if d == 0 || d > maxForwardTime {
-			return nil, fmt.Errorf("%w: a command has the invalid timeout %v", outcome.ErrBadBatch, d)
+	for range count {
+		timeout := time.Duration(reader.U32()) * time.Millisecond
+		if timeout == 0 || timeout > maxForwardTime {
+			return nil, fmt.Errorf("%w: a command has the invalid timeout %v", outcome.ErrBadBatch, timeout)
 		}
-		b.budgets = append(b.budgets, d)
+		b.budgets = append(b.budgets, timeout)
 	}
 
 	// Read the commands, and reject any that the group could not apply.
-	b.requests = make([]*propose.Request, 0, n)
+	b.requests = make([]*propose.Request, 0, count)
 	for {
-		r := propose.NewRequest()
-		if !r.Read(&rd) {
-			r.Free()
+		request := propose.NewRequest()
+		if !request.Read(&reader) {
+			request.Free()
 			break
 		}
-		b.requests = append(b.requests, r)
-		if !command.Forwardable(r.Cmd, b.Group) || !r.Prepare() {
-			rd.Fail("command %d cannot be forwarded to group %d", r.Cmd.Op().Number, b.Group)
+		b.requests = append(b.requests, request)
+		if !command.Forwardable(request.Cmd, b.Group) || !request.Prepare() {
+			reader.Fail("command %d cannot be forwarded to group %d", request.Cmd.Op().Number, b.Group)
 			break
 		}
 	}
-	if rd.Err != nil {
+	if reader.Err != nil {
 		b.Free()
-		return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, rd.Err)
+		return nil, fmt.Errorf("%w: %w", outcome.ErrBadBatch, reader.Err)
 	}
 	return b, nil
 }
@@ -133,13 +143,14 @@ func (b *Batch) Free() {
 // appendResponse appends the result or the error of one command.
 func appendResponse(buf []byte, f *fields.Fields, res *command.Result, err error) []byte {
 	if err == nil && res.Err != nil && outcome.Number(res.Err) == 0 {
-		// This refusal has no number, so it cannot be encoded. Unknown is the only outcome that is not wrong.
+		// A refusal travels as the number of a well-known error. This refusal has no number, so it is sent as a failure instead,
+		// for which Unknown is the only outcome that is not wrong.
 		err = &outcome.Error{Outcome: outcome.Unknown, Err: res.Err}
 	}
 	if err != nil {
 		return outcome.Append(append(buf, responseError), err)
 	}
-	buf, _ = f.Encode(append(buf, responseResult), (*result)(res), 0) // no command has a result beyond the limits
+	buf, _ = f.Encode(append(buf, responseResult), (*result)(res), resultVariant) // no command has a result beyond the limits
 	return buf
 }
 
@@ -168,12 +179,13 @@ func (a *responseReader) open(reply []byte, commands int) error {
 // response nor a later one can be decoded.
 func (a *responseReader) next(out *command.Result) (callErr, decodeErr error) {
 	rd := &a.rd
-	rd.At++
+	rd.At++ // the number of the command, for error messages
 	switch kind := rd.U8(); {
 	case rd.Err != nil:
 	case kind == responseResult:
+		// Decode needs a zero value. Only the memory for the conflicts is kept.
 		*out = command.Result{Result: shard.Result{Outcome: inventory.Outcome{Conflicts: out.Conflicts[:0]}}}
-		rd.Buf, decodeErr = a.fields.Decode(rd.Buf, (*result)(out), 0)
+		rd.Buf, decodeErr = a.fields.Decode(rd.Buf, (*result)(out), resultVariant)
 		if decodeErr != nil {
 			rd.Fail("%v", decodeErr)
 		}

@@ -14,23 +14,28 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
+// This file is the follower's side of forwarding. Only the leader of a group can propose commands to the group's log, so any
+// other node sends its commands there. A node can also ask the leader for its read index: the entry up to which a replica must
+// catch up before it serves a read.
+
 // Forwarder sends the commands and index requests of this node to the leaders of their groups.
 type Forwarder struct {
 	calls       *peer.Calls
 	metrics     *Metrics
-	vectorClock *command.VectorClock
-	lanes       sync.Map        // laneKey → *lane: the queue of commands for one node and group
-	callers     sync.Map        // node id → *atomic.Int64: requests that wait for that node
-	floors      []atomic.Uint64 // by group, see Floor
-	indexes     *indexRequests
+	vectorClock *command.VectorClock // the newest entry of each group that this node knows of
+	lanes       sync.Map             // laneKey → *lane: the queue of commands for one node and group
+	callers     sync.Map             // node id → *atomic.Int64: requests that wait for that node
+	floors      []atomic.Uint64      // by group, the highest log index in any response to a batch
+	indexes     *indexRequests       // lets readers share their requests for a read index
 }
 
+// laneKey identifies a lane by its destination: a node, and a group that the node leads.
 type laneKey struct {
 	node  string
 	group int
 }
 
-// New returns a Forwarder. groups is the node's number of groups, including the directory. vectorClock is sent with each batch, and
+// New returns a Forwarder. groups is the node's number of groups, including group 0. vectorClock is sent with each batch, and
 // updated from each response.
 func New(calls *peer.Calls, groups int, vectorClock *command.VectorClock, m *Metrics) *Forwarder {
 	return &Forwarder{calls: calls, metrics: m, vectorClock: vectorClock, floors: make([]atomic.Uint64, groups), indexes: newIndexRequests(calls)}
@@ -51,7 +56,8 @@ func (f *Forwarder) ProposeTraced(ctx context.Context, leader string, group int,
 }
 
 // ProposeMany sends the requests of a batch to the node leader, which proposes them to the log of a group. It does not wait for
-// their results: the caller must call Await. Requests are NotApplied if they have not been sent by the time until.
+// their results: the caller must call Batch.Await. A request that has not been sent by the deadline until fails with the outcome
+// NotApplied.
 func (f *Forwarder) ProposeMany(leader string, group int, b *propose.Batch, until time.Time) {
 	b.Failed = f.metrics.answered
 	f.lane(leader, group).proposeMany(b, until)
@@ -63,8 +69,8 @@ func (f *Forwarder) ReadIndex(ctx context.Context, leader string, group int, lin
 	return f.indexes.readIndex(ctx, indexKey{leader, group, linearizable})
 }
 
-// AskForCommit sends the leader of a group an index request without waiting for the response. The leader then also sends this
-// node's replica its commit index. A leader of an earlier release only responds.
+// AskForCommit makes the leader of a group tell this node's replica the commit index at once. It sends a read-index request,
+// which has that side effect, and does not wait for the response. A leader of an earlier release only responds.
 func (f *Forwarder) AskForCommit(leader string, group int) {
 	_, _ = f.indexes.join(indexKey{node: leader, group: group}) // it fails only after Close
 }

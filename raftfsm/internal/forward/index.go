@@ -12,7 +12,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/wire"
 )
 
-// indexTimeout is the timeout of one read-index request, which asks a leader up to which entry a reader must catch up.
+// This file asks the leader of a group for its read index: the log entry up to which a replica must catch up before it serves a
+// read.
+//
+// A request is the group (2 bytes, little-endian) and the flag linearizable (1). The response is the index (8).
+
+// indexTimeout is the timeout of one request.
 const indexTimeout = 5 * time.Second
 
 // indexRequests lets many readers share one index request. Readers that arrive while a request is in flight share the
@@ -24,12 +29,14 @@ type indexRequests struct {
 	busy  map[indexKey]bool          // a goroutine sends requests for this key
 }
 
+// indexKey says what a request asks. Only readers with equal keys can share a request.
 type indexKey struct {
 	node         string
 	group        int
-	linearizable bool
+	linearizable bool // the leader must first confirm that it still leads
 }
 
+// indexRequest is one request to a leader, and then its response.
 type indexRequest struct {
 	done  chan struct{} // closed when index and err are set
 	index uint64
@@ -84,6 +91,8 @@ func (s *indexRequests) run(k indexKey) {
 			return
 		}
 		s.mu.Unlock()
+
+		// Send the request. Readers that arrive from now on join a new request.
 		ctx, cancel := context.WithTimeout(s.calls.Context(), indexTimeout)
 		request.index, request.err = s.send(ctx, k)
 		cancel()
@@ -91,10 +100,11 @@ func (s *indexRequests) run(k indexKey) {
 	}
 }
 
+// send makes one call to the leader, and decodes the index.
 func (s *indexRequests) send(ctx context.Context, k indexKey) (uint64, error) {
 	reply, err := s.calls.Call(ctx, k.node, CallReadIndex, wire.PutBool(wire.PutU16(nil, uint16(k.group)), k.linearizable))
 	if err != nil {
-		return 0, lostBatch(k.node, err)
+		return 0, lostBatch(k.node, err) // the same errors as for forwarded commands
 	}
 	if len(reply) != 8 {
 		return 0, fmt.Errorf("%w: node %q responded with an index of %d bytes", outcome.ErrNoQuorum, k.node, len(reply))

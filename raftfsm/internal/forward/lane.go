@@ -17,6 +17,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
+// This file sends a follower's commands to the leader of their group, in batches. The caller of a request may stop waiting at any
+// moment, so a request is taken (Request.Take) before it is sent or completed, which fails if the caller has left. Every error
+// has an outcome: NotApplied if the command certainly did not reach the log, and otherwise Unknown.
+
 const (
 	// batchesInFlight is how many batches of a group may be in flight to one node. A few are faster than
 	// many small ones, because each takes all commands that arrived while the earlier ones were in flight.
@@ -35,8 +39,8 @@ type lane struct {
 	callers   *atomic.Int64 // requests that wait for this node, in all lanes
 
 	mu       sync.Mutex
-	pending  []forwarded
-	carriers int
+	pending  []forwarded // the requests that no carrier has taken yet, oldest first
+	carriers int         // the number of running carriers
 }
 
 // forwarded is a request, and the time until which its caller waits.
@@ -106,7 +110,7 @@ func (l *lane) carry() {
 	calls := l.forwarder.calls
 	for l.more() {
 		if err := calls.Reach(calls.Context(), l.node); err != nil {
-			l.failPending(lostBatch(l.node, err))
+			l.failPending(lostBatch(l.node, err)) // take then finds only requests that have arrived since
 		}
 		l.take(&b)
 		if len(b.requests) > 0 {
@@ -132,13 +136,14 @@ func (l *lane) failPending(err error) {
 type outBatch struct {
 	requests  []*propose.Request
 	budgets   []time.Duration // how long the caller of each request still waits
-	commands  []byte
-	traces    []traced
-	longest   time.Duration // the largest budget
-	hasCauses bool          // it was sent with a vector clock
+	commands  []byte          // the encoded commands
+	traces    []traced        // the commands whose traces the leader continues
+	longest   time.Duration   // the largest budget
+	hasCauses bool            // the batch was sent with this node's vector clock, so the response ends with the leader's term
 }
 
-// more reports whether anything is pending. If not, it no longer counts the calling carrier, which must end.
+// more reports whether anything is pending. If nothing is, it removes the calling carrier from the count, and that carrier must
+// end.
 func (l *lane) more() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -163,37 +168,38 @@ func (l *lane) take(b *outBatch) {
 }
 
 // fill packs requests until the batch is full, and returns the rest.
-func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
+func (b *outBatch) fill(pending []forwarded) (rest []forwarded) {
 	b.requests = b.requests[:0]
 	b.budgets = b.budgets[:0]
 	b.commands = b.commands[:0]
 	b.traces = b.traces[:0]
 	b.longest = 0
 	now := time.Now()
-	for i, f := range all {
-		if len(b.requests) == maxBatchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand {
-			return all[i:]
+	for i, request := range pending {
+		isFull := len(b.requests) == maxBatchCommands || len(b.commands) > command.MaxEntry-command.MaxCommand
+		if isFull {
+			return pending[i:]
 		}
 
 		// Leave out requests that nobody waits for any more.
-		budget := f.until.Sub(now)
+		budget := request.until.Sub(now)
 		if budget <= 0 {
 			// The caller's deadline has passed. Fail the request here in case its caller still waits.
-			if f.Take() {
-				f.Finish(&outcome.Error{Outcome: outcome.NotApplied, Err: context.DeadlineExceeded})
+			if request.Take() {
+				request.Finish(&outcome.Error{Outcome: outcome.NotApplied, Err: context.DeadlineExceeded})
 			}
 			continue
 		}
-		if !f.Take() {
+		if !request.Take() {
 			continue // its caller has left
 		}
 
-		if f.span != nil {
-			b.traces = append(b.traces, traced{len(b.requests), *f.span})
+		if request.span != nil {
+			b.traces = append(b.traces, traced{len(b.requests), *request.span})
 		}
-		b.requests = append(b.requests, f.Request)
+		b.requests = append(b.requests, request.Request)
 		b.budgets = append(b.budgets, budget)
-		b.commands = f.AppendTo(b.commands)
+		b.commands = request.AppendTo(b.commands)
 		b.longest = max(b.longest, min(budget, maxForwardTime))
 	}
 	return nil
@@ -202,10 +208,14 @@ func (b *outBatch) fill(all []forwarded) (rest []forwarded) {
 // encode returns a batch's message in a new slice, because the connection's writer keeps it.
 func (l *lane) encode(b *outBatch) []byte {
 	const usualVector = 8 // bytes for each group
-	body := make([]byte, 0, batchHeader+4*len(b.budgets)+len(b.commands)+usualVector*len(l.forwarder.floors))
+	const timeoutBytes = 4
+	groups := len(l.forwarder.floors)
+	body := make([]byte, 0, batchHeader+timeoutBytes*len(b.budgets)+len(b.commands)+usualVector*groups)
 	if len(b.traces) > 0 {
 		body = appendTraces(body, b.traces)
 	}
+
+	// The vector clock lists the newest entry of each group that this node knows of. It is sent once it is enabled.
 	b.hasCauses = l.forwarder.vectorClock.Enabled()
 	if !b.hasCauses {
 		body = appendBatch(body, l.group, b.budgets)
@@ -258,7 +268,10 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 		if decodeErr != nil {
 			return i, decodeErr
 		}
-		if callErr != nil && outcome.Number(callErr) == 0 { // a failed leader of an earlier release sends the error of its disk
+
+		// Well-known errors have a number. A failed leader of an earlier release sends the raw error of its disk instead, which
+		// is converted to what a current leader would send.
+		if callErr != nil && outcome.Number(callErr) == 0 {
 			callErr = RemoteError(&outcome.Error{Outcome: outcome.Of(callErr), Err: &outcome.Fault{Cause: callErr}})
 		}
 		r.Finish(callErr)
@@ -273,8 +286,8 @@ func (b *outBatch) fail(from int, err error) {
 	}
 }
 
-// lostBatch returns the error for a batch's callers when err is all that came back: the call failed, or
-// the leader refused the batch as a whole.
+// lostBatch returns the error for the callers of a batch that got no results, because the call failed or the leader refused the
+// batch as a whole. If the connection broke after the batch was sent, the outcome is Unknown.
 func lostBatch(node string, err error) error {
 	batchOutcome := outcome.Of(err)
 	if errors.Is(err, peer.ErrBroken) {

@@ -13,6 +13,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file encodes the result of a command, which a leader returns to the node that forwarded the command. Each function both
+// encodes and decodes: its *fields.Fields either writes the value behind each pointer or reads into it, and Reading tells which.
+//
+// A result has the fields of all kinds of command, and most are zero. Conflicts lists the seats that a losing claim could not
+// get. Granted lists the holds of a reservation over several events, a bundle, and Bundle is its state. Joined lists the queue
+// tickets that a waiting room gave out.
+
 // Layout of a result between nodes: 2 bytes with a bit for each field that follows, then these fields
 // in the order of the bits. Fields that are zero are not written, so equal results have equal bytes.
 const (
@@ -34,10 +41,11 @@ const (
 	resultExtended // one more byte with a bit for each further field, then these fields in the order of its bits
 )
 
-// resultCheckout is the only bit of the byte of resultExtended so far. Its last bit is reserved for another such extension.
+// resultCheckout is the only bit so far in the extension byte that resultExtended announces. The highest bit of that byte is
+// reserved for a further extension.
 const resultCheckout = 1
 
-// conflictUndecided is set in the status byte of a conflict that is undecided.
+// conflictUndecided is the bit of a conflict's status byte that carries Conflict.Undecided.
 const conflictUndecided = 0x80
 
 // result is a command.Result as it is sent. Its error must be nil or have a number, see outcome.Number.
@@ -46,6 +54,8 @@ type result command.Result
 // present returns the bits of the fields that are not zero.
 func (r *result) present() uint16 {
 	versions := slices.ContainsFunc(r.Conflicts, func(c inventory.Conflict) bool { return c.Version != 0 })
+
+	// Pack makes its first argument the lowest bit, so the arguments are in the order of the constants above.
 	low := fields.Pack(r.Err != nil, r.Event != 0, r.Number != 0, r.Token != 0, r.Version != 0, r.Now != 0, r.Expires != 0, r.Count != 0)
 	high := fields.Pack(r.More, r.Replayed, len(r.Conflicts) > 0, versions, r.Granted != nil, r.Bundle != 0, len(r.Joined) > 0, r.Checkout != 0)
 	return uint16(high)<<8 | uint16(low)
@@ -56,6 +66,8 @@ func (r *result) Fields(f *fields.Fields) {
 	bits := r.present()
 	fields.Fixed16(f, &bits)
 	has := func(bit uint16) bool { return bits&bit != 0 }
+
+	// The error and the numbers come first.
 	if has(resultErr) {
 		errorField(f, &r.Err)
 	}
@@ -80,6 +92,8 @@ func (r *result) Fields(f *fields.Fields) {
 	if has(resultCount) {
 		fields.Fixed32(f, &r.Count)
 	}
+
+	// The lists and the states follow. A list is preceded by its length.
 	if has(resultConflicts) {
 		fields.FixedList(f, fields.Len16, &r.Conflicts, math.MaxUint16, func(f *fields.Fields, c *inventory.Conflict) {
 			conflictFields(f, c)
@@ -107,6 +121,8 @@ func (r *result) Fields(f *fields.Fields) {
 		fields.Fixed8(f, &r.Checkout)
 		f.Require(more == resultCheckout && r.Checkout <= shard.CheckoutUncollected, "a field, or the checkout's state, is unknown")
 	}
+
+	// Two booleans have no field, and travel only as their bits. A result has only one valid encoding.
 	if f.Reading() {
 		r.More = has(resultMore)
 		r.Replayed = has(resultReplayed)
@@ -129,6 +145,7 @@ func errorField(f *fields.Fields, err *error) {
 	}
 }
 
+// conflictFields encodes or decodes a conflict, except for its version.
 func conflictFields(f *fields.Fields, c *inventory.Conflict) {
 	fields.Fixed32(f, &c.Seat)
 	status := uint8(c.Status) | wire.Bit(c.Undecided, conflictUndecided)
@@ -141,6 +158,7 @@ func conflictFields(f *fields.Fields, c *inventory.Conflict) {
 	fields.Fixed16(f, &c.Item)
 }
 
+// grantedFields encodes or decodes the hold that a reservation got in one of its events.
 func grantedFields(f *fields.Fields, g *inventory.Granted) {
 	fields.Fixed32(f, &g.Event)
 	fields.Fixed32(f, &g.Hold)

@@ -15,8 +15,9 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file is the leader's side of forwarding: it proposes the commands that another node has sent, and encodes their results.
-// The vector clock records which entries of all groups the commands may depend on, for the continuous backup.
+// This file is the leader's side of forwarding: it proposes the commands that another node has sent, and encodes their results. A
+// vector clock lists the newest entry of each group that a node knows of. Each log entry carries the leader's clock, so that the
+// continuous backup can tell which entries of other groups it may depend on. A batch brings its sender's clock in causes.
 
 // Answer proposes the commands of a batch together, and returns the encoded response when all have a result or have timed out.
 // applied returns the last entry that the group has applied. vectorClock is the one that p writes into its entries. The batch must
@@ -25,7 +26,9 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	if b.causes != nil {
 		vectorClock.Merge(b.causes) // the commands may depend on every entry that their sender knew of
 	} else {
-		defer vectorClock.Blind()() // the sender sent no vector clock, so entries get none until this call returns
+		// The sender is too old to send a clock. The leader's clock may thus be incomplete, so entries get none during this call.
+		endBlind := vectorClock.Blind()
+		defer endBlind()
 	}
 
 	// Propose all commands, and wait for each until its caller's deadline.
@@ -39,19 +42,22 @@ func (b *Batch) Answer(ctx context.Context, arrivedAt time.Time, p *propose.Prop
 	b.endSpans()
 
 	// Encode the results in the order of the commands.
-	reply := wire.PutU32(make([]byte, 8, responseHeader+64*len(b.requests)), uint32(len(b.requests))) // 8 bytes for the index, set below
-	f := new(fields.Fields)
+	const indexBytes, usualResultBytes = 8, 64
+	reply := make([]byte, indexBytes, responseHeader+usualResultBytes*len(b.requests)) // the index is filled in below
+	reply = wire.PutU32(reply, uint32(len(b.requests)))
+	encoder := new(fields.Fields)
 	for _, r := range b.requests {
 		err := r.Err()
 		if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 			err = &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed} // ctx ends with this node
 		}
-		if len(reply) > peer.MaxReply/2 {
+		if len(reply) > peer.MaxReply/2 { // the remaining commands get a short error, so that the reply stays within its limit
 			err = &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the response is too long", outcome.ErrNoQuorum)}
 		}
-		reply = appendResponse(reply, f, &r.Result, RemoteError(err))
+		reply = appendResponse(reply, encoder, &r.Result, RemoteError(err))
 		r.Free()
 	}
+
 	// The index is read last, so that it covers the entries of all decided commands.
 	last := applied()
 	binary.LittleEndian.PutUint64(reply, last.Index)

@@ -23,6 +23,7 @@ type traced struct {
 	span  trace.SpanContext
 }
 
+// appendTraces appends the list of sampled commands with which a CallTracedBatch begins.
 func appendTraces(buf []byte, all []traced) []byte {
 	buf = wire.PutU32(buf, uint32(len(all)))
 	for _, t := range all {
@@ -46,11 +47,12 @@ func ReadTracedBatch(body []byte) (*Batch, error) {
 	}
 
 	// Attach each trace to its command.
-	for rd.Buf = list; len(rd.Buf) > 0; {
+	rd.Buf = list // its length is a multiple of traceBytes, so no read below can fail
+	for len(rd.Buf) > 0 {
 		index := int(rd.U32())
 		c := trace.SpanContextConfig{TraceFlags: trace.FlagsSampled, Remote: true}
-		rd.Buf = rd.Buf[copy(c.TraceID[:], rd.Buf):]
-		rd.Buf = rd.Buf[copy(c.SpanID[:], rd.Buf):]
+		copy(c.TraceID[:], rd.Take(len(c.TraceID)))
+		copy(c.SpanID[:], rd.Take(len(c.SpanID)))
 		if index >= len(b.requests) {
 			b.Free()
 			return nil, fmt.Errorf("%w: a trace is for command %d of %d", outcome.ErrBadBatch, index, len(b.requests))
@@ -70,6 +72,7 @@ func (b *Batch) Trace(ctx context.Context, t *telemetry.Tracer, node string) {
 	}
 }
 
+// endSpans ends each span of Trace with the error of its command.
 func (b *Batch) endSpans() {
 	for i, span := range b.spans {
 		telemetry.EndSpan(span, b.requests[b.traces[i].index].Err())

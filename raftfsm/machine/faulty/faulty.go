@@ -28,22 +28,26 @@ func (b Bug) SetFixed(is bool) { fixed.Store(b, is) }
 // Hold returns a command that holds a seat if the bug is fixed, and otherwise panics.
 func (b Bug) Hold(event, seat uint32) *Hold { return &Hold{Bug: b, Event: event, Seat: seat} }
 
-// Hold is the command of Bug.Hold.
+// Hold is a command that holds one seat. It gets its methods for applying from the embedded Command, so it panics with a nil
+// dereference while that is not set.
 type Hold struct {
 	shard.Command // applies it; nil unless the bug is fixed
 	Bug           Bug
 	Event, Seat   uint32
 }
 
+// opHold registers the command for the log, under the number 255 and from cluster version 1 on.
 var opHold = opcode.Define[Hold](opcode.Op{Number: 255, Since: 1})
 
 func (*Hold) Op() *opcode.Op { return opHold }
 
+// Fields encodes or decodes the command, depending on f. A replica that decodes it after the bug was fixed gets a real hold to
+// apply.
 func (c *Hold) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Bug)
 	fields.Fixed32(f, &c.Event)
 	fields.Fixed32(f, &c.Seat)
-	if is, _ := fixed.Load(c.Bug); f.Reading() && is == true {
+	if isFixed, _ := fixed.Load(c.Bug); f.Reading() && isFixed == true {
 		c.Command = &shard.Hold{Event: c.Event, Seats: []uint32{c.Seat}, TTL: inventory.MaxTTL, Holder: []byte("faulty")}
 	}
 }

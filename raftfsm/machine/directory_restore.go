@@ -1,0 +1,237 @@
+package machine
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+
+	"github.com/cespare/xxhash/v2"
+
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file reads the snapshot of the directory, the state of group 0 with the cluster's metadata. The snapshot is a head, a
+// series of log entries that rebuild the state, each preceded by its length, and then a length of 0 and a digest. If the cluster
+// was restored from a backup, the head has an era, which tells it from the original. A placement is the directory's record of an
+// event's creation. Old placements are evicted from memory to an archive on disk.
+
+// read reads a snapshot into an empty directory; errors wrap shard.ErrBadSnapshot.
+func (m *Directory) read(r io.Reader) error {
+	h := xxhash.New()
+	groups := m.Dir.Groups()
+	in := &directoryReader{r: r, h: h}
+
+	// Read the head.
+	magic := string(in.take(len(directoryMagic)))
+	if magic != directoryMagic && magic != directoryMagicEra {
+		return in.bad(errors.New("this is not a directory snapshot, or this release cannot read its version"))
+	}
+	if n := in.u32(); in.err == nil && int(n) != groups {
+		return in.bad(fmt.Errorf("it is from a node with %d groups, this node has %d", n, groups))
+	}
+	if magic == directoryMagicEra {
+		m.Dir.SetEra(readEra(in))
+	}
+
+	// Apply the entries, up to the length 0 and the digest. Old events are evicted along the way, to bound the memory.
+	for evicted := 0; in.err == nil; {
+		if m.Dir.Len() == evicted+placementsAtOnce {
+			evicted += placementsAtOnce
+			m.evictNow()
+		}
+		sum := h.Sum64() // taken before the next length, because the digest does not cover the final 0
+		n := in.u32()
+		if in.err == nil && n == 0 {
+			if got := in.u64(); in.err == nil && got != sum {
+				in.err = fmt.Errorf("the digest is %016x, recomputed %016x", got, sum)
+			}
+			break
+		}
+		if n > command.MaxEntry {
+			in.err = fmt.Errorf("an entry has %d bytes, which is too long", n)
+			break
+		}
+		in.entry(m, in.take(int(n)))
+	}
+
+	// Nothing may follow, and the result must satisfy all invariants.
+	if in.err == nil {
+		in.err = errors.Join(in.end(), m.Check())
+	}
+	if in.err != nil {
+		return in.bad(in.err)
+	}
+	return nil
+}
+
+// placementsAtOnce is how many placements a restore reads before it evicts the old ones.
+const placementsAtOnce = 16384
+
+// evictNow evicts old placements in one step. Those that the archive cannot take stay in memory.
+func (m *Directory) evictNow() {
+	if m.archive == nil {
+		return
+	}
+	list := m.Dir.EvictablePlacements(m.archiving.endedBefore(m.Now()), placementsAtOnce)
+	for i := range list {
+		if list[i].Store(m.archive) != nil {
+			return
+		}
+	}
+	m.Dir.Evict(list)
+}
+
+// directoryReader reads a snapshot, and hashes what it reads. After the first error it returns zero values.
+type directoryReader struct {
+	r   io.Reader
+	h   *xxhash.Digest
+	off int64
+	err error
+}
+
+// bad returns the error for a corrupt snapshot. The reader's own error, if there is one, takes precedence over err.
+func (in *directoryReader) bad(err error) error {
+	return fmt.Errorf("%w: directory, at byte %d: %w", shard.ErrBadSnapshot, in.off, cmp.Or(in.err, err))
+}
+
+// take reads and hashes n bytes. It returns nil after an error.
+func (in *directoryReader) take(n int) []byte {
+	if in.err != nil {
+		return nil
+	}
+	b := make([]byte, n)
+	_, in.err = io.ReadFull(in.r, b)
+	if in.err != nil {
+		return nil
+	}
+	in.off += int64(n)
+	_, _ = in.h.Write(b) // a hash never returns an error
+	return b
+}
+
+// end returns an error unless the input ends here.
+func (in *directoryReader) end() error {
+	if n, err := io.ReadFull(in.r, make([]byte, 1)); n != 0 || err != io.EOF {
+		return fmt.Errorf("there is data after the digest: %v", err)
+	}
+	return nil
+}
+
+func (in *directoryReader) u32() uint32 {
+	if b := in.take(4); b != nil {
+		return binary.LittleEndian.Uint32(b)
+	}
+	return 0
+}
+
+func (in *directoryReader) u64() uint64 {
+	if b := in.take(8); b != nil {
+		return binary.LittleEndian.Uint64(b)
+	}
+	return 0
+}
+
+// entry applies one entry of the snapshot.
+func (in *directoryReader) entry(m *Directory, data []byte) {
+	if in.err != nil {
+		return
+	}
+	var r command.Reader
+	var b command.Buffer
+	in.err = r.Open(data)
+	if in.err != nil {
+		return
+	}
+	for in.err == nil && r.Next(&b) {
+		in.err = restoreCommand(m.Dir, r.Head, b.Cmd)
+	}
+	in.err = cmp.Or(in.err, r.Err)
+}
+
+// restoreCommand applies one command of a snapshot. Many commands need a method of their own, because applying them as usual
+// would choose a group or a time anew, and a restore must keep the recorded values.
+func restoreCommand(d *directory.Directory, h command.Head, c command.Command) error {
+	now := d.Advance(h.Stamp)
+	switch c := c.(type) {
+	case *directory.Membership:
+		d.SetMembership(*c)
+	case *directory.SetAncestry:
+		d.RestoreAncestry(directory.Ancestry(*c))
+	case *directory.Isolate:
+		d.Isolate()
+	case *directory.PutKey:
+		if !d.RestoreKey(directory.Key(*c)) {
+			return fmt.Errorf("key %s is invalid or a duplicate", c.ID)
+		}
+	case *directory.PutSession:
+		if !d.RestoreSession(directory.Session(*c)) {
+			return fmt.Errorf("session %s is invalid or a duplicate", c.ID)
+		}
+	case *directory.AuditChunk:
+		if !d.RestoreAudit(*c) {
+			return fmt.Errorf("the audit log cannot continue with record %d", c.First)
+		}
+	case *directory.AuditEntries:
+		return d.RestoreAuditEntries(c)
+	case *directory.NameChart:
+		if !d.RestoreName(c) {
+			return fmt.Errorf("chart %s has no document", c.ChartID)
+		}
+	case *directory.ChartVersion:
+		if !d.RestoreVersion(*c) {
+			return fmt.Errorf("chart %s has no document", c.ChartID)
+		}
+	case *directory.Draft:
+		if !d.RestoreDraft(*c) {
+			return fmt.Errorf("chart %s has two drafts", c.ChartID)
+		}
+	case *directory.StoredFootprint:
+		if !d.RestoreFootprint(c) {
+			return fmt.Errorf("there is a footprint of the unknown event %s", c.ID)
+		}
+	case *directory.Deletion:
+		d.RestoreDeletion(*c)
+	case *directory.Erasure:
+		d.RestoreErasure(*c)
+	case *directory.NoteErased:
+		if !d.RestoreErased(c) {
+			return fmt.Errorf("there are records of the unknown erasure %x", c.ID)
+		}
+	case *directory.Tombstones:
+		if !d.RestoreTombstones(*c) {
+			return fmt.Errorf("there are deleted events of the unknown group %d", c.Group)
+		}
+	case *directory.PlaceEvent:
+		// The directory keeps the command, so its bytes are copied. The entry's origin field holds the event's group.
+		c.Create.Meta = slices.Clone(c.Create.Meta)
+		c.By = slices.Clone(c.By)
+		if h.Origin > math.MaxUint16 || !d.PutPlacement(&directory.Placement{PlaceEvent: *c, Group: uint16(h.Origin), PlacedAt: h.Stamp}) {
+			return fmt.Errorf("event %s cannot be in group %d", c.Create.ID, h.Origin)
+		}
+	default:
+		var out shard.Result
+		if !d.Apply(now, c, &out) {
+			return fmt.Errorf("command %d is not for the directory", c.Op().Number)
+		}
+		if out.Err != nil {
+			return fmt.Errorf("command %d: %w", c.Op().Number, out.Err)
+		}
+	}
+	return nil
+}
+
+// readEra reads the era's salt and base. A base of 0 means that there is no era, and so is never written.
+func readEra(in *directoryReader) (era directory.Era) {
+	copy(era.Salt[:], in.take(len(era.Salt)))
+	era.Base = in.u64()
+	if in.err == nil && era.Base == 0 {
+		in.err = errors.New("it has an era without a base")
+	}
+	return era
+}
