@@ -19,6 +19,10 @@ import (
 )
 
 // This file prevents a split brain: a node stops serving requests if another cluster takes precedence, or has replaced its own.
+//
+// Such a node is suspended. The suspension ends when the other cluster no longer takes precedence, but is permanent if this
+// cluster was replaced: an operator has restored its backup as a successor. A cluster's lineage is what it tells others about
+// that: its own names, and the names of the clusters that it replaces. The directory is the state of group 0.
 
 // ErrOtherCluster means that an address in ClusterConfig.Join leads to another cluster, which takes precedence over this node's, or
 // that a restored cluster has replaced this node's.
@@ -79,8 +83,8 @@ func (l *otherClusters) err() error {
 	return nil
 }
 
-// answered reports whether the node that caused the suspension has responded, and said which cluster it
-// belongs to, or that it has none.
+// answered reports whether the node that caused the suspension is among the responses in seen, and has said which cluster it
+// belongs to, or that it belongs to none.
 func (l *otherClusters) answered(seen []bootstrap.Answer) bool {
 	was := l.suspension.Load()
 	return was != nil && slices.ContainsFunc(seen, func(s bootstrap.Answer) bool { return s.Addr == was.Addr && s.Known() })
@@ -102,7 +106,7 @@ func (l *otherClusters) problem() string {
 func (n *Node) suspend(e *OtherClusterError) {
 	n.otherClusters.mu.Lock()
 	defer n.otherClusters.mu.Unlock()
-	if was := n.otherClusters.suspension.Load(); was != nil && (*was == *e || was.ReplacedBy != nil) {
+	if was := n.otherClusters.suspension.Load(); was != nil && (*was == *e || was.ReplacedBy != nil) { // nothing new, or permanent
 		return
 	}
 
@@ -149,16 +153,17 @@ func (n *Node) restoreSuspension() error {
 	if n.cfg.InMemory {
 		return nil
 	}
-	e := &OtherClusterError{}
-	_, err := disk.ReadJSON(filepath.Join(n.cfg.Dir, inspect.SuspensionFile), e)
-	switch c := n.cfg.Cluster; {
-	case errors.Is(err, os.ErrNotExist):
+	stored := &OtherClusterError{}
+	_, err := disk.ReadJSON(filepath.Join(n.cfg.Dir, inspect.SuspensionFile), stored)
+	switch cluster := n.cfg.Cluster; {
+	case errors.Is(err, os.ErrNotExist): // the node was not suspended
 	case err != nil:
 		return err
-	case e.ReplacedBy == nil && (c == nil || e.Cluster != c.Joined.Cluster || !slices.Contains(c.Join, e.Addr)):
+	case stored.ReplacedBy == nil && (cluster == nil || stored.Cluster != cluster.Joined.Cluster || !slices.Contains(cluster.Join, stored.Addr)):
+		// The suspension was temporary, and this node has changed its cluster or no longer lists the other address.
 		n.resume()
 	default:
-		n.suspend(e)
+		n.suspend(stored)
 	}
 	return nil
 }
@@ -166,7 +171,7 @@ func (n *Node) restoreSuspension() error {
 // ancestry returns the clusters that this node's cluster was restored from, and its own names, as far as this replica of the
 // directory knows them.
 func (n *Node) ancestry() (a directory.Ancestry, own directory.ClusterNames) {
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // an error: the node stops
+	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // this fails only if the node is stopping
 		a = d.Ancestry()
 		own = d.Names()
 	})
@@ -189,15 +194,15 @@ func (n *Node) YieldTo(l directory.Lineage) {
 	}
 }
 
-// meet suspends the node permanently if another node's Hello shows that this cluster has been replaced. That needs no proof,
-// because the node's certificate authenticates it. The other node may belong to the replacing cluster, or may only have heard of
-// it.
+// meet suspends the node permanently if another node's description of itself shows that this cluster has been replaced. That needs
+// no proof, because the other node's certificate authenticates it.
 func (n *Node) meet(other bootstrap.Answer) {
-	switch s, own := &other.Standing, n.Lineage(); {
-	case s.Lineage.Replaces(own):
-		n.suspend(&OtherClusterError{Cluster: n.clusterID(), Other: other.Cluster, NodeID: other.Self.NodeID, Addr: other.Addr, ReplacedBy: &s.Lineage})
-	case s.ReplacedBy.Replaces(own), s.ReplacedBy.At != 0 && other.Cluster == n.clusterID():
-		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &s.ReplacedBy})
+	switch theirs, own := &other.Standing, n.Lineage(); {
+	case theirs.Lineage.Replaces(own): // the other node belongs to the successor
+		n.suspend(&OtherClusterError{Cluster: n.clusterID(), Other: other.Cluster, NodeID: other.Self.NodeID, Addr: other.Addr, ReplacedBy: &theirs.Lineage})
+	case theirs.ReplacedBy.Replaces(own), theirs.ReplacedBy.At != 0 && other.Cluster == n.clusterID():
+		// The other node has only heard of a successor: either one that names this cluster, or that of a node of this same cluster.
+		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &theirs.ReplacedBy})
 	}
 }
 

@@ -19,6 +19,9 @@ import (
 
 // This file writes the files of a new data directory, from states that were restored or recovered. Each Raft group gets a snapshot
 // of its state and an empty log, as if its only voter had just compacted the log and stopped.
+//
+// The methods belong to NewFolder, which describes the directory to be created. Group 0 holds the state of the cluster as a whole;
+// the other groups, the shard groups, hold the events.
 
 // write creates the data directory. writeGroups must write all groups, including group 0. shardGroups is the number of the others.
 func (f *NewFolder) write(shardGroups int, writeGroups func() error) (err error) {
@@ -105,8 +108,8 @@ func (f *NewFolder) writeSnapshot(dir string, index uint64, state machine.Machin
 
 // writeClock writes the group's time. When a node opens the directory, the group's clock continues from there and adds
 // the time that has passed on the wall clock, as after any stop.
-func (f *NewFolder) writeClock(dir string, index uint64, logical int64) error {
-	raw, err := clock.File{Index: index, Logical: logical, Wall: logical}.Encode()
+func (f *NewFolder) writeClock(dir string, index uint64, groupTime int64) error {
+	raw, err := clock.File{Index: index, Logical: groupTime, Wall: groupTime}.Encode()
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,9 @@ import (
 
 // This file is the last resort for a cluster that has permanently lost its quorum. It builds the data directory of a new cluster of
 // one node from the files of one surviving node.
+//
+// The node has a replica of every Raft group. Group 0, the directory group, lists the events, and the other groups hold their
+// seats.
 
 // Recover creates a data directory from the directory of one stopped node, which it does not modify.
 //

@@ -20,7 +20,7 @@ import (
 // shard groups. The caller must hold the directory's lock. After a crash, call RenameVoter again: it does no harm to
 // groups that were already renamed.
 func RenameVoter(dir string, groups int, kind store.Kind, nodeID string) error {
-	for g := range groups + 1 {
+	for g := range groups + 1 { // group 0, and the shard groups, which hold the events
 		if err := renameVoter(store.GroupDir(dir, g), kind, nodeID); err != nil {
 			return fmt.Errorf("group %d: %w", g, err)
 		}

@@ -16,6 +16,34 @@ import (
 // backup was made. So every restored state begins a new era, with new epochs, ids and fencing tokens, which cannot be mistaken for
 // those that the old cluster gave out (see shard.State.BeginEra). folder.go writes the files.
 
+// NewFolder describes a data directory that Restore or Recover will create.
+type NewFolder struct {
+	// Dir is the path of the directory. It must not exist, or be empty.
+	Dir string
+	// NodeID is the only voter of all groups.
+	NodeID string
+	// LogStore is the kind of store for the logs. Empty means WAL for Restore, and the old directory's kind for Recover.
+	LogStore store.Kind
+	// Seed must be random and new for each restore. Later epochs and ids are derived from it.
+	Seed [32]byte
+	// At is the time of the restore. New fencing tokens are higher than those of an earlier
+	// restore of the same backup, if that was at least 20 minutes before.
+	At time.Time
+	// Replace says that the new cluster replaces the one whose data it gets. The old cluster's nodes then stop
+	// selling when they learn of it. Otherwise the new cluster is a copy, which never displaces the original.
+	Replace bool
+	// Isolated makes a copy for rehearsals, which contacts nobody.
+	Isolated bool
+
+	// Amend may change the states that Recover has read. It may be nil.
+	Amend func([]machine.Machine) error
+	// Visit is called with each state before the state is written. It may be nil.
+	Visit func(group int, m machine.Machine)
+	// Finish writes further files into the directory. It is called after the groups are written, while nodes still refuse
+	// to open the directory. groups is the number of shard groups. It may be nil.
+	Finish func(groups int, store store.Kind) error
+}
+
 // Restore creates a data directory from a backup. If the restore fails or the machine crashes meanwhile, nodes refuse to open the
 // directory. Errors: ErrBadBackup, *disk.DirInUseError, ErrFolderInUse.
 func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, error) {
@@ -24,7 +52,7 @@ func (f NewFolder) Restore(ctx context.Context, file io.ReadSeeker) (*Report, er
 	}
 	in := &ctxReader{ctx, file}
 
-	// Read the backup once without writing anything. This verifies every checksum and the invariants of what is not evicted, and
+	// Read the backup once without writing anything. This verifies every checksum and the invariants (except for packed past events), and
 	// shows that each state can begin its new era.
 	if err := rewind(file); err != nil {
 		return nil, err
@@ -57,31 +85,6 @@ func rewind(file io.Seeker) error {
 		return fmt.Errorf("usher: backup: %w", err)
 	}
 	return nil
-}
-
-// NewFolder describes a data directory that Restore or Recover will create.
-type NewFolder struct {
-	// Dir is the path of the directory. It must not exist, or be empty.
-	Dir string
-	// NodeID is the only voter of all groups.
-	NodeID string
-	// LogStore is the kind of store for the logs. Empty means WAL for Restore, and the old directory's kind for Recover.
-	LogStore store.Kind
-	// Seed must be random and new for each restore. Later epochs and ids are derived from it.
-	Seed [32]byte
-	// At is the time of the restore. New fencing tokens are higher than those of an earlier
-	// restore of the same backup, if that was at least 20 minutes before.
-	At time.Time
-	// Replace says that the new cluster replaces the one whose data it gets. Otherwise it is a copy: see directory.Lineage.
-	Replace bool
-	// Isolated makes a copy that contacts nobody: see directory.Era.
-	Isolated bool
-	// Amend may change the states that Recover has read. Visit gets each state before it is written. Both may be nil.
-	Amend func([]machine.Machine) error
-	Visit func(group int, m machine.Machine)
-	// Finish writes further files into the directory. It is called after the groups are written, while nodes still refuse
-	// to open the directory. groups is the number of shard groups. It may be nil.
-	Finish func(groups int, store store.Kind) error
 }
 
 // Create creates a data directory from the states of all groups, which are already in memory, and begins their new era. indexes

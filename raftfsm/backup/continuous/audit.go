@@ -15,39 +15,10 @@ import (
 // snapshot of every group, a segment is an uploaded piece of the log, and a run is a sequence of segments without a gap. A restore
 // needs a checkpoint and the segments after it. If the newest of these are bad, the audit asks for a new checkpoint. If older ones
 // are bad, it records a gap.
-
-// Object stores charge for each call, so the work of a round is limited.
-const (
-	// olderPerRound is how many checkpoints a round examines besides the latest; only one once it has listed manyNames.
-	olderPerRound = 3
-	manyNames     = 10_000
-	// delayPerName is added to the interval between rounds for each listed object: a second for each S3 page of 1,000.
-	delayPerName = time.Millisecond
-	// auditAttempts is how many times a round tries a call.
-	auditAttempts = 4
-	// forkSegments is how many segments are listed beyond a checkpoint. If two nodes wrote at once, these segments show which
-	// node's stream was continued.
-	forkSegments = 100
-)
-
-var errLogEnds = errors.New("the log ends early")
-
-// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums.
-type auditor struct {
-	*session
-	store    location // has limited retries, and its errors do not count as failures of shipping
-	spans    map[checkpointID]*span
-	recorded scrubber // for the erasures and key revocations
-	round    int      // the number of the current round
-	listed   int      // how many object names this round has listed
-}
-
-// span is what an auditor remembers of a checkpoint and the segments up to the next.
-type span struct {
-	base, log scrubber // for the checkpoint's snapshots, and for the segments
-	round     int      // the round in which the checkpoint was last examined
-	warned    bool     // a fault in the checkpoint has been logged
-}
+//
+// The location is the object store that holds the backup. A session is one period in which this node uploads. A plan lists the
+// objects that a restore from one checkpoint would read. Records are the erasures and key revocations, which are stored apart from
+// the log.
 
 // keepAudited audits the store at once, and then in rounds.
 func (s *session) keepAudited(ctx context.Context) error {
@@ -66,18 +37,18 @@ func (s *session) keepAudited(ctx context.Context) error {
 	var audited uint64 // the newest segment that a successful round has covered
 	for {
 		// Wait until something new has been uploaded.
-		var all []checkpointName
-		var seq uint64
+		var checkpoints []checkpointName
+		var uploadedSeq uint64
 		if err := s.await(ctx, s.cfg.Interval, func() bool {
-			all = s.checkpoints
-			seq = s.uploaded.name.seq
-			return s.latest != nil && !s.needsRepair && seq != audited // an idle cluster audits as rarely as it writes
+			checkpoints = s.checkpoints
+			uploadedSeq = s.uploaded.name.seq
+			return s.latest != nil && !s.needsRepair && uploadedSeq != audited // an idle cluster audits as rarely as it writes
 		}); err != nil {
 			return err
 		}
 
 		// Run a round, and pause. The next round comes sooner after a failure, and later after a long listing.
-		err := a.audit(ctx, all, seq)
+		err := a.audit(ctx, checkpoints, uploadedSeq)
 		if ctx.Err() != nil || err == errSuperseded {
 			return cmp.Or(ctx.Err(), err)
 		}
@@ -85,10 +56,44 @@ func (s *session) keepAudited(ctx context.Context) error {
 		s.setProblem("audit", err)
 		if err == nil {
 			pause = 2 * s.checkEvery()
-			audited = seq
+			audited = uploadedSeq
 		}
 		clock.Sleep(ctx, pause+time.Duration(a.listed)*delayPerName)
 	}
+}
+
+// Object stores charge for each call, so the work of a round is limited.
+const (
+	// olderPerRound is how many checkpoints a round examines besides the latest; the round stops sooner once it has
+	// listed more than manyNames objects.
+	olderPerRound = 3
+	manyNames     = 10_000
+	// delayPerName is added to the interval between rounds for each listed object: a second for each S3 page of 1,000.
+	delayPerName = time.Millisecond
+	// auditAttempts is how many times a round tries a call.
+	auditAttempts = 4
+	// forkSegments is how many segments are listed beyond a checkpoint. If two nodes wrote at once, these segments show which
+	// node's stream was continued.
+	forkSegments = 100
+)
+
+var errLogEnds = errors.New("the log ends early")
+
+// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums.
+type auditor struct {
+	*session
+	store    location               // has limited retries, and its errors do not count as failures of shipping
+	spans    map[checkpointID]*span // what earlier rounds have found, by checkpoint
+	recorded scrubber               // verifies the checksums of the erasures and key revocations
+	round    int                    // the number of the current round
+	listed   int                    // how many object names this round has listed
+}
+
+// span is what an auditor remembers of a checkpoint and the segments up to the next.
+type span struct {
+	base, log scrubber // base verifies the checksums of the checkpoint's snapshots, and log those of the segments
+	round     int      // the round in which the checkpoint was last examined
+	warned    bool     // a fault in the checkpoint has been logged
 }
 
 // span returns what the auditor remembers of a checkpoint, and creates that record if there is none.
@@ -99,21 +104,23 @@ func (a *auditor) span(c checkpointName) *span {
 	return a.spans[c.id]
 }
 
-// audit is one round. The session has uploaded the segments up to seq.
-func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) error {
+// audit runs one round. checkpoints lists the checkpoints, the oldest first, and uploadedSeq is the number of the last segment
+// that the session has uploaded.
+func (a *auditor) audit(ctx context.Context, checkpoints []checkpointName, uploadedSeq uint64) error {
 	a.round++
 	a.listed = 0
 
 	// Forget the checkpoints that have been pruned.
-	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < all[0].id.number() })
-	// A location without an owner object may be an unmounted network share. A repair would hide that, so end the session, and let
-	// the next one decide in session.claim.
+	maps.DeleteFunc(a.spans, func(id checkpointID, _ *span) bool { return id.number() < checkpoints[0].id.number() })
+
+	// The owner object says which cluster writes to the location. A location without one may be an unmounted network share. A
+	// repair would hide that, so end the session. The next session decides whether to claim the location.
 	if owners, err := a.store.names(ctx, ownerDir); len(owners) == 0 {
 		return cmp.Or(err, errSuperseded)
 	}
 
 	// Every round checks the latest checkpoint and the records.
-	if err := a.auditLatest(ctx, all, seq); err != nil {
+	if err := a.auditLatest(ctx, checkpoints, uploadedSeq); err != nil {
 		return err
 	}
 	if err := a.auditRecords(ctx); err != nil {
@@ -121,30 +128,37 @@ func (a *auditor) audit(ctx context.Context, all []checkpointName, seq uint64) e
 	}
 
 	// The older checkpoints take turns, beginning with the one that has waited longest.
-	older := slices.Clone(all[:len(all)-1])
+	older := slices.Clone(checkpoints[:len(checkpoints)-1])
 	slices.Reverse(older)
 	slices.SortStableFunc(older, func(x, y checkpointName) int { return a.span(x).round - a.span(y).round })
 	for _, c := range older[:min(len(older), olderPerRound)] {
 		a.span(c).round = a.round
-		next := slices.Index(all, c) + 1
-		if err := a.auditOlder(ctx, all[:next], all[next]); err != nil || a.listed > manyNames {
+		next := slices.Index(checkpoints, c) + 1
+		if err := a.auditOlder(ctx, checkpoints[:next], checkpoints[next]); err != nil || a.listed > manyNames {
 			return err
 		}
 	}
 	return nil
 }
 
-// auditLatest asks for a new checkpoint unless a restore from the latest checkpoint reaches the segment seq.
-func (a *auditor) auditLatest(ctx context.Context, all []checkpointName, seq uint64) error {
-	reach, err := a.examine(ctx, all, nil)
+// auditLatest asks for a new checkpoint unless the latest checkpoint is intact, and a restore from it reaches the segment
+// uploadedSeq.
+func (a *auditor) auditLatest(ctx context.Context, checkpoints []checkpointName, uploadedSeq uint64) error {
+	reach, err := a.examine(ctx, checkpoints, nil)
 	a.state.Lock()
 	defer a.state.Unlock()
-	switch {
-	case err != nil || a.checkpoints[len(a.checkpoints)-1] != all[len(all)-1]:
+	if err != nil {
 		return err
-	case reach.end.run != a.run || reach.end.seq < seq:
+	}
+
+	hasNewerCheckpoint := a.checkpoints[len(a.checkpoints)-1] != checkpoints[len(checkpoints)-1]
+	endsEarly := reach.end.run != a.run || reach.end.seq < uploadedSeq
+	switch {
+	case hasNewerCheckpoint: // it was completed during the examination, so the result is out of date
+		return nil
+	case endsEarly:
 		a.openGap(reach.until, cmp.Or(reach.fault, errLogEnds))
-	case !reach.bypassed:
+	case !reach.bypassed: // everything is intact
 		return nil
 	}
 	a.needsRepair = true
@@ -157,11 +171,11 @@ func (a *auditor) auditOlder(ctx context.Context, checkpoints []checkpointName, 
 	if !next.at.After(a.retainedFrom()) { // it is being pruned
 		return nil
 	}
-	m, err := a.store.manifest(ctx, next)
+	nextManifest, err := a.store.manifest(ctx, next)
 	if err != nil && !isBad(err) {
 		return err
 	}
-	reach, err := a.examine(ctx, checkpoints, m)
+	reach, err := a.examine(ctx, checkpoints, nextManifest)
 	if err != nil || !reach.until.Before(next.at) {
 		return err
 	}
@@ -180,25 +194,25 @@ type coverage struct {
 // checkpoint if that checkpoint is corrupt. next is the manifest of the checkpoint after them, or nil.
 func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, next *manifest) (coverage, error) {
 	reach := coverage{until: checkpoints[len(checkpoints)-1].at}
-	for _, c := range slices.Backward(checkpoints) {
-		switch p, err := a.verifiedPlan(ctx, c, next); {
-		case errors.Is(err, errAbandoned):
+	for _, checkpoint := range slices.Backward(checkpoints) {
+		switch verified, err := a.verifiedPlan(ctx, checkpoint, next); {
+		case errors.Is(err, errAbandoned): // nobody continued its segments, so a restore skips it too
 		case isBad(err):
 			reach.bypassed = true
 			reach.fault = err
-			if !a.span(c).warned {
-				a.span(c).warned = true
-				_ = a.ignoreBadObject(err)
+			if !a.span(checkpoint).warned {
+				a.span(checkpoint).warned = true
+				_ = a.ignoreBadObject(err) // logs the fault
 			}
 		case err != nil:
 			return reach, err
 		default:
-			for _, s := range p.segments {
-				reach.until = later(reach.until, s.at)
-				reach.end = s.segmentName
+			for _, segment := range verified.segments {
+				reach.until = later(reach.until, segment.at)
+				reach.end = segment.segmentName
 			}
-			if p.broken != nil {
-				reach.fault = p.broken
+			if verified.broken != nil {
+				reach.fault = verified.broken
 			}
 			return reach, nil
 		}
@@ -206,15 +220,18 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 	return reach, nil
 }
 
-// verifiedPlan returns a checkpoint's plan, up to the first segment that is corrupt. If the checkpoint itself cannot be restored, the
-// error is a *badObject or errAbandoned.
-func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *manifest) (*plan, error) {
+// verifiedPlan returns the plan of a restore from a checkpoint, cut off before the first corrupt segment. next is the manifest of
+// the following checkpoint, or nil. If the checkpoint itself cannot be restored, the error is a *badObject or errAbandoned.
+//
+// A manifest's Through is the number of the last segment that the checkpoint needs in order to be consistent.
+func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, next *manifest) (*plan, error) {
 	// List the segments, and verify the checkpoint's own objects.
 	upTo := uint64(maxSeq)
-	if next != nil && next.Run.number() <= c.id.number() { // else it is of a later run
+	nextIsInSameRun := next != nil && next.Run.number() <= checkpoint.id.number() // a run is named after its first checkpoint
+	if nextIsInSameRun {
 		upTo = next.Through + forkSegments
 	}
-	p, err := newPlan(ctx, &a.store, c, upTo)
+	p, err := newPlan(ctx, &a.store, checkpoint, upTo)
 	if err == nil {
 		err = a.verifyChunks(ctx, p)
 	}
@@ -223,14 +240,17 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 	}
 	a.listed += len(p.segments)
 
-	// Verify the segments up to the next checkpoint. A bad segment after the checkpoint's own only shortens the plan.
-	var log []listed
-	for _, s := range p.segments {
-		if next == nil || next.Run != p.Run || s.seq <= next.Through {
-			log = append(log, listed{s.String(), cmp.Or(s.modified, s.at)})
+	// Verify the segments up to the next checkpoint.
+	var toVerify []listed
+	for _, segment := range p.segments {
+		if next == nil || next.Run != p.Run || segment.seq <= next.Through {
+			toVerify = append(toVerify, listed{segment.String(), cmp.Or(segment.modified, segment.at)})
 		}
 	}
-	intact, err := a.span(c).log.verify(ctx, &a.store, log)
+	intact, err := a.span(checkpoint).log.verify(ctx, &a.store, toVerify)
+
+	// After a fault, intact counts the good segments before it. A fault beyond segment Through leaves the checkpoint usable, and
+	// only shortens the plan.
 	if fault, ok := errors.AsType[*badObject](err); ok && p.segments[intact].seq > p.Through {
 		p.segments = p.segments[:intact]
 		p.broken = fault
@@ -242,20 +262,22 @@ func (a *auditor) verifiedPlan(ctx context.Context, c checkpointName, next *mani
 // verifyChunks checks that the objects with a checkpoint's states exist, and has their checksums verified.
 func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
 	var chunks []listed
-	found := make(map[string]time.Time)
+	modifiedAt := make(map[string]time.Time)
 	if err := a.store.scan(ctx, baseDir+string(p.name.id)+"/", "", func(o listed) bool {
-		found[o.name] = cmp.Or(o.modified, p.name.at)
+		modifiedAt[o.name] = cmp.Or(o.modified, p.name.at)
 		return true
 	}); err != nil {
 		return err
 	}
-	for group, b := range p.Groups {
-		for chunk := range b.Entries + b.Snapshot {
+
+	// Entries and Snapshot count the chunks of log entries and of snapshot data that a group must have.
+	for group, state := range p.Groups {
+		for chunk := range state.Entries + state.Snapshot {
 			name := chunkName(p.name.id, group, chunk)
-			if found[name].IsZero() {
+			if modifiedAt[name].IsZero() {
 				return &badObject{name, "it is missing"}
 			}
-			chunks = append(chunks, listed{name, found[name]})
+			chunks = append(chunks, listed{name, modifiedAt[name]})
 		}
 	}
 	_, err := a.span(p.name).base.verify(ctx, &a.store, chunks)
@@ -264,7 +286,7 @@ func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
 
 // auditRecords makes the session upload again the records that are missing or corrupt.
 func (a *auditor) auditRecords(ctx context.Context) error {
-	// Every record counts as lost until it is found intact.
+	// lost begins as the set of records that the session believes to be stored. Each counts as lost until it is found intact.
 	lost := a.records.all()
 	found, err := a.store.records(ctx)
 	if err != nil {
@@ -279,7 +301,7 @@ func (a *auditor) auditRecords(ctx context.Context) error {
 		lost[o.name] = a.recorded.bad[o.name] != nil
 	}
 	clear(a.recorded.bad)
-	maps.DeleteFunc(lost, func(_ string, is bool) bool { return !is })
+	maps.DeleteFunc(lost, func(_ string, isLost bool) bool { return !isLost })
 
 	// Have the lost records uploaded with the next segment.
 	if len(lost) == 0 {

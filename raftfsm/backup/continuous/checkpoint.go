@@ -13,45 +13,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file writes checkpoints. A checkpoint has a snapshot of each group; a restore loads one and replays the log segments after
+// This file writes checkpoints. The continuous backup uploads a stream, the merged logs of all Raft groups, in numbered pieces
+// called segments. A checkpoint adds a snapshot of each group, so that a restore can load it and replay only the segments after
 // it.
-
-const (
-	// A checkpoint is due early when the log since the last one has more than replayBytes, and more than replayFactor times that
-	// checkpoint's size. This bounds the time of a restore, and the share of snapshots in the uploads.
-	replayBytes  = 1 << 30
-	replayFactor = 4
-	// leaderTimeout limits one question to a group's leader.
-	leaderTimeout = 2 * time.Second
-)
-
-// manifest describes a checkpoint. It is written last, so a checkpoint that has one is complete.
 //
-// The groups' states are from different moments, none of them before the beginning of segment From. Replaying the segments from
-// there brings each to the stream's position by the end of segment Through. From then on, every prefix of the stream is a
-// consistent state of all groups.
-type manifest struct {
-	Cluster string       `json:"cluster"`
-	Run     checkpointID `json:"run"`
-	From    uint64       `json:"from"`
-	Through uint64       `json:"through"`
-	Writer  string       `json:"writer"` // of segment Through
-	// LogBytes is the size of the run's log before segment From. Bytes is the size of the groups' states.
-	LogBytes int64  `json:"log_bytes"`
-	Bytes    int64  `json:"bytes"`
-	Groups   []base `json:"groups"`
-	// Revocations says that the writer keeps revocations of keys as records. Older releases do not.
-	Revocations bool `json:"revocations"`
-}
-
-// base describes a group's state in a checkpoint. The state is a snapshot as raft stores it, which ends with entry Index, and
-// possibly some entries after that, in the format of segments. Both are uploaded in numbered chunks, the entries first. Snapshot
-// and Entries count these chunks.
-type base struct {
-	Index    uint64 `json:"index"`
-	Snapshot int    `json:"snapshot_parts"`
-	Entries  int    `json:"entry_parts"`
-}
+// A run is a sequence of segments without a gap, and is named after its first checkpoint. A repair is a checkpoint that is made
+// because corrupt or missing objects have opened a gap: a period that cannot be restored.
 
 // keepCheckpoints makes a checkpoint whenever one is due. Quiet groups get a new one too, so that erased data leaves the store.
 func (s *session) keepCheckpoints(ctx context.Context) error {
@@ -73,6 +40,43 @@ func (s *session) keepCheckpoints(ctx context.Context) error {
 	}
 }
 
+const (
+	// A checkpoint is due early when the log since the last one has more than replayBytes, and more than replayFactor times that
+	// checkpoint's size. This bounds the time of a restore, and the share of snapshots in the uploads.
+	replayBytes  = 1 << 30
+	replayFactor = 4
+	// leaderTimeout limits one question to a group's leader.
+	leaderTimeout = 2 * time.Second
+)
+
+// manifest describes a checkpoint. It is written last, so a checkpoint that has one is complete.
+//
+// The groups' states are from different moments, none of them before the beginning of segment From. Replaying the segments from
+// there brings each to the stream's position by the end of segment Through. From then on, every prefix of the stream is a
+// consistent state of all groups.
+type manifest struct {
+	Cluster string       `json:"cluster"` // the backup ID of the cluster
+	Run     checkpointID `json:"run"`
+	From    uint64       `json:"from"`
+	Through uint64       `json:"through"`
+	Writer  string       `json:"writer"` // the session that wrote segment Through
+	// LogBytes is the size of the run's log before segment From. Bytes is the size of the groups' states.
+	LogBytes int64  `json:"log_bytes"`
+	Bytes    int64  `json:"bytes"`
+	Groups   []base `json:"groups"`
+	// Revocations says that the writer keeps revocations of keys as records. Older releases do not.
+	Revocations bool `json:"revocations"`
+}
+
+// base describes a group's state in a checkpoint. The state is a snapshot as raft stores it, which ends with entry Index, and
+// possibly some entries after that, in the format of segments. Both are uploaded in numbered chunks, the entries first. Snapshot
+// and Entries count these chunks.
+type base struct {
+	Index    uint64 `json:"index"`
+	Snapshot int    `json:"snapshot_parts"`
+	Entries  int    `json:"entry_parts"`
+}
+
 // isCheckpointDue reports whether the run needs a first checkpoint or a repair, or the last checkpoint is too far back. The caller
 // holds s.state.
 func (s *session) isCheckpointDue() bool {
@@ -89,13 +93,13 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	// The checkpoint begins with the segment that is being filled now.
 	s.state.Lock()
 	id := s.nextCheckpointID()
-	from := s.open
-	first := s.latest == nil
-	repairs := s.needsRepair
+	from := s.open // where that segment begins: To holds the last entry of each group before it
+	isFirstOfRun := s.latest == nil
+	isRepair := s.needsRepair
 	s.state.Unlock()
-	m := &manifest{Cluster: s.cluster, Run: s.run, From: from.name.seq + 1, LogBytes: from.Bytes, Revocations: true}
+	result := &manifest{Cluster: s.cluster, Run: s.run, From: from.name.seq + 1, LogBytes: from.Bytes, Revocations: true}
 	mustReach := make(command.Vector, len(s.logs)) // by group: the entry that the stream must reach before the checkpoint is usable
-	if first {
+	if isFirstOfRun {
 		mustReach, err = s.committed(ctx)
 		if err != nil {
 			return err
@@ -104,37 +108,37 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 
 	// Upload the state of each group.
 	u := &uploader{Shipper: s.Shipper}
-	for group, p := range from.To {
-		w := &baseWriter{uploader: u, id: id, group: group}
-		if err := w.write(ctx, p.Index); err != nil {
+	for group, start := range from.To {
+		writer := &baseWriter{uploader: u, id: id, group: group}
+		if err := writer.write(ctx, start.Index); err != nil {
 			return fmt.Errorf("the snapshot of group %d: %w", group, err)
 		}
-		m.Groups = append(m.Groups, w.base)
-		m.Bytes += w.bytes
-		mustReach[group].Index = max(mustReach[group].Index, w.Index)
+		result.Groups = append(result.Groups, writer.base)
+		result.Bytes += writer.bytes
+		mustReach[group].Index = max(mustReach[group].Index, writer.Index)
 	}
 
 	// Wait until the uploaded stream has caught up with all these states.
 	var through segmentName
 	if err := s.await(ctx, s.tick/2, func() bool {
-		if s.open.name.seq < m.From {
-			s.wantsSegment.Store(true)
+		if s.open.name.seq < result.From {
+			s.wantsSegment.Store(true) // end segment From now, even if it is empty
 		}
 		through = s.uploaded.name
-		return through.seq >= m.From && covers(indexes(s.uploaded.To), mustReach)
+		return through.seq >= result.From && covers(indexes(s.uploaded.To), mustReach)
 	}); err != nil {
 		return err
 	}
 
 	// Complete the checkpoint with its manifest. A repair also closes the open gap.
-	m.Through = through.seq
-	m.Writer = through.writer
+	result.Through = through.seq
+	result.Writer = through.writer
 	name := checkpointName{id, through.at}
-	if err := u.put(ctx, name.String(), m, nil, false); err != nil {
+	if err := u.put(ctx, name.String(), result, nil, uncompressed); err != nil {
 		return err
 	}
-	if from := s.ownProgress().Broken; repairs && !from.IsZero() {
-		if err := s.storeGap(ctx, Gap{from, later(from, name.at)}); err != nil {
+	if gapStart := s.ownProgress().Broken; isRepair && !gapStart.IsZero() {
+		if err := s.storeGap(ctx, Gap{From: gapStart, To: later(gapStart, name.at)}); err != nil {
 			return err
 		}
 	}
@@ -142,10 +146,10 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	// Publish the checkpoint.
 	s.state.Lock()
 	defer s.state.Unlock()
-	s.latest = m
+	s.latest = result
 	s.checkpoints = append(s.checkpoints, name)
 	s.report()
-	if repairs {
+	if isRepair {
 		s.needsRepair = false
 		s.update(func(p *progress) { p.Broken = time.Time{} })
 		s.cfg.Logger.Info("usher: the continuous backup has new snapshots, and can be restored from them", "from", stamp(name.at))
@@ -153,21 +157,24 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 	return nil
 }
 
-// committed returns, for each group, an index that is at least what any node has applied. The first checkpoint of a run waits until
-// the stream has reached these indexes. Its snapshots have entries from before the run, whose vector clocks were never checked;
-// whatever those depend on was committed earlier, and so lies below these indexes.
+// committed returns, for each group, an index that is at least what any node has applied.
+//
+// The first checkpoint of a run waits until the stream has reached these indexes. The stream orders each entry after the entries
+// of other groups that it depends on, but the checkpoint's snapshots contain entries from before the run, which were never ordered
+// in that way. Whatever these old entries depend on was committed earlier, and so lies below the returned indexes.
 func (s *session) committed(ctx context.Context) (command.Vector, error) {
-	v := s.cfg.Node.Causes().Now()
-	for group := range v {
-		call, cancel := context.WithTimeout(ctx, leaderTimeout)
-		index, err := s.cfg.Node.ReadIndex(call, group, true)
+	const linearizable = true
+	indexes := s.cfg.Node.Causes().Now()
+	for group := range indexes {
+		callCtx, cancel := context.WithTimeout(ctx, leaderTimeout)
+		index, err := s.cfg.Node.ReadIndex(callCtx, group, linearizable)
 		cancel()
 		if err != nil && !s.cfg.Node.Group(group).Halted() { // a halted group applies nothing more
 			return nil, fmt.Errorf("the first snapshots need a leader in each group: group %d: %w", group, err)
 		}
-		v[group].Index = max(v[group].Index, index)
+		indexes[group].Index = max(indexes[group].Index, index)
 	}
-	return v, nil
+	return indexes, nil
 }
 
 // baseWriter uploads one group's state.
@@ -176,27 +183,27 @@ type baseWriter struct {
 	id    checkpointID
 	group int
 
-	base
-	bytes int64
+	base        // describes what has been uploaded so far
+	bytes int64 // the total size of the chunks
 }
 
 // write uploads a state that has at least the entry upTo. It streams raft's own snapshot file, so a slow store keeps nothing in
 // memory. If the group cannot take a new snapshot, as when it has halted, it uploads the last one and the log after it.
 func (w *baseWriter) write(ctx context.Context, upTo uint64) error {
-	index, in, err := w.cfg.Node.Group(w.group).OpenSnapshot(upTo)
+	index, snapshot, err := w.cfg.Node.Group(w.group).OpenSnapshot(upTo)
 	if err != nil {
 		return err
 	}
 	w.Index = index
 	// The entries come first, before the log can be compacted during a long upload.
 	err = w.writeEntries(ctx, upTo)
-	if in == nil {
+	if snapshot == nil { // the group has no snapshot
 		return err
 	}
 	if err == nil {
-		err = w.writeSnapshot(ctx, in)
+		err = w.writeSnapshot(ctx, snapshot)
 	}
-	return errors.Join(err, in.Close())
+	return errors.Join(err, snapshot.Close())
 }
 
 // writeEntries uploads the log entries after the snapshot, up to the index upTo.
@@ -209,7 +216,7 @@ func (w *baseWriter) writeEntries(ctx context.Context, upTo uint64) error {
 		}
 		chunk = appendEntry(chunk, w.group, &l)
 		if len(chunk) >= payloadBytes || index == upTo {
-			if err := w.putChunk(ctx, chunk, true); err != nil {
+			if err := w.putChunk(ctx, chunk, compressed); err != nil {
 				return err
 			}
 			w.Entries++
@@ -226,13 +233,14 @@ func (w *baseWriter) writeSnapshot(ctx context.Context, in io.Reader) error {
 		if err != nil || len(chunk) == 0 {
 			return err
 		}
-		if err := w.putChunk(ctx, chunk, false); err != nil { // raft's snapshots are compressed
+		if err := w.putChunk(ctx, chunk, uncompressed); err != nil { // raft's snapshots are compressed
 			return err
 		}
 		w.Snapshot++
 	}
 }
 
+// putChunk uploads the next chunk of the group's state. The caller then counts the chunk in w.Entries or w.Snapshot.
 func (w *baseWriter) putChunk(ctx context.Context, chunk []byte, compress bool) error {
 	w.bytes += int64(len(chunk))
 	return w.put(ctx, chunkName(w.id, w.group, w.Entries+w.Snapshot), nil, chunk, compress)

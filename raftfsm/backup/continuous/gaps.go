@@ -11,6 +11,9 @@ import (
 // This file tracks gaps: periods to which the backup cannot be restored, because log segments are missing or corrupt. A gap stays
 // open until the next checkpoint, a new snapshot of every group, has been uploaded. A closed gap is stored as an empty object
 // whose name gives its two ends.
+//
+// A Shipper runs the backup on one node, and a session is one period in which that node uploads. The progress is what the node
+// knows of the backup. Its field Broken is the beginning of the open gap, or zero if no gap is open.
 
 // Gap is a period to which the backup cannot be restored. While it is open, To is zero; the next checkpoint closes it.
 type Gap struct {
@@ -18,10 +21,12 @@ type Gap struct {
 	To   time.Time `json:"to,omitzero"`
 }
 
+// name returns the name of the object that records a closed gap.
 func (g Gap) name() string {
 	return gapDir + g.From.UTC().Format(timeLayout) + "-" + g.To.UTC().Format(timeLayout)
 }
 
+// parseGapName returns the gap that an object's name describes. It returns false if the name is not that of a gap.
 func parseGapName(name string) (g Gap, ok bool) {
 	from, to, _ := strings.Cut(strings.TrimPrefix(name, gapDir), "-")
 	g.From, _ = time.Parse(timeLayout, from)
@@ -69,14 +74,14 @@ func later(a, b time.Time) time.Time {
 // gaps returns the gaps that are recorded in the store.
 func (loc *location) gaps(ctx context.Context) (gaps, error) {
 	all, err := listParsed(ctx, loc, gapDir, parseGapName)
-	return gaps(all).with(), err
+	return gaps(all).with(), err // with sorts and merges them
 }
 
 // retainedFrom returns the oldest moment that the backup should have.
 func (s *Shipper) retainedFrom() time.Time { return s.cfg.Wall().Add(-s.cfg.Retention) }
 
-// openGap reports that nothing after a moment can be restored. The next checkpoint that begins closes the gap. The caller holds s.state once
-// the session runs.
+// openGap records that nothing after the moment from can be restored, and asks for a new checkpoint, which will close the gap. If
+// a gap is open already, the earlier beginning counts. Once the session runs, the caller must hold s.state.
 func (s *session) openGap(from time.Time, why error) {
 	s.needsRepair = true
 	if openSince := s.ownProgress().Broken; openSince.IsZero() {
@@ -102,12 +107,13 @@ func (s *session) reportGap(ctx context.Context, g Gap, why error) error {
 // storeGap records a closed gap, for the nodes that ship later.
 func (s *session) storeGap(ctx context.Context, g Gap) error {
 	s.update(func(p *progress) { p.Gaps = p.Gaps.with(g) })
-	return (&uploader{Shipper: s.Shipper}).put(ctx, g.name(), nil, nil, false)
+	return (&uploader{Shipper: s.Shipper}).put(ctx, g.name(), nil, nil, uncompressed)
 }
 
 // findLosses compares the oldest and the newest objects in the store with the progress that this node knew before the session. An
 // audit cannot find losses at either end, because nothing that is left refers to them.
 func (s *session) findLosses(ctx context.Context, previous progress, end storeEnd) error {
+	// Nothing can have been lost if this node knew of no backup, or only of one that is past the retention time.
 	if previous.Stored == nil || !previous.Newest.After(s.retainedFrom()) {
 		return nil
 	}

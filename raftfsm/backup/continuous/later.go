@@ -20,8 +20,9 @@ type DirectoryCut struct {
 	Partial bool
 }
 
-// LoadDirectory replays only group 0, up to src.At or to the location's first moment, whichever is later. It stops early at a
-// corrupt segment. A restore learns from it what was decided after the restored cut. Errors: as Load.
+// LoadDirectory replays only group 0, up to src.At or to the first moment that the location has, whichever is later. It stops
+// early at a corrupt segment of the log. A restore to an earlier moment calls it to learn what was decided after that moment.
+// Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
 func LoadDirectory(ctx context.Context, src Source) (*DirectoryCut, error) {
 	src.AllowPartial = true
 	r, err := newRestorer(ctx, src)
@@ -31,15 +32,17 @@ func LoadDirectory(ctx context.Context, src Source) (*DirectoryCut, error) {
 	if len(r.checkpoints) == 0 {
 		return nil, fmt.Errorf("%w at this location", ErrNoBackup)
 	}
+
+	// A checkpoint is a snapshot of every group. No moment before the first checkpoint can be restored.
 	if first := r.checkpoints[0].at; r.isAfterTarget(first) {
 		r.At = first
 	}
 	r.onlyDirectory = true
-	s, err := r.loadCut(ctx)
+	state, err := r.loadCut(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return &DirectoryCut{s.Directory(), s.Cut, s.Partial}, nil
+	return &DirectoryCut{state.Directory(), state.Cut, state.Partial}, nil
 }
 
 // Directory returns the state of group 0.

@@ -29,7 +29,7 @@ const (
 	logDir        = "log/"
 	gapDir        = "gaps/"
 	ErasureDir    = "erasures/"
-	RecordDir     = "records/" // apart, because a restore of cluster version 16 rejects anything else in ErasureDir
+	RecordDir     = "records/" // separate from ErasureDir, because a restore of cluster version 16 rejects anything else in ErasureDir
 
 	timeLayout = "20060102T150405.000Z"
 	// maxSeq bounds the segments of a run. Names count down from it, so that a list begins with the newest.
@@ -67,6 +67,7 @@ func (c checkpointName) String() string {
 	return checkpointDir + string(c.id) + "-" + c.at.UTC().Format(timeLayout)
 }
 
+// parseCheckpointName splits a name of the form checkpoints/ID-TIME. It returns false for any other name.
 func parseCheckpointName(name string) (c checkpointName, ok bool) {
 	rest := strings.TrimPrefix(name, checkpointDir)
 	dash := strings.LastIndexByte(rest, '-')
@@ -80,8 +81,9 @@ func chunkName(id checkpointID, group, chunk int) string {
 	return fmt.Sprintf("%s%s/%02d-%06d", baseDir, id, group, chunk)
 }
 
-// segmentName is the name of a segment. Each links to the segment before it, so a list shows which belong together after
-// two writers have continued the same one.
+// segmentName is the name of a segment. A writer is the random name of a session, one period in which a node uploads. Two writers
+// may both continue the same segment. So each name also holds the writer of the segment before it, and a listing shows which
+// segments belong together.
 type segmentName struct {
 	run              checkpointID
 	seq              uint64    // from 1
@@ -94,24 +96,27 @@ func runDir(run checkpointID) string { return logDir + string(run) + "/" }
 // segmentPrefix returns the beginning of the name of a run's segment seq, up to the dash after LOW.
 func segmentPrefix(run checkpointID, seq uint64) string {
 	countdown := maxSeq - seq
-	return fmt.Sprintf("%s%07x/%03x-", runDir(run), countdown>>12, countdown&0xfff)
+	high := countdown >> 12  // the first seven hexadecimal digits
+	low := countdown & 0xfff // the last three
+	return fmt.Sprintf("%s%07x/%03x-", runDir(run), high, low)
 }
 
 func (s segmentName) String() string {
 	return fmt.Sprintf("%s%s-%s-%s", segmentPrefix(s.run, s.seq), s.at.UTC().Format(timeLayout), s.writer, s.previous)
 }
 
+// parseSegmentName splits a name of the form log/RUN/HIGH/LOW-TIME-WRITER-PREVIOUS. It returns false for any other name.
 func parseSegmentName(name string) (s segmentName, ok bool) {
 	path := strings.Split(name, "/")
 	if len(path) != 4 {
 		return s, false
 	}
-	f := strings.Split(path[3], "-")
-	if len(f) != 4 {
+	fields := strings.Split(path[3], "-")
+	if len(fields) != 4 {
 		return s, false
 	}
-	countdown, err1 := strconv.ParseUint(path[2]+f[0], 16, 40)
-	at, err2 := time.Parse(timeLayout, f[1])
-	s = segmentName{checkpointID(path[1]), maxSeq - countdown, at, f[2], f[3]}
-	return s, err1 == nil && err2 == nil && s.String() == name
+	countdown, seqErr := strconv.ParseUint(path[2]+fields[0], 16, 40)
+	at, timeErr := time.Parse(timeLayout, fields[1])
+	s = segmentName{run: checkpointID(path[1]), seq: maxSeq - countdown, at: at, writer: fields[2], previous: fields[3]}
+	return s, seqErr == nil && timeErr == nil && s.String() == name
 }

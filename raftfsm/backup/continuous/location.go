@@ -48,11 +48,12 @@ type location struct {
 	store      Store
 	attempts   int // how many times each call is tried; 0 means until the context ends
 	maxBackoff time.Duration
-	// attempt runs one attempt of a call. It may be nil.
+	// attempt wraps each attempt of a call, so that the owner of the location can catch panics and record errors. It may be nil.
 	attempt func(ctx context.Context, method string, call func() error) error
 }
 
-// do calls f until it succeeds. size is the number of bytes that f may transfer.
+// do calls f with a timeout, and retries until f succeeds, the attempts are used up, or ctx ends. method and name label the error.
+// size is the number of bytes that f may transfer, and lengthens the timeout.
 func (loc *location) do(ctx context.Context, method, name string, size int, f func(context.Context) error) error {
 	return loc.retry(ctx, method, name, size, func(timeout time.Duration) error {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -100,13 +101,16 @@ func (loc *location) delete(ctx context.Context, name string) error {
 
 // get returns an object. If that is missing or corrupt, the error is a *badObject.
 func (loc *location) get(ctx context.Context, name string) (o *object, err error) {
-	for range 2 { // the bytes may have been corrupted on the way
+	const typicalBytes = payloadBytes / 4 // the size is not known yet, so the timeout is based on a guess
+
+	// Download a corrupt object a second time, because the bytes may have been corrupted on the way.
+	for range 2 {
 		var data []byte
 		missing := false
-		err = loc.do(ctx, "Get", name, payloadBytes/4, func(ctx context.Context) (err error) {
+		err = loc.do(ctx, "Get", name, typicalBytes, func(ctx context.Context) (err error) {
 			data, err = loc.store.Get(ctx, name)
 			missing = errors.Is(err, fs.ErrNotExist)
-			if missing {
+			if missing { // not worth a retry
 				return nil
 			}
 			return err
@@ -130,10 +134,13 @@ func (loc *location) get(ctx context.Context, name string) (o *object, err error
 // broke off if the store can do that.
 func (loc *location) scan(ctx context.Context, dir, after string, visit func(listed) bool) error {
 	return loc.retry(ctx, "List", dir, payloadBytes, func(timeout time.Duration) (err error) {
+		// Cancel the listing if no name arrives within the timeout.
 		ctx, cancel := context.WithCancelCause(ctx)
 		defer cancel(nil)
 		idleTimer := time.AfterFunc(timeout, func() { cancel(context.DeadlineExceeded) })
 		defer idleTimer.Stop()
+
+		// next advances after with each name, so that a retry skips the names that have been visited.
 		next := func(name string, modified time.Time) bool {
 			idleTimer.Reset(timeout)
 			if name <= after {
@@ -142,6 +149,8 @@ func (loc *location) scan(ctx context.Context, dir, after string, visit func(lis
 			after = name
 			return visit(listed{name, modified})
 		}
+
+		// List with Scan if the store has it. Otherwise list from the beginning.
 		if s, ok := loc.store.(scanner); ok {
 			err = s.Scan(ctx, dir, after, next)
 		} else {
@@ -201,9 +210,12 @@ type listedSegment struct {
 	modified time.Time // as in listed
 }
 
-// chain returns a run's segments from the number upTo back to the number from, or only the newest if both are maxSeq. If two nodes
-// wrote a segment with the same number, it takes the one that the following segment names as its predecessor. Numbers of missing
+// chain lists the segments of a run, the newest first, from the number upTo down to the number from. It includes the first segment
+// that it finds even if that is below from, so with both bounds at maxSeq it returns only the run's newest segment. Missing
 // segments are left out.
+//
+// Two nodes may have written a segment with the same number. A segment's name holds its own writer and the writer of the previous
+// segment, so chain keeps the one that the following segment has continued.
 func (loc *location) chain(ctx context.Context, run checkpointID, from, upTo uint64) (chain []listedSegment, err error) {
 	after := ""
 	if upTo < maxSeq {
@@ -213,18 +225,19 @@ func (loc *location) chain(ctx context.Context, run checkpointID, from, upTo uin
 	// The names list the newest segment first.
 	err = loc.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
-		s := listedSegment{name, o.modified}
+		segment := listedSegment{name, o.modified}
 		n := len(chain)
 		switch {
 		case !ok: // not a segment
-		case n > 0 && s.seq == chain[n-1].seq: // a second segment with this number; its name sorts later
-			if n == 1 || chain[n-1].writer != chain[n-2].previous {
-				chain[n-1] = s
+		case n > 0 && segment.seq == chain[n-1].seq: // a second segment with this number; its name sorts later
+			keptWasContinued := n > 1 && chain[n-1].writer == chain[n-2].previous
+			if !keptWasContinued {
+				chain[n-1] = segment
 			}
-		case n > 0 && s.seq < from:
+		case n > 0 && segment.seq < from:
 			return false
 		default:
-			chain = append(chain, s)
+			chain = append(chain, segment)
 		}
 		return true
 	})

@@ -12,7 +12,7 @@ import (
 // This file merges the logs of all Raft groups into one stream that can be cut anywhere. Each entry carries a vector clock: for
 // every group, the last entry that its proposer knew to be committed. An entry is emitted only after all of those.
 
-// groupLog is a replica's log; see raftfsm.Group.
+// groupLog is this node's log of one group. *raftfsm.Group implements it.
 type groupLog interface {
 	Applied() uint64
 	CommitIndex() uint64
@@ -25,9 +25,9 @@ var errGap = errors.New("the backup has a gap")
 // merger merges the logs of all groups into one stream, in which each entry follows all entries in its vector clock. Those were
 // committed before the entry was proposed, so the order has no cycle, and an entry waits only for entries that this node has yet to get.
 type merger struct {
-	logs  []groupLog
+	logs  []groupLog // by group
 	at    []position // by group: the last entry in the stream
-	heads []head
+	heads []head     // by group: the next entry, which is not in the stream yet
 	// committedUpTo holds, by group, the index up to which this node's log is known to have the committed entries.
 	committedUpTo []uint64
 }
@@ -42,19 +42,22 @@ func newMerger(logs []groupLog, at []position) *merger {
 	return &merger{logs: logs, at: at, heads: make([]head, len(logs)), committedUpTo: make([]uint64, len(logs))}
 }
 
-// advance calls emit with each further entry, up to the vector to, or as far as this node can go. Every emitted entry was
-// committed before to was read. m.at includes the entry when emit is called.
-func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) error) error {
+// advance adds entries to the stream, and calls emit with each. It goes on until the stream includes the vector target, which
+// names a committed entry of each group, or until this node lacks an entry that is needed. Every emitted entry was committed
+// before target was read. m.at already includes an entry when emit is called with it.
+func (m *merger) advance(target command.Vector, emit func(group int, l *raft.Log) error) error {
 	// limit holds, by group, the last entry that may be emitted.
 	limit := make([]uint64, len(m.logs))
-	// extend raises a limit as far towards p as the log is certain, and reports whether it rose.
-	extend := func(group int, p command.Position) bool {
+
+	// raiseLimit raises a group's limit towards the wanted entry, as far as this node's log is known to hold committed entries. It
+	// reports whether the limit rose.
+	raiseLimit := func(group int, wanted command.Position) bool {
 		old := limit[group]
-		limit[group] = max(old, m.certainUpTo(group, p))
+		limit[group] = max(old, m.certainUpTo(group, wanted))
 		return limit[group] > old
 	}
-	for group, p := range to {
-		extend(group, p)
+	for group, wanted := range target {
+		raiseLimit(group, wanted)
 	}
 
 	// Go round the groups until none makes progress. If a group's next entry depends on an entry that the stream lacks, raise the
@@ -63,19 +66,21 @@ func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) er
 		moved = false
 		for group := range m.logs {
 			for {
-				h, err := m.peek(group, limit[group])
+				next, err := m.peek(group, limit[group])
 				if err != nil {
 					return err
 				}
-				if h == nil {
+				if next == nil {
 					break
 				}
-				if other := m.unmet(h.causes); other >= 0 {
-					moved = extend(other, h.causes[other]) || moved
+				if other := m.unmet(next.causes); other >= 0 {
+					if raiseLimit(other, next.causes[other]) {
+						moved = true
+					}
 					break
 				}
-				m.at[group].advance(&h.entry)
-				if err := emit(group, &h.entry); err != nil {
+				m.at[group].advance(&next.entry)
+				if err := emit(group, &next.entry); err != nil {
 					return err
 				}
 				moved = true
@@ -85,11 +90,15 @@ func (m *merger) advance(to command.Vector, emit func(group int, l *raft.Log) er
 	return nil
 }
 
-// certainUpTo returns the highest index, at most p.Index, up to which this node's log certainly has the committed entries. That
-// can be more than the replica has applied: if a leader dies, others may act on its last entries, while its followers do not know
-// yet that those entries are committed. Without a quorum they never will.
+// certainUpTo returns the highest index, at most p.Index, up to which this node's log certainly holds the committed entries of a
+// group. p names an entry that is known to be committed.
+//
+// The result can be more than the replica has applied. If a leader dies, other groups may act on its last entries, while its
+// followers do not know yet that these entries are committed. Without a quorum the followers will never learn it.
 func (m *merger) certainUpTo(group int, p command.Position) uint64 {
 	m.committedUpTo[group] = max(m.committedUpTo[group], m.logs[group].Applied())
+
+	// If this log has an entry with p's index and term, then by Raft's log matching it has all committed entries up to there.
 	if p.Index > m.committedUpTo[group] {
 		var l raft.Log
 		if m.logs[group].ReadEntry(p.Index, &l) == nil && l.Term == p.Term {
@@ -99,27 +108,29 @@ func (m *merger) certainUpTo(group int, p command.Position) uint64 {
 	return min(p.Index, m.committedUpTo[group])
 }
 
-// peek returns a group's next entry, or nil if there is none up to limit. Committed entries without commands count beyond the limit
-// too: no replica reports them as applied, yet a snapshot may end with one.
+// peek returns a group's next entry, or nil if there is none up to the index limit. Raft's own entries, which hold no commands,
+// are returned even beyond the limit once they are committed: no replica reports them as applied, yet a snapshot may end with one.
 func (m *merger) peek(group int, limit uint64) (*head, error) {
-	h := &m.heads[group]
+	next := &m.heads[group]
 	index := m.at[group].Index + 1
-	if h.entry.Index != index {
+
+	// Read the entry unless it is cached. Failing to read an entry within the limit means that the stream cannot go on.
+	if next.entry.Index != index {
 		if index > limit && index > m.logs[group].CommitIndex() {
 			return nil, nil
 		}
-		if err := h.read(m.logs[group], index); err != nil {
-			h.entry = raft.Log{}
+		if err := next.read(m.logs[group], index); err != nil {
+			next.entry = raft.Log{}
 			if index > limit {
 				return nil, nil
 			}
 			return nil, fmt.Errorf("%w: group %d, entry %d: %w", errGap, group, index, err)
 		}
 	}
-	if index > limit && h.entry.Type == raft.LogCommand {
+	if index > limit && next.entry.Type == raft.LogCommand {
 		return nil, nil
 	}
-	return h, nil
+	return next, nil
 }
 
 // read loads an entry into the head, with its vector clock if it is a command.
@@ -137,7 +148,7 @@ func (h *head) read(log groupLog, index uint64) error {
 	return nil
 }
 
-// unmet returns a group of which the stream lacks an entry in v, or -1.
+// unmet returns the first group whose entry in v is not in the stream yet. It returns -1 if the stream includes all of v.
 func (m *merger) unmet(v command.Vector) int {
 	for group, p := range v[:min(len(v), len(m.at))] {
 		if p.Index > m.at[group].Index {

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup"
 )
 
+// This file encodes and verifies the objects of the continuous backup. Everything in the store has this one format, whether it is
+// a piece of the log (a segment), a chunk of a snapshot, or a description of snapshots.
+
 // Layout of every object: magic, version (1 byte), flags (1), length of the header (4), the header in JSON, the payload, and
 // the xxHash64 of the object's name and all these bytes (8). Integers are little-endian.
 //
@@ -40,6 +43,7 @@ func (e *badObject) Error() string { return fmt.Sprintf("%v: %s", backup.ErrBadB
 func (e *badObject) Unwrap() error { return backup.ErrBadBackup }
 func (e *badObject) what() string  { return fmt.Sprintf("object %s: %s", e.name, e.why) }
 
+// isBad reports whether err is about a corrupt or missing object, as opposed to a failure of the store.
 func isBad(err error) bool { return errors.Is(err, backup.ErrBadBackup) }
 
 // object is a stored object whose checksum is right.
@@ -49,6 +53,7 @@ type object struct {
 	header, payload []byte
 }
 
+// checksum hashes an object's name and bytes, so that an object under a wrong name counts as corrupt too.
 func checksum(name string, data []byte) uint64 {
 	h := xxhash.New()
 	_, _ = h.WriteString(name) // a hash never returns an error
@@ -75,12 +80,12 @@ func decodeObject(name string, data []byte) (*object, error) {
 	if version := data[len(magic)]; version != formatVersion {
 		return nil, fmt.Errorf("usher: object %s has version %d, but this release reads version %d", name, version, formatVersion)
 	}
-	n := int64(binary.LittleEndian.Uint32(data[objectHead-4:]))
-	if n > int64(end-objectHead) {
+	headerLen := int64(binary.LittleEndian.Uint32(data[objectHead-4:]))
+	if headerLen > int64(end-objectHead) {
 		return nil, &badObject{name, "the header is too long"}
 	}
-	split := objectHead + int(n)
-	return &object{name: name, flags: data[len(magic)+1], header: data[objectHead:split], payload: data[split:end]}, nil
+	payloadStart := objectHead + int(headerLen)
+	return &object{name: name, flags: data[len(magic)+1], header: data[objectHead:payloadStart], payload: data[payloadStart:end]}, nil
 }
 
 func (o *object) readHeader(into any) error {
@@ -90,7 +95,7 @@ func (o *object) readHeader(into any) error {
 	return nil
 }
 
-// open returns the plain payload. decrypt may be nil.
+// open decrypts and decompresses the payload, as its flags require. decrypt may be nil if the backup is not encrypted.
 func (o *object) open(decrypt func([]byte) ([]byte, error)) (data []byte, err error) {
 	data = o.payload
 	if o.flags&flagEncrypted != 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 )
@@ -11,6 +12,9 @@ import (
 // This file deletes what the backup no longer has to keep. A checkpoint is a snapshot of every group, a segment is an uploaded
 // piece of the log, and a run is a sequence of segments without a gap. The newest checkpoint from before the retention time is
 // kept, with everything after it, because a restore to the oldest retained moment begins there.
+//
+// A checkpoint consists of a manifest, which describes it, and of the groups' states, which are stored below baseDir. Checkpoint
+// IDs are numbered in order, and a run has the ID of its first checkpoint.
 
 // deletesAtOnce is the number of concurrent deletions. A busy hour has thousands of segments.
 const deletesAtOnce = 8
@@ -20,17 +24,14 @@ const deletesAtOnce = 8
 func (s *session) keepPruned(ctx context.Context) error {
 	var pruned checkpointID // the oldest checkpoint that the last prune kept
 	for {
-		// Wait until the oldest checkpoint that must be kept has changed.
+		// Wait until the oldest checkpoint that must be kept has changed. Each poll runs with s.state locked, and moves the
+		// checkpoints that are no longer needed from the session to drop. s.latest is nil until the run has a checkpoint.
 		var keep, drop []checkpointName
 		if err := s.await(ctx, s.checkEvery(), func() bool {
 			if s.latest == nil {
 				return false
 			}
-			first := 0
-			cutoff := s.retainedFrom()
-			for first+1 < len(s.checkpoints) && !s.checkpoints[first+1].at.After(cutoff) {
-				first++
-			}
+			first := firstNeeded(s.checkpoints, s.retainedFrom())
 			drop, s.checkpoints = s.checkpoints[:first], s.checkpoints[first:]
 			keep = slices.Clone(s.checkpoints)
 			s.report()
@@ -43,6 +44,16 @@ func (s *session) keepPruned(ctx context.Context) error {
 		}
 		pruned = keep[0].id
 	}
+}
+
+// firstNeeded returns the index of the newest checkpoint that is not after cutoff, or 0 if there is none. checkpoints lists the
+// oldest first.
+func firstNeeded(checkpoints []checkpointName, cutoff time.Time) int {
+	first := 0
+	for first+1 < len(checkpoints) && !checkpoints[first+1].at.After(cutoff) {
+		first++
+	}
+	return first
 }
 
 // prune deletes the checkpoints in drop, and all states and segments that are older than the first checkpoint in keep. That
@@ -76,7 +87,7 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 		return err
 	}
 
-	// Delete the groups' states, and then the segments.
+	// Delete the groups' states, and then the segments. isOld accepts the valid IDs up to that of the oldest kept checkpoint.
 	isOld := func(id checkpointID) bool { return id.number() > 0 && id.number() <= keep[0].id.number() }
 	if err := s.deleteIf(ctx, baseDir, func(name string) bool {
 		id, _, _ := strings.Cut(strings.TrimPrefix(name, baseDir), "/")

@@ -8,6 +8,10 @@ import (
 	"sync"
 )
 
+// This file uploads records, and reads them back for a restore. A record is a decision that no restore may undo, so it is stored
+// as an object of its own, apart from the log. The cut is the moment that a restore goes back to, and a checkpoint is a snapshot
+// of every group.
+
 // Record is an erasure of personal data, or the revocation of an API key. It stays in the store beyond the retention time, and
 // every restore gets all records, so that a restore to an earlier moment does not undo them.
 type Record struct {
@@ -31,8 +35,8 @@ func (loc *location) records(ctx context.Context) (all []listed, err error) {
 // recordList copies the cluster's records to the store.
 type recordList struct {
 	mu      sync.Mutex      // never held during a call of the store
-	stored  map[string]bool // by name
-	applied uint64          // the directory's applied index at the last update; 0 forces the next
+	stored  map[string]bool // by name: whether the store is known to have the record
+	applied uint64          // the applied index of group 0, which holds the records, at the last update; 0 forces an update
 }
 
 // missing returns the records that the store is not known to have, or none if the directory has not changed since the last call.
@@ -78,7 +82,7 @@ func (l *recordList) load(ctx context.Context, loc *location) error {
 func (l *recordList) update(ctx context.Context, u *uploader) error {
 	todo, err := l.missing(u.Shipper)
 	for _, r := range todo {
-		if err := u.put(ctx, r.Name, nil, r.Data, false); err != nil {
+		if err := u.put(ctx, r.Name, nil, r.Data, uncompressed); err != nil {
 			return err
 		}
 		l.setStored(r.Name, true)
@@ -92,13 +96,13 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 	if err != nil {
 		return err
 	}
-	all, err := r.location.records(ctx)
+	records, err := r.location.records(ctx)
 	if err != nil {
 		return err
 	}
 
 	// Reject an empty location, and warn of a backup that does not record revocations.
-	if n := len(r.checkpoints); n+len(all) == 0 {
+	if n := len(r.checkpoints); n+len(records) == 0 {
 		return fmt.Errorf("%w at a location that should have erasures", ErrNoBackup)
 	} else if n > 0 {
 		if m, err := r.location.manifest(ctx, r.checkpoints[n-1]); err == nil && !m.Revocations {
@@ -107,17 +111,17 @@ func (s *State) LoadRecords(ctx context.Context, src Source) error {
 	}
 
 	// Fetch every record. A corrupt one fails the restore, unless a partial restore is allowed.
-	names := make([]string, len(all))
-	for i, o := range all {
+	names := make([]string, len(records))
+	for i, o := range records {
 		names[i] = o.name
 	}
-	for f := range r.fetch(ctx, names) {
-		fault, isFault := errors.AsType[*badObject](f.err)
+	for object := range r.fetch(ctx, names) {
+		fault, isFault := errors.AsType[*badObject](object.err)
 		switch {
-		case f.err == nil:
-			s.Records = append(s.Records, f.payload)
+		case object.err == nil:
+			s.Records = append(s.Records, object.payload)
 		case !isFault:
-			return f.err
+			return object.err
 		case !r.AllowPartial:
 			return fmt.Errorf("%w; %w leaves this erasure or revocation out", fault, ErrPartial)
 		default:

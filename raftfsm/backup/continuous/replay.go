@@ -7,7 +7,6 @@ import (
 	"io"
 	"iter"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -15,97 +14,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file is the core of a restore: it loads one checkpoint, and applies the segments after it up to the target time. A cut is a
-// consistent state of all groups at one time; a run is a sequence of segments without a gap.
+// This file is the core of a restore: it loads one checkpoint, a snapshot of every group, and applies the segments after it up to
+// the target time. A segment is a numbered piece of the merged log of all groups. It consists of records, each of which is a log
+// entry or a time. A run is a sequence of segments without a gap, and a cut is a consistent state of all groups at one time.
+//
+// A checkpoint's snapshots are from different moments. Its manifest names the segments, From to Through, that must be applied
+// before the groups are consistent with each other.
 
-// fetchesAtOnce is how many objects a restore reads ahead. Most segments are small, so their time is the store's latency.
-const fetchesAtOnce = 16
-
-// errAbandoned is returned for a checkpoint whose segments nobody continued, because its writer was no longer the shipper.
-var errAbandoned = errors.New("the checkpoint was abandoned")
-
-// badEntry is the error for an entry that is intact, but cannot be applied.
-type badEntry struct {
-	badObject
-	at time.Time // of its cut; zero for an entry of a checkpoint
-}
-
-// plan lists what a replay from one checkpoint reads.
-type plan struct {
-	*manifest
-	name     checkpointName
-	segments []listedSegment // from manifest.From, without a break
-	broken   *badObject      // why segments ends before the run does, or nil
-	until    time.Time       // the target time; zero: the end of the run
-	skips    []machine.Skips // by group: the commands that an operator has skipped after a panic
-}
-
-// newPlan reads a checkpoint's manifest, and lists the segments that follow it without a break, up to the number upTo.
-func newPlan(ctx context.Context, in *location, c checkpointName, upTo uint64) (*plan, error) {
-	m, err := in.manifest(ctx, c)
-	if err != nil {
-		return nil, err
-	}
-	chain, err := in.chain(ctx, m.Run, m.From, max(upTo, m.Through))
-	if err != nil {
-		return nil, err
-	}
-	p := &plan{manifest: m, name: c}
-	for range m.Groups {
-		p.skips = append(p.skips, machine.Skips{})
-	}
-
-	// Follow the segments from the oldest, as long as each continues the one before it.
-	missing := func(seq uint64) *badObject {
-		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
-	}
-	next := m.From
-	for _, s := range slices.Backward(chain) {
-		if s.seq < next {
-			continue
-		}
-		n := len(p.segments)
-		followsOtherWriter := n > 0 && s.previous != p.segments[n-1].writer
-		if s.seq > next || followsOtherWriter {
-			p.broken = missing(min(next, s.seq-1))
-			break
-		}
-		if s.seq == m.Through && s.writer != m.Writer {
-			return nil, errAbandoned
-		}
-		p.segments = append(p.segments, s)
-		next++
-	}
-
-	// The checkpoint's states are consistent only from segment Through on.
-	if next <= m.Through {
-		return nil, missing(next)
-	}
-	return p, nil
-}
-
-func (p *plan) isAfterTarget(t time.Time) bool { return !p.until.IsZero() && t.After(p.until) }
-
-// needed returns the names of the segments that may have entries up to p.until.
-func (p *plan) needed() (names []string) {
-	for _, s := range p.segments {
-		names = append(names, s.String())
-		if s.seq >= p.Through && p.isAfterTarget(s.at) {
-			break
-		}
-	}
-	return names
-}
-
-// replayer holds the state of all groups during one replay.
-type replayer struct {
-	*plan
-	State
-	fsms   []*machine.FSM
-	groups int // how many groups are replayed, beginning with the directory
-}
-
-// replay loads a checkpoint and applies the segments. With a *badObject it returns the last cut before that object, or nil if there is none.
+// replay loads the checkpoint of a plan, applies its segments, and returns the resulting state. If an object is corrupt or
+// missing, it returns a *badObject together with the last cut before that object; the state is nil if there is no such cut.
 func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	// Add the objects of this replay to the progress total.
 	names := p.needed()
@@ -130,30 +47,33 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	// Apply the segments. The replay may stop only after segment Through, which completes the checkpoint.
 	seq := p.From
 	reached := false // the target time has been reached
-	for f := range r.fetch(ctx, names) {
-		records, err := f.records(len(p.Groups))
-		var head segmentHeader
+	for segment := range r.fetch(ctx, names) {
+		isConsistent := seq > p.Through // the state before this segment is a cut
+		records, err := segment.records(len(p.Groups))
+		var header segmentHeader
 		if err == nil {
-			err = f.readHeader(&head)
+			err = segment.readHeader(&header)
 		}
-		if isBad(err) && seq > p.Through {
+		if isBad(err) && isConsistent {
 			return &rp.State, err
 		}
 		if err == nil {
-			reached, err = rp.apply(f.name, records, seq > p.Through)
+			reached, err = rp.apply(segment.name, records, isConsistent)
 		}
 		if err != nil {
 			return nil, err
 		}
 
 		// After a whole segment, every group must be where the segment's header says.
-		ends := indexes(head.To[:min(len(head.To), rp.groups)])
+		ends := indexes(header.To[:min(len(header.To), rp.groups)])
 		if !reached && seq >= p.Through && !slices.Equal(rp.Indexes, ends) {
-			return nil, &badObject{f.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", ends, rp.Indexes)}
+			return nil, &badObject{segment.name, fmt.Sprintf("it ends at the entries %v, but the replay is at %v", ends, rp.Indexes)}
 		}
-		rp.noteComplete(time.UnixMilli(head.Complete))
+		rp.noteComplete(time.UnixMilli(header.Complete))
 		seq++
 	}
+
+	// If the segments ended before the target time, say why.
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
@@ -166,7 +86,93 @@ func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
 	return &rp.State, nil
 }
 
-// noteComplete replaces the warning about groups that are behind the cut's time.
+// plan lists what a replay from one checkpoint reads.
+type plan struct {
+	*manifest
+	name     checkpointName
+	segments []listedSegment // from manifest.From, without a break
+	broken   *badObject      // why segments ends before the run does, or nil
+	until    time.Time       // the target time; zero: the end of the run
+	skips    []machine.Skips // by group: the commands that an operator has skipped after a panic
+}
+
+// replayer holds the state of all groups during one replay.
+type replayer struct {
+	*plan
+	State
+	fsms   []*machine.FSM
+	groups int // how many groups are replayed, beginning with the directory
+}
+
+// errAbandoned is returned for a checkpoint whose segments nobody continued, because its writer was no longer the shipper.
+var errAbandoned = errors.New("the checkpoint was abandoned")
+
+// badEntry is the error for an entry that is intact, but cannot be applied.
+type badEntry struct {
+	badObject
+	at time.Time // of its cut; zero for an entry of a checkpoint
+}
+
+// newPlan reads a checkpoint's manifest, and lists the segments that follow it without a break, up to the number upTo.
+func newPlan(ctx context.Context, loc *location, checkpoint checkpointName, upTo uint64) (*plan, error) {
+	m, err := loc.manifest(ctx, checkpoint)
+	if err != nil {
+		return nil, err
+	}
+	chain, err := loc.chain(ctx, m.Run, m.From, max(upTo, m.Through))
+	if err != nil {
+		return nil, err
+	}
+	p := &plan{manifest: m, name: checkpoint}
+	for range m.Groups {
+		p.skips = append(p.skips, machine.Skips{})
+	}
+
+	// Follow the segments from the oldest, as long as each continues the one before it.
+	missing := func(seq uint64) *badObject {
+		return &badObject{segmentPrefix(m.Run, seq) + "*", "it is missing"}
+	}
+	next := m.From
+	for _, segment := range slices.Backward(chain) {
+		if segment.seq < next {
+			continue
+		}
+		n := len(p.segments)
+		followsOtherWriter := n > 0 && segment.previous != p.segments[n-1].writer
+		if segment.seq > next || followsOtherWriter {
+			// What is missing is segment next or, after a change of writer, the predecessor that this segment names.
+			p.broken = missing(min(next, segment.seq-1))
+			break
+		}
+		if segment.seq == m.Through && segment.writer != m.Writer {
+			return nil, errAbandoned
+		}
+		p.segments = append(p.segments, segment)
+		next++
+	}
+
+	// The checkpoint's states are consistent only from segment Through on.
+	if next <= m.Through {
+		return nil, missing(next)
+	}
+	return p, nil
+}
+
+func (p *plan) isAfterTarget(t time.Time) bool { return !p.until.IsZero() && t.After(p.until) }
+
+// needed returns the names of the segments that may have entries up to p.until.
+func (p *plan) needed() (names []string) {
+	for _, s := range p.segments {
+		names = append(names, s.String())
+		if s.seq >= p.Through && p.isAfterTarget(s.at) {
+			break
+		}
+	}
+	return names
+}
+
+// noteComplete replaces the warning about groups that are behind the cut's time. complete comes from a segment's header: it is the
+// time up to which the uploading node had every entry that it knew of.
 func (rp *replayer) noteComplete(complete time.Time) {
 	rp.Warnings = nil
 	if complete.UnixMilli() > 0 && rp.Cut.Sub(complete) > incompleteAfter {
@@ -181,16 +187,18 @@ func (r *restorer) noteGap(rp *replayer) {
 	}
 }
 
-// apply applies records to the groups' states. If mayStop is true, it stops at the first time record after the target, and returns
-// true.
+// apply applies records to the groups' states. object names their source, for errors. If mayStop is true, apply stops at the first
+// time record after the target time, and returns true.
 func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
-	if rp.noteSkips(records, rp.Indexes) { // this binary does not panic at the command, and so has applied it
+	// An operator may skip a command that panics. If this binary does not panic, it has applied the command, and the state is
+	// wrong.
+	if rp.noteSkips(records, rp.Indexes) {
 		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
 	}
 	var at time.Time
 	for i := range records {
 		rec := &records[i]
-		switch l := &rec.entry; {
+		switch entry := &rec.entry; {
 		case !rec.at.IsZero(): // a time record
 			if mayStop && rp.isAfterTarget(rec.at) {
 				return true, nil
@@ -198,15 +206,15 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 			at = rec.at
 			rp.Cut = later(rp.Cut, at)
 		case rec.group >= rp.groups: // this group is not replayed
-		case rec.group >= len(rp.Indexes) || l.Index > rp.Indexes[rec.group]+1:
-			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, l.Index)}
-		case l.Index > rp.Indexes[rec.group]: // else the snapshot has it
-			if l.Type == raft.LogCommand {
-				if err := machine.CatchPanic(func() error { return rp.fsms[rec.group].ApplyEntry(l) }); err != nil {
+		case rec.group >= len(rp.Indexes) || entry.Index > rp.Indexes[rec.group]+1:
+			return false, &badObject{object, fmt.Sprintf("the entries of group %d before %d are missing", rec.group, entry.Index)}
+		case entry.Index > rp.Indexes[rec.group]: // an earlier entry is already in the group's snapshot
+			if entry.Type == raft.LogCommand {
+				if err := machine.CatchPanic(func() error { return rp.fsms[rec.group].ApplyEntry(entry) }); err != nil {
 					return false, &badEntry{badObject{object, "it is intact, but this release cannot apply it: " + err.Error()}, at}
 				}
 			}
-			rp.Indexes[rec.group] = l.Index
+			rp.Indexes[rec.group] = entry.Index
 		}
 	}
 	return false, nil
@@ -217,7 +225,8 @@ func (rp *replayer) apply(object string, records []record, mayStop bool) (reache
 func (p *plan) noteSkips(records []record, applied []uint64) (late bool) {
 	for i := range records {
 		group := records[i].group
-		if index := p.skips[group].Note(&records[i].entry); index != 0 && group < len(applied) && index <= applied[group] {
+		skipped := p.skips[group].Note(&records[i].entry) // the index of the skipped entry, or 0 if this is no new skip
+		if skipped != 0 && group < len(applied) && skipped <= applied[group] {
 			late = true
 		}
 	}
@@ -241,38 +250,40 @@ func (r *restorer) findSkips(ctx context.Context, p *plan) error {
 	return ctx.Err()
 }
 
-// loadBase adds the next group's state to rp.
+// loadBase loads a group's state from the checkpoint, and appends it to rp. Groups must be loaded in order. The state is stored in
+// numbered chunks: first Entries chunks of log entries, which follow the snapshot, and then Snapshot chunks of the snapshot
+// itself.
 func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error {
-	b := rp.Groups[group]
+	stored := rp.Groups[group]
 	var names []string
-	for chunk := range b.Entries + b.Snapshot {
+	for chunk := range stored.Entries + stored.Snapshot {
 		names = append(names, chunkName(rp.name.id, group, chunk))
 	}
-	m := machine.NewOffline(group, len(rp.Groups)-1)
-	fsm := machine.NewReplayFSM(group, m, rp.skips[group])
-	rp.Machines = append(rp.Machines, m)
+	state := machine.NewOffline(group, len(rp.Groups)-1)
+	fsm := machine.NewReplayFSM(group, state, rp.skips[group])
+	rp.Machines = append(rp.Machines, state)
 	rp.fsms = append(rp.fsms, fsm)
-	rp.Indexes = append(rp.Indexes, b.Index)
+	rp.Indexes = append(rp.Indexes, stored.Index)
 
 	// Restore the snapshot, if the group has one.
-	if b.Snapshot > 0 {
-		next, stop := iter.Pull(r.fetch(ctx, names[b.Entries:]))
+	if stored.Snapshot > 0 {
+		next, stop := iter.Pull(r.fetch(ctx, names[stored.Entries:]))
 		defer stop()
-		in := &chunkReader{next: next}
-		err := machine.CatchPanic(func() error { return fsm.Restore(io.NopCloser(in)) })
+		snapshot := &chunkReader{next: next}
+		err := machine.CatchPanic(func() error { return fsm.Restore(io.NopCloser(snapshot)) })
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case in.err != nil:
-			return in.err
+		case snapshot.err != nil:
+			return snapshot.err
 		case err != nil:
-			return &badObject{names[b.Entries], "it is intact, but this release cannot read the snapshot: " + err.Error()}
+			return &badObject{names[stored.Entries], "it is intact, but this release cannot read the snapshot: " + err.Error()}
 		}
 	}
 
 	// Apply the entries that the checkpoint stores after the snapshot.
 	var entries []record
-	for f := range r.fetch(ctx, names[:b.Entries]) {
+	for f := range r.fetch(ctx, names[:stored.Entries]) {
 		records, err := f.records(len(rp.Groups))
 		if err != nil {
 			return err
@@ -282,79 +293,7 @@ func (r *restorer) loadBase(ctx context.Context, rp *replayer, group int) error 
 	if len(entries) == 0 {
 		return ctx.Err()
 	}
-	_, err := rp.apply(names[0], entries, false)
+	const mayStop = false
+	_, err := rp.apply(names[0], entries, mayStop)
 	return err
-}
-
-// chunkReader reads the chunks of a snapshot as one stream.
-type chunkReader struct {
-	next func() (fetched, bool)
-	data []byte
-	err  error
-}
-
-func (p *chunkReader) Read(b []byte) (int, error) {
-	for len(p.data) == 0 && p.err == nil {
-		f, ok := p.next()
-		if !ok {
-			return 0, io.EOF
-		}
-		p.data, p.err = f.payload, f.err
-	}
-	n := copy(b, p.data)
-	p.data = p.data[n:]
-	return n, p.err
-}
-
-// fetched is an object with its plain payload, or an error.
-type fetched struct {
-	object
-	err error
-}
-
-func (f *fetched) records(groups int) ([]record, error) {
-	if f.err != nil {
-		return nil, f.err
-	}
-	return decodeRecords(f.name, f.payload, groups)
-}
-
-// fetch yields objects in order, and reports the progress. It reads ahead. It ends early if ctx ends.
-func (r *restorer) fetch(ctx context.Context, names []string) iter.Seq[fetched] {
-	return func(yield func(fetched) bool) {
-		var wg sync.WaitGroup
-		defer wg.Wait()
-		ctx, cancel := context.WithCancel(ctx)
-		defer cancel()
-		var ahead []chan fetched // the downloads in flight, in order
-		for len(names)+len(ahead) > 0 && ctx.Err() == nil {
-			// Start downloads until fetchesAtOnce are in flight.
-			for ; len(names) > 0 && len(ahead) < fetchesAtOnce; names = names[1:] {
-				name := names[0]
-				result := make(chan fetched, 1)
-				ahead = append(ahead, result)
-				wg.Go(func() {
-					if o, err := r.location.get(ctx, name); err != nil {
-						result <- fetched{err: err}
-					} else {
-						result <- fetched{object: *o}
-					}
-				})
-			}
-
-			// Wait for the oldest download, and decrypt and yield its object.
-			f := <-ahead[0]
-			ahead = ahead[1:]
-			if f.err == nil {
-				f.payload, f.err = f.open(r.Decrypt)
-			}
-			r.done++
-			if r.Progress != nil {
-				r.Progress(r.done, r.total)
-			}
-			if !yield(f) {
-				return
-			}
-		}
-	}
 }

@@ -16,6 +16,43 @@ import (
 // This file chooses where a restore begins, and verifies its result. A location is where a backup is stored. It holds checkpoints,
 // each a snapshot of every group, and segments of the log between them. A restore loads the latest checkpoint before the target
 // time, and replays the segments after it (replay.go).
+//
+// A cut is a consistent state of all groups at one moment. A run is a sequence of segments without a gap. A *badObject is the
+// error for an object that is corrupt or missing, and a *badEntry for an intact log entry that cannot be applied. Evicted events
+// are past events that a state keeps as packed blocks.
+
+// Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum, and the
+// invariants of what is not evicted.
+// Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
+func Load(ctx context.Context, src Source) (*State, error) {
+	r, err := newRestorer(ctx, src)
+	if err != nil {
+		return nil, err
+	}
+	if len(r.checkpoints) == 0 {
+		return nil, fmt.Errorf("%w at this location, or its first snapshots were never completed", ErrNoBackup)
+	}
+
+	// Load the state, from the location or from the file.
+	load := r.loadCut
+	if src.File != nil {
+		load = r.loadFile
+	}
+	state, err := load(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	// Verify the state. Groups that disagree about a reservation over several events only cause a warning.
+	if err := state.checkEach(machine.Machine.CheckLive); err != nil {
+		return nil, err
+	}
+	state.Warnings = append(state.Warnings, inspect.BundleProblems(state.Machines)...)
+	if err := r.findSpan(ctx, state); err != nil {
+		return nil, err
+	}
+	return state, nil
+}
 
 // ErrNoBackup is wrapped if a location has nothing to restore for the moment that was asked for.
 var ErrNoBackup = errors.New("usher: there is no backup")
@@ -31,14 +68,14 @@ const (
 	incompleteAfter = 2 * time.Second
 )
 
-// Source says which backup to restore, and to which time. engine.BackupSource documents the fields.
+// Source says which backup to restore, and to which time.
 type Source struct {
 	Store        Store
-	Decrypt      func([]byte) ([]byte, error)
-	At           time.Time
-	AllowPartial bool
-	Progress     func(done, total int)
-	File         io.Reader
+	Decrypt      func([]byte) ([]byte, error) // may be nil if the backup is not encrypted
+	At           time.Time                    // the target time; zero means the latest
+	AllowPartial bool                         // accept an earlier cut if a corrupt or missing object keeps the restore from reaching At
+	Progress     func(done, total int)        // called after each object that was read; may be nil
+	File         io.Reader                    // if not nil, a backup file that is restored instead of a cut from Store
 }
 
 // State is the state of all groups at a cut: a point at which no group depends on an entry that another lacks.
@@ -49,7 +86,7 @@ type State struct {
 	Cut, Oldest, Newest time.Time
 	// Partial says that the location should have a later cut, which cannot be read.
 	Partial  bool
-	Records  [][]byte // see LoadRecords
+	Records  [][]byte // the erasures and key revocations, once LoadRecords has been called
 	Warnings []string
 }
 
@@ -69,49 +106,6 @@ func newRestorer(ctx context.Context, src Source) (r *restorer, err error) {
 	return r, err
 }
 
-// Check verifies the invariants of evicted events too, which Load leaves out. Its error wraps backup.ErrBadBackup.
-func (s *State) Check() error { return s.checkEach(machine.Machine.Check) }
-
-func (s *State) checkEach(check func(machine.Machine) error) error {
-	for group, m := range s.Machines {
-		if err := machine.CatchPanic(func() error { return check(m) }); err != nil {
-			return fmt.Errorf("%w: the state of group %d at %s is invalid: %w", backup.ErrBadBackup, group, stamp(s.Cut), err)
-		}
-	}
-	return nil
-}
-
-// Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum, and the
-// invariants of what is not evicted.
-// Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
-func Load(ctx context.Context, src Source) (*State, error) {
-	r, err := newRestorer(ctx, src)
-	if err != nil {
-		return nil, err
-	}
-	if len(r.checkpoints) == 0 {
-		return nil, fmt.Errorf("%w at this location, or its first snapshots were never completed", ErrNoBackup)
-	}
-	load := r.loadCut
-	if src.File != nil {
-		load = r.loadFile
-	}
-	s, err := load(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.checkEach(machine.Machine.CheckLive); err != nil {
-		return nil, err
-	}
-	s.Warnings = append(s.Warnings, inspect.BundleProblems(s.Machines)...)
-	if err := r.findSpan(ctx, s); err != nil {
-		return nil, err
-	}
-	return s, nil
-}
-
-func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
-
 func (r *restorer) isAfterTarget(t time.Time) bool { return !r.At.IsZero() && t.After(r.At) }
 
 // loadFile reads a backup file, which is a cut too.
@@ -127,32 +121,33 @@ func (r *restorer) loadFile(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// loadCut begins with the latest checkpoint before r.At. If that is corrupt, an earlier one of its run leads to the same cut.
+// loadCut returns the state at the target time, r.At. It begins with the latest checkpoint before that time. If that checkpoint is
+// corrupt, it tries earlier ones, since an earlier checkpoint of the same run leads to the same cut.
 func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	var faults []*badObject
-	var atLeast time.Time // the store should have a cut from this time on
+	var newestFailedAt time.Time // the time of the newest unusable checkpoint; a cut before it has lost data
 
 	// Try the checkpoints from the newest back, and collect the distinct faults on the way.
-	for _, c := range slices.Backward(r.checkpoints) {
-		if r.isAfterTarget(c.at) {
+	for _, checkpoint := range slices.Backward(r.checkpoints) {
+		if r.isAfterTarget(checkpoint.at) {
 			continue
 		}
-		s, err := r.loadFrom(ctx, c)
+		state, err := r.loadFrom(ctx, checkpoint)
 		fault, isFault := errors.AsType[*badObject](err)
 		switch {
-		case errors.Is(err, errAbandoned):
+		case errors.Is(err, errAbandoned): // nobody continued its segments, which is no fault
 			continue
 		case isFault && !slices.ContainsFunc(faults, func(f *badObject) bool { return *f == *fault }):
 			faults = append(faults, fault)
 		case err != nil && !isFault:
 			return nil, err
 		}
-		if s != nil {
-			s.Partial = isFault || s.Cut.Before(atLeast)
-			return r.accept(s, faults)
+		if state != nil {
+			state.Partial = isFault || state.Cut.Before(newestFailedAt)
+			return r.accept(state, faults)
 		}
-		if atLeast.IsZero() {
-			atLeast = c.at
+		if newestFailedAt.IsZero() {
+			newestFailedAt = checkpoint.at
 		}
 	}
 	if len(faults) > 0 {
@@ -177,38 +172,39 @@ func (r *restorer) accept(s *State, faults []*badObject) (*State, error) {
 }
 
 // loadFrom replays a run from a checkpoint. With a *badObject it returns the last cut before that object, or nil if there is none.
-func (r *restorer) loadFrom(ctx context.Context, c checkpointName) (*State, error) {
-	p, err := newPlan(ctx, &r.location, c, maxSeq)
+func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*State, error) {
+	p, err := newPlan(ctx, &r.location, checkpoint, maxSeq)
 	if err != nil {
 		return nil, err
 	}
 	p.until = r.At
-	s, err := r.replay(ctx, p)
+	state, err := r.replay(ctx, p)
 
 	// If an entry cannot be applied, a later segment may say that an operator has skipped its command.
 	if _, stuck := errors.AsType[*badEntry](err); stuck {
 		if err := r.findSkips(ctx, p); err != nil {
 			return nil, err
 		}
-		s, err = r.replay(ctx, p)
+		state, err = r.replay(ctx, p)
 	}
 	entry, stuck := errors.AsType[*badEntry](err)
 	if !stuck {
-		return s, err
+		return state, err
 	}
-	// The entry is half applied, so only another replay gives the state before it.
+
+	// The entry still cannot be applied, and has left the state half changed. Replay once more, and stop just before its time.
 	p.until = entry.at.Add(-time.Millisecond)
-	if p.until.Before(c.at) {
+	if p.until.Before(checkpoint.at) {
 		return nil, &entry.badObject
 	}
-	s, err = r.replay(ctx, p)
+	state, err = r.replay(ctx, p)
 	if err != nil {
 		return nil, err
 	}
-	return s, &entry.badObject
+	return state, &entry.badObject
 }
 
-// findSpan sets s.Oldest and s.Newest.
+// findSpan sets s.Oldest and s.Newest to the first and the last moment that the location can restore.
 func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	last := r.checkpoints[len(r.checkpoints)-1]
 	s.Oldest = r.checkpoints[0].at
@@ -216,7 +212,7 @@ func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	m, err := r.location.manifest(ctx, last)
 	var chain []listedSegment
 	if err == nil {
-		chain, err = r.location.chain(ctx, m.Run, maxSeq, maxSeq)
+		chain, err = r.location.chain(ctx, m.Run, maxSeq, maxSeq) // only the run's newest segment
 	}
 	if len(chain) > 0 {
 		s.Newest = chain[0].at
@@ -227,3 +223,17 @@ func (r *restorer) findSpan(ctx context.Context, s *State) error {
 	}
 	return err
 }
+
+// Check verifies the invariants of evicted events too, which Load leaves out. Its error wraps backup.ErrBadBackup.
+func (s *State) Check() error { return s.checkEach(machine.Machine.Check) }
+
+func (s *State) checkEach(check func(machine.Machine) error) error {
+	for group, m := range s.Machines {
+		if err := machine.CatchPanic(func() error { return check(m) }); err != nil {
+			return fmt.Errorf("%w: the state of group %d at %s is invalid: %w", backup.ErrBadBackup, group, stamp(s.Cut), err)
+		}
+	}
+	return nil
+}
+
+func stamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }

@@ -14,15 +14,9 @@ import (
 // leader, so the backup needs no election of its own. The coordinator ships until it cannot reach the store, and then assigns the
 // job to a node that can. All other nodes ask the coordinator who ships, and how far that one is. Nodes may disagree for a moment,
 // which costs only duplicate uploads.
-
-const (
-	// askTimeout limits a call to another node.
-	askTimeout = 2 * time.Second
-	// handOverAfter is how long the shipper may fail before another node is tried. It doubles with each handover that does not help,
-	// up to maxHandOverAfter.
-	handOverAfter    = 5 * time.Second
-	maxHandOverAfter = time.Minute
-)
+//
+// Every node has a Shipper, whether or not it ships. A progress is a node's report on the backup, such as the newest uploaded
+// segment (piece of the log), and whether uploads are failing.
 
 // Run ships the backup, or follows the progress of the node that does, until ctx ends.
 func (s *Shipper) Run(ctx context.Context) {
@@ -35,8 +29,8 @@ func (s *Shipper) Run(ctx context.Context) {
 	stopShipping := noop
 	defer func() { stopAsking(); stopShipping() }()
 	for clock.Sleep(ctx, s.tick) {
-		s.sample()
-		s.warn()
+		s.sample() // note what is committed now, as a moment to restore to
+		s.warn()   // update the node's warning for operators
 
 		// When the coordinator changes, start coordinating or following.
 		if next := s.chooseCoordinator(); next != coordinator {
@@ -44,9 +38,9 @@ func (s *Shipper) Run(ctx context.Context) {
 			s.setProblem("shipper", nil)
 			coordinator = next
 			stopAsking = noop
-			s.assign(next)
+			s.assign(next) // the coordinator ships until it names another node
 			switch {
-			case next == "" || s.cfg.Alone: // there is nobody to ask
+			case next == "" || s.cfg.Alone: // no group has a leader, or all replicas are in this process: there is nobody to ask
 			case next == self:
 				stopAsking = start(ctx, s.coordinate)
 			default:
@@ -67,6 +61,15 @@ func (s *Shipper) Run(ctx context.Context) {
 	}
 }
 
+const (
+	// askTimeout limits a call to another node.
+	askTimeout = 2 * time.Second
+	// handOverAfter is how long the shipper may fail before another node is tried. It doubles with each handover that does not help,
+	// up to maxHandOverAfter.
+	handOverAfter    = 5 * time.Second
+	maxHandOverAfter = time.Minute
+)
+
 // chooseCoordinator returns the leader of the lowest group that has one, or "".
 func (s *Shipper) chooseCoordinator() (id string) {
 	n := s.cfg.Node
@@ -79,14 +82,15 @@ func (s *Shipper) chooseCoordinator() (id string) {
 	return id
 }
 
+// assign records which node should ship. Run acts on it at its next tick.
 func (s *Shipper) assign(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.assigned = id
 }
 
-// assignee returns the node that should ship, or "". A node that has not caught up does not ship, because another cluster may take
-// precedence over its own.
+// assignee returns the node that should ship, or "". This node does not ship until it has caught up with its cluster (CaughtUp
+// returns nil), because another cluster may turn out to take precedence over its own.
 func (s *Shipper) assignee() string {
 	s.mu.Lock()
 	id := s.assigned
@@ -122,29 +126,29 @@ func (s *Shipper) coordinate(ctx context.Context) {
 	shipper := s.cfg.Node.ID()
 	segment := "" // the newest segment that the shipper has reported
 	lastHealthyAt := time.Now()
-	limit := handOverAfter
+	failureLimit := handOverAfter
 	s.keepAsking(ctx, func() {
 		if shipper != s.cfg.Node.ID() {
 			s.copyProgress(ctx, shipper)
 		}
 
-		// A new segment proves that the shipper works. After it has failed for limit, look for a node that reaches the store.
-		switch p := s.ownProgress(); {
-		case p.Segment != segment:
-			segment = p.Segment
+		// A new segment proves that the shipper works. After it has failed for failureLimit, look for a node that reaches the store.
+		switch current := s.ownProgress(); {
+		case current.Segment != segment:
+			segment = current.Segment
 			lastHealthyAt = time.Now()
-			limit = handOverAfter
-		case !p.Failing:
+			failureLimit = handOverAfter
+		case !current.Failing:
 			lastHealthyAt = time.Now()
-		case time.Since(lastHealthyAt) > limit:
+		case time.Since(lastHealthyAt) > failureLimit:
 			next := s.findSuccessor(ctx, shipper, hasBackup)
-			if next == "" && p.Stored == nil {
+			if next == "" && current.Stored == nil { // there is no backup yet, so an empty location will do
 				next = s.findSuccessor(ctx, shipper, isEmpty)
 			}
 			if next != "" {
-				s.cfg.Logger.Warn("usher: a node cannot ship the continuous backup, so another takes over", "node", shipper, "successor", next, "err", p.Error)
+				s.cfg.Logger.Warn("usher: a node cannot ship the continuous backup, so another takes over", "node", shipper, "successor", next, "err", current.Error)
 				shipper = next
-				limit = min(2*limit, maxHandOverAfter)
+				failureLimit = min(2*failureLimit, maxHandOverAfter)
 				s.assign(next)
 			}
 			lastHealthyAt = time.Now()
@@ -167,11 +171,11 @@ func (s *Shipper) findSuccessor(ctx context.Context, shipper string, atLeast acc
 	for _, id := range s.cfg.Node.MemberIDs() {
 		var theirs progress
 		switch id {
-		case shipper:
+		case shipper: // it keeps noAccess, and so is never chosen
 		case s.cfg.Node.ID():
 			theirs.Access = s.probe(ctx)
 		default:
-			theirs, _ = s.ask(ctx, id, true)
+			theirs, _ = s.ask(ctx, id, withProbe)
 		}
 		if theirs.Access >= atLeast {
 			return id
@@ -180,7 +184,8 @@ func (s *Shipper) findSuccessor(ctx context.Context, shipper string, atLeast acc
 	return ""
 }
 
-// probe tests this node's access to the store, by listing the owners and writing this cluster's owner object again.
+// probe tests this node's access to the store. It lists the owner objects, which name the cluster that writes to the location, and
+// writes this cluster's owner object again.
 func (s *Shipper) probe(ctx context.Context) access {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -188,7 +193,8 @@ func (s *Shipper) probe(ctx context.Context) access {
 	if err != nil {
 		return noAccess
 	}
-	loc := s.quietLocation(1)
+	const attempts = 1
+	loc := s.quietLocation(attempts)
 	ownerObject := object{name: ownerDir + id.String()}
 	switch owners, err := loc.names(ctx, ownerDir); {
 	case err == nil && len(owners) == 0 && s.ownProgress().Stored == nil:
@@ -208,6 +214,13 @@ func (s *Shipper) serveProgress(ctx context.Context, probe bool) any {
 	return p
 }
 
+// The values of ask's argument probe.
+const (
+	withProbe    = true
+	withoutProbe = false
+)
+
+// ask returns the progress of another node. With probe, that node also tests its access to the store.
 func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progress, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -217,7 +230,7 @@ func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progre
 
 // copyProgress returns another node's progress, and takes it over unless this node ships.
 func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress, ok bool) {
-	theirs, err := s.ask(ctx, id, false)
+	theirs, err := s.ask(ctx, id, withoutProbe)
 	if err != nil {
 		if ctx.Err() == nil {
 			s.setProblem("shipper", fmt.Errorf("node %s should ship the backup, but is down or has no backup location: %w", id, err))
@@ -229,7 +242,8 @@ func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress,
 		if s.shipper == s.cfg.Node.ID() {
 			return
 		}
-		if theirs.Stored != nil || !theirs.Broken.IsZero() { // else it has yet to look at the store
+		hasReadStore := theirs.Stored != nil || !theirs.Broken.IsZero() // it has found a backup, or a gap in it
+		if hasReadStore {
 			*p = theirs
 		}
 		p.Conflict = theirs.Conflict

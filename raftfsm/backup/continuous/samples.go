@@ -32,6 +32,7 @@ func (s *samples) add(next sample) {
 		return
 	}
 	if len(all) == maxSamples {
+		// Thin out the list by keeping every second sample.
 		for i := range maxSamples / 2 {
 			all[i] = all[2*i]
 		}

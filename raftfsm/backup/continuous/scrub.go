@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// This file finds corrupt objects in the backup's store by downloading them and verifying their checksums. Downloads cost money,
+// so each call reads the new objects and only a few of the old ones.
+
 // The bounds of one call of scrubber.verify.
 const (
 	maxModified  = 512       // objects that are new or were overwritten; the latest come first
@@ -17,12 +20,14 @@ const (
 // others in turn, to find corruption that does not change an object's modification time.
 type scrubber struct {
 	readUpTo time.Time        // objects with a later modification time count as new
-	left     int              // objects that this scan has yet to read. It goes backwards, so it ends although the list grows
+	left     int              // how many old objects the slow scan has yet to read; it goes backwards, so it ends although the list grows
 	credit   int              // bytes left for rereading old objects; an overdraft carries over to the next call
 	bad      map[string]error // the corrupt or missing objects, by name
 }
 
-// verify returns the index and the *badObject of the first object that is known to be corrupt, or an error of the store, or nil.
+// verify reads some of the objects in all, and reports on the whole list. If an object is known to be corrupt or missing, from
+// this call or an earlier one, verify returns the index of the first such object and a *badObject. If the store fails, it returns
+// 0 and that error.
 func (s *scrubber) verify(ctx context.Context, loc *location, all []listed) (first int, _ error) {
 	// Read the objects that were written since the last call.
 	modified := slices.DeleteFunc(slices.Clone(all), func(o listed) bool { return !o.modified.After(s.readUpTo) })
@@ -36,8 +41,8 @@ func (s *scrubber) verify(ctx context.Context, loc *location, all []listed) (fir
 
 	// Continue the slow scan over all objects, as far as this call's budget allows.
 	s.credit = min(s.credit, 0) + scrubBytes
-	for n := min(len(all)-len(modified), scrubObjects); n > 0 && s.credit > 0; n-- {
-		if s.left <= 0 || s.left > len(all) {
+	for rereads := min(len(all)-len(modified), scrubObjects); rereads > 0 && s.credit > 0; rereads-- {
+		if s.left <= 0 || s.left > len(all) { // begin a new scan at the end of the list
 			s.left = len(all)
 		}
 		size, err := s.read(ctx, loc, all[s.left-1].name)

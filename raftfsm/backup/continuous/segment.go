@@ -7,6 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file encodes and decodes the segments in which the continuous backup uploads the Raft logs. The shipper is the node that
+// uploads them.
+
 // A segment is one uploaded piece of the stream, the merged log of all groups. Its payload is a sequence of records:
 //
 //   - An entry: group (1 byte), type (1), and as varints index, term and the length of the data, then the data. Only
@@ -32,6 +35,7 @@ type position struct {
 	CRC     uint32 `json:"crc,omitempty"`
 }
 
+// advance moves the position to l, the group's next entry.
 func (p *position) advance(l *raft.Log) {
 	p.Index = l.Index
 	if l.Type == raft.LogCommand {
@@ -48,6 +52,7 @@ func entryCRC(l *raft.Log) uint32 {
 	return binary.LittleEndian.Uint32(l.Data[len(l.Data)-4:])
 }
 
+// indexes returns the Index of each position.
 func indexes(all []position) []uint64 {
 	list := make([]uint64, len(all))
 	for g, p := range all {
@@ -56,10 +61,12 @@ func indexes(all []position) []uint64 {
 	return list
 }
 
+// appendTime appends a time record to a segment's payload.
 func appendTime(buf []byte, at time.Time) []byte {
 	return binary.AppendUvarint(append(buf, timeRecord), uint64(at.UnixMilli()))
 }
 
+// appendEntry appends the record of a log entry to a segment's payload.
 func appendEntry(buf []byte, group int, l *raft.Log) []byte {
 	var data []byte
 	if l.Type == raft.LogCommand {
@@ -79,34 +86,36 @@ type record struct {
 	entry raft.Log
 }
 
-// decodeRecords decodes a payload. The entries point into it.
+// decodeRecords decodes the payload of the object name. groups is the number of Raft groups. The entries' data points into the
+// payload. The error is a *badObject.
 func decodeRecords(name string, data []byte, groups int) (all []record, err error) {
-	bad := false
+	malformed := false
+	// readUvarint consumes one varint from data, and sets malformed if there is none.
 	readUvarint := func() uint64 {
 		v, n := binary.Uvarint(data)
-		bad = bad || n <= 0
+		malformed = malformed || n <= 0
 		data = data[max(n, 0):]
 		return v
 	}
 
-	for len(data) > 1 && !bad {
+	for len(data) > 1 && !malformed {
 		if data[0] == timeRecord {
 			data = data[1:]
 			all = append(all, record{at: time.UnixMilli(int64(readUvarint())).UTC()})
 			continue
 		}
-		r := record{group: int(data[0]), entry: raft.Log{Type: raft.LogType(data[1])}}
+		rec := record{group: int(data[0]), entry: raft.Log{Type: raft.LogType(data[1])}}
 		data = data[2:]
-		r.entry.Index = readUvarint()
-		r.entry.Term = readUvarint()
+		rec.entry.Index = readUvarint()
+		rec.entry.Term = readUvarint()
 		n := readUvarint()
-		bad = bad || n > uint64(len(data)) || r.group >= groups
-		if !bad {
-			r.entry.Data, data = data[:n:n], data[n:]
-			all = append(all, r)
+		malformed = malformed || n > uint64(len(data)) || rec.group >= groups
+		if !malformed {
+			rec.entry.Data, data = data[:n:n], data[n:]
+			all = append(all, rec)
 		}
 	}
-	if bad || len(data) > 0 {
+	if malformed || len(data) > 0 {
 		return nil, &badObject{name, "a record is malformed"}
 	}
 	return all, nil

@@ -3,15 +3,12 @@ package continuous
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/klauspost/compress/s2"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/usherhq/usher/raftfsm/clock"
@@ -21,6 +18,9 @@ import (
 // This file starts and supervises a session, one uninterrupted period in which this node uploads the backup. The backup consists
 // of checkpoints, each a snapshot of every group that a manifest describes, and of segments, which are numbered pieces of the log.
 // The location is where they are stored.
+//
+// A gap is a period that cannot be restored. The progress is what this node tells operators and other nodes about the backup. In
+// it, Gaps lists the closed gaps, and Broken is the beginning of a gap that is still open, or zero.
 
 // errSuperseded ends a session if the store does not end with what the session wrote. The next one continues whatever is there.
 var errSuperseded = errors.New("the backup was continued by another node, or changed")
@@ -33,16 +33,16 @@ type session struct {
 	writer  string       // random; identifies this session in the names of segments
 	run     checkpointID // the run's first checkpoint, which names it
 
-	records recordList
+	records recordList // uploads the erasures and key revocations, which are stored apart from the log
 
 	wantsSegment atomic.Bool // a checkpoint waits for the open segment, even if that is empty
 
-	state       sync.Mutex // guards the fields below; taken before Shipper.mu
-	open        cursor     // where the segment that is being filled begins
-	uploaded    cursor     // where the store ends
-	checkpoints []checkpointName
-	latest      *manifest // nil until the run has a checkpoint
-	needsRepair bool      // a checkpoint is due, because the latest one does not lead to the end of the store
+	state       sync.Mutex       // guards the fields below; taken before Shipper.mu
+	open        cursor           // where the segment that is being filled begins
+	uploaded    cursor           // where the store ends
+	checkpoints []checkpointName // those in the store, the oldest first
+	latest      *manifest        // the newest manifest; nil until the run has a checkpoint
+	needsRepair bool             // a checkpoint is due, because the latest one does not lead to the end of the store
 }
 
 // cursor is the end of a segment, or the beginning of a run.
@@ -56,7 +56,7 @@ type cursor struct {
 func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	// Learn the cluster's backup ID. A cluster that has both an ID and data has had a backup before.
 	var hadBackup bool
-	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { // BackupID, below, reports an error
+	_ = s.cfg.Node.Group(0).ViewDirectory(func(d *directory.Directory) { // if this fails, so does Node.BackupID below
 		hadBackup = !d.BackupID().IsZero() && !d.Empty()
 	})
 	id, err := s.cfg.Node.BackupID(ctx)
@@ -65,18 +65,18 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	}
 
 	// Find where the store ends, make sure that it belongs to this cluster, and decide where to continue.
-	ss := &session{Shipper: s, cluster: id.String(), writer: randomName()}
+	sess := &session{Shipper: s, cluster: id.String(), writer: randomName()}
 	end, err := s.findEnd(ctx)
 	if err == nil {
-		err = ss.claim(ctx, end, hadBackup)
+		err = sess.claim(ctx, end, hadBackup)
 	}
 	if err == nil {
-		err = ss.records.load(ctx, &s.location)
+		err = sess.records.load(ctx, &s.location)
 	}
 	if err != nil {
 		return err
 	}
-	if err := ss.begin(ctx, end, gap); err != nil {
+	if err := sess.begin(ctx, end, gap); err != nil {
 		return err
 	}
 
@@ -88,11 +88,11 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 
 	// Run the session's jobs. The first that fails ends them all.
 	jobs, ctx := errgroup.WithContext(ctx)
-	jobs.Go(func() error { return ss.stream(ctx) })
-	jobs.Go(func() error { return ss.keepCheckpoints(ctx) })
-	jobs.Go(func() error { return ss.keepPruned(ctx) })
-	jobs.Go(func() error { return ss.watchStore(ctx) })
-	jobs.Go(func() error { return ss.keepAudited(ctx) })
+	jobs.Go(func() error { return sess.stream(ctx) })
+	jobs.Go(func() error { return sess.keepCheckpoints(ctx) })
+	jobs.Go(func() error { return sess.keepPruned(ctx) })
+	jobs.Go(func() error { return sess.watchStore(ctx) })
+	jobs.Go(func() error { return sess.keepAudited(ctx) })
 	return jobs.Wait()
 }
 
@@ -114,14 +114,14 @@ func (s *Shipper) findEnd(ctx context.Context) (end storeEnd, err error) {
 	}
 	for _, c := range slices.Backward(end.checkpoints) {
 		end.latest, err = s.location.manifest(ctx, c)
-		if !isBad(err) { // else the audit reports it
+		if !isBad(err) { // skip a corrupt manifest; the audit job reports it
 			break
 		}
 	}
 	if err != nil {
 		return end, s.ignoreBadObject(err)
 	}
-	chain, err := s.location.chain(ctx, end.latest.Run, maxSeq, maxSeq)
+	chain, err := s.location.chain(ctx, end.latest.Run, maxSeq, maxSeq) // only the run's newest segment
 	if len(chain) > 0 {
 		end.segment = chain[0].segmentName
 	}
@@ -137,14 +137,15 @@ func (s *Shipper) ignoreBadObject(err error) error {
 	return nil
 }
 
-// begin continues the store's last run, or prepares a new one.
+// begin decides where the session starts: it continues the store's last run if it can, and otherwise prepares a new run. gap is
+// the error with which the previous session found a gap, or nil.
 func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	s.checkpoints = end.checkpoints
-	last, err := s.readEnd(ctx, end)
+	runEnd, err := s.readEnd(ctx, end)
 	if err != nil {
 		return err
 	}
-	stored, err := s.location.gaps(ctx)
+	storedGaps, err := s.location.gaps(ctx)
 	if err != nil {
 		return err
 	}
@@ -152,8 +153,9 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	// Work out the gaps: those that are recorded, and any loss since this node last saw the store.
 	previous := s.ownProgress()
 	s.update(func(p *progress) {
-		p.Gaps = stored
-		if stored.covers(Gap{p.Broken, p.Broken.Add(time.Millisecond)}) { // another node has closed it
+		p.Gaps = storedGaps
+		startOfOpenGap := Gap{From: p.Broken, To: p.Broken.Add(time.Millisecond)}
+		if storedGaps.covers(startOfOpenGap) { // another node has closed the open gap
 			p.Broken = time.Time{}
 		}
 		s.needsRepair = !p.Broken.IsZero()
@@ -161,17 +163,19 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	if err := s.findLosses(ctx, previous, end); err != nil {
 		return err
 	}
-	if len(end.checkpoints) > 0 && (last == nil || gap != nil) {
+	if len(end.checkpoints) > 0 && (runEnd == nil || gap != nil) {
 		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
 	}
 
-	// Continue the last run if its end is intact and the previous session did not end with a gap.
+	// Forget the old progress, except for the gaps.
 	s.update(func(p *progress) { *p = progress{Gaps: p.Gaps, Broken: p.Broken} })
-	if last != nil {
+
+	// If the last run ends intact, publish what it can restore. Continue it, unless the previous session ended with a gap.
+	if runEnd != nil {
 		s.run = end.latest.Run
 		s.latest = end.latest
-		s.open = *last
-		s.uploaded = *last
+		s.open = *runEnd
+		s.uploaded = *runEnd
 		s.report()
 		if gap == nil {
 			return nil
@@ -182,8 +186,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	s.run = s.nextCheckpointID()
 	s.latest = nil
 	s.open = cursor{name: segmentName{run: s.run, writer: s.writer}}
-	for _, l := range s.logs {
-		s.open.To = append(s.open.To, position{Index: l.Applied()})
+	for _, log := range s.logs {
+		s.open.To = append(s.open.To, position{Index: log.Applied()})
 	}
 	s.uploaded = s.open
 	return nil
@@ -191,7 +195,7 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 
 // readEnd returns where the store's last run ends, or nil if it cannot be continued.
 func (s *session) readEnd(ctx context.Context, end storeEnd) (*cursor, error) {
-	if end.latest == nil || end.segment.seq < end.latest.Through {
+	if end.latest == nil || end.segment.seq < end.latest.Through { // a checkpoint needs the segments up to Through
 		return nil, nil
 	}
 	last := &cursor{name: end.segment}
@@ -230,7 +234,7 @@ func (s *session) report() {
 
 // watchStore ends the session if the store does not end with what the session wrote: another node has shipped too, or objects were deleted.
 func (s *session) watchStore(ctx context.Context) error {
-	var checked uint64
+	var checked uint64 // the number of the last uploaded segment at the previous check
 	for clock.Sleep(ctx, s.checkEvery()) {
 		s.state.Lock()
 		lastUploaded := s.uploaded.name
@@ -254,47 +258,7 @@ func (s *session) watchStore(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// uploader writes objects. It reuses its memory, so each goroutine needs its own.
-type uploader struct {
-	*Shipper
-	compressed, encoded []byte
-}
-
-// put uploads an object. header and payload may be nil. It returns an error only if ctx ends.
-func (u *uploader) put(ctx context.Context, name string, header any, payload []byte, compress bool) (err error) {
-	o := object{name: name, payload: payload}
-	if header != nil {
-		o.header, err = json.Marshal(header)
-		if err != nil {
-			return fmt.Errorf("usher: object %s: %w", name, err)
-		}
-	}
-
-	// Compress the payload, and then encrypt it.
-	if compress {
-		u.compressed = s2.Encode(slices.Grow(u.compressed[:0], s2.MaxEncodedLen(len(payload))), payload)
-		o.flags = flagCompressed
-		o.payload = u.compressed
-	}
-	if plain := o.payload; u.cfg.Encrypt != nil && len(payload) > 0 {
-		o.flags |= flagEncrypted
-		if err := u.location.do(ctx, "Encrypt", name, 0, func(context.Context) (err error) {
-			o.payload, err = u.cfg.Encrypt(plain)
-			return err
-		}); err != nil {
-			return err
-		}
-	}
-
-	u.encoded = o.encode(u.encoded)
-	if err := u.location.put(ctx, name, u.encoded); err != nil {
-		return err
-	}
-	u.metrics.bytes.Add(float64(len(u.encoded)))
-	return nil
-}
-
-// await calls done with s.state locked, until it returns true or ctx ends.
+// await polls done at the interval every, with s.state locked, until done returns true or ctx ends.
 func (s *session) await(ctx context.Context, every time.Duration, done func() bool) error {
 	for {
 		s.state.Lock()

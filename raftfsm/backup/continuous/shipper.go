@@ -22,11 +22,13 @@ import (
 // ErrConflict is wrapped if the location has the backup of another cluster.
 var ErrConflict = errors.New("usher: the backup location belongs to another cluster")
 
-// Config configures a Shipper. Its first fields are those of engine.ContinuousBackup, with the defaults filled in.
+// Config configures a Shipper. The caller has filled in the defaults.
 type Config struct {
-	Store                              Store
-	Encrypt                            func([]byte) ([]byte, error)
-	Retention, SnapshotEvery, Interval time.Duration
+	Store         Store
+	Encrypt       func([]byte) ([]byte, error) // nil means no encryption
+	Retention     time.Duration                // how far back a restore can go
+	SnapshotEvery time.Duration                // the interval between checkpoints
+	Interval      time.Duration                // the interval between segments while the logs grow
 
 	Node *raftfsm.Node
 	// Alone says that all replicas are in this process, so Node uploads regardless of which replica leads.
@@ -35,7 +37,7 @@ type Config struct {
 	Logger *slog.Logger
 	// Guard runs a call of Store or Encrypt, and turns a panic into an error.
 	Guard func(method string, call func() error) error
-	// Records returns the cluster's records, except those whose name is stored.
+	// Records returns the cluster's erasures and key revocations, except those for whose name stored returns true.
 	Records func(stored func(name string) bool) ([]Record, error)
 }
 
@@ -52,15 +54,15 @@ const (
 // follows the progress of the node that does. Its methods are safe for concurrent use.
 type Shipper struct {
 	cfg          Config
-	location     location
-	logs         []groupLog
+	location     location   // cfg.Store, with timeouts and retries
+	logs         []groupLog // this node's log of each group
 	metrics      metrics
 	tick         time.Duration // the interval between samples of what is committed
 	flushWaiters atomic.Int32  // callers that wait for the next segment
 
-	mu       sync.Mutex
-	samples  samples
-	progress progress
+	mu       sync.Mutex        // guards the fields below
+	samples  samples           // when the entries that are not uploaded yet were committed
+	progress progress          // how far the backup is, as far as this node knows
 	shipper  string            // the node that ships, as far as this one knows
 	assigned string            // the node that should ship; Run makes it the shipper
 	problems map[string]string // this node's current errors, by the operation that failed
@@ -90,7 +92,8 @@ func start(ctx context.Context, f func(context.Context)) (stop func()) {
 	}
 }
 
-// sample notes what is committed now.
+// sample returns the last committed entry of each group, with the present time. Unless the store already has these entries, it
+// also remembers the sample, which becomes a moment that the backup can restore.
 func (s *Shipper) sample() sample {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -116,12 +119,12 @@ func (s *Shipper) ship(ctx context.Context) {
 		switch {
 		case ctx.Err() != nil:
 			return
-		case errors.Is(err, errGap):
+		case errors.Is(err, errGap): // this node's log lacks an entry that the backup needs
 			gap = err
 			backoff = s.tick
-		case errors.Is(err, errSuperseded):
+		case errors.Is(err, errSuperseded): // another node has written to the store
 			backoff = s.cfg.Interval
-		case errors.Is(err, raftfsm.ErrOldCluster):
+		case errors.Is(err, raftfsm.ErrOldCluster): // the cluster has not been upgraded yet
 			s.setProblem("session", err)
 			backoff = s.cfg.Interval
 		default:
@@ -164,12 +167,15 @@ func (s *Shipper) Finish() {
 		return
 	}
 	s.mu.Lock()
-	ships := s.shipper == s.cfg.Node.ID()
-	for what := range s.problems {
-		ships = ships && (what == "Delete" || what == "audit") // these do not hold up uploads
+	canUpload := s.shipper == s.cfg.Node.ID()
+	for operation := range s.problems {
+		holdsUpUploads := operation != "Delete" && operation != "audit"
+		if holdsUpUploads {
+			canUpload = false
+		}
 	}
 	s.mu.Unlock()
-	if !ships || s.cfg.Node.Err() != nil {
+	if !canUpload || s.cfg.Node.Err() != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), finishTimeout)

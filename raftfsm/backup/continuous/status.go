@@ -19,15 +19,15 @@ import (
 // warnAfter is how far the backup may be behind before the node shows a warning.
 const warnAfter = time.Minute
 
-// Status is the state of the continuous backup, for operators. engine.BackupStatus documents the fields.
+// Status is the state of the continuous backup, for operators.
 type Status struct {
-	Shipper                      string
-	Restorable                   bool
-	Lag                          time.Duration
-	Oldest, Newest, LastSnapshot time.Time
-	Conflict                     bool
-	Error                        string
-	Gaps                         []Gap
+	Shipper                      string        // the ID of the node that uploads; empty while there is none
+	Restorable                   bool          // the store is known to have a complete backup, and no gap is open
+	Lag                          time.Duration // the age of the oldest change that a restore would lack
+	Oldest, Newest, LastSnapshot time.Time     // the first and the last moment that can be restored, and the time of the latest snapshots
+	Conflict                     bool          // the store belongs to another cluster
+	Error                        string        // what is failing now; empty if nothing is
+	Gaps                         []Gap         // the oldest first
 }
 
 // progress is what the node that ships tells the others.
@@ -42,7 +42,7 @@ type progress struct {
 	// Older releases send none of the fields below.
 	Segment string    `json:"segment,omitempty"` // the name of the newest uploaded segment of the log
 	Gaps    gaps      `json:"gaps,omitempty"`
-	Broken  time.Time `json:"broken,omitzero"` // if set, nothing later can be restored before the next checkpoint
+	Broken  time.Time `json:"broken,omitzero"` // the beginning of an open gap, which the next snapshots will close; zero if none is open
 	Shipper string    `json:"shipper,omitempty"`
 	Failing bool      `json:"failing,omitempty"` // the shipper does not reach its backup, or is not reachable itself
 	Access  access    `json:"access,omitempty"`  // only in the response to a probe
@@ -56,18 +56,20 @@ func (s *Shipper) Status() Status {
 	p := s.ownProgress()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	st := Status{
+	status := Status{
 		Shipper: s.shipper, Restorable: p.Stored != nil, Lag: s.lag(),
 		Oldest: p.Oldest, Newest: p.Newest, LastSnapshot: p.LastSnapshot,
 		Conflict: p.Conflict, Error: p.Error, Gaps: p.Gaps,
 	}
+
+	// While a gap is open, the backup ends where the gap begins.
 	if !p.Broken.IsZero() {
-		st.Restorable = false
-		st.Newest = p.Broken
-		st.Gaps = append(slices.Clip(p.Gaps), Gap{From: p.Broken})
-		st.Lag = max(st.Lag, s.cfg.Wall().Sub(p.Broken), time.Millisecond)
+		status.Restorable = false
+		status.Newest = p.Broken
+		status.Gaps = append(slices.Clip(p.Gaps), Gap{From: p.Broken})
+		status.Lag = max(status.Lag, s.cfg.Wall().Sub(p.Broken), time.Millisecond)
 	}
-	return st
+	return status
 }
 
 // lag returns 0 only if the store has everything that this process knows to be committed. A change since the last sample has no
@@ -79,7 +81,8 @@ func (s *Shipper) lag() time.Duration {
 	return max(s.samples.lag(), time.Millisecond)
 }
 
-// ownProgress returns the progress, with this node's first problem if it has one.
+// ownProgress returns a copy of the progress, combined with this node's own problems. Of several problems it reports the one whose
+// operation sorts first, so that the text is stable.
 func (s *Shipper) ownProgress() progress {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,7 +133,8 @@ func (s *Shipper) setProblem(what string, err error) {
 	}
 }
 
-// attempt runs one call of the embedder's code, and records its result.
+// attempt runs one call of the store or of the encryption, which an embedding application may supply, and records a failure as a
+// problem.
 func (s *Shipper) attempt(ctx context.Context, method string, call func() error) error {
 	err := s.cfg.Guard(method, call)
 	if ctx.Err() != nil {
@@ -143,7 +147,8 @@ func (s *Shipper) attempt(ctx context.Context, method string, call func() error)
 	return err
 }
 
-// quietLocation returns the store for calls that shipping does not depend on.
+// quietLocation returns a view of the store that tries each call attempts times, and does not record failures as problems. It is
+// for calls that uploads do not depend on.
 func (s *Shipper) quietLocation(attempts int) location {
 	loc := s.location
 	loc.attempts = attempts

@@ -14,6 +14,40 @@ import (
 // This file uploads the stream, which is the log entries of all Raft groups merged into one sequence. A collector goroutine cuts
 // the stream into segments, and a second goroutine uploads them in order. Time records between the entries mark the moments to
 // which the backup can be restored.
+//
+// A session is one period in which this node uploads. It tracks two cursors, each the end of a segment: open is where the segment
+// that is being filled begins, and uploaded is where the store ends. A checkpoint, a snapshot of every group, is usable only once
+// the stream has caught up with it, and so may ask for a segment to end early.
+
+// stream uploads the logs until ctx ends or an error occurs. If this node no longer has an entry that the stream needs, stream
+// uploads what it has read before it returns that error.
+func (s *session) stream(ctx context.Context) error {
+	queue := make(chan segment, queuedSegments)
+	spare := make(chan []byte, 1)
+	c := &collector{
+		session:  s,
+		merger:   newMerger(s.logs, slices.Clone(s.open.To)),
+		queue:    queue,
+		spare:    spare,
+		complete: time.UnixMilli(s.open.Complete),
+	}
+
+	// No time record may be earlier than the last uploaded segment's time, or than now if the run has no segment yet.
+	c.earliest = s.sample().wall
+	if s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
+		c.earliest = s.open.name.at
+	}
+
+	// Collect in the background, and upload on this goroutine.
+	var collectErr error
+	stop := start(ctx, func(ctx context.Context) {
+		defer close(queue)
+		collectErr = c.collect(ctx)
+	})
+	err := s.upload(ctx, queue, spare)
+	stop()
+	return cmp.Or(err, collectErr)
+}
 
 const (
 	// queuedSegments bounds the memory while the store is slow or away. Further entries wait in the log.
@@ -33,9 +67,9 @@ type segment struct {
 // says which entries were committed by a certain time.
 type collector struct {
 	*session
-	merger *merger
-	queue  chan<- segment
-	spare  <-chan []byte // payloads that have been uploaded
+	merger *merger        // orders the entries of all groups
+	queue  chan<- segment // finished segments, for the uploading goroutine
+	spare  <-chan []byte  // uploaded payloads, whose memory can be reused
 
 	// earliest is the time at which the stream ended before this session. Older samples get this time, so that times do not go
 	// back.
@@ -47,28 +81,8 @@ type collector struct {
 	sealed   time.Time // when the last segment ended; monotonic
 }
 
-// stream ships the log. After a gap, it uploads what it has read before it returns.
-func (s *session) stream(ctx context.Context) error {
-	queue := make(chan segment, queuedSegments)
-	spare := make(chan []byte, 1)
-	c := &collector{session: s, merger: newMerger(s.logs, slices.Clone(s.open.To)), queue: queue, spare: spare, complete: time.UnixMilli(s.open.Complete)}
-	c.earliest = s.sample().wall
-	if s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
-		c.earliest = s.open.name.at
-	}
-
-	// Collect in the background, and upload on this goroutine.
-	var collectErr error
-	stop := start(ctx, func(ctx context.Context) {
-		defer close(queue)
-		collectErr = c.collect(ctx)
-	})
-	err := s.upload(ctx, queue, spare)
-	stop()
-	return cmp.Or(err, collectErr)
-}
-
-// collect reads the logs at every tick, not only when it can upload, because they are compacted after a few thousand entries.
+// collect fills and queues segments until ctx ends. It reads the logs at every tick, even while an upload is in flight, because
+// Raft compacts a log after a few thousand entries.
 func (c *collector) collect(ctx context.Context) error {
 	var mergedUpTo time.Time // when the last sample that was merged was taken
 	for {
@@ -79,7 +93,7 @@ func (c *collector) collect(ctx context.Context) error {
 		todo := c.samples.after(mergedUpTo)
 		c.mu.Unlock()
 		if n := len(todo); n == 0 || todo[n-1].taken.Before(now.taken) {
-			todo = append(todo, now) // nothing new is committed, but this node may have more of it
+			todo = append(todo, now) // nothing new is committed, but this node may have received entries that it lacked
 		}
 
 		// Add their entries to the segment. After an error, what has been read is still uploaded.
@@ -118,13 +132,14 @@ func (c *collector) merge(ctx context.Context, s sample) error {
 		}
 		return c.seal(ctx)
 	})
-	if c.merger.unmet(s.known) < 0 {
+	if c.merger.unmet(s.known) < 0 { // the stream now has every entry of the sample
 		c.complete = s.wall
 	}
 	return err
 }
 
-// setTime gives the following entries a time. Each segment begins with one.
+// setTime appends a time record for the entries that follow, unless the segment already has that time. Each segment begins with a
+// time record.
 func (c *collector) setTime(at time.Time) {
 	if at.Before(c.earliest) {
 		at = c.earliest
@@ -139,19 +154,21 @@ func (c *collector) setTime(at time.Time) {
 // keeps growing while the previous segment is being uploaded.
 func (c *collector) isDue(wanted bool) bool {
 	c.state.Lock()
-	idle := c.uploaded.name.seq == c.open.name.seq
+	allUploaded := c.uploaded.name.seq == c.open.name.seq
 	c.state.Unlock()
-	since := time.Since(c.sealed)
+	age := time.Since(c.sealed)
 	switch {
-	case !idle:
+	case !allUploaded:
 		return false
 	case wanted:
 		c.wantsSegment.Store(false)
 		return true
 	case len(c.payload) == 0:
-		return since >= heartbeatEvery
+		return age >= heartbeatEvery
 	}
-	return c.flushWaiters.Load() > 0 || since >= c.cfg.Interval-c.tick/2
+
+	// End the segment if a caller of Flush waits for it, or at the tick that is nearest to the end of the interval.
+	return c.flushWaiters.Load() > 0 || age >= c.cfg.Interval-c.tick/2
 }
 
 // seal ends the segment and queues it.
@@ -184,10 +201,11 @@ func (c *collector) seal(ctx context.Context) error {
 func (s *session) upload(ctx context.Context, queue <-chan segment, spare chan<- []byte) error {
 	u := &uploader{Shipper: s.Shipper}
 	for next := range queue {
+		// Erasures and key revocations must be stored no later than the entries that made them.
 		if err := s.records.update(ctx, u); err != nil {
 			return err
 		}
-		if err := u.put(ctx, next.name.String(), next.segmentHeader, next.payload, true); err != nil {
+		if err := u.put(ctx, next.name.String(), next.segmentHeader, next.payload, compressed); err != nil {
 			return err
 		}
 		s.state.Lock()
