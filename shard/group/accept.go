@@ -10,8 +10,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// A waiting room can hold seats for a buyer whose turn has come (offers.go). Such a hold, an offer, is pending: it has a placeholder
-// as its holder. This file gives the hold to the buyer.
+// This file gives an offered hold to its buyer. A waiting room can hold seats for a buyer whose turn has come, and such a hold is
+// an offer. The room knows only a hash of the buyer's id, so the hold is pending, with a placeholder as its holder, until the buyer
+// accepts it.
+//
+// The buyer's turn is an admission, and its first use begins a session, the time in which the buyer may shop. To settle an offer is
+// to tell the room that it is no longer pending, with a miss, the reason, if the buyer did not get the seats.
 
 // Accept is a command that gives an offered hold to its holder, and begins the holder's session in the waiting room. It is
 // idempotent.
@@ -63,6 +67,8 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 		g.Rooms.SettleOffer(admission, waitroom.MissLimit, noExtension)
 		return err
 	}
+
+	// The session must last at least as long as the offer would have.
 	g.Rooms.SettleOffer(admission, noMiss, offeredUntil)
 	return nil
 }
@@ -70,7 +76,8 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 // noExtension, as the time until which a session is to last at least, leaves the session's end as it is.
 const noExtension = 0
 
-// acceptWithClaim accepts the pending offer of a session in which the buyer claims further seats, so that the limits count both.
+// acceptWithClaim accepts a buyer's pending offer because the buyer claims further seats, so that the limits count both holds. The
+// envelope holds that claim, in either of its two forms.
 func (g *Group) acceptWithClaim(now int64, e *Envelope, offer waitroom.Offer) {
 	c := Accept{Event: offer.Event, Hold: offer.Hold}
 	if hold, ok := e.Cmd.(*shard.Hold); ok {
@@ -90,7 +97,7 @@ var opAccept = opcode.Define[Accept](opcode.Op{Number: 226, Since: shard.Request
 
 func (*Accept) Op() *opcode.Op { return opAccept }
 
-// Fields lists the command's encoding in the log.
+// Fields lists the command's fields in stored order. The same calls encode for the log or, if f is reading, decode.
 func (c *Accept) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Event)
 	fields.Fixed32(f, &c.Hold)

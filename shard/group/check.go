@@ -9,6 +9,8 @@ import (
 
 // This file verifies a group's invariants. The seats, the waiting rooms and the box office each check themselves. The functions
 // here add the invariants that span two of them.
+//
+// An archived event or room has been evicted from memory to disk.
 
 // Check verifies every invariant, and returns the first violation.
 func (g *Group) Check() error {
@@ -54,13 +56,13 @@ func (g *Group) checkEvents() error {
 	return nil
 }
 
-// checkOffers verifies that seats and rooms agree on the pending offers, which are holds that a room has made for an admitted
-// buyer who has not accepted them yet. Each pending hold must be the pending offer of exactly one admission, which will end it, and
-// no other hold may be. An offer stays pending in its room if its hold is released or expires.
+// checkOffers verifies that seats and rooms agree on the pending offers, which are holds that a room has made for an admitted buyer
+// who has not accepted them yet. An active hold must be pending if, and only if, exactly one admission has it as its pending offer.
+// An offer whose hold was released or has expired may still be pending in its room.
 func (g *Group) checkOffers() (err error) {
 	type holdID struct{ event, hold uint32 }
 
-	// Collect the pending offers of all rooms.
+	// Collect the pending offers of all rooms. The callback cannot stop the scan, so it leaves a violation in err.
 	offered := make(map[holdID]bool)
 	for room := range uint32(g.Rooms.Len()) {
 		if _, archived := g.Rooms.Archived(room); archived {
@@ -69,7 +71,7 @@ func (g *Group) checkOffers() (err error) {
 		g.Rooms.Room(room).EachAdmission(func(ticket uint32, _ int64, _ bool) {
 			offer, pending := g.Rooms.PendingOffer(waitroom.TicketRef{Room: room, Ticket: ticket})
 			id := holdID{offer.Event, offer.Hold}
-			if int(offer.Event) >= g.State.Events() || offered[id] {
+			if int(offer.Event) >= g.State.Events() || offered[id] { // the event is unknown, or another admission has the same hold
 				err = fmt.Errorf("ticket %d of room %d has the offer %+v", ticket, room, offer)
 			} else if pending {
 				offered[id] = true
@@ -93,7 +95,8 @@ func (g *Group) checkOffers() (err error) {
 	return err
 }
 
-// checkRoomRules verifies that each event whose sale has not ended follows the shared limit and the guarantee of its waiting room.
+// checkRoomRules verifies that each event whose sale has not ended knows the two rules that its waiting room may have. A tour is
+// one limit per holder for all the room's events together, and a guarantee promises free places to admitted buyers.
 func (g *Group) checkRoomRules() error {
 	now := g.Now()
 	for event := range uint32(g.State.Events()) {

@@ -3,6 +3,9 @@ package group
 import "github.com/usherhq/usher/shard"
 
 // This file lets the leader keep lost claims (requests for seats) out of the log, by predicting what Apply would do with them.
+//
+// An Envelope holds the claim, and what comes with it: its pricing Terms, such as ticket types and a voucher, a waiting room's
+// admission, and a FormerKey, which is another hash under which the claim's idempotency key may be stored.
 
 // Decided reports whether Apply, at the time now, would change nothing, and would reject the claim or repeat its first result. If
 // so, out is that result. Otherwise the claim must be proposed. Read-only.
@@ -25,7 +28,8 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 			return true
 		}
 
-		// Invalid terms decide the claim, unless it is one of the few claims that Apply gives a second chance.
+		// Invalid terms decide the claim. The exception is an unavailable ticket type in a claim with alternative events or over
+		// several groups, which Apply examines further.
 		if e.Terms != nil && g.Office.Refuses(now, e.Terms, out) {
 			return !mayReconsider(e, out.Err)
 		}

@@ -2,6 +2,9 @@ package group
 
 import "github.com/usherhq/usher/shard"
 
+// This file tells a group's leader when its timers must next fire. The state machines have no clock, so whatever happens by time
+// alone, such as the expiry of a hold, happens only when the leader proposes a command for it.
+
 // NextDue tells the leader when it must next propose its periodic commands: shard.Expire for the seats, waitroom.Admit for the
 // waiting rooms, and boxoffice.Step for the box office. A time that is not after now means that the command is due. NextDue reads
 // only the events whose times are not in the cache. Read-only.
@@ -25,6 +28,8 @@ func (g *Group) NextDue(cache *shard.DueCache, now int64) shard.DueTimes {
 		}
 		return due
 	}
+
+	// The cache calls dueOfEvent for the events whose times it lacks, and learns from the list of writes which events have changed.
 	ofEvents := cache.Earliest(g.State.Writes(), g.State.Events(), now, dueOfEvent)
 	return ofGroup.Min(ofEvents)
 }

@@ -10,12 +10,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file has what goes into Group.Apply and what comes out: the Envelope around a command, and the Result.
+// This file defines what goes into Group.Apply and what comes out: the Envelope around a command, and the Result.
+//
+// A claim is a request for seats, and has two forms. A shard.Hold names seats of one event, and a shard.Claim has a list of items,
+// each for one event. A cluster version is the level of features that all nodes support.
 
 // Envelope is a command together with the optional prefixes that precede it in the log.
 type Envelope struct {
 	Cmd opcode.Command
-	// Admission identifies the waiting room's admission that a claim with Admitted presents. The zero value means none.
+	// Admission identifies the queue ticket with which a waiting room has admitted the claim's buyer. The zero value means none.
 	Admission waitroom.TicketRef
 	// FormerKey, if not nil, is another hash of the idempotency key, under which the same request may have been made before.
 	// The request then gets its first result.
@@ -123,6 +126,7 @@ func (e *Envelope) NeededSeats(i int) (seats []uint32) {
 	case *shard.Hold:
 		seats = claim.Seats
 	case *shard.Claim:
+		// With Any, the items are alternatives. IfGone says whether other seats may replace the wanted seats.
 		if !claim.Any && claim.Items[i].IfGone == inventory.GoneRefuse {
 			seats = claim.Items[i].Seats
 		}

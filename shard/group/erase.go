@@ -11,6 +11,9 @@ import (
 
 // This file has the command that removes a person's data from the state. The records themselves stay, and a pseudonym replaces
 // their holder, which is the id that the shop gave to the buyer.
+//
+// A booking's order is what the shop has stored with it: its own reference, names and metadata. A checkout is the payment of a
+// hold, and keeps the order until there is a booking.
 
 // Erase removes personal data from records of one event. It names the records by number, so the log learns nothing about the
 // person, and replicas neither search nor depend on Unicode's tables. It is idempotent, and skips records that are gone.
@@ -73,8 +76,8 @@ func (g *Group) erase(now int64, c *Erase, out *shard.Result) {
 // eraseInEvent erases a record that belongs to an event, which must exist.
 func (g *Group) eraseInEvent(now int64, event uint32, item EraseItem) {
 	const (
-		keepReference      = ""
-		withdrawInvitation = ""
+		keepReference      = "" // as the new reference of an order
+		withdrawInvitation = "" // as the new holder of an invitation
 	)
 	pseudonym := item.Holder.Holder()
 	switch item.Kind {
@@ -115,7 +118,7 @@ var opErase = opcode.Define[Erase](opcode.Op{Number: 105, Since: shard.RecoveryV
 
 func (*Erase) Op() *opcode.Op { return opErase }
 
-// Fields lists the command's encoding in the log.
+// Fields lists the command's fields in stored order. The same calls encode for the log or, if f is reading, decode.
 func (c *Erase) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Event)
 	fields.FixedList(f, fields.Len16, &c.Items, MaxErase, func(f *fields.Fields, it *EraseItem) {
@@ -134,5 +137,5 @@ func (c *Erase) MinVersion() uint32 {
 	return 0
 }
 
-// Work implements [opcode.Costly].
+// Work returns the cost of applying the command, in units of one simple claim. It implements [opcode.Costly].
 func (c *Erase) Work() int { return 1 + 8*len(c.Items) }

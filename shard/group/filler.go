@@ -7,11 +7,13 @@ import (
 )
 
 // Filler is a command that changes nothing, and only adds an entry to the log. A node that purges personal data from its log needs
-// newer entries without such data to keep. Unlike shard.Tick, any node may propose a Filler. The directory group applies it too.
+// newer entries without such data to keep. Any node may propose a Filler, unlike shard.Tick, which only a leader may.
+// The directory, the Raft group that tracks nodes and charts, applies it too.
 type Filler struct{}
 
 var opFiller = opcode.Define[Filler](opcode.Op{Number: 106, Since: shard.RecoveryVersion})
 
 func (*Filler) Op() *opcode.Op { return opFiller }
 
+// Fields encodes nothing, because the command has no fields.
 func (*Filler) Fields(*fields.Fields) {}

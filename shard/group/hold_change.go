@@ -9,6 +9,9 @@ import (
 // This file applies the commands that replace a hold by a new hold with other seats or tickets. The box office makes the change.
 // But like a claim, a change may present a waiting room's admission, which must be checked first. The room is told of the new hold
 // afterwards, so that the hold stays in the buyer's session.
+//
+// An admission is a buyer's permission to make claims, and is named by a room and a queue ticket. Its first use begins a session,
+// the time in which the buyer may shop.
 
 // changeHold applies the change of one hold.
 func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result) {
@@ -19,7 +22,8 @@ func (g *Group) changeHold(now int64, c *boxoffice.ChangeHold, out *shard.Result
 			return
 		}
 
-		// If the room itself made the hold, as in a ballot, the organizer has chosen how long the hold lasts.
+		// If the room itself made the hold, as for a winner of a ballot, the organizer has chosen how long the hold lasts. Long
+		// permits a hold that lasts longer than an ordinary claim could ask for.
 		admission := admissionOf(c)
 		ticket, _ := g.Rooms.Room(admission.Room).Ticket(admission.Ticket, now)
 		offer := ticket.Offer

@@ -27,6 +27,7 @@ var opIndexHolders = opcode.Define[IndexHolders](opcode.Op{Number: 227, Since: s
 
 func (*IndexHolders) Op() *opcode.Op { return opIndexHolders }
 
+// Fields lists the command's fields in stored order. The same calls encode for the log or, if f is reading, decode.
 func (c *IndexHolders) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Room) }
 
 // Work implements [opcode.Costly].
@@ -54,8 +55,8 @@ func (g *Group) indexHolders(room uint32, limit int) (more bool) {
 	return remaining == 0
 }
 
-// keepIndexed completes the index of a room that takes requests for seats. Call it when an event may have begun to count its
-// holders anew.
+// keepIndexed completes the index of a room in which buyers can request seats. Call it after one of the room's events may have
+// rebuilt its counts of holders, as after a change of its limit or a restore.
 func (g *Group) keepIndexed(room uint32) {
 	if _, archived := g.Rooms.Archived(room); archived {
 		return
@@ -68,7 +69,7 @@ func (g *Group) keepIndexed(room uint32) {
 // entrantOf returns the function that maps a holder to its entrant in the rooms that have this key.
 func entrantOf(key waitroom.EntrantKey) func(holder []byte) [16]byte {
 	return func(holder []byte) (entrant [16]byte) {
-		// The holder of an offer that is not accepted yet spells out its entrant (see PendingHolder), and is not hashed again.
+		// The holder of an offer that is not accepted yet spells out its entrant in hex after PendingPrefix, and is not hashed again.
 		digits, isPending := bytes.CutPrefix(holder, []byte(PendingPrefix))
 		if isPending && len(digits) == hex.EncodedLen(len(entrant)) {
 			if _, err := hex.Decode(entrant[:], digits); err == nil {

@@ -10,9 +10,12 @@ import (
 
 // This file compares the request for seats that a buyer has left in a waiting room with the rules of one event. A request may be
 // for several events, so it refers to categories and ticket types by the hashes of their names, and each event resolves them.
+//
+// A turn is the room's call to serve one buyer. It carries the request, and the entrant, which is the hash by which the room knows
+// the buyer. The request has short numbers for its names, and turn.Names maps them to the hashes.
 
-// setCriteria converts the request of a turn to the criteria by which the box office searches one event's seats. It returns false
-// if the request names categories, and the event has none of them.
+// setCriteria fills in the criteria of attempt, by which the box office searches one event's seats, from the request of a turn. It
+// returns false if the request names categories, and the event has none of them.
 func setCriteria(attempt *boxoffice.QueueOffer, rules *inventory.OfferRules, turn *waitroom.Turn) bool {
 	request := &turn.Request
 	attempt.Party = boxoffice.Wish{
@@ -25,7 +28,8 @@ func setCriteria(attempt *boxoffice.QueueOffer, rules *inventory.OfferRules, tur
 		attempt.MaxPrice = &request.MaxPrice
 	}
 
-	// Keep the wanted categories that this event has. In the request, 0 is an unused element; for the event, an unknown name.
+	// Keep the wanted categories that this event has. The request's list has a fixed length, with 0 in its unused elements, and
+	// rules.Category returns 0 for a name that the event does not know.
 	for _, wanted := range request.Categories {
 		category := rules.Category(turn.Names.Category(wanted))
 		if wanted != 0 && category != 0 {
@@ -54,6 +58,7 @@ func typesOf(rules *inventory.OfferRules, turn *waitroom.Turn) (types []boxoffic
 		if index < 0 {
 			return nil, true
 		}
+		// Hidden has a bit for each type that the buyers of this channel cannot have.
 		hiddenInChannel := rules.List(turn.Channel).Hidden>>index&1 != 0
 		if hiddenInChannel || count > tickets[standard] {
 			return nil, true

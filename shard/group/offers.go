@@ -15,6 +15,9 @@ import (
 // this file to hold matching seats. That hold is an offer, and the reason why none could be made is a miss. The room knows the buyer
 // only by a hash, the entrant, so the hold has a placeholder as its holder until the buyer accepts it (accept.go). The room's side
 // is in waitroom/offer.go.
+//
+// A Turn holds one buyer's request, and the events to try. Its Channel is set if the buyer waits for seats that are kept for a
+// group such as a fan club. Its Mark identifies the IP network of a guest, a buyer without an account.
 
 // seller implements waitroom.Seller with the seats and the box office of a group.
 type seller struct {
@@ -67,7 +70,8 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 		s.state.EndExpired(now, attempt.Event)
 	}
 
-	// The event must be on sale to this buyer, and must take requests.
+	// The event must be on sale to this buyer, and must take requests. Only the start of the sale is of interest, which does not
+	// depend on byLine, the queue that the buyer came from.
 	const byLine = false
 	event := s.state.Event(attempt.Event)
 	rules := event.HoldLimits().Offers
@@ -103,7 +107,7 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 
 // Supply reports what a channel of an event has on sale, and when that changes. Read-only.
 func (s seller) Supply(event uint32, channel string, now int64) waitroom.Supply {
-	if s.Over(event, now) || s.state.Live(event) == nil { // the same whether or not the event is archived
+	if s.Over(event, now) || s.state.Live(event) == nil { // Over comes first, because it does not load an archived event
 		return waitroom.Supply{Over: true, OpensAt: math.MaxInt64, ChangesAt: math.MaxInt64}
 	}
 	return waitroom.Supply(s.state.Event(event).SaleOf(channel, now))
@@ -121,7 +125,8 @@ func (s seller) EndOffer(now int64, o waitroom.Offer) {
 	}
 }
 
-// Announce puts the admission of a buyer who has left a contact into the feed, so that the buyer can be notified.
+// Announce adds a notification to the feed, which webhooks and mail follow, that a buyer who has left a contact was admitted. about
+// identifies the buyer's queue ticket.
 func (s seller) Announce(now int64, event, about uint32) {
 	if !s.Over(event, now) { // a contact can come after the event of its offer was cancelled or deleted
 		s.state.Notify(now, event, inventory.NewsAdmitted, about)

@@ -20,7 +20,8 @@ func (g *Group) changeWithRoom(now int64, c *boxoffice.ChangeEvent, out *shard.R
 		return
 	}
 
-	// Check everything about the room first, so that nothing can fail once the first event has been changed.
+	// Check everything about the room first, so that nothing can fail once the first event has been changed. open is the waiting
+	// room's own command for giving an event a room, which the change carries in encoded form.
 	open := waitroom.UnpackRoom(c.Room.Open)
 	if err := g.refuseRoom(c, &open); err != nil {
 		out.Event = c.Event

@@ -13,6 +13,8 @@ import (
 //   - A guarantee promises each admitted buyer a number of free places, which nobody else may take (waitroom/guarantee.go).
 //
 // Seats and rooms do not know each other, so this file has the adapters through which each asks the other about these rules.
+//
+// A room knows a holder only by a hash, the entrant. The events of a tour are called its nights.
 
 // followRoom gives the events of a room the room's rules. Call it when an event has got the room, may have resumed its sale, or was
 // restored.

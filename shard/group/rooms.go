@@ -10,6 +10,9 @@ import (
 
 // This file keeps the waiting rooms in step with their events. A room does not know which events exist or when their sales begin, so
 // the group checks that for it, and updates it when an event is changed or deleted.
+//
+// Several events can share one room. A presale lets the buyers of a channel, such as a fan club, start early, and has a room of its
+// own beside the general room. An event is live if it exists and was not deleted.
 
 // applyToRooms applies a command of the waiting rooms.
 func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
@@ -26,8 +29,9 @@ func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
 		defer g.followEvent(now, open.Event)
 	}
 
-	// Before buyers are admitted, drop outdated deadlines, which a restored replica no longer has. Logs from before
-	// RequestsVersion must apply as they did, without this step.
+	// Before buyers are admitted, drop the rooms' outdated deadlines. A replica that was restored from a snapshot no longer has
+	// them, and all replicas must act alike. Logs from before cluster version RequestsVersion must apply as they did, without this
+	// step.
 	if _, ok := c.(*waitroom.Admit); ok && g.State.Version() >= shard.RequestsVersion {
 		const inAllRooms = true
 		g.Rooms.DropOutdated(now, inAllRooms)

@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file is the waiting rooms' view of the seats. An archived event is one whose sale has ended, and that was evicted from
+// memory.
+
 // seatsView gives the waiting rooms read access to the seats of their group, so that a room can stop admitting buyers when nothing
 // is left. It never loads an archived event: such an event counts as over, with no seats and no holds.
 type seatsView struct{ state *shard.State }
@@ -23,6 +26,8 @@ func (v seatsView) Left(event uint32, now int64) bool {
 		return false
 	}
 	e := v.state.Event(event)
+
+	// A room that guarantees places also needs enough of them for the smallest claim.
 	return e != nil && !e.SaleOver(now) && e.HasSeatsLeft() && !tooFewToPromise(e, now)
 }
 

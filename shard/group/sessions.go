@@ -4,6 +4,9 @@ import "github.com/usherhq/usher/shard"
 
 // A buyer whom a waiting room has admitted shops in a session, which begins with their first claim and finishes when all its holds
 // are booked. This file checks the session before a claim, and tells the room about the holds and bookings that follow.
+//
+// A bundle is a reservation over several events, which may be in different Raft groups. Each event's hold is one part of it, and
+// the group of its first event decides whether it is booked. A checkout is the payment that turns a hold into a booking.
 
 // enter begins the session of a claim's admission, or checks that the session is valid, for each event of the claim. If it
 // returns false, out holds the rejection, and the claim must not be applied.

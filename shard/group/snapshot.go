@@ -26,7 +26,7 @@ func (g *Group) Freeze() io.WriterTo {
 	}
 	switch {
 	case g.Rooms.Len() == 0: // no section
-	case g.State.CopiesHistory():
+	case g.State.CopiesHistory(): // the section may include rooms that were evicted from memory, as stored blocks
 		snapshot.sections = append(snapshot.sections, g.Rooms.FreezeWithBlocks(g.State.ArchiveTo().InMemory(), g.State.IsHistory))
 	default:
 		snapshot.sections = append(snapshot.sections, g.Rooms.Freeze())
@@ -144,7 +144,8 @@ func restoreOffice(rest *bufio.Reader, seats *shard.State) (*boxoffice.Office, e
 	return office, err
 }
 
-// nextSectionIs reports whether the next section of the snapshot begins with magic. It consumes nothing.
+// nextSectionIs reports whether the next section of the snapshot is the one that magic identifies. A section is a sequence of
+// frames, or typed records, and its first frame holds the magic. It consumes nothing.
 func nextSectionIs(r *bufio.Reader, magic string) bool {
 	const frameHead = 5                       // the kind and the length of the section's first frame precede the magic
 	next, _ := r.Peek(frameHead + len(magic)) // input that is too short is not that section

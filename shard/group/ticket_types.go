@@ -44,7 +44,7 @@ func (g *Group) reconsider(now int64, e *Envelope, out *shard.Result) shard.Comm
 		case !refused:
 			anyRemains = true
 		case isAboutType(other.Err):
-			claim.Skip |= 1 << i
+			claim.Skip |= 1 << i // Skip has a bit for each item
 		default:
 			*out = other
 			return nil

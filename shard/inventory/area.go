@@ -4,6 +4,9 @@ import "github.com/usherhq/usher/shard/seating"
 
 // This file counts the places of standing areas. Places have no numbers: an area only knows how many are held, booked or kept off
 // general sale. Lists of seats name places by area codes, each of which holds an area's number and a quantity.
+//
+// Places that are off general sale are blocked, or kept for a channel, whose buyers know a key. They are counted in batches called
+// lots. A claim's Reach names its channel, by a number from 1, and says whether the claim may have only that channel's places.
 
 // area is the state of one standing area. Invariant: held + booked + kept ≤ capacity.
 type area struct {

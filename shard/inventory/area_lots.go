@@ -3,10 +3,11 @@ package inventory
 import "slices"
 
 // This file takes standing places off general sale, and puts them back. Such places are blocked, or allotted to a channel, whose
-// buyers know a key. Lots keeps them in batches, called lots. The functions here change the lots, and keep each area's count of
-// kept places in step.
+// buyers know a key. They are counted in batches called lots, each with a Label: its channel, reason and end time. The functions
+// here change the lots, and keep each area's count of kept places in step.
 //
-// Places are given as area codes, each of which holds an area's number and a quantity.
+// Places are given as area codes, each of which holds an area's number and a quantity. A list of seats may end with such codes.
+// Channels are numbered from 1, and 0 means no channel.
 
 // RefusePlaces returns why places cannot be taken off general sale or, with unblock, put back on it. It returns nil if they can.
 // It adds the areas with too few free places to out.Conflicts. The caller has ended expired holds. Read-only.
@@ -40,7 +41,7 @@ func (e *Event) KeepPlaces(codes []uint32, label Label) uint32 {
 }
 
 // ReleasePlaces puts free places of the label's channel on general sale, up to the quantities of the codes, and returns how many.
-// [Lots.Release] says which lots they come from.
+// It takes them from the lot with exactly this label first, and then from the channel's newest lots.
 func (e *Event) ReleasePlaces(codes []uint32, label Label) (released uint32) {
 	for _, code := range codes {
 		areaNo, quantity, _ := SplitCode(code)
@@ -96,8 +97,8 @@ func (e *Event) returnToChannel(hold uint32, had, left []uint32) {
 	}
 }
 
-// TransferPlaces makes booking to the owner of the channels' places that booking from has. It is called before the places move between
-// the two bookings.
+// TransferPlaces hands the places that one booking has taken from channels over to another booking. It must be called before the
+// places themselves move between the two bookings.
 func (e *Event) TransferPlaces(from, to uint32) {
 	e.lots.Move(e.Booking(from).Hold, e.Booking(to).Hold)
 }

@@ -5,6 +5,9 @@ import "slices"
 // This file takes seats off general sale, and puts them back. A seat is either blocked, so that nobody can have it, or allotted to
 // a channel, whose buyers know a key. In both cases its status is Blocked. A block or allotment may have an end time, at which a
 // sweep puts the seat on general sale.
+//
+// Channels are numbered from 1, and 0 means no channel. The log has only the hash of a channel's key. An ended channel has a name
+// but no key. Blocking does not change a seat's Owner, the last hold that got it.
 
 // RefuseBlock returns why seats cannot be blocked, unblocked or allotted, or nil. It adds held and booked seats to
 // out as conflicts.
@@ -18,7 +21,7 @@ func (e *Event) RefuseBlock(now int64, seats []uint32, out *Outcome) error {
 
 	for _, seat := range seats {
 		if !e.offers(seat) {
-			return ErrUnknownSeat
+			return ErrUnknownSeat // a change of the chart has removed the seat
 		}
 		if status := e.statusAt(now, seat); status == Held || status == Booked {
 			out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: status})
@@ -39,8 +42,8 @@ func (e *Event) Block(seats []uint32, reason []byte) uint32 {
 // Unblock puts blocked seats on sale for everybody, and returns how many were blocked before.
 func (e *Event) Unblock(seats []uint32) uint32 { return e.changeStatus(seats, Blocked, Available, "") }
 
-// changeStatus gives the seats with status from the status to, and returns how many these were. All the seats leave their channel,
-// and get the reason.
+// changeStatus changes the listed seats whose status is from to the status to, and returns how many it changed. Every listed seat,
+// changed or not, leaves its channel and gets the reason.
 func (e *Event) changeStatus(seats []uint32, from, to Status, reason string) (changed uint32) {
 	for _, seat := range seats {
 		if e.Status(seat) == from {

@@ -6,6 +6,9 @@ import "github.com/usherhq/usher/shard/table"
 // numbered from 1, and each is a record in a slot of a page (see booking_page.go).
 //
 // The feed is the group's list of bookings, ordered by their last change. A bundle is a reservation over several events.
+//
+// A list of seats may end with area codes, each of which stands for a quantity of places in a standing area. A page is copied on
+// write: e.booking returns it for reading, and e.ownBooking for writing. e.sum is the checksum by which replicas are compared.
 
 // Sell books a hold in state HoldHeld, and returns the booking's number.
 func (e *Event) Sell(now int64, hold uint32, sale *Sale) uint32 {
@@ -38,7 +41,8 @@ func (e *Event) putBooking(booking uint32, now int64, hold uint32, sale *Sale) {
 	page, slot := e.ownBooking(booking)
 	page.used++
 	if int(page.used) > len(page.records) {
-		page.records = table.Resized(page.records, table.PageSize(booking <= bookingsInPage, page.used))
+		isFirstPage := booking <= bookingsInPage // only the first page starts small
+		page.records = table.Resized(page.records, table.PageSize(isFirstPage, page.used))
 	}
 
 	heldPage, heldSlot := e.hold(hold)

@@ -2,7 +2,12 @@ package inventory
 
 import "github.com/usherhq/usher/shard/seating"
 
-// This file moves a booking to other seats.
+// This file moves a booking to other seats. Every booking refers to a hold, and the hold's number gives the fencing token of its
+// seats, a number that grows with every grant.
+//
+// A hold is one slot in a page of holds. A list of seats may end with area codes, each of which stands for a quantity of standing
+// places. A channel is a set of seats and places for buyers who know its key, and e.lots records which hold has how many of its
+// places.
 
 // Rebook gives a booking other seats, under a new hold, so that the seats' fencing tokens only grow. It returns the new hold's
 // number. The caller has checked that the seats which the booking does not have yet are available, and has ended expired holds on
@@ -24,9 +29,11 @@ func (e *Event) Rebook(now int64, booking uint32, seats []uint32) uint32 {
 	page.expires[slot] = int64(booking)
 	page.putSeats(slot, seats)
 	page.putHolder(slot, holder)
-	page.putBundle(slot, 0)
+	page.putBundle(slot, 0) // the new hold belongs to no reservation over several events
 	page.lastEnded = max(page.lastEnded, now)
-	e.sum += page.sum(slot, hold)
+	e.sum += page.sum(slot, hold) // the checksum by which replicas are compared
+
+	// A page without active holds can be dropped after Retention, so schedule a sweep for then.
 	if page.active == 0 {
 		e.lowerDue(hold, now+Retention)
 	}

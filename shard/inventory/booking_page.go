@@ -6,8 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file stores bookings, in pages and in the order of their numbers, which start at 1. A slot is a booking's index in its
-// page. A page is copied before its first change in a new generation, because a snapshot may still read it.
+// This file stores bookings, in pages and in the order of their numbers, which start at 1. A slot is a booking's index in its page.
+//
+// Pages are copied on write. Each snapshot begins a new generation, and a page of an older generation than its event is copied
+// before a change, because the snapshot may still read it.
 
 // bookingPage stores the records of consecutive bookings. Their seats and texts vary in length, so each record points into lists
 // that the whole page shares.
@@ -55,10 +57,10 @@ func (e *Event) newBookingPage() *bookingPage {
 	return page
 }
 
-// compact copies the page's lists of seats to new memory, with room for at least more further seats. It drops the lists that
-// KeepSeats has replaced.
-func (p *bookingPage) compact(more int) {
-	needed := more
+// compact copies the page's lists of seats to new memory, with room for at least extra further seats. It drops the old lists that
+// bookings have left behind when their seats changed.
+func (p *bookingPage) compact(extra int) {
+	needed := extra
 	for slot := range p.used {
 		needed += int(p.records[slot].count)
 	}

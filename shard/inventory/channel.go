@@ -12,6 +12,9 @@ import (
 //
 // Channels are numbered from 1, and the number 0 means no channel. A channel that has ended loses its key, but keeps its name for
 // the seats that are still held or booked, whose price may depend on it.
+//
+// Standing places have no numbers. A list of seats names them by area codes, each with an area and a quantity, and e.lots counts
+// the places that are kept for each channel.
 
 // channel is the name and key of a channel. Its seats are marked in the pages of seats.
 type channel struct {
@@ -205,10 +208,13 @@ func (e *Event) setChannel(seat uint32, no uint8) {
 		page.channel = nil
 	}
 
-	// The event's version does not show this change, so cached searches must be invalidated.
+	// The event's version does not show this change, so cached searches must be invalidated. They compare the address of
+	// e.history, and followed says whether any search has seen the current one.
 	if e.history.followed {
 		e.history = new(history)
 	}
+
+	// Update the checksum by which replicas are compared.
 	e.sum += channelSeatSum(seat, no) - channelSeatSum(seat, old)
 }
 

@@ -164,7 +164,8 @@ func (e *Event) ChangeChannels(changes ChannelChanges) {
 // giveUp takes away the seats that a change does not leave to its channel, and ends the channel if the change says so.
 func (e *Event) giveUp(change *ChannelChange) {
 	no := e.channelNamed(change.Name)
-	if no == 0 || !change.End && !change.SetSeats {
+	mayLoseSeats := change.End || change.SetSeats
+	if no == 0 || !mayLoseSeats {
 		return
 	}
 

@@ -2,6 +2,9 @@ package inventory
 
 // This file counts the seats of each channel, a set of seats for buyers who know its key. A channel's free seats have the status
 // Blocked. Event.allotted keeps two running counts for each channel, and the full counts by status take a scan of all seats.
+//
+// Channels are numbered from 1, and 0 means no channel. So arrays of counts are indexed by the number, and e.channels by the number
+// minus 1. A channel that has ended has lost its key.
 
 // ChannelSeats counts the seats of each channel that has not ended, by the channel's name. The seats that its buyers can still
 // have are counted as Blocked. Read-only.
@@ -50,7 +53,7 @@ func (e *Event) countAllotted(channel uint8, status Status, sign int32) {
 	if e.allotted == nil {
 		e.allotted = new([MaxChannels + 1]allotment)
 	}
-	e.allotted[channel].all += uint32(sign)
+	e.allotted[channel].all += uint32(sign) // adding uint32(-1) subtracts 1
 	if status == Blocked {
 		e.allotted[channel].free += uint32(sign)
 	}

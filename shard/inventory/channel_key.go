@@ -5,6 +5,9 @@ import "slices"
 // This file chooses a channel key on a caller's behalf. A channel is a set of seats for buyers who know its key, and a claim
 // presents at most one key. Some callers may use several channels by name, without knowing their keys. For each item of their
 // claims, the event picks the key that is most likely to help.
+//
+// An item is what a claim wants of one event: named seats and standing places, or a search for the best seats. Channels are
+// numbered from 1, and 0 means no channel. A presale lets a channel's key work before the event's sale begins.
 
 // KeyFor returns the hash of the key with which an item should be claimed, chosen among the named channels. It returns zero if
 // none of them helps. Read-only.
@@ -58,7 +61,7 @@ func (e *Event) KeyAt(now int64, item *Item, names []string) [16]byte {
 	}
 
 	// List the open channels. Before the event's sale, a presale that opens all seats comes first.
-	const byLine = false
+	const byLine = false // the caller does not come from a channel's queue in the waiting room
 	beforeSale := now < e.onsale
 	var open []string
 	for _, name := range names {

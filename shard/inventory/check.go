@@ -11,6 +11,10 @@ import (
 
 // This file verifies the invariants of an event, which the package comment lists. It recomputes from the holds and bookings what
 // the event maintains step by step, and compares the two. The model tests call Check after every command.
+//
+// Holds are stored in pages, and pages in blocks. Each of these, like the event, has a due time, before which it needs no sweep for
+// expired holds. A list of seats may end with area codes, which stand for places in standing areas. A channel is a set of seats for
+// buyers who know its key; channels are numbered from 1.
 
 // Check verifies every invariant and returns an error about the first one that is broken. It reads all of the event.
 func (e *Event) Check() error {
@@ -133,7 +137,10 @@ func (c *checker) checkBooked(hold uint32, booking, heldAt int64, seats []uint32
 	}
 	page, slot := c.e.booking(uint32(booking))
 	bookingHold := page.records[slot].Hold
-	if _, isSubset := Without(seats, page.seatsOf(slot)); bookingHold < hold || bookingHold == hold && !isSubset {
+
+	// A booking can lose seats by cancellation, but gains seats only under a new hold.
+	_, isSubset := Without(seats, page.seatsOf(slot))
+	if bookingHold < hold || (bookingHold == hold && !isSubset) {
 		return 0, fmt.Errorf("hold %d became booking %d, which is of hold %d", hold, booking, bookingHold)
 	}
 	return max(page.records[slot].BookedAt, heldAt), nil // a hold that was made by moving a booking is newer than the booking
@@ -216,10 +223,9 @@ func (c *checker) seats() error {
 			versions = append(versions, version)
 		}
 
-		// A channel's seat is never available, and an ended channel has only held and booked seats.
 		channelNo := e.seatChannel(seat)
 		c.sum += channelSeatSum(seat, channelNo)
-		if int(channelNo) > len(e.channels) || channelNo != 0 && (status == Available || status == Blocked && e.channels[channelNo-1].ended()) {
+		if !e.channelFitsStatus(channelNo, status) {
 			return fmt.Errorf("seat %d is of channel %d, but has status %d", seat, channelNo, status)
 		}
 	}
@@ -227,7 +233,9 @@ func (c *checker) seats() error {
 	for i := range e.areas {
 		a := &e.areas[i]
 		c.sum += a.sum(uint32(i))
-		if a.held != c.areas[i].held || a.booked != c.areas[i].booked || uint64(a.held)+uint64(a.booked) > uint64(a.capacity) {
+		miscounted := a.held != c.areas[i].held || a.booked != c.areas[i].booked
+		overfull := uint64(a.held)+uint64(a.booked) > uint64(a.capacity)
+		if miscounted || overfull {
 			return fmt.Errorf("area %d is %+v, holds and bookings have %+v", i, *a, c.areas[i])
 		}
 		if a.version != 0 {
@@ -239,6 +247,18 @@ func (c *checker) seats() error {
 		return fmt.Errorf("counts are %+v, recounted %+v", e.counts, counts)
 	}
 	return c.versions(versions)
+}
+
+// channelFitsStatus reports whether a seat of this channel, or with 0 of no channel, may have a status. A channel's seat is never
+// available, and an ended channel has only held and booked seats.
+func (e *Event) channelFitsStatus(channelNo uint8, status Status) bool {
+	switch {
+	case channelNo == 0:
+		return true
+	case int(channelNo) > len(e.channels) || status == Available:
+		return false
+	}
+	return status != Blocked || !e.channels[channelNo-1].ended()
 }
 
 // versions checks that no two changes have the same version, and that the event is at the newest.
@@ -261,43 +281,43 @@ func (c *checker) versions(all []uint64) error {
 
 // keys checks the idempotency table: its bounds, the order of its records, its counts by buyer and network, and its index.
 func (c *checker) keys() error {
-	t := &c.e.keys
-	if t.head > t.next || t.base != t.head/keysInPage || t.next-t.head > c.e.maxKeyRecords() {
-		return fmt.Errorf("idempotency table: head %d, next %d, base %d", t.head, t.next, t.base)
+	keys := &c.e.keys
+	if keys.head > keys.next || keys.base != keys.head/keysInPage || keys.next-keys.head > c.e.maxKeyRecords() {
+		return fmt.Errorf("idempotency table: head %d, next %d, base %d", keys.head, keys.next, keys.base)
 	}
 
 	// Go through the records, oldest first.
-	newest := make(map[[16]byte]uint64, t.index.len())
+	newest := make(map[[16]byte]uint64, keys.index.len())
 	var recounted keyTable
-	for seq := t.head; seq < t.next; seq++ {
-		record := t.at(seq)
+	for seq := keys.head; seq < keys.next; seq++ {
+		record := keys.at(seq)
 		c.sum += record.sum(seq)
 		newest[record.key.Hash] = seq
 		recounted.countShare(record, countUp)
-		if seq > t.head && record.at < t.at(seq-1).at {
+		if seq > keys.head && record.at < keys.at(seq-1).at {
 			return fmt.Errorf("idempotency record %d is older than the one before it", seq)
 		}
 	}
 
-	if t.ofBuyers != recounted.ofBuyers || !maps.Equal(t.shares, recounted.shares) {
-		return fmt.Errorf("buyers are counted with %d idempotency records, and have %d, or their shares differ", t.ofBuyers, recounted.ofBuyers)
+	if keys.ofBuyers != recounted.ofBuyers || !maps.Equal(keys.shares, recounted.shares) {
+		return fmt.Errorf("buyers are counted with %d idempotency records, and have %d, or their shares differ", keys.ofBuyers, recounted.ofBuyers)
 	}
-	if t.ofGuests != recounted.ofGuests || !maps.Equal(t.ofNetworks, recounted.ofNetworks) {
-		return fmt.Errorf("guests are counted with %d idempotency records, and have %d, or their networks' counts differ", t.ofGuests, recounted.ofGuests)
+	if keys.ofGuests != recounted.ofGuests || !maps.Equal(keys.ofNetworks, recounted.ofNetworks) {
+		return fmt.Errorf("guests are counted with %d idempotency records, and have %d, or their networks' counts differ", keys.ofGuests, recounted.ofGuests)
 	}
 
 	// The index must lead from each key to its newest record.
-	if len(newest) != t.index.len() {
-		return fmt.Errorf("idempotency index has %d keys for %d", t.index.len(), len(newest))
+	if len(newest) != keys.index.len() {
+		return fmt.Errorf("idempotency index has %d keys for %d", keys.index.len(), len(newest))
 	}
 	for hash, seq := range newest {
-		if indexed, ok := t.newest(&hash); !ok || indexed != seq {
+		if indexed, ok := keys.newest(&hash); !ok || indexed != seq {
 			return fmt.Errorf("idempotency key %x is record %d, but indexed as %d", hash, seq, indexed)
 		}
 	}
 
-	if c.e.due > t.due() {
-		return fmt.Errorf("event is due at %d, its idempotency table at %d", c.e.due, t.due())
+	if c.e.due > keys.due() {
+		return fmt.Errorf("event is due at %d, its idempotency table at %d", c.e.due, keys.due())
 	}
 	return nil
 }
@@ -369,6 +389,7 @@ func (c *checker) rules() error {
 		return errors.New("the seats of networks are not counted as they hold them")
 	}
 
+	// An event counts the seats of each holder only if it has a limit per holder.
 	want := c.e.countHolders()
 	stored := c.e.holders
 	if (stored == nil) != (want == nil) {

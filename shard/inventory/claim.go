@@ -12,6 +12,10 @@ import (
 //
 // A channel is a set of seats for buyers who know its key, and a presale lets that key open seats before the general sale. Orphans
 // are single free seats that a claim would leave behind.
+//
+// A list of seats may end with area codes, each of which stands for a quantity of standing places. terms.Reach says which seats the
+// claim may have: those of the general sale, of its channel, or both. scratch is working memory, and caches a finder, which ranks
+// an event's free seats.
 
 // ChooseItem returns the seats that an item gets, or the reason why it gets none. If together is not nil, it lists seats that the
 // caller has already found, and no search is run. The result is valid until scratch is next used for this event.
@@ -69,7 +73,8 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 		}
 	}
 
-	// A presale decides from when its key works, and whether the key opens all seats or only those of its channel.
+	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats. But a presale decides from when
+	// its key works, and whether the key opens all seats or only those of its channel.
 	terms.channelOnly = terms.ByLine
 	if e.limits.Presales != nil && item.Channel != [16]byte{} {
 		reach, begun := e.ReachOf(now, item.Channel, terms.ByLine)

@@ -11,7 +11,7 @@ func (e *Event) Tombstone(now int64, epoch [16]byte, meta []byte) *Event {
 	saleEnd := max(now, 1) // 0 would mean that the sale never ends
 	spec := Spec{ID: e.id, Epoch: epoch, Secret: e.secret, OffsaleAt: saleEnd, Meta: meta}
 	tombstone := New(&spec, e.no, noSeats, nil, e.created, e.gen)
-	tombstone.maxKeys = 0
+	tombstone.maxKeys = 0 // this marks a tombstone
 	tombstone.dirty = e.dirty
 	return tombstone
 }

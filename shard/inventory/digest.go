@@ -11,6 +11,8 @@ import (
 //
 // Snapshots store digests, so the hashes must never change. A field that was added later is therefore skipped while it is unset.
 // The constants frame.K2 and frame.K3 keep different kinds of values from hashing alike.
+//
+// frame.Mix and frame.MixBytes hash a further value into a hash. Small values are packed into one word by shifts first.
 
 // Digest returns a hash of the event's state. Its cost does not depend on the number of seats, holds or bookings.
 func (e *Event) Digest() uint64 {

@@ -66,6 +66,8 @@ func (e *Event) pastToken(hold uint32) uint64 {
 // BeginEra begins a new era with this token base. It derives the era's salt and the event's new epoch from the seed.
 func (e *Event) BeginEra(seed [32]byte, base uint64) {
 	next := Era{Hold: uint64(e.lastHold) + 1, Booking: uint64(e.lastBooking) + 1, Base: base, At: e.era.At + 1}
+	// Hash the seed with what identifies the event. One half of the hash is the new epoch, which tells clients that their versions
+	// of the seats are void, and the other half is the salt.
 	derived := sha256.Sum256(binary.LittleEndian.AppendUint32(append(seed[:], e.epoch[:]...), e.no))
 	copy(e.epoch[:], derived[:16])
 	copy(next.Salt[:], derived[16:])
@@ -91,9 +93,9 @@ func (e *Event) NextEraBase(at int64) (uint64, error) {
 	return base, err
 }
 
-// NextTokenBase returns a base above all tokens that can be granted under the given one, by this
-// state or by another that was restored from the same backup at least 20 minutes earlier. at is
-// the time of the restore in unix milliseconds. The error wraps ErrNoEras.
+// NextTokenBase returns the token base that follows the given base, for a restore at the time at, in unix milliseconds. The result
+// is above all tokens of the given base. It also grows with the time, so that two restores of the same backup get different tokens
+// if they are at least 20 minutes apart. The error wraps ErrNoEras.
 func NextTokenBase(base uint64, at int64) (uint64, error) {
 	slot := max(at-eraSlot0, 0) / eraSlot
 	if slot > MaxToken/eraTokens {

@@ -29,11 +29,12 @@ type Head interface {
 	Bookings() uint32
 }
 
-// WriteHead writes the event's head. Its first frame, followed by the frames of WriteBody, is what Write writes.
+// WriteHead writes the event's head: its header, its limits, its lots (the batches of standing places that are off general sale),
+// and its totals. The header frame is the same as in a full snapshot of the event.
 func (e *Event) WriteHead(f *frame.Writer) {
 	e.writeHeader(f)
 	e.writeLimits(f)
-	withoutShares := Lots{list: e.lots.list} // the shares belong to holds, which a head omits
+	withoutShares := Lots{list: e.lots.list} // shares say which hold has taken which places, and a head omits holds
 	withoutShares.Write(f, frameLots)
 
 	f.Begin(frameTotals)
@@ -53,7 +54,7 @@ func ReadHead(f *frame.Reader, no uint32, plans PlanFinder) *Event {
 		f.Fail("it does not begin with an event")
 	}
 	e.readHeader(f, plans)
-	f.Restart(FrameEvent)
+	f.Restart(FrameEvent) // the order of the following frames is checked from here
 
 	// The frames of limits and of lots are optional.
 	kind := f.Read()

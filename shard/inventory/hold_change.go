@@ -6,6 +6,9 @@ import "slices"
 // booking, which is stored in the same way.
 //
 // e.sum is the checksum by which replicas are compared. Each change subtracts the record's old hash, and adds the new one.
+//
+// A hold or booking is one slot in a page. ownHold and ownBooking return the page for writing, after copying it if a snapshot
+// shares it.
 
 // SetExpiry sets when hold n expires, in unix milliseconds.
 func (e *Event) SetExpiry(n uint32, until int64) {
@@ -54,7 +57,7 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	// Give the holder the usual time to pay, within the event's limit on the life of a hold.
 	if rules := e.limits.Offers; rules != nil {
 		until := now + msPerSecond*int64(rules.HoldSeconds)
-		if !IsLong(hold.Expires - hold.HeldAt) { // a ballot's offer may be older than any Life
+		if !IsLong(hold.Expires - hold.HeldAt) { // a long hold, such as a ballot's offer, is exempt from that limit
 			const byBuyer = false
 			until = min(until, e.HoldLife().End(hold.HeldAt, byBuyer))
 		}
@@ -69,6 +72,7 @@ func (e *Event) SetHoldHolder(n uint32, holder []byte) {
 		return
 	}
 	page, slot := e.ownHold(n)
+	// count adds the seats of an active hold to the counts of its present holder, with countUp, or subtracts them, with countDown.
 	count := func(sign int) {
 		if page.state[slot] != HoldHeld {
 			return
@@ -90,6 +94,7 @@ func (e *Event) SetHoldHolder(n uint32, holder []byte) {
 		page.textAt[later] += uint16(len(holder)) - (to - from)
 	}
 
+	// Count the hold again, now for the new holder.
 	count(countUp)
 	e.sum += page.sum(slot, n)
 }

@@ -5,6 +5,9 @@ package inventory
 //
 // e.sum is the checksum by which replicas are compared. Whatever changes a hold subtracts the hold's hash before, and adds it
 // again after.
+//
+// A hold's list of seats may end with area codes, each of which stands for a quantity of standing places. e.lots counts the places
+// that are kept for a channel, whose buyers know a key. A bundle is a reservation over several events.
 
 // EndHold ends a hold as released or expired, and frees its seats. The hold must be in state HoldHeld.
 func (e *Event) EndHold(now int64, hold uint32, end HoldState) {

@@ -42,7 +42,8 @@ func (e *Event) SetHoldLimits(l HoldLimits) { e.limits = l }
 // refuseBuyer returns ErrHeldLimit if more seats and places, added to what a buyer holds, would exceed the buyer's limit.
 // out.Count is then what the buyer holds, and out.Number the limit. The caller has ended expired holds.
 func (e *Event) refuseBuyer(terms *Terms, more uint32, out *Outcome) error {
-	// An event or an invitation that allows a holder more seats than the default also lets a buyer hold them.
+	// An event or an invitation that allows a holder more seats than the default also lets a buyer hold them. CountHolders is not a
+	// real limit: it only makes the event count each holder's seats.
 	limit := max(DefaultBuyerSeats, e.limits.BuyerSeats)
 	if perHolder := e.limitOf(terms); perHolder != CountHolders {
 		limit = max(limit, perHolder)
@@ -143,7 +144,8 @@ func (l *HoldLimits) Fields(f *fields.Fields) {
 	l.ListNewer(f)
 }
 
-// ListNewer encodes or decodes only the fields that need cluster version 17 or later.
+// ListNewer encodes or decodes only the fields that need cluster version 17 or later. An empty list is decoded as a nil pointer, so
+// that HoldLimits can be compared with its zero value.
 func (l *HoldLimits) ListNewer(f *fields.Fields) {
 	types := l.types()
 	presales := cmp.Or(l.Presales, new([]Presale))

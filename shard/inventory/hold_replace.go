@@ -11,6 +11,10 @@ import (
 //
 // A rule refuses only what the change makes worse. So a hold can still be replaced to get a voucher after a limit was lowered. A
 // channel is a set of seats for buyers who know its key, and orphans are single free seats that a hold leaves behind.
+//
+// A list of seats may end with area codes, each of which stands for a quantity of standing places, and e.lots counts the places
+// that are kept for channels. beyond(a, b) returns what list a has and list b lacks. A hold's mark identifies the IP network of a
+// buyer without an account.
 
 // RefuseReplacement returns why hold n, which is held, cannot be replaced by a hold of the item's seats, or nil. The caller has
 // ended expired holds.
@@ -18,8 +22,8 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	hold, _ := e.Hold(n)
 	held := hold.Seats()
 
-	// The sale must be open to the holder. But a hold from a presale that adds no seats needs no key, and a subscriber's renewal
-	// needs neither an open sale nor an admission.
+	// The sale must be open to the holder, unless terms.early waives that. A hold from a presale needs no key if it adds no seats.
+	// A renewal, which keeps a subscriber's seats for the next season, needs neither an open sale nor an admission.
 	if e.limits.Presales != nil && e.CheckSeats(item.Seats, seating.MaxSeatsPerHold) == nil {
 		terms.early = len(beyond(item.Seats, held)) == 0
 	}

@@ -5,14 +5,18 @@ import "math"
 // This file scans an event's holds for the active ones, which are in state HoldHeld. Holds are stored by number in pages, and
 // pages in blocks. A scan skips a page without active holds, and a block that was dropped, in one step.
 
-// HoldsOf appends to buf the numbers of a holder's active holds that have not expired at the time now, starting after hold number
-// after. It stops after about budget holds, where a skipped page or block counts as one. It returns the extended buf, the last
-// number that it scanned, and the unused budget. Read-only.
+// HoldsOf appends to buf the numbers of a holder's active holds that have not expired at the time now. The scan begins with the
+// hold that follows the number after. Read-only.
+//
+// budget bounds the work: a page that is read costs holdsInPage, and a skipped page or block costs 1. HoldsOf returns the extended
+// buf, the last number that it scanned, from which a later call can resume, and the unused budget.
 func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf []uint32) (found []uint32, last uint32, left int) {
 	next := uint64(after) + 1 // 64 bits, because it can go beyond the highest hold number
 	for next <= uint64(e.lastHold) && budget > 0 {
 		blockNo, pageNo, slot := locateHold(uint32(next))
-		first := next - uint64(slot)
+		firstInPage := next - uint64(slot)
+
+		// Skip a dropped block.
 		block := e.holdBlocks[blockNo]
 		if block == nil {
 			next = (uint64(blockNo)+1)*holdsInBlock + 1
@@ -20,8 +24,9 @@ func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf 
 			continue
 		}
 
+		// Whether this page is skipped or read, the scan goes on with the next page.
 		page := block.pages[pageNo]
-		next = first + holdsInPage
+		next = firstInPage + holdsInPage
 		if page == nil || page.active == 0 {
 			budget--
 			continue
@@ -30,7 +35,7 @@ func (e *Event) HoldsOf(holder string, now int64, after uint32, budget int, buf 
 		budget -= holdsInPage
 		for ; slot < page.used; slot++ {
 			if page.state[slot] == HoldHeld && page.expires[slot] > now && string(page.holder(slot)) == holder {
-				buf = append(buf, uint32(first)+slot)
+				buf = append(buf, uint32(firstInPage)+slot)
 			}
 		}
 	}
@@ -70,7 +75,8 @@ func (e *Event) NextHeld(n uint32) uint32 {
 	return 0
 }
 
-// lastOf returns the number of the last of count holds. That is count, unless count has overflowed to 0 after the last block.
+// lastOf takes the number of holds up to the end of a page or block, and returns the number of the last of them. Holds are numbered
+// from 1, so the two are equal, unless the count has overflowed to 0 at the end of the very last block.
 func lastOf(count uint32) uint32 {
 	if count == 0 {
 		return math.MaxUint32

@@ -18,11 +18,11 @@ type holderCounts struct {
 	text  []byte        // the holders' IDs, one after the other
 	gaps  int           // the bytes of text that removed holders have left
 
-	// A second view serves callers who know only a hash of the holder. HashHolders builds it step by step, and it covers
-	// list[:hashed]. byHash is nil until then.
+	// A waiting room knows only a hash of each holder, so byHash has the same counts under that hash. Hashing is slow, so
+	// HashHolders builds this view step by step, and byHash is nil before the first step.
 	byHash map[[16]byte]uint32
-	hash   func(holder []byte) [16]byte
-	hashed uint32
+	hash   func(holder []byte) [16]byte // computes the keys of byHash; the index has a cheaper hash of its own
+	hashed uint32                       // byHash covers the holders in list[:hashed]
 }
 
 // holderCount is the entry of one holder.
@@ -52,7 +52,8 @@ func (h *holderCounts) add(holder []byte, n int) {
 	slot := h.find(holder, hash)
 	isNew := slot == nil
 
-	// Keep the view by hash current. It takes in a new holder only if it already covers all others.
+	// Keep the view by hash current for the holders that it covers. A new holder goes to the end of the list, so the view can
+	// include that holder only if it already covers all others.
 	if isNew && h.byHash != nil && int(h.hashed) == len(h.list) {
 		h.hashed++
 		h.addHashed(holder, uint32(n))
@@ -60,6 +61,7 @@ func (h *holderCounts) add(holder []byte, n int) {
 		h.addHashed(holder, uint32(n))
 	}
 
+	// Append an entry for a new holder. Otherwise update the entry, whose index in the list is slot.record.
 	if isNew {
 		h.index.add(hash, uint32(len(h.list)))
 		h.list = table.Append(h.list, holderCount{at: len(h.text), length: uint32(len(holder)), seats: uint32(n)})

@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/shard/frame"
 )
 
+// This file has the hash index by which an event finds holders and idempotency keys, and the hash functions for both.
+
 // hashIndex finds records that are stored elsewhere, such as holders and idempotency keys. It is a hash table with linear probing:
 // a search starts at the slot that the hash selects, and goes on to the first empty slot. A slot holds only a key's hash and a
 // record's number.
@@ -81,9 +83,12 @@ func (x *hashIndex) remove(hash, record uint32) {
 		}
 	}
 
-	// A search stops at an empty slot. So move each later entry whose search crosses the gap into it, which moves the gap on.
+	// A search stops at an empty slot, so the gap would hide the later entries whose search crosses it. Move each such entry into
+	// the gap, which leaves a new gap where the entry was. Distances wrap around the end of the table.
 	for i := (gap + 1) & mask; x.slots[i].hash != 0; i = (i + 1) & mask {
-		if probeDistance := (i - x.slots[i].hash) & mask; probeDistance >= (i-gap)&mask {
+		probeDistance := (i - x.slots[i].hash) & mask // from the slot at which the entry's search starts
+		gapDistance := (i - gap) & mask
+		if probeDistance >= gapDistance {
 			x.slots[gap] = x.slots[i]
 			gap = i
 		}

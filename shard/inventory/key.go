@@ -12,6 +12,9 @@ import (
 //
 // The event's table of records (see key_table.go) holds two more kinds of record. A link leads from one key to the result of
 // another. A rejection is an error that the caller explicitly asks to remember.
+//
+// Records are numbered in sequence, and expire after Retention. A record's field count normally holds a result, but the special
+// values isLink and isRejection mark the two other kinds.
 
 // Key makes a command idempotent: for Retention of log time, a command with the same hash and fingerprint gets the first result
 // again. The zero Key turns this off.
@@ -126,9 +129,9 @@ func (e *Event) recordOf(now int64, hash [16]byte) *keyRecord {
 	return nil
 }
 
-// LinkKey stores a link: a record by which a retry of the same request under the hash from gets the result stored under k. Other
-// requests with that hash ignore the link. Nothing is stored if the hash is in use, or if the table is half full, which leaves
-// room for results.
+// LinkKey stores a link from the hash from to key. A retry of the same request under the hash from then gets the result that is
+// stored under key, and other requests with that hash ignore the link. Nothing is stored if the hash is in use, or if the table is
+// half full, so that links leave room for results.
 func (e *Event) LinkKey(now int64, from [16]byte, key *Key) {
 	seq, ok := e.keys.newest(&from)
 	inUse := ok && e.keys.at(seq).at+Retention > now

@@ -78,9 +78,14 @@ func (k *Key) hasTwoPrints() bool { return string(k.Print[markerAt:buyerAt]) == 
 func (k *Key) SameRequest(other *Key) bool {
 	if k.hasTwoPrints() || other.hasTwoPrints() {
 		// Either fingerprint may match. The second is compared together with its marker, so both keys must have one.
-		return [8]byte(k.Print[:]) == [8]byte(other.Print[:]) || [16]byte(k.Print[secondPrintAt:]) == [16]byte(other.Print[secondPrintAt:])
+		sameFirst := [8]byte(k.Print[:]) == [8]byte(other.Print[:])
+		return sameFirst || [16]byte(k.Print[secondPrintAt:]) == [16]byte(other.Print[secondPrintAt:])
+	}
+	if k.Print == other.Print {
+		return true
 	}
 
-	// A buyer's ID overwrites the second half of the fingerprint, so only the first halves can be compared then.
-	return k.Print == other.Print || [16]byte(k.Print[:]) == [16]byte(other.Print[:]) && k.Buyer()|other.Buyer() != 0
+	// A buyer's ID overwrites the second half of the fingerprint. If either key has a buyer, the first halves decide.
+	sameFirstHalf := [16]byte(k.Print[:]) == [16]byte(other.Print[:])
+	return sameFirstHalf && (k.Buyer() != 0 || other.Buyer() != 0)
 }

@@ -39,8 +39,9 @@ func (e *Event) RefuseKey(key *Key) error {
 	return nil
 }
 
-// keyShares returns how many records one buyer may have in a table of this size. The share is scarce while buyers together have
-// half the table. That is still enough for a purchase, and it takes thousands of buyers to use up the rest.
+// keyShares returns how many records one buyer may have in a table of this size. The usual share is 1/1,024 of the table. The
+// scarce share, 1/32,768, applies while buyers together have half the table. That is still enough for a purchase, and it takes
+// thousands of buyers to use up the rest.
 func keyShares(maxKeys uint32) (usual, scarce uint32) {
 	return max(maxKeys>>10, 3), max(maxKeys>>15, 2)
 }
@@ -106,9 +107,9 @@ func (e *Event) Charge(now int64, key *Key) {
 	e.Remember(now, &receipt, &Outcome{})
 }
 
-// countShare counts a record that enters the table, with the sign countUp, or that leaves it, with countDown. A link always
-// accompanies a result, so it does not count towards the buyer's own share: the number of calls that a buyer can make does not
-// depend on links.
+// countShare counts a record that enters the table, with the sign countUp, or that leaves it, with countDown. A link is an extra
+// record that leads from a second key to a result. It does not count towards the buyer's own share, so that links do not reduce the
+// number of calls that a buyer can make.
 func (t *keyTable) countShare(record *keyRecord, sign int) {
 	buyer := record.key.Buyer()
 	if buyer == 0 {

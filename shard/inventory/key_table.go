@@ -41,7 +41,9 @@ type keyRecord struct {
 // These values of keyRecord.count mark a link (see Event.LinkKey) and a stored rejection (see Event.RememberRejection). No
 // command's Count is so high.
 const (
-	isLink      = 1 << 31
+	// isLink marks a record that has no result of its own, but leads to the result of another key.
+	isLink = 1 << 31
+	// isRejection marks a record that stores a rejection.
 	isRejection = isLink + 1
 )
 
@@ -85,7 +87,8 @@ func (t *keyTable) find(key *[16]byte, hash uint32) *indexSlot {
 	})
 }
 
-// number expands the 32 bits that the index stores to the result's full number.
+// number expands the low 32 bits of a record's number, which the index stores, to the full number. The table has fewer than 2³²
+// records, so the distance from its head, computed in 32 bits, is exact.
 func (t *keyTable) number(record uint32) uint64 { return t.head + uint64(record-uint32(t.head)) }
 
 // reindex makes the index lead from a Key.Hash to the record with the number seq.
@@ -119,7 +122,7 @@ func (e *Event) forgetKeys(now int64, limit int) int {
 			break
 		}
 		e.sum -= record.sum(keys.head)
-		keys.index.remove(hashKey(&record.key.Hash), uint32(keys.head)) // unless the key has a newer result
+		keys.index.remove(hashKey(&record.key.Hash), uint32(keys.head)) // does nothing if the key has a newer record
 		keys.countShare(record, countDown)
 		keys.head++
 		done++

@@ -40,7 +40,8 @@ func (l *Lots) Keep(hold, area, places uint32) {
 		return
 	}
 
-	// The shares are kept in their order, and places counts down how many the hold may still keep.
+	// Go through the hold's shares in order. Each keeps as many places as are still allowed, and returns the rest to its lot. The
+	// places of a lot that has ended go on general sale instead.
 	var kept []share
 	for _, held := range l.shares[hold] {
 		if lot := l.lot(held.lot); lot.Area == area {

@@ -59,6 +59,7 @@ const (
 
 // Read reads one of the frames that Write has written. Call Check after the last one.
 func (l *Lots) Read(f *frame.Reader) {
+	// The first field tells the two kinds of frame apart. The loop reads one lot in each round, or the shares of one hold.
 	first := f.U32()
 	count := f.U32()
 	f.InOrder(first)

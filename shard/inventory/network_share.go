@@ -15,7 +15,7 @@ import (
 func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
 	held := e.networkSeats[uint64(terms.Mark.Network())]
 
-	// A party that is alone in its network has only the limits of any buyer, so a share never excludes a large party.
+	// If this buyer holds all that the network holds, only the buyer's own limits apply. So a share never excludes one large party.
 	if held == 0 || held <= e.buyerSeats[e.holderID(terms.Holder)] {
 		return nil
 	}

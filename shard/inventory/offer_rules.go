@@ -13,6 +13,8 @@ import (
 // them held on admission. For an ordinary claim, the engine checks the event's settings before it proposes the command. But a
 // request is served long after it was made, by the state machine, to which these settings are opaque. So the event stores the few
 // that matter as OfferRules.
+//
+// The base type is the standard ticket, which has no name. Package fields encodes and decodes with the same calls.
 
 // OfferRules are the settings of an event that are needed to hold seats for a request. They are replaced, and never modified.
 type OfferRules struct {
@@ -118,7 +120,8 @@ func (r *OfferRules) List(channel string) (l OfferList) {
 func (r *OfferRules) Affordable(list *OfferList, types []string, price int64) (categories uint64) {
 	// Start with all rows of the table, and strike out a row if one of the types is too expensive there.
 	width := 1 + len(r.Types)
-	categories = 1<<(len(list.Prices)/width) - 1
+	rows := len(list.Prices) / width
+	categories = 1<<rows - 1
 	for _, name := range types {
 		column := 1 + slices.Index(r.Types, name) // 0 for the base type, which is not in Types
 		for at := column; at < len(list.Prices); at += width {

@@ -5,6 +5,9 @@ import "github.com/usherhq/usher/shard/fields"
 // This file decides when a channel is on sale, and which seats its key opens. A channel is a set of seats for buyers who know its
 // key. Normally it opens with the event's sale, but a presale gives it a start of its own. A channel can also have its own line in
 // the waiting room.
+//
+// Channels are numbered from 1, and 0 means no channel. A Reach names the channel whose seats a claim may have, and its field Only
+// excludes the general sale. A channel's standing places are counted in batches, called lots.
 
 // Presale gives a channel a start of its own. Its key opens nothing before From. From then until the event's sale begins, the key
 // opens the channel's seats, or all seats.
@@ -95,6 +98,8 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 	reach, begun := e.reachAt(now, no, byLine)
 	presaleOver := now >= min(e.onsale, orNever(presale.Until))
 	sale := ChannelSale{OpensAt: presale.From, ChangesAt: never, Over: e.SaleOver(now) || own.all == 0 && presaleOver}
+	// The buyers can get the channel's free seats and, unless they are limited to the channel, seats of the general sale that the
+	// waiting room has not promised to others.
 	sale.Left = begun && !sale.Over && (own.free > 0 || !reach.Only && e.hasUnpromised(now))
 
 	if now < presale.From {

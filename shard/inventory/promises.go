@@ -7,6 +7,9 @@ import "github.com/usherhq/usher/shard/seating"
 // [Event.RefusePromised] first. A hold uses up its holder's promise, and restores it if it ends unsold.
 //
 // Seats that are kept for a channel, whose buyers know a key, are not on general sale, and do not count.
+//
+// A list of seats may end with area codes, each of which stands for a quantity of standing places. e.lots counts the standing
+// places that are kept for channels.
 
 // RefusePromised returns ErrPromised if taking this many places from the general sale would break a promise. out.Count is then how
 // many can be taken. holder may use their own promise, and is nil unless the places go into a hold. The caller has ended expired
@@ -111,8 +114,8 @@ func (e *Event) generalAmong(seats []uint32, channel uint8) (places int) {
 	return places
 }
 
-// GeneralOnReturn returns how many places go on general sale if a hold, or its booking, gives up the list dropped out of the list
-// has. Read-only.
+// GeneralOnReturn returns how many places go on general sale if a hold, or its booking, gives up some of its seats and places. has
+// lists all that it has, and dropped lists what it gives up. Read-only.
 func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int) {
 	for _, code := range dropped {
 		if area, quantity, inArea := SplitCode(code); inArea {
@@ -130,7 +133,7 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 	// The general sale loses the available seats that any channel gets.
 	var allotted seating.SeatSet
-	allotted = allotted.Sized(int(e.seats+63) / 64)
+	allotted = allotted.Sized(int(e.seats+63) / 64) // an empty bit set, in words of 64 seats
 	for _, change := range changes {
 		if change.End || !change.SetSeats {
 			continue

@@ -9,6 +9,9 @@ import (
 // This file stores why seats are off general sale, and until when. Such a seat is blocked, or allotted to a channel, whose buyers
 // know a key. Few seats have a reason or an end time, so they are kept apart from the seats, in pages that exist only while they
 // are needed.
+//
+// seat>>seatShift is the number of a seat's page, and seat&(seatsInPage-1) is its index there. e.sum is the checksum by which
+// replicas are compared.
 
 // reasonPage holds the reasons and end times for one page of seats. A page of an older generation than its event is copied before
 // a write, because a snapshot may still read it.

@@ -7,7 +7,7 @@ package inventory
 // used, but keeps its seats until EndRenewals reaches it.
 
 // GrantRenewal creates a renewal that lasts until the given time, and returns its hold's number. Standing places come from the
-// named channel first. bundle is the number that ties it to the subscriber's holds for the other nights. The caller has checked
+// named channel first. bundle is the number that ties it to the subscriber's holds for the season's other events. The caller has checked
 // that the seats are free.
 func (e *Event) GrantRenewal(now, until int64, seats []uint32, holder []byte, channel string, bundle uint32) uint32 {
 	item := Item{Channel: e.KeyOf(channel)}

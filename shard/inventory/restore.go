@@ -12,6 +12,9 @@ import (
 // A snapshot may be corrupt, so values are checked before they are used. The reader's errors are sticky: f.Fail records the first
 // error in f.Err, and a function may go on reading before it tests that. What is derived, such as counts and indexes, is not
 // stored but rebuilt.
+//
+// An era is the period between two restores from a backup. A channel is a set of seats for buyers who know its key. e.sum is the
+// checksum by which replicas are compared.
 
 // Read reads event number no from a snapshot, for writing in generation gen. The caller has already advanced f to the event's
 // first frame. Read also returns the kind of the frame after the event. After an error, which is in f.Err, it returns no event.
@@ -189,7 +192,7 @@ func (e *Event) readEras(f *frame.Reader) {
 
 // readLimits reads the frame of the event's HoldLimits. The newer limits follow only if one of them is set.
 func (e *Event) readLimits(f *frame.Reader) {
-	f.InOrder(0)
+	f.InOrder(0) // fails if the event has a second frame of limits
 	e.limits = HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}
 	if f.More() {
 		if err := fields.Read(f.Str(MaxMetaLen), (*newerLimits)(&e.limits)); err != nil || !e.limits.NeedVersion17() {

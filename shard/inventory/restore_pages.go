@@ -20,9 +20,9 @@ import (
 func (e *Event) readSeats(f *frame.Reader) {
 	pageNo := f.U32()
 	f.InOrder(pageNo)
-	packed := f.Take(seatsInPage / 4)
-	owners := f.Take(4 * seatsInPage)
-	versions := f.Take(8 * seatsInPage)
+	packed := f.Take(seatsInPage / 4)   // the statuses, four to a byte
+	owners := f.Take(4 * seatsInPage)   // a uint32 for each seat: the last hold that got it
+	versions := f.Take(8 * seatsInPage) // a uint64 for each seat: the event's version at its last change
 	if f.Err != nil || int(pageNo) >= len(e.seatPages) {
 		f.Fail("seat page %d of %d", pageNo, len(e.seatPages))
 		return

@@ -12,6 +12,9 @@ import (
 //
 // Commands that change seats know nothing of finders, and pay nothing for them. Instead, a finder catches up from the event's ring
 // buffer of recent changes when it is next used.
+//
+// A channel is a set of seats for buyers who know its key. Each change raises the event's version by one, and changeAt(v) is the
+// seat that version v changed, or an area code if it changed a standing area, which finders ignore.
 
 // Scratch is a group's working memory for checking claims: buffers, and the finders. Finders are only a cache. They are in no
 // snapshot or digest, and no result depends on them.

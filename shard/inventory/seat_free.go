@@ -128,6 +128,7 @@ func (p *seatPage) free(set seating.SeatSet) {
 // addFreeOfChannel adds the page's free seats of a channel to set, which may end before the page does.
 func (p *seatPage) addFreeOfChannel(set seating.SeatSet, channel uint8) {
 	for word := range min(wordsInPage, len(set)) {
+		// Find the seats that belong to the channel. The page has one byte for each seat's channel, so eight are compared at once.
 		var allotted uint64
 		for i := range 8 {
 			allotted |= equalBytes(binary.LittleEndian.Uint64(p.channel[64*word+8*i:]), channel) << (8 * i)
@@ -142,13 +143,16 @@ func (p *seatPage) addFreeOfChannel(set seating.SeatSet, channel uint8) {
 // equalBytes returns a word whose bit i is set if byte i of v is b; i < 8.
 func equalBytes(v uint64, b uint8) uint64 {
 	const ones, lowBits = 0x0101010101010101, 0x7f7f7f7f7f7f7f7f
-	v ^= ones * uint64(b)
-	highBitIfZero := ^(v&lowBits + lowBits | v | lowBits)
-	return highBitIfZero >> 7 * 0x0102040810204080 >> 56 // the product gathers the lowest bit of each byte
+	v ^= ones * uint64(b) // the bytes that equal b become 0
+
+	// Adding 0x7f to the low seven bits of a byte carries into its high bit, unless they are all 0.
+	highBitIfZero := ^(((v & lowBits) + lowBits) | v | lowBits)
+	return ((highBitIfZero >> 7) * 0x0102040810204080) >> 56 // the product gathers the lowest bit of each byte
 }
 
 // zeroPairs returns a word whose bit i is set if bits 2i and 2i+1 of v are 0, which is [Available]; i < 32.
 func zeroPairs(v uint64) uint64 {
+	// Set the low bit of each pair that is 0. Each further step halves the gaps between these bits, until they are adjacent.
 	v = ^(v | v>>1) & 0x5555555555555555
 	v = (v | v>>1) & 0x3333333333333333
 	v = (v | v>>2) & 0x0f0f0f0f0f0f0f0f

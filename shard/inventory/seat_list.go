@@ -132,11 +132,11 @@ func Without(seats, cut []uint32) (left []uint32, ok bool) {
 	for _, seat := range seats {
 		areaNo, quantity, isArea := SplitCode(seat)
 		switch {
-		case len(cut) == 0 || cut[0] != seat && !isArea:
+		case len(cut) == 0 || (cut[0] != seat && !isArea): // the element stays
 			left = append(left, seat)
-		case !isArea:
+		case !isArea: // the seat is cut
 			cut = cut[1:]
-		default:
+		default: // an area code loses the places that cut has in the same area
 			cutArea, cutQuantity, cutIsArea := SplitCode(cut[0])
 			if !cutIsArea || cutArea != areaNo {
 				left = append(left, seat)
@@ -192,7 +192,8 @@ func beyond(a, b []uint32) (more []uint32) {
 			continue
 		}
 
-		// For an area, only the places beyond b's quantity count.
+		// For an area, only the places beyond b's quantity count. The code with quantity 0 sorts directly before b's code for the
+		// area.
 		if i, _ := slices.BinarySearch(b, AreaCode(areaNo, 0)); i < len(b) {
 			if area, inB, _ := SplitCode(b[i]); area == areaNo {
 				quantity -= min(quantity, inB)

@@ -59,8 +59,8 @@ func (r SeatRuns) fit(end uint32) bool {
 	return true
 }
 
-// list encodes or decodes the runs. A run's start is stored as the distance from the end of the previous run, which mostly fits in
-// one byte.
+// list encodes the runs or, if f is reading, decodes them. A run's start is stored as the gap after the previous run, which mostly
+// fits in one byte. When writing, gap is computed and stored. When reading, f.U32 overwrites gap, and First is computed from it.
 func (r *SeatRuns) list(f *fields.Fields) {
 	next := uint32(0)
 	fields.List(f, (*[]SeatRun)(r), seating.MaxSeats, func(f *fields.Fields, run *SeatRun) {

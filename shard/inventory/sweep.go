@@ -5,6 +5,8 @@ package inventory
 // Holds are stored in pages, and pages in blocks. Each page, each block and the event have a due time, before which nothing in
 // them needs a sweep. A due time may be too early, but never too late. So a sweep visits only what is due, and then computes later
 // due times.
+//
+// "Block" means such a group of pages here, except in endBlocks, which ends the blocking of seats at the time e.nextEnd.
 
 // Sweep ends expired holds, and drops old pages of holds and old idempotency results. It does at most limit of these things, and
 // returns how many it did. It adds the number of holds that it ended to out.Count. Regardless of limit, it also puts blocked and

@@ -1,5 +1,6 @@
-// Package network bounds what the guests of one network can take together. Anybody can become any number of guests, so a limit for
-// each buyer does not stop a script. A network, which is an IPv4 address or an IPv6 prefix, is harder to come by.
+// Package network bounds what the guests of one network can take together. A guest is a buyer without an account. Anybody can
+// become any number of guests, so a limit for each buyer does not stop a script. A network, which is an IPv4 address or an IPv6
+// prefix, is harder to come by.
 //
 // A guest's command carries a [Mark]. Whatever the command takes keeps that mark, and counts against the [Share] of its network:
 //
@@ -68,7 +69,7 @@ type Rules struct {
 // DefaultPercent is a network's share unless the event has another.
 const DefaultPercent = 5
 
-// Fields lists the fields of the rules.
+// Fields lists the rules in stored order. The same calls encode for the log or, if f is reading, decode.
 func (r *Rules) Fields(f *fields.Fields) {
 	f.U32(&r.Percent)
 	f.Bool(&r.NoAnonymous)
@@ -91,12 +92,12 @@ func (r Rules) SharePercent() uint32 {
 	return r.Percent
 }
 
-// Share returns a network's share of a whole, but at least least.
-func (r Rules) Share(whole, least uint32) Share {
+// Share returns a network's share of a total, such as an event's seats. The share is never below minimum.
+func (r Rules) Share(total, minimum uint32) Share {
 	if r.Percent >= 100 {
 		return Unbounded
 	}
-	return Share(max(uint64(whole)*uint64(r.SharePercent())/100, uint64(least)))
+	return Share(max(uint64(total)*uint64(r.SharePercent())/100, uint64(minimum)))
 }
 
 // LeastEntries is the smallest share of a queue or a waiting list. It leaves room for a household or a small office.
@@ -131,6 +132,7 @@ var (
 
 const advice = ". A guest who has confirmed an e-mail address has a larger share"
 
+// shareUsed is an error with a message of its own that wraps ErrShareUsed.
 type shareUsed string
 
 func (e shareUsed) Error() string { return string(e) }

@@ -61,7 +61,7 @@ type Op struct {
 	LeaderOnly   bool // the leader does not accept the command from other nodes
 	SnapshotOnly bool // the command occurs in snapshots of the directory, and cannot be proposed
 
-	empty func() Command
+	empty func() Command // returns a new command of the op's type; set by Define
 }
 
 // The numbers that introduce something other than a command.
@@ -90,7 +90,9 @@ func Define[T any, P interface {
 		table = &officeOps
 	}
 	reserved := !op.Office && slices.Contains([]uint8{PrefixAdmission, PrefixFormerKey, PrefixOffice, PrefixTerms, PrefixAPIKey}, op.Number)
-	if table[op.Number] != nil || reserved || op.Number == 0 || op.Since == 0 || op.Since > Newest {
+	badNumber := table[op.Number] != nil || reserved || op.Number == 0
+	badVersion := op.Since == 0 || op.Since > Newest
+	if badNumber || badVersion {
 		panic(fmt.Sprintf("opcode: %T needs a cluster version and an unused number, and has %+v", P(nil), op))
 	}
 	op.empty = func() Command { return P(new(T)) }

@@ -2,6 +2,12 @@ package seating
 
 import "slices"
 
+// This file defines which seats are the best for a party, the people of one claim, and has the entry point of the search. A Plan is
+// the geometry of a seat map, and a SeatSet is a bit set of seats.
+//
+// Callers name seats by number, but the search works on positions, which are the seats' indexes in the chart. The two differ only
+// after an event's chart has changed.
+
 // Best asks for the best available seats, instead of naming them.
 //
 // A seat qualifies if it is free and has the category and section asked for. A group is Quantity qualifying seats next to each other
@@ -21,16 +27,59 @@ import "slices"
 type Best struct {
 	Quantity          uint16 // 1…MaxSeatsPerHold, including accessible and companion seats
 	Category, Section uint16 // numbered from 1; 0 for any
-	NearSeat          uint32 // 1 + the number of the seat that is the point of reference, or 0
-	NearPoint         bool   // without NearSeat, the point is X, Y (each 0…MaxCoordinate); with neither, the plan's focal point
-	X, Y              int32
-	Apart             bool
-	AcrossAisle       bool
-	Accessible        uint16
-	Companion         uint16
+
+	// The point of reference is the seat NearSeat if that is set, or else X and Y if NearPoint is set, or else the plan's focal point.
+	NearSeat  uint32 // 1 + the seat's number, or 0 for no seat
+	NearPoint bool
+	X, Y      int32 // each 0…MaxCoordinate
+
+	Apart       bool   // the party may be split into pieces
+	AcrossAisle bool   // an aisle may run through a group
+	Accessible  uint16 // how many of the seats must be accessible seats
+	Companion   uint16 // how many of the seats must be companion seats
+
 	// Among is a bit mask of the acceptable categories if Category is 0: bit c-1 stands for category c, and 0 accepts any. It is not
 	// in the log, because only the offers to waiting buyers use it.
 	Among uint64
+}
+
+// FindBest returns the best of the free seats, in ascending order. It returns false if there are none, if a number in the request
+// is out of range, or if free is a set for another number of seats. The result belongs to the caller. buffers may be nil.
+func (p *Plan) FindBest(request *Best, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
+	if !request.Fits(p) || len(free) != wordsOf(p.Count()) {
+		return nil, false
+	}
+	if buffers == nil {
+		buffers = &Buffers{}
+	}
+	return p.findBestByPosition(request, p.positionSet(free), orphans, buffers)
+}
+
+// findBest runs the search, once findBestByPosition has converted seat numbers to positions. free and the result hold positions.
+// The request must fit the plan.
+func (p *Plan) findBest(request *Best, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
+	finding := p.search(request, free, orphans, buffers)
+
+	// A row that is sold whole is available only if the party fills it.
+	finding.removeUnfilled(uint32(request.Quantity))
+
+	// Try one group for the whole party, and then pieces, if they are allowed. Both add their seats to buffers.taken.
+	if !finding.takeGroup(request.Quantity, request.Accessible, request.Companion) {
+		if !request.Apart || !finding.takePieces() {
+			return nil, false
+		}
+	}
+	slices.Sort(buffers.taken)
+	return slices.Clone(buffers.taken), true
+}
+
+// Fits reports whether the numbers in q are in range for this plan.
+func (q *Best) Fits(p *Plan) bool {
+	special := uint32(q.Accessible) + uint32(q.Companion)
+	validParty := q.Quantity > 0 && q.Quantity <= MaxSeatsPerHold && special <= uint32(q.Quantity)
+	inPlan := q.Category <= p.categories && q.Section <= p.sections && q.NearSeat <= p.Count()
+	validPoint := !q.NearPoint || min(q.X, q.Y) >= 0 && max(q.X, q.Y) <= MaxCoordinate
+	return validParty && inPlan && validPoint
 }
 
 // Buffers is scratch memory for searches. A caller keeps it from one search to the next; two searches must not use it at the same
@@ -44,45 +93,13 @@ type Buffers struct {
 	taken  []uint32 // the result
 	border []uint32 // free seats beside a party, or seats that it would leave as orphans
 
-	// preferred lists sets of seats, the most preferred first. It is empty except during FindBestInSpan.
+	// These fields serve FindBestInSpan, which searches for a span of consecutive events, such as the nights of a stay. preferred
+	// lists sets of seats, the most preferred first, and is empty in other searches.
 	preferred  []SeatSet
 	takenInAll SeatSet // seats that are taken in all events beside a span
 	takenInOne SeatSet // seats that are taken in some event beside a span
 
-	// plainSearches is how many searches must do without a new ranking before the next one is built, in any finder.
+	// plainSearches spreads out the cost of the rankings, which a Finder builds to speed up frequent requests. It counts down the
+	// searches that must do without a new ranking, in any Finder, before the next ranking is built.
 	plainSearches int
-}
-
-// FindBest returns the best of the free seats, in ascending order. It returns false if there are none, if a
-// number in q is out of range, or if free is a set for another number of seats. The result belongs to the
-// caller. s may be nil.
-func (p *Plan) FindBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	if !q.Fits(p) || len(free) != wordsOf(p.Count()) {
-		return nil, false
-	}
-	if s == nil {
-		s = &Buffers{}
-	}
-	return p.findBestByPosition(q, p.positionSet(free), o, s)
-}
-
-// findBest searches by the seats' positions in the chart. The request must fit the plan.
-func (p *Plan) findBest(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	f := p.search(q, free, o, s)
-	f.removeUnfilled(uint32(q.Quantity))
-	if !f.takeGroup(q.Quantity, q.Accessible, q.Companion) {
-		if !q.Apart || !f.takePieces() {
-			return nil, false
-		}
-	}
-	slices.Sort(s.taken)
-	return slices.Clone(s.taken), true
-}
-
-// Fits reports whether the numbers in q are in range for this plan.
-func (q *Best) Fits(p *Plan) bool {
-	special := uint32(q.Accessible) + uint32(q.Companion)
-	return q.Quantity > 0 && q.Quantity <= MaxSeatsPerHold && special <= uint32(q.Quantity) &&
-		q.Category <= p.categories && q.Section <= p.sections && q.NearSeat <= p.Count() &&
-		(!q.NearPoint || min(q.X, q.Y) >= 0 && max(q.X, q.Y) <= MaxCoordinate)
 }

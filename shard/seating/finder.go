@@ -7,9 +7,15 @@ import (
 	"slices"
 )
 
-// This file speeds up repeated searches for the best seats during a sale. A "group" is a run of adjacent free seats for one party,
-// and a party that may be split gets several smaller groups, or "pieces". A "ranking" keeps the best group for one kind of request
-// up to date as seats change. A "plain" search reads the whole plan instead.
+// This file speeds up repeated searches for the best seats during a sale. A group is a run of adjacent free seats for one party. A
+// party that may sit apart gets several smaller groups, called pieces. The criteria of a request are the fields that decide which
+// groups qualify, and which group is best.
+//
+// A plain search reads the whole plan. A Finder avoids that for frequent criteria: it builds a ranking, which keeps the best group
+// for these criteria up to date as seats change.
+//
+// Callers name seats by number. Inside, a Finder uses positions, the seats' indexes in the chart, and keeps them in bit sets with
+// 64 seats to a word. So position>>6 is a seat's word, and position&63 is its bit.
 
 // Limits of a Finder. They decide what a search costs, never what it finds.
 const (
@@ -38,23 +44,29 @@ const (
 // Seats are named by their numbers. Only the methods that are marked read-only may run concurrently, with each other.
 type Finder struct {
 	plan *Plan
-	free SeatSet // by position: a seat's index in the chart, see Numbers
+	free SeatSet // the free seats, by position
 
-	// Changes are forwarded to the rankings one 64-seat word at a time. changed marks the seats of changedWord that are still to be
-	// forwarded.
+	// Changes are forwarded to the rankings one word at a time. changed marks the seats of word changedWord that have changed,
+	// and of which the rankings have not been told yet.
 	changedWord int
 	changed     uint64
 
+	// These fields are the cache of rankings.
 	rankings   []*ranking
-	byCriteria map[criteria]*ranking
-	bytes      int                // of the rankings
-	counted    map[criteria]uint8 // plain searches so far, for criteria without a ranking
-	searches   uint64             // the clock for ranking.used
-	freed      uint64             // 1 + how often seats have become free
-	taken      []uint32           // the result
-	failures   []failure          // the plain searches that have failed since the last change of a seat
+	byCriteria map[criteria]*ranking // the same rankings, for lookups
+	bytes      int                   // the memory of all rankings
+	counted    map[criteria]uint8    // how many plain searches there have been for criteria without a ranking
+	searches   uint64                // counts the uses of rankings, so that the least recently used ranking can be found
+
+	// freed starts at 1, and grows whenever seats become free. A ranking that has no group left stores the value in exhaustedAt,
+	// and so is known to be exhausted for as long as the two are equal.
+	freed uint64
+
+	taken    []uint32  // the seats that the current search has chosen
+	failures []failure // the plain searches that have failed since the last change of a seat
 }
 
+// failure identifies a request for which a plain search has found nothing.
 type failure struct {
 	criteria
 	apart bool
@@ -68,12 +80,75 @@ func (p *Plan) NewFinder() *Finder {
 	}
 }
 
+// FindBest returns the best of the finder's free seats, by the rules of [Best]. The seats stay free. The result is valid until the
+// finder's next search.
+func (f *Finder) FindBest(request *Best, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
+	if !request.Fits(f.plan) {
+		return nil, false
+	}
+	c := f.plan.criteriaOf(request, orphans)
+	if !f.worthRanking(c, request.Apart, buffers) {
+		return f.searchPlainly(request, c, buffers)
+	}
+
+	// Try one group for the whole party, and then pieces, if they are allowed.
+	f.taken = f.taken[:0]
+	if !f.takeGroup(c, buffers) {
+		if !request.Apart {
+			return nil, false
+		}
+		if ranked := f.rankPieces(c, buffers); !ranked {
+			return f.searchPlainly(request, c, buffers)
+		}
+		if !f.takePieces(c, buffers) {
+			return nil, false
+		}
+	}
+	f.plan.toNumbers(f.taken)
+	return f.taken, true
+}
+
+// worthRanking counts a search, and reports whether it should use a ranking.
+func (f *Finder) worthRanking(c criteria, apart bool, buffers *Buffers) bool {
+	switch {
+	case c.size > maxRankedSize || apart && c.size > maxRankedApart:
+		return false // the party is too large for rankings
+	case f.plan.Seats() <= smallPlan || f.byCriteria[c] != nil:
+		return true // the ranking is cheap, or exists
+	case f.counted[c] == searchesBeforeRanking && buffers.plainSearches > 0:
+		return false // the request is frequent, but another ranking was built too recently
+	case f.counted[c] == searchesBeforeRanking:
+		delete(f.counted, c)
+		return true // the request is frequent, and gets its ranking now
+	case len(f.counted) == maxCounted:
+		clear(f.counted) // start over, to bound the memory
+	}
+	f.counted[c]++
+	return false
+}
+
+// searchPlainly searches without rankings, unless the same search has failed and no seat has changed since. When only scattered
+// seats are left, many waiting buyers' requests fail in the same way.
+func (f *Finder) searchPlainly(request *Best, c criteria, buffers *Buffers) ([]uint32, bool) {
+	buffers.plainSearches = max(buffers.plainSearches-1, 0)
+	search := failure{c, request.Apart}
+	if slices.Contains(f.failures, search) {
+		return nil, false
+	}
+	seats, ok := f.plan.findBestByPosition(request, f.free, c.orphans, buffers)
+	if !ok && len(f.failures) < maxFailures {
+		f.failures = append(f.failures, search)
+	}
+	return seats, ok
+}
+
 // Plan returns the finder's plan. Read-only.
 func (f *Finder) Plan() *Plan { return f.plan }
 
 // Bytes estimates the finder's memory. Read-only.
 func (f *Finder) Bytes() int {
-	return 512 + 8*len(f.free) + 64*len(f.counted) + 48*cap(f.failures) + f.bytes
+	const fixedBytes, wordBytes, countBytes, failureBytes = 512, 8, 64, 48
+	return fixedBytes + wordBytes*len(f.free) + countBytes*len(f.counted) + failureBytes*cap(f.failures) + f.bytes
 }
 
 // Set says whether a seat is free.
@@ -89,17 +164,18 @@ func (f *Finder) Set(seat uint32, free bool) {
 
 // SetAll replaces the free seats. Rankings remain valid where nothing has changed.
 func (f *Finder) SetAll(free SeatSet) {
-	for w, now := range f.plan.positionSet(free) {
-		if now&^f.free[w] != 0 {
+	for w, word := range f.plan.positionSet(free) {
+		if word&^f.free[w] != 0 { // a seat of this word has become free
 			f.freed++
 		}
-		if now != f.free[w] {
-			f.flipInWord(w, now^f.free[w])
+		if word != f.free[w] {
+			f.flipInWord(w, word^f.free[w])
 			f.failures = f.failures[:0]
 		}
 	}
 }
 
+// flip makes a free seat taken, or a taken seat free.
 func (f *Finder) flip(position uint32) { f.flipInWord(int(position>>6), 1<<(position&63)) }
 
 // flipInWord toggles the seats of word w that are set in positions.
@@ -126,67 +202,40 @@ func (f *Finder) forwardChanges() {
 }
 
 // Substitute finds replacements for wanted seats among the finder's free seats, by the rules of [Plan.Substitute].
-func (f *Finder) Substitute(wanted []uint32, o Orphans, s *Buffers) ([]uint32, bool) {
-	return f.plan.substituteByPosition(wanted, f.free, o, s)
+func (f *Finder) Substitute(wanted []uint32, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
+	return f.plan.substituteByPosition(wanted, f.free, orphans, buffers)
 }
 
-// FindBest returns the best of the finder's free seats, by the rules of [Best]. The seats stay free. The result is valid until the
-// finder's next search.
-func (f *Finder) FindBest(q *Best, o Orphans, s *Buffers) ([]uint32, bool) {
-	if !q.Fits(f.plan) {
-		return nil, false
+// Exhausted reports whether earlier searches show that FindBest would fail, and will go on failing until a seat becomes free. If it
+// returns false, the search may still fail. The request must fit the plan. Read-only.
+func (f *Finder) Exhausted(request *Best, orphans Orphans) bool {
+	c := f.plan.criteriaOf(request, orphans)
+	if !f.exhausted(c) {
+		return false
 	}
-	c := f.plan.criteriaOf(q, o)
-	if !f.worthRanking(c, q.Apart, s) {
-		return f.searchPlainly(q, c, s)
+	if !request.Apart {
+		return true
 	}
 
-	// Try one group for the whole party, and then pieces, if they are allowed.
-	f.taken = f.taken[:0]
-	switch {
-	case f.takeGroup(c, s):
-	case q.Apart && !f.rankPieces(c, s):
-		return f.searchPlainly(q, c, s)
-	case !q.Apart || !f.takePieces(c, s):
-		return nil, false
-	}
-	f.plan.toNumbers(f.taken)
-	return f.taken, true
+	// A party that may sit apart is certain to fail only if it needs an ordinary seat, and not even a single such seat is left.
+	needsOrdinarySeat := c.size > c.accessible+c.companion
+	return needsOrdinarySeat && f.exhausted(f.plan.piece(c, 1, 0, 0))
 }
 
-// searchPlainly searches without rankings, unless the same search has failed and no seat has changed since. When only scattered
-// seats are left, many waiting buyers' requests fail in the same way.
-func (f *Finder) searchPlainly(q *Best, c criteria, s *Buffers) ([]uint32, bool) {
-	s.plainSearches = max(s.plainSearches-1, 0)
-	search := failure{c, q.Apart}
-	if slices.Contains(f.failures, search) {
-		return nil, false
-	}
-	seats, ok := f.plan.findBestByPosition(q, f.free, c.orphans, s)
-	if !ok && len(f.failures) < maxFailures {
-		f.failures = append(f.failures, search)
-	}
-	return seats, ok
-}
-
-// Exhausted reports whether earlier searches show that FindBest would fail, and will go on failing until a seat becomes free.
-// False promises nothing. The request must fit the plan. Read-only.
-func (f *Finder) Exhausted(q *Best, o Orphans) bool {
-	c := f.plan.criteriaOf(q, o)
-	return f.exhausted(c) && (!q.Apart || c.size > c.accessible+c.companion && f.exhausted(f.plan.piece(c, 1, 0, 0)))
-}
-
+// exhausted reports whether the ranking for the criteria has run out of groups, and no seat has been freed since.
 func (f *Finder) exhausted(c criteria) bool {
 	r := f.byCriteria[c]
 	return r != nil && r.exhaustedAt == f.freed
 }
 
-// takeGroup appends the best group to f.taken, if there is one.
-func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
+// takeGroup appends the seats of the best group to f.taken. It returns false if there is no group.
+func (f *Finder) takeGroup(c criteria, buffers *Buffers) bool {
 	f.forwardChanges()
-	r := f.ranking(c, s)
+	r := f.ranking(c, buffers)
 	first, ok := r.best(f.plan, f.free)
 	if !ok {
+		// The root of the ranking's tree says whether there is any group, even one that the policy on orphans forbids. That proves
+		// nothing while earlier pieces of this search count as taken.
 		if len(f.taken) == 0 && r.tree[0] == noGroup {
 			r.exhaustedAt = f.freed
 		}
@@ -198,13 +247,18 @@ func (f *Finder) takeGroup(c criteria, s *Buffers) bool {
 	return true
 }
 
-// rankPieces reports whether all rankings exist that takePieces may need. If not, it may build one more. An offer may search 64
-// times, and building all rankings at once would make it take several times as long.
-func (f *Finder) rankPieces(c criteria, s *Buffers) bool {
-	for size := uint16(1); f.plan.Seats() > smallPlan && size <= c.size-c.accessible-c.companion; size++ {
+// rankPieces reports whether takePieces can run without delay: the plan is small, or there is a ranking for every size of a piece.
+// If not, it may build one more ranking. A waiting room's offer of seats may search 64 times, and building all rankings at once
+// would make the offer take several times as long.
+func (f *Finder) rankPieces(c criteria, buffers *Buffers) bool {
+	if f.plan.Seats() <= smallPlan {
+		return true
+	}
+	ordinarySeats := c.size - c.accessible - c.companion
+	for size := uint16(1); size <= ordinarySeats; size++ {
 		if piece := f.plan.piece(c, size, 0, 0); f.byCriteria[piece] == nil {
-			if s.plainSearches == 0 {
-				f.ranking(piece, s).best(f.plan, f.free)
+			if buffers.plainSearches == 0 {
+				f.ranking(piece, buffers).best(f.plan, f.free) // a new ranking is computed by its first search
 			}
 			return false
 		}
@@ -213,13 +267,14 @@ func (f *Finder) rankPieces(c criteria, s *Buffers) bool {
 }
 
 // takePieces seats a party in several pieces, as [Best] describes.
-func (f *Finder) takePieces(c criteria, s *Buffers) bool {
-	removed := 0 // earlier pieces are out of f.free while later ones are searched
+func (f *Finder) takePieces(c criteria, buffers *Buffers) bool {
+	// take finds one more piece. It first removes the seats of the earlier pieces from f.free, so that no seat is chosen twice.
+	removed := 0 // how many seats of f.taken have been removed
 	take := func(size, accessible, companion uint16) bool {
 		for ; removed < len(f.taken); removed++ {
 			f.flip(f.taken[removed])
 		}
-		return f.takeGroup(f.plan.piece(c, size, accessible, companion), s)
+		return f.takeGroup(f.plan.piece(c, size, accessible, companion), buffers)
 	}
 
 	// The accessible and companion seats form the first piece. Each further piece is as large as possible.
@@ -233,7 +288,7 @@ func (f *Finder) takePieces(c criteria, s *Buffers) bool {
 		ok = size > 0
 	}
 
-	// A search leaves the free seats as they were.
+	// Put the removed seats back, because a search must leave the free seats as they were.
 	for _, position := range f.taken[:removed] {
 		f.flip(position)
 	}
@@ -241,34 +296,17 @@ func (f *Finder) takePieces(c criteria, s *Buffers) bool {
 	return ok
 }
 
-// worthRanking counts a search, and reports whether it should use a ranking.
-func (f *Finder) worthRanking(c criteria, apart bool, s *Buffers) bool {
-	switch {
-	case c.size > maxRankedSize || apart && c.size > maxRankedApart:
-		return false
-	case f.plan.Seats() <= smallPlan || f.byCriteria[c] != nil:
-		return true
-	case f.counted[c] == searchesBeforeRanking && s.plainSearches > 0:
-		return false
-	case f.counted[c] == searchesBeforeRanking:
-		delete(f.counted, c)
-		return true
-	case len(f.counted) == maxCounted:
-		clear(f.counted)
-	}
-	f.counted[c]++
-	return false
-}
-
-// ranking returns the ranking for the criteria. To make room for a new one it evicts the least recently used.
-func (f *Finder) ranking(c criteria, s *Buffers) *ranking {
+// ranking returns the ranking for the criteria, which it builds if needed. To make room, it evicts the least recently used
+// rankings.
+func (f *Finder) ranking(c criteria, buffers *Buffers) *ranking {
 	r := f.byCriteria[c]
 	if r == nil {
-		r = newRanking(f.plan, c, s)
+		r = newRanking(f.plan, c, buffers)
 		if f.plan.Seats() > smallPlan {
-			s.plainSearches = searchesBetweenRankings
+			buffers.plainSearches = searchesBetweenRankings
 		}
-		for f.bytes += r.bytes(); len(f.rankings) == maxRankings || f.bytes > maxRankingBytes; {
+		f.bytes += r.bytes()
+		for len(f.rankings) == maxRankings || f.bytes > maxRankingBytes {
 			f.evict(slices.MinFunc(f.rankings, func(a, b *ranking) int { return cmp.Compare(a.used, b.used) }))
 		}
 		f.rankings = append(f.rankings, r)
@@ -279,6 +317,7 @@ func (f *Finder) ranking(c criteria, s *Buffers) *ranking {
 	return r
 }
 
+// evict drops a ranking.
 func (f *Finder) evict(r *ranking) {
 	f.rankings = slices.DeleteFunc(f.rankings, func(other *ranking) bool { return other == r })
 	delete(f.byCriteria, r.criteria)
@@ -295,15 +334,15 @@ func (f *Finder) Check(free, pending SeatSet) error {
 		}
 	}
 
-	// Check copies of the rankings that have seen the pending changes, because Check must not write.
-	passedOn := Finder{changedWord: f.changedWord, changed: f.changed}
+	// The rankings must be told of the changes in f.changed first. Check must not write, so it tells and checks copies.
+	shadow := Finder{changedWord: f.changedWord, changed: f.changed}
 	for _, r := range f.rankings {
-		c := *r
-		c.stale = slices.Clone(r.stale)
-		passedOn.rankings = append(passedOn.rankings, &c)
+		copied := *r
+		copied.stale = slices.Clone(r.stale)
+		shadow.rankings = append(shadow.rankings, &copied)
 	}
-	passedOn.forwardChanges()
-	for _, r := range passedOn.rankings {
+	shadow.forwardChanges()
+	for _, r := range shadow.rankings {
 		if err := r.check(f.plan, f.free, r.exhaustedAt == f.freed); err != nil {
 			return fmt.Errorf("ranking for %+v: %w", r.criteria, err)
 		}

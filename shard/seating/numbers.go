@@ -6,11 +6,14 @@ import (
 	"sort"
 )
 
-// Numbers are the numbers that seats have in an event whose chart has changed. There a seat keeps its number forever:
-// new seats get numbers after the old ones, and the numbers of removed seats stay unused. So a seat's number may differ from its
-// "position", which is its index in the order of the chart.
+// This file converts between the two ways to name a seat. A seat's position is its index in the order of the chart, and searches
+// work on positions. A seat's number is what holds and bookings store.
 //
-// This file converts between the two. Searches work on positions.
+// The two are equal until an event's chart changes. A seat then keeps its number forever: new seats get numbers after the old ones,
+// and the numbers of removed seats stay unused. A plan whose seats are numbered by their positions has no numbering, and its
+// conversions do nothing.
+
+// Numbers are the numbers that seats have in an event whose chart has changed.
 type Numbers struct {
 	Count uint32 // how many numbers there are, with unused ones
 	Runs  []Run  // the seats' numbers in the order of the chart, run-length encoded
@@ -51,29 +54,35 @@ type numbering struct {
 	used       SeatSet         // the numbers that have a seat
 }
 
+// positionedRun is a run together with its position in the chart.
 type positionedRun struct {
 	Run
 	position uint32 // of the first seat
 }
 
-// newNumbering returns false if two seats have the same number, or one has a number out of range.
+// newNumbering builds the tables for converting in both directions. It returns false if two seats have the same number, or if a
+// number is out of range.
 func newNumbering(n *Numbers) (*numbering, bool) {
 	m := &numbering{Numbers: n, used: NewSeatSet(n.Count)}
+
+	// The runs are in the order of the chart, so each run's position is the number of seats before it.
 	position := uint32(0)
 	m.byPosition = make([]positionedRun, 0, len(n.Runs))
-	for _, r := range n.Runs {
-		m.byPosition = append(m.byPosition, positionedRun{r, position})
-		position += r.Seats
+	for _, run := range n.Runs {
+		m.byPosition = append(m.byPosition, positionedRun{run, position})
+		position += run.Seats
 	}
+
+	// In the order of their numbers, the runs must not overlap, and must end within Count.
 	m.byNumber = slices.Clone(m.byPosition)
 	slices.SortFunc(m.byNumber, func(a, b positionedRun) int { return cmp.Compare(a.First, b.First) })
-	next := uint32(0)
-	for _, r := range m.byNumber {
-		if r.First < next || r.Seats > n.Count || r.First > n.Count-r.Seats {
+	previousEnd := uint32(0)
+	for _, run := range m.byNumber {
+		if run.First < previousEnd || run.Seats > n.Count || run.First > n.Count-run.Seats {
 			return nil, false
 		}
-		next = r.First + r.Seats
-		for number := r.First; number < next; number++ {
+		previousEnd = run.First + run.Seats
+		for number := run.First; number < previousEnd; number++ {
 			m.used.Add(number)
 		}
 	}
@@ -90,6 +99,7 @@ func (m *numbering) seats() (n uint64) {
 
 // positionOf returns the position of a seat. It returns false if the number is unused.
 func (m *numbering) positionOf(number uint32) (uint32, bool) {
+	// Only the last run that begins at or before the number can contain it.
 	i := sort.Search(len(m.byNumber), func(i int) bool { return m.byNumber[i].First > number }) - 1
 	if i < 0 || number >= m.byNumber[i].First+m.byNumber[i].Seats {
 		return 0, false
@@ -113,8 +123,9 @@ func (m *numbering) positions(numbers []uint32) ([]uint32, bool) {
 
 // numberOf returns the number of the seat at a position.
 func (m *numbering) numberOf(position uint32) uint32 {
-	r := m.byPosition[sort.Search(len(m.byPosition), func(i int) bool { return m.byPosition[i].position > position })-1]
-	return r.First + position - r.position
+	nextRun := sort.Search(len(m.byPosition), func(i int) bool { return m.byPosition[i].position > position })
+	run := m.byPosition[nextRun-1]
+	return run.First + position - run.position
 }
 
 // toNumbers replaces positions by their numbers, and sorts these.
@@ -136,11 +147,12 @@ func (m *numbering) positionSet(numbers SeatSet, seats uint32) SeatSet {
 	return set
 }
 
-// copyBits adds n seats from the other set, beginning at number from, to the set, beginning at number to.
+// copyBits copies a range of n bits into m, with a bitwise or. The range begins at bit from in other, and at bit to in m.
 func (m SeatSet) copyBits(to uint32, other SeatSet, from, n uint32) {
 	for n > 0 {
-		step := min(n, 64-to&63) // up to the end of the word
-		bits := other.ahead(int(from>>6), from&63)
+		// Copy as many bits as fit into the current 64-bit word of m.
+		step := min(n, 64-(to&63))
+		bits := other.ahead(int(from>>6), from&63) // the 64 bits that begin at from
 		if step < 64 {
 			bits &= 1<<step - 1
 		}
@@ -199,47 +211,49 @@ func (p *Plan) toNumbers(positions []uint32) {
 	}
 }
 
-// nearPosition returns a copy of the request whose NearSeat refers to a position instead of a number.
+// nearPosition returns a copy of the request whose NearSeat refers to a position instead of a number. NearSeat stores its seat plus
+// 1, so that 0 can mean no seat.
 func (p *Plan) nearPosition(q *Best) Best {
 	request := *q
 	if q.NearSeat > 0 {
 		near, ok := p.positionOf(q.NearSeat - 1)
 		request.NearSeat = near + 1
 		if !ok {
-			request.NearSeat = 0 // it was taken out a moment ago
+			request.NearSeat = 0 // the seat has been removed from the chart since the request was made
 		}
 	}
 	return request
 }
 
 // findBestByPosition finds the best seats in a set of free positions, and returns their numbers.
-func (p *Plan) findBestByPosition(q *Best, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
+func (p *Plan) findBestByPosition(q *Best, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	request := p.nearPosition(q)
-	seats, ok := p.findBest(&request, free, o, s)
+	seats, ok := p.findBest(&request, free, orphans, buffers)
 	p.toNumbers(seats)
 	return seats, ok
 }
 
 // substituteByPosition finds substitutes for wanted seats in a set of free positions. wanted and the result are numbers.
-func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, o Orphans, s *Buffers) (seats []uint32, ok bool) {
+func (p *Plan) substituteByPosition(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) (seats []uint32, ok bool) {
 	if p.numbers != nil {
 		wanted, ok = p.numbers.positions(wanted)
 		if !ok {
 			return nil, false
 		}
 	}
-	seats, ok = p.substitute(wanted, free, o, s)
+	seats, ok = p.substitute(wanted, free, orphans, buffers)
 	p.toNumbers(seats)
 	return seats, ok
 }
 
-// newOrphansByNumber finds the orphans that a claim would leave, for a plan whose numbers differ from its positions.
-func (p *Plan) newOrphansByNumber(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
+// newOrphansByNumber finds the orphans, or single free seats, that a claim of the seats in taken would leave. It is for a plan
+// whose numbers differ from its positions. Its arguments and its result are numbers.
+func (p *Plan) newOrphansByNumber(free func(seat uint32) bool, taken []uint32, orphans Orphans, buf []uint32) []uint32 {
 	positions, ok := p.numbers.positions(taken)
 	if !ok {
 		return buf[:0]
 	}
-	buf = p.newOrphans(func(position uint32) bool { return free(p.numbers.numberOf(position)) }, positions, o, buf)
+	buf = p.newOrphans(func(position uint32) bool { return free(p.numbers.numberOf(position)) }, positions, orphans, buf)
 	p.numbers.toNumbers(buf)
 	return buf
 }

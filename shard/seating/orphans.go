@@ -17,26 +17,27 @@ const (
 //
 // With OrphansAvoid, an orphan is unavoidable if the claim takes all other seats of a run of free seats within a stretch. Every
 // other orphan is avoidable.
-func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
+func (p *Plan) NewOrphans(free func(seat uint32) bool, taken []uint32, policy Orphans, buf []uint32) []uint32 {
 	if p.numbers != nil {
-		return p.newOrphansByNumber(free, taken, o, buf)
+		return p.newOrphansByNumber(free, taken, policy, buf)
 	}
-	return p.newOrphans(free, taken, o, buf)
+	return p.newOrphans(free, taken, policy, buf)
 }
 
-// newOrphans finds the orphans by the seats' positions in the chart, one run of free seats at a time.
-func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, o Orphans, buf []uint32) []uint32 {
+// newOrphans finds the orphans, one run of free seats at a time. It works on positions, the seats' indexes in the chart, so that
+// neighbours are consecutive. Positions differ from seat numbers only in a plan with p.numbers.
+func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, policy Orphans, buf []uint32) []uint32 {
 	buf = buf[:0]
-	if o == OrphansAllow {
+	if policy == OrphansAllow {
 		return buf
 	}
 	for len(taken) > 0 {
-		from, to, n := p.freeRun(free, taken)
-		left := int(to-from) - n // a single seat left in the run is unavoidable
-		if o == OrphansForbid || left != 1 {
-			buf = appendOrphans(from, to, taken[:n], buf)
+		from, to, takenInRun := p.freeRun(free, taken)
+		unavoidable := int(to-from)-takenInRun == 1 // the claim takes all seats of the run but one
+		if policy == OrphansForbid || !unavoidable {
+			buf = appendOrphans(from, to, taken[:takenInRun], buf)
 		}
-		taken = taken[n:]
+		taken = taken[takenInRun:]
 	}
 	return buf
 }
@@ -44,28 +45,38 @@ func (p *Plan) newOrphans(free func(position uint32) bool, taken []uint32, o Orp
 // freeRun returns the run of adjacent free seats, from ≤ s < to, that contains taken[0], and the number n of taken seats in the run.
 // It cuts the run short after two seats that stay free: they are not orphans, and make every orphan of the run avoidable.
 func (p *Plan) freeRun(free func(position uint32) bool, taken []uint32) (from, to uint32, n int) {
-	for from = taken[0]; taken[0]-from < 2 && p.besidePrevious(from) && free(from-1); {
+	const margin = 2 // how many seats that stay free are examined at each end
+
+	// Extend the run to the left. besidePrevious is false at an aisle and at the ends of a row.
+	from = taken[0]
+	for taken[0]-from < margin && p.besidePrevious(from) && free(from-1) {
 		from--
 	}
-	for to, n = taken[0]+1, 1; to-taken[n-1] <= 2 && p.besidePrevious(to) && free(to); to++ {
+
+	// Extend the run to the right, and count the taken seats on the way. taken[n-1] is the last of them so far.
+	to = taken[0] + 1
+	n = 1
+	for to-taken[n-1] <= margin && p.besidePrevious(to) && free(to) {
 		if n < len(taken) && taken[n] == to {
 			n++
 		}
+		to++
 	}
 	return from, to, n
 }
 
 // appendOrphans appends the seats of from ≤ s < to that are not taken and have no free neighbour in this range.
 func appendOrphans(from, to uint32, taken, buf []uint32) []uint32 {
-	next := from // the seat after the last taken one
+	// The taken seats divide the range into gaps. A gap of exactly one seat is an orphan.
+	gapStart := from
 	for _, seat := range taken {
-		if seat == next+1 {
-			buf = append(buf, next)
+		if seat == gapStart+1 {
+			buf = append(buf, gapStart)
 		}
-		next = seat + 1
+		gapStart = seat + 1
 	}
-	if to == next+1 {
-		buf = append(buf, next)
+	if to == gapStart+1 {
+		buf = append(buf, gapStart)
 	}
 	return buf
 }

@@ -5,6 +5,9 @@ import "slices"
 // This file defines the plan: the geometry of a seat map, in the form that searches for the best seats need. Seats are indexed by
 // their position in the chart, row by row. Besides each seat's properties, a plan holds bit sets of the seats of each kind, and
 // bounding boxes around its rows, with which a search skips distant seats.
+//
+// A stretch is the run of a row between aisles. A row that is sold whole, such as a table, goes to one party or to none. A seat's
+// number, which holds and bookings store, equals its position until the event's chart changes.
 
 // Limits of a plan, and of a search in it.
 const (
@@ -15,6 +18,34 @@ const (
 	// MaxCoordinate limits coordinates, so that squared distances of doubled coordinates cannot overflow.
 	MaxCoordinate = 1 << 20
 )
+
+// Plan is the geometry of a chart, as far as the state machine needs it. It never changes, so all events of
+// the chart share it. It takes about 18 bytes a seat.
+type Plan struct {
+	categories, sections uint16 // how many there are
+	focal                point  // the best seats are near this point, unless a request names another
+	areas                []PlanArea
+	numbers              *numbering // nil if each seat's number is its position
+	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
+	inWhole              SeatSet    // the seats of these rows; nil if there are none
+
+	// These four slices are indexed by the seats' positions.
+	positions []point // the seats' coordinates
+	category  []uint16
+	section   []uint16
+	traits    []trait
+
+	// These fields divide the seats into rows, and into stretches.
+	rows      spans
+	stretches spans // maximal runs of seats of one row without an aisle; equal to rows if there are no aisles
+
+	// These bit sets hold the seats of each kind, category and section.
+	plain      SeatSet // neither accessible nor companion
+	accessible countedSet
+	companion  countedSet // companion seats that are not accessible
+	inCategory classSets
+	inSection  classSets
+}
 
 // PlanSeat describes one seat of a PlanSpec. Seats are in the chart's order, row by row.
 type PlanSeat struct {
@@ -46,32 +77,7 @@ type PlanSpec struct {
 	Numbers *Numbers // nil if the seats are numbered by their positions
 }
 
-// Plan is the geometry of a chart, as far as the state machine needs it. It never changes, so all events of
-// the chart share it. It takes about 18 bytes a seat.
-type Plan struct {
-	categories, sections uint16
-	focal                point
-	areas                []PlanArea
-	numbers              *numbering // nil if each seat's number is its position
-	whole                []Run      // rows that are sold whole, by the positions of their seats, ascending
-	inWhole              SeatSet    // the seats of these rows; nil if there are none
-
-	// These four slices are indexed by the seats' positions.
-	positions []point // the seats' coordinates
-	category  []uint16
-	section   []uint16
-	traits    []trait
-
-	rows      spans
-	stretches spans // maximal runs of seats of one row without an aisle; equal to rows if there are no aisles
-
-	plain      SeatSet // neither accessible nor companion
-	accessible countedSet
-	companion  countedSet // companion seats that are not accessible
-	inCategory classSets
-	inSection  classSets
-}
-
+// point is a pair of coordinates in the chart.
 type point struct{ x, y int32 }
 
 // trait is a set of flags of a seat.
@@ -85,6 +91,7 @@ const (
 	isRestricted
 )
 
+// traits packs the seat's flags into one byte.
 func (s *PlanSeat) traits() trait {
 	return isRow.when(s.Row) | isAisle.when(s.Aisle) | isAccessible.when(s.Accessible) |
 		isCompanion.when(s.Companion) | isRestricted.when(s.Restricted)
@@ -141,12 +148,15 @@ func (p *Plan) besidePrevious(seat uint32) bool {
 
 // build derives the fields that searches need from the fields that were decoded.
 func (p *Plan) build() *Plan {
-	// Divide the seats into rows and stretches.
+	// Divide the seats into rows. Of a row that is sold whole only the first seat was decoded, and the next row's start gives its
+	// size.
 	p.rows = p.divide(isRow)
 	for i := range p.whole {
-		at, _ := slices.BinarySearch(p.rows.first, p.whole[i].First)
-		p.whole[i].Seats = p.rows.first[at+1] - p.whole[i].First
+		row, _ := slices.BinarySearch(p.rows.first, p.whole[i].First)
+		p.whole[i].Seats = p.rows.first[row+1] - p.whole[i].First
 	}
+
+	// Divide the rows into stretches, unless there are no aisles.
 	p.stretches = p.rows
 	if slices.ContainsFunc(p.traits, func(t trait) bool { return t&isAisle != 0 }) {
 		p.stretches = p.divide(isRow | isAisle)
@@ -180,16 +190,16 @@ const tractSpans = 32
 // search.
 type spans struct {
 	starts SeatSet  // the first seat of each span
-	first  []uint32 // the same, ascending, then the number of seats
-	box    []box    // around each span
-	tracts []box    // tracts[t] is around the spans from tractSpans·t on
+	first  []uint32 // the first seat of each span as a list, followed by the number of seats, which ends the last span
+	box    []box    // the bounding box of each span
+	tracts []box    // the bounding box of each tract; tract t begins with span t*tractSpans
 }
 
-// divide divides the seats into spans. Each seat with one of the traits in at begins a span.
-func (p *Plan) divide(at trait) spans {
+// divide divides the seats into spans. Each seat that has one of the traits in boundary begins a span.
+func (p *Plan) divide(boundary trait) spans {
 	s := spans{starts: NewSeatSet(p.Seats())}
-	for i, t := range p.traits {
-		if t&at != 0 {
+	for i, traits := range p.traits {
+		if traits&boundary != 0 {
 			s.begin(uint32(i), p.positions[i])
 		}
 		s.box[len(s.box)-1].include(p.positions[i])
@@ -200,6 +210,7 @@ func (p *Plan) divide(at trait) spans {
 	return s
 }
 
+// begin starts a new span with a seat at the given coordinates, and a new tract if the last tract is full.
 func (s *spans) begin(seat uint32, at point) {
 	s.starts.Add(seat)
 	if len(s.box)%tractSpans == 0 {
@@ -214,9 +225,28 @@ func (s *spans) tract(t int) (from, to uint32) {
 	return s.first[t*tractSpans], s.first[min((t+1)*tractSpans, len(s.box))]
 }
 
+// centre is the middle of two points. Its coordinates are doubled, so that they are integers.
+type centre struct{ x, y int64 }
+
+// doubled returns the point in doubled coordinates.
+func (p point) doubled() centre { return p.middle(p) }
+
+// middle returns the middle of two points. In doubled coordinates, that is their sum.
+func (p point) middle(q point) centre {
+	return centre{int64(p.x) + int64(q.x), int64(p.y) + int64(q.y)}
+}
+
+// distance returns the squared distance between two centres.
+func (c centre) distance(d centre) int64 {
+	dx := c.x - d.x
+	dy := c.y - d.y
+	return dx*dx + dy*dy
+}
+
 // box is the smallest rectangle, parallel to the axes, around some seats.
 type box struct{ min, max point }
 
+// include grows the box so that it contains a point.
 func (b *box) include(p point) {
 	b.min.x = min(b.min.x, p.x)
 	b.max.x = max(b.max.x, p.x)
@@ -224,25 +254,10 @@ func (b *box) include(p point) {
 	b.max.y = max(b.max.y, p.y)
 }
 
-// distance returns the squared distance, in doubled coordinates, from c to the nearest point of the box. No
-// centre between seats of the box is nearer.
+// distance returns the squared distance, in doubled coordinates, from c to the nearest point of the box. It is a lower bound: the
+// middle of any two seats in the box is at least this far from c.
 func (b *box) distance(c centre) int64 {
 	dx := max(0, 2*int64(b.min.x)-c.x, c.x-2*int64(b.max.x))
 	dy := max(0, 2*int64(b.min.y)-c.y, c.y-2*int64(b.max.y))
-	return dx*dx + dy*dy
-}
-
-// centre is the middle of two points. Its coordinates are doubled, so that they are integers.
-type centre struct{ x, y int64 }
-
-func (p point) doubled() centre { return p.middle(p) }
-
-func (p point) middle(q point) centre {
-	return centre{int64(p.x) + int64(q.x), int64(p.y) + int64(q.y)}
-}
-
-func (c centre) distance(d centre) int64 {
-	dx := c.x - d.x
-	dy := c.y - d.y
 	return dx*dx + dy*dy
 }

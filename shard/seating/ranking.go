@@ -7,24 +7,45 @@ import (
 	"slices"
 )
 
-// A ranking keeps the best group for one kind of request up to date while seats are sold and freed. A group is a run of adjacent
-// free seats for one party, and is represented by its first seat. An orphan is a free seat that a sale would leave without a free
-// neighbour. Sets of seats are bit sets, and are processed in words of 64 seats.
+// This file has the ranking, which keeps the best group for one kind of request up to date while seats are sold and freed. A Finder
+// owns the rankings of an event. A group is a run of adjacent free seats for one party, and is represented by its first seat. An
+// orphan is a free seat that a sale would leave without a free neighbour.
+//
+// Sets of seats are bit sets with 64 seats to a word, so seat>>6 is a seat's word, and w<<6 is the first seat of word w.
+// set.ahead(w, k) is word w shifted so that each seat has the bit of the seat k after it, and set.back(w, k) gives each seat the
+// bit of the seat k before it. So one operation tests 64 groups.
+
+// ranking knows the best group for some criteria. It is a tournament tree with a leaf for each word of 64 seats, which holds the
+// rank of the best group that begins there. A change of seats only marks leaves as stale, and the next search recomputes them. It
+// takes 17 bytes for each word, from the first to the last word in which a group can begin.
+type ranking struct {
+	criteria
+	from     int     // leaf i stands for word from+i of the plan
+	stale    SeatSet // has a bit for each leaf, not for each seat; the bit is set if the leaf must be recomputed
+	possible SeatSet // has a word for each leaf, with the seats that would begin a group if all seats were free
+	tree     []rank  // the root is node 0, and node i holds the lowest rank of its children fanOut*i+1 … fanOut*i+fanOut
+	inner    int     // the number of inner nodes; leaf i is node inner+i
+
+	// The Finder keeps these two fields.
+	used        uint64 // Finder.searches at the last search, by which unused rankings are evicted
+	exhaustedAt uint64 // Finder.freed when a search last found no group at all, or 0
+}
 
 // maxRankedSize is the size of the largest group that is ranked. A group and the two seats after it must span at most two words.
 const maxRankedSize = 62
 
 // criteria are the fields of a request that decide which groups qualify, and their order.
 type criteria struct {
-	among                       uint64
-	near                        point
-	size, accessible, companion uint16
-	category, section           uint16
+	among                       uint64 // a bit mask of the acceptable categories, or 0 for any
+	near                        point  // the best group is the nearest to this point
+	size, accessible, companion uint16 // the seats of a group, and how many of them are of these two kinds
+	category, section           uint16 // numbered from 1; 0 means any
 	orphans                     Orphans
-	acrossAisle                 bool
-	noWhole                     bool // rows that are sold whole are left out
+	acrossAisle                 bool // an aisle may run through a group
+	noWhole                     bool // rows that are sold only whole, such as tables, are left out
 }
 
+// criteriaOf returns the criteria of a request under a policy on orphans.
 func (p *Plan) criteriaOf(q *Best, o Orphans) criteria {
 	request := p.nearPosition(q)
 	return criteria{
@@ -42,8 +63,11 @@ func (p *Plan) piece(c criteria, size, accessible, companion uint16) criteria {
 	return c
 }
 
-// rank orders groups, the best lowest: first the groups that leave no orphan, then by distance, then by first seat. It is
-// distance·MaxSeats + first seat, plus the flag leavesOrphan. The sum is below the flag, because a squared distance is at most 2^43.
+// rank packs the order of groups into one number, in which lower is better. Groups that leave no orphan come first, then the
+// distance decides, and then the first seat.
+//
+// A rank is distance*MaxSeats + first seat, with the top bit set if the group leaves an orphan. The sum never reaches that bit,
+// because a squared distance is at most 2^43.
 type rank uint64
 
 const (
@@ -54,27 +78,12 @@ const (
 // fanOut is the number of children of a node in a ranking's tree: one cache line of ranks.
 const fanOut = 8
 
-// ranking knows the best group for some criteria. It is a tournament tree with a leaf for each word of 64 seats, which holds the
-// rank of the best group that begins there. A change of seats only marks leaves as stale, and the next search recomputes them. It
-// takes 17 bytes for each word, from the first to the last word in which a group can begin.
-type ranking struct {
-	criteria
-	from     int     // the word of leaf 0
-	stale    SeatSet // a bit for each leaf
-	possible SeatSet // for each leaf, the first seats of groups if all seats were free
-	tree     []rank  // node i has the lowest rank of nodes fanOut·i+1 … fanOut·i+fanOut
-	inner    int     // number of nodes before leaf 0
-
-	used        uint64 // Finder.searches at the last search
-	exhaustedAt uint64 // Finder.freed when a search last found no group at all, or 0
-}
-
 // newRanking returns a ranking whose leaves are all stale.
-func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
+func newRanking(p *Plan, c criteria, buffers *Buffers) *ranking {
 	r := &ranking{criteria: c}
 
 	// Leave out the words at both ends in which no group can ever begin.
-	groups := p.possibleGroups(c, s)
+	groups := p.possibleGroups(c, buffers)
 	for len(groups) > 0 && groups[0] == 0 {
 		groups = groups[1:]
 		r.from++
@@ -84,32 +93,38 @@ func newRanking(p *Plan, c criteria, s *Buffers) *ranking {
 	}
 	r.possible = slices.Clone(groups)
 	r.stale = fullSet(nil, uint32(len(groups)))
-	r.inner = (len(groups) + fanOut - 3) / (fanOut - 1) // the fewest inner nodes with room for all leaves
+
+	// A tree without inner nodes has one leaf, and each inner node makes room for fanOut−1 more. So the tree needs
+	// (leaves−1) / (fanOut−1) inner nodes, rounded up.
+	r.inner = (len(groups) - 1 + fanOut - 2) / (fanOut - 1)
 	r.tree = slices.Repeat([]rank{noGroup}, r.inner*fanOut+1)
 	return r
 }
 
-// possibleGroups returns, in the memory of s, the first seats of all groups in a plan whose seats are all free.
-func (p *Plan) possibleGroups(c criteria, s *Buffers) SeatSet {
-	s.free = fullSet(s.free, p.Seats())
-	f := p.search(&Best{Category: c.category, Among: c.among, Section: c.section, AcrossAisle: c.acrossAisle}, s.free, c.orphans, s)
+// possibleGroups returns the first seats of all groups in a plan whose seats are all free. It runs the first steps of an ordinary
+// search, and the result is in the memory of buffers.
+func (p *Plan) possibleGroups(c criteria, buffers *Buffers) SeatSet {
+	buffers.free = fullSet(buffers.free, p.Seats())
+	finding := p.search(&Best{Category: c.category, Among: c.among, Section: c.section, AcrossAisle: c.acrossAisle}, buffers.free, c.orphans, buffers)
 	n := uint32(c.size)
 	if c.noWhole {
-		p.removeWhole(f.free)
+		p.removeWhole(finding.free)
 	} else {
-		f.removeUnfilled(n)
+		finding.removeUnfilled(n)
 	}
-	f.qualify(c.accessible, c.companion)
-	f.findGroups(n, f.wholePlan())
-	f.keepExact(n, c.accessible, c.companion)
-	return f.groups
+	finding.qualify(c.accessible, c.companion)
+	finding.findGroups(n, finding.wholePlan())
+	finding.keepExact(n, c.accessible, c.companion)
+	return finding.groups
 }
 
+// bytes estimates the ranking's memory.
 func (r *ranking) bytes() int { return 256 + 8*(len(r.stale)+len(r.possible)+len(r.tree)) }
 
 // invalidate marks the leaves that depend on seats first…last. A group depends on its own seats and, because of orphans, on two
 // more at each end.
 func (r *ranking) invalidate(first, last int) {
+	// The affected groups begin from size+1 seats before first to two seats after last. Convert both bounds to words, then to leaves.
 	from := (first-int(r.size)-1)>>6 - r.from
 	to := (last+2)>>6 - r.from
 	for leaf := max(from, 0); leaf <= min(to, len(r.possible)-1); leaf++ {
@@ -131,28 +146,29 @@ func (r *ranking) best(p *Plan, free SeatSet) (first uint32, ok bool) {
 	if top == noGroup || top >= leavesOrphan && r.orphans == OrphansForbid {
 		return 0, false
 	}
-	return uint32(top &^ leavesOrphan % MaxSeats), true
+	return uint32((top &^ leavesOrphan) % MaxSeats), true
 }
 
 // put sets a leaf, and updates its ancestors for as long as their lowest rank changes.
-func (r *ranking) put(leaf int, to rank) {
-	for i := r.inner + leaf; r.tree[i] != to; {
-		was := r.tree[i]
-		r.tree[i] = to
-		if i == 0 {
+func (r *ranking) put(leaf int, newRank rank) {
+	for node := r.inner + leaf; r.tree[node] != newRank; {
+		oldRank := r.tree[node]
+		r.tree[node] = newRank
+		if node == 0 {
 			return
 		}
-		i = (i - 1) / fanOut
+		node = (node - 1) / fanOut
 		switch {
-		case to < r.tree[i]: // the child has become the lowest
-		case was == r.tree[i]: // the child was the lowest, and another may be now
-			to = r.lowestChild(i)
-		default:
+		case newRank < r.tree[node]: // the child has become the lowest
+		case oldRank == r.tree[node]: // the child was the lowest, and another may be now
+			newRank = r.lowestChild(node)
+		default: // the parent keeps its rank
 			return
 		}
 	}
 }
 
+// lowestChild returns the lowest rank among the children of an inner node.
 func (r *ranking) lowestChild(node int) rank {
 	c := (*[fanOut]rank)(r.tree[node*fanOut+1:])
 	return min(c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7])
@@ -172,16 +188,19 @@ func (r *ranking) bestInLeaf(p *Plan, free SeatSet, leaf int) rank {
 	}
 
 	// Prefer the groups that leave no orphan.
-	class := rank(0)
+	orphanFlag := rank(0)
 	if r.orphans != OrphansAllow {
 		if clean := groups &^ p.leaveOrphan(free, w, n); clean != 0 {
 			groups = clean
 		} else {
-			class = leavesOrphan
+			orphanFlag = leavesOrphan
 		}
 	}
-	distance, i := nearestInWord(groups, p.positions[w<<6:], p.positions[w<<6+int(n)-1:], r.near.doubled())
-	return class | rank(distance*MaxSeats+uint64(w<<6+i))
+
+	// Rank the nearest of these groups. p.positions holds the seats' coordinates.
+	wordStart := w << 6
+	distance, i := nearestInWord(groups, p.positions[wordStart:], p.positions[wordStart+int(n)-1:], r.near.doubled())
+	return orphanFlag | rank(distance*MaxSeats+uint64(wordStart+i))
 }
 
 // nearestInWord returns the distance and the index of the nearest of up to 64 groups. Group i reaches from firsts[i] to lasts[i]. A
@@ -201,10 +220,15 @@ func nearestInWord(groups uint64, firsts, lasts []point, near centre) (distance 
 // leaveOrphan returns the seats of word w at which a group of n would leave a new orphan: the seat before it or the seat after it
 // is free, and has no other free neighbour.
 func (p *Plan) leaveOrphan(free SeatSet, w int, n uint32) uint64 {
+	// A seat in starts has no neighbour before it, because it follows an aisle or begins a row.
 	starts := p.stretches.starts
-	before := free.back(w, 1) &^ starts[w] &^ (free.back(w, 2) &^ starts.back(w, 1))
-	after := free.ahead(w, n) &^ starts.ahead(w, n) &^ (free.ahead(w, n+1) &^ starts.ahead(w, n+1))
-	return before | after
+
+	// On each side, there is an orphan if the group's neighbour is free, and the neighbour beyond that is not.
+	freeBefore := free.back(w, 1) &^ starts[w]
+	secondFreeBefore := free.back(w, 2) &^ starts.back(w, 1)
+	freeAfter := free.ahead(w, n) &^ starts.ahead(w, n)
+	secondFreeAfter := free.ahead(w, n+1) &^ starts.ahead(w, n+1)
+	return (freeBefore &^ secondFreeBefore) | (freeAfter &^ secondFreeAfter)
 }
 
 // check verifies all nodes except stale leaves. If exhausted, there must be no group at all.

@@ -10,31 +10,37 @@ import (
 //
 // The search first works on bit sets, in words of 64 seats (groups.go): which seats qualify, which of them begin a group, and which
 // groups leave no orphan. It then compares the distances of only the remaining groups.
+//
+// The bit sets are in the embedded Buffers: free has the seats that are still free, fit the free seats that suit the request,
+// groups the first seats of groups, and clean the groups that leave no orphan. The chosen seats are appended to taken.
 type search struct {
 	*Buffers
 	plan    *Plan
 	request *Best
 	orphans Orphans
 	spans   *spans // rows, or their runs between aisles; a group must lie within one span
-	near    centre
+	near    centre // the best group is the nearest to this point
 
+	// These fields save work from one piece to the next. If a piece has the same size as the last, the sets groups and clean are
+	// still valid, except around the seats that the last piece took.
 	longest uint32 // no further piece can be larger, because taking seats only shortens groups
-	last    uint32 // size of the last piece, if groups and clean are about that size; else 0
-	changed window // if last is not 0: where groups and clean may have changed since
+	last    uint32 // the size of the last piece, or 0 if groups and clean are not valid for any size
+	changed window // the range of words around the last piece
 }
 
-func (p *Plan) search(q *Best, free SeatSet, o Orphans, s *Buffers) search {
-	f := search{Buffers: s, plan: p, request: q, orphans: o, spans: &p.stretches, near: p.reference(q).doubled()}
-	if q.AcrossAisle {
+// search prepares a search in a copy of the set free.
+func (p *Plan) search(request *Best, free SeatSet, orphans Orphans, buffers *Buffers) search {
+	f := search{Buffers: buffers, plan: p, request: request, orphans: orphans, spans: &p.stretches, near: p.reference(request).doubled()}
+	if request.AcrossAisle {
 		f.spans = &p.rows
 	}
 	words := wordsOf(p.Seats())
-	s.free = append(s.free[:0], free...)
-	s.fit = s.fit.Sized(words)
-	s.groups = s.groups.Sized(words)
-	s.clean = s.clean.Sized(words)
-	s.spare = s.spare.Sized(words)
-	s.taken = s.taken[:0]
+	buffers.free = append(buffers.free[:0], free...)
+	buffers.fit = buffers.fit.Sized(words)
+	buffers.groups = buffers.groups.Sized(words)
+	buffers.clean = buffers.clean.Sized(words)
+	buffers.spare = buffers.spare.Sized(words)
+	buffers.taken = buffers.taken[:0]
 	return f
 }
 
@@ -59,15 +65,18 @@ func (f *search) takeGroup(size, accessible, companion uint16) bool {
 // takePieces seats a party in several smaller groups, for Best.Apart.
 func (f *search) takePieces() bool {
 	f.plan.removeWhole(f.free) // a row that is sold whole cannot be split into pieces
+
+	// The accessible and companion seats form the first piece.
 	special := f.request.Accessible + f.request.Companion
 	if special > 0 && !f.takeGroup(special, f.request.Accessible, f.request.Companion) {
 		return false
 	}
 
 	// Find the largest group that exists by binary search, and seat the rest of the party in pieces that are as large as possible.
-	f.qualify(0, 0)
+	f.qualify(0, 0) // the remaining pieces have no accessible and no companion seats
 	left := uint32(f.request.Quantity - special)
-	f.longest = uint32(sort.Search(int(left), func(n int) bool { return !f.findGroups(uint32(n)+1, f.wholePlan()) }))
+	noGroupLargerThan := func(n int) bool { return !f.findGroups(uint32(n)+1, f.wholePlan()) }
+	f.longest = uint32(sort.Search(int(left), noGroupLargerThan))
 	for left > 0 {
 		size := f.takeLargest(min(f.longest, left))
 		if size == 0 {
@@ -78,9 +87,11 @@ func (f *search) takePieces() bool {
 	return true
 }
 
-// takeLargest takes the best group of the largest possible size, at most size, and returns its size, or 0 if there is none. If
-// orphans are forbidden, all groups of a size may be ruled out. The loop still ends after a few sizes, because of two neighbouring
-// seats at most one is a position where a piece must not end.
+// takeLargest takes the best group of the largest possible size, at most size, and returns its size. It returns 0 if there is no
+// group.
+//
+// If orphans are forbidden, all groups of a size may be ruled out. The loop still ends after a few sizes: if a piece would leave
+// one seat of a run free, a piece that is one seat smaller leaves two.
 func (f *search) takeLargest(size uint32) uint32 {
 	for ; size > 0; size-- {
 		in := f.wholePlan()
@@ -98,8 +109,10 @@ func (f *search) takeLargest(size uint32) uint32 {
 	return 0
 }
 
-// takeBest takes the best group of n. Only groups within the window may have changed since the last call.
+// takeBest moves the best of the groups of n seats, which findGroups has found, from the free seats to f.taken. It returns false if
+// no group is allowed. Only groups within the window may have changed since the last call.
 func (f *search) takeBest(n uint32, in window) bool {
+	// Prefer the groups that leave no orphan. If orphans are forbidden, no other group will do.
 	groups := f.groups
 	if f.orphans != OrphansAllow {
 		if f.findClean(n, in) {
@@ -108,6 +121,8 @@ func (f *search) takeBest(n uint32, in window) bool {
 			return false
 		}
 	}
+
+	// Take the nearest group. A search for a stay of several nights first narrows the groups to the seats that it prefers.
 	first, ok := f.nearest(f.mostPreferred(groups, n), n)
 	if !ok {
 		return false
@@ -127,7 +142,8 @@ type closest struct {
 	distance int64 // squared distance of its centre, in doubled coordinates
 }
 
-// mayLoseTo reports whether b could be beaten by a group that is at least this far away, and begins at first or later.
+// mayLoseTo reports whether the best group so far could be beaten by a group that is at least this far away, and begins at first or
+// later. Of two groups at the same distance, the group with the lower seats wins.
 func (b *closest) mayLoseTo(distance int64, first uint32) bool {
 	return distance < b.distance || distance == b.distance && first < b.first
 }
@@ -135,49 +151,57 @@ func (b *closest) mayLoseTo(distance int64, first uint32) bool {
 // nearest returns the first seat of the nearest group of n among groups. It begins with the nearest tract (a block of consecutive
 // spans with a bounding box) that has a group, because it can then skip most other tracts.
 func (f *search) nearest(groups SeatSet, n uint32) (first uint32, ok bool) {
-	b := closest{distance: math.MaxInt64}
-	start := 0
-	least := int64(math.MaxInt64)
+	best := closest{distance: math.MaxInt64}
+
+	// Find the nearest tract that has a group.
+	nearestTract := 0
+	leastDistance := int64(math.MaxInt64)
 	for t := range f.spans.tracts {
 		away := f.spans.tracts[t].distance(f.near)
-		if from, to := f.spans.tract(t); away < least && groups.next(from, to) < to {
-			start = t
-			least = away
+		if from, to := f.spans.tract(t); away < leastDistance && groups.next(from, to) < to {
+			nearestTract = t
+			leastDistance = away
 		}
 	}
-	if least == math.MaxInt64 {
+	if leastDistance == math.MaxInt64 {
 		return 0, false
 	}
-	f.compareInTract(groups, start, n, &b)
+
+	// Find the best group there, and then visit only the tracts that could have a better group.
+	f.compareInTract(groups, nearestTract, n, &best)
 	for t := range f.spans.tracts {
-		if t != start && b.mayLoseTo(f.spans.tracts[t].distance(f.near), f.spans.first[t*tractSpans]) {
-			f.compareInTract(groups, t, n, &b)
+		if t != nearestTract && best.mayLoseTo(f.spans.tracts[t].distance(f.near), f.spans.first[t*tractSpans]) {
+			f.compareInTract(groups, t, n, &best)
 		}
 	}
-	return b.first, true
+	return best.first, true
 }
 
-// compareInTract updates b with the groups of tract t. It skips the spans that are too far away to have a better group.
-func (f *search) compareInTract(groups SeatSet, t int, n uint32, b *closest) {
-	from, to := f.spans.tract(t)
-	first := f.spans.first
-	for s, group := t*tractSpans, groups.next(from, to); group < to; group = groups.next(first[s+1], to) {
-		for first[s+1] <= group { // when few seats are left, most spans have no group
-			s++
+// compareInTract updates best with the groups of a tract. It skips the spans that are too far away to have a better group.
+func (f *search) compareInTract(groups SeatSet, tract int, n uint32, best *closest) {
+	from, to := f.spans.tract(tract)
+	spanStart := f.spans.first
+	span := tract * tractSpans
+
+	// Each round handles the span that has the next group. When few seats are left, most spans have none.
+	for group := groups.next(from, to); group < to; group = groups.next(spanStart[span+1], to) {
+		for spanStart[span+1] <= group {
+			span++
 		}
-		if b.mayLoseTo(f.spans.box[s].distance(f.near), first[s]) {
-			f.compareGroups(groups, group, first[s+1], n, b)
+		if best.mayLoseTo(f.spans.box[span].distance(f.near), spanStart[span]) {
+			f.compareGroups(groups, group, spanStart[span+1], n, best)
 		}
 	}
 }
 
-// compareGroups compares the groups that begin at from ≤ seat < to with b.
-func (f *search) compareGroups(groups SeatSet, from, to, n uint32, b *closest) {
-	at := f.plan.positions
+// compareGroups updates best with the groups that begin at from ≤ seat < to. A group's distance is that of the middle between its
+// first and its last seat.
+func (f *search) compareGroups(groups SeatSet, from, to, n uint32, best *closest) {
+	coordinates := f.plan.positions
 	for i := groups.next(from, to); i < to; i = groups.next(i+1, to) {
-		away := at[i].middle(at[i+n-1]).distance(f.near)
-		if away < b.distance || away == b.distance && i < b.first {
-			*b = closest{i, away}
+		away := coordinates[i].middle(coordinates[i+n-1]).distance(f.near)
+		if away < best.distance || away == best.distance && i < best.first {
+			*best = closest{i, away}
 		}
 	}
 }

@@ -7,6 +7,9 @@ import (
 	"sort"
 )
 
+// This file has the bit sets on which searches work. Seat s is bit s&63 of word s>>6. SeatSet is the general set. countedSet and
+// classSets are built once for a plan, and never change.
+
 // SeatSet is a set of seats, one bit each, in ascending order. Bits after the last seat are 0. Searches
 // process it in words of 64 seats.
 type SeatSet []uint64
@@ -17,6 +20,7 @@ func NewSeatSet(seats uint32) SeatSet { return make(SeatSet, wordsOf(seats)) }
 // AllSeats returns the set of the seats 0…seats-1.
 func AllSeats(seats uint32) SeatSet { return fullSet(nil, seats) }
 
+// wordsOf returns how many words a set needs for this number of seats.
 func wordsOf(seats uint32) int { return int(seats+63) >> 6 }
 
 // Sized returns a set of this many words with undefined content, in the memory of m if that is large enough.
@@ -28,7 +32,8 @@ func (m SeatSet) Sized(words int) SeatSet {
 func fullSet(buf SeatSet, seats uint32) SeatSet {
 	m := buf.Sized(wordsOf(seats))
 	for w := range m {
-		m[w] = 1<<min(64, seats-uint32(w)<<6) - 1
+		seatsInWord := min(64, seats-uint32(w)<<6)
+		m[w] = 1<<seatsInWord - 1 // for 64 seats, the shift gives 0, and the subtraction sets all bits
 	}
 	return m
 }
@@ -49,6 +54,7 @@ func (m SeatSet) And(other SeatSet) {
 	}
 }
 
+// notEmpty reports whether the set has a seat.
 func (m SeatSet) notEmpty() bool {
 	for _, v := range m {
 		if v != 0 {
@@ -80,23 +86,26 @@ func (m SeatSet) back(w int, by uint32) uint64 {
 	return v
 }
 
-// next returns the first seat of the set with from ≤ seat < to; to if there is none.
+// next returns the first seat of the set with from ≤ seat < to. It returns to if there is none.
 func (m SeatSet) next(from, to uint32) uint32 {
 	for from < to {
 		if v := m[from>>6] >> (from & 63); v != 0 {
 			return min(to, from+uint32(bits.TrailingZeros64(v)))
 		}
-		from = from&^63 + 64
+		from = from&^63 + 64 // the first seat of the next word
 	}
 	return to
 }
 
 // erode keeps the seats i for which all of i…i+n−1 are in the set. It doubles the verified length of the runs in each step.
 func (m SeatSet) erode(n uint32) {
-	for have, left := uint32(1), true; have < n && left; {
-		step := min(have, n-have, 63)
-		left = m.keepFollowed(m, step)
-		have += step
+	// Every seat that is left begins a run of verified seats. If the seat step further on does so too, the run is step longer.
+	verified := uint32(1)
+	anyLeft := true
+	for verified < n && anyLeft {
+		step := min(verified, n-verified, 63)
+		anyLeft = m.keepFollowed(m, step)
+		verified += step
 	}
 }
 
@@ -106,29 +115,34 @@ func (m SeatSet) keepFollowed(other SeatSet, by uint32) bool {
 	if len(m) == 0 {
 		return false
 	}
+
+	// Each word of m is masked with 64 bits of other, which come from two adjacent words. The shift counts are masked, so that the
+	// compiler knows that they are below 64.
 	last := len(m) - 1
-	left := uint64(0)
+	allKept := uint64(0)
 	word := other[0]
 	down := by & 63
 	up := (64 - by) & 63
 	for w, next := range other[1:len(m)] {
 		kept := m[w] & (word>>down | next<<up)
 		m[w] = kept
-		left |= kept
+		allKept |= kept
 		word = next
 	}
+
+	// The last word is handled apart, because other may have no word after it.
 	m[last] &= other.ahead(last, by)
-	return left|m[last] != 0
+	return allKept|m[last] != 0
 }
 
-// dilate adds the seats i for which any of i…i+n−1 is in the set.
+// dilate adds the seats i for which any of i…i+n−1 is in the set. It doubles the covered distance in each step.
 func (m SeatSet) dilate(n uint32) {
-	for have := uint32(1); have < n; {
-		step := min(have, n-have)
+	for covered := uint32(1); covered < n; {
+		step := min(covered, n-covered)
 		for w := range m {
 			m[w] |= m.ahead(w, step)
 		}
-		have += step
+		covered += step
 	}
 }
 
@@ -138,6 +152,7 @@ type countedSet struct {
 	before []uint32 // number of seats in the words before each word
 }
 
+// counted computes the counts of a set, which must not change afterwards.
 func counted(m SeatSet) countedSet {
 	c := countedSet{m, make([]uint32, len(m))}
 	n := 0
@@ -150,24 +165,28 @@ func counted(m SeatSet) countedSet {
 
 // countBetween returns how many seats of first…last are in the set.
 func (c *countedSet) countBetween(first, last uint32) int {
-	return c.countUpTo(last) - c.countUpTo(first) + int(c.SeatSet[first>>6]>>(first&63)&1)
+	firstBit := int(c.SeatSet[first>>6] >> (first & 63) & 1) // the subtraction removes the first seat too
+	return c.countUpTo(last) - c.countUpTo(first) + firstBit
 }
 
+// countUpTo returns how many seats of 0…seat are in the set. The shift drops the later seats of the last word.
 func (c *countedSet) countUpTo(seat uint32) int {
 	w := seat >> 6
-	return int(c.before[w]) + bits.OnesCount64(c.SeatSet[w]<<(63-seat&63))
+	return int(c.before[w]) + bits.OnesCount64(c.SeatSet[w]<<(63-(seat&63)))
 }
 
 // classSets stores the seats of each "class": each category, or each section. It stores only the words that contain seats of a
 // class, because a full SeatSet for each class would need too much memory.
 type classSets []classWord // sorted by class, then by word
 
+// classWord holds the seats of one class within one word.
 type classWord struct {
 	class uint16
-	word  uint32
-	mask  uint64
+	word  uint32 // the word's index in a SeatSet
+	mask  uint64 // the seats of the word that are of the class
 }
 
+// newClassSets builds the sets from the class of each seat.
 func newClassSets(class []uint16) classSets {
 	var s classSets
 	for from := 0; from < len(class); from += 64 {

@@ -2,6 +2,10 @@ package seating
 
 import "slices"
 
+// This file finds other seats for a party whose wanted seats are partly gone. Substitute takes and returns seat numbers. The
+// functions below it work on positions, the seats' indexes in the chart, in which neighbours are consecutive. A SeatSet is a bit
+// set of seats, and Buffers is the working memory of a search.
+
 // Substitute finds seats for a claim that accepts other seats if the wanted seats are not free. wanted must be ascending, without
 // duplicates, and of this plan. The result is ascending, and belongs to the caller. It returns false if no seats are found.
 //
@@ -13,60 +17,68 @@ import "slices"
 //
 // Otherwise the whole party moves to the best adjacent seats near the middle of the wanted seats. That requires wanted seats of one
 // category, without accessible or companion seats.
-func (p *Plan) Substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	return p.substituteByPosition(wanted, p.positionSet(free), o, s)
+func (p *Plan) Substitute(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
+	return p.substituteByPosition(wanted, p.positionSet(free), orphans, buffers)
 }
 
-func (p *Plan) substitute(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
-	if seats, ok := p.replaceTaken(wanted, free, o, s); ok {
+// substitute first tries to replace only the missing seats, and then to move the whole party. substituteByPosition calls it, and
+// converts between numbers and positions.
+func (p *Plan) substitute(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
+	if seats, ok := p.replaceTaken(wanted, free, orphans, buffers); ok {
 		return seats, true
 	}
-	q, ok := p.requestNearby(wanted)
+	request, ok := p.requestNearby(wanted)
 	if !ok {
 		return nil, false
 	}
-	return p.findBest(&q, free, o, s)
+	return p.findBest(&request, free, orphans, buffers)
 }
 
 // replaceTaken keeps the wanted seats that are free, and replaces the others with seats next to them.
-func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, o Orphans, s *Buffers) ([]uint32, bool) {
+func (p *Plan) replaceTaken(wanted []uint32, free SeatSet, orphans Orphans, buffers *Buffers) ([]uint32, bool) {
 	// Keep the wanted seats that are free.
-	d := party{plan: p, Buffers: s}
-	s.taken = s.taken[:0]
-	s.border = s.border[:0]
-	s.free = append(s.free[:0], free...)
+	seated := party{plan: p, Buffers: buffers}
+	buffers.taken = buffers.taken[:0]
+	buffers.border = buffers.border[:0]
+	buffers.free = append(buffers.free[:0], free...)
 	for _, seat := range wanted {
 		if free.Has(seat) {
-			s.free.Remove(seat)
-			s.taken = append(s.taken, seat)
+			buffers.free.Remove(seat)
+			buffers.taken = append(buffers.taken, seat)
 		}
 	}
-	switch len(s.taken) {
+	switch len(buffers.taken) {
 	case len(wanted):
 		return slices.Clone(wanted), true
 	case 0:
 		return nil, false
 	}
-	if slices.ContainsFunc(wanted, func(seat uint32) bool { _, whole := p.wholeWith(seat); return whole }) {
-		return nil, false // the rest of a table cannot be sold
+
+	// A row that is sold only whole, such as a table, can neither be kept in part nor supply a replacement.
+	inWholeRow := func(seat uint32) bool {
+		_, whole := p.wholeWith(seat)
+		return whole
 	}
+	if slices.ContainsFunc(wanted, inWholeRow) {
+		return nil, false
+	}
+	p.removeWhole(buffers.free)
 
 	// Replace each missing seat by a neighbour of the party.
-	p.removeWhole(s.free)
-	d.findBorder()
+	seated.findBorder()
 	for _, seat := range wanted {
-		if !free.Has(seat) && !d.replace(seat) {
+		if !free.Has(seat) && !seated.replace(seat) {
 			return nil, false
 		}
 	}
 
-	// The result must leave no orphan against the policy.
-	slices.Sort(s.taken)
-	s.border = p.newOrphans(free.Has, s.taken, o, s.border)
-	if len(s.border) > 0 {
+	// The result must leave no orphan against the policy. The border is no longer needed, so its memory takes the orphans.
+	slices.Sort(buffers.taken)
+	buffers.border = p.newOrphans(free.Has, buffers.taken, orphans, buffers.border)
+	if len(buffers.border) > 0 {
 		return nil, false
 	}
-	return slices.Clone(s.taken), true
+	return slices.Clone(buffers.taken), true
 }
 
 // requestNearby returns a request for as many seats near the middle of the wanted seats. It returns false if the party cannot move.
@@ -75,34 +87,36 @@ func (p *Plan) requestNearby(wanted []uint32) (Best, bool) {
 		return Best{}, false
 	}
 	category := p.category[wanted[0]]
-	var x, y int64
+	var sumX, sumY int64
 	for _, seat := range wanted {
 		if p.category[seat] != category || !p.plain.Has(seat) {
 			return Best{}, false
 		}
-		x += int64(p.positions[seat].x)
-		y += int64(p.positions[seat].y)
+		sumX += int64(p.positions[seat].x)
+		sumY += int64(p.positions[seat].y)
 	}
 	n := int64(len(wanted))
 	return Best{
-		Quantity: uint16(n), Category: category + 1,
-		NearPoint: true, X: int32(x / n), Y: int32(y / n),
+		Quantity: uint16(n), Category: category + 1, // a request numbers categories from 1
+		NearPoint: true, X: int32(sumX / n), Y: int32(sumY / n),
 	}, true
 }
 
-// party is a group of seats under construction. Its seats are in taken, and no longer in free. border lists the free seats next to
-// them; some may appear twice.
+// party is a group of seats under construction, in three fields of its Buffers. taken lists its seats, which are no longer in the
+// set free. border lists the free seats next to them, and may list a seat twice.
 type party struct {
 	*Buffers
 	plan *Plan
 }
 
+// findBorder adds the free neighbours of all the party's seats to the border.
 func (d *party) findBorder() {
 	for _, seat := range d.taken {
 		d.addNeighbours(seat)
 	}
 }
 
+// addNeighbours adds the seats on both sides of a seat to the border, if they are free and no aisle or end of a row is between.
 func (d *party) addNeighbours(seat uint32) {
 	if d.plan.besidePrevious(seat) && d.free.Has(seat-1) {
 		d.border = append(d.border, seat-1)
@@ -112,24 +126,24 @@ func (d *party) addNeighbours(seat uint32) {
 	}
 }
 
-// replace takes the nearest suitable seat of the border in place of the seat gone. It returns false if there is none.
+// replace takes the suitable seat of the border that is nearest to the seat gone. It returns false if there is none.
 func (d *party) replace(gone uint32) bool {
-	var b closest
+	var best closest
 	found := false
 	for _, seat := range d.border {
 		if !d.free.Has(seat) || !d.plan.canReplace(seat, gone) {
 			continue
 		}
 		away := d.plan.positions[seat].doubled().distance(d.plan.positions[gone].doubled())
-		if !found || away < b.distance || away == b.distance && seat < b.first {
-			b = closest{seat, away}
+		if !found || away < best.distance || away == best.distance && seat < best.first {
+			best = closest{seat, away}
 			found = true
 		}
 	}
 	if found {
-		d.free.Remove(b.first)
-		d.taken = append(d.taken, b.first)
-		d.addNeighbours(b.first)
+		d.free.Remove(best.first)
+		d.taken = append(d.taken, best.first)
+		d.addNeighbours(best.first)
 	}
 	return found
 }

@@ -2,39 +2,46 @@ package seating
 
 import "math/bits"
 
+// This file counts free seats. Counts are much cheaper than a search for the best seats, and often show that the search would fail.
+// The plan indexes seats by their position in the chart, so a caller's set of seat numbers is first converted by positionSet.
+
 // Tally counts free seats, so that many requests can be ruled out without a search.
-type Tally []tallied // by Best.Category: element 0 counts all categories
+//
+// Like a request, it numbers categories from 1. Element 0 counts all categories together.
+type Tally []tallied
 
 // tallied counts the free seats of one category, by kind.
 type tallied struct {
 	plain, accessible, companion uint32
-	longest                      uint32 // no more seats than this are side by side
+	longest                      uint32 // an upper bound on the number of free seats that are side by side
 }
 
 // Tally counts the free seats, one by one.
 func (p *Plan) Tally(free SeatSet) Tally {
 	t := make(Tally, int(p.categories)+1)
 	free = p.positionSet(free)
-	run := uint32(0)   // the length of the current run of adjacent free seats
-	after := uint32(0) // the seat after the last free seat
-	for seat := free.next(0, p.Seats()); seat < p.Seats(); seat = free.next(after, p.Seats()) {
-		if seat != after || !p.besidePrevious(seat) {
+	run := uint32(0)    // the length of the current run of adjacent free seats
+	runEnd := uint32(0) // the seat after the last free seat
+	for seat := free.next(0, p.Seats()); seat < p.Seats(); seat = free.next(runEnd, p.Seats()) {
+		// A run ends at a seat that is not free, at an aisle, and with its row.
+		if seat != runEnd || !p.besidePrevious(seat) {
 			run = 0
 		}
 		run++
-		after = seat + 1
+		runEnd = seat + 1
 		t[0].add(p.traits[seat], run)
 		t[p.category[seat]+1].add(p.traits[seat], run)
 	}
 	return t
 }
 
-func (t *tallied) add(seat trait, run uint32) {
+// add counts a free seat with these traits. run is the number of adjacent free seats that end with this seat.
+func (t *tallied) add(traits trait, run uint32) {
 	t.longest = max(t.longest, run)
 	switch {
-	case seat&isAccessible != 0:
+	case traits&isAccessible != 0:
 		t.accessible++
-	case seat&isCompanion != 0:
+	case traits&isCompanion != 0:
 		t.companion++
 	default:
 		t.plain++
@@ -43,30 +50,36 @@ func (t *tallied) add(seat trait, run uint32) {
 
 // RulesOut reports whether FindBest is certain to fail on the counted seats, and on any subset of them. If it returns false, the
 // search may still fail.
-func (t Tally) RulesOut(q *Best) bool {
-	if int(q.Category) >= len(t) {
+func (t Tally) RulesOut(request *Best) bool {
+	if int(request.Category) >= len(t) {
 		return true
 	}
-	c := &t[q.Category]
-	special := uint32(q.Accessible) + uint32(q.Companion)
-	together := uint32(q.Quantity)
-	if q.Apart {
+	free := &t[request.Category]
+	special := uint32(request.Accessible) + uint32(request.Companion)
+
+	// A party that may sit apart needs only its accessible and companion seats side by side.
+	together := uint32(request.Quantity)
+	if request.Apart {
 		together = special
 	}
-	return c.accessible < uint32(q.Accessible) || c.companion < uint32(q.Companion) || c.plain+special < uint32(q.Quantity) ||
-		c.longest < together && !q.AcrossAisle
+
+	tooFewSpecial := free.accessible < uint32(request.Accessible) || free.companion < uint32(request.Companion)
+	tooFewPlain := free.plain+special < uint32(request.Quantity)
+	tooScattered := free.longest < together && !request.AcrossAisle // longest does not count across aisles
+	return tooFewSpecial || tooFewPlain || tooScattered
 }
 
 // CountByCategory returns how many of the seats, given by their numbers, each category has.
 func (p *Plan) CountByCategory(seats SeatSet) []uint32 {
 	counts := make([]uint32, p.categories)
 	seats = p.positionSet(seats)
+	// Each element of inCategory has a category (class), the index of a 64-seat word, and the category's seats in that word (mask).
 	for _, w := range p.inCategory {
 		counts[w.class] += uint32(bits.OnesCount64(seats[w.word] & w.mask))
 	}
 	return counts
 }
 
-// CategoryWords returns how many 64-bit words a search with Best.Among may read. Each 64 seats take one word for each category among
-// them.
+// CategoryWords returns how many 64-bit words a search in several categories (Best.Among) may read. The plan stores one word for
+// each category that occurs in each block of 64 seats.
 func (p *Plan) CategoryWords() int { return len(p.inCategory) }

@@ -5,8 +5,11 @@ import (
 	"sort"
 )
 
-// A claim must have all or none of the seats of a row that is sold whole, such as a table or a box. A "position" here is a seat's
-// index in the chart, which differs from its number once the chart has changed: see Numbers.
+// This file handles rows that are sold whole, such as tables and boxes: a claim must have all or none of their seats. The plan
+// lists these rows in p.whole, each as a Run of consecutive positions, and has all their seats in the bit set p.inWhole.
+//
+// A position is a seat's index in the chart. It equals the seat's number unless the event's chart has changed, in which case
+// p.numbers converts between the two.
 
 // HasWhole reports whether a row of the plan is sold whole.
 func (p *Plan) HasWhole() bool { return len(p.whole) > 0 }
@@ -38,13 +41,18 @@ func (p *Plan) restOfWhole(positions, buf []uint32) []uint32 {
 			positions = positions[1:]
 			continue
 		}
-		n := sort.Search(len(positions), func(i int) bool { return positions[i] >= row.First+row.Seats })
-		for position := row.First; n < int(row.Seats) && position < row.First+row.Seats; position++ {
-			if _, has := slices.BinarySearch(positions[:n], position); !has {
-				buf = append(buf, position)
+
+		// Count the claim's seats in this row. If they do not fill it, list the others.
+		rowEnd := row.First + row.Seats
+		claimed := sort.Search(len(positions), func(i int) bool { return positions[i] >= rowEnd })
+		if claimed < int(row.Seats) {
+			for position := row.First; position < rowEnd; position++ {
+				if _, has := slices.BinarySearch(positions[:claimed], position); !has {
+					buf = append(buf, position)
+				}
 			}
 		}
-		positions = positions[n:]
+		positions = positions[claimed:]
 	}
 	return buf
 }
@@ -68,6 +76,7 @@ func (p *Plan) removeWhole(free SeatSet) {
 // removeUnfilled removes the rows that are sold whole from the search's free seats, except for the rows that the party fills: rows
 // that are entirely free, and have exactly size seats.
 func (f *search) removeUnfilled(size uint32) {
+	// Begin with the seats of all such rows, in temporary memory, and take out each row that the party fills.
 	unfilled := f.spare[:len(f.plan.inWhole)]
 	copy(unfilled, f.plan.inWhole)
 	for _, row := range f.plan.whole {
@@ -75,11 +84,12 @@ func (f *search) removeUnfilled(size uint32) {
 		to := row.First + row.Seats
 		fills := row.Seats == size
 
-		// Test the row one 64-seat word at a time, and spare it if all its seats are free.
-		for at := from; fills && at < to; at = at&^63 + 64 {
+		// The sets have 64 seats to a word, and at>>6 is the word of a seat. The first loop tests whether all seats of the row are
+		// free. If so, the second takes them out of unfilled.
+		for at := from; fills && at < to; at = nextWordStart(at) {
 			fills = bitsUpTo(at, to)&^f.free[at>>6] == 0
 		}
-		for at := from; fills && at < to; at = at&^63 + 64 {
+		for at := from; fills && at < to; at = nextWordStart(at) {
 			unfilled[at>>6] &^= bitsUpTo(at, to)
 		}
 	}
@@ -88,7 +98,10 @@ func (f *search) removeUnfilled(size uint32) {
 	}
 }
 
-// bitsUpTo returns the seats from ≤ seat < to that are in the word of from.
+// nextWordStart returns the first seat of the word after the word of a seat.
+func nextWordStart(seat uint32) uint32 { return seat&^63 + 64 }
+
+// bitsUpTo returns a mask for the word that contains the seat from, with the bits of the seats from ≤ seat < to.
 func bitsUpTo(from, to uint32) uint64 { return (1<<(to-from) - 1) << (from & 63) }
 
 // wholeSeats returns the seats of all rows that are sold whole, or nil if there are none.

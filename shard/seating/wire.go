@@ -7,7 +7,9 @@ import (
 	"math"
 )
 
-// This file encodes and decodes a plan, the geometry of a seat map, as the compact document that the log stores.
+// This file encodes and decodes a plan, the geometry of a seat map, as the compact document that the log stores. A seat's traits
+// are its flags, such as whether it begins a row. Numbers are present only after an event's chart has changed: they give the seats'
+// numbers in runs of consecutive values, with an opaque memo. A row that is sold whole is a table or a box.
 
 // A plan's document has these fields; numbers are varints:
 //
@@ -49,9 +51,10 @@ type lastSeat struct {
 	dx, dy            int64 // distance from the seat before it
 }
 
-// next returns the expected position of the next seat.
+// next returns the expected coordinates of the next seat.
 func (p *lastSeat) next() (x, y int64) { return p.x + p.dx, p.y + p.dy }
 
+// move records the coordinates of a new last seat, and the step that led there.
 func (p *lastSeat) move(x, y int64) {
 	p.dx = x - p.x
 	p.x = x
@@ -62,14 +65,19 @@ func (p *lastSeat) move(x, y int64) {
 // Encode writes the plan's document. It does not check the numbers; DecodePlan does.
 func (s *PlanSpec) Encode() []byte {
 	b := make([]byte, 1, 64+len(s.Areas)*6+len(s.Seats)*4)
+
+	// Write the version, and the fields of the extended version.
 	b[0] = planVersion
 	if whole := s.whole(); s.Numbers != nil || len(whole) > 0 {
 		b[0] = extendedVersion
-		b = binary.AppendUvarint(s.Numbers.append(b), uint64(len(whole)))
+		b = s.Numbers.append(b)
+		b = binary.AppendUvarint(b, uint64(len(whole)))
 		for _, first := range whole {
 			b = binary.AppendUvarint(b, uint64(first))
 		}
 	}
+
+	// Write the header, the areas and the seats.
 	for _, v := range []uint64{uint64(s.Categories), uint64(s.Sections), uint64(s.FocalX), uint64(s.FocalY), uint64(len(s.Areas)), uint64(len(s.Seats))} {
 		b = binary.AppendUvarint(b, v)
 	}
@@ -77,9 +85,9 @@ func (s *PlanSpec) Encode() []byte {
 		b = binary.AppendUvarint(b, uint64(a.Capacity))
 		b = binary.AppendUvarint(b, uint64(a.Category))
 	}
-	var p lastSeat
+	var last lastSeat
 	for i := range s.Seats {
-		b = p.append(b, &s.Seats[i], i == 0)
+		b = last.append(b, &s.Seats[i], i == 0)
 	}
 	return b
 }
@@ -94,6 +102,7 @@ func (s *PlanSpec) whole() (first []uint32) {
 	return first
 }
 
+// append encodes the numbers, which may be nil.
 func (n *Numbers) append(b []byte) []byte {
 	if n == nil {
 		return append(b, 0)
@@ -106,31 +115,35 @@ func (n *Numbers) append(b []byte) []byte {
 }
 
 // append encodes a seat as its differences from the last seat, and makes it the last seat.
-func (p *lastSeat) append(b []byte, s *PlanSeat, first bool) []byte {
-	t := s.traits()
+func (p *lastSeat) append(b []byte, seat *PlanSeat, first bool) []byte {
+	flags := seat.traits()
 	if first {
-		t |= isRow
+		flags |= isRow
 	}
-	if t&isRow != 0 {
-		t &^= isAisle // the seat has no predecessor in its row
+	if flags&isRow != 0 {
+		flags &^= isAisle // the seat has no predecessor in its row
 	}
+
+	// The first byte has the traits, and a flag for each field that differs from what the decoder expects.
 	x, y := p.next()
-	dx := int64(s.X) - x
-	dy := int64(s.Y) - y
-	t |= wireCategory.when(s.Category != p.category) | wireSection.when(s.Section != p.section) | wirePosition.when(dx != 0 || dy != 0)
-	b = append(b, byte(t))
-	if t&wireCategory != 0 {
-		b = binary.AppendUvarint(b, uint64(s.Category))
+	dx := int64(seat.X) - x
+	dy := int64(seat.Y) - y
+	flags |= wireCategory.when(seat.Category != p.category) | wireSection.when(seat.Section != p.section) | wirePosition.when(dx != 0 || dy != 0)
+	b = append(b, byte(flags))
+
+	// Only the flagged fields follow.
+	if flags&wireCategory != 0 {
+		b = binary.AppendUvarint(b, uint64(seat.Category))
 	}
-	if t&wireSection != 0 {
-		b = binary.AppendUvarint(b, uint64(s.Section))
+	if flags&wireSection != 0 {
+		b = binary.AppendUvarint(b, uint64(seat.Section))
 	}
-	if t&wirePosition != 0 {
+	if flags&wirePosition != 0 {
 		b = binary.AppendVarint(b, dx)
 		b = binary.AppendVarint(b, dy)
 	}
-	p.category, p.section = s.Category, s.Section
-	p.move(int64(s.X), int64(s.Y))
+	p.category, p.section = seat.Category, seat.Section
+	p.move(int64(seat.X), int64(seat.Y))
 	return b
 }
 
@@ -150,11 +163,12 @@ func DecodePlan(data []byte) (*Plan, error) {
 
 // planReader reads the fields of a plan. It keeps the first error; after an error every field reads as zero.
 type planReader struct {
-	all  int
-	rest []byte
+	all  int    // the length of the document, for the offset in an error
+	rest []byte // the bytes that have not been read yet
 	err  error
 }
 
+// fail records an error, unless there is one already, and discards the rest of the document.
 func (r *planReader) fail(format string, args ...any) {
 	if r.err == nil {
 		r.err = fmt.Errorf("%w: at byte %d: %s", ErrBadPlan, r.all-len(r.rest), fmt.Sprintf(format, args...))
@@ -162,6 +176,7 @@ func (r *planReader) fail(format string, args ...any) {
 	}
 }
 
+// plan reads the whole document. The result is valid only if r.err is nil.
 func (r *planReader) plan() *Plan {
 	// Read the version, and the fields of the extended version.
 	var numbers *numbering
@@ -184,7 +199,9 @@ func (r *planReader) plan() *Plan {
 		categories: uint16(r.number("categories", MaxPlanGroups)), sections: uint16(r.number("sections", MaxPlanGroups)),
 		focal: point{int32(r.number("focal x", MaxCoordinate)), int32(r.number("focal y", MaxCoordinate))},
 	}
-	areas, seats := r.length("areas", MaxPlanAreas, 2), r.length("seats", MaxSeats, 1)
+	const minAreaBytes, minSeatBytes = 2, 1
+	areas := r.length("areas", MaxPlanAreas, minAreaBytes)
+	seats := r.length("seats", MaxSeats, minSeatBytes)
 	if areas > 0 {
 		p.areas = make([]PlanArea, areas)
 	}
@@ -226,7 +243,8 @@ func (r *planReader) numbers() *numbering {
 	if n.Count == 0 {
 		return nil
 	}
-	runs := r.length("runs", MaxSeats, 2)
+	const minRunBytes = 2
+	runs := r.length("runs", MaxSeats, minRunBytes)
 	if runs > 0 {
 		n.Runs = make([]Run, runs)
 	}
@@ -247,27 +265,31 @@ func (r *planReader) numbers() *numbering {
 	return m
 }
 
+// seats reads n seats into the plan.
 func (r *planReader) seats(p *Plan, n int) {
 	p.positions = make([]point, n)
 	p.traits = make([]trait, n)
 	p.category = make([]uint16, n)
 	p.section = make([]uint16, n)
-	var at lastSeat
+	var last lastSeat
 	for i := 0; i < n && r.err == nil; i++ {
-		t := trait(r.byte())
-		if (t&isRow == 0 && i == 0) || t&(isRow|isAisle) == isRow|isAisle {
+		flags := trait(r.byte())
+		firstBeginsNoRow := i == 0 && flags&isRow == 0
+		aisleBeforeRow := flags&isRow != 0 && flags&isAisle != 0
+		if firstBeginsNoRow || aisleBeforeRow {
 			r.fail("seat %d: row and aisle are not as they must be", i)
 		}
-		r.class(&at.category, t&wireCategory != 0, p.categories, "category")
-		r.class(&at.section, t&wireSection != 0, p.sections, "section")
-		r.position(&at, t&wirePosition != 0)
-		p.category[i], p.section[i] = at.category, at.section
-		p.positions[i] = point{int32(at.x), int32(at.y)}
-		p.traits[i] = t & wireTraits
+		r.class(&last.category, flags&wireCategory != 0, p.categories, "category")
+		r.class(&last.section, flags&wireSection != 0, p.sections, "section")
+		r.position(&last, flags&wirePosition != 0)
+		p.category[i], p.section[i] = last.category, last.section
+		p.positions[i] = point{int32(last.x), int32(last.y)}
+		p.traits[i] = flags & wireTraits
 	}
 }
 
-// class reads a category or section if it differs from the last seat's, and verifies that it really does.
+// class updates last, the category or the section of the last seat. If differs is set, it reads a new value, which must really
+// differ. The value must be below n, and what names it in errors.
 func (r *planReader) class(last *uint16, differs bool, n uint16, what string) {
 	v := *last
 	if differs {
@@ -282,6 +304,8 @@ func (r *planReader) class(last *uint16, differs bool, n uint16, what string) {
 	*last = v
 }
 
+// position moves at to the coordinates of the next seat. They are the expected coordinates, plus a stored distance if differs is
+// set.
 func (r *planReader) position(at *lastSeat, differs bool) {
 	x, y := at.next()
 	if differs {
@@ -319,6 +343,7 @@ func (r *planReader) varint() uint64 {
 	return v
 }
 
+// number reads a number of at most limit. what names it in an error.
 func (r *planReader) number(what string, limit uint64) uint64 {
 	v := r.varint()
 	if v > limit {
@@ -328,6 +353,7 @@ func (r *planReader) number(what string, limit uint64) uint64 {
 	return v
 }
 
+// below reads a number that is less than n. what names it in an error.
 func (r *planReader) below(what string, n uint16) uint16 {
 	v := r.varint()
 	if v >= uint64(n) {
@@ -337,11 +363,11 @@ func (r *planReader) below(what string, n uint16) uint16 {
 	return uint16(v)
 }
 
-// length reads how many elements follow, and verifies that the data has room for them: each takes at least
-// this many bytes.
-func (r *planReader) length(what string, limit uint64, each int) int {
+// length reads how many elements follow, at most limit. It verifies that the data has room for them, given that each takes at least
+// minBytes.
+func (r *planReader) length(what string, limit uint64, minBytes int) int {
 	n := int(r.number(what, limit))
-	if n > len(r.rest)/each {
+	if n > len(r.rest)/minBytes {
 		r.fail("%d %s announced, and %d bytes left", n, what, len(r.rest))
 		return 0
 	}

@@ -2,16 +2,17 @@ package spelling
 
 import "slices"
 
-// A name is searched by its terms. A term is one to three adjacent words, normalized and written together, so that "van der Berg"
-// matches "Vanderberg".
+// This file matches a search text against people's names. Both are compared by their terms. A term is one to three adjacent words,
+// normalized and written together, so that "van der Berg" matches "Vanderberg". Term.Text is that text, and the term covers the
+// words with the indexes From ≤ i < To.
 
 // maxWords bounds the work of a search. A name has at most 128 bytes.
 const maxWords = 64
 
 // Query is a name that somebody looks for, or some of its words, in any order.
 type Query struct {
-	terms []Term
-	words int
+	terms []Term // all terms of the search text, ordered by From
+	words int    // the number of words in the search text
 }
 
 // NewQuery prepares a search. A query with more words than a name can have finds nothing.
@@ -20,14 +21,15 @@ func NewQuery(text string) (q Query) {
 		if t.To > maxWords {
 			return Query{}
 		}
-		t.Text = slices.Clone(t.Text)
+		t.Text = slices.Clone(t.Text) // Terms reuses the memory
 		q.terms = append(q.terms, t)
 		q.words = max(q.words, t.To)
 	}
 	return q
 }
 
-// Needs returns a list of terms for each word of the query. A matching name has at least one term of each list. It is for indexes.
+// Needs returns, for each word of the query, the texts of the terms that cover the word. A matching name has at least one term of
+// each list, so an index of terms can use the lists to find candidates for Matches.
 func (q Query) Needs() [][][]byte {
 	needs := make([][][]byte, q.words)
 	for _, t := range q.terms {
@@ -44,9 +46,14 @@ func (q Query) Matches(name string) bool {
 	for t := range Terms(name) {
 		inName[string(t.Text)] = true
 	}
-	matched := [maxWords + 1]bool{0: true} // matched[n]: the query's first n words are matched
+
+	// matched[n] says whether the query's first n words can be grouped in that way. A term that the name has extends a match that
+	// ends where the term begins. The terms are ordered by From, so one scan is enough.
+	matched := [maxWords + 1]bool{0: true}
 	for _, t := range q.terms {
-		matched[t.To] = matched[t.To] || matched[t.From] && inName[string(t.Text)]
+		if matched[t.From] && inName[string(t.Text)] {
+			matched[t.To] = true
+		}
 	}
 	return q.words > 0 && matched[q.words]
 }

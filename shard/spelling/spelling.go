@@ -13,8 +13,20 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// A name is normalized in two steps. appendPlain makes it plain: small letters, no accents, and single spaces. appendLetter then
+// drops the letters that people write instead of an accent, such as the e in Mueller. The result is called folded.
+
 // Tables identifies the Unicode tables of this release.
 const Tables = unicode.Version + " " + norm.Version
+
+// Fold returns a text in the form that all its spellings have, with one space between its words.
+func Fold(text string) string {
+	var folded []byte
+	for _, c := range appendPlain(nil, text) {
+		folded = appendLetter(folded, c)
+	}
+	return string(folded)
+}
 
 // plainLetters maps the letters that Unicode does not decompose to what people type for them on a keyboard that lacks them.
 var plainLetters = map[rune]string{
@@ -28,20 +40,22 @@ const lastAccent = 0x6ff
 // appendPlain appends a text in small letters without accents, with one space between its words.
 func appendPlain(to []byte, text string) []byte {
 	start := len(to)
-	between := false // a space is due before the next letter
+	spaceDue := false // a space is due before the next letter
+
+	// NFKD splits an accented letter into its base letter and a combining mark, which can then be dropped.
 	for _, r := range norm.NFKD.String(text) {
 		r = unicode.ToLower(r)
 		switch {
-		case 'a' <= r && r <= 'z':
+		case 'a' <= r && r <= 'z': // the common case needs none of Unicode's tables
 		case separates(r):
-			between = len(to) > start
+			spaceDue = len(to) > start
 			continue
-		case r <= lastAccent && unicode.Is(unicode.Mn, r), unicode.Is(unicode.Cf, r):
+		case r <= lastAccent && unicode.Is(unicode.Mn, r), unicode.Is(unicode.Cf, r): // an accent, or an invisible format character
 			continue
 		}
-		if between {
+		if spaceDue {
 			to = append(to, ' ')
-			between = false
+			spaceDue = false
 		}
 		if r >= utf8.RuneSelf && plainLetters[r] != "" {
 			to = append(to, plainLetters[r]...)
@@ -49,7 +63,9 @@ func appendPlain(to []byte, text string) []byte {
 			to = utf8.AppendRune(to, r)
 		}
 	}
-	if len(to) == start { // a name such as "???"
+
+	// If nothing is left, as of the name "???", keep the original characters.
+	if len(to) == start {
 		return append(to, strings.Join(strings.Fields(text), " ")...)
 	}
 	return to
@@ -62,7 +78,10 @@ func separates(r rune) bool {
 
 // standsForAccent reports whether a letter may be written for an accent on the letter before it: ue for ü, aa for å, dj for đ.
 func standsForAccent(before, c byte) bool {
-	return c == 'e' && (before == 'a' || before == 'o' || before == 'u') || c == 'a' && before == 'a' || c == 'j' && before == 'd'
+	umlaut := c == 'e' && (before == 'a' || before == 'o' || before == 'u')
+	ring := c == 'a' && before == 'a'
+	stroke := c == 'j' && before == 'd'
+	return umlaut || ring || stroke
 }
 
 // appendLetter appends a byte of a plain text, unless it stands for an accent.
@@ -71,15 +90,6 @@ func appendLetter(to []byte, c byte) []byte {
 		return to
 	}
 	return append(to, c)
-}
-
-// Fold returns a text in the form that all its spellings have, with one space between its words.
-func Fold(text string) string {
-	var folded []byte
-	for _, c := range appendPlain(nil, text) {
-		folded = appendLetter(folded, c)
-	}
-	return string(folded)
 }
 
 // maxJoined is how many words of a name may be written as one, as in "van der Berg".
@@ -97,18 +107,20 @@ func Terms(name string) iter.Seq[Term] {
 		plain := appendPlain(make([]byte, 0, 64), name)
 		text := make([]byte, 0, 64)
 		for word, start := 0, 0; start < len(plain); word++ {
-			// Yield the terms that begin with this word, adding one word at a time. start becomes the offset of the next word.
-			t := Term{Text: text, From: word, To: word}
+			// Yield the terms that begin with this word, which is at the offset start. Each round adds one more word to the term.
+			term := Term{Text: text, From: word, To: word}
 			at := start
-			for ; at < len(plain) && t.To-t.From < maxJoined; at++ {
+			for ; at < len(plain) && term.To-term.From < maxJoined; at++ {
 				for ; at < len(plain) && plain[at] != ' '; at++ {
-					t.Text = appendLetter(t.Text, plain[at])
+					term.Text = appendLetter(term.Text, plain[at])
 				}
-				t.To++
-				if t.To == word+1 {
+				term.To++
+
+				// After the term's first word, note where the next word begins, for the outer loop.
+				if term.To == word+1 {
 					start = at + 1
 				}
-				if !yield(t) {
+				if !yield(term) {
 					return
 				}
 			}

@@ -15,6 +15,9 @@ import (
 // Copy-on-write works by generations. The owner of a table gives its current generation, gen, to every write, and raises it whenever
 // it freezes the table for a snapshot. A page of another generation may be shared, and is copied before it is written. The digest is
 // the hash by which replicas compare their states.
+//
+// Records are numbered from 1, and pages from 0, so record n is in page (n-1)/RecordsInPage. A snapshot is a sequence of frames,
+// which are typed records.
 
 // RecordsInPage is how many records share a page.
 const RecordsInPage = 64
@@ -25,11 +28,12 @@ const (
 	forever = math.MaxInt64
 )
 
-// record is the constraint for the record types of tables.
+// record is the constraint for the record types of tables. Throughout this file, R is a record type, and P is *R, which has these
+// methods.
 type record[R any] interface {
 	*R
 	Sum(n uint32) uint64 // the record's share of the digest; 0 if record n was never written
-	KeptUntil() int64    // when it may be forgotten, unix ms; forever: not yet
+	KeptUntil() int64    // when the record may be forgotten, in unix ms, or forever if that is not known yet
 	Write(f *frame.Writer)
 }
 
@@ -45,11 +49,12 @@ type Table[R any, P record[R]] struct {
 	Due   int64  // no page may be dropped before this time
 }
 
+// recordPage stores up to RecordsInPage consecutive records.
 type recordPage[R any] struct {
-	gen  uint64
-	used uint32
-	Due  int64 // when the page may be dropped; forever while it is not full; derived
-	Recs []R   // see PageSize
+	gen  uint64 // the generation in which the page was created or copied
+	used uint32 // the number of records in use
+	Due  int64  // when the page may be dropped, or forever while it is not full; derived from the records
+	Recs []R    // its length is given by PageSize
 }
 
 // PageSize returns the capacity of a page that holds used records. The first page of a table grows by doubling, because most events
@@ -58,7 +63,7 @@ func PageSize(isFirst bool, used uint32) int {
 	if !isFirst {
 		return RecordsInPage
 	}
-	return 1 << bits.Len32(max(used, 1)-1)
+	return 1 << bits.Len32(max(used, 1)-1) // used, rounded up to a power of two
 }
 
 // Resized returns a copy of a page's records with room for size.
@@ -70,9 +75,9 @@ func Resized[R any](records []R, size int) []R {
 
 // Freeze returns the table as it is now, for reading; the next write to a page copies the page first.
 func Freeze[R any, P record[R]](t *Table[R, P]) Table[R, P] {
-	f := *t
-	f.Pages = clone(&t.Pages)
-	return f
+	frozen := *t
+	frozen.Pages = clone(&t.Pages)
+	return frozen
 }
 
 // Get returns record n for reading, or nil if there is none or it was forgotten.
@@ -80,66 +85,74 @@ func (t *Table[R, P]) Get(n uint32) P {
 	if n == 0 || n > t.Last {
 		return nil
 	}
-	p := t.Pages.At((n - 1) / RecordsInPage)
-	if p == nil {
+	page := t.Pages.At((n - 1) / RecordsInPage)
+	if page == nil {
 		return nil
 	}
-	return &p.Recs[(n-1)%RecordsInPage]
+	return &page.Recs[(n-1)%RecordsInPage]
 }
 
 // Add reserves the next record number and returns it.
 func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 	t.Last++
+
+	// Begin a new page if the last page is full.
 	if (t.Last-1)%RecordsInPage == 0 {
 		page := &recordPage[R]{gen: gen, Due: forever, Recs: make([]R, PageSize(t.Last == 1, 1))}
 		// Put reads a record before it writes it. Fresh memory that is read first takes two page faults and a TLB shootdown.
 		clear(page.Recs)
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
+
+	// Count the record in its page. Only the first page can be too small for it.
 	p := own(t, t.Last, gen)
 	p.used++
 	if int(p.used) > len(p.Recs) {
-		p.Recs = Resized(p.Recs, PageSize(true, p.used))
+		const isFirst = true
+		p.Recs = Resized(p.Recs, PageSize(isFirst, p.used))
 	}
 	return t.Last
 }
 
 // own returns the page of record n for writing.
 func own[R any, P record[R]](t *Table[R, P], n uint32, gen uint64) *recordPage[R] {
-	pg := (n - 1) / RecordsInPage
-	p := t.Pages.At(pg)
-	if p.gen != gen {
-		c := *p
-		c.gen = gen
-		c.Recs = slices.Clone(p.Recs)
-		p = &c
-		t.Pages.Set(pg, p)
+	pageNo := (n - 1) / RecordsInPage
+	page := t.Pages.At(pageNo)
+	if page.gen != gen {
+		copied := *page
+		copied.gen = gen
+		copied.Recs = slices.Clone(page.Recs)
+		page = &copied
+		t.Pages.Set(pageNo, page)
 	}
-	return p
+	return page
 }
 
 // Put replaces record n with r, and returns where it is stored.
 func Put[R any, P record[R]](t *Table[R, P], n uint32, r R, gen uint64) P {
 	page := own(t, n, gen)
-	p := P(&page.Recs[(n-1)%RecordsInPage])
-	t.Sum -= p.Sum(n)
-	*p = r
-	t.Sum += p.Sum(n)
+	stored := P(&page.Recs[(n-1)%RecordsInPage])
+	t.Sum -= stored.Sum(n)
+	*stored = r
+	t.Sum += stored.Sum(n)
 	page.Due = droppableAfterPut[R, P](page, n)
 	t.Due = min(t.Due, page.Due)
-	return p
+	return stored
 }
 
-// droppableAfterPut returns when a page may be dropped, after only record n has changed. No other record is kept longer than the
-// page was due, so the scan ends at the first record that is kept as long. It begins at n, because records mostly change in order.
-func droppableAfterPut[R any, P record[R]](p *recordPage[R], n uint32) int64 {
-	if p.used < RecordsInPage {
+// droppableAfterPut returns when a page may be dropped, given that only record n has changed since page.Due was computed.
+//
+// The result is the latest KeptUntil of the page's records. The scan begins at record n and wraps around. No other record is kept
+// beyond the old page.Due, so the scan can stop as soon as it reaches that time. Records mostly change in order, so this happens
+// early.
+func droppableAfterPut[R any, P record[R]](page *recordPage[R], n uint32) int64 {
+	if page.used < RecordsInPage {
 		return forever
 	}
 	at := int64(0)
 	for i := range uint32(RecordsInPage) {
-		at = max(at, P(&p.Recs[(n-1+i)%RecordsInPage]).KeptUntil())
-		if at >= p.Due {
+		at = max(at, P(&page.Recs[(n-1+i)%RecordsInPage]).KeptUntil())
+		if at >= page.Due {
 			break
 		}
 	}
@@ -147,13 +160,13 @@ func droppableAfterPut[R any, P record[R]](p *recordPage[R], n uint32) int64 {
 }
 
 // droppableAt returns when a page may be dropped: once it is full and all its records may be forgotten.
-func droppableAt[R any, P record[R]](p *recordPage[R]) int64 {
-	if p.used < RecordsInPage {
+func droppableAt[R any, P record[R]](page *recordPage[R]) int64 {
+	if page.used < RecordsInPage {
 		return forever
 	}
 	at := int64(0)
-	for i := range p.Recs {
-		at = max(at, P(&p.Recs[i]).KeptUntil())
+	for i := range page.Recs {
+		at = max(at, P(&page.Recs[i]).KeptUntil())
 		if at == forever {
 			break
 		}
@@ -165,15 +178,15 @@ func droppableAt[R any, P record[R]](p *recordPage[R]) int64 {
 // records.
 func Forget[R any, P record[R]](t *Table[R, P], now int64, limit int, dropped func(n uint32, r P)) (done int) {
 	t.Due = forever
-	for pg, p := range t.Pages.all() {
-		if p.Due > now || done == limit {
-			t.Due = min(t.Due, p.Due)
+	for pageNo, page := range t.Pages.all() {
+		if page.Due > now || done == limit {
+			t.Due = min(t.Due, page.Due)
 			continue
 		}
-		t.Pages.Drop(pg)
-		for i := range p.Recs {
-			n := pg*RecordsInPage + uint32(i) + 1
-			r := P(&p.Recs[i])
+		t.Pages.Drop(pageNo)
+		for i := range page.Recs {
+			n := pageNo*RecordsInPage + uint32(i) + 1
+			r := P(&page.Recs[i])
 			t.Sum -= r.Sum(n)
 			dropped(n, r)
 		}
@@ -185,9 +198,9 @@ func Forget[R any, P record[R]](t *Table[R, P], now int64, limit int, dropped fu
 // All returns the records that are still stored, in the order of their numbers.
 func (t *Table[R, P]) All() iter.Seq2[uint32, P] {
 	return func(yield func(uint32, P) bool) {
-		for pg, p := range t.Pages.all() {
-			for i := range p.used {
-				if !yield(pg*RecordsInPage+i+1, &p.Recs[i]) {
+		for pageNo, page := range t.Pages.all() {
+			for i := range page.used {
+				if !yield(pageNo*RecordsInPage+i+1, &page.Recs[i]) {
 					return
 				}
 			}
@@ -195,7 +208,7 @@ func (t *Table[R, P]) All() iter.Seq2[uint32, P] {
 	}
 }
 
-// Check returns an error if the digest sum or a due time differs from the recomputed one.
+// Check returns an error if the table's digest or one of its due times differs from the recomputed value.
 func Check[R any, P record[R]](t *Table[R, P]) error {
 	var sum uint64
 	for n, r := range t.All() {
@@ -204,9 +217,9 @@ func Check[R any, P record[R]](t *Table[R, P]) error {
 	if sum != t.Sum {
 		return fmt.Errorf("digest sum is %x, recomputed %x", t.Sum, sum)
 	}
-	for pg, p := range t.Pages.all() {
-		if at := droppableAt[R, P](p); p.Due != at || t.Due > at {
-			return fmt.Errorf("page %d may be dropped at %d, but is due at %d, and the table at %d", pg, at, p.Due, t.Due)
+	for pageNo, page := range t.Pages.all() {
+		if at := droppableAt[R, P](page); page.Due != at || t.Due > at {
+			return fmt.Errorf("page %d may be dropped at %d, but is due at %d, and the table at %d", pageNo, at, page.Due, t.Due)
 		}
 	}
 	return nil
@@ -214,12 +227,12 @@ func Check[R any, P record[R]](t *Table[R, P]) error {
 
 // Write writes one frame for each page.
 func Write[R any, P record[R]](t *Table[R, P], f *frame.Writer, kind frame.Kind) {
-	for pg, p := range t.Pages.all() {
+	for pageNo, page := range t.Pages.all() {
 		f.Begin(kind)
-		f.U32(pg)
-		f.U32(p.used)
-		for i := range p.used {
-			P(&p.Recs[i]).Write(f)
+		f.U32(pageNo)
+		f.U32(page.used)
+		for i := range page.used {
+			P(&page.Recs[i]).Write(f)
 		}
 		f.End()
 	}
@@ -228,35 +241,39 @@ func Write[R any, P record[R]](t *Table[R, P], f *frame.Writer, kind frame.Kind)
 // Read reads the pages of a table from a snapshot, calling read for each record. t.Last must be set. It returns the kind of the next
 // frame.
 func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, gen uint64, read func(n uint32, r P)) frame.Kind {
-	pages := (uint64(t.Last) + RecordsInPage - 1) / RecordsInPage
+	pageCount := (uint64(t.Last) + RecordsInPage - 1) / RecordsInPage
 	lastPage := -1
-	found := f.Read()
-	for ; f.Err == nil && found == kind; found = f.Read() {
-		pg, used := f.U32(), f.U32()
-		if int(pg) <= lastPage || uint64(pg) >= pages || used != min(RecordsInPage, t.Last-pg*RecordsInPage) {
-			f.Fail("%d records of kind %d in page %d, the newest is %d", used, kind, pg, t.Last)
+	nextKind := f.Read()
+	for ; f.Err == nil && nextKind == kind; nextKind = f.Read() {
+		// The pages must ascend, and each must be full unless it has the newest record.
+		pageNo := f.U32()
+		used := f.U32()
+		if int(pageNo) <= lastPage || uint64(pageNo) >= pageCount || used != min(RecordsInPage, t.Last-pageNo*RecordsInPage) {
+			f.Fail("%d records of kind %d in page %d, the newest is %d", used, kind, pageNo, t.Last)
 			return 0
 		}
-		lastPage = int(pg)
-		p := &recordPage[R]{gen: gen, used: used, Recs: make([]R, PageSize(pg == 0, used))}
+		lastPage = int(pageNo)
+
+		// Read the records, and rebuild the digest and the due times.
+		page := &recordPage[R]{gen: gen, used: used, Recs: make([]R, PageSize(pageNo == 0, used))}
 		for i := uint32(0); i < used && f.Err == nil; i++ {
-			n := pg*RecordsInPage + i + 1
-			r := P(&p.Recs[i])
+			n := pageNo*RecordsInPage + i + 1
+			r := P(&page.Recs[i])
 			read(n, r)
 			t.Sum += r.Sum(n)
 		}
 		f.Done()
-		p.Due = droppableAt[R, P](p)
-		t.Due = min(t.Due, p.Due)
-		t.Pages.Set(pg, p)
+		page.Due = droppableAt[R, P](page)
+		t.Due = min(t.Due, page.Due)
+		t.Pages.Set(pageNo, page)
 	}
 
 	// A page that is not full is never dropped, so it must have been in the snapshot.
-	if t.Last%RecordsInPage != 0 && uint64(lastPage+1) != pages {
+	if t.Last%RecordsInPage != 0 && uint64(lastPage+1) != pageCount {
 		f.Fail("the newest records of kind %d are missing", kind)
 		return 0
 	}
-	return found
+	return nextKind
 }
 
 // pageList stores the pages of a table by their numbers from 0, in two levels. Pages that were dropped take nearly no room, so a
@@ -276,6 +293,7 @@ func (l *pageList[R]) At(pg uint32) *recordPage[R] {
 	return nil
 }
 
+// Set stores page pg, and grows both levels as far as needed.
 func (l *pageList[R]) Set(pg uint32, p *recordPage[R]) {
 	b := int(pg / blockPages)
 	if more := b + 1 - len(l.blocks); more > 0 {
