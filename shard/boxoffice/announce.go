@@ -18,13 +18,15 @@ var opAnnounceBooking = opcode.Define[AnnounceBooking](opcode.Op{Number: 23, Sin
 
 func (*AnnounceBooking) Op() *opcode.Op { return opAnnounceBooking }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *AnnounceBooking) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
 	key(f, &c.Key)
 }
 
-// apply skips a cancelled booking, which has no tickets, so that its cancellation stays in the feed.
+// apply moves the booking to the end of the feed. It skips a cancelled booking, which has no tickets, so that the cancellation stays
+// in the feed. Once makes a retry with the same idempotency key return the first result.
 func (c *AnnounceBooking) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if !o.seats.BookingIsShown(c.Event, c.Booking) {

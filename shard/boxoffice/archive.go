@@ -15,6 +15,10 @@ import (
 // An event's "file" is all of the box office's records about it. When an ended event is evicted from memory to the archive on disk,
 // its file follows. Reads load the file from there, and the first command that changes it brings it back into memory. So no result
 // or digest depends on what is archived.
+//
+// A file has a header, with the event's earlier settings and its cancellation. Its digest is the hash by which replicas compare it.
+// Eviction has three steps, so that the disk is written without the group's lock: EvictableFiles, Eviction.Store and Evict. o.seats
+// is the seat inventory, which evicts the event itself first.
 
 // archivedFile is what stays in memory of an archived file. It never changes.
 type archivedFile struct {
@@ -32,15 +36,15 @@ type fileSummary struct {
 	cancelled    bool
 	hasExtras    bool // some of the event's booking records are extra payments
 	hasParties   bool // its waiting list has records
-	linked       bool // see frame.Linked; it is in no snapshot
+	linked       bool // the event has bookings over several events, which a cache must load together; not stored in snapshots
 	*rareSummary      // noRareSummary for most files
 }
 
 // rareSummary holds the fields of a fileSummary that are empty for most files.
 type rareSummary struct {
-	pastCharts shard.Sums    // the charts and plans of the past settings, except for the present chart and plan
+	pastCharts shard.Sums    // hashes of the seat maps that only earlier settings of the event use
 	issued     []uint32      // the number of tickets of each capped type
-	inSeries   *archivedUses // nil if no voucher of a series was used
+	inSeries   *archivedUses // the uses of vouchers that count over a whole series of events; nil if there are none
 }
 
 var noRareSummary = new(rareSummary)
@@ -55,7 +59,7 @@ func (r *rareSummary) shared() *rareSummary {
 
 // summarize returns the summary of a file that is in memory.
 func (o *Office) summarize(f *file) fileSummary {
-	a := fileSummary{
+	summary := fileSummary{
 		digest: f.digest(), version: f.header.settings.version(), vouchers: uint32(len(f.vouchers.byCode)),
 		cancelled: f.cancelled(), hasExtras: len(f.paid.byPayment) > 0, hasParties: f.waitlist.last() > 0,
 		rareSummary: &rareSummary{issued: f.issued.totals(), inSeries: o.archiveUses(f)},
@@ -63,10 +67,10 @@ func (o *Office) summarize(f *file) fileSummary {
 	present := o.seats.ChartsOf(f.event)
 	for _, sum := range f.header.settings.appendCharts(nil) {
 		if !slices.Contains(present[:], sum) { // so that the list is nil for most events
-			a.pastCharts = append(a.pastCharts, sum)
+			summary.pastCharts = append(summary.pastCharts, sum)
 		}
 	}
-	return a
+	return summary
 }
 
 // load returns an archived file for reading.
@@ -76,16 +80,16 @@ func (o *Office) load(event uint32, a *archivedFile) *file {
 
 // headerOf returns the header of an event's file. For an archived file, it reads only the header.
 func (o *Office) headerOf(event uint32) *header {
-	a := o.slot(event).archived
-	if a == nil {
+	archived := o.slot(event).archived
+	if archived == nil {
 		return &o.read(event).header
 	}
-	if a.header == nil {
-		return &header{settings: settings{Changes: a.version - 1}} // the summary says all that there is
+	if archived.header == nil {
+		return &header{settings: settings{Changes: archived.version - 1}} // such a header holds only the number of changes
 	}
 	h := new(header)
 	id := o.seats.Facts(event).ID
-	frame.Must(fields.Read(frame.Load(a.header, id), h), id)
+	frame.Must(fields.Read(frame.Load(archived.header, id), h), id)
 	return h
 }
 
@@ -114,7 +118,10 @@ func (a *archivedFile) parse(data []byte) (*file, error) {
 	if r.Read() != frameFile {
 		r.Fail("it does not begin with a file")
 	}
-	f, _ := readFile(r, 0) // generation 0 is below that of any office, so that a command copies what it changes
+
+	// Pages are copy-on-write, by generation. Generation 0 is older than any office's, so a command copies a page before changing
+	// it.
+	f, _ := readFile(r, 0)
 	if r.Err == nil && f.digest() != a.digest {
 		r.Fail("the digest is %016x, recomputed %016x", a.digest, f.digest())
 	}
@@ -139,8 +146,8 @@ func (f *file) isBusy() bool { return f.due() != never || len(f.resale.awaiting)
 
 // Eviction is a file that may be archived, as it was when EvictableFiles returned it.
 type Eviction struct {
-	was   *frozenFile
-	into  archivedFile
+	was   *frozenFile  // a read-only view of the file
+	into  archivedFile // Store puts the handles of the stored data here
 	event frame.Loader // set if Evict will read the file's event; Store then loads the event into the archive's cache
 }
 
@@ -151,23 +158,24 @@ func (o *Office) EvictableFiles(limit int) (list []Eviction) {
 		if !o.evictable(f) {
 			continue
 		}
-		l := Eviction{was: f.freeze()}
-		if len(f.terms.inSeries) > 0 {
-			l.event = o.seats.Loader(f.event)
+		eviction := Eviction{was: f.freeze()}
+		if len(f.terms.inSeries) > 0 { // Evict needs the event to list the uses of series vouchers
+			eviction.event = o.seats.Loader(f.event)
 		}
-		list = append(list, l)
-		if len(list) == limit || l.event != nil { // the archive's cache has room for few events
+		list = append(list, eviction)
+		if len(list) == limit || eviction.event != nil { // the archive's cache has room for few events
 			break
 		}
 	}
 	if len(list) > 0 {
-		o.gen++ // so that commands copy what they change of these files
+		o.gen++ // a new copy-on-write generation, so that commands leave the frozen pages unchanged
 	}
 	return list
 }
 
 // Store writes the file to an archive.
 func (l *Eviction) Store(to frame.Archive) error {
+	// Store the header separately if it holds more than the summary does. Then store the search index and the whole file.
 	var headerErr error
 	if h := &l.was.header; len(h.settings.Past) > 0 || h.cancellation.At != 0 {
 		l.into.header, headerErr = to.Store(fields.Append(nil, h))
@@ -179,6 +187,8 @@ func (l *Eviction) Store(to frame.Archive) error {
 	}
 	l.into.words = words
 	l.into.stored = stored
+
+	// Load the event into the archive's cache now, so that Evict does not have to read the disk.
 	if l.event != nil {
 		release := l.event()
 		release()
@@ -189,9 +199,9 @@ func (l *Eviction) Store(to frame.Archive) error {
 // Evict removes stored files from memory, except for those that have changed since EvictableFiles returned them. It returns how many
 // it removed.
 func (o *Office) Evict(list []Eviction) (done int) {
-	for _, l := range list {
-		if f := o.slot(l.was.event).file; f != nil && l.into.stored != nil && f.digest() == l.was.digest && o.seats.Archived(f.event) {
-			into := l.into // a copy, which does not keep the frozen file in memory
+	for _, eviction := range list {
+		if f := o.slot(eviction.was.event).file; f != nil && eviction.into.stored != nil && f.digest() == eviction.was.digest && o.seats.Archived(f.event) {
+			into := eviction.into // a copy, which does not keep the frozen file in memory
 			into.fileSummary = o.summarize(f)
 			into.rareSummary = into.shared()
 			into.linked = o.seats.IsLinked(f.event)

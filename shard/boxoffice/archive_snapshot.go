@@ -15,6 +15,10 @@ import (
 // compressed blocks. The code here writes such files to snapshots, and reads them back. If shard.State.CopiesHistory is true, a
 // snapshot holds an archived file as a summary and its blocks, so writing and restoring only copy bytes. Office.Check verifies the
 // blocks' contents.
+//
+// A summary holds the few facts about an archived file that stay in memory. A file has up to three blocks: the whole file, a copy of
+// its header, and an index of the searchable words in its orders. A snapshot consists of frames, which are checksummed chunks that
+// each have a kind.
 
 // freezeFile returns the function that writes an event's file, which must exist, as it is now.
 func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
@@ -22,10 +26,13 @@ func (o *Office) freezeFile(event uint32) func(*frame.Writer) {
 	id := o.seats.Facts(event).ID
 	withBlocks := o.seats.CopiesHistory()
 	switch f := s.file; {
+	// The file is archived, and its blocks are copied as they are.
 	case f == nil && withBlocks:
 		return func(w *frame.Writer) { s.archived.writeBlocks(w, event, id) }
+	// The file is archived, but older releases must be able to read the snapshot, so the file is decompressed.
 	case f == nil:
 		return func(w *frame.Writer) { frame.CopyFrames(w, s.archived.stored, id) }
+	// The file is in memory, and is written uncompressed.
 	case !withBlocks || !o.isHistory(f):
 		return f.freeze().write
 	}
@@ -46,6 +53,7 @@ func (o *Office) isHistory(f *file) bool {
 	return !o.seats.Archived(f.event) && o.seats.IsHistory(f.event) && !f.isBusy() && len(f.header.cancellation.Elsewhere) == 0
 }
 
+// writeBlocks writes a frame with the file's summary, and then the three blocks. id names the event in errors.
 func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 	w.Begin(frameEvicted)
 	w.U32(event)
@@ -57,7 +65,63 @@ func (a *archivedFile) writeBlocks(w *frame.Writer, event uint32, id string) {
 	w.Block(a.words, id)
 }
 
-// Fields lists the fields of the summary.
+// readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
+// The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
+func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
+	// Read and validate the summary.
+	a := &archivedFile{fileSummary: fileSummary{rareSummary: new(rareSummary)}}
+	event := r.U32()
+	indexVersion := r.U64()
+	err := fields.Read(r.Str(maxFrame), &a.fileSummary)
+	r.Done()
+	if err != nil || a.version == 0 || int(event) >= o.seats.Events() || o.seats.Deleted(event) || !o.seats.CopiesHistory() {
+		r.Fail("the evicted file of event %d is invalid, or must not be a block: %v", event, err)
+	}
+	o.wantNext(r, event) // files must come in the order of their events
+	if r.Err != nil {
+		return 0
+	}
+
+	// Copy the blocks. They go to the archive only if the summary and the index of words can be used as they are.
+	archive := o.seats.ArchiveTo()
+	staysArchived := o.seats.Archived(event) && indexVersion == wordsVersion && !o.hasStaleUses(event, a)
+	if !staysArchived {
+		archive = archive.InMemory()
+	}
+	a.stored = r.Block(archive)
+	a.header = r.Block(archive)
+	a.words = r.Block(archive)
+	if a.stored == nil {
+		r.Fail("the file of event %d lacks its block", event)
+		return 0
+	}
+	if staysArchived {
+		a.rareSummary = a.shared()
+		a.linked = o.seats.IsLinked(event)
+		o.setSlot(event, slot{archived: a})
+		return r.Read()
+	}
+
+	// Otherwise parse the file, and add it like any other restored file.
+	data, err := a.stored.Load()
+	var f *file
+	if err == nil {
+		f, err = a.parse(data)
+	}
+	if err != nil {
+		r.Fail("the file of event %d: %v", event, err)
+		return 0
+	}
+	o.addRestored(r, f)
+	return r.Read()
+}
+
+// hasStaleUses reports whether an event has changed since the uses of series vouchers in its file were listed.
+func (o *Office) hasStaleUses(event uint32, a *archivedFile) bool {
+	return a.inSeries != nil && a.inSeries.digest != o.seats.DigestOf(event)
+}
+
+// Fields encodes or decodes the summary, depending on the direction of f.
 func (a *fileSummary) Fields(f *fields.Fields) {
 	f.U64(&a.digest)
 	f.U32(&a.version)
@@ -68,20 +132,23 @@ func (a *fileSummary) Fields(f *fields.Fields) {
 	fields.List(f, (*[][32]byte)(&a.pastCharts), 2*MaxPastSettings, func(f *fields.Fields, sum *[32]byte) { f.Raw(sum[:]) })
 	f.U32s(&a.issued, maxRecord)
 
+	// The uses of series vouchers are encoded from, or decoded into, a temporary in the snapshot form.
 	stored := a.inSeries.stored()
 	f.U64(&stored.digest)
 	fields.List(f, &stored.vouchers, maxRecord, listStoredUses)
-	if a.inSeries == nil && len(stored.vouchers) > 0 { // it was read
+	if a.inSeries == nil && len(stored.vouchers) > 0 { // true only when decoding
 		a.inSeries = stored.archived()
 	}
 }
 
-// storedUses is the snapshot form of an archivedUses, with sorted lists in place of its maps.
+// storedUses is the snapshot form of an archivedUses, which lists an archived event's uses of the vouchers that count over a whole
+// series of events. It has sorted lists in place of maps, so that equal states give equal bytes.
 type storedUses struct {
 	digest   uint64
 	vouchers []storedVoucher
 }
 
+// storedVoucher holds the uses of one voucher, and upper bounds of its uses and tickets.
 type storedVoucher struct {
 	seriesVoucher
 	mostUses, mostTickets uint64
@@ -115,6 +182,7 @@ func (a *archivedUses) stored() (s storedUses) {
 	return s
 }
 
+// archived converts the uses back from their snapshot form.
 func (s *storedUses) archived() *archivedUses {
 	a := &archivedUses{make(map[seriesVoucher]seriesBound), make(map[seriesVoucher][]voucherUse), s.digest}
 	for _, v := range s.vouchers {
@@ -122,62 +190,6 @@ func (s *storedUses) archived() *archivedUses {
 		a.uses[v.seriesVoucher] = v.uses
 	}
 	return a
-}
-
-// readEvicted reads what writeBlocks has written, whose first frame has already been read, and returns the kind of the next frame.
-// The file is parsed only if its event is in memory, or if something that was derived from it is out of date.
-func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
-	// Read and validate the summary.
-	a := &archivedFile{fileSummary: fileSummary{rareSummary: new(rareSummary)}}
-	event := r.U32()
-	words := r.U64()
-	err := fields.Read(r.Str(maxFrame), &a.fileSummary)
-	r.Done()
-	if err != nil || a.version == 0 || int(event) >= o.seats.Events() || o.seats.Deleted(event) || !o.seats.CopiesHistory() {
-		r.Fail("the evicted file of event %d is invalid, or must not be a block: %v", event, err)
-	}
-	o.wantNext(r, event)
-	if r.Err != nil {
-		return 0
-	}
-
-	// Copy the blocks. They go to the archive only if the summary and the index of words can be used as they are.
-	to := o.seats.ArchiveTo()
-	staysArchived := o.seats.Archived(event) && words == wordsVersion && !o.hasStaleUses(event, a)
-	if !staysArchived {
-		to = to.InMemory()
-	}
-	a.stored = r.Block(to)
-	a.header = r.Block(to)
-	a.words = r.Block(to)
-	if a.stored == nil {
-		r.Fail("the file of event %d lacks its block", event)
-		return 0
-	}
-	if staysArchived {
-		a.rareSummary = a.shared()
-		a.linked = o.seats.IsLinked(event)
-		o.setSlot(event, slot{archived: a})
-		return r.Read()
-	}
-
-	// Otherwise parse the file, and add it like any other restored file.
-	data, err := a.stored.Load()
-	var f *file
-	if err == nil {
-		f, err = a.parse(data)
-	}
-	if err != nil {
-		r.Fail("the file of event %d: %v", event, err)
-		return 0
-	}
-	o.addRestored(r, f)
-	return r.Read()
-}
-
-// hasStaleUses reports whether an event has changed since the uses of series vouchers in its file were listed.
-func (o *Office) hasStaleUses(event uint32, a *archivedFile) bool {
-	return a.inSeries != nil && a.inSeries.digest != o.seats.DigestOf(event)
 }
 
 // checkArchived compares an archived file, which was parsed, with what is stored beside it.

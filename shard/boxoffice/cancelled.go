@@ -18,6 +18,9 @@ import (
 //
 // A booking over several events, or "nights", is a bundle. It is cancelled as a whole, unless all its nights belong to one series;
 // then only this night is "called off". A bundle that another Raft group decides must be cancelled by that group.
+//
+// The office keeps the progress in the header of the event's "file", its records about that event. o.read and o.write return the
+// file, and o.seats is the seat inventory. Holds and bookings are numbered in ascending order.
 
 // ErrEventCancelled means that an event was cancelled.
 var ErrEventCancelled = errors.New("usher: the event was cancelled")
@@ -59,6 +62,7 @@ var opCancelEvent = opcode.Define[CancelEvent](opcode.Op{Number: 3, Since: 8, Of
 
 func (*CancelEvent) Op() *opcode.Op { return opCancelEvent }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.Text(&c.Reason, MaxReason)
@@ -66,7 +70,7 @@ func (c *CancelEvent) Fields(f *fields.Fields) {
 	f.U32s(&c.Series, MaxSeries)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *CancelEvent) MinVersion() uint32 {
 	if len(c.Series) > 0 {
 		return shard.SeasonsVersion
@@ -80,24 +84,25 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	if e == nil {
 		return
 	}
-	r := o.read(c.Event).header.cancellation
-	first := r.At == 0
-	if !first && (!c.Refund || r.Refund) {
+	progress := o.read(c.Event).header.cancellation
+	isFirst := progress.At == 0
+	addsRefund := c.Refund && !progress.Refund
+	if !isFirst && !addsRefund {
 		out.Version = e.Version()
 		return
 	}
 
 	// Record the cancellation, with the last hold and booking that it must end.
-	if first {
-		r = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
+	if isFirst {
+		progress = cancellation{At: now, Reason: c.Reason, LastHold: e.LastHold()}
 	}
-	r.Refund, r.Series = c.Refund, c.Series
+	progress.Refund, progress.Series = c.Refund, c.Series
 	if c.Refund {
-		r.LastBooking = e.Bookings()
+		progress.LastBooking = e.Bookings()
 	}
 	f := o.write(c.Event)
-	f.setCancellation(r)
-	if first {
+	f.setCancellation(progress)
+	if isFirst {
 		o.seats.EndSale(now, c.Event)
 		o.publishEnded(now, c.Event, inventory.NewsEventCancelled)
 		o.changed = append(o.changed, c.Event)
@@ -120,6 +125,7 @@ type cancellation struct {
 	Series                   []uint32 // the events of the event's series, ascending
 }
 
+// list encodes or decodes the cancellation.
 func (r *cancellation) list(f *fields.Fields) {
 	f.I64(&r.At)
 	f.Text(&r.Reason, MaxReason)
@@ -137,7 +143,8 @@ func (r *cancellation) open() bool {
 	return r.DoneHold < r.LastHold || r.DoneBooking < r.LastBooking
 }
 
-// KeepsOtherNights reports whether a bundle loses only one night to a CancelEvent with this Series.
+// KeepsOtherNights reports whether a bundle loses only one night to a CancelEvent with this Series. That is so if the bundle is
+// already split into nights that change independently, or if this group has all its events and they all belong to the series.
 func KeepsOtherNights(series []uint32, b *shard.BundleInfo) bool {
 	return b.IsSplit() || b.InOneGroup() && !slices.ContainsFunc(b.Parts, func(p shard.Part) bool {
 		_, found := slices.BinarySearch(series, p.Event)
@@ -150,12 +157,15 @@ func (o *Office) CancelsWhole(event uint32, b *shard.BundleInfo) bool {
 	return o.Cancellation(event).Refund && !KeepsOtherNights(o.read(event).header.cancellation.Series, b)
 }
 
+// check verifies that a cancelled event is not on sale, and that the progress lies within the event's holds and bookings.
 func (r *cancellation) check(e *inventory.Event) error {
 	if r.At != 0 && !e.SaleOver(r.At) {
 		return fmt.Errorf("it was cancelled at %d, and is on sale", r.At)
 	}
 	isUnknownBooking := func(n uint32) bool { return !hasBooking(e, n) }
-	if r.DoneHold > e.LastHold() || r.LastHold > e.LastHold() || r.DoneBooking > r.LastBooking || r.LastBooking > e.Bookings() || slices.ContainsFunc(r.Elsewhere, isUnknownBooking) {
+	holdsFit := r.DoneHold <= e.LastHold() && r.LastHold <= e.LastHold()
+	bookingsFit := r.DoneBooking <= r.LastBooking && r.LastBooking <= e.Bookings()
+	if !holdsFit || !bookingsFit || slices.ContainsFunc(r.Elsewhere, isUnknownBooking) {
 		return fmt.Errorf("its cancellation is %+v, but it has %d holds and %d bookings", *r, e.LastHold(), e.Bookings())
 	}
 	return nil
@@ -195,34 +205,35 @@ func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 // endCancelled scans up to limit holds and bookings of a cancelled event, and ends them. It returns how many it
 // scanned.
 func (o *Office) endCancelled(now int64, f *file, limit int) (done int) {
-	r := f.header.cancellation
-	// Release the holds. A long hold, such as a renewal, stays so that it keeps the seats of its other nights. If it is paid,
-	// callOffSales refunds this night.
+	progress := f.header.cancellation
+
+	// Release the holds. A long hold, such as a subscriber's renewal of a season ticket, stays so that it keeps the seats of its
+	// other nights. If that hold is paid later, callOffSales refunds this night.
 	stays := func(h inventory.Hold) bool {
-		if len(r.Series) > 0 && h.Paying() && len(h.Seats()) == 0 {
-			return true // it may pay for a change of another night
+		if len(progress.Series) > 0 && h.Paying() && len(h.Seats()) == 0 {
+			return true // a hold without seats may carry the payment for a change of another night
 		}
 		b, _ := o.seats.Bundle(h.Bundle())
-		return (h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())) && KeepsOtherNights(r.Series, &b)
+		return (h.Renewal() || inventory.IsLong(h.Expires()-h.HeldAt())) && KeepsOtherNights(progress.Series, &b)
 	}
-	for ; done < limit && r.DoneHold < r.LastHold; done++ {
-		r.DoneHold = o.seats.ReleaseNextUnless(now, f.event, r.DoneHold, stays)
-		if r.DoneHold == 0 { // no hold is left
-			r.DoneHold = r.LastHold
+	for ; done < limit && progress.DoneHold < progress.LastHold; done++ {
+		progress.DoneHold = o.seats.ReleaseNextUnless(now, f.event, progress.DoneHold, stays)
+		if progress.DoneHold == 0 { // no hold is left
+			progress.DoneHold = progress.LastHold
 		}
 	}
 
 	// Cancel the bookings, and list the bookings that another group must cancel.
-	for ; done < limit && r.DoneBooking < r.LastBooking; done++ {
-		r.DoneBooking++
-		if b := o.seats.BundleOf(f.event, r.DoneBooking); KeepsOtherNights(r.Series, &b) {
-			o.callOff(now, f.event, r.DoneBooking)
-		} else if !o.seats.CancelAnyBooking(now, f.event, r.DoneBooking) {
-			r.Elsewhere = append(slices.Clip(r.Elsewhere), r.DoneBooking)
+	for ; done < limit && progress.DoneBooking < progress.LastBooking; done++ {
+		progress.DoneBooking++
+		if b := o.seats.BundleOf(f.event, progress.DoneBooking); KeepsOtherNights(progress.Series, &b) {
+			o.callOff(now, f.event, progress.DoneBooking)
+		} else if !o.seats.CancelAnyBooking(now, f.event, progress.DoneBooking) {
+			progress.Elsewhere = append(slices.Clip(progress.Elsewhere), progress.DoneBooking)
 		}
 	}
 	if done > 0 {
-		f.setCancellation(r)
+		f.setCancellation(progress)
 	}
 	return done
 }

@@ -11,6 +11,10 @@ import (
 // This file enforces the dates and caps of ticket types (inventory.TypeLimits). A ticket counts against its type's cap while it
 // is held, booked, for resale, or being paid for in an exchange. The counts are derived from the records, so a new cap includes
 // earlier sales. They are kept up to date, because a sold-out type rejects claims at the full rate of an on-sale.
+//
+// The counts are an "issued" in the event's file, which holds all of the office's records about the event and may be evicted to the
+// archive. A hold's "terms" are the record of its ticket types and voucher. A late payment is a payment that succeeds after its hold
+// has ended.
 
 // Errors of claims with a limited ticket type. Outcome.Number is the type's index in the event's inventory.TypeLimits.
 var (
@@ -26,22 +30,22 @@ const (
 	ignoreDates = false
 )
 
-// refuseTypes returns why a hold or a booking cannot replace the tickets that it has by the wanted tickets, or nil. Only the tickets
-// that it gains are checked. The types' dates of sale are checked only if dated is set. Read-only.
-func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, dated bool, out *inventory.Outcome) error {
+// refuseTypes returns why a hold or a booking cannot replace the tickets that it owns by the wanted tickets, or nil. Only the
+// tickets that it gains are checked. The types' dates of sale are checked only if dated is set. Read-only.
+func (o *Office) refuseTypes(now int64, event uint32, wanted, owned []TicketType, dated bool, out *inventory.Outcome) error {
 	if len(wanted) == 0 {
 		return nil
 	}
 	limits := o.seats.Event(event).TypeLimits()
 	for i := range limits {
 		limit := &limits[i]
-		switch more := int(countOf(wanted, limit.Name)) - int(countOf(has, limit.Name)); {
-		case more <= 0:
+		switch gained := int(countOf(wanted, limit.Name)) - int(countOf(owned, limit.Name)); {
+		case gained <= 0:
 		case dated && !limit.OnSale(now):
 			out.Number = uint32(i)
 			return ErrTypeNotOnSale
-		case limit.Tickets > 0:
-			if left := limit.Tickets - min(o.TicketsIssued(event)[i], limit.Tickets); more > int(left) {
+		case limit.Tickets > 0: // the type has a cap
+			if left := limit.Tickets - min(o.TicketsIssued(event)[i], limit.Tickets); gained > int(left) {
 				out.Number = uint32(i)
 				out.Count = left
 				return ErrTypeSoldOut
@@ -51,7 +55,8 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, has []TicketType, 
 	return nil
 }
 
-// TypesAreGone implements shard.Office. The dates do not count: the hold was made within them.
+// TypesAreGone reports whether too few tickets are left of the types that an ended hold had, so that its late payment cannot be
+// booked. The dates of sale do not count, because the hold was made within them. It implements shard.Office.
 func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, ignoreDates, new(inventory.Outcome)) != nil
 }
@@ -65,7 +70,7 @@ func (o *Office) availableTypes(now int64, event uint32, wanted []TicketType) (t
 			if o.seats.Event(event).TypeLimits()[out.Number].Needed {
 				return nil
 			}
-			t.Count = out.Count - countOf(types, t.Name)
+			t.Count = out.Count - countOf(types, t.Name) // what is left of the type, less what was taken above
 		}
 		if t.Count > 0 {
 			types = append(types, t)
@@ -91,6 +96,9 @@ func (o *Office) TicketsIssued(event uint32) []uint32 {
 // setLimits gives an event new limits. It recounts the tickets only if the list of limited types has changed.
 func (o *Office) setLimits(e *inventory.Event, l inventory.HoldLimits) {
 	before := e.TypeLimits()
+
+	// The rules for a waiting room's offers keep the former names of categories, so that a buyer's request follows a renamed
+	// category.
 	l.Offers = l.Offers.After(e.HoldLimits().Offers, nil)
 	e.SetHoldLimits(l)
 	if !slices.EqualFunc(before, e.TypeLimits(), func(a, b inventory.TypeLimit) bool { return a.Name == b.Name }) {
@@ -115,14 +123,14 @@ func (o *Office) countIssued(f *file) *issued {
 	if len(limits) == 0 {
 		return nil
 	}
-	c := &issued{o, f, limits, make([]uint32, len(limits)), make(map[uint32][]TicketType)}
-	for n := e.NextHeld(0); n != 0; n = e.NextHeld(n) {
-		c.add(f.terms.typesOf(n), 1)
+	counts := &issued{office: o, file: f, limits: limits, total: make([]uint32, len(limits)), byBooking: make(map[uint32][]TicketType)}
+	for number := e.NextHeld(0); number != 0; number = e.NextHeld(number) {
+		counts.add(f.terms.typesOf(number), 1)
 	}
-	for n := range e.Bookings() {
-		c.recount(e, n+1)
+	for number := range e.Bookings() {
+		counts.recount(e, number+1)
 	}
-	return c
+	return counts
 }
 
 // totals returns a copy of the counts. c may be nil.
@@ -154,8 +162,9 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 	}
 }
 
-// ofBooking returns the tickets of a booking that count against the caps. Tickets that one of the old commands in positional.go has
-// cancelled count until the booking's next change, because only the engine knows their types.
+// ofBooking returns the tickets of a booking that count against the caps. A booking's tickets are stored individually only from
+// their first change on; until then their Revision is 0. Tickets that one of the old commands in positional.go has cancelled count
+// until the booking's next change, because only the engine knows their types.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	// A cancelled booking or night has no tickets, and an unchanged booking has the tickets that its hold was made with.
 	b := e.Booking(booking)
@@ -163,13 +172,14 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 	switch {
 	case b.State != inventory.BookingBooked, b.Bundle != 0 && paid.Tickets.Revision == 0 && len(e.BookingSeats(booking)) == 0:
 		return nil
-	case paid.Tickets.Revision == 0 && !paid.Listed:
+	case paid.Tickets.Revision == 0 && !paid.Listed: // Listed means that the older list, paid.Places, is in use
 		return c.file.terms.typesOf(b.Hold)
 	}
 
 	// Otherwise count the stored tickets, and any further tickets that an exchange is being paid for.
 	types := paid.Tickets.List.types()
-	move := c.office.moves.get(c.office.moves.open[bookingRef{e.No(), booking}])
+	moves := &c.office.moves // the exchanges that need a payment
+	move := moves.get(moves.open[bookingRef{e.No(), booking}])
 	if move != nil && move.Revision == paid.Tickets.Revision && paid.Tickets.List.Accepts(move.Changes) { // a snapshot may be corrupt
 		for _, t := range paid.Tickets.List.Exchange(move.Changes, 1).types() {
 			types = withTickets(types, t.Name, t.Count-min(countOf(types, t.Name), t.Count))
@@ -209,7 +219,8 @@ func (o *Office) addTerms(f *file, r termsRecord) {
 	}
 }
 
-// HoldEnded implements shard.Office.
+// HoldEnded is called when a hold is booked, released or has expired. It takes the hold out of the counts of ticket types and
+// vouchers. It implements shard.Office.
 func (o *Office) HoldEnded(event, hold uint32) {
 	if f := o.counting(event); f != nil {
 		f.issued.add(f.terms.typesOf(hold), -1)
@@ -218,7 +229,7 @@ func (o *Office) HoldEnded(event, hold uint32) {
 	o.noteEndedRenewal(event, hold)
 }
 
-// BookingChanged implements shard.Office.
+// BookingChanged is called when a booking is made or cancelled, and recounts the booking's tickets. It implements shard.Office.
 func (o *Office) BookingChanged(event, booking uint32) {
 	if f := o.counting(event); f != nil {
 		f.recount(booking)

@@ -17,6 +17,10 @@ import (
 // change and its price, and proposes a ChangeTickets. The code here checks that nothing has changed meanwhile, and then carries the
 // change out. A booking's tickets are stored only from their first change on; their revision is 0 until then, and grows with each
 // change.
+//
+// Lists of seats hold codes: a seat's number, or a standing area with a number of places. A "move" is an exchange that waits for its
+// payment. A "listing" is a ticket that is up for resale. A booking over several events, or "nights", is a bundle; only a reissue of
+// its tickets is handled here. Methods named refuse… return why a change is not allowed, or nil.
 
 // ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
 var ErrBookingChanged = errors.New("usher: the booking has changed")
@@ -67,6 +71,7 @@ func (*ChangeTickets) Op() *opcode.Op { return opChangeTickets }
 // RequestKey implements [shard.Keyed].
 func (c *ChangeTickets) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -86,7 +91,7 @@ func (c *ChangeTickets) Fields(f *fields.Fields) {
 	f.Text(&c.Tax, maxTaxNote)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeTickets) MinVersion() uint32 {
 	if c.Channel != "" || c.FromChannel != 0 || c.Tax != "" {
 		return shard.LineageVersion
@@ -122,7 +127,8 @@ func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// before returns the tickets that the command changes.
+// before returns the booking's tickets before the change: the command's own copy if none are stored yet, and otherwise the stored
+// tickets.
 func (c *ChangeTickets) before(o *Office) Tickets {
 	if c.From.Revision == 0 {
 		return c.From
@@ -133,6 +139,7 @@ func (c *ChangeTickets) before(o *Office) Tickets {
 // After returns the tickets as the command leaves them. before.Accepts(c.Changes) must be true, and c.Resales must still be on
 // sale. Read-only.
 func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketList {
+	// step is how far the serial number in a ticket's code advances when the ticket gets a new code.
 	switch step := issueStepFor(o.seats.Event(c.Event).Salt()); c.Action {
 	case ActionExchange:
 		return before.Exchange(c.Changes, step)
@@ -147,7 +154,7 @@ func (c *ChangeTickets) After(o *Office, now int64, before TicketList) TicketLis
 // carryOut makes a change that RefuseChange has accepted, and that needs no payment.
 func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	after := c.After(o, now, before.List)
-	free, take := TicketDifference(before.List, after)
+	freed, gained := TicketDifference(before.List, after)
 	if c.Action != ActionGiveBack { // its money moves when a ticket is resold
 		o.recordTax(now, c.Event, c.Booking, JournalRecord{Tax: c.Tax})
 	}
@@ -155,21 +162,21 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 	// Move the seats and the money.
 	switch c.Action {
 	case ActionCancel:
-		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: free, Refund: c.Refund, Keep: c.Keep})
+		o.seats.Trim(now, &shard.CancelSeats{Event: c.Event, Booking: c.Booking, Seats: freed, Refund: c.Refund, Keep: c.Keep})
 		if o.seats.Event(c.Event).Booking(c.Booking).State != inventory.BookingBooked {
 			return // a cancelled booking still lists its last seats, and so its last tickets
 		}
 	case ActionGiveBack:
 		o.write(c.Event).resale.list(o.gen, now, c.Booking, before.List, c.Changes, c.Tax != "")
-		o.seats.GiveBack(now, c.Event, c.Booking, free, after.Seats())
+		o.seats.GiveBack(now, c.Event, c.Booking, freed, after.Seats())
 	case ActionTakeBack:
 		o.write(c.Event).resale.withdraw(o.gen, now, c.Resales)
-		o.seats.TakeBack(now, c.Event, c.Booking, take)
-	default:
+		o.seats.TakeBack(now, c.Event, c.Booking, gained)
+	default: // ActionExchange and ActionReissue
 		if c.Refund > 0 {
 			o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForMove)
 		}
-		c.take(o, now, after, take)
+		c.take(o, now, after, gained)
 	}
 
 	// Store the new tickets.
@@ -205,6 +212,7 @@ func (o *Office) reseat(now int64, event, booking uint32, tickets TicketList) {
 // ErrAlreadyCheckedIn, with the check-in as out.Number; shard.ErrPaymentOpen while an
 // exchange is being paid; shard.ErrRefundTooHigh.
 func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) error {
+	// A booking record that only holds an extra payment for another booking is not a booking of its own.
 	if !hasBooking(o.seats.Event(c.Event), c.Booking) || o.PaidFor(c.Event, c.Booking) != 0 {
 		return inventory.ErrUnknownBooking
 	}
@@ -253,8 +261,10 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 		return inventory.ErrTooManyHolds
 	case after.Check() != nil:
 		return inventory.ErrBadRequest
+	// The limit does not apply to an imported booking, whose money another system has taken.
 	case c.Refund > o.seats.RefundableFor(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
+	// The engine must have priced as many places as the channel's as would now come from that channel.
 	case inventory.People(e.FromChannel(c.Channel, take)) != c.FromChannel:
 		return ErrBookingChanged
 	case c.Action != ActionTakeBack:
@@ -296,7 +306,7 @@ func (c *ChangeTickets) refuseBooking(o *Office, now int64, paying bool) error {
 		return shard.ErrPaymentOpen
 	case c.Keep != 0 && (c.Keep < 0 || c.Action != ActionCancel || o.seats.Version() < shard.TicketsVersion):
 		return inventory.ErrBadRequest
-	case c.Action == ActionGiveBack && o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold:
+	case c.Action == ActionGiveBack && o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold: // the numbers of listings would overflow
 		return inventory.ErrTooManyHolds
 	}
 	return nil
@@ -307,6 +317,7 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before Tic
 	switch {
 	case o.SettingsVersion(c.Event) != c.Settings:
 		return ErrSettingsChanged
+	// The booking must still have the tickets, the hold, the seats and the open listings that the engine has read.
 	case o.Tickets(c.Event, c.Booking).Revision != c.From.Revision, e.Booking(c.Booking).Hold != c.Hold,
 		!slices.Equal(before.Seats(), e.BookingSeats(c.Booking)), !o.read(c.Event).resale.areOpen(c.Booking, c.Resales):
 		return ErrBookingChanged
@@ -332,12 +343,13 @@ func (c *ChangeTickets) refuseMalformed(before TicketList) error {
 // refuseUsed returns an error if a ticket that must be unused is checked in.
 func (c *ChangeTickets) refuseUsed(o *Office, before TicketList, out *shard.Result) error {
 	for _, change := range c.Changes {
-		switch n := o.read(c.Event).checkins.byTicket[TicketRef{c.Event, c.Booking, before[change.Index].Key}]; {
-		case n == 0:
+		ticket := TicketRef{Event: c.Event, Booking: c.Booking, Code: before[change.Index].Key}
+		switch checkin := o.read(c.Event).checkins.byTicket[ticket]; {
+		case checkin == 0: // the ticket is not checked in
 		case change.Unused:
 			return ErrBookingChanged // the engine can pick another, unused ticket
 		case c.Action == ActionGiveBack:
-			out.Number = n
+			out.Number = checkin
 			return ErrAlreadyCheckedIn
 		}
 	}

@@ -14,6 +14,10 @@ import (
 // This file gives an event another chart (seat map). A plan is the chart's geometry, with the numbers of its seats; a new plan must
 // continue the numbering of the old plan, so that holds and bookings stay valid. Bookings whose seats get other names are moved to
 // the end of the feed, so that its readers see the new names.
+//
+// Seats are named by codes: a seat's number, or a larger code that packs a standing area and a quantity. The feed is the list of
+// changed bookings that webhooks follow. A party is an entry of the event's waiting list, and an offer is a hold that is made for a
+// waiting buyer.
 
 // ErrChartChanged means that an event has another plan than the one that a command continues.
 var ErrChartChanged = errors.New("usher: the event's chart was changed concurrently")
@@ -25,9 +29,9 @@ type ChangeChart struct {
 	From      [32]byte // hash of the plan that the new one continues; zero if the event has no plan
 	Chart     [32]byte // hash of the new chart
 	Plan      [32]byte // hash of the new plan
-	Epoch     [16]byte
-	Meta      []byte // the event's new settings
-	Priced    bool   // prices differ, so the present settings must be kept for existing holds
+	Epoch     [16]byte // the event's new epoch, within which the versions of its seats count
+	Meta      []byte   // the event's new settings
+	Priced    bool     // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
 	// Renamed lists the seats and areas that get other IDs, labels or categories, ascending. An area is an inventory.AreaCode with
 	// the quantity 1. RenamedMany means that there are more than MaxRenamed; Renamed is then empty, and every seat counts as
@@ -71,20 +75,20 @@ func (c *ChangeChart) SetRenamed(codes []uint32) {
 	}
 
 	// Put the seats, which sort before the areas, into a bitmap that is just coarse enough to fit.
-	n, _ := slices.BinarySearch(codes, inventory.AreaCode(0, 1)) // not 0, since a plan has fewer areas than MaxRenamed
-	last := codes[n-1]
-	for last>>c.RenamedShift/8 >= maxRenamedBits {
+	seatCount, _ := slices.BinarySearch(codes, inventory.AreaCode(0, 1)) // not 0, since a plan has fewer areas than MaxRenamed
+	highestSeat := codes[seatCount-1]
+	for highestSeat>>c.RenamedShift/8 >= maxRenamedBits {
 		c.RenamedShift++
 	}
-	c.Renamed = codes[n:]
-	c.RenamedBits = make([]byte, last>>c.RenamedShift/8+1)
-	for _, seat := range codes[:n] {
+	c.Renamed = codes[seatCount:]
+	c.RenamedBits = make([]byte, highestSeat>>c.RenamedShift/8+1)
+	for _, seat := range codes[:seatCount] {
 		bit := seat >> c.RenamedShift
 		c.RenamedBits[bit/8] |= 1 << (bit % 8)
 	}
 }
 
-// renames reports whether the command renames an element of a booking's seats.
+// renames reports whether the command renames the seat or the standing area with this code.
 func (c *ChangeChart) renames(code uint32) bool {
 	if area, _, inArea := inventory.SplitCode(code); inArea {
 		code = inventory.AreaCode(area, 1)
@@ -99,6 +103,7 @@ var opChangeChart = opcode.Define[ChangeChart](opcode.Op{Number: 15, Since: 8, O
 
 func (*ChangeChart) Op() *opcode.Op { return opChangeChart }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
@@ -121,7 +126,7 @@ func (c *ChangeChart) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeChart) MinVersion() uint32 {
 	if c.Override {
 		return shard.GuaranteeVersion
@@ -141,43 +146,27 @@ func (c *ChangeChart) MinVersion() uint32 {
 	return 0
 }
 
-// noteRenamed moves the bookings of renamed seats to the end of the feed.
-func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
-	for n := uint32(1); n <= e.Bookings() && c.MinVersion() > 0; n++ { // 0 means that the command renames nothing
-		if !slices.ContainsFunc(e.BookingSeats(n), c.renames) {
-			continue
-		}
-		event := c.Event
-		shown := n
-		if b, ok := o.seats.Bundle(e.Booking(n).Bundle); ok && b.Home == 0 {
-			event, shown = b.Parts[0].Event, b.Parts[0].Booking // the feed shows a reservation over several events as its first booking
-		}
-		if o.seats.BookingIsShown(event, shown) {
-			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails, nil)
-		}
-	}
-}
-
 // apply changes the chart. out.Count is the new version of the settings, as for ChangeEvent. The error is ErrChartChanged if
 // the event has another plan than From, and inventory.ErrSeatsUnavailable with the conflicts if a seat cannot be taken out.
 func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
 		// Check the request, and move the seats to the new chart.
 		f := o.read(c.Event)
-		r := f.header.settings
-		out.Count = r.version()
+		history := f.header.settings
+		out.Count = history.version()
 		switch {
 		case f.cancelled():
 			out.Err = ErrEventCancelled
 		case e.PlanSum() != c.From:
 			out.Err = ErrChartChanged
-		case c.IfVersion != 0 && c.IfVersion != r.version():
+		case c.IfVersion != 0 && c.IfVersion != history.version():
 			out.Err = ErrSettingsChanged
-		case c.Priced && !r.keep(e):
+		// If prices change, keep saves the present settings for the existing holds, and fails if there is no room.
+		case c.Priced && !history.keep(e):
 			out.Err = ErrTooManySettings
 		default:
-			to := &inventory.ChartChange{Chart: c.Chart, Epoch: c.Epoch, Sum: c.Plan, Override: c.Override}
-			out.Err = o.seats.ChangeChart(now, c.Event, to, f.resale.unsold(e), out)
+			change := &inventory.ChartChange{Chart: c.Chart, Epoch: c.Epoch, Sum: c.Plan, Override: c.Override}
+			out.Err = o.seats.ChangeChart(now, c.Event, change, f.resale.unsold(e), out)
 		}
 		if out.Err != nil {
 			return
@@ -186,7 +175,7 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 		// Store the new settings, publish the renamed bookings, and let offers and waiting parties follow merged categories.
 		e = o.seats.Own(c.Event)
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
-		out.Count = o.noteNewSettings(now, c.Event, r)
+		out.Count = o.noteNewSettings(now, c.Event, history)
 		c.noteRenamed(o, now, e)
 		limits := e.HoldLimits()
 		into := c.mergedInto(e.Plan())
@@ -198,7 +187,31 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// mergedInto returns Merged as a map. It ignores a category that the plan lacks.
+// noteRenamed moves the bookings of renamed seats to the end of the feed.
+func (c *ChangeChart) noteRenamed(o *Office, now int64, e *inventory.Event) {
+	if c.MinVersion() == 0 {
+		return // every field that renames something needs a newer cluster version
+	}
+	for booking := uint32(1); booking <= e.Bookings(); booking++ {
+		if !slices.ContainsFunc(e.BookingSeats(booking), c.renames) {
+			continue
+		}
+
+		// The feed shows a booking over several events (a bundle) as its first record. A Home of 0 means that this Raft group
+		// decides the bundle.
+		event := c.Event
+		shown := booking
+		if bundle, ok := o.seats.Bundle(e.Booking(booking).Bundle); ok && bundle.Home == 0 {
+			event, shown = bundle.Parts[0].Event, bundle.Parts[0].Booking
+		}
+		if o.seats.BookingIsShown(event, shown) {
+			o.seats.NoteChange(now, event, shown, inventory.ChangeDetails, nil)
+		}
+	}
+}
+
+// mergedInto returns Merged as a map from old to new category numbers. It ignores a category that the plan lacks, which it finds out
+// by asking whether a request for one seat of that category fits the plan.
 func (c *ChangeChart) mergedInto(plan *seating.Plan) map[uint32]uint32 {
 	into := make(map[uint32]uint32, len(c.Merged))
 	for _, m := range c.Merged {

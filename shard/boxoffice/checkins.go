@@ -16,6 +16,10 @@ import (
 // This file records the scans of tickets at the doors: entries, exits and their undoing. A ticket has a key, which never changes,
 // and a code, which is printed on it and is replaced when the ticket is changed or reissued. Scans are stored under the key. Doors
 // may be offline and report their scans late, so a scan is judged by its time among the ticket's other scans (door_scans.go).
+//
+// Scans are numbered records in a ledger, a table in copy-on-write pages whose current generation is gen. A "timeline" is one
+// ticket's scans in the order of their times. A "duplicate" is an entry that an offline door has allowed although the ticket was
+// already inside.
 
 // MaxDoor is the maximum size in bytes of a door's name.
 const MaxDoor = 256
@@ -29,6 +33,114 @@ var (
 	// ErrUnknownCheckin means that there is no such check-in.
 	ErrUnknownCheckin = errors.New("usher: unknown check-in")
 )
+
+// CheckIn records that a ticket is used to enter. Each ticket is checked in once, and once more after each exit. A door that was
+// offline may have admitted a code that has been replaced. Somebody is inside then, so such a scan counts for the ticket.
+type CheckIn struct {
+	Ticket TicketRef
+	Door   string
+	At     int64    // when the ticket was scanned, if that was before the command, unix ms; 0 for now
+	Once   [16]byte // idempotency key
+}
+
+var opCheckIn = opcode.Define[CheckIn](opcode.Op{Number: 45, Since: 8, Office: true})
+
+func (*CheckIn) Op() *opcode.Op { return opCheckIn }
+
+// Fields encodes the command for the log, or decodes it.
+func (c *CheckIn) Fields(f *fields.Fields) {
+	c.Ticket.list(f)
+	f.Text(&c.Door, MaxDoor)
+	f.I64(&c.At)
+	f.Raw(c.Once[:])
+}
+
+// apply records the entry, or rejects it. It sets out.Number to the check-in's number. If it has stored a ScanDuplicate, out.Count
+// is the number of the entry that conflicts with the duplicate.
+func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
+	scan, refusal, ok := c.resolve(o, now, ScanEntry, out)
+	if !ok {
+		return
+	}
+
+	// A retry gets its first result. Only a stored duplicate is judged again, because the entry that it conflicted with may be
+	// undone.
+	stored := &o.read(scan.Ticket.Event).checkins
+	storedAs := stored.byOnce[c.Once]
+	if storedAs != 0 {
+		scan = *stored.get(storedAs)
+		out.Number = storedAs
+		out.Replayed = true
+		if scan.Kind != ScanDuplicate || scan.Undone != 0 {
+			return
+		}
+	}
+
+	// Look for an entry that rules this scan out. A new scan has no number yet, and sorts after stored scans with the same time.
+	other, conflicts := stored.scans[scan.Ticket].Conflict(scan.Scan(cmp.Or(storedAs, math.MaxUint32)))
+	switch {
+	case conflicts && storedAs != 0: // a retry of a stored duplicate
+		out.Count = other.Number
+		return
+	// An offline door has already let the holder in, so the conflict is recorded instead of rejected.
+	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
+		scan.Kind = ScanDuplicate
+		out.Count = other.Number
+		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
+		return
+	case conflicts && !refusal.replaced:
+		out.Number = other.Number
+		out.Err = ErrAlreadyCheckedIn
+		return
+	case refusal.err != nil:
+		out.Err = refusal.err
+		return
+	case storedAs != 0: // the other entry was undone
+		o.write(scan.Ticket.Event).checkins.admit(o.gen, storedAs)
+	default:
+		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
+	}
+	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+}
+
+// refusal says why a code does not admit, regardless of the ticket's scans.
+type refusal struct {
+	err      error
+	replaced bool // the scanned code has been replaced by another
+}
+
+// resolve returns the record for a scan, and any reason why its code does not admit. ok is false if the command has failed.
+func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (scan Checkin, why refusal, ok bool) {
+	if o.find(c.Ticket.Event, out) == nil {
+		return scan, why, false
+	}
+	out.Event = c.Ticket.Event
+
+	// The record names the ticket by its key. An offline scan of an old code that still counts is judged as a scan of the current
+	// code.
+	found, _ := o.findTicket(c.Ticket)
+	scan = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
+	scanned := c.Ticket
+	scan.Ticket.Code = found.Key
+	if c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
+		scanned.Code = found.Code
+	}
+	if c.At > 0 && c.At < now {
+		scan.At = c.At
+	}
+
+	// An idempotency key must not be reused for another ticket or another direction.
+	stored := &o.read(c.Ticket.Event).checkins
+	if n := stored.byOnce[c.Once]; n != 0 {
+		if first := stored.get(n); first.Ticket != scan.Ticket || (first.Kind == ScanExit) != (kind == ScanExit) {
+			out.Number = n
+			out.Replayed = true
+			out.Err = inventory.ErrIdempotencyMismatch
+			return scan, why, false
+		}
+	}
+	return scan, refusal{o.RefuseTicket(scanned), scanned.Code != found.Code}, true
+}
 
 // TicketRef names a ticket of a booking.
 type TicketRef struct {
@@ -61,6 +173,9 @@ func (o *Office) findTicket(t TicketRef) (found Ticket, known bool) {
 	if e == nil || !hasBooking(e, t.Booking) {
 		return found, false
 	}
+
+	// A booking's tickets are stored only from their first change on. Until then the Revision is 0, and each code is that of a
+	// booked place.
 	if listed := o.Tickets(t.Event, t.Booking); listed.Revision == 0 {
 		known = hasPlace(e.BookingSeats(t.Booking), t.Code)
 	} else if i := listed.List.Find(t.Code); i >= 0 {
@@ -81,7 +196,7 @@ type Checkin struct {
 	Kind   ScanKind
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (c *Checkin) Fields(f *fields.Fields) {
 	c.Ticket.list(f)
 	f.I64(&c.At)
@@ -96,6 +211,7 @@ func (c *Checkin) Scan(n uint32) Scan {
 	return Scan{Number: n, Kind: c.Kind, At: c.At, Door: c.Door}
 }
 
+// keptUntil returns when the record may be forgotten, in unix ms. Only a scan that was undone is ever forgotten.
 func (c *Checkin) keptUntil() int64 {
 	if c.Undone == 0 {
 		return never
@@ -112,9 +228,11 @@ type checkins struct {
 	// The remaining fields are derived from scans.
 	byTicket map[TicketRef]uint32 // the number of each ticket's first entry
 	doors    map[string]uint32    // how many tickets first entered at each door
-	inside   int
+	inside   int                  // how many tickets have entered, and have not left since
 }
 
+// init creates the ledger with two callbacks: the first indexes a record that is stored, and the second unindexes a record that is
+// forgotten.
 func (c *checkins) init() {
 	c.ledger = newLedger(frameCheckins, func(n uint32, r *Checkin) {
 		if c.byOnce == nil {
@@ -196,112 +314,6 @@ func (c *checkins) undo(gen uint64, now int64, n uint32) {
 	c.put(gen, n, r)
 }
 
-// CheckIn records that a ticket is used to enter. Each ticket is checked in once, and once more after each exit. A door that was
-// offline may have admitted a code that has been replaced. Somebody is inside then, so such a scan counts for the ticket.
-type CheckIn struct {
-	Ticket TicketRef
-	Door   string
-	At     int64    // when the ticket was scanned, if that was before the command, unix ms; 0 for now
-	Once   [16]byte // idempotency key
-}
-
-var opCheckIn = opcode.Define[CheckIn](opcode.Op{Number: 45, Since: 8, Office: true})
-
-func (*CheckIn) Op() *opcode.Op { return opCheckIn }
-
-func (c *CheckIn) Fields(f *fields.Fields) {
-	c.Ticket.list(f)
-	f.Text(&c.Door, MaxDoor)
-	f.I64(&c.At)
-	f.Raw(c.Once[:])
-}
-
-// apply sets out.Number to the check-in's number. If it has stored a ScanDuplicate, out.Count is the entry that conflicts with it.
-func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
-	r, refusal, ok := c.resolve(o, now, ScanEntry, out)
-	if !ok {
-		return
-	}
-
-	// A retry gets its first result. Only a stored duplicate is judged again, because the entry that it conflicted with may be
-	// undone.
-	known := &o.read(r.Ticket.Event).checkins
-	n := known.byOnce[c.Once]
-	if n != 0 {
-		r = *known.get(n)
-		out.Number = n
-		out.Replayed = true
-		if r.Kind != ScanDuplicate || r.Undone != 0 {
-			return
-		}
-	}
-
-	// Look for an entry that rules this scan out. A new scan has no number yet, and sorts after stored scans with the same time.
-	other, conflicts := known.scans[r.Ticket].Conflict(r.Scan(cmp.Or(n, math.MaxUint32)))
-	switch {
-	case conflicts && n != 0: // a retry of a stored duplicate
-		out.Count = other.Number
-		return
-	// An offline door has already let the holder in, so the conflict is recorded instead of rejected.
-	case conflicts && refusal.err == nil && c.At > 0 && o.seats.Version() >= shard.ConsoleVersion:
-		r.Kind = ScanDuplicate
-		out.Count = other.Number
-		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
-		return
-	case conflicts && !refusal.replaced:
-		out.Number = other.Number
-		out.Err = ErrAlreadyCheckedIn
-		return
-	case refusal.err != nil:
-		out.Err = refusal.err
-		return
-	case n != 0: // the other entry was undone
-		o.write(r.Ticket.Event).checkins.admit(o.gen, n)
-	default:
-		out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
-	}
-	o.seats.NoteChange(now, r.Ticket.Event, r.Ticket.Booking, inventory.ChangeCheckedIn, nil)
-}
-
-// refusal says why a code does not admit, regardless of the ticket's scans.
-type refusal struct {
-	err      error
-	replaced bool // the scanned code has been replaced by another
-}
-
-// resolve returns the record for a scan, and any reason why its code does not admit. ok is false if the command has failed.
-func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (r Checkin, why refusal, ok bool) {
-	if o.find(c.Ticket.Event, out) == nil {
-		return r, why, false
-	}
-	out.Event = c.Ticket.Event
-
-	// The record names the ticket by its key. An offline scan of an old code that still counts is judged as a scan of the current
-	// code.
-	found, _ := o.findTicket(c.Ticket)
-	r = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
-	scanned := c.Ticket
-	r.Ticket.Code = found.Key
-	if c.At > 0 && found.CountsScan(c.Ticket.Code, c.At) {
-		scanned.Code = found.Code
-	}
-	if c.At > 0 && c.At < now {
-		r.At = c.At
-	}
-
-	// An idempotency key must not be reused for another ticket or another direction.
-	known := &o.read(c.Ticket.Event).checkins
-	if n := known.byOnce[c.Once]; n != 0 {
-		if first := known.get(n); first.Ticket != r.Ticket || (first.Kind == ScanExit) != (kind == ScanExit) {
-			out.Number = n
-			out.Replayed = true
-			out.Err = inventory.ErrIdempotencyMismatch
-			return r, why, false
-		}
-	}
-	return r, refusal{o.RefuseTicket(scanned), scanned.Code != found.Code}, true
-}
-
 // CheckOut records that a ticket's holder leaves, which allows one more entry. It needs no earlier entry, since an offline door
 // may not have reported that yet.
 type CheckOut struct{ CheckIn }
@@ -312,23 +324,23 @@ func (*CheckOut) Op() *opcode.Op { return opCheckOut }
 
 // apply sets out.Number to the scan's number.
 func (c *CheckOut) apply(o *Office, now int64, out *shard.Result) {
-	r, refusal, ok := c.resolve(o, now, ScanExit, out)
+	scan, refusal, ok := c.resolve(o, now, ScanExit, out)
 	if !ok {
 		return
 	}
-	known := &o.read(r.Ticket.Event).checkins
-	if n := known.byOnce[c.Once]; n != 0 {
+	stored := &o.read(scan.Ticket.Event).checkins
+	if n := stored.byOnce[c.Once]; n != 0 {
 		out.Number = n
 		out.Replayed = true
 		return
 	}
-	if refusal.replaced || known.byTicket[r.Ticket] == 0 { // whoever has come in can leave, even if the ticket has ended since
+	if refusal.replaced || stored.byTicket[scan.Ticket] == 0 { // whoever has come in can leave, even if the ticket has ended since
 		if out.Err = refusal.err; out.Err != nil {
 			return
 		}
 	}
-	out.Number = o.write(r.Ticket.Event).checkins.record(o.gen, now, r)
-	o.seats.NoteChange(now, r.Ticket.Event, r.Ticket.Booking, inventory.ChangeCheckedIn, nil)
+	out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
+	o.seats.NoteChange(now, scan.Ticket.Event, scan.Ticket.Booking, inventory.ChangeCheckedIn, nil)
 }
 
 // UndoCheckIn takes an entry or an exit back. It is idempotent.
@@ -342,6 +354,7 @@ var opUndoCheckIn = opcode.Define[UndoCheckIn](opcode.Op{Number: 46, Since: 8, O
 
 func (*UndoCheckIn) Op() *opcode.Op { return opUndoCheckIn }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *UndoCheckIn) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Checkin)
@@ -388,6 +401,7 @@ func (o *Office) Inside(event uint32) int { return o.read(event).checkins.inside
 // Doors returns how many tickets were first checked in at each door of an event. Callers must not change the map. Read-only.
 func (o *Office) Doors(event uint32) map[string]uint32 { return o.read(event).checkins.doors }
 
+// check verifies that the indexes and the counts agree with the stored scans.
 func (c *checkins) check(e *inventory.Event) error {
 	counted := 0
 	inside := 0

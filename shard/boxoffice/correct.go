@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file lets staff correct a booking's money. Corrections are entries in the event's journal, the list of what became of
+// payments after their sale. A payment is identified by a booking record: the booking itself, or a hidden record for an extra
+// payment that was made for an exchange. A "tender" is the means of payment.
+
 // CorrectLedger corrects the record of a booking's money: it changes how a payment was made (cash or card), or refunds money that
 // the organizer kept at a cancellation. The booking may be cancelled.
 type CorrectLedger struct {
@@ -22,6 +26,7 @@ var opCorrectLedger = opcode.Define[CorrectLedger](opcode.Op{Number: 210, Since:
 
 func (*CorrectLedger) Op() *opcode.Op { return opCorrectLedger }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *CorrectLedger) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -55,14 +60,15 @@ func (c *CorrectLedger) refuse(o *Office) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
 	}
-	for i, e := range c.Entries {
+	for i, entry := range c.Entries {
+		isOutOfOrder := i > 0 && entry.Payment <= c.Entries[i-1].Payment
 		switch {
-		case !e.Valid(), i > 0 && e.Payment <= c.Entries[i-1].Payment, e.Payment != c.Booking && o.PaidFor(c.Event, e.Payment) != c.Booking:
+		case !entry.Valid(), isOutOfOrder, entry.Payment != c.Booking && o.PaidFor(c.Event, entry.Payment) != c.Booking:
 			return inventory.ErrBadRequest
-		case e.Kind == shard.JournalTender: // needs no further check
-		case e.Reason != shard.RefundOfKept || e.Amount > e.From:
+		case entry.Kind == shard.JournalTender: // needs no further check
+		case entry.Reason != shard.RefundOfKept || entry.Amount > entry.From:
 			return inventory.ErrBadRequest
-		case e.From != o.seats.Kept(c.Event, e.Payment):
+		case entry.From != o.seats.Kept(c.Event, entry.Payment):
 			return ErrBookingChanged
 		}
 	}

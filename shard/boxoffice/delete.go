@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file deletes events, and the charts that are then unused. A chart is a seat map, and a plan is its geometry; a Raft group
+// stores both by their hashes, or "sums". The office has a slot for each event, which holds the event's "file" of records, in memory
+// or archived. The directory is the Raft group that tracks which group has each event.
+
 // DeleteEvent deletes an event without bookings, with its holds, its box office records (its file), and the charts that no other
 // event needs. The directory removes the event afterwards.
 type DeleteEvent struct {
@@ -21,6 +25,7 @@ var opDeleteEvent = opcode.Define[DeleteEvent](opcode.Op{Number: 50, Since: shar
 
 func (*DeleteEvent) Op() *opcode.Op { return opDeleteEvent }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *DeleteEvent) Fields(f *fields.Fields) {
 	f.Text(&c.ID, inventory.MaxEventIDLen)
 	f.Raw(c.Placement[:])
@@ -45,8 +50,11 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	if out.Err = o.seats.RefuseDeletion(now, event); out.Err != nil {
 		return
 	}
+
+	// A renewal, the long hold for a season's subscriber, prevents the deletion as a reservation over several events (a bundle)
+	// does. A renewal for only the last event of its package has no bundle, so RefuseDeletion misses it.
 	for _, h := range o.seats.Event(event).Holds() {
-		if h.Renewal() && h.State() == inventory.HoldHeld { // a renewal of a package's last night has no bundle, but counts as one
+		if h.Renewal() && h.State() == inventory.HoldHeld {
 			out.Err = shard.ErrHasBundles
 			return
 		}
@@ -55,6 +63,8 @@ func (c *DeleteEvent) apply(o *Office, now int64, out *shard.Result) {
 	// Delete the event with its notifications and its file, and then the charts that only it needed.
 	charts := o.appendCharts(nil, event)
 	o.seats.DeleteEvent(now, event, c.Placement, c.Key[:])
+
+	// ForgetOffers removes the notifications of the event's waiting list and waiting room from the feed.
 	if o.slot(event) != (slot{}) {
 		o.seats.ForgetOffers(event)
 		o.dropFile(event)
@@ -80,7 +90,7 @@ func (o *Office) Deletion(id string, placement [16]byte) (c DeleteEvent, deleted
 	if deleted {
 		c.ID = id
 		c.Placement = placement
-		copy(c.Key[:], o.seats.Meta(event))
+		copy(c.Key[:], o.seats.Meta(event)) // a deleted event keeps the key in place of its settings
 	}
 	return c, deleted
 }

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file defines the "file": everything that the box office stores about one event. A file can be frozen and written to a
+// snapshot or to the archive on disk, and read back. Its digest is the hash by which replicas compare their states. Its records are
+// in copy-on-write pages; gen is the generation that owns the pages being written.
+
 // file holds all that the office stores about one event, in memory: a header, and a ledger (a numbered table) for each kind of
 // record.
 type file struct {
@@ -28,10 +32,11 @@ type file struct {
 	mail     mailLogs    // what buyers were told by mail
 	ledgers  []anyLedger // the ledgers of the fields above, in the order in which a snapshot stores them
 
+	// These fields are derived, and are in no snapshot.
 	office *Office        // nil unless the file is in memory
-	used   *voucherCounts // derived; nil unless the file is in memory, and a voucher was used
-	issued *issued        // derived; nil unless the file is in memory, and its event limits ticket types
-	linked bool           // set only when it is read from the archive
+	used   *voucherCounts // the uses of vouchers; nil unless the file is in memory, and a voucher was used
+	issued *issued        // the counts of capped ticket types; nil unless the file is in memory, and its event limits types
+	linked bool           // the event has bookings over several events; set only when the file is read from the archive
 }
 
 // header is what a file says about the event itself. Its slices are replaced, never changed in place, because snapshots share
@@ -41,12 +46,13 @@ type header struct {
 	cancellation cancellation
 }
 
-// Fields lists the fields of the header.
+// Fields encodes or decodes the header, depending on the direction of f.
 func (c *header) Fields(f *fields.Fields) {
 	c.settings.list(f)
 	c.cancellation.list(f)
 }
 
+// newFile returns an empty file. The ledgers of terms and of paid tickets get callbacks, which keep the derived counts up to date.
 func newFile(event uint32) *file {
 	f := &file{event: event}
 	f.terms.init(f.recountUse)
@@ -67,9 +73,10 @@ func newFile(event uint32) *file {
 	return f
 }
 
-func (f *file) setHeader(c header) {
-	f.headerSum = frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &c))
-	f.header = c
+// setHeader replaces the header, and its hash for the digest.
+func (f *file) setHeader(head header) {
+	f.headerSum = frame.MixBytes(uint64(f.event)^frame.K2, fields.Append(nil, &head))
+	f.header = head
 }
 
 // due returns a time, in unix ms, before which the Step command has no background work in the file. It is 0 if work is waiting.
@@ -78,8 +85,8 @@ func (f *file) due() int64 {
 		return 0
 	}
 	due := f.terms.nextRecheck()
-	for _, b := range f.ledgers {
-		due = min(due, b.due())
+	for _, records := range f.ledgers {
+		due = min(due, records.due())
 	}
 	return due
 }
@@ -100,25 +107,26 @@ type frozenFile struct {
 	ledgers []anyLedger
 }
 
+// write writes one frame with the header, followed by the frames of the ledgers.
 func (z *frozenFile) write(w *frame.Writer) {
 	w.Begin(frameFile)
 	w.U32(z.event)
 	w.Str(fields.Append(nil, &z.header))
 	w.End()
-	for _, b := range z.ledgers {
-		b.write(w)
+	for _, records := range z.ledgers {
+		records.write(w)
 	}
 }
 
 // readFile reads a file whose first frame has already been read, and returns it with the kind of the next frame.
 func readFile(r *frame.Reader, gen uint64) (*file, frame.Kind) {
 	f := newFile(r.U32())
-	var c header
-	if err := fields.Read(r.Str(maxRecord), &c); err != nil {
+	var head header
+	if err := fields.Read(r.Str(maxRecord), &head); err != nil {
 		r.Fail("the file of event %d: %v", f.event, err)
 	}
 	r.Done()
-	f.setHeader(c)
+	f.setHeader(head)
 	return f, readAll(r, r.Read(), f.ledgers, gen)
 }
 

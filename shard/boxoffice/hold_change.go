@@ -16,6 +16,10 @@ import (
 // This file changes a hold. A hold's seats and terms (its ticket types and voucher) never change in place: a payment may have been
 // computed from them, and a fencing token vouches for them. So a change replaces the hold by a new hold in one step. Whatever still
 // names the old hold, such as a payment in flight, is rejected.
+//
+// A "shrink" only gives seats back, and keeps the old prices. An "offer" is a hold that the waiting list has made for one of its
+// entries, a "party". A lease is a hold that can be used only with its fencing token. A package is a set of events that are sold
+// together; its hold is a "bundle" with one hold in each event. A tour is a set of events that share one limit per holder.
 
 // ErrNotChangeable means that a hold is of a kind that does not allow the change. The errors that wrap it say why.
 var ErrNotChangeable = errors.New("usher: the hold cannot be changed in this way")
@@ -47,7 +51,7 @@ type ChangeHold struct {
 	// only the fields Event, Settings and Types of Terms are used.
 	Shrink       bool
 	AllowOrphans bool // with Shrink
-	ByLine       bool // the buyer came through a channel's line; see inventory.Terms
+	ByLine       bool // the buyer was admitted from a channel's own queue in the waiting room
 	Override     bool // staff may take places that a waiting room has promised to others
 }
 
@@ -55,6 +59,7 @@ var opChangeHold = opcode.Define[ChangeHold](opcode.Op{Number: 170, Since: shard
 
 func (*ChangeHold) Op() *opcode.Op { return opChangeHold }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.U32(&c.Terms.Event)
 	f.U32(&c.Hold)
@@ -79,7 +84,7 @@ func (c *ChangeHold) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeHold) MinVersion() uint32 {
 	if c.Override {
 		return shard.GuaranteeVersion
@@ -103,7 +108,8 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 		if out.Err = o.refuseGrowthInTours(event, c.Hold, []ChangeHold{*c}, out); out.Err == nil {
-			c.replace(o, now, 0, &out.Outcome)
+			const noBundle = 0
+			c.replace(o, now, noBundle, &out.Outcome)
 		}
 	})
 }
@@ -111,7 +117,7 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 // newTerms returns the terms of the new hold, unless the change is a Shrink.
 func (c *ChangeHold) newTerms() *EventTerms {
 	t := c.Terms
-	t.Instead = 0
+	t.Instead = 0 // the new hold has today's prices, and not those of an earlier hold
 	t.SetTickets(inventory.People(c.Seats))
 	return &t
 }
@@ -119,8 +125,12 @@ func (c *ChangeHold) newTerms() *EventTerms {
 // replace makes a change that refuse has accepted. bundle is the number of the new hold's multi-event bundle, or 0.
 func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
 	event := c.Terms.Event
+
+	// Replace the hold in the inventory. out.Number is then the new hold.
 	party := o.read(event).waitlist.byHold[c.Hold]
 	o.seats.Own(event).ReplaceIn(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
+
+	// Store the new hold's terms, and link the old hold to the new hold.
 	f := o.write(event)
 	if c.Shrink {
 		o.addTerms(f, c.keptTerms(o, now, out.Number))
@@ -135,29 +145,31 @@ func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory
 	}
 
 	// The hold was an offer from the waiting list, so the party's record must follow it.
-	p := *f.waitlist.get(party)
-	delete(f.waitlist.byHold, p.Hold)
-	p.Hold = out.Number
-	p.Terms = Terms{Events: []EventTerms{*c.newTerms()}}
-	p.VoucherLost = false
-	p.TypesLost = false
-	o.noteOffer(now, f, party, p)
+	record := *f.waitlist.get(party)
+	delete(f.waitlist.byHold, record.Hold)
+	record.Hold = out.Number
+	record.Terms = Terms{Events: []EventTerms{*c.newTerms()}}
+	record.VoucherLost = false
+	record.TypesLost = false
+	o.noteOffer(now, f, party, record)
 }
 
 // keptTerms returns the terms of the hold that is left by a Shrink.
 func (c *ChangeHold) keptTerms(o *Office, now int64, hold uint32) termsRecord {
-	r := termsRecord{rest: &moreTerms{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}}
+	kept := termsRecord{rest: &moreTerms{Channel: channelOf(o.seats.Event(c.Terms.Event), hold)}}
 	if old := o.read(c.Terms.Event).terms.of(c.Hold); old != nil {
-		r = *old
+		kept = *old
 	}
-	r.Hold = hold
-	r.Types = c.Terms.Types
-	r.RecheckAt = now + recheckDelay
-	m := r.change()
-	m.Instead = cmp.Or(m.Instead, c.Hold)
-	m.Tickets = min(m.Tickets, inventory.People(c.Seats))
-	m.Channel.Seats = slices.DeleteFunc(slices.Clone(m.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
-	return r
+
+	// Adapt the terms to the remaining places.
+	kept.Hold = hold
+	kept.Types = c.Terms.Types
+	kept.RecheckAt = now + recheckDelay // when to check whether the record is still needed
+	details := kept.change()
+	details.Instead = cmp.Or(details.Instead, c.Hold) // the hold whose prices apply
+	details.Tickets = min(details.Tickets, inventory.People(c.Seats))
+	details.Channel.Seats = slices.DeleteFunc(slices.Clone(details.Channel.Seats), func(code uint32) bool { return !hasPlace(c.Seats, code) })
+	return kept
 }
 
 // refuseShrink returns why a change with Shrink cannot be made, or nil.
@@ -174,35 +186,35 @@ func (c *ChangeHold) refuseShrink(o *Office, out *shard.Result) error {
 
 // refuse returns why the change cannot be made, or nil. RefuseHoldChangeAs has accepted the hold.
 func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error) {
-	t := c.newTerms()
-	if err := o.seats.Event(t.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
+	newTerms := c.newTerms()
+	if err := o.seats.Event(newTerms.Event).CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
 
 	// Check that this kind of hold allows this kind of change. Added seats go to the waiting list first.
-	h, _ := o.seats.Event(t.Event).HoldInfo(c.Hold)
-	_, added := inventory.Difference(h.Seats, c.Seats)
+	old, _ := o.seats.Event(newTerms.Event).HoldInfo(c.Hold)
+	_, added := inventory.Difference(old.Seats, c.Seats)
 	switch {
-	case o.read(t.Event).waitlist.byHold[c.Hold] != 0 && (c.Shrink || !slices.Equal(h.Seats, c.Seats)):
+	case o.read(newTerms.Event).waitlist.byHold[c.Hold] != 0 && (c.Shrink || !slices.Equal(old.Seats, c.Seats)):
 		return ErrChangeOfOffer
 	case c.Shrink:
 		return c.refuseShrink(o, out)
 	case len(added) == 0:
-	case inventory.IsLong(h.Expires-now) && !c.Long && !h.Renewal:
+	case inventory.IsLong(old.Expires-now) && !c.Long && !old.Renewal:
 		return ErrChangeOfLongHold
 	default:
-		if err := o.BeforeClaim(now, t.Event); err != nil {
+		if err := o.BeforeClaim(now, newTerms.Event); err != nil {
 			return err
 		}
 	}
 
 	// Check the new terms and seats as for a claim.
-	if err := o.refuseTerms(now, t, c.Hold, &out.Outcome); err != nil {
+	if err := o.refuseTerms(now, newTerms, c.Hold, &out.Outcome); err != nil {
 		return err
 	}
-	terms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(h.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer, ByLine: c.ByLine}
-	terms.Override = c.Override
-	err = o.seats.RefuseReplacement(now, c.Hold, &inventory.Item{Event: t.Event, Seats: c.Seats, Channel: c.Channel}, &terms, out)
+	claimTerms := inventory.Terms{TTL: inventory.MinTTL, Holder: []byte(old.Holder), Admitted: c.Admitted || len(added) == 0, Buyer: c.Buyer, ByLine: c.ByLine}
+	claimTerms.Override = c.Override
+	err = o.seats.RefuseReplacement(now, c.Hold, &inventory.Item{Event: newTerms.Event, Seats: c.Seats, Channel: c.Channel}, &claimTerms, out)
 	if err == inventory.ErrTwoChannels {
 		return ErrChangeOfChannel
 	}
@@ -220,6 +232,7 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	switch {
 	case token == 0 && h.Lease():
 		return inventory.ErrTokenRequired
+	// A bundle can be changed only as a package, and the kind of command must match the kind of hold.
 	case h.Bundle() != 0 && !asPackage, asPackage != (o.PriceTerms(event, hold).Package != nil):
 		return ErrChangeOfBundle
 	case o.moves.byCheckout[paid.Number] != 0:
@@ -230,7 +243,8 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	return nil
 }
 
-// noteReplacement stores which hold has replaced another, for as long as the old one can be read.
+// noteReplacement stores which hold has replaced the hold old, for as long as old can be read. gen is the current copy-on-write
+// generation of the table.
 func (t *terms) noteReplacement(gen uint64, now int64, old, by uint32) {
 	n := t.byHold.Get(uint64(old))
 	if n == 0 {

@@ -12,7 +12,7 @@ import (
 // ChangePackageHold changes the hold of a package: several events, or nights, that are sold together. Such a hold is a bundle with
 // one part, a hold, in each night. The command replaces all parts at once, and a rejected change leaves each of them as it is.
 type ChangePackageHold struct {
-	Event, Hold uint32 // of the first night, which remembers the key
+	Event, Hold uint32 // the first night and its hold; that event stores the result for the idempotency key
 	Token       uint64
 	Key         inventory.Key
 	// Nights lists a change for each night that stays, in the order of the bundle. The other nights are released. The Token and Key
@@ -24,6 +24,7 @@ var opChangePackageHold = opcode.Define[ChangePackageHold](opcode.Op{Number: 230
 
 func (*ChangePackageHold) Op() *opcode.Op { return opChangePackageHold }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Hold)
@@ -35,7 +36,7 @@ func (c *ChangePackageHold) Fields(f *fields.Fields) {
 	})
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangePackageHold) MinVersion() (version uint32) {
 	for i := range c.Nights {
 		version = max(version, c.Nights[i].MinVersion())
@@ -43,7 +44,7 @@ func (c *ChangePackageHold) MinVersion() (version uint32) {
 	return version
 }
 
-// Work implements [opcode.Costly].
+// Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *ChangePackageHold) Work() int { return 1 + 2*len(c.Nights) }
 
 // apply describes the new hold of the first night in out. With an error, out.Event is the night that it concerns.
@@ -52,6 +53,9 @@ func (c *ChangePackageHold) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, out); out.Err != nil {
 			return
 		}
+
+		// ReplaceParts calls the function for each night that stays, with the number of the new bundle. Only the first night's
+		// result goes to the caller.
 		o.seats.ReplaceParts(now, c.Event, c.Hold, len(c.Nights), func(i int, bundle uint32) shard.Part {
 			result := &out.Outcome
 			if i > 0 {
@@ -70,10 +74,14 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 	if err := o.RefuseHoldChangeAs(now, c.Event, c.Hold, c.Token, asPackage); err != nil {
 		return err
 	}
+
+	// All parts must be in this Raft group, for which Group is 0.
 	parts := o.seats.HoldParts(c.Event, c.Hold)
 	if len(c.Nights) == 0 || slices.ContainsFunc(parts, func(p shard.Part) bool { return p.Group != 0 }) {
 		return inventory.ErrBadRequest
 	}
+
+	// A renewal is a long hold of a subscriber's seats from last season. Only staff, for whom Long is set, may enlarge it freely.
 	if h, _ := o.seats.Event(c.Event).Hold(c.Hold); h.Renewal() && !c.Nights[0].Long {
 		if err := o.RefuseRenewalGrowth(c.Event, c.Hold, c.Nights[0].Seats); err != nil {
 			return err
@@ -94,10 +102,14 @@ func (c *ChangePackageHold) refuse(o *Office, now int64, out *shard.Result) erro
 			return err
 		}
 	}
+
+	// A tour is a set of events that share one limit on a holder's places.
 	if err := o.refuseGrowthInTours(c.Event, c.Hold, c.Nights, out); err != nil {
 		return err
 	}
-	// Only the first night checks a series' voucher, and a later night's waiting list may have used it meanwhile.
+
+	// A voucher whose uses count over the whole series is checked only with the first night. Checking a later night serves that
+	// night's waiting list, whose offers may have used the voucher up, so the first night is checked again.
 	first := &c.Nights[0]
 	out.Event = first.Terms.Event
 	if first.Terms.Limits.Series != 0 {

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file imports bookings from another ticketing system. Each item of the command succeeds or fails on its own, and an item that
+// was imported before is recognized by its order's reference. Lists of seats hold seat numbers, and one code for each standing area.
+
 // MaxImport is how many bookings a command may import. Each takes about as long as a claim of the same seats.
 const MaxImport = shard.MaxItems
 
@@ -34,6 +37,7 @@ var opImportBookings = opcode.Define[ImportBookings](opcode.Op{Number: 22, Since
 
 func (*ImportBookings) Op() *opcode.Op { return opImportBookings }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ImportBookings) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	fields.List(f, &c.Items, MaxImport, func(f *fields.Fields, b *ImportedBooking) {
@@ -59,7 +63,7 @@ func (c *ImportBookings) Fields(f *fields.Fields) {
 	}
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ImportBookings) MinVersion() uint32 {
 	if slices.ContainsFunc(c.Items, func(b ImportedBooking) bool { return b.Override }) {
 		return shard.GuaranteeVersion
@@ -76,7 +80,64 @@ func (c *ImportBookings) MinVersion() uint32 {
 	return 0
 }
 
-// placesFit reports whether the places, if there are any, are the booking's, and have cost no more than it.
+// apply imports the items, and reports on each in one element of out.Granted. That type was made for claims, so its fields have
+// other meanings here. Hold is the booking's number, or 0 if the item was not imported. Token is ImportNew, ImportKnown, ImportOther
+// or ImportPromised. The seats that were already taken are in out.Conflicts.
+func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
+	if o.find(c.Event, out) == nil {
+		return
+	}
+	if o.IsCancelled(c.Event) {
+		out.Err = ErrEventCancelled
+		return
+	}
+
+	// Validate all items before importing any.
+	for i := range c.Items {
+		if item := &c.Items[i]; item.Order.Reference == "" || !item.Order.Fits() || !item.Valid() || !item.placesFit() {
+			out.Err = inventory.ErrBadRequest
+			return
+		}
+	}
+
+	// Import each item that is not known yet. An item whose seats are unavailable does not stop the others.
+	granted := make([]inventory.Granted, len(c.Items))
+	for i := range c.Items {
+		item := &c.Items[i]
+		report := &granted[i]
+		report.Event = c.Event
+		report.Hold, report.Token = o.Known(c.Event, item)
+		if report.Hold != 0 {
+			continue
+		}
+		firstConflict := len(out.Conflicts)
+		booking, err := o.seats.Import(now, c.Event, &item.Import, out)
+		switch {
+		case errors.Is(err, inventory.ErrSeatsUnavailable):
+			// Label the new conflicts with the index of their item.
+			for at := firstConflict; at < len(out.Conflicts); at++ {
+				out.Conflicts[at].Item = uint16(i)
+			}
+		case errors.Is(err, inventory.ErrPromised):
+			report.Token = ImportPromised
+			report.Version = uint64(out.Count)
+		case err != nil:
+			out.Err = err // the later items fail too; a retried import resumes here
+			return
+		default:
+			report.Hold = booking
+			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: booking, Order: item.Order.acceptedAt(item.BookedAt), Imported: true, BookedAt: item.BookedAt})
+			if len(item.Places) > 0 {
+				o.write(c.Event).paid.setPlaces(o.gen, booking, item.Places)
+			}
+		}
+	}
+	out.Granted = granted
+	out.Version = o.seats.Event(c.Event).Version()
+}
+
+// placesFit reports whether b.Places is empty, or lists exactly the booking's places with amounts that add up to at most the
+// booking's amount.
 func (b *ImportedBooking) placesFit() bool {
 	left := b.Sale.Amount
 	for _, p := range b.Places {
@@ -97,60 +158,6 @@ const (
 	ImportPromised = 3 // its places are promised to buyers of a waiting room; Version is then how many it could have had
 )
 
-// apply reports on each item in an element of out.Granted, whose fields it reuses: Token is one of the values above, and Hold is the
-// booking's number, or 0 if the item's seats are taken. The taken seats are then in out.Conflicts.
-func (c *ImportBookings) apply(o *Office, now int64, out *shard.Result) {
-	if o.find(c.Event, out) == nil {
-		return
-	}
-	if o.IsCancelled(c.Event) {
-		out.Err = ErrEventCancelled
-		return
-	}
-
-	// Validate all items before importing any.
-	for i := range c.Items {
-		if b := &c.Items[i]; b.Order.Reference == "" || !b.Order.Fits() || !b.Valid() || !b.placesFit() {
-			out.Err = inventory.ErrBadRequest
-			return
-		}
-	}
-
-	// Import each item that is not known yet. An item whose seats are unavailable does not stop the others.
-	granted := make([]inventory.Granted, len(c.Items))
-	for i := range c.Items {
-		b := &c.Items[i]
-		g := &granted[i]
-		g.Event = c.Event
-		g.Hold, g.Token = o.Known(c.Event, b)
-		if g.Hold != 0 {
-			continue
-		}
-		before := len(out.Conflicts)
-		n, err := o.seats.Import(now, c.Event, &b.Import, out)
-		switch {
-		case errors.Is(err, inventory.ErrSeatsUnavailable):
-			for at := before; at < len(out.Conflicts); at++ {
-				out.Conflicts[at].Item = uint16(i)
-			}
-		case errors.Is(err, inventory.ErrPromised):
-			g.Token = ImportPromised
-			g.Version = uint64(out.Count)
-		case err != nil:
-			out.Err = err // the later items fail too; a retried import resumes here
-			return
-		default:
-			g.Hold = n
-			o.write(c.Event).orders.store(o.gen, orderRecord{Booking: n, Order: b.Order.acceptedAt(b.BookedAt), Imported: true, BookedAt: b.BookedAt})
-			if len(b.Places) > 0 {
-				o.write(c.Event).paid.setPlaces(o.gen, n, b.Places)
-			}
-		}
-	}
-	out.Granted = granted
-	out.Version = o.seats.Event(c.Event).Version()
-}
-
 // importedOther reports whether a booking is unchanged since its import, and has other seats than b. Read-only.
 func (o *Office) importedOther(booking, event uint32, b *ImportedBooking) bool {
 	e := o.seats.Event(event)
@@ -170,7 +177,8 @@ func (o *Office) Known(event uint32, b *ImportedBooking) (booking uint32, what u
 	return booking, ImportKnown
 }
 
-// imported returns the booking that was imported with this reference, or 0 if there is none.
+// imported returns the booking that was imported with this reference, or 0 if there is none. It takes the candidates from the search
+// index, which holds hashes of normalized texts, and compares their references exactly.
 func (s *orders) imported(reference string) uint32 {
 	for _, booking := range s.words.find(newWord(ofReference, joined(reference))) {
 		if r := s.of(booking); r.Imported && r.Order.Reference == reference {

@@ -15,6 +15,10 @@ import (
 // This file stores two things about an event's money. The journal lists what became of payments after their sale: refunds, kept
 // money, payouts and changes of tax. A payment is identified by its booking record, which is either the sale itself or an extra
 // payment for a later change. The table of sellers, at the end of the file, says through whom each payment was taken.
+//
+// Both are ledgers: tables of numbered records in copy-on-write pages, whose current generation is o.gen. A booking over several
+// events, or "nights", has one record in each, and all its journal entries are stored with the first night. A "tender" is a means of
+// payment, such as cash.
 
 // PayOut records that refunds of a booking were paid out by the shop, or by the system that it was imported from. Only the
 // caller knows which payment methods these are, so it works out the entries.
@@ -36,6 +40,7 @@ func (c *PayOut) Op() *opcode.Op {
 	return opPayOut
 }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *PayOut) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -65,20 +70,23 @@ func (c *PayOut) refuse(o *Office, e *inventory.Event) error {
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
 	}
-	for i, p := range c.Payouts {
-		if !p.Valid() || p.Kind != shard.JournalPayout || p.Payment != c.Booking && o.PaidFor(c.Event, p.Payment) != c.Booking ||
-			p.Amount > o.seats.PaidAmount(e.Booking(p.Payment))-p.From {
+	for i, payout := range c.Payouts {
+		// The entry must be a payout for the booking's sale or for one of its extra payments, and must lie within that payment's
+		// amount.
+		if !payout.Valid() || payout.Kind != shard.JournalPayout || payout.Payment != c.Booking && o.PaidFor(c.Event, payout.Payment) != c.Booking ||
+			payout.Amount > o.seats.PaidAmount(e.Booking(payout.Payment))-payout.From {
 			return inventory.ErrBadRequest
 		}
 
-		// A payout covers a range of the payment's refunds, and no two ranges may overlap.
-		overlaps := func(q shard.JournalEntry) bool {
-			return q.Kind == shard.JournalPayout && q.Payment == p.Payment && q.From < p.From+p.Amount && p.From < q.From+q.Amount
+		// Think of a payment's refunds as laid end to end. A payout covers the range from From to From+Amount, and no two ranges may
+		// overlap.
+		overlaps := func(other shard.JournalEntry) bool {
+			return other.Kind == shard.JournalPayout && other.Payment == payout.Payment && other.From < payout.From+payout.Amount && payout.From < other.From+other.Amount
 		}
 		if slices.ContainsFunc(c.Payouts[:i], overlaps) {
 			return inventory.ErrBadRequest
 		}
-		for earlier := range o.Journal(c.Event, p.Payment) {
+		for earlier := range o.Journal(c.Event, payout.Payment) {
 			if overlaps(*earlier) {
 				return ErrBookingChanged
 			}
@@ -99,7 +107,7 @@ type JournalRecord struct {
 	Resold uint32 // 1 + the index of the ticket that was resold
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *JournalRecord) Fields(f *fields.Fields) {
 	r.JournalEntry.Fields(f)
 	f.Text(&r.Tax, maxTaxNote)
@@ -130,17 +138,18 @@ func (t *entries) of(payment uint32) iter.Seq[*shard.JournalEntry] {
 	}
 }
 
-// Record implements shard.Office.
+// Record adds an entry to an event's journal. It implements shard.Office.
 func (o *Office) Record(event uint32, e shard.JournalEntry) {
 	o.write(event).journal.add(o.gen, JournalRecord{JournalEntry: e})
 }
 
-// Journal implements shard.Office.
+// Journal returns the entries about a payment, the oldest first. Callers must not change them. It implements shard.Office.
 func (o *Office) Journal(event, payment uint32) iter.Seq[*shard.JournalEntry] {
 	return o.read(event).journal.of(payment)
 }
 
-// recordTax adds a shard.JournalTax, unless r is empty.
+// recordTax adds an entry of kind shard.JournalTax with r's Tax or Resold, unless r is empty. NightOf finds the booking's first
+// record, which has the journal.
 func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
 	if r != (JournalRecord{}) {
 		at := o.seats.NightOf(event, payment)
@@ -149,7 +158,8 @@ func (o *Office) recordTax(now int64, event, payment uint32, r JournalRecord) {
 	}
 }
 
-// recordForNight adds an entry that moves money to or from a night of a split booking, unless the amount is 0.
+// recordForNight adds an entry that moves money to or from one night of a booking whose nights have their own balances. It does
+// nothing unless the amount is positive.
 func (o *Office) recordForNight(now int64, at shard.Night, payment uint32, kind shard.JournalKind, amount int64, tax string) {
 	if amount > 0 {
 		e := shard.JournalEntry{Payment: payment, Kind: kind, Night: at.Index, Amount: amount, At: now}
@@ -197,7 +207,7 @@ type sellerRun struct {
 	Seller string // empty if unknown
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *sellerRun) Fields(f *fields.Fields) {
 	f.U32(&r.From)
 	f.Text(&r.Seller, shard.MaxJournalName)
@@ -213,6 +223,9 @@ func (t *sellers) init() { t.ledger = newLedger(frameSellers, func(uint32, *sell
 // of returns the seller of a booking, or "" if unknown. It tries the newest run first.
 func (t *sellers) of(booking uint32) string {
 	n := t.last()
+
+	// Find the last run that begins at or before the booking. Runs are numbered from 1, so its number equals the index of the first
+	// later run.
 	if n > 0 && t.get(n).From > booking {
 		n = uint32(sort.Search(int(n), func(i int) bool { return t.get(uint32(i)+1).From > booking }))
 	}

@@ -14,7 +14,11 @@ import (
 // This file implements the tables in which the box office keeps all its records. A table stores records by number, in copy-on-write
 // pages that snapshots share; gen is the current generation of these pages. It also maintains a digest, the hash by which replicas
 // compare their states. The helpers at the end maintain the sorted lists of record numbers that indexes consist of.
+//
+// Snapshots consist of frames, which are checksummed chunks; each table has its own kind of frame. In the type parameters, R is a
+// record and P is *R, which has the methods.
 
+// never is the time of something that is not due at all.
 const never = math.MaxInt64
 
 // maxRecord is the maximum size in bytes of the fields of a record.
@@ -50,14 +54,19 @@ type ledger[R any] interface {
 // anyLedger is a ledger of any kind.
 type anyLedger interface {
 	last() uint32 // the number of the newest record, or 0 if there never was one
+	// digest mixes the hashes of all records into h.
 	digest(h uint64) uint64
+	// freeze returns a read-only view of the ledger as it is now, without its indexes.
 	freeze() anyLedger
+	// write writes the ledger to a snapshot, unless it never had a record.
 	write(f *frame.Writer)
 	// read reads the ledger, whose first frame has already been read, and returns the kind of the next frame.
 	read(f *frame.Reader, gen uint64) frame.Kind
 	frameKind() frame.Kind
+	// verify checks the table, and that no record has changed since it was stored.
 	verify() error
 	due() int64 // nothing can be forgotten earlier, unix ms
+	// forget drops records that need no longer be kept. limit bounds the work, and done is how much of it was used.
 	forget(now int64, limit int) (done int)
 }
 
@@ -70,6 +79,7 @@ type pagedLedger[R any, P record[R]] struct {
 	hasher  *hasher[R, P]        // reused once the ledger has more than fewRecords
 }
 
+// newLedger returns an empty ledger. Its owner maintains indexes through the two callbacks, which pagedLedger describes.
 func newLedger[R any, P record[R]](kind frame.Kind, index, unindex func(n uint32, r *R)) ledger[R] {
 	return &pagedLedger[R, P]{kind: kind, table: table.Table[cell[R, P], *cell[R, P]]{Due: never}, index: index, unindex: unindex}
 }
@@ -90,8 +100,9 @@ type hasher[R any, P record[R]] struct {
 // maxHasherBytes is the largest buffer that a hasher keeps, since every event has several hashers.
 const maxHasherBytes = 1 << 10
 
+// cell encodes record n, and hashes the bytes together with n.
 func (s *hasher[R, P]) cell(n uint32, r R) cell[R, P] {
-	s.record = r
+	s.record = r // encoding takes a pointer, and a pointer to r would move r to the heap
 	s.buf = s.fields.Append(s.buf[:0], P(&s.record))
 	sum := frame.MixBytes(uint64(n)^frame.K3, s.buf)
 	if cap(s.buf) > maxHasherBytes {
@@ -222,17 +233,18 @@ func (l *pagedLedger[R, P]) forget(now int64, limit int) int {
 
 // digestOf adds ledgers to the digest h.
 func digestOf(h uint64, ledgers []anyLedger) uint64 {
-	for _, b := range ledgers {
-		h = b.digest(h)
+	for _, each := range ledgers {
+		h = each.digest(h)
 	}
 	return h
 }
 
+// freezeAll returns read-only views of the ledgers that have ever had a record.
 func freezeAll(ledgers []anyLedger) []anyLedger {
 	frozen := make([]anyLedger, 0, len(ledgers))
-	for _, b := range ledgers {
-		if b.last() > 0 {
-			frozen = append(frozen, b.freeze())
+	for _, each := range ledgers {
+		if each.last() > 0 {
+			frozen = append(frozen, each.freeze())
 		}
 	}
 	return frozen
@@ -241,17 +253,17 @@ func freezeAll(ledgers []anyLedger) []anyLedger {
 // readAll reads the ledgers that come next in a snapshot; empty ledgers are not stored. kind is the kind of the frame that has
 // already been read. The result is the kind of the frame after the ledgers.
 func readAll(r *frame.Reader, kind frame.Kind, ledgers []anyLedger, gen uint64) frame.Kind {
-	for _, b := range ledgers {
-		if r.Err == nil && b.frameKind() == kind {
-			kind = b.read(r, gen)
+	for _, each := range ledgers {
+		if r.Err == nil && each.frameKind() == kind {
+			kind = each.read(r, gen)
 		}
 	}
 	return kind
 }
 
 func checkAll(ledgers []anyLedger) error {
-	for _, b := range ledgers {
-		if err := b.verify(); err != nil {
+	for _, each := range ledgers {
+		if err := each.verify(); err != nil {
 			return err
 		}
 	}

@@ -15,6 +15,9 @@ import (
 // This file tracks the mail that buyers get about their bookings. The office stores no messages, only hashes of what each buyer was
 // last told. A message is due while that differs from the booking. The engine compares the two whenever the booking appears in the
 // feed of changed bookings.
+//
+// A booking may cover several events, or "nights", and a pass is its one code for the same seat on all of them. A booking's order
+// holds the buyer's address. A guest is a buyer without an account, whose "mark" identifies the IP network that they came from.
 
 // Limits of mail.
 const (
@@ -22,17 +25,9 @@ const (
 	MaxQueuedMail = 256 // bookings in one QueueMail
 )
 
-// Contact says where and in which language a party of a waiting list gets its offer. Both fields are optional.
-type Contact struct{ Email, Language string }
-
-func (c *Contact) list(f *fields.Fields) {
-	f.Text(&c.Email, MaxOrderEmail)
-	f.Text(&c.Language, MaxLanguage)
-}
-
 // MailContent identifies what a message says, and to whom. Only the engine interprets the hashes.
 type MailContent struct {
-	Address, Tickets, Dates uint64
+	Address, Tickets, Dates uint64 // hashes of the recipient, and of what the message says
 	Resends                 uint32 // MailLog.Resends when the message was written
 }
 
@@ -78,7 +73,7 @@ type MailLog struct {
 	LocalDates uint64
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *MailLog) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	f.U32(&r.Resends)
@@ -124,6 +119,7 @@ var opNoteMail = opcode.Define[NoteMail](opcode.Op{Number: 211, Since: shard.Gue
 
 func (*NoteMail) Op() *opcode.Op { return opNoteMail }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *NoteMail) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -132,7 +128,7 @@ func (c *NoteMail) Fields(f *fields.Fields) {
 	f.U64(&c.LocalDates)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *NoteMail) MinVersion() uint32 {
 	if c.LocalDates != 0 {
 		return shard.LocalDatesVersion
@@ -140,29 +136,31 @@ func (c *NoteMail) MinVersion() uint32 {
 	return opNoteMail.Since
 }
 
-// apply stores nothing for an order without an address: it may have been erased while the message was on its way.
+// apply adds the message to the log. It stores nothing if the last accepted message had the same content, or if the order has no
+// address: the address may have been erased while the message was on its way.
 func (c *NoteMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, new(inventory.Key), out, func(*inventory.Event) {
-		r := o.MailLog(c.Event, c.Booking)
-		m := c.Mail
-		if told, ok := r.Told(); ok && told == m.Content || o.Order(c.Event, c.Booking).Email == "" {
+		log := o.MailLog(c.Event, c.Booking)
+		message := c.Mail
+		if told, ok := log.Told(); ok && told == message.Content || o.Order(c.Event, c.Booking).Email == "" {
 			return
 		}
 
 		// The message replaces a rejection before it, if it is a rejection too or a successful retry.
-		if last := r.Rejected(); last != nil && (m.Reply != 0 || last.Content == m.Content) {
-			r.Mails = r.Mails[:len(r.Mails)-1]
+		if last := log.Rejected(); last != nil && (message.Reply != 0 || last.Content == message.Content) {
+			log.Mails = log.Mails[:len(log.Mails)-1]
 		}
 
 		// Append the message, and drop the oldest if the log is full.
-		m.At = now
-		if m.Reply == 0 {
-			r.Accepted++
-			r.Nights = c.Nights
-			r.LocalDates = c.LocalDates
+		message.At = now
+		if message.Reply == 0 {
+			log.Accepted++
+			log.Nights = c.Nights
+			log.LocalDates = c.LocalDates
 		}
-		r.Mails = slices.Concat(r.Mails[max(len(r.Mails)-MaxMailLog+1, 0):], []Mail{m})
-		o.write(c.Event).mail.store(o.gen, r)
+		dropped := max(len(log.Mails)-MaxMailLog+1, 0)
+		log.Mails = slices.Concat(log.Mails[dropped:], []Mail{message})
+		o.write(c.Event).mail.store(o.gen, log)
 	})
 }
 
@@ -178,6 +176,7 @@ var opQueueMail = opcode.Define[QueueMail](opcode.Op{Number: 212, Since: shard.G
 
 func (*QueueMail) Op() *opcode.Op { return opQueueMail }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *QueueMail) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32s(&c.Bookings, MaxQueuedMail)
@@ -185,24 +184,24 @@ func (c *QueueMail) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// Work implements [opcode.Costly].
+// Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *QueueMail) Work() int { return 1 + 2*len(c.Bookings) }
 
 // apply skips bookings without an address. Unless it resends, it skips cancelled ones too: their cancellation is in the feed.
 func (c *QueueMail) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		for _, n := range c.Bookings {
-			if !o.seats.BookingIsShown(c.Event, n) || o.Order(c.Event, n).Email == "" {
+		for _, booking := range c.Bookings {
+			if !o.seats.BookingIsShown(c.Event, booking) || o.Order(c.Event, booking).Email == "" {
 				continue
 			}
 			if c.Resend {
-				r := o.MailLog(c.Event, n)
-				r.Resends++
-				o.write(c.Event).mail.store(o.gen, r)
-			} else if e.Booking(n).State == inventory.BookingCancelled {
+				log := o.MailLog(c.Event, booking)
+				log.Resends++
+				o.write(c.Event).mail.store(o.gen, log)
+			} else if e.Booking(booking).State == inventory.BookingCancelled {
 				continue
 			}
-			o.seats.NoteChange(now, c.Event, n, inventory.ChangeDetails, nil)
+			o.seats.NoteChange(now, c.Event, booking, inventory.ChangeDetails, nil)
 		}
 	})
 }
@@ -234,6 +233,7 @@ func (s *mailLogs) init() {
 	s.ledger = newLedger(frameMail, func(n uint32, r *MailLog) { s.byBooking.set(r.Booking, n) }, nil)
 }
 
+// store adds or replaces a booking's log. gen is the current copy-on-write generation of the table.
 func (s *mailLogs) store(gen uint64, r MailLog) {
 	if n := s.byBooking.get(r.Booking); n != 0 {
 		s.put(gen, n, r)

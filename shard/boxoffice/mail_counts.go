@@ -27,6 +27,7 @@ var opCountMail = opcode.Define[CountMail](opcode.Op{Number: 244, Since: network
 
 func (*CountMail) Op() *opcode.Op { return opCountMail }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *CountMail) Fields(f *fields.Fields) {
 	f.U32((*uint32)(&c.Network))
 	f.U64(&c.Recipient)
@@ -38,7 +39,8 @@ func (c *CountMail) Fields(f *fields.Fields) {
 // mailsInWork is how many messages can be scanned at the cost of one hold.
 const mailsInWork = 64
 
-// Work implements [opcode.Costly]. A network at its limit has the most messages to scan, and can ask again and again.
+// Work implements [opcode.Costly]: it estimates the cost of the command, in holds. It assumes a network at its limit, which has the
+// most messages to scan and can ask again and again.
 func (c *CountMail) Work() int { return 16 + int(c.PerNetwork/mailsInWork) }
 
 // apply counts the message, or fails with network.ErrMail if a limit is reached.
@@ -73,7 +75,7 @@ type countedMail struct {
 	At                 int64 // unix ms
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *countedMail) Fields(f *fields.Fields) {
 	f.U32((*uint32)(&r.Network))
 	f.U64(&r.Recipient)
@@ -89,6 +91,7 @@ type mailCounts struct {
 	byNetwork map[network.ID][]uint32 // record numbers, ascending
 }
 
+// init creates the table, with callbacks that update byNetwork when a record is stored or forgotten.
 func (m *mailCounts) init() {
 	m.byNetwork = make(map[network.ID][]uint32)
 	m.ledger = newLedger(frameMailCounts,
@@ -96,8 +99,9 @@ func (m *mailCounts) init() {
 		func(n uint32, r *countedMail) { removeFrom(m.byNetwork, r.Network, n) })
 }
 
-// noteFreeSale copies a guest's network mark from the hold, which is soon forgotten, to the booking's mail log. It does so only if
-// the guest has given an address and paid nothing.
+// noteFreeSale makes the mail about a free booking count against the buyer's network. A guest, who is a buyer without an account,
+// has a "mark" on the hold that names that network. The hold is soon forgotten, so the mark is copied to the booking's mail log, but
+// only if the guest has given an address and paid nothing.
 func (o *Office) noteFreeSale(sale shard.Sale) {
 	e := o.seats.Event(sale.Event)
 	h, known := e.Hold(sale.Hold)

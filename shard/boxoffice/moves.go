@@ -1,7 +1,6 @@
 package boxoffice
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/usherhq/usher/shard"
@@ -13,6 +12,10 @@ import (
 // a "move", which this file tracks. The buyer pays first: the new seats are held, and paid through a checkout like any others. That
 // makes an "extra payment", a hidden booking record for the money. The booking keeps its tickets until the command that records the
 // capture completes the move. If the tickets have changed meanwhile, the payment is refunded.
+//
+// A checkout is the state of one payment. It is "booked" when the money is authorized, and "captured" when the money is taken. The
+// revision of a booking's tickets grows with each change, and is 0 while they are not stored individually. A booking over several
+// events, or "nights", has its moves under its first record. o.gen is the copy-on-write generation of the tables.
 
 // Payment says how the difference of an exchange is paid.
 type Payment struct {
@@ -46,19 +49,101 @@ func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *
 }
 
 // beginMove holds the new seats of a move, if it has any, and begins the checkout that pays the difference. followPayments does the rest.
-func (o *Office) beginMove(now int64, r moveRecord, p *Payment, take []uint32, channel string, out *shard.Result) {
-	holder := o.seats.Event(r.Event).BookingHolder(r.Booking)
+func (o *Office) beginMove(now int64, move moveRecord, payment *Payment, take []uint32, channel string, out *shard.Result) {
+	holder := o.seats.Event(move.Event).BookingHolder(move.Booking)
 	o.seats.HoldAndPayIn(now, &shard.Pay{
-		Event: r.Event, Amount: p.Amount, Currency: p.Currency, Method: p.Method, Options: p.Options, Grace: p.Grace, Seller: p.Seller,
-	}, take, channel, holder, p.TTL, out)
+		Event: move.Event, Amount: payment.Amount, Currency: payment.Currency, Method: payment.Method, Options: payment.Options, Grace: payment.Grace, Seller: payment.Seller,
+	}, take, channel, holder, payment.TTL, out)
 	if out.Err != nil {
 		return
 	}
-	r.Checkout = out.Number
-	r.State = MovePaying
-	n := o.moves.add(o.gen, r)
-	o.seats.Event(r.Event).AnswerBooking(r.Booking, &out.Outcome)
+	move.Checkout = out.Number
+	move.State = MovePaying
+	n := o.moves.add(o.gen, move)
+	o.seats.Event(move.Event).AnswerBooking(move.Booking, &out.Outcome)
 	out.Count = n
+}
+
+// followPayments continues the resales and the moves whose payments have changed.
+func (o *Office) followPayments(now int64) {
+	for {
+		checkout, ok := o.seats.TakeFollowed()
+		if !ok {
+			return
+		}
+		o.followResales(now, checkout)
+		n := o.moves.byCheckout[checkout]
+		paid, known := o.seats.Checkout(checkout)
+		if n != 0 && known {
+			o.followMove(now, n, &paid)
+		}
+	}
+}
+
+// followMove advances move n after its checkout has changed.
+func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
+	move := *o.moves.get(n)
+
+	// Once the checkout has made its booking record, list that record as an extra payment of the booking.
+	if paid.Booking != 0 {
+		f := o.write(move.Event)
+		seatless := len(o.seats.Event(move.Event).BookingSeats(paid.Booking)) == 0
+		f.paid.addPayment(o.gen, move.Booking, paid.Booking, seatless)
+	}
+	if move.State == MoveDone {
+		return // only refunds follow
+	}
+
+	// Wait while the payment is open, complete the move if the payment has succeeded, and end the move if it has failed.
+	switch paid.State {
+	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
+		return
+	case shard.CheckoutBooked, shard.CheckoutCaptured:
+		if move.Nights != nil {
+			o.completeNights(now, &move, paid)
+		} else {
+			o.completeMove(now, &move, paid)
+		}
+	default:
+		move.EndedAt = now
+		if move.State == MovePaying {
+			move.State = MoveUnpaid
+			o.keepAsideUntil(now, &move, now) // releases the holds on the new seats
+		}
+	}
+	o.moves.put(o.gen, n, move)
+	o.BookingChanged(move.Event, move.Booking)
+}
+
+// completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
+// the payment is refunded.
+func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutInfo) {
+	e := o.seats.Event(move.Event)
+	tickets := o.Tickets(move.Event, move.Booking)
+	canMove := move.State == MovePaying && e.Booking(move.Booking).State == inventory.BookingBooked && !e.HoldsUsedUp()
+	switch {
+	case !canMove || tickets.Revision != move.Revision || move.Revision == 0 && !move.fits(e.BookingSeats(move.Booking)):
+		// The booking has changed since the move began: some of its tickets were cancelled, for example.
+		move.State = MoveNotNeeded
+		move.EndedAt = now
+		o.seats.CancelRecord(now, move.Event, paid.Booking)
+	case paid.State == shard.CheckoutCaptured:
+		move.State = MoveDone
+		move.EndedAt = now
+
+		// Take the new seats from the extra payment's record, and give them to the booking.
+		o.seats.Own(move.Event).TransferPlaces(paid.Booking, move.Booking)
+		o.seats.EndExtraPayment(move.Event, paid.Booking)
+		if move.Revision == 0 { // the older command MoveBooking began the move
+			o.rebook(now, move.Event, move.Booking, &move.Exchange)
+			return
+		}
+		after := tickets.List.Exchange(move.Changes, issueStepFor(e.Salt()))
+		o.write(move.Event).paid.setTickets(o.gen, move.Booking, tickets.next(after))
+		o.write(move.Event).paid.spend(o.gen, move.Booking, paid.Booking)
+		o.recordTax(now, move.Event, paid.Booking, JournalRecord{Tax: move.Tax})
+		o.reseat(now, move.Event, move.Booking, after)
+	}
 }
 
 // MoveState is the state of a move that has to be paid.
@@ -116,7 +201,7 @@ type moveRecord struct {
 	Holds  []uint32      // for each of its changes, the hold on the new seats, or 0
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *moveRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Event)
 	f.U32(&r.Booking)
@@ -149,15 +234,16 @@ type bookingRef struct{ event, booking uint32 }
 // moves stores the moves of a group.
 type moves struct {
 	ledger[moveRecord]
-	byCheckout map[uint32]uint32
+	byCheckout map[uint32]uint32     // move numbers, by the checkout that pays
 	open       map[bookingRef]uint32 // the move of a booking that is being paid
 }
 
+// init creates the table, with callbacks that update the indexes when a record is stored or forgotten.
 func (m *moves) init(seats *shard.State) {
 	m.byCheckout = make(map[uint32]uint32)
 	m.open = make(map[bookingRef]uint32)
 	m.ledger = newLedger(frameMoves, func(n uint32, r *moveRecord) {
-		seats.FollowCheckout(r.Checkout, true)
+		seats.FollowCheckout(r.Checkout, true) // followPayments learns of changes to this checkout
 		m.byCheckout[r.Checkout] = n
 		k := bookingRef{r.Event, r.Booking}
 		if r.State == MovePaying {
@@ -180,111 +266,27 @@ func (o *Office) OpenMove(event, booking uint32) uint32 {
 	return o.moves.open[bookingRef{at.Event, at.Booking}]
 }
 
-// followPayments continues the resales and the moves whose payments have changed.
-func (o *Office) followPayments(now int64) {
-	for {
-		checkout, ok := o.seats.TakeFollowed()
-		if !ok {
-			return
-		}
-		o.followResales(now, checkout)
-		n := o.moves.byCheckout[checkout]
-		paid, known := o.seats.Checkout(checkout)
-		if n != 0 && known {
-			o.followMove(now, n, &paid)
-		}
-	}
-}
-
-// followMove advances move n after its checkout has changed.
-func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
-	r := *o.moves.get(n)
-	if paid.Booking != 0 {
-		o.write(r.Event).paid.addPayment(o.gen, r.Booking, paid.Booking, len(o.seats.Event(r.Event).BookingSeats(paid.Booking)) == 0)
-	}
-	if r.State == MoveDone {
-		return // only refunds follow
-	}
-	switch paid.State {
-	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
-		return
-	case shard.CheckoutBooked, shard.CheckoutCaptured:
-		if r.Nights != nil {
-			o.completeNights(now, &r, paid)
-		} else {
-			o.completeMove(now, &r, paid)
-		}
-	default:
-		r.EndedAt = now
-		if r.State == MovePaying {
-			r.State = MoveUnpaid
-			o.keepAsideUntil(now, &r, now)
-		}
-	}
-	o.moves.put(o.gen, n, r)
-	o.BookingChanged(r.Event, r.Booking)
-}
-
-// completeMove gives the booking its new seats once their payment is captured. If the booking can no longer be moved,
-// the payment is refunded.
-func (o *Office) completeMove(now int64, r *moveRecord, paid *shard.CheckoutInfo) {
-	e := o.seats.Event(r.Event)
-	tickets := o.Tickets(r.Event, r.Booking)
-	canMove := r.State == MovePaying && e.Booking(r.Booking).State == inventory.BookingBooked && !e.HoldsUsedUp()
-	switch {
-	case !canMove || tickets.Revision != r.Revision || r.Revision == 0 && !r.fits(e.BookingSeats(r.Booking)):
-		// The booking has changed since the move began: some of its tickets were cancelled, for example.
-		r.State = MoveNotNeeded
-		r.EndedAt = now
-		o.seats.CancelRecord(now, r.Event, paid.Booking)
-	case paid.State == shard.CheckoutCaptured:
-		r.State = MoveDone
-		r.EndedAt = now
-		o.seats.Own(r.Event).TransferPlaces(paid.Booking, r.Booking)
-		o.seats.EndExtraPayment(r.Event, paid.Booking)
-		if r.Revision == 0 {
-			o.rebook(now, r.Event, r.Booking, &r.Exchange)
-			return
-		}
-		after := tickets.List.Exchange(r.Changes, issueStepFor(e.Salt()))
-		o.write(r.Event).paid.setTickets(o.gen, r.Booking, tickets.next(after))
-		o.write(r.Event).paid.spend(o.gen, r.Booking, paid.Booking)
-		o.recordTax(now, r.Event, paid.Booking, JournalRecord{Tax: r.Tax})
-		o.reseat(now, r.Event, r.Booking, after)
-	}
-}
-
-// checkNights verifies the money of the nights of a file's bookings. It is not part of checkFile, which runs before the office has
-// the file.
-func (o *Office) checkNights(f *file) error {
-	for payment := range f.journal.byPayment {
-		if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {
-			return fmt.Errorf("event %d: %w", f.event, err)
-		}
-	}
-	return nil
-}
-
-// checkMoves verifies that each move agrees with its booking and its checkout. Moves of archived events need withHistory.
+// checkMoves verifies that each move agrees with its booking and its checkout. It skips the moves of archived events unless
+// withHistory is set.
 func (o *Office) checkMoves(withHistory bool) error {
 	for f := range o.inMemory() {
 		if err := o.checkNights(f); err != nil {
 			return err
 		}
 	}
-	for n, r := range o.moves.all() {
-		if !withHistory && o.seats.Archived(r.Event) {
+	for n, move := range o.moves.all() {
+		if !withHistory && o.seats.Archived(move.Event) {
 			continue
 		}
-		e := o.seats.Event(r.Event)
-		if e == nil || !hasBooking(e, r.Booking) || r.Checkout == 0 || r.Checkout > o.seats.Checkouts() || (r.EndedAt == 0) != (r.State == MovePaying) {
-			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, r.Booking, r.Event, r.Checkout, r.State)
+		e := o.seats.Event(move.Event)
+		if e == nil || !hasBooking(e, move.Booking) || move.Checkout == 0 || move.Checkout > o.seats.Checkouts() || (move.EndedAt == 0) != (move.State == MovePaying) {
+			return fmt.Errorf("move %d is of booking %d of event %d, paid with checkout %d, in state %d", n, move.Booking, move.Event, move.Checkout, move.State)
 		}
-		if r.Nights != nil && len(r.Holds) != len(r.Nights.all()) {
-			return fmt.Errorf("move %d has %d holds for %d nights", n, len(r.Holds), len(r.Nights.all()))
+		if move.Nights != nil && len(move.Holds) != len(move.Nights.all()) {
+			return fmt.Errorf("move %d has %d holds for %d nights", n, len(move.Holds), len(move.Nights.all()))
 		}
-		paid, known := o.seats.Checkout(r.Checkout)
-		if r.State == MovePaying && !(known && (paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked)) {
+		paid, known := o.seats.Checkout(move.Checkout)
+		if move.State == MovePaying && !(known && (paid.State == shard.CheckoutPaying || paid.State == shard.CheckoutLapsed || paid.State == shard.CheckoutBooked)) {
 			return fmt.Errorf("move %d is being paid, but its checkout is in state %d", n, paid.State)
 		}
 	}

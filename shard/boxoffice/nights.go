@@ -12,6 +12,10 @@ import (
 // This file changes a booking of several events, or "nights", such as a season ticket or a hotel stay. The booking is a bundle with
 // one booking record in each night. Its first change "splits" it: from then on each night has its own share of the money, and can be
 // changed or cancelled independently. An "arrival" is a night that gains new tickets in an exchange or in a change of a stay.
+//
+// The bundle's "parts" are its records. A "stay" is a booking of consecutive nights, which the API calls a span. A change that costs
+// more waits for its payment as a "move", while holds keep the new seats "aside". Methods named refuse… return why a change is not
+// allowed, or nil.
 
 // ChangeNights changes the tickets of some nights of a booking, all or none.
 type ChangeNights struct {
@@ -44,7 +48,7 @@ func (*ChangeNights) Op() *opcode.Op { return opChangeNights }
 // RequestKey implements [shard.Keyed].
 func (c *ChangeNights) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeNights) MinVersion() uint32 {
 	if c.Revision != 0 || c.Stay != nil {
 		return shard.SpansVersion
@@ -55,9 +59,11 @@ func (c *ChangeNights) MinVersion() uint32 {
 	return 0
 }
 
-// Work implements [opcode.Costly].
+// Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *ChangeNights) Work() int { return 8 * (1 + len(c.all())) }
 
+// Fields encodes the command for the log, or decodes it. A boolean in front of each optional struct says whether the struct is
+// present.
 func (c *ChangeNights) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -138,7 +144,9 @@ func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 		case c.Payment.Amount > 0:
 			c.beginPayment(o, now, out)
 		default:
-			c.carryOut(o, now, 0, make([]uint32, len(c.all())))
+			const noExtraPayment = 0
+			noHoldsAside := make([]uint32, len(c.all()))
+			c.carryOut(o, now, noExtraPayment, noHoldsAside)
 			o.seats.Event(c.Event).AnswerBooking(c.Booking, &out.Outcome)
 		}
 	})
@@ -150,7 +158,9 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	if !o.seats.BookingIsShown(c.Event, c.Booking) {
 		return inventory.ErrUnknownBooking
 	}
-	// This is not checked again after a payment. Until then tickets can only be cancelled, which changes no ticket's discount.
+
+	// The nights that share a voucher must still have the tickets that the change was priced with. This is not checked again after a
+	// payment, because during the payment tickets can only be cancelled, which changes no ticket's discount.
 	for i, night := range o.seats.BundleOf(c.Event, c.Booking).Parts {
 		if i < len(c.Revisions) && c.Revisions[i] != 0 && c.Revisions[i] != o.Tickets(night.Event, night.Booking).Revision {
 			return ErrBookingChanged
@@ -162,14 +172,15 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	if err := c.refuse(o, now, o.isPaying(c.Event, c.Booking), out); err != nil {
 		return err
 	}
-	if c.Stay != nil && !o.GrantsVouchers(now, c.Stay.Vouchers) { // after a payment, only what is left of them is checked again
+	if c.Stay != nil && !o.GrantsVouchers(now, c.Stay.Vouchers) { // after a payment, only the remaining uses are checked again
 		return ErrBookingChanged
 	}
 	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 	return o.refuseByRooms(now, holder, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
 
-// isOutdated reports whether the booking has another revision than the command requires.
+// isOutdated reports whether the booking has another revision than the command requires. A bundle with nights in other Raft groups
+// has no revision, and always counts as outdated.
 func (c *ChangeNights) isOutdated(o *Office) bool {
 	if c.Revision == 0 {
 		return false
@@ -191,6 +202,7 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 		out.Event = night.Event
 		err := night.refuseBooking(o, now, paying)
 		switch {
+		// A whole night can be cancelled only if it has not ended yet.
 		case night.cancelsNight() && (err != nil || o.seats.NightOf(night.Event, night.Booking).End != 0):
 			err = ErrBookingChanged
 		case night.cancelsNight():
@@ -219,22 +231,23 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 	return err
 }
 
+// cancelsNight reports whether the change cancels a whole night, and not only some of its tickets.
 func (c *ChangeTickets) cancelsNight() bool { return c.Action == ActionCancel && len(c.Changes) == 0 }
 
 // refuseMalformed rejects a command that does not name distinct nights of its booking, or whose payments do not add up.
 func (c *ChangeNights) refuseMalformed(o *Office) error {
-	b := o.seats.BundleOf(c.Event, c.Booking)
-	if b.Number == 0 {
-		b.Parts = []shard.Part{{Event: c.Event, Booking: c.Booking}}
+	bundle := o.seats.BundleOf(c.Event, c.Booking)
+	if bundle.Number == 0 { // a booking of one event is treated as a bundle of one night
+		bundle.Parts = []shard.Part{{Event: c.Event, Booking: c.Booking}}
 	}
 	all := c.all()
-	due := c.Payment.Amount
-	records := len(b.Parts)
+	unassigned := c.Payment.Amount
+	records := len(bundle.Parts)
 
-	// Each change must name another event: a night of the booking or, for an arrival, a new night. due is the payment not yet
-	// accounted for.
+	// Each change must name a different event: a night of the booking or, for an arrival, a new night. The nights' payments must add
+	// up to the whole payment.
 	for i, night := range all {
-		at := slices.IndexFunc(b.Parts, func(p shard.Part) bool { return p.Event == night.Event })
+		at := slices.IndexFunc(bundle.Parts, func(p shard.Part) bool { return p.Event == night.Event })
 		isNew := i >= len(c.Nights) && night.Booking == 0
 		if isNew {
 			records++
@@ -244,13 +257,16 @@ func (c *ChangeNights) refuseMalformed(o *Office) error {
 			return shard.ErrUnknownEvent
 		case isNew && (at >= 0 || records > shard.MaxItems):
 			return ErrBookingChanged
-		case !isNew && (at < 0 || b.Parts[at].Booking != night.Booking), night.Payment.Amount < 0, night.Payment.Amount > due,
+		// The change names no record of the booking, or its payment is out of range, or an earlier change names the same event.
+		case !isNew && (at < 0 || bundle.Parts[at].Booking != night.Booking), night.Payment.Amount < 0, night.Payment.Amount > unassigned,
 			slices.ContainsFunc(all[:i], func(other *ChangeTickets) bool { return other.Event == night.Event }):
 			return inventory.ErrBadRequest
 		}
-		due -= night.Payment.Amount
+		unassigned -= night.Payment.Amount
 	}
-	if !b.InOneGroup() || due != 0 || c.Keep < 0 || c.To != nil && (len(c.Nights) != 1 || c.Nights[0].Action != ActionCancel) {
+
+	// An exchange for another night must also consist of exactly one cancellation.
+	if !bundle.InOneGroup() || unassigned != 0 || c.Keep < 0 || c.To != nil && (len(c.Nights) != 1 || c.Nights[0].Action != ActionCancel) {
 		return inventory.ErrBadRequest
 	}
 	return nil
@@ -289,7 +305,7 @@ func (c *ChangeNights) carryOut(o *Office, now int64, extra uint32, aside []uint
 	o.cancelIfEmpty(now, c.Event, c.Booking, c.Keep)
 }
 
-// cancel ends some tickets of a night. If no ticket is left, it ends the night too.
+// cancel ends some tickets of a night. If no ticket is left, and none is up for resale, it ends the night too.
 func (c *ChangeTickets) cancel(o *Office, now int64) {
 	before := c.before(o)
 	after := before.List.End(c.Changes)
@@ -302,7 +318,7 @@ func (c *ChangeTickets) cancel(o *Office, now int64) {
 	}
 	o.seats.Refund(now, c.Event, c.Booking, c.Refund, shard.RefundForCancellation)
 	o.seats.Shrink(now, c.Event, c.Booking, after.Seats(), inventory.ChangeTrimmed)
-	o.countArrivals(c.Event, c.Booking)
+	o.countArrivals(c.Event, c.Booking) // tickets that came from other nights count for the vouchers of those nights
 }
 
 // endNight cancels a night of a split booking, and refunds its balance.
@@ -313,7 +329,8 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 		end = shard.NightCalledOff
 	}
 
-	// Store the seats that were sold, if no other record will remember them.
+	// The night's seats are about to be removed. If neither a list of tickets nor a record of the hold's terms remembers which seats
+	// were sold, add such a record.
 	if e := o.seats.Event(event); o.Tickets(event, booking).Revision == 0 && f.terms.of(e.Booking(booking).Hold) == nil {
 		f.terms.add(o.gen, termsRecord{Hold: e.Booking(booking).Hold, Booking: booking, rest: &moreTerms{Seats: slices.Clone(e.BookingSeats(booking))}})
 	}
@@ -325,10 +342,10 @@ func (o *Office) endNight(now int64, event, booking uint32) {
 
 	// End its listings for resale, and its tickets.
 	for _, n := range f.resale.openOf(booking) {
-		r := *f.resale.get(n)
-		r.Status = ResaleCancelled
-		r.EndedAt = now
-		f.resale.put(o.gen, n, r)
+		listing := *f.resale.get(n)
+		listing.Status = ResaleCancelled
+		listing.EndedAt = now
+		f.resale.put(o.gen, n, listing)
 	}
 	if tickets := o.Tickets(event, booking); tickets.Revision != 0 {
 		ended := slices.Clone(tickets.List)
@@ -348,11 +365,12 @@ func (o *Office) cancelIfEmpty(now int64, event, booking uint32, keep int64) {
 	}
 }
 
-// callOff cancels the night of a booking whose event is cancelled.
+// callOff cancels the night of a booking whose event is cancelled, unless that night has ended already. NightOf returns the
+// booking's first record, and how this night has ended.
 func (o *Office) callOff(now int64, event, booking uint32) {
-	if at := o.seats.NightOf(event, booking); at.End == 0 && o.seats.Event(event).Booking(booking).State == inventory.BookingBooked {
-		o.seats.SplitBooking(at.Event, at.Booking)
+	if night := o.seats.NightOf(event, booking); night.End == 0 && o.seats.Event(event).Booking(booking).State == inventory.BookingBooked {
+		o.seats.SplitBooking(night.Event, night.Booking)
 		o.endNight(now, event, booking)
-		o.cancelIfEmpty(now, at.Event, at.Booking, 0)
+		o.cancelIfEmpty(now, night.Event, night.Booking, 0)
 	}
 }

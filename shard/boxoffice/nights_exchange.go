@@ -11,6 +11,10 @@ import (
 
 // This file exchanges tickets of a booking for tickets of another event, or "night". The old tickets end, their money is transferred
 // in the journal, and new tickets "arrive" in the booking's record for the new night, which is added if the booking lacks it.
+//
+// The journal is the list of what became of a booking's money. A ticket's "origin" names the sale that it descends from, so that the
+// sale's voucher and fees follow it. The order holds the attendees' names, by the index of the night and the ticket's permanent key.
+// Methods named refuse… return why the exchange is not allowed, or nil.
 
 // Arrival describes the new night's side of an exchange.
 type Arrival struct {
@@ -28,6 +32,8 @@ func (a *Arrival) list(f *fields.Fields) {
 	listNight(f, &a.Night)
 	f.I64(&a.Transfer)
 	f.Text(&a.Tax, maxTaxNote)
+
+	// listRare also encodes the package and the voucher series of a hold. An arrival has neither, and so supplies empty values.
 	listRare(f, &a.Counter, new(*PackageShare), new(uint64), new(uint32))
 	listOrigins(f, &a.Origins)
 }
@@ -66,29 +72,29 @@ func (c *ChangeTickets) refuseToLeave(o *Office, out *shard.Result) error {
 	return nil
 }
 
-// refuse returns why the booking of a command cannot get the new tickets, or nil.
-func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.Result) error {
-	c := &a.Night
+// refuse returns why the booking that the command changes cannot get the arrival's tickets, or nil.
+func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard.Result) error {
+	change := &a.Night
 	e := o.seats.Event(a.Night.Event)
 	before, after := a.tickets(o)
-	out.Event = c.Event
+	out.Event = change.Event
 	switch {
-	case o.IsCancelled(c.Event):
+	case o.IsCancelled(change.Event):
 		return ErrEventCancelled
-	case o.SettingsVersion(c.Event) != c.Settings:
+	case o.SettingsVersion(change.Event) != change.Settings:
 		return ErrSettingsChanged
-	case c.Booking != 0 && c.refuseOutdated(o, e, before.List) != nil:
+	case change.Booking != 0 && change.refuseOutdated(o, e, before.List) != nil:
 		return ErrBookingChanged
 	case after.CodesUsedUp(), e.HoldsUsedUp():
 		return inventory.ErrTooManyHolds
-	case c.Action != ActionExchange, len(c.Changes) == 0, a.Transfer < 0, after.Check() != nil:
+	case change.Action != ActionExchange, len(change.Changes) == 0, a.Transfer < 0, after.Check() != nil:
 		return inventory.ErrBadRequest
 	}
 
 	// The origins must name the new tickets, and nights that the booking will have.
-	nights := max(len(o.seats.BundleOf(whole.Event, whole.Booking).Parts), 1)
-	if whole.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
-		nights += whole.Stay.NewRecordsThrough(c.Event)
+	nights := max(len(o.seats.BundleOf(command.Event, command.Booking).Parts), 1)
+	if command.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
+		nights += command.Stay.NewRecordsThrough(change.Event)
 	}
 	if checkOrigins(a.Origins, len(before.List), len(after), nights) != nil {
 		return inventory.ErrBadRequest
@@ -99,16 +105,18 @@ func (a *Arrival) refuse(o *Office, now int64, whole *ChangeNights, out *shard.R
 		return err
 	}
 	_, take := TicketDifference(before.List, after)
-	if inventory.People(e.FromChannel(c.Channel, take)) != c.FromChannel {
+	if inventory.People(e.FromChannel(change.Channel, take)) != change.FromChannel {
 		return ErrBookingChanged
 	}
-	if err := e.UnavailableIn(c.Channel, now, take, &out.Outcome); err != nil {
+	if err := e.UnavailableIn(change.Channel, now, take, &out.Outcome); err != nil {
 		return err
 	}
-	if err := o.refuseTypes(now, c.Event, after.types(), before.List.types(), !c.Override, &out.Outcome); err != nil || c.Override {
+
+	// Override lifts the dates of ticket types and the holder's limit, but not the types' caps.
+	if err := o.refuseTypes(now, change.Event, after.types(), before.List.types(), !change.Override, &out.Outcome); err != nil || change.Override {
 		return err
 	}
-	return o.seats.RefuseMore(c.Event, o.seats.Event(whole.Event).BookingHolder(whole.Booking), inventory.People(take), &out.Outcome)
+	return o.seats.RefuseMore(change.Event, o.seats.Event(command.Event).BookingHolder(command.Booking), inventory.People(take), &out.Outcome)
 }
 
 // exchange carries out an accepted exchange. If it had to be paid, extra is the booking record of the payment, and aside is the hold
@@ -132,25 +140,25 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	if len(c.To.Origins) > 0 {
 		o.recordDepartures(from)
 	}
-	o.countArrivals(from.Event, from.Booking)
+	o.countArrivals(from.Event, from.Booking) // the old tickets may themselves have come from another night
 	first := c.To.arrive(o, now, &to)
 	arrived := o.Tickets(to.Event, to.Booking).List[first:]
 
 	// Move the attendees' names to the new tickets.
-	r := o.read(c.Event).orders.of(c.Booking)
-	if len(r.Order.Names) == 0 {
+	record := o.read(c.Event).orders.of(c.Booking)
+	if len(record.Order.Names) == 0 {
 		return
 	}
-	r.Order.Names = slices.Clone(r.Order.Names)
+	record.Order.Names = slices.Clone(record.Order.Names)
 	for i, change := range from.Changes {
 		isOld := func(n SeatName) bool { return n.Part == uint32(source.Index) && n.Seat == old.List[change.Index].Key }
-		if at := slices.IndexFunc(r.Order.Names, isOld); at >= 0 {
-			r.Order.Names[at].Part = uint32(target.Index)
-			r.Order.Names[at].Seat = arrived[i].Key
+		if at := slices.IndexFunc(record.Order.Names, isOld); at >= 0 {
+			record.Order.Names[at].Part = uint32(target.Index)
+			record.Order.Names[at].Seat = arrived[i].Key
 		}
 	}
-	slices.SortFunc(r.Order.Names, CompareSeats)
-	o.write(c.Event).orders.store(o.gen, r)
+	slices.SortFunc(record.Order.Names, CompareSeats)
+	o.write(c.Event).orders.store(o.gen, record)
 }
 
 // recordFor returns an arrival's Night with Booking set to the booking's record in that event. It adds the record if there is none.
@@ -161,7 +169,7 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 		return to
 	}
 	to.Booking = o.seats.AddNight(now, shard.Night{Event: c.Event, Booking: c.Booking}, to.Event, c.Payment.Currency)
-	to.From = Tickets{SoldAs: o.seats.Event(to.Event).Booking(to.Booking).Hold}
+	to.From = Tickets{SoldAs: o.seats.Event(to.Event).Booking(to.Booking).Hold} // the new record has no tickets yet, only a hold that identifies its terms
 
 	// The record has the fees and taxes that its tickets were priced with, even if the settings have changed during the payment.
 	terms := EventTerms{Event: to.Event, HoldTerms: HoldTerms{Counter: a.Counter}, Instead: aside}
@@ -185,12 +193,13 @@ func (c *ChangeTickets) leave(o *Office, now int64, end shard.NightEnd) {
 	}
 }
 
-// arrive gives the new tickets to the record that recordFor has returned. The result is the index of the first of them.
+// arrive gives the new tickets to the record that recordFor has returned. It returns the index of the first new ticket in that
+// record's list.
 func (a *Arrival) arrive(o *Office, now int64, to *ChangeTickets) (first int) {
 	before := to.before(o)
 	_, after := a.tickets(o)
 	_, take := TicketDifference(before.List, after)
-	o.seats.SetNightEnd(to.Event, to.Booking, 0)
+	o.seats.SetNightEnd(to.Event, to.Booking, 0) // a night that had ended is valid again
 	to.take(o, now, after, take)
 	o.write(to.Event).paid.setTickets(o.gen, to.Booking, before.next(after))
 	o.recordOrigins(to, a.Origins)

@@ -12,6 +12,10 @@ import (
 // This file changes a stay: a booking of consecutive events, or "nights", with one booking record in each. The change is an exchange
 // with any number of nights on each side. The dropped nights put their money into one pool, from which the added nights take theirs.
 // A surcharge pays what the pool lacks, and what the pool does not need is refunded.
+//
+// A pass is the one code that admits to the same place on every night. Its "issue" is a serial number that grows when the passes are
+// replaced. Each added night copies its attendees' names and its passes from the tickets of an existing night, the "model".
+// Transfers of money are entries in the booking's journal.
 
 // Stay holds the details of a ChangeNights that extends, shortens or shifts a stay. It needs shard.SpansVersion.
 //
@@ -20,7 +24,7 @@ import (
 type Stay struct {
 	Added     []AddedNight
 	Transfers []int64 // for each of ChangeNights.Nights: how much of its money pays for added nights
-	Fees      int64   // the first night's fees per booking, if they are not shard.Split.Fees yet
+	Fees      int64   // fees per booking to set apart from the first night's money; 0 if that was done before
 	Issue     uint32  // the serial number of the booking's current passes
 
 	Vouchers []StayVoucher // in the order of Added
@@ -63,7 +67,9 @@ func (o *Office) RevisionOfNights(event, booking uint32) uint32 {
 	}
 	revision := uint32(1)
 	for _, night := range nights {
-		revision += 2 * o.Tickets(night.Event, night.Booking).Revision // a night that has tickets again still makes the sum grow
+		// A change of tickets counts twice, so that the sum still grows when an ended night gets tickets again and loses the 1 for
+		// its end.
+		revision += 2 * o.Tickets(night.Event, night.Booking).Revision
 		if night.End != 0 {
 			revision++
 		}
@@ -146,7 +152,8 @@ func (c *ChangeNights) stayIsWellFormed() bool {
 	return pool == 0
 }
 
-// NewRecordsThrough returns how many records the booking gains for the added nights up to that of an event.
+// NewRecordsThrough returns how many booking records are created for the added nights, up to and including the night of the given
+// event.
 func (s *Stay) NewRecordsThrough(event uint32) (records int) {
 	for i := range s.Added {
 		night := &s.Added[i].Night
@@ -218,47 +225,51 @@ func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []ui
 // putOnPasses makes the booking's passes stand for a record's new tickets, which begin at the index first.
 func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []Model, issue uint32) {
 	paid := &o.write(to.Event).paid
-	r := paid.of(to.Booking)
-	r.OnPasses = slices.Clone(r.OnPasses)
-	r.Tickets.List = slices.Clone(r.Tickets.List)
+	record := paid.of(to.Booking)
+	record.OnPasses = slices.Clone(record.OnPasses)
+	record.Tickets.List = slices.Clone(record.Tickets.List)
 	for i, model := range copies {
 		if model.Pass == 0 {
 			continue
 		}
-		index := first + i
-		for len(r.OnPasses) < int(model.Pass) {
-			r.OnPasses = append(r.OnPasses, 0)
-		}
-		r.OnPasses[model.Pass-1] = uint32(index) + 1
 
-		if t := &r.Tickets.List[index]; issue > 0 { // the passes that were replaced must not admit
-			t.Code = codeOf(index, max(issue, issueOf(t.Key)+1))
-			t.Revoked = issue
-			t.Reissue = issue
-			t.ReissuedAt = now
+		// OnPasses holds 1 + the ticket's index at the position of each pass, and 0 where there is no ticket.
+		index := first + i
+		for len(record.OnPasses) < int(model.Pass) {
+			record.OnPasses = append(record.OnPasses, 0)
+		}
+		record.OnPasses[model.Pass-1] = uint32(index) + 1
+
+		// If the passes were ever replaced, mark the ticket as reissued with their current issue, so that the older passes do not
+		// admit.
+		if ticket := &record.Tickets.List[index]; issue > 0 {
+			ticket.Code = codeOf(index, max(issue, issueOf(ticket.Key)+1))
+			ticket.Revoked = issue
+			ticket.Reissue = issue
+			ticket.ReissuedAt = now
 		}
 	}
-	paid.store(o.gen, r)
+	paid.store(o.gen, record)
 }
 
-// OnPasses maps each Pass.Position to 1 + the index of the ticket that a change of the stay has given a record for that pass, or to
-// 0. Callers must not change the result. Read-only.
+// OnPasses returns which tickets of an added night the booking's passes stand for. The element at a Pass.Position is 1 + the
+// ticket's index, or 0 if a change of the stay has added no ticket for that pass. Callers must not change the result. Read-only.
 func (o *Office) OnPasses(event, booking uint32) []uint32 {
 	return o.read(event).paid.of(booking).OnPasses
 }
 
 // copyNames gives the new tickets of a night the names on their models, unless the order would become too large.
 func (c *ChangeNights) copyNames(o *Office, added *AddedNight, target shard.Night, tickets TicketList) {
-	r := o.read(c.Event).orders.of(c.Booking)
+	record := o.read(c.Event).orders.of(c.Booking)
 	var names []SeatName
 	for i, model := range added.Copies {
-		if name := r.Order.NameOn(int(added.Model), model.Key); name != "" {
+		if name := record.Order.NameOn(int(added.Model), model.Key); name != "" {
 			names = append(names, SeatName{Part: uint32(target.Index), Seat: tickets[i].Key, Name: name})
 		}
 	}
-	r.Order.Names = slices.Concat(r.Order.Names, names)
-	if len(names) > 0 && r.Order.Fits() {
-		slices.SortFunc(r.Order.Names, CompareSeats)
-		o.write(c.Event).orders.store(o.gen, r)
+	record.Order.Names = slices.Concat(record.Order.Names, names)
+	if len(names) > 0 && record.Order.Fits() {
+		slices.SortFunc(record.Order.Names, CompareSeats)
+		o.write(c.Event).orders.store(o.gen, record)
 	}
 }

@@ -11,6 +11,10 @@ import (
 // extended, it uses the voucher for more tickets. This file checks and records that. The new tickets count on the night that they
 // are added to, as if they had been sold there: the booking's record in that event gets the voucher, and their Origin names that
 // night.
+//
+// A voucher is defined in an event's settings or in its voucher list, which takes precedence. Its limits count per event or, with
+// Limits.Series, over all events of a series. A "use" is one hold or booking with the voucher. A record's "terms" store the voucher
+// and ticket types that it was sold with.
 
 // StayVoucher says that some new tickets of an added night use its voucher. Tickets that replace dropped tickets do not count.
 type StayVoucher struct {
@@ -29,7 +33,8 @@ func listStayVouchers(f *fields.Fields, list *[]StayVoucher) {
 	})
 }
 
-// vouchersAreWellFormed reports whether each element of Vouchers is about another added night.
+// vouchersAreWellFormed reports whether each element of Vouchers names a different added night, in the order of Added, and is for at
+// least one and at most all of its new tickets.
 func (s *Stay) vouchersAreWellFormed() bool {
 	rest := s.Added
 	for _, use := range s.Vouchers {
@@ -55,23 +60,24 @@ func (o *Office) GrantsVouchers(now int64, uses []StayVoucher) bool {
 	return o.vouchersCover(uses)
 }
 
-// vouchersCover reports whether enough is left of the vouchers of a change of a stay. The booking is one use of a series already.
+// vouchersCover reports whether the vouchers' limits leave room for the new tickets. Over a series only the tickets are checked,
+// because the booking already counts as one use there.
 func (o *Office) vouchersCover(uses []StayVoucher) bool {
 	exceeds := func(count, limit uint32) bool { return limit > 0 && count > limit }
-	var inSeries uint32
+	var seriesTickets uint32
 	for _, use := range uses {
-		v := &use.Voucher
-		used := o.usage(use.Event, v.Code, 0)
-		if r := o.termsOfRecord(use.Event, use.Booking); r == nil || r.more().Voucher != v.Code {
-			used.Uses++
+		voucher := &use.Voucher
+		used := o.VoucherUsage(use.Event, voucher.Code)
+		if r := o.termsOfRecord(use.Event, use.Booking); r == nil || r.more().Voucher != voucher.Code {
+			used.Uses++ // the booking does not use the voucher on this night yet
 		}
-		if v.Limits.Series != 0 {
-			inSeries += use.Tickets
-			if exceeds(o.SeriesUsage(v.Limits.Series, v.Code).Tickets+inSeries, v.Limits.Tickets) {
+		if voucher.Limits.Series != 0 {
+			seriesTickets += use.Tickets
+			if exceeds(o.SeriesUsage(voucher.Limits.Series, voucher.Code).Tickets+seriesTickets, voucher.Limits.Tickets) {
 				return false
 			}
 		}
-		if exceeds(used.Uses, v.Uses) || exceeds(used.Tickets+use.Tickets, v.Limits.Tickets) || exceeds(use.Tickets, v.Limits.PerUse) {
+		if exceeds(used.Uses, voucher.Uses) || exceeds(used.Tickets+use.Tickets, voucher.Limits.Tickets) || exceeds(use.Tickets, voucher.Limits.PerUse) {
 			return false
 		}
 	}
@@ -103,12 +109,13 @@ func (s *Stay) useVoucher(o *Office, to *ChangeTickets) {
 	if old == nil || old.more().Voucher != "" { // the booking has had this night with the voucher before
 		return
 	}
-	r := *old
-	m := r.change()
-	m.Voucher = use.Voucher.Code
-	m.Discount = use.Voucher.Discount()
-	m.Series = use.Voucher.Limits.Series
-	m.Tickets = use.Tickets
-	f.terms.countInSeries(m, 1)
-	f.terms.put(o.gen, f.terms.byHold.Get(uint64(r.Hold)), r)
+	updated := *old
+	details := updated.change()
+	details.Voucher = use.Voucher.Code
+	details.Discount = use.Voucher.Discount()
+	details.Series = use.Voucher.Limits.Series
+	details.Tickets = use.Tickets
+	f.terms.countInSeries(details, 1) // adds the use to the event's totals for the series
+	recordNumber := f.terms.byHold.Get(uint64(updated.Hold))
+	f.terms.put(o.gen, recordNumber, updated)
 }

@@ -12,31 +12,41 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// This file defines the Office, the box office's state in one Raft group, and the two ways in which it works besides its commands:
+// After follows up on each command, and Step does background work. A checkout is the state of one payment. A hold's "terms" are its
+// ticket types and voucher. Times are log times, in unix ms.
+
 // Office holds what the box office knows about the events of one group. Most of it is in "files", one for each event about which
 // there is something to store. The file of an ended event can be evicted to the archive on disk.
 //
 // One goroutine writes. Reads may run together with each other, but not together with a write.
 type Office struct {
-	gen    uint64 // the copy-on-write generation; a snapshot (Frozen) may read pages of a lower generation
-	seats  *shard.State
-	queues Queues
+	gen    uint64       // the copy-on-write generation; a snapshot (Frozen) may read pages of a lower generation
+	seats  *shard.State // the group's events, holds, bookings and checkouts
+	queues Queues       // the group's waiting rooms
 
 	slots []slot // by event number; events beyond the end have no file
 
 	// These two tables refer to checkouts, which are numbered per group, so they are in no event's file. Their records are soon
 	// forgotten.
-	unpaid unpaidOrders
-	moves  moves
+	unpaid unpaidOrders // the orders of checkouts that have made no booking yet
+	moves  moves        // the exchanges of tickets that need a payment
 
-	renewals renewals
-	mailed   mailCounts
-	series   seriesCounts // derived from the slots
+	// These records span events.
+	renewals renewals     // the holds for last season's subscribers
+	mailed   mailCounts   // the mail that visitors have caused in the last day
+	series   seriesCounts // the uses of vouchers that count over a series; derived from the slots
 
+	// These fields tell the engine which events are new or have changed.
 	changed []uint32               // events whose settings changed since TakeChanged
 	taken   *table.Changes[uint32] // the changes of settings that TakeChanged has returned
 	created int                    // how many events there were at the last TakeChanged
-	worked  int                    // work spent on waiting lists since BeginEntry, see entryWork
-	swept   int                    // what BeforeQueueOffers has ended or forgotten since BeginEntry
+
+	// These fields count against the budgets of the current log entry, and are reset by BeginEntry.
+	worked int // work spent on offering seats to waiting lists
+	swept  int // what BeforeQueueOffers has ended or forgotten
+
+	// scratch is reused by searches for seats.
 	scratch inventory.Scratch
 }
 
@@ -76,6 +86,7 @@ func (o *Office) slot(event uint32) slot {
 	return slot{}
 }
 
+// setSlot replaces an event's slot. The counts of series vouchers lose the uses in the old slot, and gain the uses in the new slot.
 func (o *Office) setSlot(event uint32, s slot) {
 	if more := int(event) + 1 - len(o.slots); more > 0 {
 		o.slots = append(o.slots, make([]slot, more)...)
@@ -119,6 +130,8 @@ func (o *Office) install(f *file) {
 	f.office = o
 	o.setSlot(f.event, slot{file: f})
 	f.issued = o.countIssued(f)
+
+	// Ask to be told about the payments that resales await, and about freed seats if anybody is on the waiting list.
 	for _, buyer := range slices.Sorted(maps.Keys(f.resale.awaiting)) {
 		o.followBuyer(f.event, buyer)
 	}
@@ -159,23 +172,28 @@ func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 func (o *Office) After(now int64) {
 	o.followRenewals()
 
-	// Record each new booking, and collect the bookings of cancelled nights of a series.
+	// Record each new booking. tooLate collects the sales for an event of a series that was cancelled meanwhile.
 	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
 		o.noteFreeSale(sale)
 		o.noteSeller(sale)
 		o.noteLateRenewal(sale)
-		if o.slot(sale.Event) == (slot{}) {
+		if o.slot(sale.Event) == (slot{}) { // the event has no file to update
 			continue
 		}
 		f := o.write(sale.Event)
 		e := o.seats.Event(sale.Event)
-		paidHold := sale.Hold // after a late payment another hold was sold in its place
+
+		// A payment that succeeds after its hold has ended is booked with a new hold. The new hold gets the terms of the hold that
+		// was paid.
+		paidHold := sale.Hold
 		if c, ok := o.seats.Checkout(e.Booking(sale.Booking).Checkout); ok && e.Booking(sale.Booking).Bundle == 0 && c.Hold != paidHold {
 			paidHold = c.Hold
 			o.storeTerms(now, sale.Hold, &EventTerms{Event: sale.Event, HoldTerms: o.PriceTerms(sale.Event, paidHold).HoldTerms, Instead: paidHold})
 		}
+
+		// Update the counts, the waiting list, a cancellation in progress, and the listings for resale.
 		f.terms.noteSale(o.gen, e, sale)
 		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
@@ -226,6 +244,7 @@ func (c *Step) Fields(f *fields.Fields) { f.U32(&c.Limit) }
 
 // apply sets out.More if there is more to do.
 func (c *Step) apply(o *Office, now int64, out *shard.Result) {
+	// Continue offering seats to waiting lists, and erase the unpaid orders that have expired.
 	o.continueRounds(now)
 	o.unpaid.empty(o.gen, now)
 
@@ -244,8 +263,8 @@ func (c *Step) apply(o *Office, now int64, out *shard.Result) {
 		o.seats.Writes().Note(f.event)
 		toEnd -= o.endCancelled(now, f, toEnd)
 		left -= f.terms.forgetEnded(o.gen, o.seats.Event(f.event), now, left)
-		for _, b := range f.ledgers {
-			left -= b.forget(now, left)
+		for _, records := range f.ledgers {
+			left -= records.forget(now, left)
 		}
 	}
 	out.More = o.NextDue() <= now

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file defines the order, its limits and its encoding, and how a change is applied to it. A booking over several events has one
+// order, and each event is a "part". Free is the metadata. The list methods encode or decode, depending on the direction of their
+// argument. An erasure removes a buyer's personal data.
+
 // Limits of an order, in bytes of UTF-8.
 const (
 	MaxOrderReference = 128
@@ -42,7 +46,7 @@ type Order struct {
 // SeatName is the name of the person who will use a ticket.
 type SeatName struct {
 	Part uint32 // the index of the ticket's event in a booking over several events
-	Seat uint32 // Ticket.Key
+	Seat uint32 // the ticket's permanent key, which is the seat's number for a seat that was sold directly
 	Name string // in an OrderChange, an empty name removes the entry
 }
 
@@ -94,6 +98,8 @@ func (r *Order) MinVersion() uint32 {
 	if r.BuyerName != "" || len(r.Terms) > 0 {
 		return shard.CheckoutVersion
 	}
+
+	// A key beyond the seat numbers belongs to a standing place, or to a ticket that a change has issued.
 	if slices.ContainsFunc(r.Names, func(n SeatName) bool { return n.Seat >= seating.MaxSeats }) {
 		return shard.TicketsVersion
 	}
@@ -133,6 +139,7 @@ func (r *Order) acceptedAt(at int64) Order {
 	return dated
 }
 
+// equal reports whether two orders are the same, apart from TermsAt.
 func (r *Order) equal(s *Order) bool {
 	return r.Reference == s.Reference && r.Email == s.Email && slices.Equal(r.Names, s.Names) && slices.Equal(r.Free, s.Free) &&
 		r.BuyerName == s.BuyerName && slices.Equal(r.Terms, s.Terms) && r.Language == s.Language
@@ -167,9 +174,9 @@ func (r *Order) size() (size int) {
 
 // OrderChange is a partial update of an order. It never changes Order.Terms.
 type OrderChange struct {
-	SetReference, SetEmail bool
-	SetBuyerName           bool // written by ChangeOrder, at its end
-	NoNames, NoFree        bool // remove all that are there, before the new ones are added
+	SetReference, SetEmail bool // whether to replace these fields with the values in Order
+	SetBuyerName           bool // likewise; ChangeOrder encodes it, because it was added later
+	NoNames, NoFree        bool // remove all existing names or metadata before adding the new ones
 	Order                  Order
 }
 

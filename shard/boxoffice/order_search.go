@@ -37,8 +37,11 @@ func (q *OrderQuery) IsZero() bool {
 	return q.Reference == "" && q.Email == "" && q.Name == "" && q.Key == ""
 }
 
-// FindOrders appends the bookings that match, by event, oldest first. Read-only.
-// The sieve says what to do with evicted events. If it is nil, they are all parsed.
+// FindOrders appends the bookings that match, by event, oldest first. It stops when q.Budget is used up, and the caller calls again
+// until q.Done is set. Read-only.
+//
+// The sieve tells from small indexes whether an event that is evicted to disk can match. It can also make FindOrders return early,
+// so that the caller loads the event without the lock. If it is nil, all evicted events are parsed.
 func (o *Office) FindOrders(q *OrderQuery, sieve *Sieve, buf []OrderAt) []OrderAt {
 	name := spelling.NewQuery(q.Name)
 	needs := q.needs(name)
@@ -66,8 +69,8 @@ func (o *Office) FindOrders(q *OrderQuery, sieve *Sieve, buf []OrderAt) []OrderA
 	return buf
 }
 
-// find appends the matching bookings of the query's current event. It scans at least one, so that a search always makes
-// progress.
+// find appends the matching bookings of the query's current event, and advances q.After and q.Budget. It scans at least one booking,
+// so that a search always makes progress. done is false if the budget ran out first.
 func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []OrderAt) (found []OrderAt, done bool) {
 	rarest := s.words.rarest(needs)
 	for first := true; ; first = false {
@@ -77,7 +80,8 @@ func (s *orders) find(q *OrderQuery, name spelling.Query, needs []anyOf, buf []O
 		}
 		q.Budget--
 		q.After.Booking = booking
-		if q.matches(&s.get(s.byBooking.get(booking)).Order, name) {
+		record := s.get(s.byBooking.get(booking))
+		if q.matches(&record.Order, name) {
 			buf = append(buf, q.After)
 		}
 	}
@@ -162,8 +166,10 @@ func (r *Order) words(yield func(word) bool) {
 // anyOf lists words of which an order must contain at least one.
 type anyOf []word
 
-// needs returns what an order must have to match.
+// needs returns the words that an order must contain to match: at least one word of each element. A name yields several
+// alternatives, one for each spelling.
 func (q *OrderQuery) needs(name spelling.Query) (all []anyOf) {
+	// Derive the exact words as for an order that has these fields.
 	r := Order{Reference: q.Reference, Email: q.Email}
 	if q.Key != "" {
 		r.Free = []OrderField{{Key: q.Key, Value: q.Value}}
@@ -195,7 +201,7 @@ func (c candidates) after(booking uint32) (next uint32) {
 }
 
 // wordIndex maps each word to the bookings whose orders contain it, ascending. Most words are in only one order, and are kept in
-// single, without a list. Words depend on Unicode's tables, so the index is in no digest: see wordsVersion.
+// single, without a list. Words depend on the Unicode tables of the Go release, so replicas do not compare this index.
 type wordIndex struct {
 	single map[word]uint32
 	lists  map[word][]uint32

@@ -14,6 +14,9 @@ import (
 // An order is what a shop stores with a booking: its own reference, an e-mail address, names and metadata. This file has the
 // commands that attach and change orders, and each event's table of them. An order arrives with the payment, and is kept as an
 // "unpaid order" until the checkout has made its booking.
+//
+// A checkout is the state of one payment. An erasure removes a buyer's personal data, and gives their holds another holder. The
+// tables are ledgers: numbered records in copy-on-write pages, whose current generation is gen.
 
 // PayOrder begins a checkout, and stores the order for the booking that it may make.
 type PayOrder struct {
@@ -29,6 +32,7 @@ var opPayOrder = opcode.Define[PayOrder](opcode.Op{Number: 20, Since: 8, Office:
 func (*PayOrder) Op() *opcode.Op { return opPayOrder }
 func (c *PayOrder) Reset()       { *c = PayOrder{} }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *PayOrder) Fields(f *fields.Fields) {
 	p := &c.Pay
 	f.U32(&p.Event)
@@ -48,7 +52,7 @@ func (c *PayOrder) Fields(f *fields.Fields) {
 	f.Text(&c.CopiedFrom, inventory.MaxHolderLen)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *PayOrder) MinVersion() uint32 {
 	if c.CopiedFrom != "" {
 		return shard.OriginsVersion
@@ -67,11 +71,17 @@ func (c *PayOrder) apply(o *Office, now int64, out *shard.Result) {
 		return
 	}
 	o.seats.Apply(now, &c.Pay, out)
+
+	// Only a new checkout stores its order. out.Number is the checkout.
 	if out.Err == nil && !out.Replayed && !c.Order.IsZero() {
 		o.unpaid.add(o.gen, unpaidOrder{Checkout: out.Number, Until: endOfDay(now + unpaidKept), Order: c.Order.acceptedAt(now)})
+
+		// Charge a large order against the number of requests that the buyer may have stored.
 		for range c.Order.size() / orderBytesPerKey {
 			o.seats.Own(c.Pay.Event).Charge(now, &c.Pay.Key)
 		}
+
+		// Details that were copied from an earlier booking must not outlive an erasure of their owner.
 		if h, ok := o.seats.Event(c.Pay.Event).Hold(c.Pay.Hold); ok && c.CopiedFrom != "" && c.CopiedFrom != string(h.Holder()) {
 			const keepReference = true
 			o.EraseUnpaidOrder(out.Number, keepReference)
@@ -90,7 +100,7 @@ var opChangeOrder = opcode.Define[ChangeOrder](opcode.Op{Number: 21, Since: 8, O
 
 func (*ChangeOrder) Op() *opcode.Op { return opChangeOrder }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeOrder) MinVersion() uint32 {
 	if c.Change.SetBuyerName {
 		return shard.CheckoutVersion
@@ -98,6 +108,7 @@ func (c *ChangeOrder) MinVersion() uint32 {
 	return c.Change.Order.MinVersion()
 }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangeOrder) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -115,19 +126,19 @@ func (c *ChangeOrder) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = inventory.ErrUnknownBooking
 			return
 		}
-		r := o.read(c.Event).orders.of(c.Booking)
-		next := r
-		next.Order = c.Change.of(r.Order)
+		old := o.read(c.Event).orders.of(c.Booking)
+		next := old
+		next.Order = c.Change.of(old.Order)
 		if !next.Order.Fits() {
 			out.Err = inventory.ErrBadRequest
 			return
 		}
-		if !next.Order.equal(&r.Order) {
+		if !next.Order.equal(&old.Order) {
 			o.write(c.Event).orders.store(o.gen, next)
 			o.seats.NoteChange(now, c.Event, c.Booking, inventory.ChangeDetails, nil)
 		}
-		if !next.Order.keepsAllOf(&r.Order) {
-			o.seats.NoteRemoval()
+		if !next.Order.keepsAllOf(&old.Order) {
+			o.seats.NoteRemoval() // older log entries and snapshots still contain the removed personal data
 		}
 		out.Number = c.Booking
 	})
@@ -157,7 +168,7 @@ type orderRecord struct {
 	BookedAt int64 // in the other system, unix ms
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *orderRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	r.Order.list(f)
@@ -209,7 +220,7 @@ func (s *orders) init() {
 	}, nil)
 }
 
-// of returns a copy of a booking's record, which may be new.
+// of returns a copy of a booking's record, or an empty record for that booking if it has none.
 func (s *orders) of(booking uint32) orderRecord {
 	if r := s.get(s.byBooking.get(booking)); r != nil {
 		return *r
@@ -217,6 +228,8 @@ func (s *orders) of(booking uint32) orderRecord {
 	return orderRecord{Booking: booking}
 }
 
+// store adds or replaces a booking's record. It removes the old order's words from the search index, and the ledger's callback adds
+// the new words.
 func (s *orders) store(gen uint64, r orderRecord) {
 	n := s.byBooking.get(r.Booking)
 	if n == 0 {
@@ -229,8 +242,8 @@ func (s *orders) store(gen uint64, r orderRecord) {
 	s.put(gen, n, r)
 }
 
-// storeOrder gives a booking the order of its checkout. After a late payment the hold that was sold is not the
-// checkout's hold, so only the checkout's number identifies the order.
+// storeOrder moves the unpaid order of a checkout to the booking that the checkout has made. A payment that succeeds after its hold
+// has ended is booked with another hold, so only the checkout's number identifies the order.
 func (o *Office) storeOrder(sale shard.Sale) {
 	if len(o.unpaid.byCheckout) == 0 || !o.seats.BookingIsShown(sale.Event, sale.Booking) {
 		return
@@ -256,6 +269,8 @@ func (o *Office) Order(event, booking uint32) OrderInfo {
 // NameOn returns the attendee's name on a ticket, or "" if there is none. A booking over several events stores its names with the
 // first event, so they are not found if that event is in another group. Read-only.
 func (o *Office) NameOn(t TicketRef) string {
+	// Find the record that has the order, and the index of the ticket's event in the booking. A bundle is a booking over several
+	// events, and its Home is 0 if this Raft group decides it.
 	first := OrderAt{t.Event, t.Booking}
 	part := 0
 	if b, ok := o.seats.Bundle(o.seats.Event(t.Event).Booking(t.Booking).Bundle); ok && b.Home == 0 {

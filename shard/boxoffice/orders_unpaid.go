@@ -8,6 +8,8 @@ import (
 
 // An order (the shop's reference, and the buyer's details) arrives with a payment, before there is a booking to attach it to. This
 // file keeps such orders by the number of their checkout, the record of the payment, until the booking is made or they expire.
+//
+// The table is a ledger: numbered records in copy-on-write pages, whose current generation is gen.
 
 const (
 	day = 24 * 3_600_000 // ms
@@ -26,7 +28,7 @@ type unpaidOrder struct {
 	Order    Order
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *unpaidOrder) Fields(f *fields.Fields) {
 	f.U32(&r.Checkout)
 	f.I64(&r.Until)
@@ -68,6 +70,7 @@ func (u *unpaidOrders) take(gen uint64, checkout uint32) (r unpaidOrder, ok bool
 	return r, true
 }
 
+// due returns a time, in unix ms, before which no record has to be emptied or forgotten.
 func (u *unpaidOrders) due() int64 { return min(u.next, u.ledger.due()) }
 
 // empty empties all records that are due.
@@ -113,8 +116,8 @@ func (o *Office) UnpaidCheckoutsOf(wanted func(event uint32) bool) (checkouts []
 	return checkouts
 }
 
-// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. The reference and the terms stay if keepReference is
-// set, for the booking that the checkout may still make.
+// EraseUnpaidOrder removes the personal data from a checkout's UnpaidOrder. If keepReference is set, the shop's reference and the
+// accepted terms and conditions stay, for the booking that the checkout may still make.
 func (o *Office) EraseUnpaidOrder(checkout uint32, keepReference bool) {
 	n := o.unpaid.byCheckout[checkout]
 	if n == 0 {

@@ -13,6 +13,10 @@ import (
 // ticket, and makes a new ticket "arrive" in that night's record. This file records which sale the new ticket descends from, so that
 // the sale's voucher, channel and fees follow it. That origin is stored with the new night, which can therefore be read while the
 // night of the sale is evicted. Exchanges from before shard.OriginsVersion have no origin.
+//
+// A stay is a booking of consecutive nights, which can be extended. A ticket is "live" while it is valid or up for resale. The
+// origins are stored in the event's table "paid", which has a paidRecord with the tickets of each changed booking. Snapshots share
+// these records, so their slices are clipped or cloned before a change.
 
 // maxFeesNote is the maximum size in bytes of Origin.Fees.
 const maxFeesNote = 32 << 10
@@ -118,33 +122,35 @@ func (o *Office) recordOrigins(to *ChangeTickets, origins []Origin) {
 // counted in the night of the sale, so that night must be told how many of them are still in use here. It is idempotent.
 func (o *Office) countArrivals(event, booking uint32) {
 	f := o.read(event)
-	r := f.paid.of(booking)
-	if len(r.Origins) == 0 {
+	record := f.paid.of(booking)
+	if len(record.Origins) == 0 {
 		return
 	}
 
 	// Recount the live tickets of each origin. A ticket that is listed for resale has ended, but is still live.
-	listed := make(map[uint32]bool) // by the index of the ticket
+	forResale := make(map[uint32]bool) // by the index of the ticket
 	for _, n := range f.resale.openOf(booking) {
-		listed[f.resale.get(n).Ticket-1] = true
+		index := f.resale.get(n).Ticket - 1 // a listing numbers tickets from 1
+		forResale[index] = true
 	}
 
-	before := r.Origins
-	r.Origins = slices.Clone(before)
-	for i := range r.Origins {
-		origin := &r.Origins[i]
+	before := record.Origins
+	record.Origins = slices.Clone(before)
+	for i := range record.Origins {
+		origin := &record.Origins[i]
 		origin.Live = 0
 		for _, d := range origin.Tickets {
-			if !r.Tickets.List[d.Index].Ended || listed[d.Index] {
+			if !record.Tickets.List[d.Index].Ended || forResale[d.Index] {
 				origin.Live++
 			}
 		}
 	}
-	o.write(event).paid.store(o.gen, r)
+	o.write(event).paid.store(o.gen, record)
 
-	// Forward the differences to the nights that sold the tickets with a voucher.
+	// Forward the differences to the nights that sold the tickets with a voucher. Away counts a sale's live tickets that have been
+	// exchanged.
 	nights := o.seats.BundleOf(event, booking).Parts
-	for i, origin := range r.Origins {
+	for i, origin := range record.Origins {
 		if origin.Voucher == "" || origin.Live == before[i].Live || int(origin.Night) >= len(nights) {
 			continue
 		}
@@ -156,8 +162,9 @@ func (o *Office) countArrivals(event, booking uint32) {
 	}
 }
 
-// ticketsOfSale returns how many tickets of a record's own sale are valid or for resale, on any night. here is the number of such
-// tickets that the record has itself, whichever night has sold them.
+// ticketsOfSale returns how many of the tickets that this record's night has sold are live, on any night. here is the number of live
+// tickets that the record holds now. The result is here, minus the tickets that have arrived, plus the tickets that were exchanged
+// away.
 func (r *paidRecord) ticketsOfSale(here uint32) uint32 {
 	for _, origin := range r.Origins {
 		here -= min(origin.Live, here)

@@ -15,6 +15,10 @@ import (
 // they first change. Imports and the old commands of positional.go store a simpler list instead, of the price of each Place.
 //
 // The same record lists a booking's extra payments: the hidden booking records that hold the money paid for its exchanges.
+//
+// A place is named by a code: a seat's number, or a standing area packed with a number. In a booking's list of seats that number is
+// a quantity, and in a Place it is an ordinal. A booking over several events, or "nights", has a record in each, and its tickets can
+// be exchanged between them. gen is the current copy-on-write generation of the table.
 
 // Tickets are the listed tickets of a booking.
 type Tickets struct {
@@ -115,9 +119,9 @@ func inArea(code uint32) bool {
 // paidRecord is what the office keeps about the tickets and the money of a booking.
 type paidRecord struct {
 	Booking  uint32
-	Listed   bool     // the prices are in Places, not in the terms of the booking's hold; unrelated to Tickets
+	Listed   bool     // the prices are in Places, the older form. Despite the name, it is false once Tickets is in use
 	Places   []Place  // ascending; places that were cancelled since are still in it
-	Payments []uint32 // the extra payments, see shard.State.ExtraPayments
+	Payments []uint32 // the booking records of the extra payments, the oldest first
 	Tickets  Tickets  // replaces Places, once the tickets are listed
 	Unspent  []uint32 // the Payments that have no seats, and whose exchange was not made
 	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
@@ -127,11 +131,12 @@ type paidRecord struct {
 	Departed []uint32 // the indexes of the tickets that have left
 	Away     uint32   // how many tickets with the voucher of this record's sale are live as arrivals, here or on other nights
 
-	OnPasses []uint32 // see Office.OnPasses
-	Granted  uint32   // how many tickets changes of the stay have given this night's voucher, see StayVoucher
+	// These fields are set for a night that was added to a stay, a booking of consecutive nights.
+	OnPasses []uint32 // for each of the booking's passes (one code for all nights): 1 + the index of its ticket here, or 0
+	Granted  uint32   // how many added tickets have used this night's voucher
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *paidRecord) Fields(f *fields.Fields) {
 	f.U32(&r.Booking)
 	f.Bool(&r.Listed)
@@ -156,6 +161,7 @@ type paid struct {
 	byPayment map[uint32]uint32 // the booking that an extra payment is for
 }
 
+// init creates the table. changed is called for each record that is stored or read from a snapshot.
 func (m *paid) init(changed func(booking uint32)) {
 	m.byBooking = make(map[uint32]uint32)
 	m.byPayment = make(map[uint32]uint32)
@@ -168,7 +174,7 @@ func (m *paid) init(changed func(booking uint32)) {
 	}, nil)
 }
 
-// of returns a copy of a booking's record, which may be new.
+// of returns a copy of a booking's record, or an empty record for that booking if it has none.
 func (m *paid) of(booking uint32) paidRecord {
 	if r := m.get(m.byBooking[booking]); r != nil {
 		return *r
@@ -233,6 +239,9 @@ func (o *Office) Places(event, booking uint32) (places []Place, ok bool) {
 // hasPlace reports whether a booking's seats include a place: a seat, or the nth place in an area.
 func hasPlace(seats []uint32, code uint32) bool {
 	i, found := slices.BinarySearch(seats, code)
+
+	// An area's codes sort by their number. So the booking has the nth place if the next higher code in its list is of the same
+	// area.
 	_, ordinal, inArea := inventory.SplitCode(code)
 	return found || inArea && ordinal > 0 && i < len(seats) && TicketPlace(seats[i]) == TicketPlace(code)
 }
@@ -245,15 +254,17 @@ func (o *Office) extras(event uint32) *paid {
 	return &o.read(event).paid
 }
 
-// PaidFor implements shard.Office.
+// PaidFor returns the booking that a record is an extra payment for, or 0 if the record is not an extra payment. It implements
+// shard.Office.
 func (o *Office) PaidFor(event, record uint32) uint32 { return o.extras(event).byPayment[record] }
 
-// PaymentsOf implements shard.Office.
+// PaymentsOf returns the extra payments of a booking, the oldest first. It implements shard.Office.
 func (o *Office) PaymentsOf(event, booking uint32) []uint32 {
 	return o.extras(event).of(booking).Payments
 }
 
-// IsUnspent implements shard.Office.
+// IsUnspent reports whether an extra payment without seats is for an exchange that was not made, or not yet. It implements
+// shard.Office.
 func (o *Office) IsUnspent(event, booking, extra uint32) bool {
 	return slices.Contains(o.extras(event).of(booking).Unspent, extra)
 }

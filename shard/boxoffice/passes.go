@@ -16,6 +16,9 @@ import (
 // night, the pass stands for the place's ticket if Ticket.Reissue equals the pass's issue, so a door reads no other night's tickets.
 // Passes are sold with issue 0. Replacing them gives all tickets the same new even issue. A ticket that is reissued alone gets an
 // odd issue, and so leaves its pass.
+//
+// A ticket's Key is its first code, and never changes. Its later codes pack its index and an issue. Ticket.Revoked is the issue of
+// the reissue before the last. The booking has one record, with its own list of tickets, in each night.
 
 // Pass names a season pass within its booking.
 type Pass struct {
@@ -80,9 +83,10 @@ func (*ReissueSeason) Op() *opcode.Op { return opReissueSeason }
 // RequestKey implements [shard.Keyed].
 func (c *ReissueSeason) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
 
-// Work implements [opcode.Costly].
+// Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *ReissueSeason) Work() int { return 8 * (1 + len(c.Nights)) }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ReissueSeason) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -107,41 +111,46 @@ func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err != nil {
 			return
 		}
-		for i, n := range c.Nights {
+		for i, night := range c.Nights {
 			after := slices.Clone(before[i].List)
-			for _, index := range c.pick(o, &n, after) {
-				t := &after[index]
-				t.Code = codeOf(index, issue)
-				t.Revoked = t.Reissue
-				t.Reissue = issue
-				t.ReissuedAt = now
+			for _, index := range c.pick(o, &night, after) {
+				ticket := &after[index]
+				ticket.Code = codeOf(index, issue)
+				ticket.Revoked = ticket.Reissue
+				ticket.Reissue = issue
+				ticket.ReissuedAt = now
 			}
-			o.write(n.Event).paid.setTickets(o.gen, n.Booking, before[i].next(after))
-			o.countReissue(n.Event, n.Booking)
-			o.seats.NoteSeats(now, n.Event, n.Booking, inventory.ChangeDetails)
+			o.write(night.Event).paid.setTickets(o.gen, night.Booking, before[i].next(after))
+			o.countReissue(night.Event, night.Booking)
+			o.seats.NoteSeats(now, night.Event, night.Booking, inventory.ChangeDetails)
 		}
 		e.AnswerBooking(c.Booking, &out.Outcome)
 	})
 }
 
-// plan checks the command, and returns the tickets of its nights with an issue that none of them has had.
-func (c *ReissueSeason) plan(o *Office, now int64, first *inventory.Event) (before []Tickets, issue uint32, _ error) {
-	if !hasBooking(first, c.Booking) {
+// plan checks the command. It returns the present tickets of each night, and an issue that none of these tickets has had.
+func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) (before []Tickets, issue uint32, _ error) {
+	if !hasBooking(firstEvent, c.Booking) {
 		return nil, 0, inventory.ErrUnknownBooking
 	}
-	for _, n := range c.Nights {
-		e := o.seats.Event(n.Event)
-		if e == nil || !hasBooking(e, n.Booking) {
+	for _, night := range c.Nights {
+		e := o.seats.Event(night.Event)
+		if e == nil || !hasBooking(e, night.Booking) {
 			return nil, 0, inventory.ErrUnknownBooking
 		}
-		one := ChangeTickets{Event: n.Event, Booking: n.Booking, Action: ActionReissue, Settings: o.SettingsVersion(n.Event), Hold: n.Hold, From: n.From}
-		if err := one.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
+
+		// Check the night as if its tickets were reissued alone.
+		change := ChangeTickets{Event: night.Event, Booking: night.Booking, Action: ActionReissue, Settings: o.SettingsVersion(night.Event), Hold: night.Hold, From: night.From}
+		if err := change.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return nil, 0, err
 		}
-		tickets := one.before(o)
-		if err := one.refuseOutdated(o, e, tickets.List); err != nil || !tickets.List.Accepts(n.Changes) || tickets.List.Check() != nil {
+		tickets := change.before(o)
+		if err := change.refuseOutdated(o, e, tickets.List); err != nil || !tickets.List.Accepts(night.Changes) || tickets.List.Check() != nil {
 			return nil, 0, cmp.Or(err, inventory.ErrBadRequest)
 		}
+
+		// The new issue must exceed every ticket's present issue. The step is larger after a restore, to skip codes that the backup
+		// lacks.
 		for _, t := range tickets.List {
 			issue = max(issue, issueOf(t.Code)+uint32(issueStepFor(e.Salt())))
 		}
@@ -171,6 +180,9 @@ func (c *ReissueSeason) pick(o *Office, n *SeasonNight, tickets TicketList) (ind
 			indexes = append(indexes, i)
 		}
 	}
+
+	// Tickets that are up for resale have ended, but may be taken back. A listing's Ticket is 1 + the ticket's index, or 0 if it has
+	// none.
 	for _, r := range o.Resales(n.Event, n.Booking) {
 		if c.Scope == ReissuePasses && r.Status == ResaleOpen && r.Ticket != 0 {
 			indexes = append(indexes, int(r.Ticket-1))

@@ -16,8 +16,13 @@ import (
 // in this file cancel such tickets, give them back for resale, and take them back; positional_move.go exchanges them. The commands
 // are in old logs, and the engine sends them while a cluster has older nodes, so what they do never changes. They reject a booking
 // whose tickets the newer ChangeTickets has stored individually.
+//
+// Lists of seats hold seat numbers, and one code for each standing area, which packs the area and a quantity. A Place is one place
+// with its price; in an area its code has an ordinal instead of the quantity. A "listing" is the record of one place that is up for
+// resale. Once runs a command unless its idempotency key already has a result.
 
-// RefusePositional implements shard.Office.
+// RefusePositional returns ErrBookingChanged if a booking's tickets are stored individually, so that they cannot be named by
+// position. It implements shard.Office.
 func (o *Office) RefusePositional(event, booking uint32) error {
 	if o.Tickets(event, booking).Revision != 0 {
 		return ErrBookingChanged
@@ -36,6 +41,7 @@ var opCancelPlaces = opcode.Define[CancelPlaces](opcode.Op{Number: 31, Since: 8,
 
 func (*CancelPlaces) Op() *opcode.Op { return opCancelPlaces }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *CancelPlaces) Fields(f *fields.Fields) {
 	f.U32(&c.Cancel.Event)
 	f.U32(&c.Cancel.Booking)
@@ -72,6 +78,7 @@ var opGiveBack = opcode.Define[GiveBack](opcode.Op{Number: 37, Since: 8, Office:
 
 func (*GiveBack) Op() *opcode.Op { return opGiveBack }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *GiveBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -112,12 +119,14 @@ func (c *GiveBack) apply(o *Office, now int64, out *shard.Result) {
 				out.Err = ErrAlreadyCheckedIn
 				return
 			}
-			p.Seat = TicketPlace(p.Seat)
+			p.Seat = TicketPlace(p.Seat) // a listing has no ordinal: all places of an area share one code
 			given = append(given, p)
 		}
 
 		// List the given places for resale, and put them on sale.
 		f := o.write(c.Event)
+
+		// From shard.IsolationVersion on, old listings that the booking took back are dropped, so that they do not pile up.
 		if o.isolated() {
 			f.resale.supersede(o.gen, c.Booking, given)
 		}
@@ -140,9 +149,9 @@ func (c *GiveBack) refuse(o *Office, now int64, e *inventory.Event) error {
 		return ErrBookingChanged
 	case e.SaleOver(now):
 		return inventory.ErrSaleOver
-	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0:
+	case o.moves.open[bookingRef{c.Event, c.Booking}] != 0: // an exchange is being paid
 		return shard.ErrPaymentOpen
-	case o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold:
+	case o.read(c.Event).resale.last() > math.MaxUint32-seating.MaxSeatsPerHold: // the numbers of listings would overflow
 		return inventory.ErrTooManyHolds
 	}
 	if err := e.CheckSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
@@ -166,6 +175,7 @@ var opTakeBack = opcode.Define[TakeBack](opcode.Op{Number: 38, Since: 8, Office:
 
 func (*TakeBack) Op() *opcode.Op { return opTakeBack }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *TakeBack) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -227,7 +237,8 @@ func (c *TakeBack) apply(o *Office, now int64, out *shard.Result) {
 		}
 		for _, seat := range seats {
 			records := bySeat[TicketPlace(seat)]
-			records = records[len(records)-int(inventory.People([]uint32{seat})):] // the newest listings are the least likely to be sold
+			quantity := int(inventory.People([]uint32{seat}))
+			records = records[len(records)-quantity:] // the newest listings are the least likely to be sold
 			f.resale.withdraw(o.gen, now, records)
 			for _, n := range records {
 				places, _ = WithPlace(places, f.resale.get(n).Place)

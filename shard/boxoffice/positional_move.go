@@ -14,6 +14,10 @@ import (
 
 // This file defines MoveBooking, the predecessor of ChangeTickets for exchanging seats, which old logs contain. It names a ticket by
 // its place: a seat's number, or the code of the nth place that the booking has in a standing area. What it does must never change.
+//
+// A booking's list of seats has one code for each area, which packs the area and a quantity. TicketPlace maps all places of an area
+// to one code. A Place is one place with its price. A move that costs more waits for its payment (moves.go). gen is the current
+// copy-on-write generation of the tables.
 
 // Pair is a place that a booking gives up, and the place that it gets instead.
 type Pair struct{ From, To uint32 }
@@ -34,16 +38,18 @@ func (x *Exchange) list(f *fields.Fields) {
 
 // Seats returns the net effect of the exchange: the seats and area codes that the booking frees, and those that it takes.
 func (x *Exchange) Seats() (free, take []uint32) {
-	more := make(map[uint32]int) // the net gain, by seat or area
+	gain := make(map[uint32]int) // the net gain, by seat or area
 	for _, p := range x.Pairs {
-		more[TicketPlace(p.From)]--
-		more[TicketPlace(p.To)]++
+		gain[TicketPlace(p.From)]--
+		gain[TicketPlace(p.To)]++
 	}
-	for _, code := range slices.Sorted(maps.Keys(more)) {
-		for range -more[code] {
+
+	// A negative gain frees places, and a positive gain takes them. A range over a negative number runs zero times.
+	for _, code := range slices.Sorted(maps.Keys(gain)) {
+		for range -gain[code] {
 			free = inventory.Union(free, []uint32{code})
 		}
-		for range more[code] {
+		for range gain[code] {
 			take = inventory.Union(take, []uint32{code})
 		}
 	}
@@ -73,6 +79,7 @@ var opMoveBooking = opcode.Define[MoveBooking](opcode.Op{Number: 30, Since: 8, O
 
 func (*MoveBooking) Op() *opcode.Op { return opMoveBooking }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *MoveBooking) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Booking)
@@ -84,7 +91,7 @@ func (c *MoveBooking) Fields(f *fields.Fields) {
 	c.Payment.list(f)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion implements [opcode.Versioned]. Only naming a seller needs a newer version: the same as in a shard.Pay.
 func (c *MoveBooking) MinVersion() uint32 { return (&shard.Pay{Seller: c.Payment.Seller}).Op().Since }
 
 // apply moves the booking or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is
@@ -96,6 +103,8 @@ func (c *MoveBooking) MinVersion() uint32 { return (&shard.Pay{Seller: c.Payment
 func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		o.seats.EndExpired(now, c.Event)
+
+		// From shard.IsolationVersion on, the waiting list is offered the free seats first.
 		if o.isolated() {
 			if out.Err = o.BeforeClaim(now, c.Event); out.Err != nil {
 				return
@@ -104,6 +113,8 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = o.RefuseMove(now, c, out); out.Err != nil {
 			return
 		}
+
+		// A move that costs more waits for its payment. Any other move is made now.
 		if c.Payment.Amount > 0 {
 			_, take := c.Seats()
 			o.beginMove(now, moveRecord{Event: c.Event, Booking: c.Booking, Exchange: c.Exchange}, &c.Payment, take, "", out)
@@ -114,7 +125,7 @@ func (c *MoveBooking) apply(o *Office, now int64, out *shard.Result) {
 		}
 		o.rebook(now, c.Event, c.Booking, &c.Exchange)
 		_, take := c.Seats()
-		o.noteResold(now, o.write(c.Event), c.Booking, take)
+		o.noteResold(now, o.write(c.Event), c.Booking, take) // the new seats may have been listed for resale
 		e := o.seats.Event(c.Event)
 		e.AnswerBooking(c.Booking, &out.Outcome)
 	})
@@ -142,6 +153,8 @@ func (o *Office) RefuseMove(now int64, c *MoveBooking, out *shard.Result) error 
 	case c.Refund > o.seats.Refundable(c.Event, c.Booking) && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
 	}
+
+	// The booking must own the seats that it frees, and the seats that it takes must be available.
 	for _, seats := range [][]uint32{free, take} {
 		if err := e.CheckSeats(seats, seating.MaxSeatsPerHold); err != nil {
 			return err
@@ -205,6 +218,9 @@ func WithPlace(places []Place, p Place) ([]Place, uint32) {
 func SeatsOf(places []Place) (codes []uint32) {
 	for _, p := range places {
 		area, ordinal, ok := inventory.SplitCode(p.Seat)
+
+		// A seat, or an area's first place, adds a code. The nth place replaces the area's code, since its ordinal is the quantity
+		// so far.
 		switch last := len(codes) - 1; {
 		case !ok || ordinal == 1:
 			codes = append(codes, p.Seat)
@@ -241,8 +257,8 @@ func (s *orders) moveNames(gen uint64, booking uint32, pairs []Pair) {
 // move transfers the check-ins of a booking's tickets to their replacements, so that the replacements cannot be used to enter again.
 func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pair) {
 	type moving struct {
-		n uint32
-		r Checkin
+		number uint32
+		scan   Checkin
 	}
 
 	// Take all moving scans out before putting any back, because a place may be both given up and taken.
@@ -250,7 +266,7 @@ func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pa
 	for _, p := range pairs {
 		for _, s := range slices.Clone(c.scans[TicketRef{event, booking, p.From}]) {
 			m := moving{s.Number, c.take(s.Number)}
-			m.r.Ticket.Code = p.To
+			m.scan.Ticket.Code = p.To
 			all = append(all, m)
 		}
 	}
@@ -260,6 +276,6 @@ func (c *checkins) move(gen uint64, now int64, event, booking uint32, pairs []Pa
 		}
 	}
 	for _, m := range all {
-		c.put(gen, m.n, m.r)
+		c.put(gen, m.number, m.scan)
 	}
 }

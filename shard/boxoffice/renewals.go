@@ -44,7 +44,7 @@ type Campaign struct {
 	Status               CampaignStatus
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (c *Campaign) Fields(f *fields.Fields) {
 	f.Text(&c.Package, maxRenewalName)
 	f.U32s(&c.Nights, shard.MaxItems)
@@ -99,7 +99,7 @@ type Renewal struct {
 	Seats                 []uint32
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *Renewal) Fields(f *fields.Fields) {
 	f.U32(&r.Campaign)
 	f.U32(&r.Round)
@@ -182,6 +182,7 @@ var opStartRenewals = opcode.Define[StartRenewals](opcode.Op{Number: 234, Since:
 
 func (*StartRenewals) Op() *opcode.Op { return opStartRenewals }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *StartRenewals) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	key(f, &c.Key)

@@ -78,6 +78,7 @@ var opRenew = opcode.Define[Renew](opcode.Op{Number: 235, Since: shard.SeasonsVe
 
 func (*Renew) Op() *opcode.Op { return opRenew }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *Renew) Fields(f *fields.Fields) {
 	f.U32(&c.Campaign)
 	f.U32(&c.Round)
@@ -95,7 +96,7 @@ func (c *Renew) Fields(f *fields.Fields) {
 	c.Terms.Fields(f)
 }
 
-// Work implements [opcode.Costly].
+// Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *Renew) Work() int { return 1 + 4*len(c.Subscribers)*len(c.Terms.Events) }
 
 // apply fails with ErrSettingsChanged if the round is over, or a night has changed.

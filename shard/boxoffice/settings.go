@@ -52,6 +52,7 @@ var opChangeEvent = opcode.Define[ChangeEvent](opcode.Op{Number: 2, Since: 8, Of
 
 func (*ChangeEvent) Op() *opcode.Op { return opChangeEvent }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
@@ -73,7 +74,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.Bool(&c.Override)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeEvent) MinVersion() uint32 {
 	if c.Override {
 		return shard.GuaranteeVersion
@@ -132,13 +133,14 @@ var opLimitHolds = opcode.Define[LimitHolds](opcode.Op{Number: 75, Since: shard.
 
 func (*LimitHolds) Op() *opcode.Op { return opLimitHolds }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *LimitHolds) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
 	c.Limits.Fields(f)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *LimitHolds) MinVersion() uint32 { return (&ChangeEvent{Limits: c.Limits}).MinVersion() }
 
 // apply is idempotent. The error is ErrSettingsChanged if the settings are not at IfVersion.

@@ -3,6 +3,7 @@ package boxoffice
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 
 	"github.com/usherhq/usher/shard"
@@ -211,4 +212,15 @@ func (o *Office) checkInMemory(withHistory bool) error {
 
 func (o *Office) checkGroup(withHistory bool) error {
 	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkSeriesCounts())
+}
+
+// checkNights verifies the money of the nights of a file's bookings. It is not part of checkFile, which runs before the office has
+// the file.
+func (o *Office) checkNights(f *file) error {
+	for payment := range f.journal.byPayment {
+		if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {
+			return fmt.Errorf("event %d: %w", f.event, err)
+		}
+	}
+	return nil
 }

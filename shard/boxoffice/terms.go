@@ -180,7 +180,7 @@ type TicketType struct {
 	OfSeat bool
 }
 
-// Fields lists the fields of the terms.
+// Fields encodes or decodes the terms, depending on the direction of f.
 func (t *Terms) Fields(f *fields.Fields) {
 	fields.List(f, &t.Events, shard.MaxItems, func(f *fields.Fields, e *EventTerms) {
 		f.U32(&e.Event)

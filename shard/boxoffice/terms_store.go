@@ -81,7 +81,7 @@ func (r *termsRecord) holdTerms() HoldTerms {
 	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount, r.more().Counter, r.more().Package}
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *termsRecord) Fields(f *fields.Fields) {
 	voucher := r.more().Voucher
 	f.U32(&r.Hold)

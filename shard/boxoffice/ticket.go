@@ -98,7 +98,7 @@ func (t *Ticket) CountsScan(code uint32, at int64) bool {
 // TicketList holds all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
 type TicketList []Ticket
 
-// Fields lists the fields of the tickets.
+// Fields encodes or decodes the tickets, depending on the direction of f.
 func (l *TicketList) Fields(f *fields.Fields) {
 	fields.List(f, (*[]Ticket)(l), MaxTickets, func(f *fields.Fields, t *Ticket) {
 		f.U32(&t.Key)

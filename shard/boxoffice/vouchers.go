@@ -35,7 +35,7 @@ type Voucher struct {
 	Withdrawn  bool
 }
 
-// Fields lists the fields of the voucher.
+// Fields encodes or decodes the voucher, depending on the direction of f.
 func (v *Voucher) Fields(f *fields.Fields) {
 	f.Text(&v.Code, MaxVoucher)
 	f.Bool(&v.InSettings)
@@ -213,6 +213,7 @@ var opChangeVouchers = opcode.Define[ChangeVouchers](opcode.Op{Number: 65, Since
 
 func (*ChangeVouchers) Op() *opcode.Op { return opChangeVouchers }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *ChangeVouchers) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.IfVersion)
@@ -221,10 +222,10 @@ func (c *ChangeVouchers) Fields(f *fields.Fields) {
 	key(f, &c.Key)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *ChangeVouchers) MinVersion() uint32 { return versionOf(c.List) }
 
-// Work implements [opcode.Costly].
+// Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *ChangeVouchers) Work() int { return 1 + len(c.List) }
 
 // apply sets out.Count to the number of codes that were added or withdrawn. Changing a voucher that is also in the event's settings

@@ -60,6 +60,7 @@ var opJoinWaitlist = opcode.Define[JoinWaitlist](opcode.Op{Number: 35, Since: 8,
 
 func (*JoinWaitlist) Op() *opcode.Op { return opJoinWaitlist }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	c.Wish.list(f)
@@ -75,7 +76,7 @@ func (c *JoinWaitlist) Fields(f *fields.Fields) {
 	c.Mark.List(f)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *JoinWaitlist) MinVersion() uint32 {
 	if c.Mark != 0 {
 		return network.Since
@@ -192,6 +193,7 @@ var opLeaveWaitlist = opcode.Define[LeaveWaitlist](opcode.Op{Number: 36, Since: 
 
 func (*LeaveWaitlist) Op() *opcode.Op { return opLeaveWaitlist }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *LeaveWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Party)
@@ -281,7 +283,7 @@ type partyRecord struct {
 	Mark        network.Mark
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *partyRecord) Fields(f *fields.Fields) {
 	r.Wish.list(f)
 	f.Bytes(&r.Holder, inventory.MaxHolderLen)
@@ -557,4 +559,12 @@ func (w *waitlist) check(e *inventory.Event) error {
 		return fmt.Errorf("of %d records of rounds the first is at party %d of %d", w.rounds.last(), r.Next, w.last())
 	}
 	return w.checkNetworks()
+}
+
+// Contact says where and in which language a party of a waiting list gets its offer. Both fields are optional.
+type Contact struct{ Email, Language string }
+
+func (c *Contact) list(f *fields.Fields) {
+	f.Text(&c.Email, MaxOrderEmail)
+	f.Text(&c.Language, MaxLanguage)
 }

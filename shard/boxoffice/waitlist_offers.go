@@ -134,6 +134,7 @@ var opSetPartyTerms = opcode.Define[SetPartyTerms](opcode.Op{Number: 115, Since:
 
 func (*SetPartyTerms) Op() *opcode.Op { return opSetPartyTerms }
 
+// Fields encodes the command for the log, or decodes it.
 func (c *SetPartyTerms) Fields(f *fields.Fields) {
 	f.U32(&c.Event)
 	f.U32(&c.Party)
@@ -141,7 +142,7 @@ func (c *SetPartyTerms) Fields(f *fields.Fields) {
 	c.Terms.Fields(f)
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the fields in use need. It implements [opcode.Versioned].
 func (c *SetPartyTerms) MinVersion() uint32 { return c.Terms.MinVersion() }
 
 // apply sets out.Number to the party's number. With ErrVoucherTooSmall out is as for a claim.

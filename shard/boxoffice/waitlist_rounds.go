@@ -49,7 +49,7 @@ const (
 	roundBehindQueue roundState = 2 // the round begins again when the event's waiting room no longer holds up party Next
 )
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *round) Fields(f *fields.Fields) {
 	fields.Enum(f, &r.State, roundBehindQueue)
 	f.U32(&r.Next)

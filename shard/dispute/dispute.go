@@ -49,7 +49,7 @@ type Report struct {
 	PaymentID string
 }
 
-// Fields lists the fields of the report.
+// Fields encodes or decodes the report, depending on the direction of f.
 func (r *Report) Fields(f *fields.Fields) {
 	for _, v := range [...]*uint32{&r.Event, &r.Booking, &r.Hold, &r.Try} {
 		f.U32(v)
@@ -82,7 +82,7 @@ type Record struct {
 	Covered int64
 }
 
-// Fields lists the fields of the record.
+// Fields encodes or decodes the record, depending on the direction of f.
 func (r *Record) Fields(f *fields.Fields) {
 	r.Report.Fields(f)
 	f.I64(&r.OpenedAt)
