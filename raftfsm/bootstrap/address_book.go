@@ -5,9 +5,9 @@ import (
 	"sync"
 )
 
-// addrBook stores the address at which each node last responded. Such an address takes precedence over the directory's.
-// It needs no quorum, so a cluster whose nodes all have new addresses can reconnect. Host names are resolved at every
-// dial.
+// addrBook stores the address at which each node last responded. Such an address takes precedence over the one in the
+// cluster's replicated list of members. The book needs no quorum, so a cluster whose nodes all have new addresses can
+// reconnect. Host names are resolved at every dial.
 type addrBook struct {
 	mu    sync.Mutex
 	heard map[string]string // node id → HOST:PORT at which it responded

@@ -16,6 +16,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
+// This file gets a new node into a cluster. The node asks every configured address for its Hello, in which a node describes itself
+// and its cluster, if it has one. An Answer is a Hello with its address, and a Rival is a cluster that the answers have revealed.
+// The node joins such a cluster, or bootstraps a new one together with other new nodes, which become its initial members
+// (Founders). The result is a Joined, the description of the cluster.
+
 // Config says how a node that is not in a cluster finds one.
 type Config struct {
 	// Join lists the addresses of nodes, this one's included. The list must be the same on every node.
@@ -34,7 +39,7 @@ const askEvery = 500 * time.Millisecond
 
 // Assemble waits until this node is in a cluster, and returns that cluster. The node joins a cluster found at one of
 // the listed addresses, or bootstraps one with the first Expect addresses in alphabetical order, which is the same on
-// all nodes. The caller stores the result in the node's directory, and then calls SetCluster to announce it. These
+// all nodes. The caller stores the result in the node's data directory, and then calls SetCluster to announce it. These
 // rules prevent a split into two clusters, regardless of the order in which nodes start, stop or fail:
 //
 //   - All bootstrap nodes must respond, and each must report that it is looking for a cluster (Hello.Assembling). A
@@ -44,7 +49,7 @@ const askEvery = 500 * time.Millisecond
 //   - Each bootstrap node computes the same cluster independently: the cluster id is a hash of the initial members and
 //     of everything that determines the first log entries.
 //   - A bootstrap node that stops before it has stored the cluster is still the same node after a restart. The others
-//     either list it as an initial member or are still waiting for it. If its directory was recreated, it is a
+//     either list it as an initial member or are still waiting for it. If its data directory was recreated, it is a
 //     different node.
 //   - If the addresses still lead to several clusters, the rule in rivals.go decides.
 func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
@@ -53,19 +58,19 @@ func (p *Port) Assemble(ctx context.Context, cfg Config) (Joined, error) {
 	}
 	lastReported := ""
 	for {
-		j, why, err := p.assembleOnce(ctx, &cfg)
+		joined, waitingFor, err := p.assembleOnce(ctx, &cfg)
 		if err != nil {
 			return Joined{}, err
 		}
-		if j != nil {
-			return *j, nil
+		if joined != nil {
+			return *joined, nil
 		}
-		if why != lastReported && cfg.Report != nil {
-			cfg.Report(why)
+		if waitingFor != lastReported && cfg.Report != nil {
+			cfg.Report(waitingFor)
 		}
-		lastReported = why
+		lastReported = waitingFor
 		if !clock.Sleep(ctx, askEvery) {
-			return Joined{}, fmt.Errorf("%w: no cluster yet: %s: %w", outcome.ErrStarting, why, ctx.Err())
+			return Joined{}, fmt.Errorf("%w: no cluster yet: %s: %w", outcome.ErrStarting, waitingFor, ctx.Err())
 		}
 	}
 }
@@ -99,11 +104,11 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	}
 
 	// Join an existing cluster if there is one.
-	switch r, why := chooseCluster(seen); {
+	switch existing, why := chooseCluster(seen); {
 	case why != "":
 		return nil, why, nil
-	case r != nil:
-		return p.joinCluster(ctx, r, seen, cfg.ReplaceLost)
+	case existing != nil:
+		return p.joinCluster(ctx, existing, seen, cfg.ReplaceLost)
 	case cfg.Expect == 0:
 		return nil, "no cluster responds at " + strings.Join(addrs, ", "), nil
 	case cfg.Expect > len(addrs):
@@ -111,9 +116,9 @@ func (p *Port) assembleOnce(ctx context.Context, cfg *Config) (j *Joined, why st
 	}
 
 	// There is none. Bootstrap a cluster, but only if every node that responded is looking for one too.
-	for _, s := range seen {
-		if !s.Assembling {
-			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", s), nil
+	for _, answer := range seen {
+		if !answer.Assembling {
+			return nil, fmt.Sprintf("waiting for %s to report its cluster: it may still be starting, or it runs an older release that you can upgrade", answer), nil
 		}
 	}
 	return p.bootstrap(addrs[:cfg.Expect], hellos, errs)
@@ -131,51 +136,52 @@ func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
 	return hellos, errs
 }
 
-// chooseCluster returns the cluster to which the addresses lead, or nil if there is none. why is set if it is not
-// clear which cluster is meant.
-func chooseCluster(seen []Answer) (r *Rival, why string) {
+// chooseCluster returns the cluster to which the addresses lead, or nil if there is none. Among several clusters it chooses the
+// one that outweighs the others. If two weigh the same, or all are suspended, why says so, and the node must wait.
+func chooseCluster(seen []Answer) (best *Rival, why string) {
 	all := Rivals(seen)
 	suspendedReason := ""
-	for _, o := range all {
+	for _, rival := range all {
 		switch {
-		case o.Suspended:
-			suspendedReason = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", o.Nodes[0], o.Cluster)
-		case r == nil || o.outweighs(r) > 0:
-			r = o
+		case rival.Suspended:
+			suspendedReason = fmt.Sprintf("%s is in cluster %s, which is suspended because of another cluster that does not respond", rival.Nodes[0], rival.Cluster)
+		case best == nil || rival.outweighs(best) > 0:
+			best = rival
 			why = ""
-		case o.outweighs(r) == 0:
-			why = fmt.Sprintf("%s is in cluster %s, but %s is in cluster %s: stop the wrong one", r.Nodes[0], r.Cluster, o.Nodes[0], o.Cluster)
+		case rival.outweighs(best) == 0:
+			why = fmt.Sprintf("%s is in cluster %s, but %s is in cluster %s: stop the wrong one", best.Nodes[0], best.Cluster, rival.Nodes[0], rival.Cluster)
 		}
 	}
-	if r == nil {
+	if best == nil {
 		why = suspendedReason
 	}
-	return r, why
+	return best, why
 }
 
-// joinCluster makes this node part of an existing cluster: as an initial member if the cluster's nodes list it as one,
-// otherwise by asking to join.
-func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
+// joinCluster makes this node a member of an existing cluster: as an initial member if the cluster's nodes list it as one, and
+// otherwise by asking to join. If it returns neither a cluster nor an error, why says what the node waits for.
+func (p *Port) joinCluster(ctx context.Context, cluster *Rival, seen []Answer, replaceLost bool) (j *Joined, why string, err error) {
 	self := p.Self()
 
 	// If a node lists this one as an initial member, accept that, unless another initial member contradicts it.
-	for _, s := range r.Nodes {
-		if !isAmong(s.Founders, &self) {
+	for _, node := range cluster.Nodes {
+		if !isAmong(node.Founders, &self) {
 			continue
 		}
-		for _, o := range seen {
-			if isAmong(s.Founders, &o.Self) && o.Cluster != r.Cluster && !o.Assembling {
-				return nil, fmt.Sprintf("%s reports that it bootstrapped cluster %s together with %s, which does not confirm this", s, r.Cluster, o), nil
+		for _, other := range seen {
+			if isAmong(node.Founders, &other.Self) && other.Cluster != cluster.Cluster && !other.Assembling {
+				return nil, fmt.Sprintf("%s reports that it bootstrapped cluster %s together with %s, which does not confirm this", node, cluster.Cluster, other), nil
 			}
 		}
-		return &s.Joined, "", nil
+		return &node.Joined, "", nil
 	}
 
 	// Otherwise ask the cluster's nodes, one after the other, to admit this node.
-	var all []string // why each node has not admitted it yet
+	var reasons []string // why each node has not admitted it yet
 	var refusedErr error
-	for _, s := range r.Nodes {
-		j, why, err := p.joinAt(ctx, s.Addr, joinRequest{self, replaceLost})
+	for _, node := range cluster.Nodes {
+		j, why, err := p.joinAt(ctx, node.Addr, joinRequest{self, replaceLost})
+		// A refusal is final, unless this node asks to replace a lost member. It is final then too if that member still responds.
 		refusedPermanently := err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers))
 		switch {
 		case j != nil || refusedPermanently:
@@ -183,21 +189,21 @@ func (p *Port) joinCluster(ctx context.Context, r *Rival, seen []Answer, replace
 		case err != nil: // perhaps an older release, which cannot replace a node; another node may be able to
 			refusedErr = err
 		default:
-			all = append(all, why)
+			reasons = append(reasons, why)
 		}
 	}
-	if len(all) == 0 {
+	if len(reasons) == 0 {
 		return nil, "", refusedErr
 	}
-	return nil, strings.Join(all, "; "), nil
+	return nil, strings.Join(reasons, "; "), nil
 }
 
 func isAmong(founders []directory.Member, m *directory.Member) bool {
 	return slices.ContainsFunc(founders, func(f directory.Member) bool { return sameNode(&f, m) })
 }
 
-// bootstrap forms a new cluster if all bootstrap nodes have responded and agree on its size. If it returns neither a
-// cluster nor an error, the text says what is missing.
+// bootstrap forms a new cluster if all bootstrap nodes, which are at addrs, have responded and agree on its size. hellos[i] and
+// errs[i] are the result of asking addrs[i]. If bootstrap returns neither a cluster nor an error, the text says what is missing.
 func (p *Port) bootstrap(addrs []string, hellos []Hello, errs []error) (*Joined, string, error) {
 	mine := p.hello.Load()
 
@@ -245,39 +251,40 @@ func newCluster(hellos []Hello) *Joined {
 	return j
 }
 
+// sameNode reports whether a and b have the same node id and the same data directory.
 func sameNode(a, b *directory.Member) bool {
 	return a.NodeID == b.NodeID && a.Incarnation == b.Incarnation
 }
 
-// joinAt asks the node at addr to let this node join. An error is final; a text says why the cluster has not admitted
-// the node yet.
-func (p *Port) joinAt(ctx context.Context, addr string, q joinRequest) (*Joined, string, error) {
-	body, err := json.Marshal(q)
+// joinAt asks the node at addr to let this node join. An error is a refusal. If it returns neither a cluster nor an error, the
+// text says why the cluster has not admitted the node yet, and the node should ask again.
+func (p *Port) joinAt(ctx context.Context, addr string, request joinRequest) (*Joined, string, error) {
+	body, err := json.Marshal(request)
 	if err != nil {
 		return nil, "", err
 	}
 	timeout := joinTimeout
-	if q.ReplaceLost {
+	if request.ReplaceLost {
 		timeout = replaceTimeout
 	}
-	wait, cancel := context.WithTimeout(ctx, timeout)
+	callCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	_, raw, err := p.calls.CallAddr(wait, addr, CallJoin, body)
+	_, raw, err := p.calls.CallAddr(callCtx, addr, CallJoin, body)
 	if errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrNodeRemoved) {
-		return nil, "", fmt.Errorf("node %q: %w", q.NodeID, err)
+		return nil, "", fmt.Errorf("node %q: %w", request.NodeID, err)
 	}
 	if err != nil {
 		return nil, fmt.Sprintf("the cluster at %s has not admitted this node yet: %v", addr, err), nil
 	}
-	j := &Joined{}
-	if err := json.Unmarshal(raw, j); err != nil || j.Cluster.IsZero() || j.Groups < 1 {
+	joined := &Joined{}
+	if err := json.Unmarshal(raw, joined); err != nil || joined.Cluster.IsZero() || joined.Groups < 1 {
 		return nil, "", fmt.Errorf("usher: %s sent an invalid response to the join request: %v", addr, err)
 	}
-	j.Founders = nil // initial members start a group's log; a node that joins later must not
-	return j, "", nil
+	joined.Founders = nil // initial members start a group's log; a node that joins later must not
+	return joined, "", nil
 }
 
-// joinTimeout is the timeout of a join request. The directory has to commit an entry, possibly after an election.
+// joinTimeout is the timeout of a join request. Group 0 has to commit an entry, possibly after an election.
 const joinTimeout = 10 * time.Second
 
 // clusterID returns the id of a newly bootstrapped cluster. It is a hash of everything that determines the first log

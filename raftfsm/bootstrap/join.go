@@ -18,32 +18,33 @@ const StillAnswers = "still answers"
 // replaceTimeout replaces joinTimeout when the cluster first has to remove a lost member.
 const replaceTimeout = 30 * time.Second
 
-// joinRequest is the body of CallJoin. Older releases read only the Member.
+// joinRequest is the body of a request to join. Older releases read only the Member.
 type joinRequest struct {
 	directory.Member
-	// ReplaceLost is Config.ReplaceLost of the node that asks.
+	// ReplaceLost asks the cluster to treat an existing member with this node's id as lost, and to remove it.
 	ReplaceLost bool `json:",omitempty"`
 }
 
 // admit lets a node join. If its id belongs to a removed member or to another data directory, and the node asks for
 // ReplaceLost, it joins under a new id.
-func (n *Node) admit(ctx context.Context, q *joinRequest) (Joined, error) {
-	j, err := n.Join(ctx, q.Member)
+func (n *Node) admit(ctx context.Context, request *joinRequest) (Joined, error) {
+	joined, err := n.Join(ctx, request.Member)
+	// ErrNodeWiped means that the id is registered to another data directory.
 	idIsUnusable := errors.Is(err, directory.ErrNodeWiped) || errors.Is(err, directory.ErrNodeRemoved)
-	if !q.ReplaceLost || n.Replace == nil || !idIsUnusable {
-		return j, err
+	if !request.ReplaceLost || n.Replace == nil || !idIsUnusable {
+		return joined, err
 	}
 
 	// Have the lost member removed, and join again under the new id.
-	m := q.Member
-	m.NodeID, err = n.Replace(ctx, m)
+	member := request.Member
+	member.NodeID, err = n.Replace(ctx, member)
 	if err != nil {
-		return j, err
+		return joined, err
 	}
-	j, err = n.Join(ctx, m)
+	joined, err = n.Join(ctx, member)
 	if errors.Is(err, directory.ErrNodeWiped) {
-		return j, directory.ErrConflict // another node was just given this id: the caller should ask again
+		return joined, directory.ErrConflict // another node was just given this id: the caller should ask again
 	}
-	j.NodeID = m.NodeID
-	return j, err
+	joined.NodeID = member.NodeID
+	return joined, err
 }

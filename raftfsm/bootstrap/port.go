@@ -20,16 +20,20 @@ import (
 	"github.com/usherhq/usher/raftfsm/telemetry"
 )
 
+// This file opens the port between nodes, and serves the two calls that a node may make before it is a member: CallWho exchanges
+// Hellos, in which nodes describe themselves, and CallJoin asks to join. All other traffic between nodes shares the port through a
+// multiplexer.
+
 // Port is the one port on which a node talks to other nodes. It opens before the node does, because nodes that
 // bootstrap or join a cluster must first ask each other who they are.
 type Port struct {
-	*addrBook
-	cfg   PortConfig
-	mux   *peer.Mux
-	calls *peer.Calls
-	hello atomic.Pointer[Hello] // changed only by changeHello
-	mu    sync.Mutex            // held by changeHello
-	node  atomic.Pointer[Node]  // nil until the node's groups are open
+	*addrBook // where each node last responded
+	cfg       PortConfig
+	mux       *peer.Mux             // carries all connections between nodes
+	calls     *peer.Calls           // requests and responses, on top of mux
+	hello     atomic.Pointer[Hello] // changed only by changeHello
+	mu        sync.Mutex            // held by changeHello
+	node      atomic.Pointer[Node]  // nil until the node's groups are open
 }
 
 // Node holds the functions of the node that a port calls. While a field is nil, the port responds as if the node were still
@@ -64,7 +68,7 @@ type PortConfig struct {
 	Logger   *slog.Logger
 	// Self describes the node: its id, its address, and its incarnation (the id of its data directory).
 	Self directory.Member
-	// Joined is the cluster stored in the node's directory. If Cluster is zero, the node is in no cluster and will call
+	// Joined is the cluster stored in the node's data directory. If Cluster is zero, the node is in no cluster and will call
 	// Assemble; Groups and Voters are then those of a cluster that it would bootstrap.
 	Joined
 }
@@ -84,9 +88,9 @@ type Hello struct {
 // Joined is what a node has to know of its cluster.
 type Joined struct {
 	Cluster  directory.ID128
-	Founders []directory.Member // sorted by id, the same on all initial members
-	Groups   int
-	Voters   int // per group
+	Founders []directory.Member // the initial members, sorted by id; the list is the same on all of them
+	Groups   int                // how many Raft groups hold events
+	Voters   int                // per group
 	// NodeID is set if the node joined under another id than its own: see Config.ReplaceLost.
 	NodeID string `json:",omitempty"`
 }
@@ -118,8 +122,9 @@ func Open(cfg PortConfig) *Port {
 
 	// Handle the two calls that a node outside the cluster may make.
 	p.calls = peer.NewCalls(p.mux, outcome.WireErrors{}, cfg.Logger)
-	p.calls.Handle(CallWho, true, p.serveHello)
-	p.calls.Handle(CallJoin, true, p.serveJoin)
+	const openToNonMembers = true
+	p.calls.Handle(CallWho, openToNonMembers, p.serveHello)
+	p.calls.Handle(CallJoin, openToNonMembers, p.serveJoin)
 	p.calls.Serve()
 	return p
 }
@@ -165,11 +170,11 @@ func (p *Port) Security() *peertls.Security { return p.cfg.Security }
 func (p *Port) Self() directory.Member { return p.hello.Load().Self }
 
 // SetCluster makes the port part of a cluster and lets that cluster's nodes connect. The caller must already have
-// stored the cluster in the node's directory, because other nodes may join as soon as they hear of it.
+// stored the cluster in the node's data directory, because other nodes may join as soon as they hear of it.
 func (p *Port) SetCluster(j Joined) {
 	p.changeHello(func(h *Hello) {
 		if j.NodeID != "" {
-			// Without the node id, the remaining fields are the same for all nodes.
+			// The cluster has given this node a new id. That belongs in Self, so that Joined is the same on all nodes.
 			h.Self.NodeID = j.NodeID
 			j.NodeID = ""
 		}
@@ -207,22 +212,22 @@ func (p *Port) serveHello(_ context.Context, _ string, body []byte) ([]byte, err
 
 // serveJoin handles a join request. The connection has already checked the node's certificate against its id.
 func (p *Port) serveJoin(ctx context.Context, from string, body []byte) ([]byte, error) {
-	n := p.node.Load()
-	if n.Join == nil {
+	node := p.node.Load()
+	if node.Join == nil {
 		return nil, outcome.ErrStarting
 	}
-	var q joinRequest
-	if err := json.Unmarshal(body, &q); err != nil {
+	var request joinRequest
+	if err := json.Unmarshal(body, &request); err != nil {
 		return nil, fmt.Errorf("usher: node %q sent a malformed join request: %w", from, err)
 	}
-	if q.NodeID != from {
-		return nil, fmt.Errorf("usher: node %q asks to join as %q", from, q.NodeID)
+	if request.NodeID != from {
+		return nil, fmt.Errorf("usher: node %q asks to join as %q", from, request.NodeID)
 	}
-	j, err := n.admit(ctx, &q)
+	joined, err := node.admit(ctx, &request)
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(j)
+	return json.Marshal(joined)
 }
 
 // The kinds of calls that a port handles; package raftfsm has the others. Any node with a valid certificate may make

@@ -30,8 +30,9 @@ type Standing struct {
 	// Since is when the cluster was bootstrapped, in unix milliseconds by its log's time; 0 if unknown.
 	Since int64 `json:",omitempty"`
 	// Suspended is true if the node has discovered a cluster that takes precedence, and serves no requests.
-	Suspended bool              `json:"StandsBack,omitempty"`
-	Lineage   directory.Lineage `json:",omitzero"`
+	Suspended bool `json:"StandsBack,omitempty"`
+	// Lineage names the cluster, and the clusters that it replaces or is a copy of after a restore.
+	Lineage directory.Lineage `json:",omitzero"`
 	// ReplacedBy is the restored cluster that has replaced the node's, if the node knows of one.
 	ReplacedBy directory.Lineage `json:",omitzero"`
 }
@@ -56,7 +57,7 @@ const (
 	ServingYes  Serving = 2
 )
 
-// Answer is the Hello of the node at an address.
+// Answer is the response of the node at an address: its Hello, which describes the node, its cluster and its Standing.
 type Answer struct {
 	Addr string
 	Hello
@@ -69,10 +70,10 @@ type Rival struct {
 	Cluster   directory.ID128
 	Nodes     []Answer // one for each node id
 	Data      Data     // the highest value that any of its nodes reports
-	serving   Serving
-	since     int64
+	serving   Serving  // how far its most advanced node has started
+	since     int64    // when it was bootstrapped, in unix ms; 0 if unknown
 	lineage   directory.Lineage
-	Suspended bool
+	Suspended bool // one of its nodes is suspended
 }
 
 // Rivals groups the responses by cluster, in the order of each cluster's first response. It leaves out nodes that are
@@ -93,18 +94,18 @@ func Rivals(seen []Answer) (all []*Rival) {
 }
 
 // add merges one node's response into what is known of its cluster.
-func (r *Rival) add(s Answer) {
-	if slices.ContainsFunc(r.Nodes, func(o Answer) bool { return o.Self.NodeID == s.Self.NodeID }) {
+func (r *Rival) add(answer Answer) {
+	if slices.ContainsFunc(r.Nodes, func(o Answer) bool { return o.Self.NodeID == answer.Self.NodeID }) {
 		return // the same node at a second address
 	}
-	r.Nodes = append(r.Nodes, s)
-	r.Data = max(r.Data, min(s.Standing.Data, DataThere))
-	r.serving = max(r.serving, s.Standing.Serving)
-	r.Suspended = r.Suspended || s.Standing.Suspended
-	if l := s.Standing.Lineage; len(l.Names) > len(r.lineage.Names) { // a node that has yet to get the directory knows less
+	r.Nodes = append(r.Nodes, answer)
+	r.Data = max(r.Data, min(answer.Standing.Data, DataThere)) // min keeps an unknown value within range
+	r.serving = max(r.serving, answer.Standing.Serving)
+	r.Suspended = r.Suspended || answer.Standing.Suspended
+	if l := answer.Standing.Lineage; len(l.Names) > len(r.lineage.Names) { // a node that has yet to get the directory knows less
 		r.lineage = l
 	}
-	if since := s.Standing.Since; since != 0 && (r.since == 0 || since < r.since) {
+	if since := answer.Standing.Since; since != 0 && (r.since == 0 || since < r.since) {
 		r.since = since
 	}
 }
@@ -131,6 +132,8 @@ func (r *Rival) outweighs(o *Rival) int {
 // Precedes reports whether r takes precedence over o by the whole rule. If all points are equal, the
 // clusters' ids decide.
 func (r *Rival) Precedes(o *Rival) bool {
+	// older is positive if r is the older cluster. An unknown time is 0, and would count as the oldest, so the sign is then
+	// reversed.
 	older := cmp.Compare(o.since, r.since)
 	if r.since == 0 || o.since == 0 {
 		older = -older // a known age takes precedence over an unknown one

@@ -52,31 +52,32 @@ type bootReading struct {
 
 // Latest returns an upper bound on the time since boot, for measuring how long ago something happened.
 func (c *Boot) Latest() time.Duration {
-	r := c.last.Load() // read first, so that the clocks below are read after it
+	last := c.last.Load() // read first, so that the clocks below are read after it
 	mono := c.clock.Monotonic()
 	wall := c.clock.Wall()
 
 	// Extrapolate a recent reading, if the wall clock shows that the machine has not slept since.
-	if r != nil {
-		passed := mono - r.mono
-		drift := wall.Sub(r.wall) - passed
+	if last != nil {
+		passed := mono - last.mono
+		drift := wall.Sub(last.wall) - passed
 		if 0 <= passed && passed < bootTrust && -bootTrust < drift && drift < bootTrust {
-			return r.boot + passed
+			return last.boot + passed
 		}
 	}
 
 	// Otherwise take a new reading.
 	_, raw := c.clock.Boot()
-	if r != nil {
-		c.catchUp(mono-r.mono, wall.Sub(r.wall), raw-r.raw)
+	if last != nil {
+		c.catchUp(mono-last.mono, wall.Sub(last.wall), raw-last.raw)
 	}
 	boot := raw + time.Duration(c.ahead.Load())
-	c.last.Store(&bootReading{mono, wall, raw, boot})
+	c.last.Store(&bootReading{mono: mono, wall: wall, raw: raw, boot: boot})
 	return boot
 }
 
-// catchUp adds time that the boot clock has not counted since the last reading. Two callers may both add it. The leader
-// lease then seems older than it is, which is safe.
+// catchUp adds to c.ahead the time that the boot clock has failed to count. The arguments say how far each clock has advanced
+// since the last reading. Two concurrent callers may both add the time. The leader lease then seems older than it is, which is
+// safe.
 func (c *Boot) catchUp(mono, wall, boot time.Duration) {
 	var lost time.Duration
 	if mono-boot > bootSlack {

@@ -53,12 +53,12 @@ const (
 // Only the FSM's goroutine calls Applied and Follow. Any goroutine may call the other methods.
 type Logical struct {
 	clock  Clock
-	anchor atomic.Pointer[anchor]
-	last   atomic.Int64 // the highest time returned so far; none may be lower
-	adopt  atomic.Bool  // the next entry is the first since the start that is not replayed
+	anchor atomic.Pointer[anchor] // the logical time at one reading of the monotonic clock
+	last   atomic.Int64           // the highest time returned so far; none may be lower
+	adopt  atomic.Bool            // the next entry is the first since the start that is not replayed
 
-	replayed atomic.Bool
-	ahead    aheadStreak // only for Follow
+	replayed atomic.Bool // EndReplay has been called
+	ahead    aheadStreak // used only by Follow, so it needs no lock
 }
 
 // aheadStreak describes consecutive entries whose stamps were all behind this clock.
@@ -74,8 +74,8 @@ type anchor struct {
 	mono    time.Duration
 }
 
-// NewLogical returns a clock that starts at start, the unix milliseconds from Load, or at the wall clock if
-// start is 0.
+// NewLogical returns a clock that starts at start, the saved time in unix milliseconds that Load returns, or at
+// the wall clock if start is 0.
 func NewLogical(c Clock, start int64) *Logical {
 	if start == 0 {
 		start = c.Wall().UnixMilli()
@@ -107,8 +107,8 @@ func (l *Logical) Follow(stamp int64, own bool) {
 
 	// Measure how far this clock is ahead of the entry. An entry within the tolerance ends the streak.
 	mono := l.clock.Monotonic()
-	a := l.anchor.Load()
-	excess := a.at(mono) - stamp - followBeyond.Milliseconds()
+	current := l.anchor.Load()
+	excess := current.at(mono) - stamp - followBeyond.Milliseconds()
 	if excess <= 0 {
 		l.ahead = aheadStreak{}
 		return
@@ -116,7 +116,7 @@ func (l *Logical) Follow(stamp int64, own bool) {
 
 	// Begin or extend the streak, and wait until it has lasted for followFor.
 	if l.ahead.minExcess == 0 {
-		l.ahead = aheadStreak{excess, stamp, mono}
+		l.ahead = aheadStreak{minExcess: excess, stamp: stamp, since: mono}
 	}
 	l.ahead.minExcess = min(l.ahead.minExcess, excess)
 	elapsed := (mono - l.ahead.since).Milliseconds()
@@ -128,29 +128,31 @@ func (l *Logical) Follow(stamp int64, own bool) {
 	// Set the clock back if the entries arrived at the pace of their stamps, within 20%. A new streak begins in any case.
 	paceError := max(elapsed-stamped, stamped-elapsed)
 	if 5*paceError <= elapsed {
-		now := a.at(mono) - l.ahead.minExcess
-		if l.anchor.CompareAndSwap(a, &anchor{now, mono}) {
+		now := current.at(mono) - l.ahead.minExcess
+		if l.anchor.CompareAndSwap(current, &anchor{now, mono}) {
 			l.last.Store(now)
 			excess -= l.ahead.minExcess
 		}
 	}
-	l.ahead = aheadStreak{excess, stamp, mono}
+	l.ahead = aheadStreak{minExcess: excess, stamp: stamp, since: mono}
 }
 
-// Applied advances the clock to the time of an entry that was just applied, in unix milliseconds. An earlier time
-// changes nothing, except for the first entry after EndReplay. An entry is always older than the present, so treating
-// its time as the present would lose its age with every entry, and on a busy leader the clock would stand still.
+// Applied advances the clock to the stamp of an entry that was just applied, in unix milliseconds. A stamp that is behind the
+// clock changes nothing, except in the first entry after EndReplay.
+//
+// That is because an entry is always a little old by the time it is applied. If every entry set the clock back to its stamp, the
+// clock would lose that delay each time, and on a busy leader it would stand still.
 func (l *Logical) Applied(stamp int64) {
 	adopt := l.adopt.Load() && l.adopt.CompareAndSwap(true, false)
 	mono := l.clock.Monotonic()
 	for {
-		a := l.anchor.Load()
-		ahead := a.at(mono) - stamp
+		current := l.anchor.Load()
+		ahead := current.at(mono) - stamp
 		setBack := adopt && ahead > adoptBeyond.Milliseconds()
 		if ahead >= 0 && !setBack {
 			return
 		}
-		if l.anchor.CompareAndSwap(a, &anchor{stamp, mono}) {
+		if l.anchor.CompareAndSwap(current, &anchor{stamp, mono}) {
 			if setBack {
 				l.last.Store(stamp)
 			}
@@ -168,18 +170,20 @@ func (l *Logical) Now() int64 {
 // thousandth of the time since the last correction.
 func (l *Logical) Stamp() int64 {
 	for {
-		a := l.anchor.Load()
+		current := l.anchor.Load()
 		mono := l.clock.Monotonic()
-		n := a.at(mono)
-		s := n + slew(n-a.logical, l.clock.Wall().UnixMilli()-n)
-		if s == n {
-			return l.neverLower(n)
+		now := current.at(mono)
+		sinceAnchor := now - current.logical
+		wallAhead := l.clock.Wall().UnixMilli() - now
+		corrected := now + slew(sinceAnchor, wallAhead)
+		if corrected == now {
+			return l.neverLower(now)
 		}
 		// The anchor keeps the fraction of a millisecond that has passed. Without it, each correction would
 		// lose as much as it corrects.
-		whole := time.Duration(n-a.logical) * time.Millisecond
-		if l.anchor.CompareAndSwap(a, &anchor{s, a.mono + whole}) {
-			return l.neverLower(s)
+		whole := time.Duration(sinceAnchor) * time.Millisecond
+		if l.anchor.CompareAndSwap(current, &anchor{corrected, current.mono + whole}) {
+			return l.neverLower(corrected)
 		}
 	}
 }

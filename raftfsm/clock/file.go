@@ -35,11 +35,11 @@ var crcTable = crc32.MakeTable(crc32.Castagnoli)
 // File is what a node saves about a group's time for its next start.
 type File struct {
 	Logical  int64         `json:"logical"` // unix milliseconds of the group's time
-	Index    uint64        `json:"index"`   // the last entry applied by then; it was durable before
+	Index    uint64        `json:"index"`   // the last log entry that was applied, and so was on disk, at that time
 	BootID   string        `json:"boot_id"`
 	BootTime time.Duration `json:"boottime"` // nanoseconds since boot
 	Wall     int64         `json:"wall"`     // unix milliseconds
-	Sum      uint32        `json:"crc32c"`   // of the above
+	Sum      uint32        `json:"crc32c"`   // CRC-32C of the other fields
 }
 
 func (f File) sum() uint32 {
@@ -118,7 +118,7 @@ type Keeper struct {
 	applied func() uint64
 	onErr   func(error)
 
-	spareDue time.Time // only for run
+	spareDue time.Time // when the spare copy is to be written next; used only by the goroutine
 
 	stop chan struct{}
 	done chan struct{}
@@ -177,6 +177,7 @@ func (k *Keeper) refresh() error {
 	return nil
 }
 
+// write saves the present time to path. With durable, it returns only when the file would survive a power loss.
 func (k *Keeper) write(path string, durable bool) error {
 	bootID, since := k.clock.Boot()
 	f := File{

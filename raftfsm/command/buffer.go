@@ -2,6 +2,10 @@ package command
 
 import "github.com/usherhq/usher/shard"
 
+// This file has the Buffer, in which a command waits to be proposed, and into which a command is decoded. A hold is the command
+// that claims named seats, and a release gives them up. A command's prefixes are data about its request, such as the API key or
+// the terms (pricing) of a claim.
+
 // Buffer is an Envelope (a command with its optional prefixes) that has built-in memory for the most frequent commands, so that
 // these need no allocation. Cmd may point into the Buffer, so copy only the Envelope, never the Buffer.
 type Buffer struct {
@@ -23,7 +27,8 @@ func (b *Buffer) SetRelease(c shard.Release) {
 	b.release = c
 }
 
-// Prefetch loads a hold's memory into the CPU cache. The result only keeps the compiler from dropping the reads.
+// Prefetch reads fields across the buffer's hold, so that the CPU loads its memory into the cache. The result is meaningless: it
+// only keeps the compiler from dropping the reads.
 func (b *Buffer) Prefetch() int {
 	return len(b.encoded) + int(b.hold.Event) + len(b.hold.Holder) + int(b.hold.Key.Hash[15])
 }

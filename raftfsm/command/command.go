@@ -15,6 +15,23 @@ import (
 
 // This file encodes one command for the log. A command is stored as its optional prefixes, then its op, a byte that identifies its
 // type, and then its fields.
+//
+// Two commands ask for seats: a shard.Hold names seats of one event, and a shard.Claim is the general form.
+
+// Encode appends a command to buf, and reports whether it may be proposed: it is within its limits, and may have its prefixes.
+// A truncated command would be misread by every replica, and would halt them all. The limits are those of the state machine,
+// which rejects larger values anyway.
+func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
+	// A hold without terms is the most frequent command, and needs no encoder.
+	if h, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil {
+		buf = appendKeys(buf, e)
+		buf = appendAdmission(buf, e)
+		return appendHold(buf, h), holdFits(h) && prefixesFit(e)
+	}
+	enc := encoders.Get().(*encoder)
+	defer encoders.Put(enc)
+	return enc.encode(buf, e)
+}
 
 // Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: the caller's API key, a
 // former idempotency key of the request, the terms (pricing) of a claim, and an admission from a waiting room.
@@ -32,25 +49,14 @@ func Refusal(now int64, err error) Result {
 // maxTerms is the largest size of the encoded terms of a claim.
 const maxTerms = boxoffice.MaxCommand / 2
 
-// encoder is pooled, because a Fields that is passed to an interface's method would be allocated.
+// encoder holds a fields.Fields, the general codec that each command drives through its Fields method. Encoders are pooled,
+// because a Fields that is passed to an interface's method would otherwise be allocated each time.
 type encoder struct {
 	fields  fields.Fields
-	scratch []byte
+	scratch []byte // memory that Buffer.Prepare encodes into
 }
 
 var encoders = sync.Pool{New: func() any { return new(encoder) }}
-
-// Encode appends a command to buf, and reports whether it may be proposed: it is within its limits, and may have its prefixes.
-// A truncated command would be misread by every replica, and would halt them all. The limits are those of the state machine,
-// which rejects larger values anyway.
-func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
-	if h, ok := e.Cmd.(*shard.Hold); ok && e.Terms == nil {
-		return appendHold(appendAdmission(appendKeys(buf, e), e), h), holdFits(h) && prefixesFit(e)
-	}
-	enc := encoders.Get().(*encoder)
-	defer encoders.Put(enc)
-	return enc.encode(buf, e)
-}
 
 // AppendCommand appends a command to buf without reporting whether it fits. It is for a command that is known to be valid, or that
 // is only for a snapshot.
@@ -133,7 +139,7 @@ func Forwardable(c Command, groupNo int) bool {
 	if c == nil || c.Op().LeaderOnly {
 		return false
 	}
-	if groupNo == 0 {
+	if groupNo == 0 { // the directory, which has a state machine of its own
 		return directory.Applies(c)
 	}
 	return group.Applies(c)

@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file writes and checks the frame of a log entry, which holds a batch of commands. The proposer is the component on the
+// leader that builds entries. An entry's causes are a vector clock: for each Raft group, the last entry that its commands may
+// depend on.
+
 // Layout of a log entry: version (1 byte), flags (1), stamp (8, unix ms), origin
 // (8, the proposer), sequence (8, the proposer's number of this entry), number of
 // commands (4), the commands, with flagCauses a vector clock, CRC-32C of everything before it (4).
@@ -23,6 +27,14 @@ const (
 	MaxEntry = 256 << 10
 	// MaxCommand is the space, in bytes, that an entry must have left before another command is added.
 	MaxCommand = opcode.MaxBytes
+)
+
+// The offsets of the fields of Head in an entry. The version is at offset 0, and the flags are at 1.
+const (
+	stampAt    = 2
+	originAt   = 10
+	sequenceAt = 18
+	countAt    = 26
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -52,10 +64,10 @@ func EndAfter(buf []byte, h Head, causes *VectorClock) []byte {
 		buf[1] = flagCauses
 		buf = causes.AppendTo(buf)
 	}
-	binary.LittleEndian.PutUint64(buf[2:], uint64(h.Stamp))
-	binary.LittleEndian.PutUint64(buf[10:], h.Origin)
-	binary.LittleEndian.PutUint64(buf[18:], h.Sequence)
-	binary.LittleEndian.PutUint32(buf[26:], h.Count)
+	binary.LittleEndian.PutUint64(buf[stampAt:], uint64(h.Stamp))
+	binary.LittleEndian.PutUint64(buf[originAt:], h.Origin)
+	binary.LittleEndian.PutUint64(buf[sequenceAt:], h.Sequence)
+	binary.LittleEndian.PutUint32(buf[countAt:], h.Count)
 	return binary.LittleEndian.AppendUint32(buf, crc32.Checksum(buf, castagnoli))
 }
 
@@ -66,7 +78,7 @@ func HasCauses(data []byte) bool { return data[1]&flagCauses != 0 }
 // entry without a proposer has no causes, because it concerns only its own group. The entry must have passed CheckEntry.
 func Causes(data []byte, into Vector) (causes Vector, known bool) {
 	if !HasCauses(data) {
-		return into[:0], binary.LittleEndian.Uint64(data[10:]) == 0 // Head.Origin 0: no proposer
+		return into[:0], binary.LittleEndian.Uint64(data[originAt:]) == 0 // Head.Origin 0: no proposer
 	}
 	_, vector, err := SplitVector(data[entryHeader : len(data)-EntryTrailer])
 	if err == nil {

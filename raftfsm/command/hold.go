@@ -16,7 +16,7 @@ import (
 //
 // The layout is: op (1 byte), event (4), TTL (4), the holder with its length (1, or 255 and then 2), the seats (4 each) with their
 // count (2). With opHoldFlags, a byte of hold flags, a byte for Admitted and perhaps a mark (4) follow; the mark identifies a
-// guest's network. The last byte says whether an idempotency key follows.
+// guest's network. The last byte says whether an idempotency key follows: the key's hash, and a fingerprint of the request.
 
 // The numbers of the ops that the reader treats specially. Package shard defines them.
 const (
@@ -44,7 +44,9 @@ func isClaimOp(number uint8) bool {
 
 // holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark.
 func holdFits(h *shard.Hold) bool {
-	return len(h.Seats) <= seating.MaxSeatsPerHold && len(h.Holder) <= inventory.MaxHolderLen && 0 <= h.TTL && h.TTL <= math.MaxUint32 &&
+	return len(h.Seats) <= seating.MaxSeatsPerHold &&
+		len(h.Holder) <= inventory.MaxHolderLen &&
+		0 <= h.TTL && h.TTL <= math.MaxUint32 &&
 		(h.Mark == 0 || h.Buyer)
 }
 
@@ -71,7 +73,7 @@ func appendHold(buf []byte, h *shard.Hold) []byte {
 	return append(append(append(buf, 1), h.Key.Hash[:]...), h.Key.Print[:]...)
 }
 
-// hold reads the fields of a hold.
+// hold reads the fields of a hold into h. number is the hold's op.
 func (r *Reader) hold(h *shard.Hold, number uint8) {
 	if size := readShortHold(r.Buf, number, h); size > 0 {
 		r.Buf = r.Buf[size:]
@@ -81,52 +83,52 @@ func (r *Reader) hold(h *shard.Hold, number uint8) {
 	r.decode(h, number)
 }
 
-// readShortHold decodes the hold at the beginning of b, and returns its length in bytes. It returns 0 for what is rare, and
-// leaves that to Fields: a holder of 255 bytes or more, and corrupt input.
-func readShortHold(b []byte, number uint8, h *shard.Hold) int {
+// readShortHold decodes the hold at the beginning of data, and returns its length in bytes. It returns 0 for what is rare, and
+// leaves that to the general codec: a holder of 255 bytes or more, and corrupt input.
+func readShortHold(data []byte, number uint8, h *shard.Hold) int {
 	// Find where the holder and the seats end, and check that the input is long enough.
 	const head = 4 + 4 + 1 // event, TTL, length of the holder
-	if len(b) < head || b[head-1] == 255 {
+	if len(data) < head || data[head-1] == 255 {
 		return 0
 	}
-	at := head + int(b[head-1]) // where the seats begin
-	if len(b) < at+2 {
+	at := head + int(data[head-1]) // where the count of the seats is
+	if len(data) < at+2 {
 		return 0
 	}
-	end := at + 2 + 4*int(binary.LittleEndian.Uint16(b[at:]))
-	if len(b) < end+3 { // two bytes of flags, and one that says whether a key follows; Fields reads shorter input
+	end := at + 2 + 4*int(binary.LittleEndian.Uint16(data[at:])) // where the seats end; from here on, end is the read position
+	if len(data) < end+3 {                                       // room for the two bytes of flags and the key's byte; the general codec reads shorter input
 		return 0
 	}
 
 	// Read the event, the TTL, the holder and the seats.
-	h.Event = binary.LittleEndian.Uint32(b)
-	h.TTL = int64(binary.LittleEndian.Uint32(b[4:]))
-	h.Holder = b[head:at:at]
+	h.Event = binary.LittleEndian.Uint32(data)
+	h.TTL = int64(binary.LittleEndian.Uint32(data[4:]))
+	h.Holder = data[head:at:at]
 	h.Lease = false
 	h.Buyer = false
 	h.Admitted = false
 	h.Mark = 0
 	seats := h.Seats[:0]
 	for at += 2; at < end; at += 4 {
-		seats = append(seats, binary.LittleEndian.Uint32(b[at:]))
+		seats = append(seats, binary.LittleEndian.Uint32(data[at:]))
 	}
 	h.Seats = seats
 
 	// Read the flags and the mark.
 	if number == opHoldFlags {
-		if b[end] > allHoldFlags || b[end+1] > 1 { // unknown flags
+		if data[end] > allHoldFlags || data[end+1] > 1 { // unknown flags
 			return 0
 		}
-		h.Lease = b[end]&flagLease != 0
-		h.Buyer = b[end]&flagBuyer != 0
-		h.Admitted = b[end+1] == 1
-		marked := b[end]&flagMark != 0
+		h.Lease = data[end]&flagLease != 0
+		h.Buyer = data[end]&flagBuyer != 0
+		h.Admitted = data[end+1] == 1
+		marked := data[end]&flagMark != 0
 		end += 2
 		if marked {
-			if len(b) < end+5 { // the mark, and the byte that says whether a key follows
+			if len(data) < end+5 { // the mark, and the byte that says whether a key follows
 				return 0
 			}
-			h.Mark = network.Mark(binary.LittleEndian.Uint32(b[end:]))
+			h.Mark = network.Mark(binary.LittleEndian.Uint32(data[end:]))
 			if h.Mark == 0 || !h.Buyer {
 				return 0
 			}
@@ -136,14 +138,14 @@ func readShortHold(b []byte, number uint8, h *shard.Hold) int {
 
 	// Read the idempotency key, if there is one.
 	h.Key = inventory.Key{}
-	if b[end] == 0 {
+	if data[end] == 0 {
 		return end + 1
 	}
-	if b[end] != 1 || len(b) < end+1+len(h.Key.Hash)+len(h.Key.Print) {
+	if data[end] != 1 || len(data) < end+1+len(h.Key.Hash)+len(h.Key.Print) {
 		return 0
 	}
-	end += 1 + copy(h.Key.Hash[:], b[end+1:])
-	end += copy(h.Key.Print[:], b[end:])
+	end += 1 + copy(h.Key.Hash[:], data[end+1:])
+	end += copy(h.Key.Print[:], data[end:])
 	if h.Key.IsZero() {
 		return 0
 	}

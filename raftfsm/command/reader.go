@@ -17,15 +17,18 @@ import (
 // This file decodes the commands of a log entry. Each command has optional prefixes, then an op, a byte that identifies its type,
 // and then its fields. One prefix is the terms of a claim, which determine its price. Every replica decodes every command, so the
 // Reader reuses memory wherever it can.
+//
+// There are two ways to read. Next decodes one command into memory that the caller may keep. NextBlock decodes several into a
+// block, which belongs to the Reader and is overwritten by the next call.
 
 // Reader decodes an entry's commands. Their byte slices point into the entry.
 type Reader struct {
 	wire.Reader
 	Head Head
 
-	fields fields.Fields
-	terms  lastTerms // the cache for Next; NextBlock has its own
-	block  *block    // made by NextBlock
+	fields fields.Fields // the general codec, for all commands but holds
+	terms  lastTerms     // the cache for Next; NextBlock has its own
+	block  *block        // made by NextBlock
 }
 
 // lastTerms caches the last decoded terms, which say what the seats of a claim cost.
@@ -37,7 +40,7 @@ type lastTerms struct {
 // termsMemory is the memory for the terms of a claim on one event.
 type termsMemory struct {
 	boxoffice.Terms
-	first [1]boxoffice.EventTerms
+	first [1]boxoffice.EventTerms // backs Terms.Events, to save an allocation
 }
 
 // blockSize is the largest number of commands that NextBlock returns.
@@ -49,14 +52,14 @@ type block struct {
 	claims  [blockSize]claimMemory
 	reused  [2][256]opcode.Reusable // commands for reuse, by op number; [1] holds those of the box office
 
-	last     lastTerms
-	terms    [blockSize]termsMemory // a ring, because a claim may share the last terms of the block before
+	last     lastTerms              // the cache for NextBlock
+	terms    [blockSize]termsMemory // used as a ring, so that a new block does not overwrite the cached last terms
 	newTerms uint                   // how many terms have been decoded into the ring
 }
 
 // claimMemory is what a command of a block may need besides its Buffer.
 type claimMemory struct {
-	former [16]byte // for Envelope.FormerKey
+	former [16]byte // backs Envelope.FormerKey, the request's former idempotency key
 	shard.Claim
 }
 
@@ -77,10 +80,10 @@ func (r *Reader) Open(data []byte) error {
 		return fmt.Errorf("%w: version %d, flags %d; this release reads version %d", wire.ErrBadEntry, data[0], data[1], entryVersion)
 	}
 	r.Head = Head{
-		Stamp:    int64(binary.LittleEndian.Uint64(data[2:])),
-		Origin:   binary.LittleEndian.Uint64(data[10:]),
-		Sequence: binary.LittleEndian.Uint64(data[18:]),
-		Count:    binary.LittleEndian.Uint32(data[26:]),
+		Stamp:    int64(binary.LittleEndian.Uint64(data[stampAt:])),
+		Origin:   binary.LittleEndian.Uint64(data[originAt:]),
+		Sequence: binary.LittleEndian.Uint64(data[sequenceAt:]),
+		Count:    binary.LittleEndian.Uint32(data[countAt:]),
 	}
 	r.Buf = data[entryHeader : len(data)-EntryTrailer]
 	if data[1]&flagCauses != 0 {
@@ -124,7 +127,7 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	if r.Err != nil {
 		return false
 	}
-	if r.At == r.Head.Count {
+	if r.At == r.Head.Count { // r.At counts the commands that have been read
 		if len(r.Buf) != 0 {
 			r.Fail("%d bytes follow the last command", len(r.Buf))
 		}
@@ -139,13 +142,13 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 	case opRelease:
 		b.SetRelease(shard.Release{})
 		r.decode(b.Cmd, number)
-	case opcode.PrefixOffice:
-		b.Cmd = r.empty(r.U8(), true, claim)
+	case opcode.PrefixOffice: // a box office command: its op number and its fields, with their length, follow
+		b.Cmd = r.empty(r.U8(), officeOp, claim)
 		if r.Err == nil {
 			r.check(r.fields.Read(r.Bytes(), b.Cmd))
 		}
 	default:
-		b.Cmd = r.empty(number, false, claim)
+		b.Cmd = r.empty(number, coreOp, claim)
 		r.decode(b.Cmd, number)
 	}
 	if b.FormerKey != nil && r.Err == nil && !formerKeyFits(&b.Envelope) {
@@ -156,7 +159,7 @@ func (r *Reader) next(b *Buffer, claim *claimMemory) bool {
 
 // prefixes reads the prefixes of a command into e, and returns the op number that follows them. claim is memory to reuse, or nil.
 func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
-	if e.FormerKey != nil || e.Terms != nil { // a test costs less than a write of a pointer
+	if e.FormerKey != nil || e.Terms != nil { // checking first is cheaper than always writing the pointers
 		e.FormerKey = nil
 		e.Terms = nil
 	}
@@ -230,6 +233,12 @@ func (r *Reader) readTerms(inBlock bool) *boxoffice.Terms {
 	return last.decoded
 }
 
+// The values of empty's argument office.
+const (
+	officeOp = true
+	coreOp   = false
+)
+
 // empty returns an empty command for an op number, or fails the reader if the op is unknown. office selects the box office's range
 // of numbers. If claim is not nil, the command may reuse the memory of an earlier one.
 func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
@@ -244,6 +253,9 @@ func (r *Reader) empty(number uint8, office bool, claim *claimMemory) Command {
 		claim.Reset()
 		return &claim.Claim
 	}
+
+	// Reuse the command of this type from an earlier call, if there is one. A block ends after one such command, so one slot for
+	// each op is enough.
 	slot := &r.block.reused[wire.Bit(office, 1)][number]
 	if *slot != nil {
 		(*slot).Reset()
@@ -263,6 +275,7 @@ func (r *Reader) decode(c Command, number uint8) {
 	}
 }
 
+// check fails the reader if err is not nil.
 func (r *Reader) check(err error) {
 	if err != nil {
 		r.Fail("%v", err)

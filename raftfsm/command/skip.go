@@ -20,6 +20,7 @@ var opSkip = opcode.Define[Skip](opcode.Op{Number: 103, Since: shard.RecoveryVer
 
 func (*Skip) Op() *opcode.Op { return opSkip }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *Skip) Fields(f *fields.Fields) {
 	fields.Fixed64(f, &c.Index)
 	fields.Fixed32(f, &c.Position)

@@ -59,8 +59,8 @@ func (c *VectorClock) Merge(v Vector) {
 	}
 }
 
-// raise moves a group's position forward to p. It keeps the first term that it gets for an index, which is the most likely to be
-// the entry's own.
+// raise moves a group's position forward to p. The same index may be reported with several terms, none of them earlier than the
+// entry's own. raise keeps the first, which is the most likely to be the entry's own. The caller holds c.mu.
 func (c *VectorClock) raise(group int, p Position) {
 	for len(c.known) <= group {
 		c.known = append(c.known, Position{})

@@ -18,15 +18,15 @@ import (
 // Listed is the summary of an event that always stays in the directory's memory. It is replaced, never changed.
 type Listed struct {
 	ID       string
-	Series   string
-	Group    uint16
-	Active   bool
-	measured bool // Reserve or Measure has set Footprint, so snapshots must store it
-	SeriesNo uint32
+	Series   string   // the name of the series (a run or a season) that the event belongs to, or ""
+	Group    uint16   // the Raft group that holds its seats
+	Active   bool     // that group has created the event
+	measured bool     // Footprint has been updated since the creation, so snapshots must store it
+	SeriesNo uint32   // tells series with the same name apart
 	Nonce    [16]byte // tells the event from earlier and later ones with its id
 
 	Footprint         // what the event takes of its venue's quota
-	ReservedAt int64  // unix ms of the last Reserve; 0: the footprint has been measured since
+	ReservedAt int64  // when Footprint was last raised ahead of a change, in unix ms; 0 once the real size is known
 	by         *Scope // the venues of the event's creator; to save memory, nil unless it is in a series
 
 	index     uint8        // the position of its placement in stored
@@ -36,16 +36,17 @@ type Listed struct {
 
 // listed returns the summary of a newly placed event, with the footprint that follows from its creation.
 func (d *Directory) listed(p *Placement) *Listed {
-	c := &p.Create
-	l := &Listed{ID: c.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
+	create := &p.Create
+	event := &Listed{ID: create.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
 	if p.Series != "" {
-		l.by = new(p.By)
+		event.by = new(p.By)
 	}
-	l.Footprint = Footprint{Version: 1, Settings: uint32(len(c.Meta)), Charts: d.chartLists.share([]ChartUse{{ChartID: p.ChartID, Sum: c.Chart, Plan: c.Plan}})}
-	if chart := d.Chart(c.Chart); chart != nil {
-		l.Seats = chart.Seats
+	charts := d.chartLists.share([]ChartUse{{ChartID: p.ChartID, Sum: create.Chart, Plan: create.Plan}})
+	event.Footprint = Footprint{Version: 1, Settings: uint32(len(create.Meta)), Charts: charts}
+	if chart := d.Chart(create.Chart); chart != nil {
+		event.Seats = chart.Seats
 	}
-	return l
+	return event
 }
 
 // Nonce returns a hash that tells the event from earlier and later events with the same id.
@@ -67,6 +68,8 @@ func (l *Listed) Placement() (*Placement, error) {
 	if l.placement != nil {
 		return l.placement, nil
 	}
+
+	// Decode the whole batch in which the placement was stored.
 	all, err := l.stored.Parsed(func(data []byte) (any, error) {
 		var all []*Placement
 		err := gob.NewDecoder(bytes.NewReader(data)).Decode(&all)
@@ -96,12 +99,12 @@ type Eviction struct {
 // evictedTogether is how many placements are stored together.
 const evictedTogether = 32
 
-// EvictablePlacements returns up to limit batches of events that were created before a time, in unix ms. Read-only.
-// Store them, which may run concurrently with commands, and then call Evict.
+// EvictablePlacements returns up to limit batches of the placements of active events that were created before a time, in unix ms.
+// Read-only. The caller calls Eviction.Store on each batch, which may run concurrently with commands, and then calls Evict.
 func (d *Directory) EvictablePlacements(createdBefore int64, limit int) (list []Eviction) {
 	var old []*Placement
-	for _, l := range d.events {
-		if p := l.placement; p != nil && p.Active && p.PlacedAt < createdBefore && len(old) < limit*evictedTogether {
+	for _, event := range d.events {
+		if p := event.placement; p != nil && p.Active && p.PlacedAt < createdBefore && len(old) < limit*evictedTogether {
 			old = append(old, p)
 		}
 	}
@@ -124,13 +127,13 @@ func (l *Eviction) Store(to frame.Archive) (err error) {
 // Evict removes stored placements from memory, except for those that were replaced meanwhile. It returns how many batches it has
 // handled.
 func (d *Directory) Evict(list []Eviction) int {
-	d.events = slices.Clone(d.events) // a frozen directory may still read the slice
-	for _, l := range list {
-		for i, p := range l.placements {
-			if at, ok := d.byID[p.Create.ID]; ok && d.events[at].placement == p {
+	d.events = slices.Clone(d.events) // a snapshot in progress may still read the slice
+	for _, batch := range list {
+		for i, placement := range batch.placements {
+			if at, ok := d.byID[placement.Create.ID]; ok && d.events[at].placement == placement {
 				next := *d.events[at]
 				next.placement = nil
-				next.stored = l.stored
+				next.stored = batch.stored
 				next.index = uint8(i)
 				d.events[at] = &next
 				d.changes.Add(next.ID) // so that caches free the placement

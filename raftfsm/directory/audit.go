@@ -13,14 +13,18 @@ import (
 
 // This file has the commands of the audit log, which records what operators do. BeginAudit adds an entry before an action runs,
 // and EndAudit adds its result. audit_store.go stores the entries.
+//
+// The log is kept in the directory, the replicated state of group 0. Its memory is divided into pools, and each caller has a share
+// of a pool, so that nobody can push out the entries of others. Older releases wrote plain records, packed into chunks; these are
+// kept beside the entries, and use the same sequence of numbers.
 
 // MaxAuditRecord is the largest size of an action or of a result, in bytes.
 const MaxAuditRecord = 4 << 10
 
 // BeginAudit records what an operator is about to do. out.Number is the entry's number.
 type BeginAudit struct {
-	Share   uint64 // identifies the caller: see AuditShareOf
-	Routine bool   // the action comes with every sale or guest: see AuditRoutine
+	Share   uint64 // a hash that identifies the caller
+	Routine bool   // the action comes with every sale or guest, so its entry goes to a separate pool
 	Action  string
 }
 
@@ -99,6 +103,7 @@ type AuditEntries struct {
 // auditEntriesInCommand keeps an AuditEntries within opcode.MaxBytes.
 const auditEntriesInCommand = 12
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opAuditEntries = opcode.Define[AuditEntries](opcode.Op{Number: 75, Since: shard.IsolationVersion, SnapshotOnly: true})
 
 func (*AuditEntries) Op() *opcode.Op { return opAuditEntries }
@@ -146,7 +151,8 @@ func (d *Directory) AuditLog() AuditLog {
 	return AuditLog{d.audit.last, d.audit.entries.Entries(), d.audit.chunks.freeze()}
 }
 
-// AuditNotes returns the audit entries whose notes match a seller and venues: see auditStore.Notes.
+// AuditNotes returns the entries with a note (data that an action stores in its entry) about this seller and one of these venues.
+// An empty argument matches everything.
 func (d *Directory) AuditNotes(seller string, venues []string) []*AuditEntry {
 	return d.audit.entries.Notes(seller, venues)
 }
@@ -175,6 +181,7 @@ func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
 	return func(yield func(*AuditEntry) bool) {
 		// Merge the entries and the older records by their numbers.
 		entries := slices.SortedFunc(slices.Values(l.entries), func(a, b *AuditEntry) int { return cmp.Compare(b.Number, a.Number) })
+		// yieldNewerThan yields and consumes the entries above a number. It returns false if the caller has stopped.
 		yieldNewerThan := func(number uint32) bool {
 			for ; len(entries) > 0 && entries[0].Number > number; entries = entries[1:] {
 				if !yield(entries[0]) {
@@ -190,6 +197,6 @@ func (l AuditLog) Newest() iter.Seq[*AuditEntry] {
 				}
 			}
 		}
-		yieldNewerThan(0)
+		yieldNewerThan(0) // the remaining entries
 	}
 }

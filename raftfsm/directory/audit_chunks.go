@@ -16,7 +16,7 @@ import (
 // of text records, packed into chunks, in which an action and its result are separate records.
 
 const (
-	maxAuditChunk  = 32 << 10 // bytes; only a snapshot has whole chunks in its entries
+	maxAuditChunk  = 32 << 10 // the largest size of a chunk, in bytes; whole chunks are encoded only in snapshots
 	maxAuditChunks = 32 << 20 // bytes in memory; beyond that the oldest chunk is dropped
 )
 
@@ -25,7 +25,9 @@ type Audit struct{ Record []byte }
 
 var opAudit = opcode.Define[Audit](opcode.Op{Number: 48, Since: 7})
 
-func (*Audit) Op() *opcode.Op            { return opAudit }
+func (*Audit) Op() *opcode.Op { return opAudit }
+
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *Audit) Fields(f *fields.Fields) { fields.Blob(f, fields.Len32, &c.Record, MaxAuditRecord) }
 
 // AuditChunk holds consecutive records. Each is its time (8 bytes), its length (4 bytes) and its text. Data only grows, so a
@@ -35,11 +37,11 @@ type AuditChunk struct {
 	Data  []byte
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opAuditChunk = opcode.Define[AuditChunk](opcode.Op{Number: 49, Since: 7, SnapshotOnly: true})
 
 func (*AuditChunk) Op() *opcode.Op { return opAuditChunk }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *AuditChunk) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.First)
 	fields.Blob(f, fields.Len32, &c.Data, maxAuditChunk)
@@ -56,30 +58,31 @@ type auditChunks struct {
 
 // apply appends a record. out.Number is its number.
 func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
-	a := &d.audit.chunks
+	chunks := &d.audit.chunks
 	if len(c.Record) == 0 || len(c.Record) > MaxAuditRecord {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
 
-	// Append to the last chunk, unless that is full or its numbers would not be consecutive.
+	// Append to the last chunk, unless it is full or its numbers would not be consecutive. They are not if an entry in the newer
+	// format has taken a number from d.audit.last in between.
 	d.audit.last++
 	size := auditHead + len(c.Record)
-	n := len(a.list)
-	fitsLastChunk := n > 0 && len(a.list[n-1].Data)+size <= maxAuditChunk && a.last+1 == d.audit.last
+	n := len(chunks.list)
+	fitsLastChunk := n > 0 && len(chunks.list[n-1].Data)+size <= maxAuditChunk && chunks.last+1 == d.audit.last
 	if !fitsLastChunk {
-		a.list = append(a.list, AuditChunk{First: d.audit.last})
+		chunks.list = append(chunks.list, AuditChunk{First: d.audit.last})
 	}
-	a.list[len(a.list)-1].add(now, string(c.Record))
-	a.last = d.audit.last
-	a.bytes += size
+	chunks.list[len(chunks.list)-1].add(now, string(c.Record))
+	chunks.last = d.audit.last
+	chunks.bytes += size
 
 	// Drop the oldest chunks to stay within the limit.
-	for a.bytes > maxAuditChunks {
-		a.bytes -= len(a.list[0].Data)
-		a.list = slices.Clone(a.list[1:]) // releases the memory
+	for chunks.bytes > maxAuditChunks {
+		chunks.bytes -= len(chunks.list[0].Data)
+		chunks.list = slices.Clone(chunks.list[1:]) // releases the memory
 	}
-	out.Number = a.last
+	out.Number = chunks.last
 }
 
 // add appends a record with its time, in unix ms.
@@ -91,6 +94,7 @@ func (c *AuditChunk) add(at int64, text string) {
 
 // redact replaces the text of a record, unless the new one is longer. It returns false if no chunk has the record.
 func (a *auditChunks) redact(number uint32, text string) (found bool) {
+	// Find the last chunk that begins at or before the record.
 	i := sort.Search(len(a.list), func(i int) bool { return a.list[i].First > number }) - 1
 	if i < 0 {
 		return false

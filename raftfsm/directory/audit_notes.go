@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file indexes the audit log, the record of what operators do, for actions that leave no other trace. Such an action stores
-// its data in the entry as a note, a JSON object that names a seller and venues.
+// This file indexes the notes in the audit log, the record of what operators do. Some actions leave no other trace, and so store
+// their data in their audit entry as a note: a JSON object that names a seller and venues. Only entries in the pool AuditChanges,
+// the actions that changed something, are indexed.
 
 // notes indexes the audit entries that have a note. The keys are the note's seller, each of its venues ("" stands for all), and
 // the entry's number. The index is derived, so snapshots do not store it.
@@ -21,17 +22,20 @@ func noteSubject(e *AuditEntry) (seller string, venues []string) {
 	if e.Pool != AuditChanges || !strings.Contains(e.Action, `"note":`) {
 		return "", nil
 	}
-	var r AuditRecord
+	var record AuditRecord
 	var note struct {
 		Seller string
 		Venues []string
 	}
-	if json.Unmarshal([]byte(e.Action), &r) != nil || json.Unmarshal([]byte(r.Note), &note) != nil || len(note.Venues) == 0 {
+
+	// The action is JSON, and its note is JSON inside a string. A note that is unreadable or names no venue applies to all venues.
+	if json.Unmarshal([]byte(e.Action), &record) != nil || json.Unmarshal([]byte(record.Note), &note) != nil || len(note.Venues) == 0 {
 		note.Venues = []string{""}
 	}
 	return spelling.Caseless(note.Seller), note.Venues
 }
 
+// add indexes an entry if it has a note.
 func (n *notes) add(e *AuditEntry) {
 	seller, venues := noteSubject(e)
 	for _, venue := range venues {
@@ -48,6 +52,7 @@ func (n *notes) add(e *AuditEntry) {
 	}
 }
 
+// remove takes an entry out of the index, and drops the maps that become empty.
 func (n notes) remove(e *AuditEntry) {
 	seller, venues := noteSubject(e)
 	for _, venue := range venues {

@@ -6,6 +6,10 @@ import (
 	"slices"
 )
 
+// This file searches the audit log, the record of what operators do, without holding up commands. An entry is pending until its
+// action has a result. It then moves to a share: the list of one caller's entries of one kind. Records that older releases wrote
+// are kept apart, in chunks.
+
 // searchedAtOnce is how many entries of the audit log are read under one lock.
 const searchedAtOnce = 1024
 
@@ -20,43 +24,52 @@ type AuditSearch struct {
 // Run returns the selected entries, and all records in the older format (chunks). view calls its argument under the directory's
 // lock.
 func (s AuditSearch) Run(view func(func(*Directory)) error) (found AuditLog, err error) {
-	add := func(entries []*AuditEntry) {
-		for _, e := range entries {
-			if s.Selects(e) {
-				found.entries = append(found.entries, e)
-			}
-		}
-	}
-
-	// Under one lock, list the shares, and take what belongs to none: the older records and the pending entries.
+	// Under one lock, list the shares, and take what belongs to no share: the older records and the pending entries.
 	var shares []auditShareID
 	err = view(func(d *Directory) {
 		shares = d.audit.entries.Shares()
 		found.chunks = d.audit.chunks.freeze()
-		add(d.audit.entries.Pending())
+		found.entries = s.appendSelected(found.entries, d.audit.entries.Pending())
 	})
 
-	// Read each share in steps, and release the lock between the steps.
-	var share auditShareID
-	var left int // the share is read backwards: its entries below this index are still unread
-	step := func(d *Directory) {
-		entries := d.audit.entries.Of(share)
-		if len(entries) > 0 && s.Skips != nil && s.Skips(d, entries[0]) {
-			entries = nil
-		}
-		end := min(left, len(entries))
-		left = max(end-searchedAtOnce, 0)
-		add(entries[left:end])
-	}
-	for _, share = range shares {
-		for left = math.MaxInt; left > 0 && err == nil; {
-			err = view(step)
+	// Read each share in steps, and release the lock between the steps. A share is read backwards, because the index of an entry
+	// can only fall in the meantime, so no entry is missed.
+	for _, share := range shares {
+		unread := math.MaxInt // the entries below this index have not been read yet
+		for unread > 0 && err == nil {
+			err = view(func(d *Directory) {
+				entries := s.entriesOf(d, share)
+				end := min(unread, len(entries))
+				unread = max(end-searchedAtOnce, 0)
+				found.entries = s.appendSelected(found.entries, entries[unread:end])
+			})
 		}
 	}
-	// An entry that has ended or moved between two locks was found twice. The one with a result stays.
+
+	// An entry that has ended or moved between two locks was found twice. Sort the newest entry first, and of two copies keep
+	// the one that has a result.
 	slices.SortFunc(found.entries, func(a, b *AuditEntry) int {
 		return cmp.Or(cmp.Compare(b.Number, a.Number), len(b.Result)-len(a.Result))
 	})
 	found.entries = slices.CompactFunc(found.entries, func(a, b *AuditEntry) bool { return a.Number == b.Number })
 	return found, err
+}
+
+// entriesOf returns the entries of a share, or nil if the search skips that share.
+func (s AuditSearch) entriesOf(d *Directory, share auditShareID) []*AuditEntry {
+	entries := d.audit.entries.Of(share)
+	if len(entries) > 0 && s.Skips != nil && s.Skips(d, entries[0]) {
+		return nil
+	}
+	return entries
+}
+
+// appendSelected appends to found the candidates that the search selects.
+func (s AuditSearch) appendSelected(found, candidates []*AuditEntry) []*AuditEntry {
+	for _, entry := range candidates {
+		if s.Selects(entry) {
+			found = append(found, entry)
+		}
+	}
+	return found
 }

@@ -72,7 +72,7 @@ func (e *AuditEntry) size() int { return auditEntryOverhead + len(e.Action) + le
 type auditStore struct {
 	pending []*AuditEntry // by number; the calls in flight, and those of nodes that stopped
 	pools   [pools]pool
-	notes   notes
+	notes   notes // an index of the entries whose action has a note (AuditRecord.Note)
 }
 
 // pool holds the finished entries of one AuditPool, by caller.
@@ -91,7 +91,8 @@ type share struct {
 func (l *auditStore) Begin(e AuditEntry) {
 	// Entries that have waited too long end without a result.
 	for len(l.pending) > 0 && l.pending[0].At+auditPendingFor <= e.At {
-		l.End(l.pending[0].Number, false, "")
+		const rejected, noResult = false, ""
+		l.End(l.pending[0].Number, rejected, noResult)
 	}
 	e.Pending = true
 	l.pending = append(l.pending, &e)
@@ -100,28 +101,28 @@ func (l *auditStore) Begin(e AuditEntry) {
 
 // End gives a pending entry its result. It does nothing for any other number.
 func (l *auditStore) End(number uint32, rejected bool, result string) {
-	at, found := slices.BinarySearchFunc(l.pending, number, func(e *AuditEntry, n uint32) int { return cmp.Compare(e.Number, n) })
+	at, found := slices.BinarySearchFunc(l.pending, number, func(entry *AuditEntry, n uint32) int { return cmp.Compare(entry.Number, n) })
 	if !found {
 		return
 	}
 
 	// Take the entry off the pending list.
-	e := *l.pending[at]
-	l.notes.remove(&e)
-	copy(l.pending[1:], l.pending[:at]) // most entries end in order, so this moves few
+	entry := *l.pending[at]
+	l.notes.remove(&entry)
+	copy(l.pending[1:], l.pending[:at]) // close the hole from the front: most entries end in order, so few move
 	l.pending[0] = nil
 	l.pending = l.pending[1:]
 
 	// Put it into its pool, and evict entries until the pool fits again.
-	e.Pending = false
-	e.Result = result
+	entry.Pending = false
+	entry.Result = result
 	if rejected {
-		e.Pool = AuditRejected
+		entry.Pool = AuditRejected
 	}
-	l.notes.add(&e)
-	p := &l.pools[e.Pool]
-	p.add(&e)
-	for p.bytes > auditCapacity[e.Pool] {
+	l.notes.add(&entry)
+	p := &l.pools[entry.Pool]
+	p.add(&entry)
+	for p.bytes > auditCapacity[entry.Pool] {
 		l.notes.remove(p.evict())
 	}
 }
@@ -166,6 +167,7 @@ func (p *pool) evict() *AuditEntry {
 
 // Redact replaces the action of an entry, unless the new one is longer. It does nothing for an unknown number.
 func (l *auditStore) Redact(number uint32, action string) {
+	// replace redacts the entry if it is in the list, and returns how many bytes that saves.
 	replace := func(entries []*AuditEntry) (saved int) {
 		at := slices.IndexFunc(entries, func(e *AuditEntry) bool { return e.Number == number })
 		if at < 0 || len(action) > len(entries[at].Action) {
@@ -189,7 +191,7 @@ func (l *auditStore) Redact(number uint32, action string) {
 	}
 }
 
-// Entries returns all entries, in the order in which Restore needs them. Equal logs return the same.
+// Entries returns all entries, in the order in which Restore needs them. Replicas with equal logs return the same order.
 func (l *auditStore) Entries() []*AuditEntry {
 	all := slices.Clone(l.pending)
 	for _, p := range l.pools {

@@ -13,9 +13,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file names and deletes charts. The directory stores each chart document under its sum, a SHA-256. A chart id names a
-// sequence of such documents, its versions, of which the last is current. An id belongs to a venue, and by, a Scope, lists the
-// venues of the caller.
+// This file names and deletes charts in the directory, the replicated state of group 0. The directory stores each chart document
+// under its sum, a SHA-256. A chart id names a sequence of such documents, its versions, of which the last is current. d.names
+// lists all versions, and d.byName maps an id to their indexes in that list. An id may also have a draft, the chart designer's
+// unfinished work.
+//
+// Each id belongs to a venue. A Scope, always called by or By, lists the venues of the caller, and is empty for a caller who has
+// all venues. A command's apply method runs on every replica, and writes the result to out.
 
 var (
 	// ErrUnknownChart means that the directory does not have the chart, or has only some of its chunks.
@@ -38,10 +42,12 @@ type ChartVersion struct {
 	StoredAt int64
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opChartVersion = opcode.Define[ChartVersion](opcode.Op{Number: 204, Since: shard.DesignerVersion, SnapshotOnly: true})
 
 func (*ChartVersion) Op() *opcode.Op { return opChartVersion }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (v *ChartVersion) Fields(f *fields.Fields) {
 	f.Text(&v.ChartID, math.MaxUint8)
 	f.Raw(v.Sum[:])
@@ -100,7 +106,7 @@ func (d *Directory) HasChartVersion(chartID string, sum [32]byte) bool {
 
 // chartOwners says which venue owns a chart id: the longest venue that equals the id, or precedes a dot in it. So "arena.berlin.seated"
 // is a chart of arena.berlin if there is such a venue, and otherwise one of arena. The order in which the venues and their charts
-// appeared does not matter. The set has the venues with a dot in their ids.
+// appeared does not matter. The set holds only the venues with a dot in their ids.
 type chartOwners map[string]bool
 
 // chartOwners collects the venues that keys, events, quotas, charts, drafts and by mention.
@@ -174,7 +180,7 @@ type NameChart struct {
 	ChartID string
 	Sum     [32]byte
 	By      Scope
-	Dated   bool // the version gets a StoredAt
+	Dated   bool // record the time in ChartVersion.StoredAt
 	// Conditional makes it a compare-and-swap: the id's current sum must be If (zero: the id is unused), or already Sum.
 	Conditional bool
 	If          [32]byte
@@ -186,6 +192,7 @@ var (
 	opNameChartIf = opcode.Define[NameChart](opcode.Op{Number: 203, Since: shard.DesignerVersion}) // also with Dated, Conditional and If
 )
 
+// Op returns the oldest op that can carry the fields that are set, so that older releases can read the command.
 func (c *NameChart) Op() *opcode.Op {
 	switch {
 	case c.Dated || c.Conditional:
@@ -196,7 +203,6 @@ func (c *NameChart) Op() *opcode.Op {
 	return opNameChart
 }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *NameChart) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
 	f.Array(c.Sum[:])
@@ -227,7 +233,7 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 	venue, err := d.RefuseChart(c, d.chartBytes(c.Sum))
 	current, isNamed := d.ChartNamed(c.ChartID)
 	if err != nil || (isNamed && current == c.Sum) {
-		refuse(out, err)
+		refuse(out, err) // stores err, which may be nil, in out
 		return
 	}
 
@@ -249,7 +255,7 @@ func (c *NameChart) apply(d *Directory, now int64, out *shard.Result) {
 // RefuseChart returns why c would be rejected for a chart of the given size in bytes, or else the venue that owns the chart.
 // Callers ask before they send the document. Errors: ErrForeignChart, ErrChartReplaced, *QuotaError. Read-only.
 func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err error) {
-	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional {
+	if len(c.By) == 0 && len(d.quotas) == 0 && !c.Conditional { // no owner, quota or condition can be in the way
 		return "", nil
 	}
 	venue, err = d.ownChart(c.ChartID, c.By)
@@ -288,6 +294,7 @@ func (d *Directory) RestoreVersion(v ChartVersion) bool {
 	return true
 }
 
+// addName appends a version, which becomes the current one of its chart id.
 func (d *Directory) addName(v ChartVersion) {
 	d.byName[v.ChartID] = append(d.byName[v.ChartID], len(d.names))
 	d.names = append(d.names, v)
@@ -332,7 +339,7 @@ func (c *DeleteChart) Fields(f *fields.Fields) {
 // version that other events are on stays for them, and counts for their venues. Errors: ErrForeignChart, ErrUnknownChart,
 // ErrChartInUse.
 func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
-	out.Replayed = d.HasDeleted(now, c.Key)
+	out.Replayed = d.HasDeleted(now, c.Key) // a retry
 	if out.Replayed {
 		return
 	}
@@ -380,10 +387,10 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 	if draft != nil {
 		delete(d.drafts, c.ChartID)
 		removedSums = append(removedSums, draft.sums()...)
-		deletion.Epoch = draft.Origin
+		deletion.Epoch = draft.Origin // so that a late retry of the draft's first save does not bring it back
 	}
 	d.charts.Drop(d.unused(removedSums)...)
-	if len(removedSums) > 0 { // a deletion of nothing leaves no record, since no quota bounds those
+	if len(removedSums) > 0 { // no quota would limit the records of deletions that delete nothing
 		d.addDeletion(deletion)
 	}
 }
@@ -410,14 +417,14 @@ func (d *Directory) unused(sums shard.Sums) shard.Sums {
 	for _, sum := range sums {
 		free[sum] = !d.named[sum]
 	}
-	for _, r := range d.drafts {
-		delete(free, r.Design.Sum)
-		delete(free, r.Pictures.Sum)
+	for _, draft := range d.drafts {
+		delete(free, draft.Design.Sum)
+		delete(free, draft.Pictures.Sum)
 	}
-	for _, l := range d.events {
-		for _, u := range l.Charts {
-			delete(free, u.Sum)
-			delete(free, u.Plan)
+	for _, event := range d.events {
+		for _, use := range event.Charts {
+			delete(free, use.Sum)
+			delete(free, use.Plan)
 		}
 	}
 	return slices.DeleteFunc(sums, func(sum [32]byte) bool { return !free[sum] })

@@ -12,12 +12,15 @@ import (
 )
 
 // This file removes deleted events from the directory, and remembers recent deletions so that retries stay harmless.
+//
+// The directory is the state of group 0, and lists each event with the Raft group that holds its seats. An event's placement is
+// the record of its creation. Ids can be reused after a deletion, so a nonce tells an event from others with its id. An event's
+// epoch follows from the idempotency key of its creation, and so identifies that request.
 
-// RemoveEvent removes an event that its group has deleted, which frees its id and its share of the quota. It has the fields of
-// boxoffice.DeleteEvent.
+// RemoveEvent removes an event that its group has deleted, which frees its id and its share of the quota.
 type RemoveEvent struct {
 	ID        string
-	Placement [16]byte // Listed.Nonce, which tells the event from others that had its id
+	Placement [16]byte // the event's nonce
 	Key       [16]byte // hash of the request's idempotency key; zero: none
 }
 
@@ -43,9 +46,9 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 	// Remember the deletion, and take the event out of the list. The events after it move up.
 	d.addDeletion(Deletion{Venue: l.Venue(), Key: c.Key, At: now, EventID: l.ID, Epoch: l.mustPlacement().Create.Epoch})
 	at := d.byID[l.ID]
-	d.events = slices.Concat(d.events[:at], d.events[at+1:]) // a frozen directory may still read the slice
+	d.events = slices.Concat(d.events[:at], d.events[at+1:]) // a snapshot in progress may still read the slice
 	delete(d.byID, l.ID)
-	d.eventsSum -= l.mustPlacement().sum() + l.sum()
+	d.eventsSum -= l.mustPlacement().sum() + l.sum() // take the event out of the directory's digest
 	d.changes.Add(l.ID)
 	for ; at < len(d.events); at++ {
 		d.byID[d.events[at].ID] = at
@@ -53,15 +56,15 @@ func (c *RemoveEvent) apply(d *Directory, now int64, out *shard.Result) {
 
 	// Update the counts and the indexes.
 	d.load[l.Group]--
-	count(d.totals, l, -1)
+	count(d.totals, l, -1) // release its share of the venue's quota
 	d.removed[l.Group]++
 	unindex(d.byVenue, l.Venue(), l.ID)
 	unindex(d.series, l.Series, l.ID)
 
 	// Drop the charts and plans that only this event needed.
 	var sums shard.Sums
-	for _, u := range l.Charts {
-		sums = append(sums, u.Sum, u.Plan)
+	for _, use := range l.Charts {
+		sums = append(sums, use.Sum, use.Plan)
 	}
 	d.charts.Drop(d.unused(sums)...)
 }
@@ -81,9 +84,10 @@ type Deletion struct {
 	Key     [16]byte // hash of the deletion's idempotency key; zero: none
 	At      int64    // unix ms
 	EventID string   // empty for a chart or a draft
-	Epoch   [16]byte // of the event's placement, which follows from the idempotency key of its creation; or Draft.Origin
+	Epoch   [16]byte // identifies the request that created the event, or that first saved the draft
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opDeletion = opcode.Define[Deletion](opcode.Op{Number: 85, Since: shard.IsolationVersion, SnapshotOnly: true})
 
 func (*Deletion) Op() *opcode.Op { return opDeletion }
@@ -99,6 +103,7 @@ func (r *Deletion) Fields(f *fields.Fields) {
 // RestoreDeletion adds a deletion from a snapshot.
 func (d *Directory) RestoreDeletion(r Deletion) { d.deletions = append(d.deletions, r) }
 
+// addDeletion records a deletion, and forgets the expired ones.
 func (d *Directory) addDeletion(r Deletion) { d.deletions = append(d.recentDeletions(r.At), r) }
 
 // recentDeletions returns the deletions that are still remembered at now.
@@ -145,6 +150,7 @@ func (d *Directory) RestoreTombstones(r Tombstones) bool {
 	return true
 }
 
+// freezeTombstones returns the numbers of deleted events for a snapshot.
 func (d *Directory) freezeTombstones() (list []Tombstones) {
 	for group, n := range d.removed {
 		if n > 0 {

@@ -20,11 +20,11 @@ func (p *Placement) sum() uint64 {
 
 // sum hashes what changes about an event: whether it is active, and its share of the quota.
 func (l *Listed) sum() uint64 {
-	h := frame.MixBytes(frame.K2, l.Nonce[:])
+	h := frame.MixBytes(frame.K2, l.Nonce[:]) // K2 is a fixed seed; the nonce identifies the event
 	if l.Active {
 		h = frame.MixBytes(h, []byte(l.ID))
 	}
-	if r := l.StoredFootprint(); r != nil {
+	if r := l.StoredFootprint(); r != nil { // nil if the share of the quota is still that of the creation
 		h = frame.Mix(h, hashOf(r))
 	}
 	return h

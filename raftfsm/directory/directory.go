@@ -21,6 +21,67 @@ import (
 //
 // A command can have several ops, its numbers in the log. It uses the oldest op that can carry its fields, so that older releases
 // can read it.
+//
+// A venue is the text of an event's id before the first colon. A series is a set of events that belong together, such as a season.
+// An event's epoch is a value that follows from the request that created it. A *Listed is the summary of an event that always
+// stays in memory, while the full Placement may be evicted to disk.
+
+// Directory is the state of group 0: charts by their ids and SHA-256 sums, events by group, and the nodes. Methods that change
+// nothing may run at the same time.
+type Directory struct {
+	nodes  Membership
+	groups int   // the number of shard groups
+	time   int64 // the time of the last entry, in unix ms
+
+	// Charts. A document is stored under its sum, and a chart id names a sequence of documents, its versions.
+	charts shard.Charts
+	names  []ChartVersion    // all versions, in order of naming; the last of an id is current
+	byName map[string][]int  // by chart id: the indexes of its versions in names
+	drafts map[string]*Draft // by chart id
+
+	// Events, their indexes, and their quotas.
+	events    []*Listed           // in order of creation
+	byID      map[string]int      // by event id: the index in events
+	load      []int               // by group: the number of events; [0] stays 0
+	removed   []uint32            // by group: the number of deleted events, which still count towards shard.MaxEvents
+	series    map[string][]string // ids of events by the name of their series, in order of creation
+	byVenue   map[string][]string // ids of events by venue, in order of creation
+	quotas    map[string]Amounts  // by venue; only those with a limit of their own
+	deletions []Deletion          // recent deletions, the oldest first; never changed in place
+
+	// The cluster's history, and who may access it.
+	era      Era      // says whether and how the cluster was restored from a backup
+	ring     keyring  // the API keys
+	sessions sessions // the console's sign-in sessions
+	audit    auditLog // what operators have done
+	erasures erasures // the erasures of personal data
+
+	// Settings of the venues and of the cluster.
+	integrations Integrations // webhooks and web origins
+	guestSecret  *GuestSecret // signs the tokens of buyers without an account; nil until needed
+	profiles     []*Profile   // sorted by venue; never changed in place
+	staff        []*Staff     // in order of creation; never changed in place
+	formerStaff  []string     // the ids of the last MaxStaff who were removed; never changed in place
+
+	chartLists chartLists // lets events share equal lists of charts, to save memory
+
+	// These fields are derived, so that creating an event need not scan all events and charts. Snapshots do not store them.
+	totals    map[string]Amounts     // by venue: how much of each quota its events use
+	named     map[[32]byte]bool      // the sums in names
+	eventsSum uint64                 // the sum of the events' hashes, by which replicas compare their states
+	changes   *table.Changes[string] // the ids of changed events, for caches
+	sharedLen atomic.Int64           // length of the prefix of events that Events has handed out, and that must be copied before a write
+}
+
+// New returns the empty directory of a cluster with the given number of shard groups.
+func New(groups int) *Directory {
+	return &Directory{
+		groups: groups, byName: make(map[string][]int), drafts: make(map[string]*Draft), byID: make(map[string]int),
+		load: make([]int, groups+1), removed: make([]uint32, groups+1),
+		series: make(map[string][]string), byVenue: make(map[string][]string), quotas: make(map[string]Amounts),
+		totals: make(map[string]Amounts), named: make(map[[32]byte]bool), changes: new(table.Changes[string]),
+	}
+}
 
 // PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken.
 type PlaceEvent struct {
@@ -60,7 +121,11 @@ func (c *PlaceEvent) Op() *opcode.Op {
 func (c *PlaceEvent) Fields(f *fields.Fields) {
 	fields.Blob(f, fields.Len8, &c.Series, math.MaxUint8)
 	fields.Blob(f, fields.Len8, &c.ChartID, math.MaxUint8)
-	c.Create.FieldsUpTo(f, f.Variant() != opPlaceEvent.Number, f.Variant() == opPlaceUntil.Number)
+
+	// The variant is the number of the op that is being written or read. Newer ops have more fields.
+	withRules := f.Variant() != opPlaceEvent.Number
+	withOffsale := f.Variant() == opPlaceUntil.Number
+	c.Create.FieldsUpTo(f, withRules, withOffsale)
 	if f.Variant() == opPlaceBy.Number || f.Variant() == opPlaceAvoid.Number {
 		fields.Fixed64(f, &c.Create.OffsaleAt) // may be 0
 		c.By.list(f)
@@ -75,7 +140,7 @@ func (c *PlaceEvent) Fields(f *fields.Fields) {
 // ActivateEvent notes that the event exists in its group.
 type ActivateEvent struct {
 	EventID   string
-	Placement [16]byte // Listed.Nonce; zero: whichever event has the id
+	Placement [16]byte // the nonce that tells the event from others with its id; zero matches any
 }
 
 var (
@@ -104,55 +169,6 @@ type Placement struct {
 	Group    uint16 // 1…groups
 	Active   bool   // its group has created the event
 	PlacedAt int64  // unix ms of log time
-}
-
-// Directory is the state of group 0: charts by their ids and SHA-256 sums, events by group, and the nodes. Methods that change
-// nothing may run at the same time.
-type Directory struct {
-	nodes     Membership
-	groups    int
-	time      int64
-	charts    shard.Charts
-	names     []ChartVersion      // in order of naming; the last of an id counts
-	byName    map[string][]int    // positions in names
-	drafts    map[string]*Draft   // by chart id
-	events    []*Listed           // in order of creation
-	byID      map[string]int      // positions in events
-	load      []int               // events in each group; [0] stays 0
-	removed   []uint32            // deleted events in each group, whose tombstones count towards shard.MaxEvents
-	series    map[string][]string // ids of events by the name of their series, in order of creation
-	byVenue   map[string][]string // ids of events by venue, in order of creation
-	quotas    map[string]Amounts  // by venue; only those with a limit of their own
-	deletions []Deletion          // the oldest first; never changed in place
-	era       Era
-	ring      keyring // the API keys
-	sessions  sessions
-	audit     auditLog
-	erasures  erasures
-
-	integrations Integrations
-	guestSecret  *GuestSecret
-	profiles     []*Profile // sorted by venue; never changed in place
-	staff        []*Staff   // in order of creation; never changed in place
-	formerStaff  []string   // the ids of the last MaxStaff who were removed; never changed in place
-	chartLists   chartLists
-
-	// Derived, so that creating an event need not scan all events and charts. No snapshot has them.
-	totals    map[string]Amounts     // by venue: the sum of its events' amounts
-	named     map[[32]byte]bool      // the sums in names
-	eventsSum uint64                 // see EventsDigest
-	changes   *table.Changes[string] // see Changes
-	sharedLen atomic.Int64           // length of the prefix of events that may be read without the directory's lock: see Events
-}
-
-// New returns the empty directory of a cluster with the given number of shard groups.
-func New(groups int) *Directory {
-	return &Directory{
-		groups: groups, byName: make(map[string][]int), drafts: make(map[string]*Draft), byID: make(map[string]int),
-		load: make([]int, groups+1), removed: make([]uint32, groups+1),
-		series: make(map[string][]string), byVenue: make(map[string][]string), quotas: make(map[string]Amounts),
-		totals: make(map[string]Amounts), named: make(map[[32]byte]bool), changes: new(table.Changes[string]),
-	}
 }
 
 // Placement returns an event's entry, or nil.
@@ -206,13 +222,13 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = shard.ErrEventDeleted
 		return
 	}
-	if p := d.Placement(c.Create.ID); p != nil {
-		out.Number = uint32(p.Group)
+	if placement := d.Placement(c.Create.ID); placement != nil {
+		out.Number = uint32(placement.Group)
 		out.Replayed = true
 		switch {
-		case p.Create.Epoch != c.Create.Epoch:
+		case placement.Create.Epoch != c.Create.Epoch:
 			out.Err = shard.ErrEventExists
-		case !bytes.Equal(p.Create.Meta, c.Create.Meta):
+		case !bytes.Equal(placement.Create.Meta, c.Create.Meta):
 			out.Err = inventory.ErrIdempotencyMismatch
 		}
 		return
@@ -223,26 +239,26 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	}
 
 	// Choose the group: that of the event's series, or else the emptiest.
-	p := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
-	p.Create.Meta = bytes.Clone(c.Create.Meta)
-	p.By = slices.Clone(c.By)
-	p.Avoid = 0
+	placement := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
+	placement.Create.Meta = bytes.Clone(c.Create.Meta)
+	placement.By = slices.Clone(c.By)
+	placement.Avoid = 0
 	var first *Listed
-	first, p.SeriesNo = d.firstOfSeries(c.Series, venueOf(c.Create.ID), c.By)
+	first, placement.SeriesNo = d.firstOfSeries(c.Series, venueOf(c.Create.ID), c.By)
 	if first != nil {
-		p.Group = first.Group
+		placement.Group = first.Group
 	}
-	if d.removed[p.Group] > 0 && d.placed(int(p.Group)) >= shard.MaxEvents { // logs from before deletions have no such check
+	if d.removed[placement.Group] > 0 && d.placed(int(placement.Group)) >= shard.MaxEvents { // logs from before deletions have no such check
 		out.Err = ErrGroupFull
 		return
 	}
 
 	// Add the event, if it is within its venue's quota.
-	l := d.listed(p)
-	refuse(out, d.refuseGrowth(l.Venue(), c.By, growth{event: l}))
+	summary := d.listed(placement)
+	refuse(out, d.refuseGrowth(summary.Venue(), c.By, growth{event: summary})) // stores a quota error, or nil, in out
 	if out.Err == nil {
-		d.add(l)
-		out.Number = uint32(p.Group)
+		d.add(summary)
+		out.Number = uint32(placement.Group)
 	}
 }
 
@@ -266,32 +282,32 @@ func (d *Directory) emptiestGroup(avoid uint64) uint16 {
 }
 
 // add appends a new event, and updates the indexes and totals.
-func (d *Directory) add(l *Listed) {
-	d.eventsSum += l.placement.sum() + l.sum()
-	d.changes.Add(l.ID)
-	d.byID[l.ID] = len(d.events)
-	d.events = append(d.events, l)
-	d.load[l.Group]++
-	count(d.totals, l, 1)
-	d.byVenue[l.Venue()] = append(d.byVenue[l.Venue()], l.ID)
-	if l.Series != "" {
-		d.series[l.Series] = append(d.series[l.Series], l.ID)
+func (d *Directory) add(event *Listed) {
+	d.eventsSum += event.placement.sum() + event.sum()
+	d.changes.Add(event.ID)
+	d.byID[event.ID] = len(d.events)
+	d.events = append(d.events, event)
+	d.load[event.Group]++
+	count(d.totals, event, 1)
+	d.byVenue[event.Venue()] = append(d.byVenue[event.Venue()], event.ID)
+	if event.Series != "" {
+		d.series[event.Series] = append(d.series[event.Series], event.ID)
 	}
 }
 
-// replace replaces the entries of events.
+// replace replaces the summaries of existing events, and updates the totals and the hash.
 func (d *Directory) replace(changed ...*Listed) {
-	for _, l := range changed {
-		at := d.byID[l.ID]
+	for _, event := range changed {
+		at := d.byID[event.ID]
 		if int64(at) < d.sharedLen.Load() { // copy on write
 			d.events = slices.Clone(d.events)
 			d.sharedLen.Store(0)
 		}
-		count(d.totals, d.events[at], -1)
-		count(d.totals, l, 1)
-		d.eventsSum += l.sum() - d.events[at].sum()
-		d.changes.Add(l.ID)
-		d.events[at] = l
+		count(d.totals, d.events[at], -1) // subtract the old summary, and add the new one
+		count(d.totals, event, 1)
+		d.eventsSum += event.sum() - d.events[at].sum()
+		d.changes.Add(event.ID)
+		d.events[at] = event
 	}
 }
 
@@ -307,6 +323,7 @@ func (c *ActivateEvent) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 }
 
+// setActive replaces an event's summary and placement by changed copies. The placement is in memory again afterwards.
 func (d *Directory) setActive(l *Listed, active bool) {
 	p := *l.mustPlacement()
 	next := *l

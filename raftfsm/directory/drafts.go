@@ -17,6 +17,9 @@ import (
 
 // This file stores drafts: the chart designer's unfinished work, at most one for each chart id. A save names the revision that it
 // replaces, so that two editors cannot overwrite each other. by, a Scope, lists the venues of the caller.
+//
+// Drafts are kept in the directory, the replicated state of group 0. A draft's documents are stored apart from it, each under its
+// sum, a SHA-256. An empty Scope stands for all venues.
 
 // The errors of commands about drafts.
 var (
@@ -44,6 +47,7 @@ type DraftContent struct {
 	Design, Pictures DraftDocument
 }
 
+// list encodes or decodes the fields of the content, depending on f.
 func (c *DraftContent) list(f *fields.Fields) {
 	f.Raw(c.Base[:])
 	f.Text(&c.Name, MaxDraftText)
@@ -72,15 +76,17 @@ type Draft struct {
 	// Revision is random and never 0, so none is used again, not even after a deletion or a restore from a backup.
 	Revision uint64
 	Replaced uint64   // the revision before it; 0: none
-	Origin   [16]byte // SaveDraft.Key of its first save
+	Origin   [16]byte // identifies the request that first saved the draft
 	SavedAt  int64    // unix ms of log time
 	DraftContent
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opDraft = opcode.Define[Draft](opcode.Op{Number: 202, Since: shard.DesignerVersion, SnapshotOnly: true})
 
 func (*Draft) Op() *opcode.Op { return opDraft }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (r *Draft) Fields(f *fields.Fields) {
 	f.Text(&r.ChartID, math.MaxUint8)
 	f.Text(&r.Venue, math.MaxUint8)
@@ -146,7 +152,6 @@ var opSaveDraft = opcode.Define[SaveDraft](opcode.Op{Number: 200, Since: shard.D
 
 func (*SaveDraft) Op() *opcode.Op { return opSaveDraft }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SaveDraft) Fields(f *fields.Fields) {
 	f.Text(&c.ChartID, math.MaxUint8)
 	c.By.list(f)
@@ -181,7 +186,7 @@ func (d *Directory) DraftAfter(c *SaveDraft) (*Draft, error) {
 
 	// The save must be based on the present revision.
 	switch {
-	case old == nil && (c.IfRevision != 0 || d.wasDiscarded(c.Key)):
+	case old == nil && (c.IfRevision != 0 || d.wasDiscarded(c.Key)): // the draft has been deleted
 		return nil, ErrDraftChanged
 	case old != nil && old.Replaced == c.IfRevision && old.DraftContent == next.DraftContent: // a retry of the latest save
 		return old, nil
@@ -202,7 +207,7 @@ func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 	if err == nil && !d.hasDocuments(&next.DraftContent) {
 		err = ErrUnknownChart
 	}
-	refuse(out, err)
+	refuse(out, err) // stores err, which may be nil, in out
 	if err != nil {
 		return
 	}
@@ -220,6 +225,7 @@ func (c *SaveDraft) apply(d *Directory, _ int64, out *shard.Result) {
 
 // wasDiscarded reports whether a save with this key has created a draft before, which has been deleted since.
 func (d *Directory) wasDiscarded(key [16]byte) bool {
+	// The deletion of a draft has no EventID, and stores the draft's Origin in Epoch.
 	return key != [16]byte{} && slices.ContainsFunc(d.recentDeletions(d.time), func(r Deletion) bool { return r.Epoch == key && r.EventID == "" })
 }
 
@@ -249,16 +255,16 @@ func (c *DeleteDraft) apply(d *Directory, now int64, out *shard.Result) {
 	if out.Replayed {
 		return
 	}
-	switch r, err := d.Draft(c.ChartID, c.By); {
+	switch draft, err := d.Draft(c.ChartID, c.By); {
 	case errors.Is(err, ErrUnknownDraft) && c.IfRevision != 0:
 		out.Replayed = true
 	case err != nil:
 		out.Err = err
-	case c.IfRevision != 0 && c.IfRevision != r.Revision:
+	case c.IfRevision != 0 && c.IfRevision != draft.Revision:
 		out.Err = ErrDraftChanged
 	default:
 		delete(d.drafts, c.ChartID)
-		d.charts.Drop(d.unused(r.sums())...)
-		d.addDeletion(Deletion{Venue: d.chartOwners(c.By).of(c.ChartID), Key: c.Key, At: now, Epoch: r.Origin})
+		d.charts.Drop(d.unused(draft.sums())...)
+		d.addDeletion(Deletion{Venue: d.chartOwners(c.By).of(c.ChartID), Key: c.Key, At: now, Epoch: draft.Origin})
 	}
 }

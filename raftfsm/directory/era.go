@@ -21,11 +21,11 @@ type Era struct {
 	Salt [16]byte // mixed into the epochs and secrets of later events
 	Base uint64   // fencing tokens of later events begin above it; 0: never restored
 	// BackupID is the name under which the cluster owns the location of its continuous backup; zero until it first has one. A
-	// restore clears it, because the restored cluster has another history from then on. Snapshots have it as a SetBackupID.
+	// restore clears it, because the restored cluster has another history from then on. Snapshots store it as a SetBackupID command.
 	BackupID ID128
-	// Ancestry says which clusters this one replaces, or is a copy of. Snapshots have it as a SetAncestry.
+	// Ancestry says which clusters this one replaces, or is a copy of. Snapshots store it as a SetAncestry command.
 	Ancestry Ancestry
-	// Isolated marks a copy for rehearsals, which contacts nobody. Later restores keep it. Snapshots have it as an Isolate.
+	// Isolated marks a copy for rehearsals, which contacts nobody. Later restores keep it. Snapshots store it as an Isolate command.
 	Isolated bool
 }
 
@@ -34,7 +34,9 @@ type SetBackupID struct{ ID ID128 }
 
 var opSetBackupID = opcode.Define[SetBackupID](opcode.Op{Number: 116, Since: shard.RecoveryVersion})
 
-func (*SetBackupID) Op() *opcode.Op            { return opSetBackupID }
+func (*SetBackupID) Op() *opcode.Op { return opSetBackupID }
+
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SetBackupID) Fields(f *fields.Fields) { f.Array(c.ID[:]) }
 
 func (c *SetBackupID) apply(d *Directory, _ int64, _ *shard.Result) {
@@ -49,11 +51,11 @@ func (d *Directory) BackupID() ID128 { return d.era.BackupID }
 // SetAncestry sets Era.Ancestry.
 type SetAncestry Ancestry
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opSetAncestry = opcode.Define[SetAncestry](opcode.Op{Number: 205, Since: shard.LineageVersion, SnapshotOnly: true})
 
 func (*SetAncestry) Op() *opcode.Op { return opSetAncestry }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *SetAncestry) Fields(f *fields.Fields) {
 	for _, names := range []*[][16]byte{&c.Replaced.Clusters, &c.Replaced.Secrets, &c.CopyOf} {
 		fields.FixedList(f, fields.Len8, names, MaxAncestors, func(f *fields.Fields, name *[16]byte) { f.Array(name[:]) })
@@ -84,7 +86,8 @@ func (d *Directory) Isolate() {
 	d.nodes.Version = max(d.nodes.Version, opIsolate.Since)
 }
 
-// Names returns what identifies this cluster. Restored changes all of them.
+// Names returns the values that identify this cluster: its public cluster ID, and secrets that only its own data contains.
+// Restored changes all of them.
 func (d *Directory) Names() (n ClusterNames) {
 	if !d.nodes.Cluster.IsZero() {
 		n.Clusters = append(n.Clusters, d.nodes.Cluster)
@@ -92,9 +95,9 @@ func (d *Directory) Names() (n ClusterNames) {
 	if !d.era.BackupID.IsZero() {
 		n.Secrets = append(n.Secrets, d.era.BackupID)
 	}
-	if d.era.Base != 0 {
+	if d.era.Base != 0 { // the cluster was restored
 		n.Secrets = append(n.Secrets, d.era.Salt)
-	} else if len(d.events) > 0 { // for data without a backup ID
+	} else if len(d.events) > 0 { // the first event identifies data that has no backup ID
 		n.Secrets = append(n.Secrets, d.events[0].Nonce)
 	}
 	return n
@@ -113,22 +116,22 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	copy(d.era.Salt[:], h[:])
 	d.forgetCluster()
 	d.sessions = sessions{}
-	d.erasures.purged = nil
+	d.erasures.purged = nil // the old nodes' reports on what they have erased from their files
 	return nil
 }
 
 // CreationOf returns the command that creates a placed event in its group. After a restore, the era's salt is mixed into its epoch
 // and secret. p itself keeps the epoch of the original request.
 func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
-	c := p.Create
+	create := p.Create
 	if d.era.Base == 0 {
-		return c
+		return create
 	}
-	c.TokenBase = max(c.TokenBase, d.era.Base)
-	epoch := sha256.Sum256(append(append([]byte("epoch\x00"), d.era.Salt[:]...), c.Epoch[:]...))
-	copy(c.Epoch[:], epoch[:])
-	c.Secret = sha256.Sum256(append(append([]byte("secret\x00"), d.era.Salt[:]...), c.Secret[:]...))
-	return c
+	create.TokenBase = max(create.TokenBase, d.era.Base)
+	epoch := sha256.Sum256(append(append([]byte("epoch\x00"), d.era.Salt[:]...), create.Epoch[:]...))
+	copy(create.Epoch[:], epoch[:])
+	create.Secret = sha256.Sum256(append(append([]byte("secret\x00"), d.era.Salt[:]...), create.Secret[:]...))
+	return create
 }
 
 // UniqueEpoch returns the epoch that c's event gets from cluster version 16 on. c.Epoch is derived from the idempotency key, so an
@@ -138,7 +141,8 @@ func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 	return [16]byte(h[:])
 }
 
-// CreatedFrom reports whether e was created from p: it has an epoch that follows from p, or a new one from a restore of its group.
+// CreatedFrom reports whether the event e, as its group has it, was created from the placement p. That is so if its epoch is one
+// that p can lead to. An event whose group was restored has a new epoch, which cannot be checked, and is accepted.
 func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	c := d.CreationOf(p)
 	if wasRestored := len(e.Eras()) > 1; wasRestored {

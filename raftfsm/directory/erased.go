@@ -10,6 +10,8 @@ import (
 
 // This file records what an erasure has found. An erasure removes personal data from all groups, and the directory keeps a list of
 // erasures.
+//
+// The directory is the replicated state of group 0.
 
 // MaxErasedRecords bounds NoteErased.Records.
 const MaxErasedRecords = 1000
@@ -24,8 +26,8 @@ type NoteErased struct {
 
 // ErasedRecord is a hold, a booking or a party on a waiting list.
 type ErasedRecord struct {
-	Group, Kind   uint8 // Kind is that of a group.EraseItem
-	Event, Number uint32
+	Group, Kind   uint8  // the record's Raft group, and its type as in group.EraseItem
+	Event, Number uint32 // the numbers of its event and of the record itself
 	Tag           uint64 // identifies the record, since its number may be reused after a restore
 }
 
@@ -47,25 +49,25 @@ func (c *NoteErased) Fields(f *fields.Fields) {
 
 // apply adds the note to its erasure, unless the erasure is unknown or the note says nothing new.
 func (c *NoteErased) apply(d *Directory, _ int64, _ *shard.Result) {
-	x := &d.erasures
-	at := x.find(c.ID)
+	all := &d.erasures
+	at := all.find(c.ID)
 	saysTheSame := func(n *NoteErased) bool { return len(c.Records) == 0 || slices.Equal(n.Records, c.Records) }
-	if at < 0 || slices.ContainsFunc(x.list[at].Notes, saysTheSame) {
+	if at < 0 || slices.ContainsFunc(all.list[at].Notes, saysTheSame) {
 		return
 	}
-	x.list = slices.Clone(x.list) // a snapshot in progress may still read the old slice
-	d.RestoreErased(c)
+	all.list = slices.Clone(all.list) // a snapshot in progress may still read the old slice
+	d.RestoreErased(c)                // appends the note, as for a snapshot
 }
 
 // RestoreErased adds a note from a snapshot. It returns false if its erasure is unknown.
 func (d *Directory) RestoreErased(c *NoteErased) bool {
-	x := &d.erasures
-	at := x.find(c.ID)
+	all := &d.erasures
+	at := all.find(c.ID)
 	if at < 0 {
 		return false
 	}
-	e := *x.list[at]
-	e.Notes = append(slices.Clip(e.Notes), &NoteErased{c.ID, slices.Clone(c.Records)})
-	x.list[at] = &e
+	erasure := *all.list[at]
+	erasure.Notes = append(slices.Clip(erasure.Notes), &NoteErased{c.ID, slices.Clone(c.Records)})
+	all.list[at] = &erasure
 	return true
 }

@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// The directory lists the erasures of personal data, and how far each node has purged its files. An erasure is first applied to
-// the state of all groups, by the directory's leader. It then gets a sequence number, and each node purges for itself.
+// This file tracks erasures of personal data in the directory, the replicated state of group 0. An erasure has two phases. First
+// the directory's leader removes the data from the state of all groups; the erasure is open until then. It then gets a sequence
+// number, and each node purges: it removes the data from its own files, and reports how far it has got.
 
 // Limits of erasures.
 const (
@@ -58,7 +59,9 @@ func (*PutErasure) Op() *opcode.Op { return opPutErasure }
 func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Array(c.ID[:])
 	f.Array(c.KeyID[:])
-	const withGuest = 0x80 // a flag in the kind's byte
+
+	// The highest bit of the kind's byte says whether Guest follows.
+	const withGuest = 0x80
 	kind := c.Kind
 	if c.Guest != [32]byte{} {
 		kind |= withGuest
@@ -72,6 +75,7 @@ func (c *PutErasure) Fields(f *fields.Fields) {
 		f.Array(c.Guest[:])
 		f.Require(c.Guest != [32]byte{}, "the guest's hash is all zeros")
 	}
+
 	f.Array(c.Subject[:])
 	fields.Blob(f, fields.Len8, &c.EventID, math.MaxUint8)
 	c.Venues.list(f)
@@ -81,7 +85,7 @@ func (c *PutErasure) Fields(f *fields.Fields) {
 	f.Require(OfHolder <= c.Kind && c.Kind <= OfEvent, "the kind of erasure is unknown")
 }
 
-// MinVersion implements [opcode.Versioned].
+// MinVersion returns the cluster version that the command needs beyond that of its op, or 0. It implements [opcode.Versioned].
 func (c *PutErasure) MinVersion() uint32 {
 	if c.Guest != [32]byte{} {
 		return shard.GuestVersion
@@ -93,7 +97,7 @@ func (c *PutErasure) MinVersion() uint32 {
 func (c *ErasureSpec) PurgeAt() int64 { return c.At + (c.Deadline-c.At)/2 }
 
 func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
-	x := &d.erasures
+	state := &d.erasures
 	if was := d.Erasure(c.ID); was != nil {
 		out.Replayed = true
 		if was.Kind != c.Kind || was.Subject != c.Subject || was.EventID != c.EventID || !slices.Equal(was.Venues, c.Venues) {
@@ -107,14 +111,14 @@ func (c *PutErasure) apply(d *Directory, _ int64, out *shard.Result) {
 	case len(c.Until) != d.groups+1:
 		out.Err = inventory.ErrBadRequest
 		return
-	case x.open >= MaxOpenErasures:
+	case state.open >= MaxOpenErasures:
 		out.Err = ErrConflict
 		return
-	case len(x.list) >= MaxErasures:
-		oldest := slices.IndexFunc(x.list, func(e *Erasure) bool { return e.Sequence != 0 })
-		x.list = slices.Concat(x.list[:oldest], x.list[oldest+1:])
+	case len(state.list) >= MaxErasures:
+		oldest := slices.IndexFunc(state.list, func(e *Erasure) bool { return e.Sequence != 0 })
+		state.list = slices.Concat(state.list[:oldest], state.list[oldest+1:])
 	}
-	d.RestoreErasure(Erasure{ErasureSpec: ErasureSpec(*c), Number: d.ErasureCount() + 1})
+	d.RestoreErasure(Erasure{ErasureSpec: ErasureSpec(*c), Number: d.ErasureCount() + 1}) // appends it, as for a snapshot
 }
 
 // Erasure is an erasure with its progress. It is replaced, never changed.
@@ -135,6 +139,7 @@ type Erasure struct {
 // Found counts the records that an erasure has changed.
 type Found struct{ Bookings, Holds, Parties, Invitations, AuditEntries uint32 }
 
+// each returns pointers to all counts, in their stored order.
 func (n *Found) each() [5]*uint32 {
 	return [...]*uint32{&n.Bookings, &n.Holds, &n.Parties, &n.Invitations, &n.AuditEntries}
 }
@@ -156,6 +161,7 @@ func listProgress(f *fields.Fields, found *Found, payments *[]CheckoutAt) {
 	})
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opErasure = opcode.Define[Erasure](opcode.Op{Number: 108, Since: shard.RecoveryVersion, SnapshotOnly: true})
 
 func (*Erasure) Op() *opcode.Op { return opErasure }
@@ -188,29 +194,29 @@ func (c *AdvanceErasure) Fields(f *fields.Fields) {
 }
 
 func (c *AdvanceErasure) apply(d *Directory, now int64, _ *shard.Result) {
-	x := &d.erasures
-	at := x.find(c.ID)
-	if at < 0 || x.list[at].Sequence != 0 {
+	state := &d.erasures
+	at := state.find(c.ID)
+	if at < 0 || state.list[at].Sequence != 0 {
 		return
 	}
 
 	// Update a copy, because a snapshot in progress may still read the erasure.
-	e := *x.list[at]
-	e.Erased = e.Erased || c.Erased
-	e.Payments = slices.Clone(c.Payments)
-	for i, n := range e.Found.each() {
-		*n = max(*n, *c.Found.each()[i])
+	erasure := *state.list[at]
+	erasure.Erased = erasure.Erased || c.Erased
+	erasure.Payments = slices.Clone(c.Payments)
+	for i, total := range erasure.Found.each() {
+		*total = max(*total, *c.Found.each()[i])
 	}
 
 	// With nothing left in the state, the erasure is finished.
 	if c.Erased && len(c.Payments) == 0 {
-		x.open--
-		x.finished++
-		e.Sequence = x.finished
-		e.FinishedAt = now
+		state.open--
+		state.finished++
+		erasure.Sequence = state.finished
+		erasure.FinishedAt = now
 	}
-	x.list = slices.Clone(x.list)
-	x.list[at] = &e
+	state.list = slices.Clone(state.list)
+	state.list[at] = &erasure
 }
 
 // SetErasureKey sets the key for the hashes of erasures, unless there is one.
@@ -235,8 +241,8 @@ type NotePurged struct {
 
 // Purged says which erased data is gone from the files of one replica.
 type Purged struct {
-	Erasures uint32 // all up to this Erasure.Sequence
-	Removals uint64 // all up to this shard.State.Removals
+	Erasures uint32 // the erasures up to this sequence number are purged
+	Removals uint64 // so is what the group has removed, up to this value of its counter shard.State.Removals
 }
 
 var opNotePurged = opcode.Define[NotePurged](opcode.Op{Number: 112, Since: shard.RecoveryVersion})
@@ -256,13 +262,13 @@ func (c *NotePurged) apply(d *Directory, _ int64, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
-	x := &d.erasures
-	at, known := x.findNode(c.NodeID)
-	x.purged = slices.Clone(x.purged)
+	state := &d.erasures
+	at, known := state.findNode(c.NodeID)
+	state.purged = slices.Clone(state.purged)
 	if !known {
-		x.purged = slices.Insert(x.purged, at, nil)
+		state.purged = slices.Insert(state.purged, at, nil)
 	}
-	x.purged[at] = &NotePurged{c.NodeID, slices.Clone(c.Groups)}
+	state.purged[at] = &NotePurged{c.NodeID, slices.Clone(c.Groups)}
 }
 
 // erasures is the directory's state about erasures. A copy is not affected by later changes.
@@ -290,14 +296,14 @@ func (x *erasures) findNode(id string) (at int, known bool) {
 
 // RestoreErasure adds an erasure from a snapshot.
 func (d *Directory) RestoreErasure(e Erasure) {
-	x := &d.erasures
+	state := &d.erasures
 	e.Venues = slices.Clone(e.Venues)
 	e.Until = slices.Clone(e.Until)
 	e.Payments = slices.Clone(e.Payments)
-	x.list = append(x.list, &e)
-	x.finished = max(x.finished, e.Sequence)
+	state.list = append(state.list, &e)
+	state.finished = max(state.finished, e.Sequence)
 	if e.Sequence == 0 {
-		x.open++
+		state.open++
 	}
 }
 
@@ -355,7 +361,8 @@ func (d *Directory) PurgedBy(nodeID string) []Purged {
 }
 
 // Unpurged returns the nodes whose files may still have data of an erasure. A node that has joined since is not among them,
-// because it purges before it is ready. voters are the nodes of a directory without a cluster.
+// because it purges before it is ready. If the directory belongs to no cluster, it lists no members, and voters names the
+// nodes instead.
 func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
 	// Begin with every node that may have had the data.
 	if d.nodes.Cluster.IsZero() {

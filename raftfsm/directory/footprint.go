@@ -13,6 +13,9 @@ import (
 // This file tracks how much of its venue's quota each event uses. Events change in their groups, but the directory has the quotas.
 // So a change that makes an event grow first reserves the memory, with Reserve. The group's leader later reports the real size,
 // with Measure, which also releases what a failed change has reserved.
+//
+// The directory is the state of group 0, and keeps a summary of each event, a *Listed, which includes the footprint. Summaries are
+// replaced, never changed. An event's nonce tells it from earlier events with the same id.
 
 // Footprint is what an event takes of its venue's quota.
 type Footprint struct {
@@ -34,7 +37,7 @@ type ChartUse struct {
 // charts as their neighbors, and a list for each would be a tenth of what an ended event leaves in memory.
 type chartLists struct {
 	recent [32][]ChartUse
-	next   int
+	next   int // the slot of recent that is overwritten next
 }
 
 // share returns a list that equals charts, and that other events may have too.
@@ -80,7 +83,7 @@ func (p *Footprint) lacks(other *Footprint) []ChartUse {
 // EventFootprint is the footprint of one event.
 type EventFootprint struct {
 	ID        string
-	Placement [16]byte // Listed.Nonce
+	Placement [16]byte // the event's nonce
 	Footprint
 }
 
@@ -93,7 +96,7 @@ func (e *EventFootprint) list(f *fields.Fields) {
 // Reserve raises an event's footprint to at least the given one, before a change of its settings or its chart.
 type Reserve struct {
 	EventFootprint
-	By Scope
+	By Scope // the caller's venues
 }
 
 var opReserve = opcode.Define[Reserve](opcode.Op{Number: 86, Since: shard.IsolationVersion})
@@ -112,17 +115,17 @@ const maxReservations = 64
 // apply raises the footprint. It is idempotent. Errors: shard.ErrUnknownEvent, ErrUnknownChart, ErrConflict if too many changes
 // are in flight, ErrQuotaExceeded.
 func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
-	l := d.Listed(c.ID)
-	if l == nil || l.Nonce != c.Placement {
+	present := d.Listed(c.ID)
+	if present == nil || present.Nonce != c.Placement {
 		out.Err = shard.ErrUnknownEvent
 		return
 	}
 
 	// The new footprint covers both the present one and the requested one.
-	next := *l
+	next := *present
 	next.Footprint = Footprint{
-		Version: max(l.Version, c.Version), Seats: max(l.Seats, c.Seats), Settings: max(l.Settings, c.Settings),
-		Charts: slices.Concat(l.Charts, l.lacks(&c.Footprint)),
+		Version: max(present.Version, c.Version), Seats: max(present.Seats, c.Seats), Settings: max(present.Settings, c.Settings),
+		Charts: slices.Concat(present.Charts, present.lacks(&c.Footprint)),
 	}
 	next.ReservedAt = now
 	next.measured = true
@@ -140,7 +143,7 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	case named > maxReservations || len(next.Charts) > maxChartUses:
 		out.Err = ErrConflict
 	default:
-		refuse(out, d.refuseGrowth(l.Venue(), c.By, growth{event: &next}))
+		refuse(out, d.refuseGrowth(present.Venue(), c.By, growth{event: &next})) // stores a quota error, or nil, in out
 	}
 	if out.Err == nil {
 		d.replace(&next)
@@ -150,8 +153,9 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 // ReservedFor is how long a reservation lasts if its change does not reach the event's group, in ms.
 const ReservedFor = 60_000
 
-// Accepts reports whether a footprint that was measured at a version of the settings replaces the event's. Changes are made for one
-// version, so a reservation is obsolete once the event has a later one.
+// Accepts reports whether a footprint that was measured at a version of the event's settings should replace the present one. A
+// reservation is made for a change of one version. So a measurement of a later version always counts, but a measurement of the
+// same version counts only once no reservation is in force.
 func (l *Listed) Accepts(now int64, version uint32) bool {
 	reservationIsOver := l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now
 	return version > l.Version || (version == l.Version && reservationIsOver)
@@ -175,8 +179,8 @@ func (c *Measure) Fields(f *fields.Fields) {
 func (c *Measure) apply(d *Directory, now int64, _ *shard.Result) {
 	var changed []*Listed
 	for _, e := range c.Events {
-		if l := d.Listed(e.ID); l != nil && l.Nonce == e.Placement && l.Accepts(now, e.Version) {
-			next := *l
+		if event := d.Listed(e.ID); event != nil && event.Nonce == e.Placement && event.Accepts(now, e.Version) {
+			next := *event
 			next.Footprint = e.Footprint
 			next.ReservedAt = 0
 			next.measured = true
@@ -193,6 +197,7 @@ type StoredFootprint struct {
 	ReservedAt int64
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opStoredFootprint = opcode.Define[StoredFootprint](opcode.Op{Number: 88, Since: shard.IsolationVersion, SnapshotOnly: true})
 
 func (*StoredFootprint) Op() *opcode.Op { return opStoredFootprint }
@@ -212,18 +217,20 @@ func (l *Listed) StoredFootprint() *StoredFootprint {
 
 // RestoreFootprint sets a footprint from a snapshot. It returns false if there is no such event.
 func (d *Directory) RestoreFootprint(r *StoredFootprint) bool {
-	l := d.Listed(r.ID)
-	if l == nil || l.Nonce != r.Placement {
+	event := d.Listed(r.ID)
+	if event == nil || event.Nonce != r.Placement {
 		return false
 	}
-	count(d.totals, l, -1)
-	d.eventsSum -= l.sum()
-	// Nobody else refers to l yet, so it can be changed.
-	l.Footprint = r.Footprint
-	l.ReservedAt = r.ReservedAt
-	l.measured = true
-	l.Charts = d.chartLists.share(r.Charts)
-	d.eventsSum += l.sum()
-	count(d.totals, l, 1)
+
+	// Take the event out of its venue's totals and out of the digest, and add it again with the new footprint.
+	count(d.totals, event, -1)
+	d.eventsSum -= event.sum()
+	// Nobody else refers to the summary yet, so it can be changed.
+	event.Footprint = r.Footprint
+	event.ReservedAt = r.ReservedAt
+	event.measured = true
+	event.Charts = d.chartLists.share(r.Charts)
+	d.eventsSum += event.sum()
+	count(d.totals, event, 1)
 	return true
 }

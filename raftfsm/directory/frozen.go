@@ -18,12 +18,12 @@ type Frozen struct {
 	Groups int
 	Time   int64 // unix milliseconds of the log
 	Charts []*shard.Chart
-	Names  []ChartVersion // in order of naming
+	Names  []ChartVersion // the versions of the charts, in order of naming
 	Drafts []*Draft       // by chart id
 	Listed []*Listed      // all events, in order of creation
 	Nodes  Membership
-	Era    Era
-	Keys   []*Key // in order of creation
+	Era    Era    // whether and how the cluster was restored
+	Keys   []*Key // the API keys, in order of creation
 	Audit  AuditLog
 	// Keyless is when calls without an API key were last accepted although there were keys, in unix ms; 0: never.
 	Keyless int64
@@ -37,19 +37,34 @@ type Frozen struct {
 	FormerStaff  []string
 	Quotas       []SetQuota // by venue
 	Deletions    []Deletion
-	Tombstones   []Tombstones // by group
+	Tombstones   []Tombstones // how many events each group has deleted
 	erasures     erasures
 }
 
 // Freeze returns the directory's present state. Later changes do not affect it. It does not read the archive.
 func (d *Directory) Freeze() *Frozen {
 	return &Frozen{
-		Groups: d.groups, Time: d.time, Charts: d.charts.Freeze(), Drafts: d.sortedDrafts(),
-		Quotas: d.freezeQuotas(), Deletions: slices.Clip(d.deletions), Tombstones: d.freezeTombstones(),
-		Names: slices.Clip(d.names), Listed: d.Events(), Nodes: d.nodes, Era: d.era,
-		Keys: slices.Clip(d.ring.keys), Audit: d.AuditLog(), Keyless: d.ring.keyless, Sessions: d.Sessions(),
-
-		Integrations: d.integrations, erasures: d.erasures, GuestSecret: d.guestSecret, Profiles: d.profiles, Staff: d.staff, FormerStaff: d.formerStaff,
+		Groups:       d.groups,
+		Time:         d.time,
+		Charts:       d.charts.Freeze(),
+		Drafts:       d.sortedDrafts(),
+		Quotas:       d.freezeQuotas(),
+		Deletions:    slices.Clip(d.deletions),
+		Tombstones:   d.freezeTombstones(),
+		Names:        slices.Clip(d.names),
+		Listed:       d.Events(),
+		Nodes:        d.nodes,
+		Era:          d.era,
+		Keys:         slices.Clip(d.ring.keys),
+		Audit:        d.AuditLog(),
+		Keyless:      d.ring.keyless,
+		Sessions:     d.Sessions(),
+		Integrations: d.integrations,
+		erasures:     d.erasures,
+		GuestSecret:  d.guestSecret,
+		Profiles:     d.profiles,
+		Staff:        d.staff,
+		FormerStaff:  d.formerStaff,
 	}
 }
 
@@ -84,12 +99,13 @@ func (d *Directory) Check() error {
 	firstOfSeries := make(map[series]*Listed)
 	totals := make(map[string]Amounts)
 	for i, event := range d.events {
-		count(totals, event, 1)
+		count(totals, event, 1) // add the event to its venue's use of quotas
 		if d.byID[event.ID] != i {
 			return fmt.Errorf("event %s is placement %d, its id leads to %d", event.ID, i, d.byID[event.ID])
 		}
-		first := cmp.Or(firstOfSeries[series{event.Series, event.SeriesNo}], event)
-		firstOfSeries[series{event.Series, event.SeriesNo}] = first
+		key := series{event.Series, event.SeriesNo}
+		first := cmp.Or(firstOfSeries[key], event)
+		firstOfSeries[key] = first
 		if event.Series != "" && first.Group != event.Group {
 			return fmt.Errorf("event %s of series %s is in group %d, the series in %d", event.ID, event.Series, event.Group, first.Group)
 		}

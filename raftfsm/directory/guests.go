@@ -7,9 +7,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores the secrets for guests in the directory, the replicated state of group 0. The secret is changed by
+// compare-and-swap on its revision.
+
 // GuestSecret holds the cluster's own secrets for guests, the buyers who have no account at a shop. It is replaced, never changed.
 type GuestSecret struct {
-	Identity [32]byte // turns addresses into holder ids, so it never changes
+	Identity [32]byte // turns e-mail addresses into holder ids, so it never changes
 	Signing  [32]byte // signs tokens, codes and links
 	Old      [32]byte // the previous Signing, which is accepted until OldUntil
 	OldUntil int64    // unix ms
@@ -48,7 +51,9 @@ func (c *PutGuestSecret) apply(d *Directory, _ int64, out *shard.Result) {
 	switch was := d.guestSecret; {
 	case c.Identity == [32]byte{} || c.Signing == [32]byte{} || c.Revision <= c.Replaces:
 		out.Err = inventory.ErrBadRequest
-	case was == nil && c.Replaces != 0, was != nil && (was.Revision != c.Replaces || was.Identity != c.Identity):
+	case was == nil && c.Replaces != 0: // there is no secret to replace
+		out.Err = ErrConflict
+	case was != nil && (was.Revision != c.Replaces || was.Identity != c.Identity):
 		out.Err = ErrConflict
 	default:
 		d.guestSecret = new(c.GuestSecret)

@@ -38,13 +38,13 @@ var (
 type Integrations struct {
 	Webhooks []*Webhook    // in order of creation
 	Origins  []*SetOrigins // sorted by venue; none is empty
-	Changes  uint64        // counts the changes on this replica: in no snapshot and no digest
+	Changes  uint64        // counts the changes on this replica; it is local, so snapshots and digests leave it out
 }
 
 // Integrations returns the integrations of all venues.
 func (d *Directory) Integrations() Integrations { return d.integrations }
 
-// Commands yields the shortest log that produces the integrations.
+// Commands yields the commands that rebuild the integrations, for a snapshot.
 func (x Integrations) Commands(yield func(opcode.Command) bool) {
 	for _, w := range x.Webhooks {
 		if !yield(&PutWebhook{Webhook: *w}) {
@@ -114,19 +114,19 @@ func (c *PutWebhook) Fields(f *fields.Fields) {
 // apply stores the webhook. It returns ErrConflict unless the present webhook has the revision c.Replaces. A retry of an applied
 // command therefore gets ErrConflict too.
 func (c *PutWebhook) apply(d *Directory, _ int64, out *shard.Result) {
-	x := &d.integrations
-	at := x.indexOf(c.ID)
-	out.Err = c.check(x.Webhooks, at)
+	stored := &d.integrations
+	at := stored.indexOf(c.ID)
+	out.Err = c.check(stored.Webhooks, at)
 	if out.Err != nil {
 		return
 	}
-	x.Changes++
+	stored.Changes++
 	if at < 0 {
-		x.Webhooks = append(slices.Clip(x.Webhooks), new(c.Webhook))
+		stored.Webhooks = append(slices.Clip(stored.Webhooks), new(c.Webhook))
 		return
 	}
-	x.Webhooks = slices.Clone(x.Webhooks)
-	x.Webhooks[at] = new(c.Webhook)
+	stored.Webhooks = slices.Clone(stored.Webhooks)
+	stored.Webhooks[at] = new(c.Webhook)
 }
 
 // check returns why the command cannot be applied. at is the webhook's index in all, or -1.
@@ -171,10 +171,10 @@ func (c *DeleteWebhook) Fields(f *fields.Fields) {
 }
 
 func (c *DeleteWebhook) apply(d *Directory, _ int64, _ *shard.Result) {
-	if x := &d.integrations; x.Webhook(c.Venue, c.ID) != nil {
-		at := x.indexOf(c.ID)
-		x.Webhooks = slices.Concat(x.Webhooks[:at], x.Webhooks[at+1:])
-		x.Changes++
+	if stored := &d.integrations; stored.Webhook(c.Venue, c.ID) != nil {
+		at := stored.indexOf(c.ID)
+		stored.Webhooks = slices.Concat(stored.Webhooks[:at], stored.Webhooks[at+1:])
+		stored.Changes++
 	}
 }
 
@@ -195,16 +195,16 @@ func (c *SetOrigins) Fields(f *fields.Fields) {
 
 // apply replaces the venue's origins. It returns ErrBadRequest beyond MaxVenueOrigins or MaxOriginVenues.
 func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
-	x := &d.integrations
-	at, known := x.findOrigins(c.Venue)
+	stored := &d.integrations
+	at, known := stored.findOrigins(c.Venue)
 	addsVenue := !known && len(c.Origins) > 0
-	if c.Venue == "" || len(c.Origins) > MaxVenueOrigins || (addsVenue && len(x.Origins) >= MaxOriginVenues) {
+	if c.Venue == "" || len(c.Origins) > MaxVenueOrigins || (addsVenue && len(stored.Origins) >= MaxOriginVenues) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
 
 	// Build a new list from the venues before this one, its own record unless that is empty, and the venues after it.
-	rest := x.Origins[at:]
+	rest := stored.Origins[at:]
 	if known {
 		rest = rest[1:]
 	}
@@ -212,8 +212,8 @@ func (c *SetOrigins) apply(d *Directory, _ int64, out *shard.Result) {
 	if len(c.Origins) > 0 {
 		own = append(own, new(*c))
 	}
-	x.Origins = slices.Concat(x.Origins[:at], own, rest)
-	x.Changes++
+	stored.Origins = slices.Concat(stored.Origins[:at], own, rest)
+	stored.Changes++
 }
 
 // OriginsOf returns a venue's origins.

@@ -46,7 +46,7 @@ type Key struct {
 type keyring struct {
 	keys []*Key // in order of creation
 	byID map[string]*Key
-	// revoked is the set of revoked keys.
+	// revoked is the set of revoked keys, by the numeric ID that commands carry.
 	revoked map[apikey.ID]bool
 	// keyless is when calls without a key were last accepted although there were keys, in unix ms; 0: never.
 	keyless int64
@@ -124,7 +124,7 @@ func (c *PutKey) apply(d *Directory, now int64, out *shard.Result) {
 	}
 	k.Created = now
 	k.Revoked = 0
-	d.RestoreKey(k)
+	d.RestoreKey(k) // appends and indexes the key, as for a snapshot
 }
 
 // RestoreKey adds a key from a snapshot. It returns false if the key is invalid or is there already.
@@ -149,6 +149,7 @@ func (r *keyring) put(k *Key) {
 	}
 }
 
+// valid reports whether the key has its required fields, and can be encoded within the limits.
 func (k *Key) valid() bool {
 	_, err := new(fields.Fields).Encode(nil, (*PutKey)(k), 0)
 	return k.ID != "" && k.Name != "" && k.Role != "" && err == nil
@@ -176,8 +177,10 @@ func (c *RevokeKey) apply(d *Directory, now int64, out *shard.Result) {
 	if old.Revoked > 0 {
 		return
 	}
+
+	// Replace the key by a revoked copy, in a new slice.
 	k := *old
-	k.Revoked = max(now, 1)
+	k.Revoked = max(now, 1) // 0 would mean not revoked
 	d.ring.put(&k)
 	d.ring.keys = slices.Clone(d.ring.keys)
 	d.ring.keys[slices.Index(d.ring.keys, old)] = &k

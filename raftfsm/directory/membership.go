@@ -21,14 +21,16 @@ type Membership struct {
 	Cluster ID128
 	PerVote int // how many voters a group should have
 	Members []*Member
-	Voters  [][]string // by group; older releases make the first one the leader
-	Version uint32
+	Voters  [][]string // by group: the ids of the nodes that should vote; older releases make the first one the leader
+	Version uint32     // the cluster version
 }
 
+// This op (a type number of the log) occurs only in snapshots, which store the directory as a list of commands.
 var opMembership = opcode.Define[Membership](opcode.Op{Number: 41, Since: 2, SnapshotOnly: true})
 
 func (*Membership) Op() *opcode.Op { return opMembership }
 
+// Fields encodes the command for the log, or decodes it, depending on f.
 func (n *Membership) Fields(f *fields.Fields) {
 	f.Array(n.Cluster[:])
 	fields.Fixed16(f, &n.PerVote)
@@ -85,7 +87,7 @@ func (n *Membership) at(id string) int {
 // first entry. It is idempotent.
 type CreateCluster struct {
 	Cluster ID128
-	Voters  uint16
+	Voters  uint16 // per group
 	Members []Member
 }
 
@@ -93,7 +95,6 @@ var opCreateCluster = opcode.Define[CreateCluster](opcode.Op{Number: 36, Since: 
 
 func (*CreateCluster) Op() *opcode.Op { return opCreateCluster }
 
-// Fields encodes the command for the log, or decodes it, depending on f.
 func (c *CreateCluster) Fields(f *fields.Fields) {
 	f.Array(c.Cluster[:])
 	fields.Fixed16(f, &c.Voters)
@@ -170,7 +171,7 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 		m.Urgent = false
 		m.Since = now
 		d.nodes.Members = append(slices.Clip(d.nodes.Members), &m)
-		out.Count = 1
+		out.Count = 1 // tells the caller that the node is new
 		return
 	}
 
@@ -194,7 +195,7 @@ func (c *PutMember) apply(d *Directory, now int64, out *shard.Result) {
 type SetMember struct {
 	NodeID string
 	State  MemberState
-	Urgent bool
+	Urgent bool // move votes to or from the node even in groups that are selling
 }
 
 var opSetMember = opcode.Define[SetMember](opcode.Op{Number: 38, Since: 2})
@@ -232,7 +233,7 @@ func (c *SetMember) apply(d *Directory, _ int64, out *shard.Result) {
 	}
 }
 
-// replaceMember copies the slice of members, because a frozen directory may still read the old one.
+// replaceMember copies the slice of members, because a snapshot in progress may still read the old one.
 func (d *Directory) replaceMember(at int, m Member) {
 	d.nodes.Members = slices.Clone(d.nodes.Members)
 	d.nodes.Members[at] = &m
@@ -334,7 +335,8 @@ func (d *Directory) checkMembers() error {
 	return nil
 }
 
-// JoinedAs returns the ids that a node has joined under, and that are not removed.
+// JoinedAs returns the ids under which a node is a member. A node that has lost its data joins again under a replacement id, which
+// consists of its own id and a number. Removed members are left out.
 func (d *Directory) JoinedAs(nodeID string) (ids []string) {
 	for _, m := range d.nodes.Members {
 		if m.State != MemberRemoved && (m.NodeID == nodeID || peertls.ReplacementNumber(m.NodeID, nodeID) > 0) {
@@ -349,11 +351,11 @@ func (d *Directory) JoinedAs(nodeID string) (ids []string) {
 func (d *Directory) Replacement(node *Member) string {
 	next := peertls.FirstReplacement
 	for _, m := range d.nodes.Members {
-		no := peertls.ReplacementNumber(m.NodeID, node.NodeID)
-		if no > 0 && m.Incarnation == node.Incarnation && m.State != MemberRemoved {
+		number := peertls.ReplacementNumber(m.NodeID, node.NodeID) // 0 unless m is a replacement of the node
+		if number > 0 && m.Incarnation == node.Incarnation && m.State != MemberRemoved {
 			return m.NodeID
 		}
-		next = max(next, no+1)
+		next = max(next, number+1)
 	}
 	return peertls.Replacement(node.NodeID, next)
 }

@@ -14,11 +14,24 @@ import (
 //  1. A voter that should no longer vote (drained, removed, dead for long) is replaced by another node.
 //  2. A group that has fewer voters than it should gets one more.
 //  3. The voters of one group are in different zones, if there are enough zones.
-//  4. No node votes in two groups more than another.
+//  4. No node votes in two or more groups more than another node does.
 //
 // A group that is selling is left alone, with three exceptions: rule 2, which moves nothing; rule 1 for a dead node;
 // and a node that an operator wants moved at once. Rules 3 and 4 also leave a group alone while one of its voters is
 // unreachable: during the move it could not lose another.
+
+// NextPlacement returns the next move: a group and its new voters, which differ from the current ones by one node. voters is how
+// many voters a group should have. ok is false if nothing is to be moved.
+func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group int, next []string, ok bool) {
+	p := newVoterPlan(nodes, groups)
+	// Each rule returns a group and its new voters, or nil voters if it has nothing to move.
+	for _, rule := range []func(voters int) (int, []string){p.replace, p.fill, p.zones, p.balance} {
+		if g, v := rule(voters); v != nil {
+			return g, v, true
+		}
+	}
+	return 0, nil, false
+}
 
 // PlacedNode is a member of the cluster.
 type PlacedNode struct {
@@ -50,7 +63,7 @@ func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 	for g := range p.groups {
 		// Choose the group's voters.
 		for len(p.groups[g].Voters) < voters {
-			id := p.candidate(g, "")
+			id := p.candidate(g, noVoter)
 			if id == "" {
 				break
 			}
@@ -71,18 +84,6 @@ func initialPlacement(nodes []PlacedNode, groups, voters int) [][]string {
 		out[g] = p.groups[g].Voters
 	}
 	return out
-}
-
-// NextPlacement returns the next move: a group and its new voters, which differ from the current ones by one node. ok is false
-// if nothing is to be moved.
-func NextPlacement(nodes []PlacedNode, groups []GroupVoters, voters int) (group int, next []string, ok bool) {
-	p := newVoterPlan(nodes, groups)
-	for _, rule := range []func(voters int) (int, []string){p.replace, p.fill, p.zones, p.balance} {
-		if g, v := rule(voters); v != nil {
-			return g, v, true
-		}
-	}
-	return 0, nil, false
 }
 
 // voterPlan is the state that one call of initialPlacement or NextPlacement works on.
@@ -134,7 +135,7 @@ func (p *voterPlan) fill(voters int) (int, []string) {
 		if len(p.groups[g].Voters) >= voters {
 			continue
 		}
-		if to := p.candidate(g, ""); to != "" {
+		if to := p.candidate(g, noVoter); to != "" {
 			return g, append(slices.Clone(p.groups[g].Voters), to)
 		}
 	}
@@ -168,7 +169,9 @@ func (p *voterPlan) balance(int) (int, []string) {
 			if to == "" || p.votes[from]-p.votes[to] < 2 || !p.movable(g, to) {
 				continue
 			}
-			if p.sharesZone(g, to, from) && !p.sharesZone(g, from, from) {
+			newSharesZone := p.sharesZone(g, to, from)
+			oldSharesZone := p.sharesZone(g, from, from)
+			if newSharesZone && !oldSharesZone {
 				continue // it would undo rule 3
 			}
 			return g, p.swapped(g, at, to)
@@ -177,8 +180,11 @@ func (p *voterPlan) balance(int) (int, []string) {
 	return 0, nil
 }
 
-// candidate returns the best node to vote in a group in place of the voter from, or in addition if from is
-// "": one in a zone of its own if possible, then the one with the fewest votes.
+// noVoter is the argument from of candidate if no voter is being replaced.
+const noVoter = ""
+
+// candidate returns the best node to vote in a group instead of the voter from, or in addition if from is noVoter. It prefers a
+// node in a zone of its own, and then the node with the fewest votes. It returns "" if no node is available.
 func (p *voterPlan) candidate(g int, from string) string {
 	best := ""
 	bestShares := false

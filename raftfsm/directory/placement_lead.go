@@ -62,17 +62,17 @@ func newLeaderPlan(zones map[string]string, groups []GroupLead, duringSales bool
 // leader directs these moves.
 func (s *leaderPlan) relieve() (int, string, bool) {
 	for g := len(s.groups) - 1; g >= 0; g-- {
-		l := &s.groups[g]
-		if l.Leader != "" && len(l.Able) > 0 && s.movable(g) && !slices.Contains(l.Able, l.Leader) {
-			return g, slices.MinFunc(l.Able, s.compareLoad), true
+		group := &s.groups[g]
+		if group.Leader != "" && len(group.Able) > 0 && s.movable(g) && !slices.Contains(group.Able, group.Leader) {
+			return g, slices.MinFunc(group.Able, s.compareLoad), true
 		}
 	}
 	return 0, "", false
 }
 
-// even finds a node that leads at least two more groups than another, and the next move to balance them. A group may move
-// directly, or each node along a path hands one group to the next. The last step of a path comes first, so that no node on it ever
-// leads more groups than the first.
+// even finds a node that leads at least two more groups than another node, and returns the next move to balance them. The busy
+// node may be unable to hand a group to the idle one directly. Then each node along a path between them hands one group to the
+// next. The last step of the path is made first, so that no node in between ever leads more groups than the busy node.
 func (s *leaderPlan) even() (int, string, bool) {
 	busiestFirst := slices.SortedFunc(slices.Values(s.nodes), func(a, b string) int { return s.compareLoad(b, a) })
 	for _, from := range busiestFirst {
@@ -88,23 +88,23 @@ func (s *leaderPlan) even() (int, string, bool) {
 
 // pathToLighter searches for the nearest node that leads two fewer groups than from, and returns the last step to it.
 func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) {
-	before := map[string]string{from: ""} // for each node reached: the node that would hand it a group
+	giverOf := map[string]string{from: ""} // for each node reached: the node that would hand it a group
 
 	// Search breadth first. A node is one step further if it could take over a group from a node that has been reached.
 	for reached := []string{from}; len(reached) > 0; {
 		var next []string
-		for _, a := range reached {
-			for _, b := range s.nodes {
-				if _, seen := before[b]; !seen && s.transferableGroup(a, b) >= 0 {
-					before[b] = a
-					next = append(next, b)
+		for _, giver := range reached {
+			for _, taker := range s.nodes {
+				if _, seen := giverOf[taker]; !seen && s.transferableGroup(giver, taker) >= 0 {
+					giverOf[taker] = giver
+					next = append(next, taker)
 				}
 			}
 		}
 		if len(next) > 0 {
 			to = slices.MinFunc(next, s.compareLoad)
 			if s.leads[from]-s.leads[to] >= 2 {
-				return s.transferableGroup(before[to], to), to, true
+				return s.transferableGroup(giverOf[to], to), to, true
 			}
 		}
 		reached = next
@@ -117,11 +117,11 @@ func (s *leaderPlan) pathToLighter(from string) (group int, to string, ok bool) 
 func (s *leaderPlan) transferableGroup(from, to string) int {
 	best := -1
 	for g := len(s.groups) - 1; g >= 0; g-- {
-		l := &s.groups[g]
-		if l.Leader != from || !slices.Contains(l.Able, to) || !slices.Contains(l.Able, from) || !s.movable(g) {
+		group := &s.groups[g]
+		if group.Leader != from || !slices.Contains(group.Able, to) || !slices.Contains(group.Able, from) || !s.movable(g) {
 			continue
 		}
-		if !l.Selling {
+		if !group.Selling {
 			return g
 		}
 		if best < 0 {
@@ -138,4 +138,5 @@ func (s *leaderPlan) compareLoad(a, b string) int {
 	return cmp.Or(cmp.Compare(s.leads[a], s.leads[b]), cmp.Compare(s.zoneLeads[s.zone(a)], s.zoneLeads[s.zone(b)]), cmp.Compare(a, b))
 }
 
-func (s *leaderPlan) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) } // no zone: a unique one
+// zone returns a node's zone. A node without a zone gets a name that no other node shares.
+func (s *leaderPlan) zone(node string) string { return cmp.Or(s.zones[node], "\x00"+node) }

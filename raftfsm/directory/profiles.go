@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file stores the venues' profiles in the directory, the replicated state of group 0.
+
 // The limits of profiles.
 const (
 	MaxProfiles       = 5_000

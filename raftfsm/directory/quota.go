@@ -18,6 +18,11 @@ import (
 // This file enforces the quotas of venues. A limit that an admin has set for a venue applies to every caller. The default applies
 // only to callers who are limited to some venues, and all these venues share it: a key of a hundred venues gets no more memory
 // than a key of one. Throughout, by lists the caller's venues, and is empty for a caller who has all of them.
+//
+// A chart is stored under its sum, a hash of its document. A chart id names a sequence of such documents, its versions, and
+// d.named holds their sums. A document without an id stays in memory while an event needs it. A *Listed is the summary of an
+// event, and its Charts lists the documents that it needs; Changed marks one that the event has moved to after its creation. An
+// archived event is not in memory.
 
 // Resource is what a quota limits. The numbers are in the log.
 type Resource uint8
@@ -67,7 +72,8 @@ func (e *QuotaError) Error() string {
 
 func (*QuotaError) Unwrap() error { return ErrQuotaExceeded }
 
-// refuse writes an error, which may be nil, to a result. The numbers of a QuotaError go into fields that reach other nodes.
+// refuse writes an error, which may be nil, to a command's result. The numbers of a QuotaError travel in three fields of the
+// result that reach other nodes. QuotaErrorOf reads them back.
 func refuse(out *shard.Result, err error) {
 	out.Err = err
 	if e, ok := errors.AsType[*QuotaError](err); ok {
@@ -101,7 +107,7 @@ func (c *SetQuota) Fields(f *fields.Fields) {
 	}
 }
 
-// apply is idempotent.
+// apply sets the venue's limits. It is idempotent.
 func (c *SetQuota) apply(d *Directory, _ int64, _ *shard.Result) {
 	limits := d.Limits(c.Venue)
 	for r, limit := range c.Limits {
@@ -138,7 +144,8 @@ func (d *Directory) freezeQuotas() (all []SetQuota) {
 // Usage returns what a venue itself uses, and what counts against its limits for a caller. The second is more if the caller's
 // other venues share a default limit with it. Read-only.
 func (d *Directory) Usage(venue string, by Scope) (own, counted Amounts) {
-	return d.usage(venue, by, growth{}, true)
+	const withCharts = true
+	return d.usage(venue, by, growth{}, withCharts)
 }
 
 // growth is what a command would add.
@@ -215,7 +222,7 @@ func (d *Directory) usage(venue string, by Scope, g growth, withCharts bool) (ow
 		tallies[v] = &tally{Amounts: d.totals[v]}
 	}
 	if g.event != nil {
-		tallies[venue].addEvent(d.Listed(g.event.ID), -1)
+		tallies[venue].addEvent(d.Listed(g.event.ID), -1) // the event that is replaced, if any
 		tallies[venue].addEvent(g.event, 1)
 	}
 	if withCharts {
@@ -267,6 +274,7 @@ func (t *tally) addOnce(what tallied, r Resource, n int64) {
 
 // tallyCharts counts the charts and drafts that the venues own.
 func (d *Directory) tallyCharts(tallies map[string]*tally, by Scope, g growth) {
+	// A chart id belongs to the longest known venue that it begins with, so make the tallied venues known too.
 	owners := d.chartOwners(by)
 	for v := range tallies {
 		owners[v] = owners[v] || strings.Contains(v, ".")
@@ -319,24 +327,25 @@ func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
 
 // addChartsOf counts an event's charts that no chart id covers, and the extra index of a chart that the event has moved to.
 func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
-	for _, u := range l.Charts {
-		if !d.named[u.Sum] && (g.chart == nil || g.chart.Sum != u.Sum) {
-			t.addOnce(tallied{sum: u.Sum}, ChartBytes, d.chartBytes(u.Sum))
+	for _, use := range l.Charts {
+		if !d.named[use.Sum] && (g.chart == nil || g.chart.Sum != use.Sum) {
+			t.addOnce(tallied{sum: use.Sum}, ChartBytes, d.chartBytes(use.Sum))
 		}
-		if u.Changed && !l.Archived {
-			t.addOnce(tallied{sum: u.Plan}, ChartBytes, d.chartBytes(u.Sum))
+		if use.Changed && !l.Archived {
+			t.addOnce(tallied{sum: use.Plan}, ChartBytes, d.chartBytes(use.Sum))
 		}
 	}
 }
 
-// chartBytes returns the size of a chart's canonical JSON, to which its memory is proportional. The document's header has it.
+// chartBytes returns the size of a chart's canonical JSON, to which its memory is proportional. The size is read from
+// the zstd header of the document.
 func (d *Directory) chartBytes(sum [32]byte) int64 {
 	c := d.Chart(sum)
 	if c == nil {
 		return 0
 	}
 	var h zstd.Header
-	if h.Decode(c.Data) != nil || !h.HasFCS {
+	if h.Decode(c.Data) != nil || !h.HasFCS { // FCS is the frame content size: the size before compression
 		return int64(c.Size)
 	}
 	return int64(min(h.FrameContentSize, math.MaxInt32))

@@ -6,17 +6,21 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
+// This file decides which series a new event joins. A series is a set of events that belong together, such as a run or a season.
+// They share a Raft group, and may share a waiting room. Organizers choose the names of their series without knowing of each
+// other, so several series can have one name. They differ in their numbers.
+//
+// A *Listed is the directory's summary of an event. Its field by lists the venues of the caller who created the event.
+
 // Scope lists the venues of the caller of a command. It is empty for a caller who has all venues, and for every caller while the
 // cluster has nodes of a release that cannot read scopes.
 type Scope []string
 
+// list encodes or decodes the scope, depending on f.
 func (s *Scope) list(f *fields.Fields) { nameFields(f, (*[]string)(s)) }
 
+// has reports whether the caller may act at a venue.
 func (s Scope) has(venue string) bool { return len(s) == 0 || slices.Contains(s, venue) }
-
-// A series is a set of events that belong together, such as a run or a season. They share a group, and may share a waiting room.
-// Organizers choose the names of their series without knowing of each other, so several series can have one name. They differ in
-// their numbers.
 
 // Series returns the events of the series that a new event at a venue would join, and the series' number. Read-only.
 //
@@ -28,11 +32,13 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 	indexByNo := make(map[uint32]int)
 	for _, id := range d.series[name] {
 		l := d.Listed(id)
-		if _, known := indexByNo[l.SeriesNo]; !known {
-			indexByNo[l.SeriesNo] = len(sameName)
+		index, known := indexByNo[l.SeriesNo]
+		if !known {
+			index = len(sameName)
+			indexByNo[l.SeriesNo] = index
 			sameName = append(sameName, nil)
 		}
-		sameName[indexByNo[l.SeriesNo]] = append(sameName[indexByNo[l.SeriesNo]], l)
+		sameName[index] = append(sameName[index], l)
 		no = max(no, l.SeriesNo+1)
 	}
 
@@ -58,6 +64,7 @@ func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no u
 // full search of Series where it can: a venue that adds to its series is nearly always among the first events of the oldest series
 // of that name.
 func (d *Directory) firstOfSeries(name, venue string, by Scope) (first *Listed, no uint32) {
+	// Find the venue's first event with this series name. If it is in the oldest series, that series is the result.
 	ids := d.series[name]
 	for _, id := range ids {
 		if venueOf(id) != venue {

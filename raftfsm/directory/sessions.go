@@ -64,7 +64,7 @@ func (s *Session) valid() bool {
 type sessions struct {
 	all     []*Session // in order of creation
 	byID    map[string]*Session
-	revoked map[apikey.ID]bool
+	revoked map[apikey.ID]bool // the revoked sessions, by the numeric ID that commands carry
 }
 
 // Session returns the session with this id, nil if there is none.
@@ -95,22 +95,22 @@ func (c *PutSession) Fields(f *fields.Fields) {
 }
 
 func (c *PutSession) apply(d *Directory, now int64, out *shard.Result) {
-	s := Session(*c)
-	x := &d.sessions
-	switch key := d.Key(s.KeyID); {
-	case x.byID[s.ID] != nil: // a retry, since ids are random
-	case !s.valid() || s.Revoked != 0:
+	session := Session(*c)
+	stored := &d.sessions
+	switch key := d.Key(session.KeyID); {
+	case stored.byID[session.ID] != nil: // a retry, since ids are random
+	case !session.valid() || session.Revoked != 0:
 		out.Err = inventory.ErrBadRequest
-	case s.KeyID != "" && (key == nil || key.Revoked > 0):
+	case session.KeyID != "" && (key == nil || key.Revoked > 0):
 		out.Err = apikey.ErrRevoked
 	default:
-		x.forget(min(now, s.Created)) // one clock that is ahead must not end sessions
-		if !x.hasRoomFor(&s) {
+		stored.forget(min(now, session.Created)) // the earlier of two clocks, so that a clock that is ahead cannot end sessions
+		if !stored.hasRoomFor(&session) {
 			out.Err = ErrTooManySessions
 			return
 		}
-		x.all = append(x.all, &s) // appending does not touch what a frozen directory reads
-		x.index(&s)
+		stored.all = append(stored.all, &session) // appending does not touch what a frozen directory reads
+		stored.index(&session)
 	}
 }
 
@@ -138,6 +138,7 @@ func (x *sessions) hasRoomFor(s *Session) bool {
 	return len(x.all) < MaxOwnSessions && same < MaxSessionsEach
 }
 
+// index adds a new or changed session to the maps.
 func (x *sessions) index(s *Session) {
 	if x.byID == nil {
 		x.byID = map[string]*Session{}
@@ -173,6 +174,7 @@ func (x *sessions) change(matches func(*Session) bool, edit func(*Session)) {
 	}
 }
 
+// revoke revokes the matching sessions that are still valid. It stores a time of at least 1, since 0 means not revoked.
 func (x *sessions) revoke(now int64, matches func(*Session) bool) {
 	x.change(func(s *Session) bool { return s.Revoked == 0 && matches(s) }, func(s *Session) { s.Revoked = max(now, 1) })
 }

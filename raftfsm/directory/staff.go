@@ -46,6 +46,7 @@ func (d *Directory) Staff() []*Staff { return d.staff }
 // not change the slice.
 func (d *Directory) FormerStaff() []string { return d.formerStaff }
 
+// findStaff returns the index of a member in d.staff, or -1.
 func (d *Directory) findStaff(id string) int {
 	return slices.IndexFunc(d.staff, func(p *Staff) bool { return p.ID == id })
 }
@@ -87,9 +88,9 @@ func (c *PutStaff) apply(d *Directory, now int64, out *shard.Result) {
 		out.Err = ErrStaffExists
 	case at < 0 && len(d.staff) >= MaxStaff:
 		out.Err = ErrTooManyStaff
-	case at < 0:
+	case at < 0: // a new member
 		d.staff = append(d.staff, new(c.Staff)) // appending does not touch what a snapshot in progress reads
-	default:
+	default: // an existing member is replaced
 		if was := d.staff[at]; was.Email != c.Email || was.Role != c.Role || !slices.Equal(was.Venues, c.Venues) {
 			d.sessions.revoke(now, was.Owns)
 		}

@@ -9,6 +9,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
+// This file creates, replaces and syncs files and directories, so that they survive a crash or a power loss.
+
 // ErrDamaged means that stored data is corrupt or partly missing.
 var ErrDamaged = errors.New("usher: stored data is corrupt")
 

@@ -25,13 +25,14 @@ func ExplainDeniedFolder(dir string, err error) error {
 	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &denied) || errors.As(err, new(*deniedError)) {
 		return err
 	}
-	if !within(dir, denied.Path) && !within(denied.Path, dir) {
+	if !within(dir, denied.Path) && !within(denied.Path, dir) { // the file is neither in the directory nor above it
 		return ExplainDeniedFile(err)
 	}
 	return explainDenied(dir, denied)
 }
 
-// CheckReadable finds files in a directory that this process may not read. Its caller would mistake them for corrupt.
+// CheckReadable returns an explained permission error if a directory contains a file that this process may not read. Without this
+// check, the caller would mistake such a file for a corrupt one.
 func CheckReadable(dir string) error {
 	return ExplainDeniedFolder(dir, filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
 		switch {

@@ -42,7 +42,7 @@ type SpaceStatus struct {
 // Its methods are safe for concurrent use.
 type Space struct {
 	folder  string
-	reserve int64 // as given to NewSpace
+	reserve int64 // the bytes that should stay free; 0 selects the default, and a negative number means none
 	read    func(folder string) (FileSystem, error)
 	log     *slog.Logger
 
@@ -157,7 +157,7 @@ func (s *Space) report() {
 	case len(s.failed) > 0:
 		now = spaceFailing
 	case s.shortageText != "":
-		now = max(s.reported, spaceLow) // no line just because writes succeed again
+		now = max(s.reported, spaceLow) // stay at spaceFailing, so that nothing is logged until there is enough space
 	}
 	if now == s.reported {
 		return

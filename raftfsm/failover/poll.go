@@ -33,7 +33,7 @@ func (w *Watcher) Report() Report {
 
 // poll holds the reports of the voters on a lost leader.
 type poll struct {
-	lost    raftnet.Contact
+	lost    raftnet.Contact   // the lost leader's last message, with its id and term
 	voters  []string          // in order of preference, the same on all nodes
 	reports map[string]Report // of the voters that have responded
 }
@@ -77,13 +77,13 @@ func (p poll) elects(node string) bool {
 	// Find the follower with the most advanced log. A tie goes to the preferred voter.
 	var best string
 	for _, voter := range p.voters {
-		r, responded := p.reports[voter]
+		report, responded := p.reports[voter]
 		switch {
 		case !responded:
-		case r.Term > p.lost.Term || r.Stance == raftnet.Electing:
+		case report.Term > p.lost.Term || report.Stance == raftnet.Electing:
 			return false
-		case r.State == raft.Follower && (best == "" || r.Log.Compare(p.reports[best].Log) > 0):
-			best = voter // a candidate cannot stand again before its timeout
+		case report.State == raft.Follower && (best == "" || report.Log.Compare(p.reports[best].Log) > 0):
+			best = voter // only a follower qualifies: a Raft candidate cannot stand again before its timeout
 		}
 	}
 	if best != node {
@@ -92,8 +92,8 @@ func (p poll) elects(node string) bool {
 
 	// Count the voters that would vote for it.
 	votes := 0
-	for _, r := range p.reports {
-		if r.Stance == raftnet.GaveUp && r.Log.Compare(p.reports[node].Log) <= 0 {
+	for _, report := range p.reports {
+		if report.Stance == raftnet.GaveUp && report.Log.Compare(p.reports[node].Log) <= 0 {
 			votes++
 		}
 	}

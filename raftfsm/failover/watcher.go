@@ -16,6 +16,9 @@ import (
 // This file watches a group's leader from a follower. After the leader has been silent for a short time, the vote hold, the
 // Watcher asks the leader's node directly. If the leader is gone, the replica gives up on it, which frees its vote, and the best
 // candidate stands for election without waiting for Raft's timeout.
+//
+// The Transport tracks this replica's contact, which is the leader's last message, and its stance towards that leader: Loyal while
+// it follows the leader, GaveUp once it has given up, and Electing once an election has begun.
 
 // retryEvery is the interval between polls. Voters heard the leader's last message at different times, so the first to
 // give up must wait for the others.
@@ -39,7 +42,8 @@ type Watcher struct {
 	// VoteHold is how long a replica withholds its vote after a message from the leader. Timeout is Raft's HeartbeatTimeout, which
 	// must be longer.
 	VoteHold, Timeout time.Duration
-	// Enabled reports whether all nodes keep their leases within VoteHold.
+	// Enabled reports whether all nodes keep their leader leases, in which a leader serves without asking the others,
+	// within VoteHold.
 	Enabled func() bool
 	// Ask returns the Report of another node's replica. Its errors are those of peer.Calls.Call.
 	Ask func(ctx context.Context, node string) (Report, error)
@@ -75,7 +79,7 @@ func (w *Watcher) check(ctx context.Context) (next time.Duration) {
 	return retryEvery
 }
 
-// probe asks the leader's node whether it leads. It returns no cause if it does.
+// probe asks the leader's node whether it still leads. It returns why the leader counts as lost, or "" if it does not.
 func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 	// The deadline counts from now, not from the last contact: this process may have been the one that stalled.
 	ctx, cancel := context.WithTimeout(ctx, w.Timeout-w.VoteHold)
@@ -83,7 +87,7 @@ func (w *Watcher) probe(ctx context.Context, leader string) Cause {
 	for {
 		r, err := w.Ask(ctx, leader)
 		switch {
-		case err == nil && r.State == raft.Leader, errors.Is(err, peer.ErrOverload):
+		case err == nil && r.State == raft.Leader, errors.Is(err, peer.ErrOverload): // an overloaded node is alive
 			return ""
 		case err == nil, errors.Is(err, peer.ErrUnknownCall): // a node that has restarted may not have its handlers yet
 			return SteppedDown
@@ -110,7 +114,9 @@ func (w *Watcher) replace(ctx context.Context, last raftnet.Contact, cause Cause
 		if contact.Leader == last.Leader && stance == raftnet.Loyal { // the leader was heard again
 			return
 		}
-		// GiveUp again, because the leader may have been heard during the poll.
+
+		// Stand if the other voters' reports elect this replica. Give up once more first, because the leader may have been heard
+		// during the poll.
 		if stance == raftnet.GaveUp && w.poll(ctx, last).elects(w.Node) && w.Transport.GiveUp(last) {
 			w.OnStand(last.Leader, cause)
 			w.Transport.Stand()

@@ -8,8 +8,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A bundle is a reservation over several events. Its home group decides its state and tells the other groups, the participants, which
-// each keep a record of their own holds. This file checks that these records agree.
+// This file checks that the Raft groups agree on their bundles. A bundle is a reservation over several events, and a part is one
+// event's hold within it. The bundle's home group decides its state and tells the other groups, the participants, which each keep
+// a record of their own parts. In a record, the group number 0 stands for the group that keeps the record.
 
 // checkBundles checks that the groups of a node agree on their bundles. It checks only clusters
 // of one voter: with several voters, the groups of one replica may be at different moments.
@@ -45,20 +46,20 @@ func seatStates(machines []machine.Machine) []*shard.State {
 // bundleProblems compares the bundles of all groups and returns the contradictions. states is
 // the result of seatStates.
 func bundleProblems(states []*shard.State) (problems []string) {
-	for group, s := range states {
-		if s == nil {
+	for group, state := range states {
+		if state == nil {
 			continue
 		}
-		for n := uint32(1); n <= s.Bundles(); n++ {
-			b, ok := s.Bundle(n)
+		for n := uint32(1); n <= state.Bundles(); n++ {
+			bundle, ok := state.Bundle(n)
 			if !ok {
 				continue
 			}
 			var why string
-			if b.Home == 0 { // this group is the home
-				why = homeProblem(states, group, &b)
+			if bundle.Home == 0 { // this group is the home
+				why = homeProblem(states, group, &bundle)
 			} else {
-				why = participantProblem(states, group, &b)
+				why = participantProblem(states, group, &bundle)
 			}
 			if why != "" {
 				problems = append(problems, fmt.Sprintf("group %d: bundle %d: %s", group, n, why))
@@ -73,14 +74,14 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return ""
 	}
-	for _, p := range b.Parts {
-		if p.Group == 0 || int(p.Group) >= len(states) || states[p.Group] == nil { // the home's own part, or an unreadable group
+	for _, part := range b.Parts {
+		if part.Group == 0 || int(part.Group) >= len(states) || states[part.Group] == nil { // the home's own part, or an unreadable group
 			continue
 		}
-		joined, ok := states[p.Group].JoinedBundle(shard.Txn{Home: uint16(home), Bundle: b.Number})
-		hasHold := ok && slices.ContainsFunc(joined.Parts, func(q shard.Part) bool { return q.Event == p.Event && q.Hold == p.Hold })
+		joined, ok := states[part.Group].JoinedBundle(shard.Txn{Home: uint16(home), Bundle: b.Number})
+		hasHold := ok && slices.ContainsFunc(joined.Parts, func(q shard.Part) bool { return q.Event == part.Event && q.Hold == part.Hold })
 		if !hasHold {
-			return fmt.Sprintf("it is held or booked, but group %d does not have hold %d of event %d", p.Group, p.Hold, p.Event)
+			return fmt.Sprintf("it is held or booked, but group %d does not have hold %d of event %d", part.Group, part.Hold, part.Event)
 		}
 	}
 	return ""
@@ -92,15 +93,17 @@ func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) s
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""
 	}
-	home, ok := states[b.Home].Bundle(b.At) // At is the bundle's number in its home group
+	home, homeHasIt := states[b.Home].Bundle(b.At) // At is the bundle's number in its home group
 	notToldYet := slices.Contains(home.Pending, uint16(group))
 	switch {
-	case !ok && b.State != shard.BundleOpen && b.State != shard.BundleEnded:
+	case !homeHasIt && b.State != shard.BundleOpen && b.State != shard.BundleEnded:
 		return fmt.Sprintf("it exists here, but group %d, which decides, does not have it", b.Home)
-	case !ok, b.State == home.State, notToldYet && b.State <= shard.BundleHeld:
+	case !homeHasIt, b.State == home.State:
 		return ""
+	case notToldYet && b.State <= shard.BundleHeld:
+		return "" // the home has yet to tell this group its decision
 	case b.State == shard.BundleBooked && notToldYet && home.State == shard.BundleCancelled:
-		return ""
+		return "" // the home has yet to tell this group of the cancellation
 	case home.State == shard.BundleEnded && b.State == shard.BundleOpen:
 		return "" // held here after the home group ended the bundle: this group will ask, and end it too
 	case home.State == shard.BundleCancelled && b.State == shard.BundleEnded:

@@ -12,6 +12,10 @@ import (
 
 // This file checks that the data directories of several stopped nodes agree. A copy is one node's replica of a group, and a mark
 // is the term and hash of one log entry. It also checks that every event in the directory (group 0) exists in its own group.
+//
+// An inspection is one check of these directories; it calls each directory a replica, and collects what is wrong as problems. A
+// storedGroup is one copy, and its field m is the state that a replay of its log has produced, or nil if the replay failed. An
+// event's placement is the directory's record of its creation and its group.
 
 // compare compares the replicas of each group: entry by entry where their logs overlap,
 // and by the digest of the state at the last entry that all of them have.
@@ -47,20 +51,20 @@ func (in *inspection) compareGroup(ctx context.Context, copies []*storedGroup) e
 	if index == 0 {
 		return nil
 	}
-	c := Comparison{Group: copies[0].no, Index: index}
+	comparison := Comparison{Group: copies[0].no, Index: index}
 	for _, g := range copies {
-		m, err := g.stateAt(ctx, index)
+		state, err := g.stateAt(ctx, index)
 		if err != nil {
 			return err
 		}
-		if m == nil {
+		if state == nil {
 			return nil // this replica has only a later snapshot, so the state at index is gone
 		}
-		c.Digests = append(c.Digests, machine.HexDigest(m.Digest()))
+		comparison.Digests = append(comparison.Digests, machine.HexDigest(state.Digest()))
 	}
-	in.report.Compared = append(in.report.Compared, c)
-	if len(slices.Compact(slices.Clone(c.Digests))) > 1 {
-		in.problem("group %d: the replicas differ at entry %d: %v", c.Group, index, c.Digests)
+	in.report.Compared = append(in.report.Compared, comparison)
+	if len(slices.Compact(slices.Clone(comparison.Digests))) > 1 {
+		in.problem("group %d: the replicas differ at entry %d: %v", comparison.Group, index, comparison.Digests)
 	}
 	return nil
 }
@@ -88,8 +92,8 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 		committed = max(committed, g.report.Known)
 	}
 
-	// Go backwards to the first entry on which the logs agree. From there on, and in committed entries, any difference is a
-	// problem.
+	// Go backwards to find agreed, the last entry on which the logs agree. A difference at or before that entry, or in a committed
+	// entry, is a problem.
 	agreed := uint64(0)
 	for i := high; i >= low && i > 0; i-- {
 		equal, sameTerm, inAllLogs := marksAt(copies, i)
@@ -107,8 +111,8 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 	return agreed
 }
 
-// marksAt compares the entries at index i. inAllLogs is false if a log lacks the entry because a snapshot replaced it. Such an
-// entry was committed.
+// marksAt compares the copies' entries at index i. It reports whether they are equal, and whether they have the same term.
+// inAllLogs is false if a log lacks the entry because a snapshot replaced it. Such an entry was committed.
 func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) {
 	first, ok := copies[0].mark(i)
 	equal = true
@@ -126,18 +130,18 @@ func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) 
 // checkPlacements checks that each event that is active in the directory group exists in its own group. It needs the
 // data of a majority of the voters, because on a single replica the directory group may be ahead of the others.
 func (in *inspection) checkPlacements() {
-	for _, r := range in.replicas {
-		if len(r.groups) == 0 || 2*len(in.replicas) <= len(r.groups[0].voters()) {
+	for _, replica := range in.replicas {
+		if len(replica.groups) == 0 || 2*len(in.replicas) <= len(replica.groups[0].voters()) { // no majority
 			continue
 		}
-		d, ok := r.groups[0].m.(*machine.Directory)
+		d, ok := replica.groups[0].m.(*machine.Directory)
 		if !ok {
 			continue
 		}
-		for _, l := range d.Dir.Events() {
-			p := d.Dir.Placement(l.ID)
-			if p.Active && in.isMissing(d.Dir, p) {
-				in.problem("%sgroup 0: event %s is active, but group %d does not have it", r.label, p.Create.ID, p.Group)
+		for _, event := range d.Dir.Events() {
+			placement := d.Dir.Placement(event.ID)
+			if placement.Active && in.isMissing(d.Dir, placement) {
+				in.problem("%sgroup 0: event %s is active, but group %d does not have it", replica.label, placement.Create.ID, placement.Group)
 			}
 		}
 	}
@@ -161,16 +165,19 @@ func (in *inspection) isMissing(d *directory.Directory, p *directory.Placement) 
 		if int(p.Group) >= len(r.groups) {
 			continue
 		}
-		m, ok := r.groups[p.Group].m.(*machine.Seats)
+		seats, ok := r.groups[p.Group].m.(*machine.Seats)
 		if !ok {
 			return false // the group could not be read, which is already reported
 		}
-		if _, deleted := m.State.FindDeleted(p.Create.ID, p.Nonce()); deleted {
+		if _, deleted := seats.State.FindDeleted(p.Create.ID, p.Nonce()); deleted {
 			return false
 		}
-		if no, ok := m.State.Find(p.Create.ID); ok { // on a replica that is behind, it may be an earlier event with the id
-			e := m.State.Head(no)
-			if e.ChartHasChanged() || (e.Chart() == p.Create.Chart && d.CreatedFrom(p, e)) {
+
+		// On a replica that is behind, the id may belong to an earlier event, so check that the event comes from this placement.
+		// An event whose chart has changed is accepted without the check.
+		if no, ok := seats.State.Find(p.Create.ID); ok {
+			event := seats.State.Head(no)
+			if event.ChartHasChanged() || (event.Chart() == p.Create.Chart && d.CreatedFrom(p, event)) {
 				return false
 			}
 		}

@@ -22,16 +22,17 @@ type Folder struct {
 	in       *inspection
 }
 
-// Replay reads one data directory as Folders does. Any problem in the directory is an error that wraps disk.ErrDamaged.
-// The other errors are those of Folders. If the node had halted at an entry that panics, the state is the one before it.
+// Replay locks one data directory, verifies its files, and replays the log of each group. Any problem in the directory is an error
+// that wraps disk.ErrDamaged. Replay also fails if the directory does not exist or is in use, or if ctx ends. If the node had
+// halted at an entry that panics, the state is the one before that entry.
 func Replay(ctx context.Context, dir string) (*Folder, error) {
 	in := &inspection{report: &Report{Problems: []string{}}, salvage: true}
-	r, err := in.readFolder(ctx, dir)
+	folder, err := in.readFolder(ctx, dir)
 	if err != nil {
 		in.close()
 		return nil, err
 	}
-	return r, nil
+	return folder, nil
 }
 
 func (in *inspection) readFolder(ctx context.Context, dir string) (*Folder, error) {
@@ -44,14 +45,14 @@ func (in *inspection) readFolder(ctx context.Context, dir string) (*Folder, erro
 	if p := in.report.Problems; len(p) > 0 {
 		return nil, fmt.Errorf("%w: %s: %s", disk.ErrDamaged, dir, strings.Join(p, "; "))
 	}
-	r := &Folder{ReplicaReport: in.report.Replicas[0], in: in}
+	folder := &Folder{ReplicaReport: in.report.Replicas[0], in: in}
 	for _, g := range in.replicas[0].groups {
-		r.Machines = append(r.Machines, g.m)
+		folder.Machines = append(folder.Machines, g.m)
 		if g.warning != "" {
-			r.Warnings = append(r.Warnings, g.warning)
+			folder.Warnings = append(folder.Warnings, g.warning)
 		}
 	}
-	return r, nil
+	return folder, nil
 }
 
 // Close unlocks the directory. The report and the machines stay valid.
@@ -60,15 +61,15 @@ func (r *Folder) Close() { r.in.close() }
 // DropMissingEvents deactivates, in the directory group, the events that are missing in their groups. That can happen
 // because the groups of one node may be at different moments. It returns a warning for each event.
 func (r *Folder) DropMissingEvents() (warnings []string) {
-	m, ok := r.Machines[0].(*machine.Directory)
+	group0, ok := r.Machines[0].(*machine.Directory)
 	if !ok {
 		return nil
 	}
-	for _, l := range m.Dir.Events() {
-		p := m.Dir.Placement(l.ID)
-		if p.Active && r.in.isMissing(m.Dir, p) {
-			m.Dir.Deactivate(p.Create.ID)
-			warnings = append(warnings, fmt.Sprintf("event %s belongs to group %d, which does not have it: the event starts again with all seats free, and its sales are lost", p.Create.ID, p.Group))
+	for _, event := range group0.Dir.Events() {
+		placement := group0.Dir.Placement(event.ID)
+		if placement.Active && r.in.isMissing(group0.Dir, placement) {
+			group0.Dir.Deactivate(placement.Create.ID)
+			warnings = append(warnings, fmt.Sprintf("event %s belongs to group %d, which does not have it: the event starts again with all seats free, and its sales are lost", placement.Create.ID, placement.Group))
 		}
 	}
 	return warnings
@@ -77,11 +78,11 @@ func (r *Folder) DropMissingEvents() (warnings []string) {
 // FinishDeletions deletes, in their groups, the events that the directory group has removed. Such a group is at a moment before
 // the deletion. It returns a warning for each event that cannot be deleted there.
 func (r *Folder) FinishDeletions() (warnings []string) {
-	m, ok := r.Machines[0].(*machine.Directory)
+	group0, ok := r.Machines[0].(*machine.Directory)
 	if !ok {
 		return nil
 	}
-	for _, deletion := range m.Dir.Freeze().Deletions {
+	for _, deletion := range group0.Dir.Freeze().Deletions {
 		for group, other := range r.Machines {
 			seats, ok := other.(*machine.Seats)
 			if !ok {
@@ -89,15 +90,18 @@ func (r *Folder) FinishDeletions() (warnings []string) {
 			}
 
 			// An event that was created after the deletion is a successor with the same id.
-			no, found := seats.State.Find(deletion.EventID)
-			if !found || seats.State.Head(no).CreatedAt() > deletion.At {
-				continue
-			}
-			// The clocks of groups differ, so the time alone does not rule out the event that has the id now.
-			if p := m.Dir.Placement(deletion.EventID); p != nil && int(p.Group) == group && m.Dir.HasSecretOf(p, seats.State.Head(no)) {
+			eventNo, found := seats.State.Find(deletion.EventID)
+			if !found || seats.State.Head(eventNo).CreatedAt() > deletion.At {
 				continue
 			}
 
+			// The clocks of groups differ, so the time alone does not prove that this is the deleted event. Keep the event if its
+			// secret shows that it is the one that the directory lists under the id now.
+			if placement := group0.Dir.Placement(deletion.EventID); placement != nil && int(placement.Group) == group && group0.Dir.HasSecretOf(placement, seats.State.Head(eventNo)) {
+				continue
+			}
+
+			// Apply the deletion that the group has missed.
 			var out command.Result
 			seats.Apply(seats.Now(), &command.Envelope{Cmd: &boxoffice.DeleteEvent{ID: deletion.EventID, Placement: deletion.Epoch}}, &out)
 			if out.Err != nil {

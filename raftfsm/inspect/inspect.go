@@ -16,6 +16,39 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file checks the data directories of stopped nodes, for "usher check". Each directory is called a replica, and holds the
+// snapshots and the log of every Raft group. Corrupt data does not end the check, but is collected as a list of problems.
+
+// Folders reads the data directories of some or all replicas of one cluster, without changing their data. It locks the
+// directories, verifies every entry and every snapshot, replays the logs, checks all invariants, and compares the
+// replicas. Report.Problems lists what is wrong with the data. An error means that the directories could not be read:
+// one does not exist or is in use (*disk.DirInUseError), or ctx has ended.
+func Folders(ctx context.Context, dirs ...string) (*Report, error) {
+	in := &inspection{report: &Report{Problems: []string{}}}
+	defer in.close()
+
+	// Lock all directories, and then check each on its own.
+	for _, dir := range dirs {
+		if err := in.open(dir); err != nil {
+			return nil, err
+		}
+	}
+	for _, r := range in.replicas {
+		in.checkRecords(r) // the small JSON files
+		if err := in.readReplica(ctx, r); err != nil {
+			return nil, err
+		}
+	}
+
+	// Check the replicas against each other, and the groups against each other.
+	if err := in.compare(ctx); err != nil {
+		return nil, err
+	}
+	in.checkPlacements() // each event that group 0 lists exists in its own group
+	in.checkBundles()    // the groups agree on reservations over several events
+	return in.report, nil
+}
+
 // Report is the result of Folders for the data directories of one cluster's replicas.
 type Report struct {
 	Replicas []ReplicaReport `json:"replicas"`
@@ -68,41 +101,12 @@ type Comparison struct {
 
 var groupFolder = regexp.MustCompile(`^[0-9]{2}$`)
 
-// Folders reads the data directories of some or all replicas of one cluster, without changing their data. It locks the
-// directories, verifies every entry and every snapshot, replays the logs, checks all invariants, and compares the
-// replicas. Report.Problems lists what is wrong with the data. An error means that the directories could not be read:
-// one does not exist or is in use (*disk.DirInUseError), or ctx has ended.
-func Folders(ctx context.Context, dirs ...string) (*Report, error) {
-	in := &inspection{report: &Report{Problems: []string{}}}
-	defer in.close()
-
-	// Lock all directories, and then check each on its own.
-	for _, dir := range dirs {
-		if err := in.open(dir); err != nil {
-			return nil, err
-		}
-	}
-	for _, r := range in.replicas {
-		in.checkRecords(r)
-		if err := in.readReplica(ctx, r); err != nil {
-			return nil, err
-		}
-	}
-
-	// Check the replicas against each other, and the groups against each other.
-	if err := in.compare(ctx); err != nil {
-		return nil, err
-	}
-	in.checkPlacements()
-	in.checkBundles()
-	return in.report, nil
-}
-
 // inspection is the state of one call of Folders or Replay.
 type inspection struct {
 	report   *Report
 	replicas []*storedReplica
-	// salvage is for a recovery. A group that has halted because of a panic is read up to that entry, and evicted events are only copied.
+	// salvage is for a recovery. A group that has halted because of a panic is read up to that entry, and the invariants
+	// of evicted events (past events that are kept packed) are not checked.
 	salvage bool
 }
 
@@ -116,15 +120,19 @@ type storedReplica struct {
 
 // storedGroup is one group in the directory of a stopped node.
 type storedGroup struct {
-	no       int
-	groups   int // shard groups of the node
-	dir      string
-	stores   *store.Stores
-	log      *store.SealedLog
-	snaps    []*storedSnapshot // valid ones, newest first
-	marks    []entryMark       // term and hash of each readable entry, from the index first on
-	first    uint64
-	config   raft.Configuration
+	no     int // the number of the group
+	groups int // how many groups the node has besides group 0
+	dir    string
+
+	// What was read from the group's files.
+	stores *store.Stores
+	log    *store.SealedLog   // reads the log of stores, and verifies each entry
+	snaps  []*storedSnapshot  // valid ones, newest first
+	marks  []entryMark        // term and hash of each readable entry, from the index first on
+	first  uint64             // the index of the log's first entry
+	config raft.Configuration // the latest list of voters and non-voters
+
+	// The results.
 	report   GroupReport
 	m        machine.Machine // the state at report.Applied; nil if the replay has failed
 	problems []string
@@ -132,7 +140,7 @@ type storedGroup struct {
 	warning  string // says which entries replayUpToPanic has left out
 }
 
-// open locks a data directory, reports the marks that keep a node from opening it, and lists its groups.
+// open locks a data directory, reports an unfinished restore or a quarantine, and lists its groups.
 func (in *inspection) open(dir string) error {
 	r := &storedReplica{dir: dir}
 	names, err := groupFolders(dir)

@@ -31,7 +31,8 @@ type entryMark struct {
 func (g *storedGroup) openLog() {
 	g.report.LogStore = store.KindOf(g.dir)
 	err := machine.CatchPanic(func() (err error) {
-		g.stores, err = store.Open(g.dir, g.report.LogStore, 0, true)
+		const defaultSegmentBytes, readOnly = 0, true
+		g.stores, err = store.Open(g.dir, g.report.LogStore, defaultSegmentBytes, readOnly)
 		return err
 	})
 	if err != nil {
@@ -64,6 +65,7 @@ func (g *storedGroup) readStable() {
 // readEntries reads the log and verifies each entry. It stops at the first corrupt entry, because no later one can be
 // applied. It returns an error only if ctx ends.
 func (g *storedGroup) readEntries(ctx context.Context) error {
+	// Begin with what the newest snapshot says. The log may add to it.
 	if len(g.snaps) > 0 {
 		g.report.Last = g.snaps[0].Index
 		g.config = g.snaps[0].Configuration
@@ -88,16 +90,18 @@ func (g *storedGroup) readEntries(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		var l raft.Log
-		if err := g.log.Read(i, &l); err != nil {
+		var entry raft.Log
+		if err := g.log.Read(i, &entry); err != nil {
+			// A store that is not monotonic may have a gap where a snapshot covers the entries. An empty mark stands for such an
+			// entry.
 			if errors.Is(err, raft.ErrLogNotFound) && i <= g.report.Last && !g.log.IsMonotonic() {
-				g.marks = append(g.marks, entryMark{}) // a gap that a snapshot covers
+				g.marks = append(g.marks, entryMark{})
 				continue
 			}
 			g.problem("entry %d (%s has %d to %d): %v", i, g.stores.LogPath, first, last, err)
 			break
 		}
-		g.addMark(&l)
+		g.addMark(&entry)
 	}
 	g.report.Last = max(g.report.Last, first+uint64(len(g.marks))-1)
 	return nil

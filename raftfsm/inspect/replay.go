@@ -40,11 +40,13 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 // node's store.UnappliedFile says that nothing later was applied. Otherwise it returns nil, and the problem stays.
 func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, error) {
 	cause := g.panicked
+
+	// From is the first entry that the node never applied, and Doubt says why that entry may have been applied after all.
 	record, err := store.OpenUnapplied(g.dir, 0, 0)
 	if err != nil || record.Doubt(record.From()) != "" {
 		return nil, nil
 	}
-	g.problems = g.problems[:len(g.problems)-1] // the panic
+	g.problems = g.problems[:len(g.problems)-1] // withdraw the problem that reports the panic
 	g.warning = fmt.Sprintf("%v. Entries %d to %d, which this node never applied, are left out. A fixed binary would recover them too", cause, record.From(), g.report.Last)
 	return g.replay(ctx, record.From()-1)
 }
@@ -53,18 +55,20 @@ func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, err
 // recorded a problem.
 func (g *storedGroup) restoreSnapshot(limit uint64) (m machine.Machine, from uint64, ok bool) {
 	m = machine.NewOffline(g.no, g.groups)
-	for _, s := range g.snaps {
-		if s.Index > limit {
+	for _, snapshot := range g.snaps {
+		if snapshot.Index > limit {
 			continue
 		}
-		if err := s.restore(m); err != nil { // readSnapshots verified it, so the disk has returned different data now
-			g.problem("snapshot %s: %v", s.ID, err)
+		if err := snapshot.restore(m); err != nil { // readSnapshots verified it, so the disk has returned different data now
+			g.problem("snapshot %s: %v", snapshot.ID, err)
 			return nil, 0, false
 		}
-		g.report.Snapshot = s.report()
-		from = s.Index
+		g.report.Snapshot = snapshot.report()
+		from = snapshot.Index
 		break
 	}
+
+	// The log, which begins at g.first, must continue where the snapshot ends.
 	g.report.Applied = from
 	if from < limit && from+1 < g.first {
 		g.problem("the log begins at entry %d, but no valid snapshot goes beyond entry %d", g.first, from)

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
+// This file verifies the snapshots of one Raft group in a stopped node's data directory. A bad snapshot is recorded as a problem
+// of the group, and the inspection goes on.
+
 // storedSnapshot is a snapshot whose meta.json is intact.
 type storedSnapshot struct{ *store.Snapshot }
 
@@ -31,8 +34,8 @@ func (g *storedGroup) readSnapshots() {
 	}
 }
 
-// verifySnapshot checks a snapshot's checksums, and that m can restore the state. It returns the errors of
-// both: the first shows that the data has changed, the second where.
+// verifySnapshot checks a snapshot's checksums, and that the empty state machine m can restore it. It runs both checks and joins
+// their errors: a wrong checksum shows that the data has changed, and the failed restore shows where.
 func verifySnapshot(dir string, m machine.Machine) (*storedSnapshot, error) {
 	meta, err := store.ReadSnapshot(dir)
 	if err != nil {

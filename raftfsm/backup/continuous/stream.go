@@ -32,7 +32,7 @@ func (s *session) stream(ctx context.Context) error {
 		complete: time.UnixMilli(s.open.Complete),
 	}
 
-	// No time record may be earlier than the last uploaded segment's time, or than now if the run has no segment yet.
+	// Times in the stream begin at the time of the last uploaded segment, or now if that is earlier or there is no such segment.
 	c.earliest = s.sample().wall
 	if s.open.name.seq > 0 && s.open.name.at.Before(c.earliest) {
 		c.earliest = s.open.name.at
