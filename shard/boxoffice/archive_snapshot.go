@@ -9,6 +9,7 @@ import (
 
 	"github.com/usherhq/usher/shard/fields"
 	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/spelling"
 )
 
 // An event's "file" is all of the box office's records about it, and the file of an ended event is evicted to an archive of
@@ -211,4 +212,25 @@ func (o *Office) checkArchived(f *file, a *archivedFile) error {
 		return fmt.Errorf("the index of words of evicted event %s does not match its orders", id)
 	}
 	return nil
+}
+
+// wordsVersion identifies the function from an order to its words. A snapshot stores it with each index of words, and a release with
+// another version rebuilds the index. Change the number whenever Order.words or package spelling yields other words.
+var wordsVersion = frame.MixBytes(1, []byte(spelling.Tables))
+
+// words returns the index of the words of the file's orders.
+func (z *frozenFile) words() frame.Index {
+	var hashes []uint32
+	for _, l := range z.ledgers {
+		orders, ok := l.(ledger[orderRecord])
+		if !ok {
+			continue
+		}
+		for _, r := range orders.all() {
+			for w := range r.Order.words {
+				hashes = append(hashes, uint32(w))
+			}
+		}
+	}
+	return frame.NewIndex(hashes)
 }

@@ -11,29 +11,13 @@ import (
 // A buyer in a waiting room can leave a request for seats. When the room admits the buyer, this file makes an "offer": a hold that
 // meets the request. It finds seats in the same way as the waiting list does, and shares the list's budget of work per log entry,
 // entryWork.
+//
+// Work is counted in units of roughly a microsecond. A Wish holds a buyer's criteria. A channel keeps places for buyers who know its
+// key, and can have its own queue, or "line", in the waiting room. A guest is a buyer without an account, whose "mark" names the IP
+// network that they came from.
 
 // lotsInWork is how many lots (blocked or allotted places of an area) an offer scans per unit of work, counting all its scans.
 const lotsInWork = 64
-
-// BeforeQueueOffers ends the expired holds of some events, and serves their waiting lists, as far as the budgets of the log entry allow.
-// It reports whether that is complete. If not, a call in the next entry gets further.
-func (o *Office) BeforeQueueOffers(now int64, events []uint32) bool {
-	o.After(now) // the command may have sold seats, which count against the caps of ticket types
-	for _, event := range events {
-		if o.seats.Archived(event) || o.seats.Event(event).SaleOver(now) {
-			continue
-		}
-		o.swept += o.seats.Sweep(now, event, shard.ExpireLimit-o.swept)
-		if o.swept >= shard.ExpireLimit {
-			return false
-		}
-	}
-	offering := func(event uint32) bool { return o.BeforeClaim(now, event) != nil }
-	if slices.ContainsFunc(events, offering) && o.worked < entryWork {
-		o.continueRounds(now) // the leader proposes a Step only after many entries for the rooms
-	}
-	return !slices.ContainsFunc(events, offering)
-}
 
 // QueueOffer describes the request of a buyer whom a waiting room admits, and receives the result of OfferToQueue.
 type QueueOffer struct {
@@ -54,7 +38,8 @@ type QueueOffer struct {
 	Work         int  // in the unit of entryWork
 }
 
-// OfferToQueue holds seats for a request, and marks the hold as inventory.HoldPending. The errors are those of a claim.
+// OfferToQueue holds seats for a request, and stores the result in q. It marks the hold as inventory.HoldPending. The errors are
+// those of a claim.
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	// Narrow the request to the ticket types that are available, and to the categories that the buyer can afford.
 	e := o.seats.Event(q.Event)
@@ -68,7 +53,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 		return inventory.ErrSeatsUnavailable
 	}
 
-	// Claim seats that suit it, among the seats that the buyer's line may reach.
+	// Claim seats that meet the criteria. reach says which seats the buyer may get: a channel's line also reaches that channel's
+	// seats.
 	key := e.KeyOf(q.Channel)
 	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
@@ -95,15 +81,15 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 // Wish restricts Party to the acceptable categories that are within MaxPrice. categories is the number of categories in the event's
 // plan. It returns false if none is left.
 func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish, bool) {
-	w, ranked := q.Party, q.Categories
+	wish, ranked := q.Party, q.Categories
 	if q.MaxPrice != nil {
 		var types []string
-		typed := uint32(0)
+		withType := uint32(0)
 		for _, t := range q.Types {
 			types = append(types, t.Name)
-			typed += t.Count
+			withType += t.Count
 		}
-		if typed < w.Quantity {
+		if withType < wish.Quantity {
 			types = append(types, "") // the remaining tickets have the standard price
 		}
 
@@ -111,12 +97,39 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 		affordable := rules.Affordable(new(rules.List(q.Channel)), types, *q.MaxPrice)
 		ranked = slices.DeleteFunc(slices.Clone(ranked), func(c uint32) bool { return affordable>>(c-1)&1 == 0 })
 		if affordable == 0 || len(ranked) == 0 && len(q.Categories) > 0 {
-			return w, false
+			return wish, false
 		}
-		if len(ranked) == 0 && affordable != 1<<categories-1 { // if all are affordable, share the search of buyers without a maximum
-			w.Among = affordable
+
+		// If every category is affordable, Among stays 0, so that the buyer shares the search of buyers without a maximum price.
+		allAffordable := affordable == 1<<categories-1
+		if len(ranked) == 0 && !allAffordable {
+			wish.Among = affordable
 		}
 	}
-	w.SetCategories(ranked)
-	return w, true
+	wish.SetCategories(ranked)
+	return wish, true
+}
+
+// BeforeQueueOffers must be called before offers are made for these events. It ends their expired holds, and lets their waiting
+// lists choose first, as far as the budgets of the log entry allow. It reports whether that is complete. If not, a call in the next
+// entry gets further.
+func (o *Office) BeforeQueueOffers(now int64, events []uint32) bool {
+	o.After(now) // the command may have sold seats, which count against the caps of ticket types
+	for _, event := range events {
+		if o.seats.Archived(event) || o.seats.Event(event).SaleOver(now) {
+			continue
+		}
+		o.swept += o.seats.Sweep(now, event, shard.ExpireLimit-o.swept)
+		if o.swept >= shard.ExpireLimit {
+			return false
+		}
+	}
+
+	// BeforeClaim fails while seats are still being offered to the waiting list. Continue those offers here if the entry has work to
+	// spare, because the leader proposes the background command Step only after many entries for the waiting rooms.
+	offering := func(event uint32) bool { return o.BeforeClaim(now, event) != nil }
+	if slices.ContainsFunc(events, offering) && o.worked < entryWork {
+		o.continueRounds(now)
+	}
+	return !slices.ContainsFunc(events, offering)
 }

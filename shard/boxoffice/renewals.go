@@ -19,6 +19,9 @@ import (
 // This file stores campaigns and renewals, and follows what becomes of their holds; renewals_hold.go makes the holds. A renewal's
 // record outlives its hold, so that nothing is held again that was paid or declined. It has no personal data, which stays with last
 // season's booking.
+//
+// The events of a package are its "nights". A renewal has a hold in each night, and its record names the hold of the first night.
+// The tables are ledgers: numbered records in copy-on-write pages, whose current generation is gen.
 
 // maxRenewalName bounds the names of packages and places in these records.
 const maxRenewalName = 1 << 10
@@ -37,10 +40,10 @@ const (
 type Campaign struct {
 	Package              string
 	Nights               []uint32 // the package's events. They tell it from packages of the same name in other series
-	FromGroup, FromEvent uint32
-	FromPackage, Channel string
-	Deadline             int64  // unix ms
-	Round                uint32 // counts the requests; 0 in a command
+	FromGroup, FromEvent uint32   // the Raft group and an event of last season
+	FromPackage, Channel string   // last season's package, and the channel whose seats the holds may include
+	Deadline             int64    // unix ms
+	Round                uint32   // counts the requests; 0 in a command
 	Status               CampaignStatus
 }
 
@@ -82,21 +85,21 @@ func (s *Subscription) list(f *fields.Fields) {
 
 // Renewal is what a campaign has done for one subscriber.
 type Renewal struct {
-	Campaign, Round uint32
+	Campaign, Round uint32 // the campaign's number, and its last round that handled the subscriber
 	From            Subscription
 	Status          RenewalStatus
-	Deadline        int64  // unix ms
-	Places          uint32 // how many the subscriber had
-	Missed          []MissedPlace
-	TypesDropped    bool
-	Channel         string // the channel whose seats the hold may include
+	Deadline        int64         // unix ms
+	Places          uint32        // how many the subscriber had
+	Missed          []MissedPlace // the subscriber's places that could not be held
+	TypesDropped    bool          // some places have lost their ticket type
+	Channel         string        // the channel whose seats the hold may include
 
 	// The remaining fields describe the hold's first night. They are zero if nothing was ever held.
 
-	FirstEvent, FirstHold uint32 // the hold that the subscriber's link names
-	Event, Hold           uint32 // the latest hold
-	Booking               uint32
-	Seats                 []uint32
+	FirstEvent, FirstHold uint32   // the hold that the subscriber's link names
+	Event, Hold           uint32   // the latest hold
+	Booking               uint32   // the booking that the hold became, or 0
+	Seats                 []uint32 // the seats of the latest hold
 }
 
 // Fields encodes or decodes the record, depending on the direction of f.
@@ -143,8 +146,14 @@ type renewals struct {
 	ended        []uint32 // the records whose hold the current command has ended
 }
 
+// init creates the two tables. The callback indexes each renewal that is stored or read from a snapshot.
 func (s *renewals) init() {
-	*s = renewals{byCampaign: map[uint32][]uint32{}, bySubscriber: map[subscriberRef]uint32{}, byHold: map[holdRef]uint32{}, byBooking: map[bookingRef]uint32{}}
+	*s = renewals{
+		byCampaign:   map[uint32][]uint32{},
+		bySubscriber: map[subscriberRef]uint32{},
+		byHold:       map[holdRef]uint32{},
+		byBooking:    map[bookingRef]uint32{},
+	}
 	s.campaigns = newLedger(frameCampaigns, func(uint32, *Campaign) {}, nil)
 	s.ledger = newLedger(frameRenewals, func(n uint32, r *Renewal) {
 		addTo(s.byCampaign, r.Campaign, n)
@@ -173,7 +182,7 @@ func (s *renewals) store(gen uint64, r Renewal) uint32 {
 
 // StartRenewals begins a campaign, or its next round.
 type StartRenewals struct {
-	Event    uint32 // which remembers the key
+	Event    uint32 // the event that stores the result for the idempotency key
 	Key      inventory.Key
 	Campaign Campaign
 }
@@ -189,6 +198,7 @@ func (c *StartRenewals) Fields(f *fields.Fields) {
 	c.Campaign.Fields(f)
 }
 
+// apply stores the campaign as running. If the package has a campaign already, the command replaces it and counts one more round.
 func (c *StartRenewals) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		next := c.Campaign
@@ -232,7 +242,8 @@ func (o *Office) RenewalFor(campaign uint32, from Subscription) *Renewal {
 	return o.Renewal(o.renewals.bySubscriber[subscriberRef{campaign, from}])
 }
 
-// RenewalOfHold returns the renewal that has a hold, or had it before a ChangeHold. It returns nil if there is none.
+// RenewalOfHold returns the renewal that has a hold, or had it before. Changing a hold replaces it by a new hold, so the search
+// follows the chain of replacements. It returns nil if there is no such renewal.
 func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
 	for ; hold != 0; event, hold = o.ReplacementOf(event, hold) {
 		if n := o.renewals.byHold[holdRef{event, hold}]; n != 0 {
@@ -242,7 +253,8 @@ func (o *Office) RenewalOfHold(event, hold uint32) *Renewal {
 	return nil
 }
 
-// HoldsOfRenewal returns the events and numbers of the holds that a renewal is still known to have had, on their first nights.
+// HoldsOfRenewal yields the event and the number of each hold that a renewal has had, from the first to the latest. It leaves out
+// replacements that are no longer remembered.
 func (o *Office) HoldsOfRenewal(r *Renewal) iter.Seq2[uint32, uint32] {
 	return func(yield func(event, hold uint32) bool) {
 		for event, n := r.FirstEvent, r.FirstHold; n != 0 && (event != r.Event || n != r.Hold); event, n = o.ReplacementOf(event, n) {
@@ -289,42 +301,45 @@ func (o *Office) noteEndedRenewal(event, hold uint32) {
 // followRenewals records what a command has done to the holds of renewals.
 func (o *Office) followRenewals() {
 	for _, n := range o.renewals.ended {
-		r := *o.Renewal(n)
-		if event, next := o.ReplacementOf(r.Event, r.Hold); next != 0 {
-			r.Event = event
-			r.Hold = next
+		renewal := *o.Renewal(n)
+		if event, next := o.ReplacementOf(renewal.Event, renewal.Hold); next != 0 {
+			renewal.Event = event
+			renewal.Hold = next
 		}
-		switch h, _ := o.seats.Event(r.Event).HoldInfo(r.Hold); h.State {
+		switch h, _ := o.seats.Event(renewal.Event).HoldInfo(renewal.Hold); h.State {
 		case inventory.HoldHeld: // the hold was replaced by a changed hold
-			r.Places = max(r.Places, inventory.People(h.Seats))
-			r.Seats = h.Seats
+			renewal.Places = max(renewal.Places, inventory.People(h.Seats))
+			renewal.Seats = h.Seats
 		case inventory.HoldBooked:
-			r.Status = RenewalPaid
-			r.Booking = h.Booking
+			renewal.Status = RenewalPaid
+			renewal.Booking = h.Booking
 		case inventory.HoldReleased:
-			r.Status = RenewalDeclined
+			renewal.Status = RenewalDeclined
 		default:
-			r.Status = RenewalExpired
+			renewal.Status = RenewalExpired
 		}
-		o.renewals.store(o.gen, r)
+		o.renewals.store(o.gen, renewal)
 	}
 	o.renewals.ended = o.renewals.ended[:0]
 }
 
-// noteLateRenewal records a sale that a late payment for a renewal has made, with another hold.
+// noteLateRenewal marks a renewal as paid if its payment has succeeded after its hold had ended. Such a sale is booked with another
+// hold, so the renewal is found through the checkout, the record of the payment.
 func (o *Office) noteLateRenewal(sale shard.Sale) {
 	if len(o.renewals.byHold) == 0 {
 		return
 	}
-	c, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
-	if r := o.RenewalOfHold(sale.Event, c.Hold); r != nil && c.Event == sale.Event && r.Event == sale.Event && r.Status != RenewalHeld && r.Booking == 0 {
-		paid := *r
+	checkout, _ := o.seats.Checkout(o.seats.Event(sale.Event).Booking(sale.Booking).Checkout)
+	if renewal := o.RenewalOfHold(sale.Event, checkout.Hold); renewal != nil && checkout.Event == sale.Event && renewal.Event == sale.Event && renewal.Status != RenewalHeld && renewal.Booking == 0 {
+		paid := *renewal
 		paid.Status = RenewalPaid
 		paid.Booking = sale.Booking
 		o.renewals.store(o.gen, paid)
 	}
 }
 
+// checkRenewals verifies that each renewal has a campaign and is indexed, that a held renewal has an active hold whose expiry is
+// scheduled, and that exactly the paid renewals have a booking.
 func (o *Office) checkRenewals() error {
 	for n, r := range o.renewals.all() {
 		valid := o.Campaign(r.Campaign) != nil && o.RenewalFor(r.Campaign, r.From) == r && int(r.Event) < o.seats.Events()

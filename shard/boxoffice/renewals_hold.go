@@ -14,6 +14,10 @@ import (
 // This file makes renewals: long holds that keep last season's seats for their subscribers, on every night (event) of the new
 // season's package. A campaign makes the renewals of one package, and each run of it is a round. The leader reads last season's
 // bookings, and proposes them in batches as Renew commands. A place is held only if it is free on all nights.
+//
+// A subscriber is "settled" once this round has handled them, or they have paid or declined. The feed is the list of changes that
+// webhooks follow. Terms are what determines the price of a hold. A place's code is a seat's number, or the code that all places of
+// a standing area share.
 
 // MaxRenew is the maximum number of subscribers in a Renew.
 const MaxRenew = 256
@@ -26,19 +30,19 @@ type MissReason uint8
 
 // The reasons. The numbers are in the log and never change.
 const (
-	MissNotInChart MissReason = 1
-	MissUnpriced   MissReason = 2
-	MissErased     MissReason = 3
-	MissTooMany    MissReason = 4
-	MissBlocked    MissReason = 5
-	MissChannel    MissReason = 6
-	MissTaken      MissReason = 7
-	MissWhole      MissReason = 8
+	MissNotInChart MissReason = 1 // the new chart lacks the place
+	MissUnpriced   MissReason = 2 // the package has no price for the place
+	MissErased     MissReason = 3 // the subscriber's personal data was erased
+	MissTooMany    MissReason = 4 // a limit on holds or places is reached
+	MissBlocked    MissReason = 5 // staff have blocked the place
+	MissChannel    MissReason = 6 // the place is kept for another channel
+	MissTaken      MissReason = 7 // somebody else has the place, or it is promised to a waiting room
+	MissWhole      MissReason = 8 // the seat belongs to a table or box that is sold only whole
 )
 
 // MissedPlace is a seat, or one place in an area, that could not be held.
 type MissedPlace struct {
-	ID     string // the new chart may have no number for it
+	ID     string // the place's id as text, because the new chart may have no number for it
 	InArea bool
 	Reason MissReason
 	Event  uint32 // the first night to which the reason applies
@@ -99,7 +103,8 @@ func (c *Renew) Fields(f *fields.Fields) {
 // Work estimates the cost of applying the command. It implements [opcode.Costly].
 func (c *Renew) Work() int { return 1 + 4*len(c.Subscribers)*len(c.Terms.Events) }
 
-// apply fails with ErrSettingsChanged if the round is over, or a night has changed.
+// apply makes or extends the renewal of each subscriber, and then sets the campaign's status. It fails with ErrSettingsChanged if
+// the round is over, or a night has changed.
 func (c *Renew) apply(o *Office, now int64, out *shard.Result) {
 	if out.Err = c.refuse(o, now); out.Err != nil {
 		return
@@ -123,11 +128,11 @@ func (c *Renew) refuse(o *Office, now int64) error {
 		return ErrSettingsChanged
 	}
 	for i := range nights {
-		no := nights[i].Event
-		if e := o.seats.Live(no); e == nil || e.SaleOver(now) || nights[i].Settings != o.SettingsVersion(no) {
+		event := nights[i].Event
+		if e := o.seats.Live(event); e == nil || e.SaleOver(now) || nights[i].Settings != o.SettingsVersion(event) {
 			return ErrSettingsChanged
 		}
-		if slices.ContainsFunc(nights[:i], func(t EventTerms) bool { return t.Event == no }) {
+		if slices.ContainsFunc(nights[:i], func(t EventTerms) bool { return t.Event == event }) {
 			return inventory.ErrBadRequest
 		}
 	}
@@ -140,101 +145,109 @@ func (c *Renew) refuse(o *Office, now int64) error {
 }
 
 // renew holds a subscriber's places, or moves the deadline of those that are held.
-func (c *Renew) renew(o *Office, now int64, campaign *Campaign, s *Subscriber) {
-	r := Renewal{Campaign: c.Campaign, From: s.From}
-	if old := o.RenewalFor(c.Campaign, s.From); old.IsSettled(c.Round) {
+func (c *Renew) renew(o *Office, now int64, campaign *Campaign, subscriber *Subscriber) {
+	renewal := Renewal{Campaign: c.Campaign, From: subscriber.From}
+	if old := o.RenewalFor(c.Campaign, subscriber.From); old.IsSettled(c.Round) {
 		return
 	} else if old != nil {
-		r = *old
+		renewal = *old
 	}
-	if r.Status == RenewalExpired && !o.seats.Deleted(r.Event) {
-		if paid, _ := o.seats.CheckoutOf(r.Event, r.Hold); paid.State == shard.CheckoutLapsed {
+	if renewal.Status == RenewalExpired && !o.seats.Deleted(renewal.Event) {
+		if paid, _ := o.seats.CheckoutOf(renewal.Event, renewal.Hold); paid.State == shard.CheckoutLapsed {
 			return // its payment may still succeed
 		}
 	}
 
 	// Bring the renewal up to this round. The feed is notified only of a new hold or a new deadline.
-	r.Channel = cmp.Or(campaign.Channel, r.Channel)
-	isNews := r.Status != RenewalHeld || r.Deadline != campaign.Deadline
-	r.Round = c.Round
-	r.Deadline = campaign.Deadline
-	if r.Status != RenewalHeld {
-		c.hold(o, now, r.Channel, s, &r)
+	renewal.Channel = cmp.Or(campaign.Channel, renewal.Channel)
+	isNews := renewal.Status != RenewalHeld || renewal.Deadline != campaign.Deadline
+	renewal.Round = c.Round
+	renewal.Deadline = campaign.Deadline
+	if renewal.Status != RenewalHeld {
+		c.hold(o, now, renewal.Channel, subscriber, &renewal)
 	} else if isNews {
-		o.seats.MoveDeadline(r.Event, r.Hold, r.Deadline)
+		o.seats.MoveDeadline(renewal.Event, renewal.Hold, renewal.Deadline)
 	}
-	if n := o.renewals.store(o.gen, r); isNews && r.Status == RenewalHeld {
-		o.seats.Notify(now, r.Event, inventory.NewsRenewal, RenewalSubject+n)
+	if n := o.renewals.store(o.gen, renewal); isNews && renewal.Status == RenewalHeld {
+		o.seats.Notify(now, renewal.Event, inventory.NewsRenewal, RenewalSubject+n)
 	}
 }
 
-// hold holds the subscriber's places that are free on all nights, and records the result in r.
-func (c *Renew) hold(o *Office, now int64, channel string, s *Subscriber, r *Renewal) {
+// hold holds the subscriber's places that are free on all nights, and records the result in renewal.
+func (c *Renew) hold(o *Office, now int64, channel string, subscriber *Subscriber, renewal *Renewal) {
 	var free []WantedPlace
-	free, r.Missed = c.choose(o, now, channel, s.Places)
-	r.Status = RenewalNotHeld
-	r.Places = uint32(len(s.Places))
-	r.Seats = nil
+	free, renewal.Missed = c.choose(o, now, channel, subscriber.Places)
+	renewal.Status = RenewalNotHeld
+	renewal.Places = uint32(len(subscriber.Places))
+	renewal.Seats = nil
 	if len(free) == 0 {
 		return
 	}
 
 	// Grant one hold in each night, with its ticket types.
-	r.TypesDropped = c.dropSoldOutTypes(o, free) || s.TypesDropped
+	renewal.TypesDropped = c.dropSoldOutTypes(o, free) || subscriber.TypesDropped
 	items := make([]inventory.Item, len(c.Terms.Events))
 	for night := range items {
 		items[night] = inventory.Item{Event: c.Terms.Events[night].Event, Seats: seatsOn(night, free)}
 	}
-	parts := o.seats.GrantRenewal(now, r.Deadline, items, s.Holder, channel)
+	parts := o.seats.GrantRenewal(now, renewal.Deadline, items, subscriber.Holder, channel)
 	for night, t := range c.Terms.Events {
 		t.Types = typesOn(night, free)
 		o.storeTerms(now, parts[night].Hold, &t)
 	}
-	r.Status = RenewalHeld
-	r.Event = parts[0].Event
-	r.Hold = parts[0].Hold
-	r.Seats = items[0].Seats
-	if r.FirstHold == 0 || o.seats.Deleted(r.FirstEvent) { // otherwise the earlier link stays valid
-		delete(o.renewals.byHold, holdRef{r.FirstEvent, r.FirstHold})
-		r.FirstEvent, r.FirstHold = r.Event, r.Hold
+	renewal.Status = RenewalHeld
+	renewal.Event = parts[0].Event
+	renewal.Hold = parts[0].Hold
+	renewal.Seats = items[0].Seats
+
+	// The link that the subscriber is sent names the first hold. It stays valid, unless that hold's event was deleted.
+	if renewal.FirstHold == 0 || o.seats.Deleted(renewal.FirstEvent) {
+		delete(o.renewals.byHold, holdRef{renewal.FirstEvent, renewal.FirstHold})
+		renewal.FirstEvent, renewal.FirstHold = renewal.Event, renewal.Hold
 	}
 }
 
 // choose divides the wanted places into those that can be held on all nights, and those that cannot.
 func (c *Renew) choose(o *Office, now int64, channel string, wanted []WantedPlace) (free []WantedPlace, missed []MissedPlace) {
-	// sortOut appends a place to free, or to missed with the reason that why gives for the first night that fails.
-	sortOut := func(p WantedPlace, why func(e *inventory.Event, night int) MissReason) {
-		for night := 0; p.Reason == 0 && night < len(p.Codes); night++ {
-			p.Event = c.Terms.Events[night].Event
-			p.Reason = why(o.seats.Event(p.Event), night)
-		}
-		if p.Reason == 0 {
-			free = append(free, p)
-		} else {
-			missed = append(missed, p.MissedPlace)
-		}
-	}
-
 	// First check that each place is available, together with the places accepted before it.
-	for _, p := range wanted {
-		with := append(free, p)
-		sortOut(p, func(e *inventory.Event, night int) MissReason {
-			return whyMissed(e, now, channel, seatsOn(night, with))
+	var available []WantedPlace
+	for _, place := range wanted {
+		together := append(available, place)
+		place = c.checkOnAllNights(o, place, func(e *inventory.Event, night int) MissReason {
+			return whyMissed(e, now, channel, seatsOn(night, together))
 		})
+		if place.Reason == 0 {
+			available = append(available, place)
+		} else {
+			missed = append(missed, place.MissedPlace)
+		}
 	}
 
 	// Then drop the seats that would split a table or box that is sold whole.
-	wanted = free
-	free = nil
-	for _, p := range wanted {
-		sortOut(p, func(e *inventory.Event, night int) MissReason {
-			if e.SplitsWhole(p.Codes[night], seatsOn(night, wanted)) {
+	for _, place := range available {
+		checked := c.checkOnAllNights(o, place, func(e *inventory.Event, night int) MissReason {
+			if e.SplitsWhole(place.Codes[night], seatsOn(night, available)) {
 				return MissWhole
 			}
 			return 0
 		})
+		if checked.Reason == 0 {
+			free = append(free, checked)
+		} else {
+			missed = append(missed, checked.MissedPlace)
+		}
 	}
 	return free, missed
+}
+
+// checkOnAllNights calls check for each night until it gives a reason, and returns the place with that reason and that night's
+// event. A place that has a reason already is returned unchanged.
+func (c *Renew) checkOnAllNights(o *Office, place WantedPlace, check func(e *inventory.Event, night int) MissReason) WantedPlace {
+	for night := 0; place.Reason == 0 && night < len(place.Codes); night++ {
+		place.Event = c.Terms.Events[night].Event
+		place.Reason = check(o.seats.Event(place.Event), night)
+	}
+	return place
 }
 
 // whyMissed returns why some seats cannot be held, or 0 if they can. All but one of the seats are known to be free.
@@ -246,6 +259,7 @@ func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) Mi
 	case e.CheckSeats(seats, seating.MaxSeatsPerHold) != nil:
 		return MissNotInChart
 	case e.UnavailableIn(channel, now, seats, &out) == nil:
+		// The seats are free, but a waiting room may have promised that many places to the buyers that it has admitted.
 		if e.Guarantees(now) && e.RefusePromised(now, nil, e.GeneralAmong(seats, channel), &out) != nil {
 			return MissTaken
 		}
@@ -285,7 +299,7 @@ func typesOn(night int, places []WantedPlace) (types []TicketType) {
 	for _, p := range places {
 		t := TicketType{Name: p.Type, Count: 1, Seat: p.Codes[night], OfSeat: true}
 		if area, _, inArea := inventory.SplitCode(t.Seat); inArea {
-			t.Seat = inventory.AreaCode(area, 0)
+			t.Seat = inventory.AreaCode(area, 0) // a type names an area without a quantity
 		}
 		if t.Name != "" {
 			types = append(types, t)

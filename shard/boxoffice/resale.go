@@ -17,6 +17,9 @@ import (
 // Places in a standing area have no numbers, so a rule decides whose place a new buyer gets. The organizer's own places are sold
 // first, and then the listed places, oldest first. A listing therefore counts as sold when the area has fewer unsold places than
 // open listings.
+//
+// A place is named by a code: a seat's number, or a code for a standing area, which SplitCode unpacks into the area and a quantity.
+// The listings are in the event's "file" of records, in a ledger: a table in copy-on-write pages, whose current generation is gen.
 
 // ErrNotForResale means that a booking has not given a seat back, or that the seat has been sold since.
 var ErrNotForResale = errors.New("usher: the seat is not for resale by this booking")
@@ -28,17 +31,21 @@ func (o *Office) noteResold(now int64, f *file, buyer uint32, seats []uint32) {
 	}
 	e := o.seats.Event(f.event)
 	for _, seat := range seats {
-		unsold := o.onSale(now, f, TicketPlace(seat))
+		listings := o.onSale(now, f, TicketPlace(seat))
 
-		// left is how many of the listings stay open. For a seat that is none.
-		left := 0
-		if no, sold, inArea := inventory.SplitCode(seat); inArea {
-			left = int(e.UnsoldPlaces(no))
-			if len(e.Lots()) > 0 { // listed places may be blocked now, and a blocked place is not sold
-				left = max(left, len(unsold)-int(sold))
+		// Work out how many listings stay open: none for a seat, and for an area as many as it has unsold places. If the area has
+		// lots (places that are blocked or allotted), listed places may be among them and are not sold. The sale then ends at most
+		// as many listings as it has places.
+		stayOpen := 0
+		if area, quantity, inArea := inventory.SplitCode(seat); inArea {
+			stayOpen = int(e.UnsoldPlaces(area))
+			if len(e.Lots()) > 0 {
+				stayOpen = max(stayOpen, len(listings)-int(quantity))
 			}
 		}
-		for _, n := range unsold[:max(len(unsold)-left, 0)] {
+
+		// The other listings are sold, the oldest first.
+		for _, n := range listings[:max(len(listings)-stayOpen, 0)] {
 			o.sellTo(now, f, n, buyer)
 		}
 	}
@@ -56,22 +63,22 @@ func (o *Office) onSale(now int64, f *file, place uint32) (listings []uint32) {
 	return listings
 }
 
-// resell ends a resale because its seat is sold. A booking that was cancelled meanwhile has already been refunded in
-// full.
+// resell ends listing n because its seat is sold, and refunds the booking that gave the seat back. If that booking was cancelled
+// meanwhile, it has already been refunded in full, and the listing ends as cancelled.
 func (o *Office) resell(now int64, f *file, n uint32) {
-	r := *f.resale.get(n)
-	r.Status = ResaleCancelled
-	r.EndedAt = now
-	if o.seats.Event(f.event).Booking(r.Booking).State == inventory.BookingBooked {
-		if r.Taxed {
-			o.recordTax(now, f.event, r.Booking, JournalRecord{Resold: r.Ticket})
+	listing := *f.resale.get(n)
+	listing.Status = ResaleCancelled
+	listing.EndedAt = now
+	if o.seats.Event(f.event).Booking(listing.Booking).State == inventory.BookingBooked {
+		if listing.Taxed {
+			o.recordTax(now, f.event, listing.Booking, JournalRecord{Resold: listing.Ticket})
 		}
-		r.Refunded = o.seats.RefundResold(now, f.event, r.Booking, r.Amount)
-		r.Status = ResaleSold
+		listing.Refunded = o.seats.RefundResold(now, f.event, listing.Booking, listing.Amount)
+		listing.Status = ResaleSold
 	}
-	f.resale.put(o.gen, n, r)
-	f.recount(r.Booking) // every other change of a listing also stores the booking's tickets
-	o.countArrivals(f.event, r.Booking)
+	f.resale.put(o.gen, n, listing)
+	f.recount(listing.Booking)                // updates the counts of ticket types and vouchers; other changes of a listing do that by storing the tickets
+	o.countArrivals(f.event, listing.Booking) // the ticket may have been sold with a voucher for another event of the booking
 }
 
 // ResaleStatus says what has become of a seat that was given back for resale.
@@ -87,7 +94,8 @@ const (
 	ResaleCancelled ResaleStatus = 4
 )
 
-// Resale is a seat, or a place in an area, that was given back for resale. The record is empty once it is superseded.
+// Resale is a listing: a seat, or a place in an area, that was given back for resale. The method supersede zeroes records that are
+// no longer of interest.
 type Resale struct {
 	Booking  uint32
 	Place          // its Amount is refunded once it is sold; a place in an area has the ordinal 1
@@ -115,6 +123,7 @@ func (r *Resale) Fields(f *fields.Fields) {
 	f.U32(&r.Buyer)
 }
 
+// keptUntil returns when the record may be forgotten, in unix ms.
 func (r *Resale) keptUntil() int64 {
 	switch r.Status {
 	case 0: // emptied by supersede
@@ -140,7 +149,7 @@ func (o *Office) Resales(event, booking uint32) (all []Listing) {
 	return all
 }
 
-// Resells implements shard.Office.
+// Resells reports whether a booking has listings that are still open. It implements shard.Office.
 func (o *Office) Resells(event, booking uint32) bool {
 	return len(o.read(event).resale.openOf(booking)) > 0
 }
@@ -153,6 +162,7 @@ type resale struct {
 	awaiting  map[uint32][]uint32 // numbers of the other open records, by Buyer
 }
 
+// init creates the ledger. Its first callback files each stored record in the indexes, and its second removes a forgotten record.
 func (t *resale) init() {
 	t.ledger = newLedger(frameResale, func(n uint32, r *Resale) {
 		if t.byBooking == nil {
@@ -240,19 +250,21 @@ const maxTakenBack = seating.MaxSeatsPerHold
 // supersede empties a booking's ResaleTakenBack records for the places that it gives back again, and its oldest such records beyond
 // maxTakenBack. No money has moved for them, and giving back and taking back repeatedly would otherwise pile them up.
 func (t *resale) supersede(gen uint64, booking uint32, given []Place) {
-	again := make(map[uint32]int)
+	givenAgain := make(map[uint32]int)
 	for _, p := range given {
-		again[p.Seat]++
+		givenAgain[p.Seat]++
 	}
+
+	// Go through the booking's listings, newest first. One call empties a bounded number of them.
 	kept := 0
 	emptied := 0
 	for _, n := range slices.Backward(slices.Clone(t.byBooking[booking])) {
 		switch r := t.get(n); {
 		case r.Status != ResaleTakenBack:
-		case again[r.Seat] == 0 && kept < maxTakenBack:
+		case givenAgain[r.Seat] == 0 && kept < maxTakenBack:
 			kept++
-		case emptied < 4*maxTakenBack: // only an earlier release leaves more
-			again[r.Seat] = max(again[r.Seat]-1, 0)
+		case emptied < 4*maxTakenBack: // only data from an earlier release can reach this bound
+			givenAgain[r.Seat] = max(givenAgain[r.Seat]-1, 0)
 			removeFrom(t.byBooking, booking, n)
 			t.put(gen, n, Resale{})
 			emptied++

@@ -15,6 +15,10 @@ import (
 // seats are booked before their payment is captured, and the capture can fail. So a listing whose seat is booked again stays open,
 // and awaits the payment of its Buyer, the new booking record. It is sold with the capture. If the buyer's booking ends first, the
 // listing is on sale again.
+//
+// A checkout is the state of one payment; it is "booked" while the money is only authorized. A booking over several events is a
+// bundle with one record in each. Its first record has the checkout, which lives in the bundle's "home" Raft group; a Home or a
+// Group of 0 means this group. The listings are in the event's "file" of records, and resell ends a listing and refunds its owner.
 
 // sellTo sells listing n to a booking record, or makes it await that record's payment. buyer is 0 if the record is not known.
 func (o *Office) sellTo(now int64, f *file, n, buyer uint32) {
@@ -64,7 +68,7 @@ func (o *Office) followResales(now int64, checkout uint32) {
 			o.settleResales(now, p.Event, p.Booking)
 		}
 	}
-	if o.moves.byCheckout[checkout] == 0 {
+	if o.moves.byCheckout[checkout] == 0 { // an exchange of tickets that this checkout pays for must go on following it
 		o.seats.FollowCheckout(checkout, false)
 	}
 }
@@ -86,27 +90,29 @@ func (o *Office) isBooked(event, record uint32) bool {
 
 // relist puts listing n on sale again. Its buyer may have given the place up earlier, and then another booking may have bought it.
 func (o *Office) relist(now int64, f *file, n uint32) {
-	r := *f.resale.get(n)
-	others := o.onSale(now, f, r.Seat)
-	removeFrom(f.resale.awaiting, r.Buyer, n)
-	r.Buyer = 0
-	f.resale.put(o.gen, n, r)
+	listing := *f.resale.get(n)
+	otherListings := o.onSale(now, f, listing.Seat)
+	removeFrom(f.resale.awaiting, listing.Buyer, n)
+	listing.Buyer = 0
+	f.resale.put(o.gen, n, listing)
 
 	// If the place is not free any more, the listing goes straight to whoever has it now.
 	e := o.seats.Event(f.event)
-	area, _, inArea := inventory.SplitCode(r.Seat)
+	area, _, inArea := inventory.SplitCode(listing.Seat)
 	switch {
-	case !o.isBooked(f.event, r.Booking):
+	case !o.isBooked(f.event, listing.Booking):
 		o.resell(now, f, n) // the place is the organizer's again
+	// The place is taken if the area has no more unsold places than its other listings account for. That cannot be told if the area
+	// has lots (blocked or allotted places), which are not sold either.
 	case inArea:
-		if len(others) >= int(e.UnsoldPlaces(area)) && len(e.Lots()) == 0 { // blocked places are not sold
-			o.sellTo(now, f, n, o.uncapturedIn(f.event, r.Seat))
+		if len(otherListings) >= int(e.UnsoldPlaces(area)) && len(e.Lots()) == 0 {
+			o.sellTo(now, f, n, o.uncapturedIn(f.event, listing.Seat))
 		}
-	case e.Status(r.Seat) == inventory.Booked:
-		hold, _ := e.HoldInfo(e.Owner(r.Seat))
+	case e.Status(listing.Seat) == inventory.Booked:
+		hold, _ := e.HoldInfo(e.Owner(listing.Seat))
 		o.sellTo(now, f, n, hold.Booking)
-	case len(others) > 0: // the seat was bought, and given back once more
-		o.sellTo(now, f, n, f.resale.get(others[0]).Booking)
+	case len(otherListings) > 0: // the seat was bought, and given back once more
+		o.sellTo(now, f, n, f.resale.get(otherListings[0]).Booking)
 	}
 }
 
@@ -129,6 +135,8 @@ func (t *resale) refuseAwaiting(records []uint32, out *shard.Result) error {
 		if r.Buyer == 0 {
 			continue
 		}
+
+		// Report the conflict as a claim would. A conflict in an area names the area, without a quantity.
 		conflict := inventory.Conflict{Seat: r.Seat, Status: inventory.Booked}
 		if area, _, inArea := inventory.SplitCode(r.Seat); inArea {
 			conflict = inventory.Conflict{Seat: inventory.AreaCode(area, 0), Status: inventory.Held}

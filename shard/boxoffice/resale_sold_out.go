@@ -2,6 +2,10 @@ package boxoffice
 
 import "github.com/usherhq/usher/shard/inventory"
 
+// This file tells whether the organizer's own places are sold out. A listing is a place that a buyer has given back for resale; the
+// inventory counts it as unsold. Open listings are indexed by a seat's number or, for a standing area, by the area's code with the
+// quantity 1.
+
 // HasOwnUnsold reports whether the organizer still has a seat or a place that is on general sale or held. The seats and places
 // that buyers have listed for resale are not the organizer's. Read-only.
 func (o *Office) HasOwnUnsold(event uint32) bool {
@@ -9,15 +13,16 @@ func (o *Office) HasOwnUnsold(event uint32) bool {
 	listings := &o.read(event).resale
 
 	// In each standing area, compare the unsold places with the listings.
-	for no := range e.Areas() {
-		area := e.Area(no)
+	for index := range e.Areas() {
+		area := e.Area(index)
 		unsold := int(area.Free() + area.Held)
-		if unsold > 0 && unsold > o.countListed(event, inventory.AreaCode(uint32(no), 1)) {
+		if unsold > 0 && unsold > o.countListed(event, inventory.AreaCode(uint32(index), 1)) {
 			return true
 		}
 	}
 
-	// Do the same for the seats.
+	// Do the same for the seats. Each key of listings.open accounts for at most one unsold seat. A listed seat that is blocked is
+	// not among the unsold seats, and so is not subtracted.
 	counts := e.Counts()
 	unsold := int(counts.Available + counts.Held)
 	if unsold > len(listings.open) {

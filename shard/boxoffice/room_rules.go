@@ -9,6 +9,9 @@ import (
 // of events, or "nights", that share one limit on a holder's places (shard/tour.go). A guarantee promises places to admitted buyers,
 // so that others must not take them (shard/inventory/promises.go). A change of a booking with Override
 // is exempt from both rules.
+//
+// A "move" is a change of a booking that waits for its payment, while holds keep its new places "aside". An "arrival" is a night
+// that gains tickets in an exchange. General sale means the places that no channel keeps for its own buyers.
 
 // refuseGrowthInTours returns inventory.ErrTourLimit if replacing a hold, in all its events, by the new holds in nights would take
 // the holder beyond a tour's limit.
@@ -36,15 +39,17 @@ func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, ou
 // placeChange is what a change does to a booking's places at one night.
 type placeChange struct {
 	*ChangeTickets
-	free, take []uint32
+	free, take []uint32 // the seats and standing places that the booking gives up, and that it gains
 }
 
+// placeChange works out the places that a change of one night's tickets frees and takes.
 func (c *ChangeTickets) placeChange(o *Office, now int64) placeChange {
 	before := c.before(o).List
 	free, take := TicketDifference(before, c.After(o, now, before))
 	return placeChange{c, free, take}
 }
 
+// placeChanges works out the places that each night frees and takes.
 func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange) {
 	for i := range c.Nights {
 		changes = append(changes, c.Nights[i].placeChange(o, now))
@@ -97,6 +102,8 @@ func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *sha
 		return nil
 	}
 	places := e.GeneralAmong(c.take, c.Channel)
+
+	// A change that is made at once also returns places to general sale, which offset the places that it takes.
 	if !mustPay && len(c.free) > 0 {
 		places -= e.GeneralOnReturn(e.Booking(c.Booking).Hold, e.BookingSeats(c.Booking), c.free)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/fields"
@@ -15,6 +16,10 @@ import (
 // This file changes an event's settings. The settings, which include its prices, are the document Meta, which the state machine does
 // not interpret. The event stores the current settings. The office counts their versions, and keeps earlier settings, because holds
 // and bookings keep the prices that they were made with.
+//
+// The office keeps them in the header of the event's "file" of records, which may be archived on disk. A channel keeps places for
+// buyers who know its key. An event is "gated" if claims need an admission from its waiting room. Besides the vouchers in Meta, an
+// event has a voucher list, whose entries can override them.
 
 // ErrSettingsChanged means that an event's settings are not of the version that a command requires.
 var ErrSettingsChanged = errors.New("usher: the event's settings have changed")
@@ -33,17 +38,17 @@ type ChangeEvent struct {
 	Event     uint32
 	IfVersion uint32 // the version that the settings must have, or 0 for any
 	Meta      []byte // the new settings
-	OnsaleAt  int64
-	OffsaleAt int64
+	OnsaleAt  int64  // when the sale begins, unix ms
+	OffsaleAt int64  // when the sale ends, unix ms; 0 for never
 	Rules     inventory.Rules
-	Priced    bool // prices differ, so that the settings until now must be kept
+	Priced    bool // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
 	Channels  inventory.ChannelChanges
 	Limits    inventory.HoldLimits
 	// DropOverrides removes the entries with InSettings from the voucher list, because Meta now has what they said. From
 	// shard.TicketsVersion on it is set whenever Meta changes or drops a voucher.
 	DropOverrides bool
-	Vouchers      []Voucher   // changes of the voucher list, made after that
+	Vouchers      []Voucher   // changes of the voucher list, made after DropOverrides
 	Override      bool        // Channels may take places that a waiting room has promised
 	Room          *RoomChange // if nil, the waiting room stays as it is, and so must Rules.Gated
 }
@@ -69,7 +74,7 @@ func (c *ChangeEvent) Fields(f *fields.Fields) {
 	f.U32(&c.Limits.BuyerSeats)
 	f.Bool(&c.DropOverrides)
 	listVouchers(f, &c.Vouchers)
-	c.Limits.ListNewer(f) // here, since released logs have the fields above
+	c.Limits.ListNewer(f) // the limits that were added later follow the fields of released logs
 	listRoomChange(f, &c.Room)
 	f.Bool(&c.Override)
 }
@@ -95,17 +100,19 @@ func (c *ChangeEvent) MinVersion() uint32 {
 // IfVersion; out.Count is then their version. Settings of a cancelled event stay as they are.
 func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		r := o.read(c.Event).header.settings
-		out.Count = r.version()
+		history := o.read(c.Event).header.settings
+		out.Count = history.version()
 		switch {
 		case o.IsCancelled(c.Event):
 			out.Err = ErrEventCancelled
+		// An event becomes gated only together with a waiting room, and never stops being gated.
 		case !c.Rules.Valid() || c.Rules.Gated != (e.Rules().Gated || c.Room != nil) || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest
-		case c.IfVersion != 0 && c.IfVersion != r.version():
+		case c.IfVersion != 0 && c.IfVersion != history.version():
 			out.Err = ErrSettingsChanged
 		case o.refusesChannels(now, c, out): // it has set out.Err
-		case c.Priced && !r.keep(e):
+		// If prices change, keep saves the present settings in history, and fails if there is no room.
+		case c.Priced && !history.keep(e):
 			out.Err = ErrTooManySettings
 		default:
 			e.ChangeSettings(c.Meta, c.OnsaleAt, c.OffsaleAt, c.Rules)
@@ -113,10 +120,10 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 			e.ChangeChannels(c.Channels)
 			if c.DropOverrides {
 				o.write(c.Event).vouchers.dropOverrides(o.gen)
-				o.write(c.Event).waitlist.distrustSettings(o.gen)
+				o.write(c.Event).waitlist.distrustSettings(o.gen) // waiting parties may have copies of the old vouchers
 			}
 			o.changeVouchers(c.Event, c.Vouchers)
-			out.Count = o.noteNewSettings(now, c.Event, r)
+			out.Count = o.noteNewSettings(now, c.Event, history)
 		}
 	})
 }
@@ -157,16 +164,16 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// noteNewSettings counts a change of an event's settings, notifies the feed and the engine, and returns the new
-// version.
-func (o *Office) noteNewSettings(now int64, event uint32, r settings) uint32 {
+// noteNewSettings stores the event's history of settings with one more change counted, notifies the feed and the engine, and returns
+// the new version.
+func (o *Office) noteNewSettings(now int64, event uint32, history settings) uint32 {
 	f := o.write(event)
-	r.Changes++
-	f.setHeader(header{r, f.header.cancellation})
+	history.Changes++
+	f.setHeader(header{history, f.header.cancellation})
 	o.changed = append(o.changed, event)
 	o.seats.Notify(now, event, inventory.NewsEventChanged, 0)
 	o.seats.Own(event).NoteFreed() // free seats may suit a waiting party now, under other limits or in a sale that resumes
-	return r.version()
+	return history.version()
 }
 
 // settings is what the office keeps about the changes of an event's settings.
@@ -199,11 +206,11 @@ func (r *settings) version() uint32 { return r.Changes + 1 }
 // keep adds the event's present settings to the past settings, unless no hold was made with them. It returns false if there is no
 // room.
 func (r *settings) keep(e *inventory.Event) bool {
-	before := uint32(0)
+	lastCovered := uint32(0)
 	if n := len(r.Past); n > 0 {
-		before = r.Past[n-1].LastHold
+		lastCovered = r.Past[n-1].LastHold
 	}
-	if e.LastHold() == before {
+	if e.LastHold() == lastCovered {
 		return true
 	}
 	size := len(e.Meta())
@@ -213,7 +220,9 @@ func (r *settings) keep(e *inventory.Event) bool {
 	if len(r.Past) == MaxPastSettings || size > maxPastBytes {
 		return false
 	}
-	r.Past = append(r.Past[:len(r.Past):len(r.Past)], PastSettings{LastHold: e.LastHold(), Meta: e.Meta(), Chart: e.Chart(), Plan: e.PlanSum()})
+
+	// Snapshots share the list, so Clip makes append copy it.
+	r.Past = append(slices.Clip(r.Past), PastSettings{LastHold: e.LastHold(), Meta: e.Meta(), Chart: e.Chart(), Plan: e.PlanSum()})
 	return true
 }
 

@@ -6,11 +6,15 @@ import "github.com/usherhq/usher/shard"
 // if there is no room to keep the present prices for the holds that were made with them. Read-only.
 func (c *ChangeEvent) Preview(o *Office, out *shard.Result) {
 	e := o.seats.Event(c.Event)
-	r := o.read(c.Event).header.settings // a copy, which keep may change
+
+	// history is a copy of the past settings, so keep can add the present settings to it without changing the state.
+	history := o.read(c.Event).header.settings
+
+	// The result carries the version of the event's seats, whether the check fails or not.
 	version := e.Version()
 	out.Err = c.refuseChannels(e, o.seats.Now(), out)
 	out.Version = version
-	if out.Err == nil && c.Priced && !r.keep(e) {
+	if out.Err == nil && c.Priced && !history.keep(e) {
 		out.Err = ErrTooManySettings
 	}
 }

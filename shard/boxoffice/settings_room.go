@@ -27,6 +27,7 @@ type RoomEvent struct {
 	PerHolder uint32 // the event's new limit on places per holder
 }
 
+// listRoomChange encodes or decodes an optional RoomChange. A boolean in front says whether it is present.
 func listRoomChange(f *fields.Fields, change **RoomChange) {
 	present := *change != nil
 	f.Bool(&present)
@@ -89,6 +90,7 @@ func (c *RoomEvent) Meta(present, text []byte) []byte {
 	return slices.Concat(present[:c.From], text, present[c.To:])
 }
 
+// rules returns the event's new rules: it requires an admission, and has the new limit per holder.
 func (c *RoomEvent) rules(e *inventory.Event) inventory.Rules {
 	rules := e.Rules()
 	rules.Gated = true

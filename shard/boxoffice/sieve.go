@@ -11,27 +11,10 @@ import (
 // This file keeps searches for bookings from parsing evicted events that have no match, and from reading the archive under the
 // group's lock. Beside each evicted event, the archive stores two small indexes: the hashes of its bookings' holders, and of the
 // words of its orders. A Sieve reads these indexes first.
-
-// wordsVersion identifies the function from an order to its words. A snapshot stores it with each index of words, and a release with
-// another version rebuilds the index. Change the number whenever Order.words or package spelling yields other words.
-var wordsVersion = frame.MixBytes(1, []byte(spelling.Tables))
-
-// words returns the index of the words of the file's orders.
-func (z *frozenFile) words() frame.Index {
-	var hashes []uint32
-	for _, l := range z.ledgers {
-		orders, ok := l.(ledger[orderRecord])
-		if !ok {
-			continue
-		}
-		for _, r := range orders.all() {
-			for w := range r.Order.words {
-				hashes = append(hashes, uint32(w))
-			}
-		}
-	}
-	return frame.NewIndex(hashes)
-}
+//
+// An evicted event has two things in the archive on disk: its bookings, and its "file" of box office records, which includes the
+// orders. An order is what a shop stores with a booking, such as a reference and names. A scan calls Test for each event under the
+// lock. If the verdict is Wait, the scan unlocks, calls Load, locks again, and repeats the Test.
 
 // Verdict is what a scan must do with an event.
 type Verdict int
@@ -49,23 +32,28 @@ const indexesAtOnce = 256
 // A Sieve belongs to one scan of events in ascending order. It decides from their indexes which evicted events can match, and loads
 // these events one at a time. Only Test and TestIndexes need the group's lock. Call Close after the scan. Not for concurrent use.
 type Sieve struct {
-	holder  string
-	needs   []anyOf
-	reaches func(eventID string) bool
+	// These fields say what is searched for.
+	holder  string                    // empty for any holder
+	needs   []anyOf                   // an order must contain one word of each element
+	reaches func(eventID string) bool // whether an event is searched at all; nil for all events
 
+	// These fields track the indexes.
 	matches map[frame.Stored]bool // whether each index that was read may match; an event that changes gets new indexes
-	unread  []unreadIndex
+	unread  []unreadIndex         // the indexes that the next Load reads
 
-	toLoad  []frame.Loader
-	loaded  eventIn // the event of toLoad and release
-	release []func()
+	// These fields track the one event that is loaded.
+	toLoad  []frame.Loader // what the next Load parses
+	loaded  eventIn        // the event that is loaded, or about to be
+	release []func()       // frees what the last Load has parsed
 }
 
+// unreadIndex is an index in the archive: of an event's holders, or else of the words in its orders.
 type unreadIndex struct {
 	stored    frame.Stored
 	ofHolders bool
 }
 
+// eventIn identifies an event across Raft groups, each of which has its own Office.
 type eventIn struct {
 	office *Office
 	event  uint32
@@ -96,8 +84,8 @@ func (s *Sieve) TestIndexes(o *Office, event uint32) Verdict {
 	if !canMatch {
 		return Skip
 	}
-	for _, x := range indexes {
-		switch matches, isRead := s.matches[x.stored]; {
+	for _, index := range indexes {
+		switch matches, isRead := s.matches[index.stored]; {
 		case !isRead:
 			s.listIndexes(o, event)
 			return Wait
@@ -116,9 +104,11 @@ func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch
 			return nil, false
 		}
 		if s.holder != "" {
-			list = append(list, unreadIndex{holders, true})
+			list = append(list, unreadIndex{stored: holders, ofHolders: true})
 		}
 	}
+
+	// A search for words needs a file with orders. A file in memory has no index in the archive, and is simply scanned.
 	if len(s.needs) > 0 && o.slot(event) == (slot{}) {
 		return nil, false
 	}
@@ -126,12 +116,12 @@ func (s *Sieve) indexesOf(o *Office, event uint32) (list []unreadIndex, canMatch
 		if a.words == nil {
 			return nil, false
 		}
-		list = append(list, unreadIndex{a.words, false})
+		list = append(list, unreadIndex{stored: a.words})
 	}
 	return list, true
 }
 
-// listIndexes tells Load to read the indexes of the event first, and of the events after it.
+// listIndexes tells Load to read the indexes of up to indexesAtOnce events, beginning with the event numbered first.
 func (s *Sieve) listIndexes(o *Office, first uint32) {
 	s.unread = nil
 	for event := first; event < min(first+indexesAtOnce, uint32(o.seats.Events())); event++ {

@@ -13,6 +13,10 @@ import (
 // This file writes, restores and checks snapshots of the box office. A snapshot is a sequence of checksummed frames: first the
 // ledgers (tables of records) of the whole group, and then the "file" of each event, which is a header and the event's own ledgers.
 // The digest at the end is the hash by which replicas compare their states.
+//
+// The file of an ended event may be evicted to the archive on disk; archive_snapshot.go writes and reads such files. o.slots holds
+// each event's file, in memory or archived. Reading functions return the kind of the next frame, because a section ends only when a
+// frame of another kind has been read.
 
 // Kinds of frames, in the order in which a snapshot has them. The numbers never change.
 const (
@@ -75,7 +79,8 @@ type Frozen struct {
 	digest  uint64
 }
 
-// Freeze copies only pointers: the data is shared, and copied before its next change.
+// Freeze returns the office as it is now, for a snapshot. It copies only pointers. It begins a new copy-on-write generation, so that
+// shared data is copied before its next change.
 func (o *Office) Freeze() *Frozen {
 	o.gen++
 	z := &Frozen{ledgers: freezeAll(o.ofGroup()), digest: o.Digest()}
@@ -109,6 +114,7 @@ func (z *Frozen) WriteTo(to io.Writer) (int64, error) {
 // Restore reads the office of a group with these seats. It reads nothing after the snapshot. The files of archived
 // events go to the archive one after the other, so that they are never in memory together.
 func Restore(from io.Reader, seats *shard.State) (*Office, error) {
+	// Check the header. The reader keeps its first error, and returns zeros from then on.
 	r := frame.NewReader(from, maxFrame, ErrBadSnapshot)
 	if r.Read() != frameHeader || string(r.Take(len(Magic))) != Magic {
 		r.Fail("it does not begin with %s", Magic)
@@ -117,6 +123,8 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 		r.Fail("version %d, this release reads %d", v, snapshotVersion)
 	}
 	r.Done()
+
+	// Read the group's ledgers, and then the files.
 	o := New(seats)
 	kind := readAll(r, r.Read(), o.ofGroup(), o.gen)
 	for r.Err == nil && (kind == frameFile || kind == frameEvicted) {
@@ -126,6 +134,8 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 			kind = o.readEvicted(r)
 		}
 	}
+
+	// Compare the digest in the trailer, and check the invariants that span events.
 	if r.Err == nil && kind != frameTrailer {
 		r.Fail("a frame of kind %d out of order", kind)
 	}
@@ -135,7 +145,8 @@ func Restore(from io.Reader, seats *shard.State) (*Office, error) {
 		r.Fail("the digest is %016x, recomputed %016x", want, o.Digest())
 	}
 	if r.Err == nil {
-		if err := o.checkGroup(false); err != nil {
+		const withHistory = false
+		if err := o.checkGroup(withHistory); err != nil {
 			r.Fail("%v", err)
 		}
 	}
@@ -210,12 +221,13 @@ func (o *Office) checkInMemory(withHistory bool) error {
 	return o.checkGroup(withHistory)
 }
 
+// checkGroup verifies the records that belong to no file. withHistory includes the records that refer to archived events.
 func (o *Office) checkGroup(withHistory bool) error {
 	return errors.Join(checkAll(o.ofGroup()), o.unpaid.check(), o.checkMoves(withHistory), o.checkRenewals(), o.checkSeriesCounts())
 }
 
-// checkNights verifies the money of the nights of a file's bookings. It is not part of checkFile, which runs before the office has
-// the file.
+// checkNights verifies the money of the file's bookings over several events, or "nights". It is not part of checkFile, which runs
+// before the office has the file.
 func (o *Office) checkNights(f *file) error {
 	for payment := range f.journal.byPayment {
 		if err := o.seats.CheckNights(f.event, cmp.Or(f.paid.byPayment[payment], payment)); err != nil {

@@ -13,6 +13,11 @@ import (
 // The terms of a claim are what determines its price besides the seats: its ticket types, its voucher, its channel, and whether it
 // is a counter sale or a night of a package. The engine validates and prices them. This file encodes terms, checks the limits that
 // only the log can enforce, such as a voucher's uses, and stores the terms with the hold so that its price can be computed again.
+//
+// A package is a set of events, or "nights", that are sold together at one price. A span is a run of consecutive nights at their
+// usual prices, such as a hotel stay. A voucher with a Series counts its uses over all events of that series. A late payment
+// succeeds after its hold has ended, and gets a new hold "instead". The functions named list… encode or decode, depending on the
+// direction of f.
 
 // Limits of the terms of a claim.
 const (
@@ -49,7 +54,7 @@ type EventTerms struct {
 	OtherNights uint32 // with Limits.Series: how many tickets of the claim's other events have the voucher
 }
 
-// SetTickets notes how many seats and places the claim is for, once Limits is set.
+// SetTickets notes that the claim is for n seats and places, if the voucher's limits count tickets. Limits must be set first.
 func (t *EventTerms) SetTickets(n uint32) {
 	t.Tickets = 0
 	if t.Limits.Tickets > 0 || t.Limits.PerUse > 0 || t.Limits.Series != 0 {
@@ -61,7 +66,7 @@ func (t *EventTerms) SetTickets(n uint32) {
 type HoldTerms struct {
 	Types    []TicketType
 	Voucher  string        // empty if there is none
-	Discount Discount      // of the voucher. This and the next two fields are encoded last, and not by the method list
+	Discount Discount      // the voucher's discount. It is encoded separately at the end, like the next two fields
 	Counter  *CounterSale  // nil if the fees are those of an online sale
 	Package  *PackageShare // nil if the hold has the prices of single tickets
 }
@@ -69,7 +74,8 @@ type HoldTerms struct {
 // PackageShare says that a hold is one night of a package or of a span. It never changes.
 //
 // A package needs shard.SeasonsVersion, and has its prices in the event's settings. A span needs shard.SpansVersion, and has the
-// usual prices of each night. Its share also has the two amounts that depend on the other nights, which may be evicted.
+// usual prices of each night. The share of a span also stores Off and Total, because these amounts depend on the other nights, which
+// may be evicted from memory.
 type PackageShare struct {
 	Name   string // empty for a span
 	Nights uint64 // of a package: a bit for each of its nights that is sold with it
@@ -242,6 +248,7 @@ func listTypes(f *fields.Fields, types *[]TicketType) {
 func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
 		if err := o.refuseTerms(now, &t.Events[i], 0, &out.Outcome); err != nil {
+			// Clear the result, but keep the details of the error.
 			number, count := out.Number, out.Count
 			out.Reset(now)
 			out.Event = t.Events[i].Event
@@ -254,8 +261,9 @@ func (o *Office) Refuses(now int64, t *Terms, out *shard.Result) bool {
 	return false
 }
 
-// RefusesAfterOffers checks terms again that were valid before BeforeClaim, whose offers to the waiting list may have used up their
-// voucher or their ticket types. It reports whether the claim must be rejected, and then writes the rejection to out. Read-only.
+// RefusesAfterOffers checks a claim's terms a second time, after BeforeClaim has served the waiting list. The offers to that list
+// may have used up the voucher or the ticket types. It reports whether the claim must be rejected, and then writes the rejection to
+// out. Read-only.
 func (o *Office) RefusesAfterOffers(now int64, t *Terms, out *shard.Result) bool {
 	for i := range t.Events {
 		if e := &t.Events[i]; (e.Voucher != "" || len(e.Types) > 0) && o.read(e.Event).waitlist.last() > 0 {
@@ -273,11 +281,13 @@ func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inv
 	if err != nil {
 		return err
 	}
-	var has []TicketType
+	var owned []TicketType
 	if replaced != 0 {
-		has = o.read(t.Event).terms.typesOf(replaced)
+		owned = o.read(t.Event).terms.typesOf(replaced)
 	}
-	return o.refuseTypes(now, t.Event, t.Types, has, t.Instead == 0, out)
+
+	// The types' dates of sale do not bind a late payment.
+	return o.refuseTypes(now, t.Event, t.Types, owned, t.Instead == 0, out)
 }
 
 // refuseVoucher returns why a new hold cannot have the voucher of these terms, or nil. It also checks the version of the settings.
@@ -290,6 +300,7 @@ func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (cover
 		return 0, ErrSettingsChanged
 	case t.Voucher == "":
 		return 0, nil
+	// The engine must have read the voucher as the event's voucher list has it now. A late payment keeps the voucher as it was.
 	case t.Instead == 0 && !o.read(t.Event).vouchers.agrees(t):
 		return 0, ErrSettingsChanged
 	case t.Limits.Until != 0 && now >= t.Limits.Until:
@@ -300,22 +311,24 @@ func (o *Office) refuseVoucher(now int64, t *EventTerms, replaced uint32) (cover
 	return o.refuseUse(t, replaced)
 }
 
-// VoucherIsGone implements shard.Office. The voucher's end does not count: the hold was made before it.
+// VoucherIsGone reports whether an ended hold had a voucher that others have used up since. The voucher's end date does not count,
+// because the hold was made before it. It returns false for hold 0. It implements shard.Office.
 func (o *Office) VoucherIsGone(event, hold uint32) bool {
-	r := o.read(event).terms.of(hold)
-	if r == nil {
+	record := o.read(event).terms.of(hold)
+	if record == nil {
 		return false
 	}
-	m := r.more()
+	stored := record.more()
 	_, err := o.refuseUse(&EventTerms{
-		Event: event, HoldTerms: r.holdTerms(), VoucherUses: m.VoucherUses, Limits: VoucherLimits{Tickets: m.VoucherTickets, Series: m.Series},
-		Tickets: m.Tickets, OtherNights: m.OtherNights,
+		Event: event, HoldTerms: record.holdTerms(), VoucherUses: stored.VoucherUses, Limits: VoucherLimits{Tickets: stored.VoucherTickets, Series: stored.Series},
+		Tickets: stored.Tickets, OtherNights: stored.OtherNights,
 	}, 0)
 	return err != nil
 }
 
 // NoteTerms stores the terms of the holds that a claim was granted.
 func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
+	// A claim for one event has its hold in out.Number, and no list.
 	granted := out.Granted
 	if len(granted) == 0 {
 		granted = []inventory.Granted{{Event: out.Event, Hold: out.Number}}
@@ -332,38 +345,42 @@ func (o *Office) NoteTerms(t *Terms, out *shard.Result) {
 // storeTerms stores the terms of a new hold.
 func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
-	r := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
+	record := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
 
 	// Allocate the optional fields only if the hold needs them.
-	hasVoucherOrInstead := t.Voucher != "" || t.Discount != (Discount{}) || t.Instead|t.VoucherUses|t.Limits.Tickets|t.Tickets != 0
+	hasVoucherOrInstead := t.Voucher != "" || t.Discount != (Discount{}) || t.Instead != 0 ||
+		t.VoucherUses != 0 || t.Limits.Tickets != 0 || t.Tickets != 0
 	switch {
 	case !hasVoucherOrInstead && t.Package.IsPlainSpan() && t.Counter == nil && t.Limits.Series == 0 && t.OtherNights == 0:
-		r.rest = plainSpanTerms(t.Package.First)
+		record.rest = plainSpanTerms(t.Package.First) // a shared value
 	case hasVoucherOrInstead || t.hasRare():
-		r.rest = &moreTerms{
+		record.rest = &moreTerms{
 			Voucher: t.Voucher, Discount: t.Discount, Instead: t.Instead, VoucherUses: t.VoucherUses, VoucherTickets: t.Limits.Tickets, Tickets: t.Tickets,
 			Counter: t.Counter, Package: t.Package, Series: t.Limits.Series, OtherNights: t.OtherNights,
 		}
 	}
-	if t.Package != nil { // a renewal lasts for weeks, and would be checked every hour
+
+	// A package's hold can last for weeks, as a subscriber's renewal does. Put off the check of whether its record is still needed
+	// until the hold expires, or the check would run every hour.
+	if t.Package != nil {
 		if h, ok := o.seats.Event(t.Event).Hold(hold); ok && h.State() == inventory.HoldHeld {
-			r.RecheckAt = min(h.Expires(), now+inventory.MaxLongTTL) + recheckDelay
+			record.RecheckAt = min(h.Expires(), now+inventory.MaxLongTTL) + recheckDelay
 		}
 	}
 
 	// A hold that replaces an ended hold keeps that hold's prices. Any other hold records which of its seats belong to a channel.
 	if ended := f.terms.of(t.Instead); ended != nil {
-		m := r.change()
-		m.Channel = ended.more().Channel
-		m.Instead = cmp.Or(ended.more().Instead, t.Instead)
-		m.Series = ended.more().Series
-		if m.Series != 0 {
-			m.Tickets = ended.more().Tickets
+		details := record.change()
+		details.Channel = ended.more().Channel
+		details.Instead = cmp.Or(ended.more().Instead, t.Instead)
+		details.Series = ended.more().Series
+		if details.Series != 0 {
+			details.Tickets = ended.more().Tickets
 		}
 	} else if channel := channelOf(o.seats.Event(t.Event), hold); channel.Seats != nil {
-		r.change().Channel = channel
+		record.change().Channel = channel
 	}
-	o.addTerms(f, r)
+	o.addTerms(f, record)
 }
 
 // ChannelSeats are the seats of a hold that were kept for a channel when the hold was made. A hold keeps them with its terms,

@@ -1,7 +1,6 @@
 package boxoffice
 
 import (
-	"cmp"
 	"container/heap"
 	"fmt"
 	"slices"
@@ -16,6 +15,10 @@ import (
 // This file stores the terms of an event's holds: the ticket types, voucher and channel that determine their prices. The terms of a
 // hold that becomes a booking are kept forever. The others are checked again after a while, and emptied once their hold is
 // forgotten.
+//
+// The records are in a ledger: a numbered table in copy-on-write pages, whose current generation is gen. A package or a span is a
+// set of events, or "nights", that are sold together. A voucher with a Series counts its uses over all events of that series. A late
+// payment succeeds after its hold has ended, and is booked with a new hold.
 
 // recheckDelay is the time, in ms, after which the office checks whether a hold's terms are still needed. A hold that
 // has ended is remembered that long.
@@ -81,7 +84,8 @@ func (r *termsRecord) holdTerms() HoldTerms {
 	return HoldTerms{r.Types, r.more().Voucher, r.more().Discount, r.more().Counter, r.more().Package}
 }
 
-// Fields encodes or decodes the record, depending on the direction of f.
+// Fields encodes or decodes the record, depending on the direction of f. The voucher comes early in the encoding but is stored in
+// rest, so it goes through a local variable. Decoding allocates rest only if the record has a voucher or further fields.
 func (r *termsRecord) Fields(f *fields.Fields) {
 	voucher := r.more().Voucher
 	f.U32(&r.Hold)
@@ -121,8 +125,8 @@ type terms struct {
 	ledger[termsRecord]
 	byHold    table.DenseMap                // record numbers
 	byVoucher map[string][]uint32           // record numbers, ascending
-	inSeries  map[seriesVoucher]seriesBound // nil in most events
-	rechecks  rechecks
+	inSeries  map[seriesVoucher]seriesBound // upper bounds of the event's uses of series vouchers; nil in most events
+	rechecks  rechecks                      // when to check which record
 }
 
 // init takes the function to call for each record that is stored or read.
@@ -140,11 +144,11 @@ func (t *terms) note(n uint32, r *termsRecord) {
 		return
 	}
 	if r.RecheckAt != 0 {
-		t.rechecks = table.Append(t.rechecks, recheck{r.RecheckAt, n}) // heap.Push would allocate
+		t.rechecks = table.Append(t.rechecks, recheck{r.RecheckAt, n}) // with heap.Fix, this is a heap.Push that does not allocate
 		heap.Fix(&t.rechecks, len(t.rechecks)-1)
 	}
 	m := r.more()
-	if t.byHold.Get(uint64(r.Hold)) != n {
+	if t.byHold.Get(uint64(r.Hold)) != n { // the record is new, and not an update
 		t.countInSeries(m, 1)
 	}
 	t.byHold.Set(uint64(r.Hold), n)
@@ -176,32 +180,6 @@ func (t *terms) noteSale(gen uint64, e *inventory.Event, sale shard.Sale) {
 	r.Booking = sale.Booking
 	r.RecheckAt = 0
 	t.put(gen, n, r)
-}
-
-// refuseUse returns an error if too little is left of a voucher for a claim with these terms. The use by the hold replaced, if not
-// 0, does not count. With ErrVoucherTooSmall, covered is how many tickets the voucher covers.
-func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
-	var used Usage
-	most := t.Limits.Tickets
-	if t.VoucherUses > 0 || most > 0 {
-		used = o.usage(t.Event, t.Voucher, replaced)
-	}
-	if t.Limits.Series != 0 && !t.Package.isLater() { // the first night checks for all
-		if covered, err := o.refuseSeriesUse(t, replaced); err != nil {
-			return covered, err
-		}
-	}
-	if t.VoucherUses > 0 && used.Uses >= t.VoucherUses || most > 0 && used.Tickets >= most {
-		return 0, ErrVoucherUsedUp
-	}
-	covered = cmp.Or(t.Limits.PerUse, t.Tickets)
-	if most > 0 {
-		covered = min(covered, most-used.Tickets)
-	}
-	if covered < t.Tickets {
-		return covered, ErrVoucherTooSmall
-	}
-	return 0, nil
 }
 
 // recheck is a time at which to check a record.
@@ -238,24 +216,24 @@ func (t *terms) nextRecheck() int64 {
 func (t *terms) forgetEnded(gen uint64, e *inventory.Event, now int64, limit int) (done int) {
 	for t.nextRecheck() <= now && done < limit {
 		next := heap.Pop(&t.rechecks).(recheck)
-		r := t.get(next.n)
-		if r == nil || r.Hold == 0 || r.RecheckAt != next.at {
+		record := t.get(next.n)
+		if record == nil || record.Hold == 0 || record.RecheckAt != next.at {
 			continue
 		}
 		done++
 
 		// Look again later if the hold is still active, or still remembered.
-		if h, there := e.Hold(r.Hold); there && (h.State() == inventory.HoldHeld || h.Expires()+inventory.Retention > now) {
-			again := *r
+		if h, there := e.Hold(record.Hold); there && (h.State() == inventory.HoldHeld || h.Expires()+inventory.Retention > now) {
+			again := *record
 			again.RecheckAt = now + inventory.MaxTTL
 			t.put(gen, next.n, again)
 			continue
 		}
 
 		// Otherwise take the record out of the indexes, and empty it.
-		t.byHold.Set(uint64(r.Hold), 0)
-		removeFrom(t.byVoucher, r.more().Voucher, next.n)
-		t.countInSeries(r.more(), -1)
+		t.byHold.Set(uint64(record.Hold), 0)
+		removeFrom(t.byVoucher, record.more().Voucher, next.n)
+		t.countInSeries(record.more(), -1)
 		t.put(gen, next.n, termsRecord{})
 	}
 	return done

@@ -17,6 +17,9 @@ import (
 // changes is its code, which goes into the printed ticket ID. A ticket is sold with the code of its place. Every change that
 // outdates the printed ticket gives it a code that no ticket of the booking has had. So an old code never admits again, but still
 // identifies its ticket.
+//
+// There are three ranges of codes, from low to high: seat numbers; "later" codes, which changes issue; and area codes, which pack a
+// standing area and a quantity or an ordinal.
 
 // MaxTicketType is the maximum size in bytes of a ticket type's name.
 const MaxTicketType = inventory.MaxTypeName
@@ -29,15 +32,14 @@ type Ticket struct {
 	Seat   uint32 // a seat's number, or the code that all places of an area share: see TicketPlace
 	Type   string // empty if there is none
 	Amount int64  // what was paid for it, in minor units: its price and fees, minus its share of a discount
-	Off    int64  // how much more it would have cost without a discount. It is 0 until the tickets are first changed
+	Off    int64  // how much more it would have cost without a discount; 0 until the booking's tickets are first changed
 	Ended  bool   // it was cancelled, or given back for resale. It becomes valid again only if it is taken back unsold
 
-	// A ticket's codes have serial numbers, called issues. The codes with an issue below Reissue were revoked at ReissuedAt, in unix
-	// ms. The codes with an issue below Revoked had been revoked by an earlier reissue. The fields are 0 if there was no such
-	// reissue.
-	Revoked    uint32
-	Reissue    uint32
-	ReissuedAt int64
+	// A ticket's codes have ascending serial numbers, called issues. A reissue revokes all earlier codes. These fields describe the
+	// last two reissues, and are 0 if there was no such reissue.
+	Revoked    uint32 // the issue that the reissue before the last gave the ticket
+	Reissue    uint32 // the issue that the last reissue gave the ticket
+	ReissuedAt int64  // when the last reissue was made, unix ms
 }
 
 // SoldTicket returns a ticket that has not changed since it was sold. code is the number of its seat. For the nth place that a
@@ -58,7 +60,8 @@ func (t *Ticket) InArea() bool {
 	return is
 }
 
-// Arrived reports whether the ticket was exchanged for one of another night, and so was not part of this night's sale.
+// Arrived reports whether the ticket came from an exchange of a ticket for another event (night) of the booking, and so was not part
+// of this night's sale. Such a ticket begins with a later code.
 func (t *Ticket) Arrived() bool { return issueOf(t.Key) > 0 }
 
 // A "later" code is a code that a change has issued. From the top, it consists of the bits 01, the ticket's index and the issue. Its
@@ -73,6 +76,7 @@ const (
 
 var _ [MaxTickets - 2*seating.MaxSeatsPerHold]struct{} // fails to compile if MaxTickets is too small
 
+// codeOf returns the later code for the ticket at this index, with this issue.
 func codeOf(index int, issue uint32) uint32 { return laterCode | uint32(index)<<issueBits | issue }
 
 // split returns the ticket's index and the issue in a later code. ok is false for the code of a place, whose issue is 0.
@@ -83,6 +87,7 @@ func split(code uint32) (index int, issue uint32, ok bool) {
 	return int(code &^ laterCode >> issueBits), code & maxIssue, true
 }
 
+// issueOf returns the serial number in a code, which is 0 for the code of a place.
 func issueOf(code uint32) uint32 {
 	_, issue, _ := split(code)
 	return issue
@@ -92,7 +97,10 @@ func issueOf(code uint32) uint32 {
 // unless the code had been revoked by then. Only the time of the last reissue is known, so a code that an earlier reissue has
 // revoked never counts: it must not lock the owner out. at is in unix ms.
 func (t *Ticket) CountsScan(code uint32, at int64) bool {
-	return issueOf(code) >= t.Reissue || issueOf(code) >= t.Revoked && at < t.ReissuedAt
+	issue := issueOf(code)
+	neverRevoked := issue >= t.Reissue
+	revokedAfterScan := issue >= t.Revoked && at < t.ReissuedAt
+	return neverRevoked || revokedAfterScan
 }
 
 // TicketList holds all tickets that a booking has or had. Its methods do not change it, because snapshots share it.
@@ -159,6 +167,8 @@ func (l TicketList) Check() error {
 	for i, t := range l {
 		keyIndex, _, laterKey := split(t.Key)
 		index, issue, later := split(t.Code)
+
+		// Keys must be unique, a later code must contain its own index, and any other code must still be the key.
 		ambiguous := keys[t.Key] || laterKey && keyIndex != i || later && index != i || !later && t.Code != t.Key
 		impossible := t.Seat != TicketPlace(t.Seat) || t.Amount < 0 || t.Off < 0 || t.Revoked > t.Reissue || t.Reissue > issue
 		if ambiguous || impossible {

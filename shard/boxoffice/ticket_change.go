@@ -10,6 +10,10 @@ import (
 
 // This file computes a booking's list of tickets after a change. Each exported method returns a new list. A ticket keeps its index
 // and its Key forever; its Code, which is printed on it, is replaced whenever the printed ticket must stop admitting.
+//
+// A ticket is sold with the code of its place. Each further code packs the ticket's index and an "issue", a serial number (codeOf).
+// Ticket.Seat is a seat's number, or one code for all places of a standing area. A booking lists an area as one code that includes a
+// quantity. A "night" is one event of a booking over several events.
 
 // TicketChange names a ticket by its index in a booking's TicketList. For Exchange it also says what the ticket becomes.
 type TicketChange struct {
@@ -49,8 +53,9 @@ func (l TicketList) Accepts(changes []TicketChange) bool {
 // IssueStep is how far a ticket's issue, the serial number within its code, advances with each new code.
 type IssueStep uint32
 
-// issueStepFor returns the step for an event with this inventory.Event.Salt. A restored event does not know which codes were
-// issued and revoked after its backup, so it takes a larger step, derived from the salt, to skip them.
+// issueStepFor returns the step for an event with this salt, which is zero unless the event was restored from a backup. A restored
+// event does not know which codes were issued and revoked after its backup, so it takes a larger step, derived from the salt, to
+// skip them.
 func issueStepFor(salt [16]byte) IssueStep {
 	if salt == [16]byte{} {
 		return 1
@@ -86,7 +91,7 @@ func (l TicketList) Exchange(changes []TicketChange, step IssueStep) TicketList 
 // ChangedTickets returns the changes with which Exchange turns before into after. It copies Unused from the changes in picked.
 func ChangedTickets(before, after TicketList, picked []TicketChange) (changes []TicketChange) {
 	for i, t := range after {
-		if b := before[i]; t.Seat != b.Seat || t.Type != b.Type || t.Amount != b.Amount || t.Off != b.Off {
+		if old := before[i]; t.Seat != old.Seat || t.Type != old.Type || t.Amount != old.Amount || t.Off != old.Off {
 			unused := slices.ContainsFunc(picked, func(c TicketChange) bool { return int(c.Index) == i && c.Unused })
 			changes = append(changes, TicketChange{Index: uint32(i), Unused: unused, Seat: t.Seat, Type: t.Type, Amount: t.Amount, Off: t.Off})
 		}
@@ -107,8 +112,9 @@ func (l TicketList) Reissue(changes []TicketChange, now int64, step IssueStep) T
 	return l
 }
 
-// Restore returns the list with tickets that were for resale valid again. They keep their codes, so that what the buyer has printed
-// still admits. The tickets in others were given back before the booking had a list. They have no codes yet, and are appended.
+// Restore returns the list after tickets are taken back from resale. The tickets at indexes become valid again, and keep their
+// codes, so that what the buyer has printed still admits. The tickets in others were given back by an older command, before the
+// booking had a list. They have no codes yet, and are appended.
 func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 	l = slices.Clone(l)
 	for _, i := range indexes {
@@ -122,7 +128,7 @@ func (l TicketList) Restore(indexes []int, others []Ticket) TicketList {
 	}
 	for _, t := range others {
 		t.Key = t.Seat
-		for t.InArea() && keys[t.Key] { // the positional commands give back the last places of an area
+		for t.InArea() && keys[t.Key] { // find the area's next unused ordinal; the older command gives back the last places
 			t.Key++
 		}
 		if keys[t.Key] {
@@ -158,23 +164,23 @@ func (l TicketList) CodesUsedUp() bool {
 
 // TicketDifference returns the places that a booking frees and those that it takes when its tickets change, both as a booking lists them.
 func TicketDifference(before, after TicketList) (free, take []uint32) {
-	more := make(map[uint32]int) // the net gain, by Ticket.Seat
+	gain := make(map[uint32]int) // the net gain, by Ticket.Seat
 	for _, t := range before.Valid() {
-		more[t.Seat]--
+		gain[t.Seat]--
 	}
 	for _, t := range after.Valid() {
-		more[t.Seat]++
+		gain[t.Seat]++
 	}
-	for _, seat := range slices.Sorted(maps.Keys(more)) {
-		n := more[seat]
+	for _, seat := range slices.Sorted(maps.Keys(gain)) {
+		change := gain[seat]
 		code := seat
 		if area, _, inArea := inventory.SplitCode(seat); inArea {
-			code = inventory.AreaCode(area, uint32(max(n, -n)))
+			code = inventory.AreaCode(area, uint32(max(change, -change)))
 		}
 		switch {
-		case n < 0:
+		case change < 0:
 			free = append(free, code)
-		case n > 0:
+		case change > 0:
 			take = append(take, code)
 		}
 	}

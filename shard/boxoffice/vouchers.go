@@ -15,6 +15,9 @@ import (
 // This file manages an event's voucher list. Vouchers are stored in two ways. A few can be in the event's settings, which the state
 // machine does not interpret. Any number can be in the voucher list, which overrides the settings and can withdraw their vouchers. A
 // hold with a voucher from the list stores a copy of the discount, so changing the list affects no existing hold.
+//
+// The list is a ledger: numbered records in copy-on-write pages, whose current generation is gen. A removed entry stays as an empty
+// record. A claim's "terms" carry the voucher as the engine has read it. The methods named list encode or decode.
 
 // MaxVoucherChanges is the maximum number of vouchers in one command.
 const MaxVoucherChanges = 1000
@@ -27,7 +30,7 @@ type Voucher struct {
 	Code     string
 	Amount   int64 // minor units of Currency, if Percent is 0
 	Currency [3]byte
-	Percent  uint32 // in hundredths
+	Percent  uint32 // in hundredths of a percent
 	Uses     uint32 // how many holds and bookings may use the voucher at a time; 0 for any number
 	Limits   VoucherLimits
 	// InSettings means that the event's settings have the code too. Only then does the list keep a withdrawn voucher.
@@ -91,11 +94,13 @@ func (v *Voucher) SetTerms(t *EventTerms) {
 }
 
 // Discount returns what a hold with the voucher keeps.
-func (v *Voucher) Discount() Discount { return Discount{true, v.Amount, v.Percent} }
+func (v *Voucher) Discount() Discount {
+	return Discount{Listed: true, Amount: v.Amount, Percent: v.Percent}
+}
 
 // Discount is what a voucher of the list takes off. The zero value means that the discount, if any, is in the event's settings.
 type Discount struct {
-	Listed  bool
+	Listed  bool  // the voucher is from the list
 	Amount  int64 // minor units, if Percent is 0
 	Percent uint32
 }
@@ -132,10 +137,10 @@ func (l *vouchers) init() {
 // find returns the entry for a code, or nil if there is none.
 func (l *vouchers) find(code string) *Voucher { return l.get(l.byCode[code]) }
 
-// change applies a change, and reports whether it has made an unknown code valid, or a valid one unknown.
+// change adds, replaces or withdraws an entry. It reports whether that has made an invalid code valid, or a valid code invalid.
 func (l *vouchers) change(gen uint64, v Voucher) bool {
 	n := l.byCode[v.Code]
-	wasValid := v.InSettings
+	wasValid := v.InSettings // without an entry, the settings decide
 	if n != 0 {
 		wasValid = !l.get(n).Withdrawn
 	}
@@ -248,7 +253,7 @@ func (c *ChangeVouchers) apply(o *Office, now int64, out *shard.Result) {
 	})
 }
 
-// changeVouchers returns the number of codes that were added or withdrawn.
+// changeVouchers applies changes to an event's list, and returns the number of codes that were added or withdrawn.
 func (o *Office) changeVouchers(event uint32, list []Voucher) (count uint32) {
 	for _, v := range list {
 		if v.Code != "" && o.write(event).vouchers.change(o.gen, v) {
@@ -281,9 +286,10 @@ func (o *Office) Voucher(event uint32, code string) (v Voucher, listed bool) {
 // Read-only.
 func (o *Office) Vouchers(event, after uint32) iter.Seq2[uint32, *Voucher] {
 	return func(yield func(uint32, *Voucher) bool) {
-		for l, n := &o.read(event).vouchers, after; n < l.last(); {
+		list := &o.read(event).vouchers
+		for n := after; n < list.last(); {
 			n++
-			if v := l.get(n); v != nil && v.Code != "" && !yield(n, v) {
+			if v := list.get(n); v != nil && v.Code != "" && !yield(n, v) {
 				return
 			}
 		}

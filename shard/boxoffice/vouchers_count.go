@@ -1,6 +1,7 @@
 package boxoffice
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 
@@ -10,11 +11,69 @@ import (
 // This file counts the uses of vouchers in one event. The counts are derived from the event's "file" of box office records, mainly
 // from the terms (voucher and ticket types) that are stored for each hold and booking. They are kept up to date rather than computed
 // on demand, because anybody can repeat a claim with a used-up voucher at no cost.
+//
+// A "use" is one hold or booking with the voucher. A bundle is a booking over several events, or "nights", whose tickets can be
+// exchanged between the nights. A voucher with a Series also counts over all events of that series (vouchers_series.go). The file of
+// an ended event may be archived on disk, and then has no counts. A limit of 0 means no limit.
 
 // Usage is how much of a voucher is in use.
 type Usage struct {
 	Uses    uint32 // holds and bookings
 	Tickets uint32 // their seats and places, including any that are for resale and can still be taken back
+}
+
+// refuseUse returns an error if too little is left of a voucher for a claim with these terms. replaced is the hold that the claim
+// replaces, or 0; that hold's own use of the voucher does not count. With ErrVoucherTooSmall, covered is how many tickets the
+// voucher covers. A limit of 0 means no limit.
+func (o *Office) refuseUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
+	var used Usage
+	maxTickets := t.Limits.Tickets
+	if t.VoucherUses > 0 || maxTickets > 0 {
+		used = o.usage(t.Event, t.Voucher, replaced)
+	}
+	if t.Limits.Series != 0 && !t.Package.isLater() { // in a package, the first night checks the series' limits for all nights
+		if covered, err := o.refuseSeriesUse(t, replaced); err != nil {
+			return covered, err
+		}
+	}
+	if t.VoucherUses > 0 && used.Uses >= t.VoucherUses || maxTickets > 0 && used.Tickets >= maxTickets {
+		return 0, ErrVoucherUsedUp
+	}
+
+	// The voucher covers at most PerUse tickets of one claim, and at most the tickets that are left of it.
+	covered = cmp.Or(t.Limits.PerUse, t.Tickets)
+	if maxTickets > 0 {
+		covered = min(covered, maxTickets-used.Tickets)
+	}
+	if covered < t.Tickets {
+		return covered, ErrVoucherTooSmall
+	}
+	return 0, nil
+}
+
+// usage returns how much of a voucher is in use in an event. exceptHold is a hold whose use is left out, or 0. A file in memory has
+// the counts ready; for an archived file they are computed.
+func (o *Office) usage(event uint32, code string, exceptHold uint32) Usage {
+	f := o.read(event)
+	if len(f.terms.byVoucher[code]) == 0 {
+		return Usage{}
+	}
+	var total Usage
+	if f.used != nil {
+		total = f.used.byCode[code]
+	} else {
+		for _, n := range f.terms.byVoucher[code] {
+			if use := f.useOf(o.seats.Event(event), f.terms.get(n)); use.hold != 0 {
+				total = Usage{total.Uses + 1, total.Tickets + use.tickets}
+			}
+		}
+	}
+	if r := f.terms.of(exceptHold); r != nil && r.more().Voucher == code {
+		if own := f.useOf(o.seats.Event(event), r); own.hold != 0 {
+			total = Usage{total.Uses - 1, total.Tickets - own.tickets}
+		}
+	}
+	return total
 }
 
 // addUsage adds uses and tickets to one element of a map, or takes them away if they are negative. It returns the new value.
@@ -37,7 +96,9 @@ func (f *file) useOf(e *inventory.Event, r *termsRecord) voucherUse {
 		if b := e.Booking(r.Booking); b.State == inventory.BookingBooked {
 			tickets := inventory.People(e.BookingSeats(r.Booking)) + uint32(len(f.resale.openOf(r.Booking)))
 			if b.Bundle != 0 {
-				// A ticket counts on the night of its sale, wherever it is. Arrivals without an origin fill the gaps that others have left.
+				// A ticket counts on the night that sold it, even after an exchange for another night. Old exchanges have not
+				// recorded where their tickets came from, so the count is capped at what this night has sold, plus what extensions
+				// of a stay have added (Granted).
 				paid := f.paid.of(r.Booking)
 				tickets = min(paid.ticketsOfSale(tickets), inventory.People(r.more().Seats)+paid.Granted)
 			}
@@ -103,6 +164,8 @@ func (f *file) recountUse(n uint32, r *termsRecord) {
 	}
 	use := f.useOf(f.office.seats.Event(f.event), r)
 	was := f.used.set(n, r, use)
+
+	// Replace the old use by the new use in the series' counts too.
 	if v := r.seriesVoucher(); v.series != 0 && use != was {
 		f.office.series.add(v, was, -1)
 		f.office.series.add(v, use, 1)
@@ -131,6 +194,7 @@ func (o *Office) countingVouchers(event uint32) *file {
 	return nil
 }
 
+// recountHoldsUse updates the counts after a hold has ended.
 func (o *Office) recountHoldsUse(event, hold uint32) {
 	if f := o.countingVouchers(event); f != nil {
 		n := f.terms.byHold.Get(uint64(hold))
@@ -138,35 +202,11 @@ func (o *Office) recountHoldsUse(event, hold uint32) {
 	}
 }
 
+// recountBookingsUse updates the counts after a booking has changed.
 func (o *Office) recountBookingsUse(event, booking uint32) {
 	if f := o.countingVouchers(event); f != nil {
 		f.recountUsesOf(booking)
 	}
-}
-
-// usage returns how much of a voucher is in use in an event, leaving out the hold except unless that is 0. A file in memory has the
-// counts ready; for an archived file they are computed.
-func (o *Office) usage(event uint32, code string, except uint32) Usage {
-	f := o.read(event)
-	if len(f.terms.byVoucher[code]) == 0 {
-		return Usage{}
-	}
-	var u Usage
-	if f.used != nil {
-		u = f.used.byCode[code]
-	} else {
-		for _, n := range f.terms.byVoucher[code] {
-			if use := f.useOf(o.seats.Event(event), f.terms.get(n)); use.hold != 0 {
-				u = Usage{u.Uses + 1, u.Tickets + use.tickets}
-			}
-		}
-	}
-	if r := f.terms.of(except); r != nil && r.more().Voucher == code {
-		if own := f.useOf(o.seats.Event(event), r); own.hold != 0 {
-			u = Usage{u.Uses - 1, u.Tickets - own.tickets}
-		}
-	}
-	return u
 }
 
 // checkVoucherCounts verifies the counts of a file, which has none unless it is in memory.

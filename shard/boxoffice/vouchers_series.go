@@ -11,6 +11,10 @@ import (
 // This file counts a voucher's uses over a series of events, or "nights". The state does not know which events form a series, so
 // each use carries an identifier, VoucherLimits.Series, and the office adds up the uses in the records of all events, in memory or
 // archived. A bundle, which is one reservation over several nights, counts as one use.
+//
+// A "use" is one hold or booking with the voucher, and is found in the record of its terms (its voucher and ticket types). Each
+// event has a slot, which holds its "file" of records in memory or archived on disk. Besides the exact counts, each event keeps a
+// cheap upper bound of its uses, on which older cluster versions decide.
 
 // seriesVoucher identifies a voucher of a series.
 type seriesVoucher struct {
@@ -24,8 +28,8 @@ func (r *termsRecord) seriesVoucher() seriesVoucher {
 
 // seriesCounts holds the uses of all series vouchers of the group.
 type seriesCounts struct {
-	total    map[seriesVoucher]Usage // a bundle is one use
-	byBundle map[bundleVoucher]Usage // each of the bundle's events is one use
+	total    map[seriesVoucher]Usage // the usage in the whole series, where a bundle is one use
+	byBundle map[bundleVoucher]Usage // each bundle's usage, where each of its nights is one use
 }
 
 type bundleVoucher struct {
@@ -35,6 +39,62 @@ type bundleVoucher struct {
 
 func newSeriesCounts() seriesCounts {
 	return seriesCounts{make(map[seriesVoucher]Usage), make(map[bundleVoucher]Usage)}
+}
+
+// refuseSeriesUse returns an error if too little is left of a voucher in its series for a claim with these terms. replaced is the
+// hold that the claim replaces, or 0. With ErrVoucherTooSmall, covered is this event's proportional share of the tickets that are
+// left. A limit of 0 means no limit.
+func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
+	voucher := seriesVoucher{t.Limits.Series, t.Voucher}
+	wanted := int(t.Tickets) + int(t.OtherNights) // the tickets of the claim on all its nights
+	noUseLeft := func(uses int) bool { return t.VoucherUses > 0 && uses >= int(t.VoucherUses) }
+	tooFewTickets := func(used int) bool { return t.Limits.Tickets > 0 && used+max(wanted, 1) > int(t.Limits.Tickets) }
+
+	// Older cluster versions accept the claim if the upper bounds allow it, although the bounds miss the use by a package whose
+	// first night was deleted.
+	if o.seats.Version() < shard.LiveVouchersVersion {
+		if most := o.sumOfBounds(voucher); !noUseLeft(most.uses) && !tooFewTickets(most.tickets) {
+			return 0, nil
+		}
+	}
+
+	// Decide on the exact counts.
+	used := o.seriesUsageWithout(voucher, t.Event, replaced)
+	ticketsLeft := int(t.Limits.Tickets) - int(used.Tickets)
+	share := ticketsLeft * int(t.Tickets) / max(wanted, 1)
+	switch {
+	case noUseLeft(int(used.Uses)): // used up
+	case !tooFewTickets(int(used.Tickets)):
+		return 0, nil
+	case share > 0:
+		return uint32(share), ErrVoucherTooSmall
+	}
+	return 0, ErrVoucherUsedUp
+}
+
+// seriesUsageWithout returns a voucher's usage in its series, leaving out one hold of an event and the rest of its bundle. hold may
+// be 0.
+func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
+	e := o.seats.Event(event)
+	f := o.read(event)
+	used := o.series.total[v]
+	_, bundle, _ := e.HoldState(hold)
+	if ofBundle, uses := o.series.byBundle[bundleVoucher{v, bundle}]; uses {
+		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
+	}
+
+	// Subtract the hold's own use, unless it was subtracted with its bundle above.
+	r := f.terms.of(hold)
+	if r == nil || r.seriesVoucher() != v {
+		return used
+	}
+	if own := f.useOf(e, r); own.hold != 0 && (bundle == 0 || own.bundle != bundle) {
+		used.Tickets -= own.tickets
+		if o.series.byBundle[bundleVoucher{v, own.bundle}].Uses <= 1 {
+			used.Uses--
+		}
+	}
+	return used
 }
 
 // add adds a use (sign 1), or takes it away (sign -1).
@@ -97,7 +157,7 @@ func (t *terms) countInSeries(r *moreTerms, sign int) {
 	v := seriesVoucher{r.Series, r.Voucher}
 	b := t.inSeries[v]
 	b.tickets += sign * int(r.Tickets)
-	if !r.Package.isLater() {
+	if !r.Package.isLater() { // only a package's first night counts as a use
 		b.uses += sign
 	}
 	t.inSeries[v] = b
@@ -110,7 +170,7 @@ func (t *terms) countInSeries(r *moreTerms, sign int) {
 type archivedUses struct {
 	bounds map[seriesVoucher]seriesBound
 	uses   map[seriesVoucher][]voucherUse
-	digest uint64 // of the event, whose bookings can be cancelled while its file stays in the archive
+	digest uint64 // the event's hash when the uses were listed; its bookings can be cancelled while its file stays archived
 }
 
 // archiveUses collects the uses of series vouchers in a file that is about to be archived. It returns nil if there are none.
@@ -149,31 +209,6 @@ func (o *Office) SeriesUsage(series uint64, code string) Usage {
 	return o.series.total[seriesVoucher{series, code}]
 }
 
-// seriesUsageWithout returns a voucher's usage in its series, leaving out one hold of an event and the rest of its bundle. hold may
-// be 0.
-func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
-	e := o.seats.Event(event)
-	f := o.read(event)
-	used := o.series.total[v]
-	_, bundle, _ := e.HoldState(hold)
-	if ofBundle, uses := o.series.byBundle[bundleVoucher{v, bundle}]; uses {
-		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
-	}
-
-	// Subtract the hold's own use, unless it was subtracted with its bundle above.
-	r := f.terms.of(hold)
-	if r == nil || r.seriesVoucher() != v {
-		return used
-	}
-	if own := f.useOf(e, r); own.hold != 0 && (bundle == 0 || own.bundle != bundle) {
-		used.Tickets -= own.tickets
-		if o.series.byBundle[bundleVoucher{v, own.bundle}].Uses <= 1 {
-			used.Uses--
-		}
-	}
-	return used
-}
-
 // sumOfBounds adds up the seriesBound of all events.
 func (o *Office) sumOfBounds(v seriesVoucher) (most seriesBound) {
 	for _, s := range o.slots {
@@ -181,29 +216,4 @@ func (o *Office) sumOfBounds(v seriesVoucher) (most seriesBound) {
 		most = seriesBound{most.uses + b.uses, most.tickets + b.tickets}
 	}
 	return most
-}
-
-// refuseSeriesUse returns an error if too little is left of a voucher in its series for a claim with these terms. With
-// ErrVoucherTooSmall, covered is the share of t.Event in the tickets that are left.
-func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32, _ error) {
-	v := seriesVoucher{t.Limits.Series, t.Voucher}
-	wanted := int(t.Tickets) + int(t.OtherNights)
-	noUseLeft := func(uses int) bool { return t.VoucherUses > 0 && uses >= int(t.VoucherUses) }
-	tooFewTickets := func(used int) bool { return t.Limits.Tickets > 0 && used+max(wanted, 1) > int(t.Limits.Tickets) }
-	// Older cluster versions accept the claim if the upper bounds allow it, although these miss a package whose first night was
-	// deleted.
-	if o.seats.Version() < shard.LiveVouchersVersion {
-		if most := o.sumOfBounds(v); !noUseLeft(most.uses) && !tooFewTickets(most.tickets) {
-			return 0, nil
-		}
-	}
-	used := o.seriesUsageWithout(v, t.Event, replaced)
-	switch share := (int(t.Limits.Tickets) - int(used.Tickets)) * int(t.Tickets) / max(wanted, 1); {
-	case noUseLeft(int(used.Uses)):
-	case !tooFewTickets(int(used.Tickets)):
-		return 0, nil
-	case share > 0:
-		return uint32(share), ErrVoucherTooSmall
-	}
-	return 0, ErrVoucherUsedUp
 }

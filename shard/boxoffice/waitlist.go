@@ -20,6 +20,10 @@ import (
 // After a round of offers, the free seats suit no waiting party, with these exceptions: parties at their own seat limit or their
 // network's, guests who may no longer buy, parties that must wait for the event's waiting room, and events that forbid leaving
 // single seats (orphans), where a claim can make the remaining seats suitable.
+//
+// A guest is a buyer without an account, whose "mark" names the IP network that they came from. Terms are the ticket types and the
+// voucher that an offer gets. o.queues is the view of the waiting rooms, whose rules apply once o.isolated reports a new enough
+// cluster version. The parties are in a ledger: numbered records in copy-on-write pages, whose current generation is gen.
 
 // Errors of waiting lists.
 var (
@@ -105,15 +109,15 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, e, out); out.Err != nil {
 			return
 		}
-		p := partyRecord{
+		party := partyRecord{
 			Wish: c.Wish, Holder: c.Holder, Offer: c.Offer, JoinedAt: now, LastHold: e.LastHold(), Terms: c.Terms, Contact: c.Contact, MaxPrice: c.MaxPrice,
 			Mark: c.Mark,
 		}
 		if o.isolated() {
-			p.Behind, p.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
+			party.Behind, party.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
-		out.Number = o.write(c.Event).waitlist.add(o.gen, p)
-		o.seats.WatchFreed(c.Event)
+		out.Number = o.write(c.Event).waitlist.add(o.gen, party)
+		o.seats.WatchFreed(c.Event) // from now on, seats that come back start a round of offers
 	})
 }
 
@@ -131,9 +135,9 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	}
 
 	// The holder must not be waiting already, and the list must have room.
-	w := &o.read(c.Event).waitlist
-	if n := w.byHolder[string(c.Holder)]; n != 0 {
-		if st := w.get(n).status(e, now); st == PartyWaiting || st == PartyOffered {
+	list := &o.read(c.Event).waitlist
+	if n := list.byHolder[string(c.Holder)]; n != 0 {
+		if status := list.get(n).status(e, now); status == PartyWaiting || status == PartyOffered {
 			out.Number = n
 			return ErrAlreadyWaiting
 		}
@@ -141,10 +145,10 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if err := c.refuseHolder(o, e, out); err != nil {
 		return err
 	}
-	if len(w.waiting) >= MaxWaiting {
+	if len(list.waiting) >= MaxWaiting {
 		return ErrWaitlistFull
 	}
-	if w.hasShareOf(c.Mark, e) {
+	if list.hasShareOf(c.Mark, e) {
 		return network.ErrParties
 	}
 
@@ -164,18 +168,19 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Result) (err error) {
 	current := e.HolderSeats(string(c.Holder))
 	limit := e.Rules().PerHolder
-	invited := uint32(0)
+	invitedSeats := uint32(0)
 	if o.isolated() {
-		invited, err = o.queues.RefuseParty(c.Event, c.Holder, c.Invitation)
+		invitedSeats, err = o.queues.RefuseParty(c.Event, c.Holder, c.Invitation)
 		if err != nil {
 			return err
 		}
 	}
 
-	// An invitation can set a lower limit than the event's.
+	// An invitation can set a lower limit than the event's; out.Number then says what it is. Within both limits, the limit of a tour
+	// remains to be checked. A tour is a set of events with one limit per holder.
 	switch {
-	case invited > 0 && invited < limit && current+c.Wish.Quantity > invited:
-		out.Number = invited
+	case invitedSeats > 0 && invitedSeats < limit && current+c.Wish.Quantity > invitedSeats:
+		out.Number = invitedSeats
 	case limit == 0 || current+c.Wish.Quantity <= limit:
 		return o.seats.RefuseTour(c.Event, c.Holder, &out.Outcome, shard.Gain{Event: c.Event, Places: int(c.Wish.Quantity)})
 	}
@@ -199,37 +204,38 @@ func (c *LeaveWaitlist) Fields(f *fields.Fields) {
 	f.U32(&c.Party)
 }
 
-// apply refuses to release an offer that was booked, or is being paid.
+// apply marks the party as having left, and releases its offer if it has one. It fails if the offer was booked, or is being paid.
 func (c *LeaveWaitlist) apply(o *Office, now int64, out *shard.Result) {
-	p := o.read(c.Event).waitlist.get(c.Party)
-	if p == nil {
+	party := o.read(c.Event).waitlist.get(c.Party)
+	if party == nil {
 		out.Err = ErrUnknownParty
 		return
 	}
 	e := o.seats.Event(c.Event)
-	switch p.status(e, now) {
+	switch party.status(e, now) {
 	case PartyBooked:
 		out.Err = inventory.ErrAlreadyBooked
 		return
 	case PartyOffered:
-		if h, _ := e.Hold(p.Hold); h.Paying() {
+		if h, _ := e.Hold(party.Hold); h.Paying() {
 			out.Err = shard.ErrPaymentOpen
 			return
 		}
-		o.seats.Apply(now, &shard.Release{Event: c.Event, Hold: p.Hold, Token: e.Token(p.Hold)}, out)
+		o.seats.Apply(now, &shard.Release{Event: c.Event, Hold: party.Hold, Token: e.Token(party.Hold)}, out)
 	case PartyLapsed:
-		// A party that has only outlasted the sale would wait again if the sale were extended.
-		if p.Hold != 0 || o.seats.Version() < shard.TicketsVersion {
+		// A party whose offer has ended needs no change. A party that never had an offer is marked as having left, because it would
+		// wait again if the sale were extended.
+		if party.Hold != 0 || o.seats.Version() < shard.TicketsVersion {
 			return
 		}
 	case PartyLeft:
 		return
 	}
 	if out.Err == nil {
-		left := *p
+		left := *party
 		left.LeftAt = now
 		o.write(c.Event).waitlist.put(o.gen, c.Party, left)
-		o.wake(now, c.Event)
+		o.wake(now, c.Event) // a round of offers may have stopped at this party
 	}
 }
 
@@ -240,19 +246,19 @@ func (o *Office) EraseParty(now int64, event, party uint32, holder []byte) {
 	if was == nil {
 		return
 	}
-	r := *was
-	w := &o.write(event).waitlist
-	if w.byHolder[string(r.Holder)] == party {
-		delete(w.byHolder, string(r.Holder)) // the holder's older parties have ended
+	erased := *was
+	list := &o.write(event).waitlist
+	if list.byHolder[string(erased.Holder)] == party {
+		delete(list.byHolder, string(erased.Holder)) // the holder's older parties have ended
 	}
-	removeFrom(w.byNetwork, r.Mark.Network(), party)
-	r.Mark = 0
-	r.Holder = holder
-	r.Contact = (Contact{})
-	if r.waits() {
-		r.LeftAt = max(now, 1)
+	removeFrom(list.byNetwork, erased.Mark.Network(), party)
+	erased.Mark = 0
+	erased.Holder = holder
+	erased.Contact = (Contact{})
+	if erased.waits() {
+		erased.LeftAt = max(now, 1)
 	}
-	w.put(o.gen, party, r)
+	list.put(o.gen, party, erased)
 	o.wake(now, event)
 }
 
@@ -270,10 +276,10 @@ type partyRecord struct {
 	LastHold  uint32 // number of the event's newest hold when the party joined
 	Hold      uint32 // the hold that the party was offered, or 0
 	Booking   uint32 // the booking that the hold became, or 0
-	Behind    uint32 // the newest queue ticket of the event's waiting room when the party joined, see Queues.HoldsUp
+	Behind    uint32 // the newest queue ticket of the event's waiting room when the party joined; the party comes after it
 	OwnTicket uint32 // the holder's own queue ticket at that time, or 0
 
-	Salt []byte // set by EndEra
+	Salt []byte // identifies the era (the time between two restores) in which the party joined; nil unless EndEra has set it
 
 	Terms       Terms // the ticket types and voucher for the offer. The voucher is not used before the offer
 	VoucherLost bool  // the voucher could not be used for the offer
@@ -333,7 +339,7 @@ type waitlist struct {
 	waiting   []uint32                // the parties who wait, ascending
 	queues    map[Wish][]uint32       // the waiting parties, by their criteria
 	byNetwork map[network.ID][]uint32 // the waiting parties whose network is known; nil until there is such a party
-	rounds    ledger[round]
+	rounds    ledger[round]           // at most one record: the progress of an unfinished round of offers
 }
 
 func (w *waitlist) init() {
@@ -341,6 +347,7 @@ func (w *waitlist) init() {
 	w.rounds = newLedger(frameRound, func(uint32, *round) {}, nil)
 }
 
+// reindex updates the indexes for party n, which was stored or read from a snapshot.
 func (w *waitlist) reindex(n uint32, r *partyRecord) {
 	if w.byHolder == nil {
 		w.byHolder = make(map[string]uint32)
@@ -445,8 +452,9 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 	return PartyLapsed
 }
 
-// EndEra must be called at a restore, before shard.State.BeginEra. FirstHold usually tells in which era (time between restores) a
-// party joined. It cannot for parties who joined after their event's last hold, so this stores the era's salt with them.
+// EndEra must be called at a restore from a backup, before shard.State.BeginEra. An era is the time between two restores, and is
+// identified by a salt. The number of the first hold after a party joined usually tells the party's era. That fails if no hold was
+// made in the era after the party joined, so EndEra stores the era's salt with such parties.
 func (o *Office) EndEra() {
 	for event := range uint32(len(o.slots)) {
 		a := o.slots[event].archived
@@ -454,12 +462,13 @@ func (o *Office) EndEra() {
 			continue
 		}
 		o.saltParties(event)
-		if f := o.slots[event].file; a != nil && f != nil {
+		if f := o.slots[event].file; a != nil && f != nil { // the change has brought an archived file back into memory
 			o.evictNow(f)
 		}
 	}
 }
 
+// saltParties stores the event's present salt with the parties who joined after its last hold.
 func (o *Office) saltParties(event uint32) {
 	var afterLastHold []uint32
 	for n, r := range o.read(event).waitlist.all() {
@@ -521,6 +530,7 @@ func (o *Office) PartyStamp(event, n uint32, now int64) (stamp uint64, ahead int
 
 // WaitlistStamp returns a number that changes with the PartyStamp of any party, except when an offer ends. Read-only.
 func (o *Office) WaitlistStamp(event uint32, now int64) uint64 {
+	// The end of the sale changes the status of every waiting party, so the hash gets another seed then.
 	if o.seats.Event(event).SaleOver(now) {
 		return o.read(event).waitlist.digest(1)
 	}

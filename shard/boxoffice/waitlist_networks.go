@@ -15,7 +15,8 @@ import (
 // account, carry the mark of their network, and the guests of one network may make up only a share of the waiting parties. The seats
 // offered to them count against the network's share of holds, like any other hold.
 
-// networkShare returns how many parties of one network may wait.
+// networkShare returns how many parties of one network may wait. It depends on the event's rules for guests and on the list's
+// length.
 func (w *waitlist) networkShare(e *inventory.Event) network.Share {
 	return e.HoldLimits().Guests.Share(uint32(len(w.waiting)), network.LeastEntries)
 }
@@ -31,9 +32,9 @@ func (r *partyRecord) mayBeOffered(e *inventory.Event) bool {
 	return e.HoldLimits().Guests.Allow(r.Mark) && e.RefuseNetwork(&inventory.Terms{Holder: r.Holder, Mark: r.Mark}, r.Wish.Quantity) == nil
 }
 
-// wakeNetworkOf triggers a round of offers if parties wait in the network of a hold that was sold. The sale frees no seats, but it
-// frees some of the network's share of holds, for lack of which the parties may have been skipped. Holds have no network before
-// network.Since.
+// wakeNetworkOf makes the waiting list offer the free seats again if parties wait in the network of a hold that was sold. The sale
+// frees no seats, but the network now holds fewer, so parties that were skipped for its limit may get an offer. Holds have no
+// network before the cluster version network.Since.
 func (w *waitlist) wakeNetworkOf(seats *shard.State, sale shard.Sale) {
 	h, known := seats.Event(sale.Event).Hold(sale.Hold)
 	if known && len(w.byNetwork[h.Mark().Network()]) > 0 {
@@ -41,6 +42,7 @@ func (w *waitlist) wakeNetworkOf(seats *shard.State, sale shard.Sale) {
 	}
 }
 
+// indexNetwork lists party n under its network while the party waits. A party with the network 0 is not listed.
 func (w *waitlist) indexNetwork(n uint32, r *partyRecord) {
 	id := r.Mark.Network()
 	if id == 0 {
@@ -56,6 +58,7 @@ func (w *waitlist) indexNetwork(n uint32, r *partyRecord) {
 	}
 }
 
+// checkNetworks rebuilds the index by network, and compares it with the stored index.
 func (w *waitlist) checkNetworks() error {
 	var again waitlist
 	for _, n := range w.waiting {

@@ -11,8 +11,34 @@ import (
 
 // This file makes the offer to one party of a waiting list. An offer is a hold on seats that meet the party's criteria (its Wish),
 // with the terms (ticket types and voucher) that the party has asked for. waitlist_rounds.go decides whose turn it is.
+//
+// A voucher comes from the event's settings, which the state machine cannot read, or from its voucher list. f is the event's "file"
+// of records. o.worked counts work against the budget of the log entry. A guest's "mark" names the IP network that they came from.
 
-// suits reports whether there are free seats for a party. All expired holds of the event have ended.
+// offer holds seats that suit a party for it, if there are any.
+func (o *Office) offer(now int64, f *file, party uint32) error {
+	record := *f.waitlist.get(party)
+	e := o.seats.Event(f.event)
+	if !record.mayBeOffered(e) {
+		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
+	}
+
+	// Try the claims that would meet the criteria. The zero Reach stands for the seats of general sale.
+	hold, work, err := record.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {
+		o.seats.Offer(now, it, record.Holder, offerTTL(now, e, record.Offer), out)
+	})
+	o.worked += work
+	if err == nil {
+		o.seats.Own(f.event).MarkHold(hold, record.Mark)
+		record.Hold = hold
+		record.OfferedAt = now
+		o.dropUnavailableTypes(now, f.event, &record)
+		o.noteOffer(now, f, party, record)
+	}
+	return err
+}
+
+// suits reports whether there are free seats that meet a party's criteria. The caller must have ended the event's expired holds.
 func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bool {
 	return slices.ContainsFunc(w.items(e, inventory.Reach{}), func(it inventory.Item) bool {
 		var out inventory.Outcome
@@ -20,27 +46,6 @@ func (o *Office) suits(now int64, e *inventory.Event, w *Wish, holder []byte) bo
 		_, err := e.ChooseItem(now, &it, &t, nil, &o.scratch, &out)
 		return err == nil
 	})
-}
-
-// offer holds seats that suit a party for it, if there are any.
-func (o *Office) offer(now int64, f *file, party uint32) error {
-	p := *f.waitlist.get(party)
-	e := o.seats.Event(f.event)
-	if !p.mayBeOffered(e) {
-		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
-	}
-	hold, work, err := p.Wish.hold(e, inventory.Reach{}, func(it inventory.Item, out *shard.Result) {
-		o.seats.Offer(now, it, p.Holder, offerTTL(now, e, p.Offer), out)
-	})
-	o.worked += work
-	if err == nil {
-		o.seats.Own(f.event).MarkHold(hold, p.Mark)
-		p.Hold = hold
-		p.OfferedAt = now
-		o.dropUnavailableTypes(now, f.event, &p)
-		o.noteOffer(now, f, party, p)
-	}
-	return err
 }
 
 // offerTTL returns the duration of an offer in ms: ttl, but not beyond the end of the sale, and within the limits of a hold.
@@ -62,24 +67,26 @@ func (o *Office) dropUnavailableTypes(now int64, event uint32, p *partyRecord) {
 
 // noteOffer stores a party that has got a hold, gives the hold the party's terms, and notifies the feed. If the voucher can no
 // longer be used, the offer is made without it.
-func (o *Office) noteOffer(now int64, f *file, party uint32, p partyRecord) {
-	t := p.terms()
-	t.Settings = 0
-	if t.Voucher != "" {
-		if v := f.vouchers.find(t.Voucher); v != nil {
-			v.SetTerms(&t)
-			t.SetTickets(p.Wish.Quantity)
+func (o *Office) noteOffer(now int64, f *file, party uint32, record partyRecord) {
+	asked := record.terms()
+	asked.Settings = 0 // the party may have joined under an older version of the settings
+
+	// Take the voucher's present discount and limits from the voucher list, and drop the voucher if it cannot be used.
+	if asked.Voucher != "" {
+		if v := f.vouchers.find(asked.Voucher); v != nil {
+			v.SetTerms(&asked)
+			asked.SetTickets(record.Wish.Quantity)
 		}
-		o.worked += len(f.terms.byVoucher[t.Voucher]) / usesInWork
-		if _, err := o.refuseVoucher(now, &t, 0); err != nil {
-			t = EventTerms{Event: t.Event, HoldTerms: HoldTerms{Types: t.Types, Counter: t.Counter}}
-			p.VoucherLost = true
+		o.worked += len(f.terms.byVoucher[asked.Voucher]) / usesInWork
+		if _, err := o.refuseVoucher(now, &asked, 0); err != nil {
+			asked = EventTerms{Event: asked.Event, HoldTerms: HoldTerms{Types: asked.Types, Counter: asked.Counter}}
+			record.VoucherLost = true
 		}
 	}
-	if t.Voucher != "" || len(t.Types) > 0 || t.Counter != nil {
-		o.storeTerms(now, p.Hold, &t)
+	if asked.Voucher != "" || len(asked.Types) > 0 || asked.Counter != nil {
+		o.storeTerms(now, record.Hold, &asked)
 	}
-	f.waitlist.put(o.gen, party, p)
+	f.waitlist.put(o.gen, party, record)
 	o.seats.Notify(now, f.event, inventory.NewsOffered, party)
 }
 
@@ -148,28 +155,28 @@ func (c *SetPartyTerms) MinVersion() uint32 { return c.Terms.MinVersion() }
 // apply sets out.Number to the party's number. With ErrVoucherTooSmall out is as for a claim.
 func (c *SetPartyTerms) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
-		r := o.read(c.Event).waitlist.get(c.Party)
-		if out.Err = r.refuseChange(e, now); out.Err != nil {
+		old := o.read(c.Event).waitlist.get(c.Party)
+		if out.Err = old.refuseChange(e, now); out.Err != nil {
 			return
 		}
-		if out.Err = o.refusePartyTerms(now, c.Event, &c.Terms, r, out); out.Err != nil {
+		if out.Err = o.refusePartyTerms(now, c.Event, &c.Terms, old, out); out.Err != nil {
 			return
 		}
-		p := *r
+		party := *old
 		f := o.write(c.Event)
-		p.Terms = c.Terms
-		p.VoucherLost = false
-		p.TypesLost = false
+		party.Terms = c.Terms
+		party.VoucherLost = false
+		party.TypesLost = false
 		out.Number = c.Party
-		if p.Hold == 0 {
-			f.waitlist.put(o.gen, c.Party, p)
+		if party.Hold == 0 {
+			f.waitlist.put(o.gen, c.Party, party)
 			return
 		}
 
 		// The party has an offer, which gets a new hold.
-		delete(f.waitlist.byHold, p.Hold)
-		p.Hold = o.seats.OfferAgain(now, c.Event, p.Hold)
-		o.noteOffer(now, f, c.Party, p)
+		delete(f.waitlist.byHold, party.Hold)
+		party.Hold = o.seats.OfferAgain(now, c.Event, party.Hold)
+		o.noteOffer(now, f, c.Party, party)
 	})
 }
 

@@ -14,6 +14,10 @@ import (
 // the parties joined. Parties with equal criteria (an equal Wish) form a queue. Nearly every round ends in the command that began
 // it. A round that uses up the work budget of its log entry is continued by the Step command, and until it ends nobody else gets
 // seats of the event.
+//
+// A party is one entry of the list, and an offer is a hold for it. A queue in this sense is not the event's waiting room, whose
+// rules are in waitlist_rooms.go. Budgets and waiting rooms apply only in cluster versions for which o.isolated is true. f is the
+// event's "file" of records, and o.gen is the copy-on-write generation of its tables.
 
 // ErrOffering means that seats of the event are still being offered to its waiting list. Nothing has changed, and the command
 // can be proposed again in a moment.
@@ -126,7 +130,7 @@ func (o *Office) serveFreed(now int64) {
 		if !o.isAwaited(now, event) {
 			continue
 		}
-		o.seats.EndExpired(now, event) // or the search for one party would free seats for the next
+		o.seats.EndExpired(now, event) // otherwise the search for one party would end holds, and free seats for a later party
 		f := o.write(event)
 
 		// Serve the round now if the entry has work to spare, and otherwise leave it to Step.
@@ -148,6 +152,8 @@ func (o *Office) continueRounds(now int64) {
 		}
 	}
 	o.serveFreed(now)
+
+	// Each round gets an equal share of the work that is left. The first round always runs, so that every entry makes progress.
 	for i, f := range files {
 		if !o.isAwaited(now, f.event) {
 			f.waitlist.setRound(o.gen, round{})
@@ -161,29 +167,32 @@ func (o *Office) continueRounds(now int64) {
 // serve continues a round until it has used the given work, but for at least one turn, and returns the round's new state. A search
 // that fails for one party fails for all with the same criteria, so the number of failed searches depends on the number of queues,
 // and not on their lengths.
-func (o *Office) serve(now int64, f *file, r round, work int) round {
-	w := &f.waitlist
-	skipped := make(map[Wish]bool, len(r.Skipped))
-	for _, wish := range r.Skipped {
+func (o *Office) serve(now int64, f *file, progress round, work int) round {
+	list := &f.waitlist
+
+	// skipped is the set of queues that stay in the round although one of their parties got no offer, because the reason lay with
+	// that party's holder. progress.Skipped lists them in a deterministic order, and may list queues that have dropped out since.
+	skipped := make(map[Wish]bool, len(progress.Skipped))
+	for _, wish := range progress.Skipped {
 		skipped[wish] = true
 	}
-	r.Skipped = slices.Clone(r.Skipped)
+	progress.Skipped = slices.Clone(progress.Skipped)
 
 	// Give each party its turn, the earliest first. next holds the first remaining party of each queue.
-	next := o.firstInQueues(f, r.Next, skipped)
+	next := o.firstInQueues(f, progress.Next, skipped)
 	limit := o.worked + work
 	for first := true; len(next) > 0; first = false {
-		n := heap.Pop(&next).(uint32)
-		p := w.get(n)
-		wish := p.Wish
-		err := inventory.ErrLimitExceeded // an uninvited holder is skipped like one at the limit
+		party := heap.Pop(&next).(uint32)
+		record := list.get(party)
+		wish := record.Wish
+		err := inventory.ErrLimitExceeded // stays if the holder lacks an invitation, who is then skipped like a holder at the limit
 		switch {
 		case o.isolated() && !first && o.worked >= limit:
-			return round{roundInterrupted, n, slices.DeleteFunc(r.Skipped, func(wish Wish) bool { return !skipped[wish] })}
-		case o.isBehindQueue(f.event, p):
-			return round{State: roundBehindQueue, Next: n}
-		case !o.isUninvited(f.event, p):
-			err = o.offer(now, f, n)
+			return round{roundInterrupted, party, slices.DeleteFunc(progress.Skipped, func(wish Wish) bool { return !skipped[wish] })} // the budget is used up
+		case o.isBehindQueue(f.event, record):
+			return round{State: roundBehindQueue, Next: party}
+		case !o.isUninvited(f.event, record):
+			err = o.offer(now, f, party)
 		}
 		o.worked++
 		switch err {
@@ -191,9 +200,9 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		case inventory.ErrLimitExceeded: // the holder may have no more seats
 			if !skipped[wish] {
 				skipped[wish] = true
-				r.Skipped = append(r.Skipped, wish)
+				progress.Skipped = append(progress.Skipped, wish)
 			}
-		case inventory.ErrNotOnSale, inventory.ErrTooManyHolds:
+		case inventory.ErrNotOnSale, inventory.ErrTooManyHolds: // nobody can get a hold, so the round ends
 			return round{}
 		default: // no free seats meet the criteria
 			delete(skipped, wish)
@@ -201,8 +210,8 @@ func (o *Office) serve(now int64, f *file, r round, work int) round {
 		}
 
 		// The queue is still worth trying, so its next party gets a turn.
-		queue := w.queues[wish]
-		if i, _ := slices.BinarySearch(queue, n+1); i < len(queue) {
+		queue := list.queues[wish]
+		if i, _ := slices.BinarySearch(queue, party+1); i < len(queue) {
 			heap.Push(&next, queue[i])
 		}
 	}
@@ -217,6 +226,8 @@ func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (nex
 	if !e.HasSeatsLeft() {
 		return nil
 	}
+
+	// Summarize the free places, to rule out queues without a search. With many queues it pays to count the seats by kind too.
 	free := supplyOf(e)
 	if len(w.queues) > queuesToTally && free.seats > 0 {
 		free.tally = e.Plan().Tally(e.FreeFor(nil, 0))
@@ -226,6 +237,8 @@ func (o *Office) firstInQueues(f *file, from uint32, skipped map[Wish]bool) (nex
 		if !free.mayMeet(&wish) {
 			continue
 		}
+
+		// If a party of this queue has had its turn (i > 0) and still waits, its search has failed, unless it was only skipped.
 		if i, _ := slices.BinarySearch(queue, from); i < len(queue) && (i == 0 || skipped[wish]) {
 			next = append(next, queue[i])
 		}
@@ -246,66 +259,4 @@ func (t *turns) Pop() any {
 	last := (*t)[len(*t)-1]
 	*t = (*t)[:len(*t)-1]
 	return last
-}
-
-// An offer needs no admission, so the waiting list of an event with a waiting room follows the room's rules itself. A party
-// joins on the same conditions as a visitor, and takes its turn after everybody who was in the room at that moment.
-
-// Queues is what waiting lists must know of the waiting rooms. It is replicated by the same log as the office, and locked with
-// it. An event without a room sets no conditions.
-type Queues interface {
-	// RefuseParty returns why a holder with this invitation code may not join the event's waiting room, or nil. seats is the limit
-	// that the holder's invitations then set, or 0 if there is none.
-	RefuseParty(event uint32, holder []byte, code string) (seats uint32, err error)
-	// AddParty uses the code, which RefuseParty has accepted. It returns the room's newest queue ticket and the holder's own.
-	AddParty(now int64, event uint32, entrant [16]byte, holder []byte, code string) (newest, own uint32)
-	// IsInvited reports whether a holder has used an invitation that is still valid, or needs none.
-	IsInvited(event uint32, holder []byte) bool
-	// HoldsUp reports whether the room is paused or closed, or a queue ticket up to newest, other than own, still waits for
-	// the event or is admitted.
-	HoldsUp(event, newest, own uint32) bool
-	// TakeMoved removes and returns an event for which HoldsUp may have become false. It returns false if no such event is left.
-	TakeMoved() (event uint32, ok bool)
-}
-
-// noQueues is the Queues of an office that has none.
-type noQueues struct{}
-
-func (noQueues) RefuseParty(uint32, []byte, string) (uint32, error)             { return 0, nil }
-func (noQueues) AddParty(int64, uint32, [16]byte, []byte, string) (_, _ uint32) { return 0, 0 }
-func (noQueues) IsInvited(uint32, []byte) bool                                  { return true }
-func (noQueues) HoldsUp(_, _, _ uint32) bool                                    { return false }
-func (noQueues) TakeMoved() (uint32, bool)                                      { return 0, false }
-
-// SetQueues connects the group's waiting rooms.
-func (o *Office) SetQueues(q Queues) { o.queues = q }
-
-// isBehindQueue reports whether a party must not be offered seats yet, nor any party after it.
-func (o *Office) isBehindQueue(event uint32, p *partyRecord) bool {
-	return o.isolated() && o.queues.HoldsUp(event, p.Behind, p.OwnTicket)
-}
-
-// isUninvited reports whether a party's holder has lost the invitation, or never had one. The party keeps its position.
-func (o *Office) isUninvited(event uint32, p *partyRecord) bool {
-	return o.isolated() && !o.queues.IsInvited(event, p.Holder)
-}
-
-// followQueues wakes the waiting lists whose waiting rooms have advanced.
-func (o *Office) followQueues(now int64) {
-	for event, ok := o.queues.TakeMoved(); ok; event, ok = o.queues.TakeMoved() {
-		o.wake(now, event)
-	}
-}
-
-// wake triggers a new round if the last round stopped at a party that is no longer held up.
-func (o *Office) wake(now int64, event uint32) {
-	if !o.isAwaited(now, event) {
-		return
-	}
-	w := &o.read(event).waitlist
-	if r := w.round(); r.State == roundBehindQueue {
-		if p := w.get(r.Next); p == nil || !p.waits() || !o.isBehindQueue(event, p) {
-			o.seats.Own(event).NoteFreed()
-		}
-	}
 }

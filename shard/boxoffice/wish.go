@@ -10,18 +10,24 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file defines the criteria of a waiting buyer, and turns them into claims. A category is a price class of the seat map.
+// Criteria number categories from 1, whereas the plan (the seat map's geometry) numbers the categories of its areas from 0. A
+// "choice" is one acceptable category, or 0 for any. An inventory.Reach says which places a claim may take: those of general sale,
+// or of a channel.
+
 // Wish holds the criteria of a party on a waiting list or in a waiting room. An offer is a hold that meets them: either seats, which
 // must be side by side unless Apart is set, or places in one standing area.
 type Wish struct {
-	Quantity   uint32 // 1…MaxParty, with Accessible and Companion
-	Category   uint32 // the preferred category, numbered from 1; 0 for any
-	Accessible uint32 // how many of the seats must be accessible seats
-	Companion  uint32 // how many must be companion seats
-	Apart      bool
+	Quantity   uint32    // 1…MaxParty, with Accessible and Companion
+	Category   uint32    // the preferred category, numbered from 1; 0 for any
+	Accessible uint32    // how many of the seats must be accessible seats
+	Companion  uint32    // how many must be companion seats
+	Apart      bool      // the seats need not be side by side
 	Fallbacks  [3]uint32 // the categories to try after Category, in order; 0 ends the list
 	Among      uint64    // if not 0, a bit mask of the categories that "any" stands for; bit 0 is category 1
 }
 
+// list encodes or decodes the original fields of the criteria.
 func (w *Wish) list(f *fields.Fields) {
 	f.U32(&w.Quantity)
 	f.U32(&w.Category)
@@ -62,7 +68,8 @@ func (w *Wish) accepts(choice, category uint32) bool {
 	return choice == category || choice == 0 && (w.Among == 0 || w.Among>>(category-1)&1 != 0)
 }
 
-// merged returns the criteria after some categories were merged into others. Among stays, because it stands for prices.
+// merged returns the criteria after a chart change has merged some categories; into maps their old numbers to the new. Among stays
+// as it is, because it was derived from prices.
 func (w Wish) merged(into map[uint32]uint32) Wish {
 	ranked := w.choices()
 	for i, category := range ranked {
@@ -72,6 +79,7 @@ func (w Wish) merged(into map[uint32]uint32) Wish {
 	return w
 }
 
+// valid reports whether the numbers are in range, and the event's plan has the categories.
 func (w *Wish) valid(e *inventory.Event) bool {
 	return w.Quantity > 0 && w.Quantity <= MaxParty && w.Category <= 0xffff && w.Accessible <= w.Quantity && w.Companion <= w.Quantity &&
 		e.Plan() != nil && w.best().Fits(e.Plan()) && slices.Max(w.Fallbacks[:]) <= uint32(e.Plan().Categories())
@@ -79,11 +87,15 @@ func (w *Wish) valid(e *inventory.Event) bool {
 
 func (w *Wish) best() *seating.Best { return w.bestIn(w.Category) }
 
+// bestIn returns the request for the best available seats of one choice.
 func (w *Wish) bestIn(choice uint32) *seating.Best {
 	return &seating.Best{
 		Quantity: uint16(w.Quantity), Category: uint16(choice), Among: w.Among, Accessible: uint16(w.Accessible), Companion: uint16(w.Companion), Apart: w.Apart,
 	}
 }
+
+// canStand reports whether places in a standing area will do, which has no accessible or companion seats.
+func (w *Wish) canStand() bool { return w.Accessible+w.Companion == 0 }
 
 // Possible reports whether the criteria could be met if all seats were free.
 func (w *Wish) Possible(p *seating.Plan) bool {
@@ -92,8 +104,8 @@ func (w *Wish) Possible(p *seating.Plan) bool {
 		all.Add(seat)
 	}
 	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
-		_, ok := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil)
-		return ok || w.Accessible+w.Companion == 0 && slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
+		_, hasSeats := p.FindBest(w.bestIn(choice), all, seating.OrphansAllow, nil)
+		return hasSeats || w.canStand() && slices.ContainsFunc(p.Areas(), func(a seating.PlanArea) bool {
 			return a.Capacity >= w.Quantity && w.accepts(choice, uint32(a.Category)+1)
 		})
 	})
@@ -107,7 +119,7 @@ func (w *Wish) items(e *inventory.Event, reach inventory.Reach) (items []invento
 		if e.SeatsIn(reach) >= w.Quantity {
 			items = append(items, inventory.Item{Event: e.No(), Best: w.bestIn(choice)})
 		}
-		for i := 0; i < e.Areas() && w.Accessible+w.Companion == 0; i++ {
+		for i := 0; i < e.Areas() && w.canStand(); i++ {
 			if places[i] >= w.Quantity && w.accepts(choice, uint32(e.Plan().Areas()[i].Category)+1) {
 				items = append(items, inventory.Item{Event: e.No(), Seats: []uint32{inventory.AreaCode(uint32(i), w.Quantity)}})
 				break
@@ -154,13 +166,13 @@ func supplyOf(e *inventory.Event) supply {
 // mayMeet returns false only if no offer can meet the criteria.
 func (s *supply) mayMeet(w *Wish) bool {
 	return slices.ContainsFunc(w.choices(), func(choice uint32) bool {
-		return s.seats >= w.Quantity && (s.tally == nil || !s.tally.RulesOut(w.bestIn(choice))) ||
-			w.Accessible+w.Companion == 0 && s.places[choice] >= w.Quantity
+		mayHaveSeats := s.seats >= w.Quantity && (s.tally == nil || !s.tally.RulesOut(w.bestIn(choice)))
+		return mayHaveSeats || w.canStand() && s.places[choice] >= w.Quantity
 	})
 }
 
-// work returns the cost of trying one of the items, in the unit of entryWork. It assumes a search from scratch, because
-// replicas differ in what they have cached.
+// work estimates the cost of trying one of the claims, in units of roughly a microsecond. Each constant named …InWork says how many
+// things can be scanned in one unit. The estimate assumes a search from scratch, because replicas differ in what they have cached.
 func (w *Wish) work(e *inventory.Event, it *inventory.Item) int {
 	search := 0
 	if it.Best != nil {
@@ -170,7 +182,7 @@ func (w *Wish) work(e *inventory.Event, it *inventory.Item) int {
 		}
 	}
 	if w.Apart {
-		search *= 2 + int(w.Quantity)/piecesInSearch
+		search *= 2 + int(w.Quantity)/piecesInSearch // a party that may sit apart can need several searches
 	}
 	return offerWork + search
 }

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
+// A buyer who wins a dispute already has the money, so the lost amount takes the place of refunds that the buyer is owed: it
+// "covers" them. The table keeps its records in copy-on-write pages that snapshots share; gen is the current generation of these
+// pages. The digest is the hash by which replicas compare their states.
+
 // MaxText is the maximum size in bytes of a dispute's id, of its reason, and of the names of its payment.
 const MaxText = 255
 
@@ -44,9 +48,9 @@ type Report struct {
 	Amount    int64 // minor units, above 0; it may exceed the payment's amount
 	Currency  [3]byte
 	Reason    string
-	RespondBy int64 // deadline for evidence, unix ms; 0 if unknown
-	Method    string
-	PaymentID string
+	RespondBy int64  // deadline for evidence, unix ms; 0 if unknown
+	Method    string // the payment provider's name
+	PaymentID string // the provider's id of the payment
 }
 
 // Fields encodes or decodes the report, depending on the direction of f.
@@ -167,7 +171,9 @@ func (t *Table) Find(p Payment, id string) (uint32, Record) {
 func (t *Table) Totals(p Payment) (sum Totals) {
 	for _, n := range t.byPayment[p] {
 		r := t.records.Get(n)
-		sum = Totals{sum.Open || r.Status == Open, sum.Credit + r.Lost() - r.Covered, sum.Covered + r.Covered}
+		sum.Open = sum.Open || r.Status == Open
+		sum.Credit += r.Lost() - r.Covered
+		sum.Covered += r.Covered
 	}
 	return sum
 }

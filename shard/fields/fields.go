@@ -25,8 +25,8 @@ type Value interface{ Fields(f *Fields) }
 type Fields struct {
 	buf     []byte // written so far, or still to read
 	read    bool   // the direction: true while reading
-	whole   bool   // the input was not trimmed, so it is truncated if it ends before a field does
-	variant uint8  // see Variant
+	whole   bool   // the input comes from Decode and was not trimmed, so it is truncated if it ends before a field does
+	variant uint8  // which of a type's encodings is in use; only Encode and Decode set it
 	err     error
 	text    string // the last string read; the next is often the same, such as a ticket type, and then shares its memory
 }
@@ -87,18 +87,21 @@ func (f *Fields) AtEnd() bool { return f.read && !f.whole && len(f.buf) == 0 }
 // number writes v, or reads a number, as a uvarint of at most limit. It handles a single byte itself, and leaves the rest to
 // longNumber.
 func (f *Fields) number(v, limit uint64) uint64 {
-	switch n, short := len(f.buf), min(limit, 0x7f); {
+	switch size, oneByteLimit := len(f.buf), min(limit, 0x7f); {
+	// Writing: append in place if the number fits into one byte, and the buffer has room.
 	case !f.read:
-		if v <= short && n < cap(f.buf) {
-			f.buf = f.buf[:n+1]
-			f.buf[n] = byte(v)
+		if v <= oneByteLimit && size < cap(f.buf) {
+			f.buf = f.buf[:size+1]
+			f.buf[size] = byte(v)
 			return v
 		}
-	case n == 0:
+	// Reading at the end of the input.
+	case size == 0:
 		if !f.whole {
 			return 0 // the zero was trimmed
 		}
-	case uint64(f.buf[0]) <= short:
+	// Reading a number of one byte.
+	case uint64(f.buf[0]) <= oneByteLimit:
 		v = uint64(f.buf[0])
 		f.buf = f.buf[1:]
 		return v
@@ -106,6 +109,8 @@ func (f *Fields) number(v, limit uint64) uint64 {
 	return f.longNumber(v, limit)
 }
 
+// longNumber writes v, or reads a uvarint, of any length. It rejects an encoding with a needless zero byte at its end, so that each
+// value has only one encoding.
 func (f *Fields) longNumber(v, limit uint64) uint64 {
 	if !f.read {
 		f.Limit(v <= limit)

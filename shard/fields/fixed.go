@@ -11,6 +11,9 @@ import (
 // The calls in this file write and read fixed-width, little-endian fields. Each call works in both directions, so a type lists its
 // fields only once. Unlike in fields.go, no trailing zeros are trimmed, so a command needs no length in front of it, and input that
 // ends early is corrupt.
+//
+// A Fields holds the buffer and the direction: f.read is true while decoding, and f.buf is then the unread input. A Value is a type
+// whose method Fields makes these calls. Nested embeds a value in the trimmed, variable-length encoding of fields.go.
 
 // ErrLimit is the error of a value that exceeds one of its limits. Written anyway, it might be misread by every replica.
 var ErrLimit = errors.New("usher: a field exceeds its limit")
@@ -65,7 +68,7 @@ func (f *Fields) Require(ok bool, problem string) {
 }
 
 func (f *Fields) reject(problem string) {
-	f.Limit(false)
+	f.Limit(false) // makes writing fail
 	if f.read {
 		f.Fail("%s", problem)
 	}
@@ -182,7 +185,7 @@ func (f *Fields) length(w Width, n int) int {
 		Fixed16(f, &n)
 	case Len32:
 		Fixed32(f, &n)
-	default:
+	default: // Len8 and Len8Or16
 		short := uint8(min(n, math.MaxUint8))
 		Fixed8(f, &short)
 		if w == Len8 || short < math.MaxUint8 {
@@ -229,16 +232,17 @@ func (f *Fields) Seats(list *[]uint32, limit int) {
 		return
 	}
 	b := f.next(4 * n)
-	for *list = slices.Grow((*list)[:0], len(b)/4); len(b) > 0; b = b[4:] {
+	*list = slices.Grow((*list)[:0], len(b)/4)
+	for ; len(b) > 0; b = b[4:] {
 		*list = append(*list, binary.LittleEndian.Uint32(b))
 	}
 }
 
 // Nested writes or reads v as Append encodes it, preceded by its length in four bytes. Only writing checks that against limit.
 func (f *Fields) Nested(v Value, limit int) {
-	n := f.length(Len32, 0)
+	n := f.length(Len32, 0) // when writing, a placeholder for the length
 	if !f.read {
-		at := len(f.buf) // the length before this offset is filled in below
+		at := len(f.buf) // where the value begins; the placeholder is the four bytes before it
 		f.appendTrimmed(v)
 		f.Limit(len(f.buf)-at <= limit)
 		binary.LittleEndian.PutUint32(f.buf[at-4:], uint32(len(f.buf)-at))

@@ -8,6 +8,9 @@ import (
 // This file defines the archive: the store on disk to which a replica evicts the data of ended events, so that they take no memory.
 // The state machines use it only through these interfaces. Their reads have no way to return an error, so a failure to read the
 // archive is a panic with an *ArchiveError.
+//
+// Archived data is usually a sequence of frames, the checksummed chunks that snapshots consist of, so it can be copied into a
+// snapshot. To "parse" data is to decode it into the structures that a state machine uses.
 
 // Archive stores what belongs to ended events outside of memory, as compressed blocks. Its methods may run at the same time.
 type Archive interface {
@@ -58,8 +61,8 @@ func Must(err error, owner string) {
 // a booking needs all its events, so a cache must have room for them.
 type Linked interface{ IsLinked() bool }
 
-// A Loader parses something in an archive, and keeps the result in memory until release. It is made under the lock of a state, and
-// called without it, so that the reads and commands that follow need not parse.
+// A Loader parses archived data, and keeps the result in memory until release is called. A Loader is created under the state
+// machine's lock but called without the lock, so that the reads and commands that follow need not parse while they hold it.
 type Loader func() (release func())
 
 // NewLoader returns the Loader for a later call of Parsed with the same arguments.
@@ -67,11 +70,12 @@ func NewLoader[T any](from Stored, parse func(data []byte) (T, error)) Loader {
 	return func() func() { return from.Pin(func(data []byte) (any, error) { return parse(data) }) }
 }
 
-// Encode returns the frames that write writes. A frame of the kind end follows them, because readers look ahead.
-func Encode(end Kind, write func(*Writer)) []byte {
+// Encode calls writeFrames with a Writer, and returns the frames as bytes. It appends an empty frame of the kind end, because a
+// reader finds the end of a section only by reading the next frame.
+func Encode(end Kind, writeFrames func(*Writer)) []byte {
 	var data bytes.Buffer
 	f := NewWriter(&data)
-	write(f)
+	writeFrames(f)
 	f.Begin(end)
 	f.End()
 	return data.Bytes()

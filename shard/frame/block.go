@@ -20,7 +20,7 @@ func (f *Writer) Block(from Stored, owner string) {
 		block, err = from.Block()
 		f.FailArchive(err, owner)
 	}
-	for size := blockFrameBytes; size == blockFrameBytes; block = block[size:] {
+	for size := blockFrameBytes; size == blockFrameBytes; block = block[size:] { // until a frame is not full
 		size = min(len(block), blockFrameBytes)
 		f.Begin(kindBlock)
 		f.Raw(block[:size])
@@ -32,7 +32,7 @@ func (f *Writer) Block(from Stored, owner string) {
 // memory. The result is nil if the writer had no block, and after an error.
 func (f *Reader) Block(to Archive) Stored {
 	f.block = f.block[:0]
-	for size := blockFrameBytes; size == blockFrameBytes; {
+	for size := blockFrameBytes; size == blockFrameBytes; { // until a frame is not full
 		if kind := f.Read(); kind != kindBlock || len(f.buf) > blockFrameBytes {
 			f.Fail("a frame of kind %d with %d bytes where a block was expected", kind, len(f.buf))
 			return nil
@@ -50,7 +50,8 @@ func (f *Reader) Block(to Archive) Stored {
 	return stored
 }
 
-// First returns the first of some encoded frames.
+// First returns the first frame in a sequence of encoded frames, or all the bytes if that frame is incomplete. A frame consists of
+// its kind (1 byte), its payload's length (4 bytes), the payload and a checksum.
 func First(frames []byte) []byte {
 	if len(frames) < overhead {
 		return frames

@@ -7,17 +7,21 @@ import (
 	"io"
 )
 
+// This file reads frames, the chunks of which a snapshot consists. A frame is its kind (1 byte), the payload's length (4 bytes), the
+// payload and a CRC-32C (4 bytes). Read loads the next frame, the other methods take fields from its payload, and Done checks that
+// nothing is left.
+
 // Reader reads frames and their fields. It keeps the first error; after an error every field reads as zero.
 type Reader struct {
 	Version uint16 // the snapshot's version; the package that reads the header sets it for the packages that read the rest
 	Err     error
 	r       io.Reader
-	limit   uint32
-	bad     error // the error that Err wraps
-	off     int64 // offset of the current frame
-	next    int64 // offset of the next frame
-	kind    Kind
-	last    uint64 // the kind and number of the last frame given to InOrder
+	limit   uint32 // the maximum size of a payload in bytes
+	bad     error  // the error that Err wraps
+	off     int64  // offset of the current frame
+	next    int64  // offset of the next frame
+	kind    Kind   // the kind of the current frame
+	last    uint64 // the last frame given to InOrder: its kind in the high 32 bits, and its number in the low
 	buf     []byte // unread rest of the payload
 	all     []byte // the whole payload and its CRC
 	block   []byte // the buffer of Block
@@ -28,9 +32,6 @@ type Reader struct {
 func NewReader(r io.Reader, limit int, bad error) *Reader {
 	return &Reader{r: r, limit: uint32(limit), bad: bad}
 }
-
-// Restart starts a new order for InOrder, after frames of kind k.
-func (f *Reader) Restart(k Kind) { f.last = uint64(k) << 32 }
 
 // Fail sets Err, with the frame's offset, unless there is already an error.
 func (f *Reader) Fail(format string, args ...any) {
@@ -184,6 +185,9 @@ func (f *Reader) InOrder(no uint32) {
 	}
 	f.last = at
 }
+
+// Restart begins a new section for the check of InOrder: the next frame need only sort after the frame of kind k with the number 0.
+func (f *Reader) Restart(k Kind) { f.last = uint64(k) << 32 }
 
 // More reports whether the frame has bytes left.
 func (f *Reader) More() bool { return f.Err == nil && len(f.buf) > 0 }

@@ -29,14 +29,19 @@ func Mix(a, b uint64) uint64 {
 // MixBytes folds b, with its length, into h.
 func MixBytes(h uint64, b []byte) uint64 {
 	h = Mix(h, uint64(len(b))^K2)
+
+	// Mix in the whole 8-byte words, and then the remaining bytes as one word. These are the top bytes of the last eight, so a
+	// shift extracts them without a loop. If no bytes remain, the shift by 64 gives 0.
 	if len(b) >= 8 {
 		last := binary.LittleEndian.Uint64(b[len(b)-8:])
 		rest := len(b) % 8
 		for ; len(b) >= 8; b = b[8:] {
 			h = Mix(h, binary.LittleEndian.Uint64(b))
 		}
-		return Mix(h^last>>(64-8*rest), K3) // the bytes after the last whole word
+		return Mix(h^last>>(64-8*rest), K3)
 	}
+
+	// An input of less than a word is assembled byte by byte.
 	var tail uint64
 	for i, c := range b {
 		tail |= uint64(c) << (8 * i)
