@@ -8,6 +8,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file keeps the indexes that lead from a seat or a standing area to its bookings. An index is not updated by sales. Instead, it
+// catches up whenever a door list is read. That is cheap because an event numbers its bookings and its holds consecutively from 1, so
+// the index only needs to read those with higher numbers than it has seen.
+//
+// A txn.View is a read of the event with the number v.No in the Raft group v.Group.
+
 // maxIndexes is how many events' indexes are kept. Each takes four bytes for each seat, and for each booking in an area.
 const maxIndexes = 32
 
@@ -19,7 +25,8 @@ type Lists struct {
 	recent []*index // the most recently used index first
 }
 
-// index finds the bookings that may have a seat, or places in an area. It can name a booking that has lost them since.
+// index maps the seats and areas of one event to their bookings. Entries are never removed, so it can name a booking that has since
+// given up the seat or left the area.
 type index struct {
 	event eventKey
 
@@ -36,7 +43,7 @@ type eventKey struct {
 	epoch [16]byte
 }
 
-// index returns the index of an event, which may be empty.
+// index returns the index of the view's event, and makes it the most recently used. If there is none, it adds an empty one.
 func (l *Lists) index(v txn.View) *index {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -49,15 +56,20 @@ func (l *Lists) index(v txn.View) *index {
 	return x
 }
 
-// catchUp adds what has changed since the last call. A booking gets seats only when it is made, or together with a new hold.
+// catchUp adds what has changed since the last call. A booking gets seats only when it is made, or together with a new hold, as in a
+// move. So the new bookings and the new holds cover all changes.
 func (x *index) catchUp(v txn.View) {
 	ev := v.Inventory()
+
+	// Update the bookings that are already indexed, or start from scratch if that is not possible.
 	fitsChart := len(x.bySeat) == int(ev.Seats()) && len(x.byArea) == ev.Areas()
-	if !fitsChart || !x.addRebooked(v) { // start again
+	if !fitsChart || !x.addRebooked(v) {
 		x.bookings = 0
 		x.bySeat = make([]uint32, ev.Seats())
 		x.byArea = make([][]uint32, ev.Areas())
 	}
+
+	// Add the new bookings.
 	x.holds = ev.LastHold()
 	for x.bookings < ev.Bookings() {
 		x.bookings++
@@ -65,18 +77,19 @@ func (x *index) catchUp(v txn.View) {
 	}
 }
 
-// addRebooked indexes the known bookings again that have got a new hold, and so new seats. It returns false if the index must be
-// rebuilt: some of these holds are forgotten, they outnumber the bookings, or the view is of a replica that is behind the previous
-// view.
+// addRebooked updates the entries of indexed bookings that have received new seats through a new hold. It returns false if the index
+// must be rebuilt instead.
 func (x *index) addRebooked(v txn.View) bool {
 	ev := v.Inventory()
-	if x.bookings > ev.Bookings() || x.holds > ev.LastHold() || ev.LastHold()-x.holds > ev.Bookings() {
+	replicaIsBehind := x.bookings > ev.Bookings() || x.holds > ev.LastHold()
+	rebuildIsCheaper := ev.LastHold()-x.holds > ev.Bookings() // there are more new holds than bookings
+	if replicaIsBehind || rebuildIsCheaper {
 		return false
 	}
 	for n := x.holds; n < ev.LastHold(); n++ {
 		h, ok := ev.Hold(n + 1)
 		if !ok {
-			return false
+			return false // the state has already forgotten this hold
 		}
 		if h.State() == inventory.HoldBooked && h.Booking() <= x.bookings {
 			x.add(v, h.Booking())
@@ -85,12 +98,15 @@ func (x *index) addRebooked(v txn.View) bool {
 	return true
 }
 
+// add indexes the seats and areas of a booking. It skips a booking that is no longer valid, and a record that only holds the payment
+// for another booking's move.
 func (x *index) add(v txn.View, booking uint32) {
 	ev := v.Inventory()
 	if ev.Booking(booking).State != inventory.BookingBooked || v.Seats().PaidFor(v.No, booking) != 0 {
 		return
 	}
 	for _, code := range ev.BookingSeats(booking) {
+		// A code is either a seat's number, or a standing area packed together with a count of places.
 		area, _, inArea := inventory.SplitCode(code)
 		if !inArea {
 			x.bySeat[code] = booking

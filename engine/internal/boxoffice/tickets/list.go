@@ -20,6 +20,10 @@ import (
 // This file pages through a door list: the valid tickets of an event, first the seats in the order of the chart, and then the standing
 // areas. A seat has two integers. Its "number" is permanent, and is what bookings store. Its "chart index" is where the present chart
 // shows it, and determines the order.
+//
+// The codes of standing areas lie above all seat numbers: inventory.AreaCode packs an area and a count into one uint32, and
+// inventory.SplitCode unpacks them. A ticket has "ended" when it is no longer valid, but it stays in its booking's list. Bookings are
+// numbered from 1, so 0 means no booking. A txn.View is a read of the event with the number v.No.
 
 // Listed is a valid ticket in a door list, with the number of its booking.
 type Listed struct {
@@ -32,26 +36,6 @@ type position struct {
 	Booking uint32
 	// place is the seat's number. For the booking's nth ticket in an area, counting ended tickets, it is inventory.AreaCode(area, n).
 	place uint32
-}
-
-// lister makes one page. Its index maps seats and areas to their bookings.
-type lister struct {
-	*index
-	v       txn.View
-	tickets map[uint32]boxoffice.TicketList // the tickets read so far, by booking
-	err     error                           // the first error of ticketsOf
-}
-
-// ticketsOf returns the tickets of a booking; none if it is cancelled, or cannot be read.
-func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
-	list, known := l.tickets[booking]
-	if !known && booking != 0 && l.v.Inventory().Booking(booking).State == inventory.BookingBooked {
-		all, err := billing.Tickets(l.v, booking)
-		list = all.List
-		l.tickets[booking] = all.List
-		l.err = cmp.Or(l.err, err)
-	}
-	return list
 }
 
 // List returns one page of an event's valid tickets, and the cursor of the next page, or "" after the last page. sections names the
@@ -85,18 +69,41 @@ func (l *Lists) List(v txn.View, sections []string, cursor string, limit int) (p
 	if len(page) <= limit || lister.err != nil {
 		return page, "", lister.err
 	}
+
+	// There is a next page, so encode the position of this page's last ticket as the cursor.
 	last = page[limit-1].position
 	b := binary.BigEndian.AppendUint32(nil, last.Booking)
 	return page[:limit], publicid.SealPosition(binary.BigEndian.AppendUint32(b, last.place), "guests", v.ID), nil
 }
 
+// lister makes one page. Its index maps seats and areas to their bookings.
+type lister struct {
+	*index
+	v       txn.View
+	tickets map[uint32]boxoffice.TicketList // the tickets read so far, by booking
+	err     error                           // the first error of ticketsOf
+}
+
+// ticketsOf returns the tickets of a booking, and caches them. The list is empty if the booking is cancelled. An error is kept in
+// l.err.
+func (l *lister) ticketsOf(booking uint32) boxoffice.TicketList {
+	list, known := l.tickets[booking]
+	if !known && booking != 0 && l.v.Inventory().Booking(booking).State == inventory.BookingBooked {
+		all, err := billing.Tickets(l.v, booking)
+		list = all.List
+		l.tickets[booking] = all.List
+		l.err = cmp.Or(l.err, err)
+	}
+	return list
+}
+
 // after yields the valid tickets in the given ranges of seats and areas that follow the position last, in the list's order. The zero
-// position comes before all tickets. spans and areas must be ascending.
-func (l *lister) after(last position, spans []span, areas []uint32) iter.Seq[Listed] {
+// position comes before all tickets. seatRanges and areas must be ascending.
+func (l *lister) after(last position, seatRanges []span, areas []uint32) iter.Seq[Listed] {
 	return func(yield func(Listed) bool) {
 		// List the seats. The previous page's last seat is checked again, because a newer booking may have got it since.
 		ev := l.v.Inventory()
-		for _, seats := range spans {
+		for _, seats := range seatRanges {
 			for chartIndex := max(seats.from, chartIndexOf(l.v.Chart, last)); chartIndex < seats.to; chartIndex++ {
 				seat := l.v.Chart.Number(chartIndex)
 				at := position{Booking: l.bySeat[seat], place: seat}
@@ -210,4 +217,21 @@ func splitSections(c *chart.Index, lists []string) (names []string) {
 		}
 	}
 	return names
+}
+
+// DisplayNames returns what buyers see in place of the names of sections and the ids of areas, where that differs.
+func DisplayNames(c *chart.Chart) (sections, areas map[string]string) {
+	sections = make(map[string]string)
+	areas = make(map[string]string)
+	for _, s := range c.Sections {
+		if s.DisplayName != "" || s.Unnamed {
+			sections[s.Name] = s.DisplayName
+		}
+	}
+	for _, a := range c.Areas {
+		if a.Name != "" && a.Name != a.AreaID {
+			areas[a.AreaID] = a.Name
+		}
+	}
+	return sections, areas
 }

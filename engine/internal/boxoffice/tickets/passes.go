@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/keyboard"
@@ -22,11 +20,15 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// A pass is the one code for the same seat on every event ("night") of a package or a stay. Each night still has its own ticket for
-// that seat. This file finds the night and the ticket that a scanned pass stands for.
+// A pass is the one code for the same seat on every event ("night") of a package, such as a season, or of a span of consecutive
+// events, such as a hotel stay. Each night still has its own booking record, and its own ticket for that seat. This file finds the
+// night and the ticket that a scanned pass stands for: NightAt chooses the night, and ResolvePass the ticket.
 //
-// A pass consists of its "position" among the booking's passes and its "issue", which rises when the passes are replaced.
-// shard/boxoffice/passes.go explains both in full.
+// A pass consists of its "position" among the booking's passes and its "issue", a number that rises when the passes are replaced. A
+// ticket stores two issues: Reissue, that of its present code, and Revoked, that of the code which was last replaced. A ticket can
+// also be reissued alone, and boxoffice.IsPassIssue tells the issues of passes from those of single tickets.
+//
+// A txn.View is a read of the event with the number v.No. The parameter first is the booking's first event.
 
 // PassAudience is Payload.EventID of a pass. It is no event's id, so a scanner that does not know passes rejects them.
 const PassAudience = "season"
@@ -63,7 +65,39 @@ func PassHash(id string) string {
 	return hex.EncodeToString(sum[:16])
 }
 
-// saleTerms returns the terms that a booking's record was sold on.
+// ResolvePass returns the ticket that a pass stands for in the view's event, and the reason why the pass does not admit, if any. pass
+// is a result of FindPass. The state machine still has the last word: it accepts retries, exits and earlier scans of codes that no
+// longer admit.
+func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, refusal string, _ error) {
+	booking, err := recordOfPass(v, pass)
+	if booking == 0 {
+		return t, "", cmp.Or(err, errOtherNight)
+	}
+	night, err := NightOf(v, booking)
+	scanned := boxoffice.PassWith(pass.Code)
+	if scanned.Position >= len(night.Indexes) || night.Indexes[scanned.Position] < 0 {
+		return t, "", cmp.Or(err, errOtherNight)
+	}
+	refusal = night.Refusal(scanned)
+
+	// A pass that is newer than its ticket comes from a replacement that a restore has lost. A night that is long over is the
+	// exception, because replacements skip it.
+	if refusal == "" && scanned.Issue > night.Ticket(scanned).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
+		return t, "", lostError{boxoffice.ErrTicketEnded}
+	}
+	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: night.List.CodeFor(night.Indexes[scanned.Position], scanned)}, refusal, nil
+}
+
+// recordOfPass returns the number of the pass's booking record in the view's event, or 0 if it has none. pass is a result of FindPass.
+func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
+	if pass.Booking > v.Seats().Event(pass.Event).Bookings() {
+		return 0, boxoffice.ErrTicketEnded // this replica is behind
+	}
+	return recordOn(v, boxoffice.OrderAt{Event: pass.Event, Booking: pass.Booking}), nil
+}
+
+// saleTerms returns the terms that a booking's record was sold on. Terms are stored by hold. SoldAs names the hold of the original
+// sale. If it is not set, the present hold of the record is used.
 func saleTerms(v txn.View, booking uint32) boxoffice.PriceTerms {
 	return v.Office.PriceTerms(v.No, cmp.Or(v.Office.Tickets(v.No, booking).SoldAs, v.Inventory().Booking(booking).Hold))
 }
@@ -100,7 +134,7 @@ type Night struct {
 // added to a span.
 func NightOf(v txn.View, booking uint32) (Night, error) {
 	terms := saleTerms(v, booking)
-	added := v.Office.OnPasses(v.No, booking)
+	added := v.Office.OnPasses(v.No, booking) // by pass position: 1 + the index of a ticket that a change of the stay added, or 0
 	if terms.Package == nil && len(added) == 0 {
 		return Night{}, nil
 	}
@@ -112,21 +146,23 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 	if err != nil {
 		return Night{}, err
 	}
-	n := Night{List: all.List, v: v, booking: booking}
-	for i, t := range n.List {
+
+	// The passes stand for the tickets of the original sale, and not for those that arrived later.
+	night := Night{List: all.List, v: v, booking: booking}
+	for i, t := range night.List {
 		if !t.Arrived() {
-			n.Indexes = append(n.Indexes, i)
+			night.Indexes = append(night.Indexes, i)
 		}
 	}
 	// Order the sold tickets by the seat ids at the time of the sale, which gives their positions. Nights may number their seats
 	// differently, and rename them later, so only those ids are the same on all nights.
 	soldAs := func(i int) (id string, ordinal uint32) {
-		if area, ordinal, ok := inventory.SplitCode(n.List[i].Key); ok {
+		if area, ordinal, ok := inventory.SplitCode(night.List[i].Key); ok {
 			return sale.Chart.Areas()[area].AreaID, ordinal
 		}
-		return sale.Chart.ID(n.List[i].Key), 0
+		return sale.Chart.ID(night.List[i].Key), 0
 	}
-	slices.SortFunc(n.Indexes, func(i, j int) int {
+	slices.SortFunc(night.Indexes, func(i, j int) int {
 		a, nthA := soldAs(i)
 		b, nthB := soldAs(j)
 		return cmp.Or(strings.Compare(a, b), cmp.Compare(nthA, nthB))
@@ -134,17 +170,17 @@ func NightOf(v txn.View, booking uint32) (Night, error) {
 
 	// A change of the stay may have given the passes new tickets.
 	for position, ticket := range added {
-		if position == len(n.Indexes) {
-			n.Indexes = append(n.Indexes, -1)
+		if position == len(night.Indexes) {
+			night.Indexes = append(night.Indexes, -1)
 		}
 		if ticket != 0 {
-			n.Indexes[position] = int(ticket) - 1
+			night.Indexes[position] = int(ticket) - 1
 		}
 	}
-	return n, nil
+	return night, nil
 }
 
-// Tickets yields each boxoffice.Pass.Position that has a ticket on the night, with that ticket.
+// Tickets yields the position of each pass that has a ticket on the night, with that ticket.
 func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 	for position, i := range n.Indexes {
 		if i >= 0 && !yield(position, &n.List[i]) {
@@ -156,7 +192,7 @@ func (n *Night) Tickets(yield func(position int, t *boxoffice.Ticket) bool) {
 // PositionOf returns the position of the pass for the ticket with an index in List, or -1 if the ticket is on no pass.
 func (n *Night) PositionOf(index int) int { return slices.Index(n.Indexes, index) }
 
-// Issue returns the newest issue of the passes that the night's tickets know of.
+// Issue returns the highest issue of a pass that is recorded in the night's tickets.
 func (n *Night) Issue() (issue uint32) {
 	for _, t := range n.Tickets {
 		for _, known := range [...]uint32{t.Revoked, t.Reissue} {
@@ -168,10 +204,10 @@ func (n *Night) Issue() (issue uint32) {
 	return issue
 }
 
-// Ticket returns the ticket of a pass's place.
+// Ticket returns the ticket that a pass stands for. The night must have a ticket for the pass.
 func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Indexes[p.Position]] }
 
-// Refusal returns why a pass does not admit, or "".
+// Refusal returns why a pass does not admit to the night, as one of the Pass constants. It returns "" if the pass admits.
 func (n *Night) Refusal(p boxoffice.Pass) string {
 	switch t := n.Ticket(p); {
 	case n.v.Inventory().Booking(n.booking).State != inventory.BookingBooked, n.v.Office.IsCancelled(n.v.No):
@@ -186,17 +222,20 @@ func (n *Night) Refusal(p boxoffice.Pass) string {
 	return ""
 }
 
+// whyEnded returns the refusal for the ticket List[index], which is no longer valid.
 func (n *Night) whyEnded(index int) string {
 	for _, r := range n.v.Office.Resales(n.v.No, n.booking) {
 		switch {
-		case int(r.Ticket) != index+1:
+		case int(r.Ticket) != index+1: // the resale is of another ticket; Ticket counts from 1
 		case r.Status == boxoffice.ResaleOpen:
 			return PassListed
 		case r.Status == boxoffice.ResaleSold:
 			return PassResold
 		}
 	}
-	// Only the night records an exchange, so a ticket that was cancelled beside an exchanged one counts as exchanged too.
+
+	// The state records an exchange for a whole night, and not for each ticket. So if any ticket of the night was exchanged, a
+	// cancelled ticket is reported as exchanged too.
 	at := n.v.Seats().NightOf(n.v.No, n.booking)
 	exchanged := at.End == shard.NightExchanged
 	for e := range n.v.Office.Journal(at.Event, at.Booking) {
@@ -208,7 +247,7 @@ func (n *Night) whyEnded(index int) string {
 	return PassCancelled
 }
 
-// Passes yields the passes that the night's tickets know of, with their ids: the present ones, and those before the last reissue.
+// Passes yields the passes that are recorded in the night's tickets, with their ids: the present passes, and those that they replaced.
 func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
 	if len(n.Indexes) == 0 {
 		return
@@ -224,100 +263,4 @@ func (n *Night) Passes(yield func(id string, p boxoffice.Pass) bool) {
 			}
 		}
 	}
-}
-
-// recordOfPass returns the number of the pass's booking record in the view's event, or 0 if it has none. pass is a result of FindPass.
-func recordOfPass(v txn.View, pass boxoffice.TicketRef) (uint32, error) {
-	if pass.Booking > v.Seats().Event(pass.Event).Bookings() {
-		return 0, boxoffice.ErrTicketEnded // this replica is behind
-	}
-	return recordOn(v, boxoffice.OrderAt{Event: pass.Event, Booking: pass.Booking}), nil
-}
-
-// ResolvePass returns the ticket that a pass stands for in the view's event, and the reason why the pass does not admit, if any. pass
-// is a result of FindPass. The state machine still has the last word: it accepts retries, exits and earlier scans of codes that no
-// longer admit.
-func ResolvePass(v txn.View, pass boxoffice.TicketRef) (t boxoffice.TicketRef, refusal string, _ error) {
-	booking, err := recordOfPass(v, pass)
-	if booking == 0 {
-		return t, "", cmp.Or(err, errOtherNight)
-	}
-	n, err := NightOf(v, booking)
-	p := boxoffice.PassWith(pass.Code)
-	if p.Position >= len(n.Indexes) || n.Indexes[p.Position] < 0 {
-		return t, "", cmp.Or(err, errOtherNight)
-	}
-	refusal = n.Refusal(p)
-	if refusal == "" && p.Issue > n.Ticket(p).Reissue && v.Inventory().WasRestored() && !LongOver(v) {
-		return t, "", lostError{boxoffice.ErrTicketEnded}
-	}
-	return boxoffice.TicketRef{Event: v.No, Booking: booking, Code: n.List.CodeFor(n.Indexes[p.Position], p)}, refusal, nil
-}
-
-// NightAt returns the event that a result of FindPass is scanned for. Without an eventID, that is the only event in the caller's
-// scope, or else the booking's night at the time of the scan.
-func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
-	if caller := first.Catalog.Identity(ctx); eventID == "" && caller.Limited() && len(caller.Events) == 1 {
-		eventID = caller.Events[0]
-	}
-	if eventID == "" {
-		return nightOfDay(ctx, first, pass, at)
-	}
-	ref, err := first.Catalog.Event(ctx, eventID)
-	if errors.Is(err, shard.ErrUnknownEvent) || err == nil && !first.SameSeries(ref) {
-		return nil, errOtherNight
-	}
-	return ref, err
-}
-
-// nightOfDay returns the night of a pass that takes place at the time of a scan. It does not guess between two nights, since a wrong
-// guess would use up the other night's ticket. A night that a stay has given up counts only if there is no other.
-func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
-	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
-	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
-	if err != nil {
-		return nil, err
-	}
-	var givenUp *catalog.Event
-	for l := range near {
-		if !l.Active || l.SeriesNo != first.SeriesNo || !first.Catalog.Identity(ctx).Reaches(l.ID) {
-			continue
-		}
-		ref, err := first.Catalog.Event(ctx, l.ID)
-		var included, isGivenUp bool
-		if err == nil && isDayOf(ref, at) {
-			err = txn.Read(ctx, ref, func(v txn.View) error {
-				booking, err := recordOfPass(v, pass)
-				included = booking != 0 && (saleTerms(v, booking).Package != nil || len(v.Office.OnPasses(v.No, booking)) > 0)
-				isGivenUp = included && !saleTerms(v, booking).Package.IsNamed() && v.Seats().NightOf(v.No, booking).End != 0
-				return err
-			})
-		}
-		switch {
-		case err != nil:
-			return nil, err
-		case isGivenUp:
-			givenUp = ref
-		case included && found != nil:
-			return nil, input.Invalid("event_id", "is required, because the pass includes both %s and %s", found.ID, ref.ID)
-		case included:
-			found = ref
-		}
-	}
-	found = cmp.Or(found, givenUp)
-	if found == nil {
-		return nil, fmt.Errorf("%w: the pass includes none on %s", ErrForeign, day(0))
-	}
-	return found, nil
-}
-
-// isDayOf reports whether a time is on an event's date, or so near its start that only midnight lies between. A night that is sold to
-// late arrivals lasts until its sale ends.
-func isDayOf(ref *catalog.Event, at time.Time) bool {
-	s := &ref.Settings
-	since := at.Sub(s.StartsAt)
-	if end, _ := s.ChosenOffsale(); s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(end) {
-		return true
-	}
-	return s.Local(at).Format(time.DateOnly) == s.EventDate || s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
 }

@@ -54,7 +54,7 @@ func FindPass(ctx context.Context, c *catalog.Catalog, secrets *access.Access, t
 }
 
 // find verifies a scanned or typed text. parse decodes the id of a ticket or of a pass.
-func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string, parse func(string) (publicid.TicketID, bool)) (ref *catalog.Event, t boxoffice.TicketRef, err error) {
+func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text string, parse func(string) (publicid.TicketID, bool)) (event *catalog.Event, none boxoffice.TicketRef, err error) {
 	// A scanner types like a keyboard, and a wrong layout garbles the text. Repair that if possible, and mention it in the error.
 	text, fault := keyboard.Recover(strings.TrimSpace(text)) // scanners append Enter or Tab
 	defer func() {
@@ -63,7 +63,7 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 		}
 	}()
 	if text == "" {
-		return nil, t, input.Missing("ticket", ErrInvalid)
+		return nil, none, input.Missing("ticket", ErrInvalid)
 	}
 
 	// The text is a signed token that contains an id, or a bare id. The id names its event.
@@ -72,33 +72,35 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 	if signed {
 		id, err = signedTicketID(text)
 		if err != nil {
-			return nil, t, ErrInvalid
+			return nil, none, ErrInvalid
 		}
 	}
-	raw, ok := parse(id)
-	ref, err = c.Owner(ctx, raw.Group, raw.Event, ok, ErrInvalid)
+	parsed, ok := parse(id)
+	event, err = c.Owner(ctx, parsed.Group, parsed.Event, ok, ErrInvalid)
 	if err != nil {
-		return nil, t, err
+		return nil, none, err
 	}
 
-	// Verify the id and the signature. A genuine ticket whose sale was lost in a restore gets an error of its own.
-	current := raw.MadeWith(&ref.Ciphers) // false if the id is forged, or was issued for a sale that a restore has lost
-	if !current && !signed && !raw.MadeEarlier(&ref.Ciphers) {
-		return nil, t, ErrInvalid
+	// Verify the id and the signature. An id is made with the event's ciphers, and a restore from a backup gives later sales new
+	// ciphers. So an id that is not current is either forged, or belongs to a sale that a restore has lost. The signature or an
+	// earlier cipher tells the two apart.
+	current := parsed.MadeWith(&event.Ciphers)
+	if !current && !signed && !parsed.MadeEarlier(&event.Ciphers) {
+		return nil, none, ErrInvalid
 	}
 	if signed {
-		key, err := Key(ctx, secrets, ref.ID)
+		key, err := Key(ctx, secrets, event.ID)
 		if err != nil {
-			return nil, t, err
+			return nil, none, err
 		}
 		if key.Check(text) != nil {
-			return nil, t, ErrInvalid
+			return nil, none, ErrInvalid
 		}
 	}
 	if !current {
-		return nil, t, lostError{ErrInvalid}
+		return nil, none, lostError{ErrInvalid}
 	}
-	return ref, boxoffice.TicketRef{Event: ref.No, Booking: raw.Booking, Code: raw.Code}, nil
+	return event, boxoffice.TicketRef{Event: event.No, Booking: parsed.Booking, Code: parsed.Code}, nil
 }
 
 // Explain returns rejection, wrapped as an ErrLost if the ticket comes from a move or a reissue that a restore has lost.
@@ -109,7 +111,8 @@ func Explain(v txn.View, t boxoffice.TicketRef, rejection error) error {
 	return rejection
 }
 
-// CheckinID is the catalog.Target for a check-in's id. It writes the number of the ticket's booking to booking.
+// CheckinID returns a catalog.Target, a function that looks up the event and the number of the check-in with the id text. When that
+// function succeeds, it also stores the number of the ticket's booking in *booking.
 func CheckinID(text string, booking *uint32) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
 		if text == "" {

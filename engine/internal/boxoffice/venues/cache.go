@@ -15,6 +15,7 @@ type Cache struct {
 	byVenue map[string]decoded
 }
 
+// decoded is a decoded profile, with the stored form that it was decoded from.
 type decoded struct {
 	from    directory.Profile
 	profile venue.Profile
@@ -23,19 +24,24 @@ type decoded struct {
 // Profile returns a venue's profile as this replica has it. A venue without a profile has an empty one.
 func (c *Cache) Profile(set *replicas.Set, venueID string) (venue.Profile, error) {
 	stored, err := load(set, venueID)
-	if err != nil || stored.Details == "" && stored.Logo == "" { // invented ids take no memory
+	if err != nil || stored.Details == "" && stored.Logo == "" { // not cached, so that requests for invented ids use no memory
 		return venue.Profile{VenueID: venueID}, err
 	}
+
+	// Decode the profile if it has changed. Comparing an unchanged profile is cheap despite its logo, because both values then point
+	// to the same strings.
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	known := c.byVenue[venueID]
-	if known.from != stored { // takes constant time while both share their strings
+	if known.from != stored {
 		known.profile, _, err = decode(stored)
 		if err != nil {
 			return venue.Profile{}, err
 		}
 	}
-	if c.byVenue == nil || len(c.byVenue) > directory.MaxProfiles { // some have been removed
+
+	// A cache with more entries than there can be profiles holds deleted profiles, so it starts again.
+	if c.byVenue == nil || len(c.byVenue) > directory.MaxProfiles {
 		c.byVenue = make(map[string]decoded)
 	}
 	c.byVenue[stored.Venue] = decoded{stored, known.profile}

@@ -27,8 +27,12 @@ func Read(set *replicas.Set, venueID string) (venue.Profile, venue.Logo, error) 
 	return decode(stored)
 }
 
+// directoryGroup is the Raft group that holds the cluster's shared data, including the profiles.
+const directoryGroup = 0
+
+// load returns a profile in its stored form: the details as JSON, and the logo's file.
 func load(set *replicas.Set, venueID string) (stored directory.Profile, err error) {
-	err = set.Reader(0).ViewDirectory(func(d *directory.Directory) { stored = d.Profile(venueID) })
+	err = set.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { stored = d.Profile(venueID) })
 	return stored, err
 }
 
@@ -59,11 +63,13 @@ func SetLogo(ctx context.Context, set *replicas.Set, venueID string, file []byte
 	return store(ctx, set, &directory.SetProfile{Profile: directory.Profile{Venue: venueID, Logo: string(file)}, SetLogo: true})
 }
 
+// store commits a change of a profile, once all nodes run a release that knows profiles. The directory rejects a new profile with
+// ErrBadRequest when it is full.
 func store(ctx context.Context, set *replicas.Set, c *directory.SetProfile) error {
 	if err := set.AwaitVersion(ctx, shard.GuestVersion, "venue profiles"); err != nil {
 		return err
 	}
-	_, err := set.Commit(ctx, 0, c)
+	_, err := set.Commit(ctx, directoryGroup, c)
 	if errors.Is(err, inventory.ErrBadRequest) {
 		return input.Invalid("venue_id", "cannot get a profile, because %d venues already have one", directory.MaxProfiles)
 	}

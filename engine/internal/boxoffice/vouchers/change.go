@@ -28,6 +28,9 @@ import (
 // This file adds vouchers to an event's voucher list, and withdraws them. The list is stored in the log, apart from the few vouchers
 // in the event's settings. A long request is split into several commands, each of which can be retried with the request's idempotency
 // key.
+//
+// In this file, ref is this node's cached copy of the event and its settings, and an "entry" is a voucher in the form that the log
+// stores.
 
 // perCommand is how many vouchers one command carries. Even with the longest codes, it then stays within the size limit.
 const perCommand = 800
@@ -45,7 +48,8 @@ func Add(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, k
 	if err != nil {
 		return 0, nil, err
 	}
-	added, err = commit(ctx, a.ref, a.entries, key, sync.OnceValue(func() error { return a.check(ctx, reserve) }))
+	checkOnce := sync.OnceValue(func() error { return a.check(ctx, reserve) }) // commit calls it for each command
+	added, err = commit(ctx, a.ref, a.entries, key, checkOnce)
 	return added, a.made, err
 }
 
@@ -69,9 +73,13 @@ type addition struct {
 	ref     *catalog.Event
 	entries []boxoffice.Voucher
 	made    []pricing.CodedVoucher // the vouchers that got a generated code
-	invalid error                  // reported only if the request is no retry, since the event's currency may have changed
+
+	// invalid is the error of the first invalid voucher. It is reported late, by check, so that the retry of a request that has
+	// succeeded still succeeds after the event's currency has changed.
+	invalid error
 }
 
+// planAddition normalizes the vouchers of a request, generates the missing codes, and converts the vouchers to entries.
 func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedVoucher, key txn.Key) (*addition, error) {
 	if len(list) > Max {
 		return nil, errTooMany
@@ -84,28 +92,30 @@ func planAddition(ctx context.Context, ref *catalog.Event, list []pricing.CodedV
 	if err != nil {
 		return nil, err
 	}
-	a := &addition{ref: ref, entries: make([]boxoffice.Voucher, len(list))}
-	known := make(map[string]bool, len(list))
-	for i, v := range list {
-		if err := ref.Settings.NormalizeVoucher(&v.Voucher, ""); err != nil {
+	plan := &addition{ref: ref, entries: make([]boxoffice.Voucher, len(list))}
+	seen := make(map[string]bool, len(list))
+	for i, voucher := range list {
+		if err := ref.Settings.NormalizeVoucher(&voucher.Voucher, ""); err != nil {
 			return nil, input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
-		if v.Code == "" {
-			v.Code = generatedCodes[len(a.made)]
-			a.made = append(a.made, v)
+		if voucher.Code == "" {
+			voucher.Code = generatedCodes[len(plan.made)]
+			plan.made = append(plan.made, voucher)
 		}
-		v.Code = pricing.Code(v.Code)
-		if err := check(&v, ref.Prices.Currency, known[v.Code]); err != nil && a.invalid == nil {
-			a.invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
+		voucher.Code = pricing.Code(voucher.Code)
+		if err := check(&voucher, ref.Prices.Currency, seen[voucher.Code]); err != nil && plan.invalid == nil {
+			plan.invalid = input.WithPath(fmt.Sprintf("items[%d].", i), err)
 		}
-		known[v.Code] = true
-		a.entries[i] = entryOf(ref, v.Code, v.Voucher)
+		seen[voucher.Code] = true
+		plan.entries[i] = entryOf(ref, voucher.Code, voucher.Voucher)
 	}
-	// Wait before the first batch is added, even if only a later one needs the cluster version.
-	if since := opcode.Since(&boxoffice.ChangeVouchers{List: a.entries}); since > raftfsm.FloorsVersion {
-		return a, ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers)
+
+	// Some kinds of voucher need a newer release on all nodes. Wait for that before the first command, so that the list is not added
+	// only in part.
+	if since := opcode.Since(&boxoffice.ChangeVouchers{List: plan.entries}); since > raftfsm.FloorsVersion {
+		return plan, ref.Replicas.AwaitVersion(ctx, since, settings.LimitedVouchers)
 	}
-	return a, nil
+	return plan, nil
 }
 
 // check rejects a list that has an invalid voucher, or does not fit.
@@ -159,6 +169,7 @@ func makeCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 	return publicid.GenerateCodes(sha256.Sum256(append(secret[:], "usher vouchers"...)), seed, missing), err
 }
 
+// check validates one voucher. twice says that its code has already occurred in the request.
 func check(v *pricing.CodedVoucher, currency string, twice bool) error {
 	if p, bad := errors.AsType[*pricing.Problem](v.Check(currency)); bad {
 		return input.Invalid(p.Field, "%s", p.What)
@@ -187,6 +198,7 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 	request := fingerprint(entries)
 	operation := key.Operation
 	for from := 0; from < len(entries); from += perCommand {
+		// Each command gets an idempotency key of its own, so that a retry skips the commands that were already applied.
 		key.Operation = fmt.Sprint(operation, " ", from)
 		n, err := txn.Commit(ctx, txn.Op[int]{
 			Event: ref, Key: key, Fields: []string{request}, Optimistic: true,

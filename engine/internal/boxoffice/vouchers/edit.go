@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
+// This file turns a change of the vouchers in an event's settings into a command. The caller calls Begin, lets the request change the
+// vouchers that Begin returned, and calls Finish with the new settings.
+
 // Edit is the part of a change of an event's settings that concerns vouchers.
 //
 // Vouchers are stored in the event's settings, and in a separate voucher list, which overrides the settings. Changing one in the
@@ -23,12 +26,12 @@ import (
 // vouchers to the settings, but changes and withdraws existing ones in the list. The settings are rewritten when prices change
 // anyway, or when they would become too large.
 type Edit struct {
-	ref    *catalog.Event
+	ref    *catalog.Event             // this node's copy of the event, with the settings before the change
 	before map[string]pricing.Voucher // the vouchers before the change, by code
 }
 
-// Begin begins an edit of the vouchers in an event's settings, and of those in its list that have the named codes. It returns
-// them for the change.
+// Begin starts an edit. shown holds the vouchers that the request may change: all those in the event's settings, and those in its
+// voucher list whose codes are in named. It is nil if there are none.
 func Begin(ctx context.Context, ref *catalog.Event, named []string) (e *Edit, shown map[string]pricing.Voucher, err error) {
 	e = &Edit{ref, map[string]pricing.Voucher{}}
 	shown = map[string]pricing.Voucher{}
@@ -78,7 +81,7 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	stored := *next
 	var err error
 	if !cmd.Priced {
-		stored.Vouchers, cmd.Vouchers = e.plan(after, listed, false)
+		stored.Vouchers, cmd.Vouchers = e.plan(after, listed, keepSettings)
 		cmd.Meta, err = stored.Encode()
 		if err == nil && e.canCarry(cmd) {
 			return nil
@@ -86,7 +89,7 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	}
 
 	// Otherwise rewrite the vouchers in the settings, which counts as a price change.
-	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, true)
+	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, rewriteSettings)
 	cmd.Priced = true
 	cmd.DropOverrides = ref.OverridesVouchers || e.rewrites(stored.Vouchers)
 	if len(cmd.Vouchers) > boxoffice.MaxVoucherChanges {
@@ -96,7 +99,8 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	return err
 }
 
-// rewrites reports whether settings with these vouchers change or drop one that a party of the waiting list may have asked for.
+// rewrites reports whether stored changes or drops a voucher that is now in the settings. That matters because a party on the waiting
+// list may have asked for the voucher. It returns false until all nodes support raftfsm.Version16.
 func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	for code, old := range e.ref.Settings.Vouchers {
 		if changed, exists := stored[code]; !exists || entryOf(e.ref, code, changed) != entryOf(e.ref, code, old) {
@@ -106,10 +110,14 @@ func (e *Edit) rewrites(stored map[string]pricing.Voucher) bool {
 	return false
 }
 
-// canCarry reports whether a command can be proposed with its changes of the list.
+// canCarry reports whether cmd can be proposed with its changes to the voucher list: they must fit, and all nodes must support them.
 func (e *Edit) canCarry(cmd *boxoffice.ChangeEvent) bool {
 	n := len(cmd.Vouchers)
-	return n == 0 || n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey && e.ref.Replicas.Supports(raftfsm.Version16)
+	if n == 0 {
+		return true
+	}
+	fits := n <= boxoffice.MaxVoucherChanges && len(fields.Append(nil, cmd)) <= boxoffice.MaxCommand-maxKey
+	return fits && e.ref.Replicas.Supports(raftfsm.Version16)
 }
 
 // maxKey is the size in bytes of the idempotency key that the command gets later.
@@ -122,8 +130,17 @@ func (e *Edit) codes(after map[string]pricing.Voucher) []string {
 	return slices.Compact(all)
 }
 
-// plan returns the vouchers to store in the settings, and the changes of the voucher list, whose current entries are listed. With
-// rewrite, the settings get the final vouchers, and the caller has the list drop its overrides.
+// These are the values of plan's parameter rewrite.
+const (
+	keepSettings    = false
+	rewriteSettings = true
+)
+
+// plan decides for each code where its voucher is stored. after holds the vouchers as they are to be, and listed the present entries
+// of the voucher list. It returns the vouchers for the settings, and the changes to the list.
+//
+// Without rewrite, the vouchers that are in the settings stay as they are, and entries of the list override them. With rewrite, the
+// settings get their final values, and the caller must make the list drop its overriding entries.
 func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffice.Voucher, rewrite bool) (stored map[string]pricing.Voucher, changes []boxoffice.Voucher) {
 	stored = map[string]pricing.Voucher{}
 	for _, code := range e.codes(after) {
@@ -150,7 +167,7 @@ func (e *Edit) plan(after map[string]pricing.Voucher, listed map[string]boxoffic
 		if exists {
 			stored[code] = changed
 		}
-		if entry, ok := listed[code]; ok && !entry.InSettings { // it would override the settings
+		if entry, ok := listed[code]; ok && !entry.InSettings { // an entry of an earlier voucher with this code would override the settings
 			changes = append(changes, boxoffice.Voucher{Code: code, Withdrawn: true})
 		}
 	}

@@ -38,6 +38,7 @@ func PreviewWithdraw(ctx context.Context, ref *catalog.Event, typed []string) (i
 	})
 }
 
+// countWhere counts the items of a list that match. It gives matches a view of the event, under the lock of the event's Raft group.
 func countWhere[T any](ctx context.Context, ref *catalog.Event, list []T, matches func(txn.View, T) bool) (n int, _ error) {
 	for chunk := range slices.Chunk(list, perCommand) { // so that the group's lock is held briefly
 		if err := txn.Local(ctx, ref, func(v txn.View) error {

@@ -22,6 +22,12 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file reads vouchers. A pricing.Voucher is the form in the API and the settings, and a boxoffice.Voucher, an "entry", is the
+// form in the voucher list. An entry that is Withdrawn hides the settings' voucher with the same code. OverridesVouchers says that the
+// list has entries for vouchers of the settings.
+//
+// A txn.View is a read of the event with the number v.No, and ref is this node's cached copy of the event.
+
 // Max is the maximum number of an event's vouchers, besides those in its settings.
 const Max = 200_000
 
@@ -46,7 +52,8 @@ func SetTerms(ref *catalog.Event, t *boxoffice.EventTerms) (found bool, err erro
 	return found, err
 }
 
-// Find returns the voucher with a code, which is in its stored form. The caller may change the result.
+// Find returns the voucher with a code, or false if there is none. The code must be normalized by pricing.Code. The caller may change
+// the result.
 func Find(v txn.View, code string) (pricing.Voucher, bool) {
 	if entry, listed := v.Office.Voucher(v.No, code); listed {
 		return voucherOf(v, &entry), !entry.Withdrawn
@@ -84,6 +91,7 @@ func Any(v txn.View) bool {
 	return v.Office.VoucherEntries(v.No) > len(v.Settings.Vouchers)
 }
 
+// voucherOf converts an entry of the voucher list to the API's form.
 func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 	v := pricing.Voucher{
 		Percent: pricing.Percent(entry.Percent), Uses: int(entry.Uses),
@@ -102,8 +110,10 @@ func voucherOf(view txn.View, entry *boxoffice.Voucher) pricing.Voucher {
 func limitsOf(ref *catalog.Event, v *pricing.Voucher) boxoffice.VoucherLimits {
 	limits := settings.VoucherLimits(v)
 	if v.Scope == eventspec.ScopeSeries {
+		// A voucher that counts its uses over a whole series is tied to the series by a hash. The lowest bit is set, because 0 means
+		// that the voucher counts for one event.
 		id := input.HalfFingerprint(ref.Settings.Series, strconv.Itoa(int(ref.SeriesNo)))
-		limits.Series = binary.LittleEndian.Uint64(id[:]) | 1 // never 0
+		limits.Series = binary.LittleEndian.Uint64(id[:]) | 1
 	}
 	return limits
 }
@@ -131,23 +141,27 @@ func entryOf(ref *catalog.Event, code string, v pricing.Voucher) boxoffice.Vouch
 // Page returns up to limit vouchers after a cursor, and the next cursor, which is empty at the end. Those of the settings come
 // first, by code, and then the others in the order in which they were added.
 func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, next string, err error) {
-	afterCode, after, err := parseCursor(cursor)
+	afterCode, afterEntry, err := parseCursor(cursor)
 	if err != nil {
 		return nil, "", err
 	}
-	if after == 0 {
+
+	// List the vouchers of the settings, unless the cursor is already in the voucher list.
+	if afterEntry == 0 {
 		for _, code := range input.SortedKeys(v.Settings.Vouchers) {
-			if one, valid := Find(v, code); valid && code > afterCode {
+			if voucher, valid := Find(v, code); valid && code > afterCode {
 				if len(page) == limit {
 					return page, next, nil
 				}
-				page = append(page, pricing.CodedVoucher{Code: code, Voucher: one})
+				page = append(page, pricing.CodedVoucher{Code: code, Voucher: voucher})
 				next = codeCursor + base64.RawURLEncoding.EncodeToString([]byte(code))
 			}
 		}
 	}
-	for n, entry := range v.Office.Vouchers(v.No, after) {
-		if _, own := v.Settings.Vouchers[entry.Code]; !own && !entry.Withdrawn {
+
+	// Continue with the vouchers that are only in the list.
+	for n, entry := range v.Office.Vouchers(v.No, afterEntry) {
+		if _, inSettings := v.Settings.Vouchers[entry.Code]; !inSettings && !entry.Withdrawn {
 			if len(page) == limit {
 				return page, next, nil
 			}
@@ -161,6 +175,7 @@ func Page(v txn.View, cursor string, limit int) (page []pricing.CodedVoucher, ne
 // codeCursor begins a cursor that has the last code of the settings. Other cursors are the number of an entry of the list.
 const codeCursor = "c"
 
+// parseCursor returns the code of the settings, or else the number of the list's entry, after which a page begins.
 func parseCursor(cursor string) (code string, n uint32, _ error) {
 	if encoded, ok := strings.CutPrefix(cursor, codeCursor); ok || cursor == "" {
 		if code, err := base64.RawURLEncoding.DecodeString(encoded); err == nil {

@@ -88,6 +88,7 @@ func (n Networks) allows(a netip.Addr, plain bool, own []net.Addr) bool {
 func (n Networks) allowsHere(a netip.Addr, plain bool) bool {
 	own, err := net.InterfaceAddrs()
 	if err != nil {
+		// Treat the address as one of this machine's, so that only an opened network can allow it.
 		own = []net.Addr{&net.IPNet{IP: a.AsSlice()}}
 	}
 	return n.allows(a, plain, own)
@@ -119,10 +120,12 @@ func isPlaceholder(text string) bool {
 
 type dialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 
+// dialNowhere is a dialFunc that refuses every connection.
 func dialNowhere(_ context.Context, network, addr string) (net.Conn, error) {
 	return nil, &net.OpError{Op: "dial", Net: network, Err: fmt.Errorf("%w: %s", ErrForbiddenAddress, addr)}
 }
 
+// isPlain reports whether the hook uses http without TLS.
 func (h *Hook) isPlain() bool { return strings.HasPrefix(strings.ToLower(h.URL), "http:") }
 
 // dialer returns a dial function that checks each address to which a name was resolved, just before it connects there.

@@ -2,19 +2,96 @@ package webhooks
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 )
 
 // A "receiver" is a shop's webhook or the mail server, and gets the changes of a group's feed as messages. A message that its receiver
 // keeps rejecting must not block the later messages. It is dead-lettered: listed in the group's log until an operator has it sent
-// again. This file writes dead letters and resends them, and retry.go decides when. In names such as shard.SetAside, "aside" means
+// again. This file writes dead letters, and retry.go decides when. In names such as shard.SetAside, "aside" means
 // dead-lettered.
+//
+// A delivery sends one Raft group's feed to one receiver, d.to, and an outgoing is one change with the state of its attempts. The
+// receiver's "position" is the sequence number, Seq, up to which it has been served. Times of type time.Duration are readings of the
+// monotonic clock Jobs.Now, and timeout is the receiver's setAsideAfter: how long a rejected message may block the others.
+
+// deadLetter dead-letters a change in the log, and moves the receiver's position past it. It returns false if that fails.
+func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing, attempt *sendResult) bool {
+	if !d.canDeadLetter(ctx, out.again) {
+		return false
+	}
+
+	// A mail server that rejects many messages in a row (a "long run") may be rejecting the account and not the messages. Such a
+	// rejection is stored as temporary, so that the message is retried.
+	status := attempt.status
+	run := runOf(attempt.err)
+	if run.isLong() && !RetriesMail(int(status)) {
+		status = codeInLongRun
+	}
+
+	// A full list of mail makes room by dropping its least important message. If that is the new message, the position has already
+	// moved past it, and nothing is left to do.
+	if d.to.isMail() && !out.again {
+		room, dropped := d.makeRoomForMail(ctx, out.change, status)
+		if !room {
+			return dropped
+		}
+	}
+
+	// Write the dead letter.
+	before := d.to.countDeadLetters(d.outbox.Replicas)
+	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: out.change.Seq, Step: shard.AsideSet, Status: status})
+	if err != nil {
+		d.to.log.Debug("usher: could not dead-letter a rejected webhook message; retrying", "group", d.group, "err", err)
+		return false
+	}
+
+	// The run may still become long, so remember the message, whose rejection would then become temporary.
+	if run != nil && !RetriesMail(int(status)) {
+		d.mail.doubtful.add(out.change.Seq, run)
+	}
+
+	// Count it, and tell the operators.
+	d.to.noteDeadLetter(d.outbox.Jobs.Now(), d.to.setAsideAfter)
+	d.to.reportedFull[d.group].Store(false)
+	d.to.counts.deadLetter.Inc()
+	problem := "usher: " + d.to.noun() + " rejected a message: it was dead-lettered, and delivery continues."
+	about := []any{"message", item.ID, "type", item.Type, "event", item.Event, "booking", item.Booking, "err", attempt.err}
+	isFirstOfHook := before == 0 && !d.to.isMail() // operators need to act once, however many messages follow
+	isVenueWebhook := d.to.webhook != nil
+	if isFirstOfHook || isVenueWebhook {
+		d.to.alert(problem, d.to.remedy(), about...)
+	} else {
+		d.to.log.Warn(problem+d.to.remedy(), about...)
+	}
+	return true
+}
+
+// canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must support this,
+// and the list must have room. again says that the change was sent again, so it is already in the list. For
+// mail, deadLetter makes room.
+func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	if version, err := d.outbox.Replicas.Version(ctx, raftfsm.AsideVersion); err != nil || version < raftfsm.AsideVersion {
+		return false
+	}
+	if again || d.to.isMail() {
+		return true
+	}
+	n := shard.MaxAside
+	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { n = s.AsideCount(d.to.id) })
+	if n < shard.MaxAside {
+		return true
+	}
+	if !d.to.reportedFull[d.group].Swap(true) {
+		d.to.alert("usher: "+d.to.noun()+" rejects messages and the dead-letter list is full, so later messages are blocked.", d.to.remedy(), "group", d.group, "set_aside", n)
+	}
+	return false
+}
 
 // deadLetterAllowance is how many rejected messages in a row are dead-lettered without delay after the receiver has accepted
 // another message. With a limit of one, a receiver that rejects most messages would delay the rest for long. Without a
@@ -42,8 +119,8 @@ func (r *receiver) deadLetteredWithin(now, timeout time.Duration) bool {
 	return last != nil && now-last.at < timeout
 }
 
-// refusesSome reports whether the receiver recently rejected a message for long but accepts others. The next message
-// that it rejects then needs fewer attempts.
+// refusesSome reports whether the receiver seems to reject only certain messages: one was dead-lettered recently, and the receiver has
+// since accepted another or still has allowance left. The next message that it rejects then needs fewer attempts.
 func (r *receiver) refusesSome(now, timeout time.Duration) bool {
 	if !r.deadLetteredWithin(now, timeout) {
 		return false
@@ -52,7 +129,8 @@ func (r *receiver) refusesSome(now, timeout time.Duration) bool {
 	return last.allowance > 0 || r.accepted.Load() > last.accepted
 }
 
-// noteDeadLetter records that a message is dead-lettered now.
+// noteDeadLetter records that a message is dead-lettered now. The allowance is refilled if the receiver has accepted a message since a
+// recent dead letter. Otherwise it falls by one.
 func (r *receiver) noteDeadLetter(now, timeout time.Duration) {
 	next := &deadLetterRecord{at: now, accepted: r.accepted.Load()}
 	last := r.lastDeadLetter.Load()
@@ -66,140 +144,10 @@ func (r *receiver) noteDeadLetter(now, timeout time.Duration) {
 
 // countDeadLetters returns how many changes are dead-lettered in the groups that this process leads.
 func (r *receiver) countDeadLetters(set *replicas.Set) (n int) {
-	for group := 1; group < len(r.delivers); group++ {
+	for group := 1; group < len(r.delivers); group++ { // group 0, the directory, has no feed
 		if r.delivers[group].Load() {
 			_ = set.Reader(group).View(func(s *shard.State) { n += s.AsideCount(r.id) })
 		}
 	}
 	return n
-}
-
-// canDeadLetter reports whether the log can dead-letter a change that the receiver refuses. All nodes must support this,
-// and the list must have room. again says that the change was sent again, so it is already in the list. For
-// mail, deadLetter makes room.
-func (d *delivery) canDeadLetter(ctx context.Context, again bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, logTimeout)
-	defer cancel()
-	if version, err := d.outbox.Replicas.Version(ctx, raftfsm.AsideVersion); err != nil || version < raftfsm.AsideVersion {
-		return false
-	}
-	if again || d.to.isMail() {
-		return true
-	}
-	n := shard.MaxAside
-	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { n = s.AsideCount(d.to.id) })
-	if n < shard.MaxAside {
-		return true
-	}
-	if !d.to.reportedFull[d.group].Swap(true) {
-		d.to.alert("usher: "+d.to.noun()+" rejects messages and the dead-letter list is full, so later messages are blocked.", d.to.remedy(), "group", d.group, "set_aside", n)
-	}
-	return false
-}
-
-// deadLetter dead-letters a change in the log, and moves the receiver's position past it. It returns false if that fails.
-func (d *delivery) deadLetter(ctx context.Context, item *Message, out *outgoing, attempt *sendResult) bool {
-	if !d.canDeadLetter(ctx, out.again) {
-		return false
-	}
-
-	// For mail, a long run of rejections may be the account's fault, so the rejection is stored as temporary. And a full list of mail
-	// drops a letter.
-	status := attempt.status
-	run := runOf(attempt.err)
-	if run.isLong() && !RetriesMail(int(status)) {
-		status = codeInLongRun
-	}
-	if d.to.isMail() && !out.again {
-		room, dropped := d.makeRoomForMail(ctx, out.change, status)
-		if !room {
-			return dropped
-		}
-	}
-
-	// Write the dead letter.
-	before := d.to.countDeadLetters(d.outbox.Replicas)
-	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: out.change.Seq, Step: shard.AsideSet, Status: status})
-	if err != nil {
-		d.to.log.Debug("usher: could not dead-letter a rejected webhook message; retrying", "group", d.group, "err", err)
-		return false
-	}
-	if run != nil && !RetriesMail(int(status)) {
-		d.mail.doubtful.add(out.change.Seq, run)
-	}
-
-	// Count it, and tell the operators.
-	d.to.noteDeadLetter(d.outbox.Jobs.Now(), d.to.setAsideAfter)
-	d.to.reportedFull[d.group].Store(false)
-	d.to.counts.deadLetter.Inc()
-	problem := "usher: " + d.to.noun() + " rejected a message: it was dead-lettered, and delivery continues."
-	about := []any{"message", item.ID, "type", item.Type, "event", item.Event, "booking", item.Booking, "err", attempt.err}
-	if before == 0 && !d.to.isMail() || d.to.webhook != nil { // operators need to act once, however many messages follow
-		d.to.alert(problem, d.to.remedy(), about...)
-	} else {
-		d.to.log.Warn(problem+d.to.remedy(), about...)
-	}
-	return true
-}
-
-// retryCount changes when a dead letter is queued for a retry. It includes the state that has counted, because a snapshot replaces the
-// state and restarts its count.
-type retryCount struct {
-	of *shard.State
-	n  uint64
-}
-
-// resendLoop sends the messages that operators want sent again, in parallel with new ones, until ctx
-// ends. It tries each of them once in turn, so that one that still fails does not block the others.
-func (d *delivery) resendLoop(ctx context.Context) {
-	var pending []*outgoing
-	var retries retryCount
-	for ctx.Err() == nil && !d.to.gone.Load() {
-		changed := d.changed()
-		was := retries
-		_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) { retries = retryCount{s, s.RetryCount()} })
-		if len(pending) > 0 || retries != was { // reading all dead letters at each sale would slow sales down
-			pending = d.changesToResend(pending)
-		}
-		for _, out := range pending {
-			d.resend(ctx, out)
-		}
-		if len(pending) == 0 {
-			d.idleResend.Wait(ctx, changed, jobs.Never)
-		}
-	}
-}
-
-// changesToResend returns the dead letters that must be sent again. before is the list of the previous round, whose unfinished changes
-// keep their retry state.
-func (d *delivery) changesToResend(before []*outgoing) (all []*outgoing) {
-	_ = d.outbox.Replicas.Reader(d.group).View(func(s *shard.State) {
-		for a := range s.AsideChanges(d.to.id) {
-			if !a.Retry {
-				continue
-			}
-			i := slices.IndexFunc(before, func(out *outgoing) bool { return out.change.Seq == a.Seq && out.result == resultOpen })
-			if i >= 0 {
-				all = append(all, before[i])
-				continue
-			}
-			all = append(all, &outgoing{d: d, feed: feedOf(d.group, s), change: &a.FeedEntry, again: true})
-		}
-	})
-	return all
-}
-
-// resend tries one change once. If the receiver accepts it, resend removes it from the dead-letter list.
-func (d *delivery) resend(ctx context.Context, out *outgoing) {
-	if ctx.Err() != nil || d.to.gone.Load() {
-		return
-	}
-	out.try(ctx)
-	for out.result == resultAccepted && ctx.Err() == nil {
-		_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: d.to.id, Seq: out.change.Seq, Step: shard.AsideDrop})
-		if err == nil {
-			return
-		}
-		d.outbox.Jobs.Sleep(ctx, retryBackoff.Min) // without the entry in the log it would be sent once more
-	}
 }

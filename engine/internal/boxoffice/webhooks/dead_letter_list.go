@@ -32,13 +32,15 @@ type Failed struct {
 // failedPosition is a dead letter's sort key across all groups and receivers. Cursors contain it, so it reveals no more about the
 // feed than the message's id does.
 type failedPosition struct {
-	since int64
+	since int64 // when the message was dead-lettered, in unix ms
 	group int
-	hook  int
+	hook  int    // Failed.Hook
 	at    int64  // the time of the change; 0 if the message's id does not contain it
 	tail  uint64 // the last 8 bytes of the message's id
 }
 
+// setPosition computes the dead letter's sort key. A message's id contains the time of its change only if the feed already had its
+// secret key at that change.
 func (f *Failed) setPosition() {
 	id := f.id()
 	f.position = failedPosition{since: f.Aside.Since, group: f.Group, hook: f.Hook, tail: binary.BigEndian.Uint64(id[9:])}
@@ -51,7 +53,14 @@ func (p failedPosition) compare(q failedPosition) int {
 	return cmp.Or(cmp.Compare(p.since, q.since), cmp.Compare(p.group, q.group), cmp.Compare(p.hook, q.hook), cmp.Compare(p.at, q.at), cmp.Compare(p.tail, q.tail))
 }
 
+// failedList names this list in cursors, so that another list's cursor is rejected.
 const failedList = "failed messages"
+
+// These are the sizes in bytes of a cursor without and with the field at.
+const (
+	shortCursor = 18
+	longCursor  = 26
+)
 
 // seal encodes the position as a cursor: one byte each for the group and the hook, then eight bytes each for since, tail and, unless
 // it is 0, at.
@@ -76,11 +85,11 @@ func parseFailedPosition(text string) (p failedPosition, err error) {
 		return p, nil
 	}
 	b, ok := publicid.OpenPosition(text, failedList)
-	if !ok || len(b) != 18 && len(b) != 26 {
+	if !ok || len(b) != shortCursor && len(b) != longCursor {
 		return p, input.ErrCursor
 	}
 	p = failedPosition{since: int64(binary.BigEndian.Uint64(b[2:])), group: int(b[0]), hook: int(b[1]), tail: binary.BigEndian.Uint64(b[10:])}
-	if len(b) > 18 {
+	if len(b) > shortCursor {
 		p.at = int64(binary.BigEndian.Uint64(b[18:]))
 	}
 	return p, nil
@@ -94,9 +103,12 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Ide
 	if err != nil {
 		return nil, "", false, err
 	}
+
+	// Merge the groups' dead letters that follow the cursor. Keep one more than fits, to learn whether there is a next page.
 	incomplete, err = o.Replicas.EachRunningGroup(ctx, func(group int) error {
 		more, err := o.deadLetters(group, hooks)
-		found = append(found, slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 || !scope.Reaches(f.EventID) })...)
+		more = slices.DeleteFunc(more, func(f Failed) bool { return f.position.compare(from) <= 0 || !scope.Reaches(f.EventID) })
+		found = append(found, more...)
 		slices.SortFunc(found, func(a, b Failed) int { return a.position.compare(b.position) })
 		found = found[:min(len(found), limit+1)]
 		return err
@@ -108,6 +120,8 @@ func (o *Outbox) Failed(ctx context.Context, hooks [][16]byte, scope *access.Ide
 		found = found[:limit]
 		next = found[limit-1].position.seal()
 	}
+
+	// Look up the public ids of the page's bookings.
 	for i := range found {
 		if f := &found[i]; f.Booking != 0 {
 			ref, err := o.Catalog.ByNumber(ctx, f.Group, f.Event)
@@ -161,7 +175,7 @@ func (o *Outbox) Choose(messageIDs []string, all bool) (c Choice, err error) {
 // changed, and an error if a write fails. A halted group is an error too, but only after the other groups have been changed.
 func (o *Outbox) ResendOrDrop(ctx context.Context, hooks [][16]byte, which Choice, step shard.AsideStep) (changed int, err error) {
 	var halted error
-	for group := 1; group < o.Replicas.Groups(); group++ {
+	for group := 1; group < o.Replicas.Groups(); group++ { // group 0, the directory, has no feed
 		if which != nil && !slices.ContainsFunc(which, func(id messageID) bool { return id.group() == group }) {
 			continue
 		}
@@ -193,5 +207,5 @@ func (o *Outbox) stepCommands(group int, hooks [][16]byte, which Choice, step sh
 			commands = append(commands, shard.SetAside{Subscriber: hooks[f.Hook], Seq: f.Seq, Step: step})
 		}
 	}
-	return slices.Compact(commands)
+	return slices.Compact(commands) // with a nil Choice, one command for each subscriber is enough
 }

@@ -17,6 +17,10 @@ import (
 // This file sends the feed of one Raft group, which lists the changes of its bookings, to one receiver: a shop's webhook or the mail
 // server. Each change has a sequence number, Seq. The receiver's "position" is the Seq up to which it has been served. It is written
 // to the log now and then, so that the next leader can continue from there.
+//
+// A receiver is "gone" when it wants no more messages. A message that it keeps rejecting is dead-lettered: listed in the log and
+// skipped. A "probe" sends a later change out of turn, to learn whether the receiver is down or rejects only one message. Times of
+// type time.Duration are readings of the monotonic clock Jobs.Now.
 
 const (
 	// pageSize is how many changes are read at a time.
@@ -32,23 +36,25 @@ type delivery struct {
 	to     *receiver
 	group  int
 
-	idle, idleResend *jobs.Waiter // on which run and resendLoop wait for work
+	idle, idleResend *jobs.Waiter // run and resendLoop, respectively, wait on them for work
 
-	view     view   // the part of the feed that is in the receiver's scope
-	at       uint64 // Seq of the last change that was delivered
-	stored   uint64 // the value of at that the log has
-	since    int    // how many messages were delivered since the position was last stored
-	storedAt time.Duration
-	buf      []inventory.FeedEntry
-	probed   map[uint64]bool // by Seq, the changes that were sent before their turn; true if the receiver accepted them
-	mail     *mailQueue      // nil for a webhook
+	view     view          // filters the feed to the events in the receiver's scope
+	at       uint64        // Seq of the last change that was delivered
+	stored   uint64        // the value of at that the log has
+	since    int           // how many messages were delivered since the position was last stored
+	storedAt time.Duration // when the position was last stored
+
+	buf    []inventory.FeedEntry // the page of changes that readNext has read
+	probed map[uint64]bool       // by Seq, the changes that were sent before their turn; true if the receiver accepted them
+	mail   *mailQueue            // nil for a webhook
 }
 
 func (o *Outbox) newDelivery(to *receiver, group int) *delivery {
 	return &delivery{outbox: o, to: to, group: group, idle: o.Jobs.NewWaiter(), idleResend: o.Jobs.NewWaiter(), view: view{scope: to.first}}
 }
 
-// changed returns a channel that the group's next change closes. It is nil for a venue's webhook, which the fanout wakes.
+// changed returns a channel that the group's next change closes. It returns nil for a webhook that a venue has registered, because one
+// goroutine, the fanout, watches the feed for all of those and wakes their deliveries.
 func (d *delivery) changed() <-chan struct{} {
 	if d.to.webhook != nil {
 		return nil
@@ -59,7 +65,7 @@ func (d *delivery) changed() <-chan struct{} {
 // run delivers until ctx ends or the receiver is gone.
 func (d *delivery) run(ctx context.Context) {
 	// Wait until the previous delivery to this receiver has ended, and find out where to continue.
-	if d.to.delivering[d.group].Acquire(ctx, 1) != nil { // its successor may have started first
+	if d.to.delivering[d.group].Acquire(ctx, 1) != nil { // a semaphore of size 1; it fails only when ctx ends
 		return
 	}
 	defer d.to.delivering[d.group].Release(1)
@@ -79,6 +85,8 @@ func (d *delivery) run(ctx context.Context) {
 	})
 	defer resending.Wait()
 	defer stop() // the receiver may be gone
+
+	// Deliver. Mail has a queue of its own, because its order does not matter.
 	if d.mail != nil {
 		d.mail.run(ctx)
 	} else {
@@ -101,6 +109,7 @@ func (d *delivery) deliverInOrder(ctx context.Context) {
 			}
 		}
 		if len(d.buf) == 0 {
+			// The receiver is up to date, also with the changes outside its scope that the view has skipped.
 			d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))
 			d.awaitChange(ctx, changed, jobs.Never)
 		}
@@ -211,14 +220,18 @@ func (d *delivery) writeToLog(ctx context.Context, c command.Command) (shard.Res
 	return res, err
 }
 
-// makeRoom frees subscriber slots in the log: those of deleted webhooks if the receiver is a venue's, and otherwise those of
-// hooks that are not configured here. It reports whether it freed any.
+// makeRoom frees a slot in the log, which stores positions for a limited number of receivers ("subscribers"). For a venue's webhook,
+// it removes the subscribers of deleted webhooks. For other receivers, it removes the hooks that this node's configuration no longer
+// lists. It reports whether it removed any.
 func (d *delivery) makeRoom(ctx context.Context) (made bool) {
 	if d.to.webhook != nil {
 		return d.outbox.forgetDeleted(ctx, d.group)
 	}
 	known := slices.DeleteFunc(d.outbox.subscribers(d.group), shard.IsVenueSubscriber)
 	configured := append(d.outbox.Configured(), MailSubscriber)
-	return len(known) >= shard.MaxSubscribers &&
-		d.outbox.forget(ctx, d.group, slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) }))
+	if len(known) < shard.MaxSubscribers {
+		return false
+	}
+	obsolete := slices.DeleteFunc(known, func(id [16]byte) bool { return slices.Contains(configured, id) })
+	return d.outbox.forget(ctx, d.group, obsolete)
 }

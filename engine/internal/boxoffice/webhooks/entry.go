@@ -6,104 +6,25 @@ import (
 	"encoding/binary"
 	"strings"
 
-	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/publicid"
-	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads a group's feed, and names its entries. The feed lists the changes of bookings and the news of events, each with a
-// rising sequence number, Seq. A "view" is one reader's filter on the feed, and an Entry is a change with the id and the type that
-// receivers see.
+// This file gives the changes in a Raft group's feed the ids and the type names that receivers see. The feed lists the changes of
+// bookings and events, each with a rising sequence number, Seq. A restore from a backup reuses sequence numbers, so it begins a new
+// "era", and only an era and a Seq together identify a change.
 
 // Feed identifies the feed of one group.
 type Feed struct {
 	Group int
-	Era   uint64        // changes after a restore from a backup
-	key   shard.FeedKey // hides sequence numbers from readers who may see only some events
-	past  *shard.PastEra
+	Era   uint64         // changes after a restore from a backup
+	key   shard.FeedKey  // hides sequence numbers from readers who may see only some events
+	past  *shard.PastEra // the eras before restores, so that older changes keep their ids
 }
 
 func feedOf(group int, s *shard.State) Feed {
 	return Feed{group, s.FeedEra(), s.FeedKey(), s.PastEras()}
-}
-
-// view filters a group's feed to the events in a scope. Use it from one goroutine.
-type view struct {
-	scope   *access.Identity
-	events  shard.EventSet
-	scanned uint64 // up to this Seq the feed has nothing more for the reader
-	past    shard.PastChanges
-}
-
-// maxLoads limits how often lockPage loads evicted events for one page, which further evictions and late changes can keep outdating.
-// After that, read decodes the events under the lock.
-const maxLoads = 8
-
-// lockPage calls read under the replica's lock. Before that, and without the lock, it loads the evicted events that the page after seq
-// needs. read may then call v.after with the same arguments.
-func (v *view) lockPage(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
-	for loads := 0; ; loads++ {
-		ready := false
-		err := g.View(func(s *shard.State) {
-			v.addEvents(s)
-			ready = v.past.Prepare(s, v.events, seq, limit) || loads == maxLoads
-			if ready {
-				read(s)
-			}
-		})
-		if ready || err != nil {
-			return err
-		}
-		v.past.Load()
-	}
-}
-
-// lockNext prepares the page that v.next will read, and calls read under the replica's lock.
-func (v *view) lockNext(g *raftfsm.Group, seq uint64, limit int, read func(*shard.State)) error {
-	return v.lockPage(g, max(seq, v.scanned), limit, read)
-}
-
-// next appends up to limit changes after seq, which must not be less than in the previous call.
-func (v *view) next(s *shard.State, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
-	had := len(buf)
-	buf = v.after(s, max(seq, v.scanned), limit, buf)
-	if len(buf) == had {
-		v.scanned = max(v.scanned, s.FeedEnd())
-	}
-	return buf
-}
-
-// after appends up to limit changes after any seq.
-func (v *view) after(s *shard.State, seq uint64, limit int, buf []inventory.FeedEntry) []inventory.FeedEntry {
-	v.addEvents(s)
-	return s.FeedWith(&v.past, v.events, seq, limit, buf)
-}
-
-// addEvents adds the group's new events to those of the view.
-func (v *view) addEvents(s *shard.State) {
-	for no := len(v.events); no < s.Events() && v.scope.Limited(); no++ {
-		v.events = append(v.events, v.scope.Reaches(s.Facts(uint32(no)).ID))
-	}
-}
-
-// firstChange returns the first change after seq in a view of a group that matches, or nil. It locks the replica for one page at
-// a time.
-func (o *Outbox) firstChange(group int, v *view, seq uint64, matches func(*inventory.FeedEntry) bool) (*inventory.FeedEntry, error) {
-	var page []inventory.FeedEntry
-	for {
-		err := v.lockPage(o.Replicas.Reader(group), seq, pageSize, func(s *shard.State) { page = v.after(s, seq, pageSize, page[:0]) })
-		if err != nil || len(page) == 0 {
-			return nil, err
-		}
-		for i := range page {
-			seq = page[i].Seq
-			if matches(&page[i]) {
-				return &page[i], nil
-			}
-		}
-	}
 }
 
 // Entry is a change in the feed of one group.
@@ -127,12 +48,15 @@ const (
 )
 
 func (e *Entry) id() (id messageID) {
+	// Build the first form. It is the result if the change is older than the feed's key.
 	id[0] = byte(e.Group)
 	binary.BigEndian.PutUint64(id[1:], e.past.EraOf(e.Seq, e.Era))
 	binary.BigEndian.PutUint64(id[9:], e.Seq)
 	if !e.key.Covers(e.Seq) {
 		return id
 	}
+
+	// Turn it into the second form. The time is shifted into bytes 1 to 6, and the MAC fills the rest.
 	mac := hmac.New(sha256.New, e.key.Secret[:])
 	mac.Write(id[:])
 	id[0] |= keyedID
@@ -148,7 +72,8 @@ func (id messageID) group() int { return int(id[0] &^ keyedID) }
 
 func (id messageID) String() string { return messagePrefix + publicid.Encoding.EncodeToString(id[:]) }
 
-// parseMessageID reverses messageID.String.
+// parseMessageID reverses messageID.String. It rejects other spellings of an id, and an id that ends in eight zero bytes, since no
+// change has the Seq 0.
 func parseMessageID(text string) (id messageID, ok bool) {
 	b, err := publicid.Encoding.DecodeString(strings.TrimPrefix(text, messagePrefix))
 	copy(id[:], b)

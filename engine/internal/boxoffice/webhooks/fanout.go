@@ -3,10 +3,8 @@ package webhooks
 import (
 	"context"
 	"slices"
-	"time"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
@@ -21,10 +19,10 @@ import (
 // sale costs the same however many webhooks other venues have. It never waits for a delivery.
 type fanout struct {
 	outbox *Outbox
-	term   *jobs.Runner
+	term   *jobs.Runner // runs goroutines until this node loses the group's leadership
 	group  *raftfsm.Group
 
-	hooks   *venueHooks
+	hooks   *venueHooks                   // the set of all venues' webhooks that running was last matched to
 	running map[*receiver]runningDelivery // only of venues that have events in the group
 	at      uint64                        // sequence number of the last change whose deliveries were woken
 	retries uint64                        // shard.State.RetryCount when last read; it changes when dead letters are to be resent
@@ -36,6 +34,7 @@ type runningDelivery struct {
 	stop context.CancelFunc
 }
 
+// run wakes deliveries until ctx ends. While no venue has a webhook, it ignores the feed, and waits only for a new set of webhooks.
 func (f *fanout) run(ctx context.Context) {
 	for idle := f.term.NewWaiter(); ctx.Err() == nil; {
 		changed := f.outbox.Replicas.Changes.Group(f.group.No())
@@ -83,6 +82,7 @@ func (f *fanout) follow(hooks *venueHooks) {
 
 // wakeDeliveries wakes the deliveries that the next changes are for. It reports whether there may be more.
 func (f *fanout) wakeDeliveries() (more bool) {
+	// Read the next page of the feed, and collect the venues of its changes.
 	var venues []string
 	retries := f.retries
 	f.buf = f.buf[:0]
@@ -96,11 +96,15 @@ func (f *fanout) wakeDeliveries() (more bool) {
 			f.at = change.Seq
 		}
 	})
+
+	// Wake the deliveries of those venues.
 	for _, venue := range venues {
 		for _, r := range f.hooks.byVenue[venue] {
 			f.deliveryTo(r).idle.Wake()
 		}
 	}
+
+	// If a dead letter (a rejected message that was skipped) was queued for a retry, wake the goroutines that resend.
 	if retries != f.retries {
 		f.retries = retries
 		for _, d := range f.running {
@@ -120,31 +124,4 @@ func (f *fanout) deliveryTo(r *receiver) *delivery {
 	f.running[r] = runningDelivery{d, stop}
 	f.term.Go(func() { d.run(ctx) })
 	return d
-}
-
-// forgetInterval is how often a group's leader looks for the positions of deleted webhooks.
-const forgetInterval = 10 * time.Second
-
-// forgetDeleted removes the positions and dead letters of deleted webhooks from a group, and the marks that mail no longer needs.
-// It reports whether there were any.
-func (o *Outbox) forgetDeleted(ctx context.Context, group int) (forgot bool) {
-	ids := o.subscribers(group)
-	running := o.venues.Load()
-	marks := o.marksInUse(group)
-	ids = slices.DeleteFunc(ids, func(id [16]byte) bool {
-		return !shard.IsVenueSubscriber(id) || running.byID[id] != nil || slices.Contains(marks, id)
-	})
-	// This replica of the directory may be behind the node that has stored a position.
-	if len(ids) == 0 || o.Replicas.CatchUp(ctx, 0, replicas.Linearizable) != nil {
-		return false
-	}
-	x, err := o.Integrations()
-	if err != nil {
-		return false
-	}
-	exists := make(map[[16]byte]bool, len(x.Webhooks))
-	for _, w := range x.Webhooks {
-		exists[shard.VenueSubscriber(w.ID)] = true
-	}
-	return o.forget(ctx, group, slices.DeleteFunc(ids, func(id [16]byte) bool { return exists[id] }))
 }

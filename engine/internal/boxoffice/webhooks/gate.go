@@ -15,7 +15,7 @@ import (
 // tried yet comes first and skips the backoff, because the failure may be due to one message and not to the receiver.
 // The first response that shows that the receiver is up lets all messages go at once.
 //
-// Its methods may be called from any goroutine.
+// Its methods may be called from any goroutine. Its times are readings of the monotonic clock jobs.Now.
 type Gate struct {
 	pause Backoff
 	jobs  *jobs.Scheduler // of the tasks that call Enter
@@ -29,11 +29,12 @@ type Gate struct {
 	changes   uint64        // counts the changes of the receiver's state, so that outdated responses can be recognized
 }
 
+// waiter is a message that waits in Enter.
 type waiter struct {
-	fresh  bool
+	fresh  bool // the message has not been tried yet
 	sleep  *jobs.Waiter
 	until  time.Duration // when to call admit again
-	permit Permit        // set when it may go on
+	permit Permit        // set by letIn; until then its gate is nil
 }
 
 // triesBeforeAlert is how many attempts in a row must fail before a warning is logged. A short outage, or one message
@@ -43,7 +44,7 @@ const triesBeforeAlert = 4
 // Permit is permission to send one message. The caller must call exactly one of its methods, once.
 type Permit struct {
 	gate  *Gate
-	fresh bool
+	fresh bool   // the message has not been tried before
 	alone bool   // the receiver is down, and this is the only try
 	since uint64 // Gate.changes when the try began
 }
@@ -59,6 +60,8 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 	if g.failed == 0 {
 		return Permit{gate: g, fresh: fresh, since: g.changes}, ctx.Err() == nil
 	}
+
+	// The receiver is down. Join the waiting messages, and sleep until this message is let in or its backoff is over.
 	w := &waiter{fresh: fresh, sleep: g.jobs.NewWaiter()}
 	g.waiting = append(g.waiting, w)
 	for ctx.Err() == nil {
@@ -72,6 +75,8 @@ func (g *Gate) Enter(ctx context.Context, fresh bool) (Permit, bool) {
 		w.sleep.Wait(ctx, nil, until)
 		g.mu.Lock()
 	}
+
+	// ctx has ended, so give the turn to the next message.
 	if i := slices.Index(g.waiting, w); i >= 0 {
 		g.waiting = slices.Delete(g.waiting, i, i+1)
 	} else {
@@ -95,8 +100,8 @@ func (g *Gate) IsUp() bool {
 	return g.failed == 0
 }
 
-// Up tells the gate that the receiver responded as one that is up, whether it accepted the message or not. back is true
-// if a warning had said that it was down.
+// Up tells the gate that the receiver is up, because it responded normally, even if it rejected the message. back is true if the
+// outage was long enough for a warning.
 func (p Permit) Up() (back bool) {
 	g := p.gate
 	g.mu.Lock()
@@ -113,10 +118,12 @@ func (p Permit) Up() (back bool) {
 	return back
 }
 
-// Down tells the gate that the receiver did not respond, or responded as one that is down. wait is how long it wants to
-// get no messages, or 0. If held is true, the next Enter waits as long as it should. Otherwise the receiver has
-// responded to other messages meanwhile, and the caller must wait by itself. alert is true when the receiver has been
-// down for so long that operators should be warned.
+// Down tells the gate that the receiver did not respond, or responded that it is unavailable. wait is how long it asked to get no
+// messages, or 0.
+//
+// held is true if the gate is now closed, so that the caller's next Enter does the waiting. It is false if the receiver has responded
+// to other messages meanwhile, and the caller must then back off by itself. alert is true when the receiver has been down for so long
+// that operators should be warned.
 func (p Permit) Down(wait time.Duration) (held, alert bool) {
 	g := p.gate
 	g.mu.Lock()
@@ -143,7 +150,9 @@ func (p Permit) Down(wait time.Duration) (held, alert bool) {
 		g.changes++
 	}
 	g.admit()
-	return g.failed > 0, failedBefore < triesBeforeAlert && g.failed >= triesBeforeAlert
+	held = g.failed > 0
+	alert = failedBefore < triesBeforeAlert && g.failed >= triesBeforeAlert
+	return held, alert
 }
 
 // Drop returns the permit because nothing was sent.
@@ -163,7 +172,7 @@ func (g *Gate) Hurry() {
 	g.admit()
 }
 
-// end ends a try.
+// end finishes the try that p permitted. If it was the single try of an outage, another may begin.
 func (g *Gate) end(p *Permit) {
 	if p.alone {
 		g.trying = false
@@ -207,6 +216,7 @@ func (g *Gate) admitFor(self *waiter) {
 	g.letIn(w, true)
 }
 
+// letIn gives a waiter its permit and wakes it. alone says that the receiver is down, and this is the only try.
 func (g *Gate) letIn(w *waiter, alone bool) {
 	w.permit = Permit{gate: g, fresh: w.fresh, alone: alone, since: g.changes}
 	w.sleep.Wake()

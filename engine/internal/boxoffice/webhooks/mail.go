@@ -12,12 +12,13 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file starts the delivery of mail, and looks after the mail that has failed. The mail server is a receiver of the feed like a
-// shop's webhook, but its messages go to different people, so their order does not matter (mail_queue.go).
+// This file starts the delivery of mail, and looks after the mail that has failed. The mail server is a receiver of a Raft group's
+// feed of changes, like a shop's webhook. But its messages go to different people, so their order does not matter (mail_queue.go).
 //
-// A message that the server rejects is dead-lettered (shard.SetAside) without another attempt. If the rejection was temporary,
-// the message is "deferred", and retried from that list. A "long run" is so many unexplained rejections in a row that the account may
-// be at fault (mail_runs.go). Its messages count as deferred too.
+// A message that the server rejects becomes a "dead letter" without another attempt: it is listed in the log (shard.SetAside), and
+// delivery goes on. If the rejection was temporary, the message is "deferred", and retried from that list. A "run" is a sequence of
+// unexplained rejections. A long run suggests that the server rejects the account and not the messages, so its messages count as
+// deferred too.
 
 // MailSubscriber is the id under which the logs store the position and the dead letters of mail.
 var MailSubscriber = [16]byte{'m', 'a', 'i', 'l'}
@@ -29,13 +30,14 @@ const (
 	rejectedMailKept = 7 * 24 * time.Hour
 	// mailHopelessAfter is the age at which a deferred message is worth no more than a rejected one.
 	mailHopelessAfter = 24 * time.Hour
-	// maxUnreadable is how often writing a message may fail, a second apart, before later ones no longer wait for it.
+	// maxUnreadable is how often composing a message may fail, a second apart, before later ones no longer wait for it.
 	maxUnreadable = 10
 )
 
 // RetriesMail reports whether a message that failed with this SMTP reply code, or 0 for no reply, is retried automatically.
 func RetriesMail(code int) bool { return code < 500 }
 
+// newMailReceiver returns the receiver for the mail server. It gets all kinds of change, and dead-letters a rejected message at once.
 func (o *Outbox) newMailReceiver() *receiver {
 	r := o.newReceiver(MailSubscriber, &Hook{News: true, Imported: true}, nil)
 	r.log = o.Logger
@@ -52,14 +54,15 @@ func (o *Outbox) startMail(term *jobs.Runner, group int) {
 	d.mail = &mailQueue{d: d}
 	term.Go(func() { d.run(term.Context()) })
 
-	// Review the dead letters when the next one is due, or when there are new ones.
-	var due int64
-	var newest *deadLetterRecord
+	// Check every second whether the dead letters need a review: because one is due, or because there are new ones. Poll calls the job
+	// at that interval whatever it returns.
+	var due int64                // the time of the next review, in unix ms
+	var newest *deadLetterRecord // the last dead letter at the previous review
 	term.Poll(time.Second, func() time.Duration {
 		last := o.mail.lastDeadLetter.Load()
 		now := o.Replicas.Reader(group).Now()
 		if !o.mail.delivers[group].Load() {
-			return jobs.Never
+			return jobs.Never // the delivery has not started yet
 		}
 		deferred := d.deferLongRuns(term.Context())
 		if deferred || now >= due || last != newest {
@@ -76,19 +79,21 @@ func (d *delivery) reviewDeadMail(ctx context.Context, now int64) (next int64) {
 	next = now + time.Minute.Milliseconds()
 	letters, _ := d.outbox.deadLetters(d.group, [][16]byte{MailSubscriber}) // a halted replica has none
 	for i := range letters {
-		a := &letters[i].Aside
+		dead := &letters[i].Aside
+
+		// Decide what happens to the message, and how long after its last failure.
 		step := shard.AsideDrop
 		wait := rejectedMailKept
-		if RetriesMail(int(a.Status)) {
+		if RetriesMail(int(dead.Status)) {
 			step = shard.AsideRetry
-			wait = min(max(ageAtFailure(a), minMailBackoff), maxMailBackoff)
+			wait = min(max(ageAtFailure(dead), minMailBackoff), maxMailBackoff)
 		}
-		switch due := a.Since + wait.Milliseconds(); {
-		case a.Retry: // it is already queued for a retry
+		switch due := dead.Since + wait.Milliseconds(); {
+		case dead.Retry: // it is already queued for a retry
 		case due > now:
 			next = min(next, due)
 		default:
-			if _, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: MailSubscriber, Seq: a.Seq, Step: step}); err != nil {
+			if _, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: MailSubscriber, Seq: dead.Seq, Step: step}); err != nil {
 				return now
 			}
 		}
@@ -139,12 +144,13 @@ func (d *delivery) deferLongRuns(ctx context.Context) bool {
 	return len(long) > 0
 }
 
+// ageAtFailure returns the time between a change and the failure of its message.
 func ageAtFailure(a *shard.AsideInfo) time.Duration {
 	return time.Duration(a.Since-a.At) * time.Millisecond
 }
 
-// setUnreadableMailAside dead-letters a mail that cannot be written, as when a part of its booking is in a halted group. It reports
-// whether it did.
+// setUnreadableMailAside counts a failure to compose a message, as when one of its booking's events is in a halted group. It
+// dead-letters a mail if the failure is unlikely to clear soon, and reports whether it did.
 func (out *outgoing) setUnreadableMailAside(ctx context.Context, err error) bool {
 	out.unreadable++
 	mayClearSoon := out.unreadable < maxUnreadable && !errors.Is(err, outcome.ErrHalted)

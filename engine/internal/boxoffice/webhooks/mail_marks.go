@@ -11,12 +11,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file keeps a new leader from sending some mail twice. Mail about a booking is recorded in that booking's mail log. Mail about
-// offers, admissions and renewals is "unlogged": only the mail's position in the feed records that it was sent.
+// This file keeps a new leader from sending some mail twice. Mail is made from the changes in a Raft group's feed, which are numbered
+// by Seq, and a "letter" is such a change in the mail queue. The log stores a "position" for each subscriber of the feed. The position
+// of mail is the Seq up to which all mail is settled, and a new leader continues from there.
 //
-// But venues take turns, so one venue's mail can be far ahead of that position, and the next leader would send all of it again. Such a
-// venue therefore gets a "mark": a second position, stored as a subscriber of its own, that says how far its unlogged mail was sent. A
-// lost mark costs only duplicates. A "letter" is a change of the feed in the mail queue.
+// Mail about a booking is also recorded in that booking's mail log, which prevents duplicates. Mail about offers, admissions and
+// renewals is "unlogged": only the position records that it was sent. But venues take turns, so one venue's mail can be far ahead of
+// the position. Such a venue therefore gets a "mark": a position of its own, which says how far its unlogged mail was sent. The log
+// stores a mark as if it were the position of a venue's webhook. A lost mark costs only duplicates.
 
 // markPrefix begins the webhook id of a mark's subscriber.
 const markPrefix = "mail"
@@ -31,11 +33,13 @@ func isUnlogged(k inventory.ChangeKind) bool {
 func markOf(key shard.FeedKey, venue string) [16]byte {
 	mac := hmac.New(sha256.New, key.Secret[:])
 	mac.Write([]byte("mail mark " + venue))
-	return shard.VenueSubscriber([10]byte(mac.Sum([]byte(markPrefix))))
+	webhookID := [10]byte(mac.Sum([]byte(markPrefix))) // markPrefix, followed by the first bytes of the MAC
+	return shard.VenueSubscriber(webhookID)
 }
 
 // marksInUse returns the marks of a group that the position of mail has not reached yet.
 func (o *Outbox) marksInUse(group int) (marks [][16]byte) {
+	// Find the bytes with which the subscriber ids of all marks begin, by making one from markPrefix alone.
 	var id [10]byte
 	copy(id[:], markPrefix)
 	blank := shard.VenueSubscriber(id)
@@ -58,7 +62,8 @@ type venueNews struct {
 	letters []*letter // in the order of the feed
 }
 
-// isMarked reports whether a mark can record a letter. A feed without a key has no room for marks.
+// isMarked reports whether a mark records that a letter was sent. An old feed that has no secret key yet has no marks, because their
+// ids are derived from the key.
 func isMarked(s *shard.State, l *letter) bool {
 	key := s.FeedKey()
 	return isUnlogged(l.Kind) && !key.IsZero()
@@ -69,7 +74,7 @@ func (m *newsMarks) covers(s *shard.State, l *letter) bool {
 	return isMarked(s, l) && l.Seq <= s.DeliveredUpTo(m.of(s, l.venue).mark)
 }
 
-// follow adds a letter, which is later than all before it.
+// follow starts to track a letter if it is unlogged. Letters must be added in the order of the feed.
 func (m *newsMarks) follow(s *shard.State, l *letter) {
 	if isMarked(s, l) {
 		news := m.of(s, l.venue)
@@ -77,6 +82,7 @@ func (m *newsMarks) follow(s *shard.State, l *letter) {
 	}
 }
 
+// of returns the entry of a venue, and adds one if there is none.
 func (m *newsMarks) of(s *shard.State, venue string) *venueNews {
 	i := slices.IndexFunc(m.venues, func(news *venueNews) bool { return news.venue == venue })
 	if i >= 0 {
@@ -95,14 +101,15 @@ func (m *newsMarks) store(ctx context.Context, d *delivery) {
 			reached = news.letters[0].Seq
 			news.letters = news.letters[1:]
 		}
-		if reached > d.at {
+		if reached > d.at { // d.at is the position of mail
 			_, _ = d.writeToLog(context.WithoutCancel(ctx), &shard.Deliver{Subscriber: news.mark, Seq: reached})
 		}
 	}
 	m.venues = slices.DeleteFunc(m.venues, func(news *venueNews) bool { return len(news.letters) == 0 })
 }
 
-// isOver reports whether a letter was sent, or was rejected permanently.
+// isOver reports whether a letter needs no further attempt: it is done, or was rejected permanently. A rejection within a run of
+// unexplained rejections does not count, because it may still be turned into a temporary one.
 func (l *letter) isOver() bool {
 	return l.done || l.rejection != nil && l.rejection.isFinal() && runOf(l.rejection.result.err) == nil
 }

@@ -16,6 +16,11 @@ import (
 //
 // The "position", up to which all mail is settled, follows in the feed's order, and dead-letters the rejected letters that it reaches.
 // Only the position is in the log: the next leader builds the queue again from there.
+//
+// The queue belongs to a delivery, d, whose field at is the position, as a sequence number (Seq) of the feed. d.probed holds the
+// changes that were accepted ahead of the position. To "dead-letter" a letter is to list it in the log as failed. The queue "stalls"
+// when the first letter was rejected but cannot be dead-lettered yet. While the mail server is down, the gate lets only one message
+// through at a time: no rounds run, and the first letter is "tried alone".
 
 const (
 	// mailAtOnce is how many messages of one group are sent at a time.
@@ -31,7 +36,7 @@ const (
 type letter struct {
 	inventory.FeedEntry
 	venue string
-	rank  MailRank
+	rank  MailRank // how urgent the message is
 
 	queued     bool       // it is in mailQueue.turns
 	done       bool       // it was accepted or dead-lettered, or needs no message
@@ -44,15 +49,20 @@ type letter struct {
 type mailQueue struct {
 	d       *delivery
 	feed    Feed
-	readTo  uint64    // Seq of the last change that was read
-	letters []*letter // in the order of the feed
-	turns   Turns[*letter]
-	first   *outgoing // the retries of letters[0], once it is tried alone
-	stall   stall
-	marks   newsMarks
+	readTo  uint64         // Seq of the last change that was read
+	letters []*letter      // in the order of the feed
+	turns   Turns[*letter] // the letters that wait for a round, by venue and rank
+	first   *outgoing      // the retries of letters[0], once it is tried alone
+	stall   stall          // the retries while the first letter blocks the position
+	marks   newsMarks      // records for the next leader how far each venue's mail is ahead of the position
 
-	sending  [pageSize]sync.Mutex // by Booking or About, so that the retry of a dead letter cannot race with the booking's next message
-	doubtful doubtfulLetters      // safe for concurrent use
+	// Other goroutines use the following fields too.
+
+	// sending holds striped locks, chosen by the booking or other subject of a change, so that the retry of a dead letter cannot race
+	// with the booking's next message.
+	sending [pageSize]sync.Mutex
+	// doubtful lists the dead letters that will be retried if the server turns out to reject the whole account.
+	doubtful doubtfulLetters
 }
 
 // run sends until ctx ends.
@@ -99,6 +109,7 @@ func (q *mailQueue) readFeed() (more bool) {
 	return true
 }
 
+// add makes a letter of a change and queues it for a round, unless an earlier leader has already sent it.
 func (q *mailQueue) add(o *boxoffice.Office, f *inventory.FeedEntry) {
 	l := &letter{FeedEntry: *f, venue: access.VenueOf(o.Seats().Facts(f.Event).ID), rank: q.d.outbox.RankMail(o, f)}
 	q.readTo = f.Seq
@@ -116,7 +127,7 @@ func (q *mailQueue) enqueue(l *letter) {
 	q.turns.Push(l.venue, l.rank, l)
 }
 
-// finish records that a letter needs nothing more, so that no probe sends it again either.
+// finish records that a letter needs no further attempt, in a round or out of turn.
 func (q *mailQueue) finish(l *letter) {
 	l.done = true
 	l.rejection = nil
@@ -126,7 +137,10 @@ func (q *mailQueue) finish(l *letter) {
 // advance moves the position past the letters that are settled. It reports whether it has done anything.
 func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 	d := q.d
-	unlogged := false // the position has moved past mail that nothing else records as sent
+	mustStore := false // true once the position passes mail that nothing else records as sent
+
+	// Drop letters from the front for as long as they are sent or can be settled. Settling takes a write or an attempt, so it is
+	// limited, to let the next round begin.
 	for efforts := 0; len(q.letters) > 0 && efforts < roundMessages && ctx.Err() == nil; {
 		l := q.letters[0]
 		if wasSent := d.probed[l.Seq]; !wasSent {
@@ -138,19 +152,22 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 			}
 		}
 		busy = true
-		unlogged = unlogged || isUnlogged(l.Kind)
+		mustStore = mustStore || isUnlogged(l.Kind)
 		q.dropFirst()
 	}
 
 	// With no letters left, the position catches up with the reading.
 	if len(q.letters) == 0 {
 		q.stall = stall{}
-		q.turns = Turns[*letter]{} // all were sent out of turn. No round would remove them while the server is down, and run would spin
+
+		// Letters that are still in turns were all sent out of turn. While the server is down no round would remove them, and run
+		// would spin.
+		q.turns = Turns[*letter]{}
 		d.at = q.readTo
 		d.to.lastSeq[d.group].Store(max(d.at, d.view.scanned))
 		maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq <= d.at })
 	}
-	if unlogged || d.isProgressDue() {
+	if mustStore || d.isProgressDue() {
 		d.storeProgress(ctx)
 	}
 	return busy
@@ -181,6 +198,8 @@ func (q *mailQueue) settleFirst(ctx context.Context) (settled, tried bool) {
 	if rejected && q.deadLetterOrStall(ctx, l) {
 		return true, true
 	}
+
+	// While the server is up, a queued letter waits for its round, and a rejected letter for its retry.
 	if (rejected || l.queued) && q.d.to.gate.IsUp() {
 		return false, false
 	}

@@ -15,6 +15,9 @@ import (
 // Mail that the server has rejected or deferred is kept in a list of dead letters, which the venues of a Raft group share. This file
 // makes room when that list is full: the venue with the most dead letters loses the one that would be missed least. A letter is
 // identified by Seq, its change's number in the feed.
+//
+// A message is "deferred" if its rejection was temporary, so that it is still retried. The mail's "position" is the Seq up to which
+// all mail is settled.
 
 // worth says how much a dead letter would be missed.
 type worth uint8
@@ -23,13 +26,14 @@ const (
 	worthHopeless     worth = iota // it was rejected, or deferred for long
 	worthNews                      // an offer, admission or renewal, which no booking's mail log records
 	worthOrder                     // it is about a booking
-	worthHopelessPaid              // staff can still correct the address
+	worthHopelessPaid              // paid tickets that were rejected or deferred for long; staff can still correct the address
 	worthPaid                      // paid tickets that may still be delivered; they are never dropped
 )
 
 // makeRoomForMail makes room for a new dead letter, whose last attempt had the given status. room is true if the list has room now.
 // dropped is true if the new letter was itself dropped as the least missed. Both are false if nothing could be dropped.
 func (d *delivery) makeRoomForMail(ctx context.Context, change *inventory.FeedEntry, status uint16) (room, dropped bool) {
+	// If the list is full, choose a victim among its letters and the new one.
 	var victim uint64
 	reader := d.outbox.Replicas.Reader(d.group)
 	incoming := shard.AsideInfo{FeedEntry: *change, Since: reader.Now(), Status: status}
@@ -43,15 +47,17 @@ func (d *delivery) makeRoomForMail(ctx context.Context, change *inventory.FeedEn
 		return true, false
 	}
 	switch victim {
-	case 0:
+	case 0: // no letter may be dropped
 		if !d.to.reportedFull[d.group].Swap(true) {
 			d.to.alert("usher: the dead-letter list of mail is full of deferred tickets, so later failures wait unlisted.", d.to.remedy(), "group", d.group)
 		}
 		return false, false
-	case change.Seq:
+	case change.Seq: // drop the new letter, by moving the position past it without listing it
 		_, err := d.writeToLog(ctx, &shard.Deliver{Subscriber: MailSubscriber, Seq: victim})
 		return false, err == nil
 	}
+
+	// Drop an older letter from the list.
 	_, err := d.writeToLog(ctx, &shard.SetAside{Subscriber: MailSubscriber, Seq: victim, Step: shard.AsideDrop})
 	return err == nil, false
 }
@@ -78,6 +84,8 @@ func (d *delivery) leastMissed(o *boxoffice.Office, letters []shard.AsideInfo) (
 	return seq
 }
 
+// worthOf rates a dead letter. A letter is hopeless if it was rejected permanently and is not queued for a retry, or if it still
+// failed long after its change.
 func (d *delivery) worthOf(o *boxoffice.Office, a *shard.AsideInfo) worth {
 	paid := d.outbox.RankMail(o, &a.FeedEntry) == RankPaid
 	hopeless := !RetriesMail(int(a.Status)) && !a.Retry || ageAtFailure(a) > mailHopelessAfter

@@ -19,8 +19,9 @@ type round struct {
 	failed   []*letter  // letters whose message could not be written, or met an outage
 }
 
-// sendRound sends the messages whose turn it is, while the server is up. A letter that keeps failing without a rejection leaves
-// the rounds, and is tried alone once it is the first.
+// sendRound sends the messages whose turn it is, while the server is up. A letter that fails without being rejected is queued for
+// another round. After enoughTries attempts it leaves the rounds, and the queue retries it by itself when it has become the oldest
+// letter.
 func (q *mailQueue) sendRound(ctx context.Context) {
 	r := &round{q: q}
 	var senders sync.WaitGroup
@@ -37,7 +38,7 @@ func (q *mailQueue) sendRound(ctx context.Context) {
 
 // send is one of the round's senders. It sends letters until the round ends or the server is down.
 func (r *round) send(ctx context.Context) {
-	var unused *letter
+	var unused *letter // this sender's previous letter, if no message was sent for it
 	for ctx.Err() == nil {
 		permit, up := r.q.d.to.gate.EnterIfUp()
 		if !up {
@@ -48,6 +49,8 @@ func (r *round) send(ctx context.Context) {
 			permit.Drop()
 			return
 		}
+
+		// item is nil if no message was sent: the change needs none, or err says why it could not be composed.
 		item, res, err := r.q.d.attempt(ctx, permit, r.q.feed, &l.FeedEntry)
 		r.record(l, item, &res, err)
 		unused = nil
@@ -63,7 +66,7 @@ func (r *round) take(unused *letter) *letter {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if unused != nil {
-		r.messages--
+		r.messages-- // it was counted as a message when it was taken
 	}
 	for r.messages < roundMessages && r.changes < roundChanges {
 		l, ok := r.pop(unused)
@@ -71,7 +74,7 @@ func (r *round) take(unused *letter) *letter {
 			break
 		}
 		l.queued = false
-		if l.done || r.q.d.probed[l.Seq] { // it was sent alone, or as a probe
+		if l.done || r.q.d.probed[l.Seq] { // it was already sent outside the rounds
 			l.done = true
 			continue
 		}
@@ -82,6 +85,8 @@ func (r *round) take(unused *letter) *letter {
 	return nil
 }
 
+// pop removes the next letter from the queue: from the venue of unused if that has more, and otherwise from the venue whose turn it
+// is.
 func (r *round) pop(unused *letter) (*letter, bool) {
 	if unused != nil && r.q.turns.LenOf(unused.venue) > 0 {
 		return r.q.turns.PopOf(unused.venue)
@@ -89,7 +94,8 @@ func (r *round) pop(unused *letter) (*letter, bool) {
 	return r.q.turns.Pop()
 }
 
-// record stores the result of an attempt.
+// record stores the result of an attempt in the letter. item is the message, or nil if there was none. unreadable is the error if the
+// message could not be composed.
 func (r *round) record(l *letter, item *Message, res *sendResult, unreadable error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -7,12 +7,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/jobs"
 )
 
-// This file handles rejected mail that cannot be dead-lettered yet. A "letter" is a change of the feed in the mail queue, and the
-// "position" is how far all letters are settled.
+// This file handles rejected mail that cannot be "dead-lettered" yet, which means listed in the log as failed and then skipped. A
+// "letter" is a change of the feed in the mail queue, and the "position" is the point in the feed up to which all letters are settled.
 //
-// A rejected letter waits in the queue if dead-lettering could get it lost: during a "long run" of rejections, when the server may be
+// A rejected letter waits in the queue if dead-lettering could lose it: during a "long run" of rejections, when the server may be
 // rejecting the whole account, or while the list of dead letters is full of paid tickets. The position then "stalls" before the
-// letter. New mail is still sent, and the queue itself retries the letters that have failed behind the position.
+// letter. New mail is still sent, and the queue itself retries the failed letters with backoff. As long as the server accepts nothing,
+// it retries only a few of them, the "probes".
 
 // rejection is the mail server's reply to a letter.
 type rejection struct {
@@ -34,10 +35,10 @@ func (r *rejection) isFinal() bool { return !RetriesMail(int(r.result.status)) &
 
 // stall is the state of a position that waits before a rejected letter.
 type stall struct {
-	active   bool
+	active   bool          // the position is stalled now
 	noRoom   bool          // the letter could not be dead-lettered, which is not tried again before retryAt
-	retryAt  time.Duration // by Jobs.Now
-	retries  int           // since the queue was last empty
+	retryAt  time.Duration // the time of the next retry, by the monotonic clock Jobs.Now
+	retries  int           // the number of backoffs since the queue was last empty
 	probing  bool          // the next message that the server accepts ends the wait for retryAt
 	accepted uint64        // how many messages the server had accepted when the probing began
 }
@@ -58,17 +59,20 @@ func (s *stall) backOff(now time.Duration) {
 // deadLetterOrStall dead-letters the first letter, which was rejected. If the letter must wait instead, it returns false.
 func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
 	d := q.d
-	r := l.rejection
+	rejected := l.rejection
 	if !q.mustWait(l) && !q.stall.noRoom {
-		if d.deadLetter(ctx, &r.item, &outgoing{change: &l.FeedEntry}, &r.result) {
+		if d.deadLetter(ctx, &rejected.item, &outgoing{change: &l.FeedEntry}, &rejected.result) {
 			return true
 		}
 		q.stall.noRoom = true
 	}
+
+	// The letter stays, so begin a stall unless one is in progress. The first stall since the queue was empty ends its backoff as soon
+	// as the server accepts any message.
 	if !q.stall.active {
 		q.stall.active = true
 		q.stall.probing = q.stall.probing || q.stall.retries == 0
-		q.stall.accepted = r.accepted
+		q.stall.accepted = rejected.accepted
 		q.stall.backOff(d.outbox.Jobs.Now())
 	}
 	return false
@@ -82,7 +86,8 @@ func (q *mailQueue) mustWait(l *letter) bool {
 		return false
 	}
 	age := time.Duration(q.d.outbox.Replicas.Reader(q.d.group).Now()-l.At) * time.Millisecond
-	return !l.secondTurn || l.rank == RankPaid && age < mailHopelessAfter
+	isRecentPaid := l.rank == RankPaid && age < mailHopelessAfter
+	return !l.secondTurn || isRecentPaid // secondTurn: it was retried after the server had accepted another message
 }
 
 // retryStalled queues failed letters again when a retry is due. If the server has accepted a message since some letters failed, it
@@ -95,10 +100,12 @@ func (q *mailQueue) retryStalled() {
 	if !s.active || now < s.retryAt && !recovered {
 		return
 	}
-	released := q.releaseOutlasted(accepted)
+	released := q.requeueAfterAcceptance(accepted)
 	if !released {
 		q.queueProbes()
 	}
+
+	// Schedule the next retry. After probes, any accepted message brings it forward.
 	s.noRoom = false
 	s.probing = !released
 	s.accepted = accepted
@@ -110,9 +117,9 @@ func (l *letter) hasFailed() bool {
 	return !l.done && !l.queued && (l.rejection == nil || !l.rejection.isFinal())
 }
 
-// releaseOutlasted queues the failed letters since whose rejection the server has accepted a message. It reports whether there
-// were any.
-func (q *mailQueue) releaseOutlasted(accepted uint64) (released bool) {
+// requeueAfterAcceptance queues each failed letter again if the server has accepted another message since it rejected that letter.
+// accepted is the server's present count of accepted messages. It reports whether it queued any letter.
+func (q *mailQueue) requeueAfterAcceptance(accepted uint64) (released bool) {
 	for _, l := range q.letters {
 		if l.hasFailed() && l.rejection != nil && l.rejection.accepted < accepted {
 			l.secondTurn = true

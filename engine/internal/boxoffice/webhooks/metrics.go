@@ -20,13 +20,15 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	measure := func(name string, r *receiver) {
 		r.counts = o.counters(name)
 		labels := prometheus.Labels{"hook": name}
-		all = append(all, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		lag := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Namespace: "usher", Name: "hook_lag", ConstLabels: labels,
 			Help: "Changes that were not delivered to the webhook yet, in the groups that this process leads.",
-		}, func() float64 { return float64(r.lag(o.Replicas)) }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		}, func() float64 { return float64(r.lag(o.Replicas)) })
+		deadLetters := prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Namespace: "usher", Name: "hook_set_aside", ConstLabels: labels,
 			Help: "Dead-lettered messages that wait for an operator, in the groups that this process leads.",
-		}, func() float64 { return float64(r.countDeadLetters(o.Replicas)) }))
+		}, func() float64 { return float64(r.countDeadLetters(o.Replicas)) })
+		all = append(all, lag, deadLetters)
 	}
 	for i, r := range o.receivers {
 		measure(strconv.Itoa(i), r)
@@ -37,6 +39,7 @@ func (o *Outbox) register(add func(...prometheus.Collector) error) error {
 	return add(all...)
 }
 
+// counters returns the counters whose label "hook" has the given value.
 func (o *Outbox) counters(hook string) resultCounters {
 	by := func(result string) prometheus.Counter { return o.results.WithLabelValues(hook, result) }
 	return resultCounters{by("delivered"), by("failed"), by("gone"), by("set_aside")}

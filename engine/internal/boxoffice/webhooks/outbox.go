@@ -1,21 +1,18 @@
 package webhooks
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/semaphore"
 
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/jobs"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
@@ -80,37 +77,11 @@ type Message struct {
 // Outbox delivers the feeds of the groups that this process leads to all receivers.
 type Outbox struct {
 	Config
-	Waiters   Waiters     // the callers who wait for the feed
-	receivers []*receiver // in the order of Config.Hooks
-	mail      *receiver   // nil without Config.Mail
-	venues    atomic.Pointer[venueHooks]
+	Waiters   Waiters                    // the callers who wait for the feed
+	receivers []*receiver                // in the order of Config.Hooks
+	mail      *receiver                  // nil without Config.Mail
+	venues    atomic.Pointer[venueHooks] // the receivers of the webhooks that venues have registered
 	results   *prometheus.CounterVec
-}
-
-// receiver is the receiver of one hook's messages.
-type receiver struct {
-	id     [16]byte
-	host   string
-	log    *slog.Logger // names the hook
-	sender *Sender      // nil for the mail server
-	gate   *Gate        // shared by the deliveries of all groups
-	counts resultCounters
-
-	subscription
-	first, whole *access.Identity // the scopes of a booking's first event, and of all its events
-
-	webhook        *directory.Webhook // nil unless it is a venue's
-	lastingSecrets []signed.Secret    // the secrets that stay valid after webhook.OldUntil; nil if all do
-
-	setAsideAfter  time.Duration   // how long a message may be rejected before it is dead-lettered; negative: forever
-	gone           atomic.Bool     // the receiver responded with 410: send nothing more until the process restarts, or the webhook changes
-	accepted       atomic.Uint64   // how many messages the receiver has accepted from this process
-	lastSeq        []atomic.Uint64 // by group: Seq of the last change that the receiver has had; only for groups that are led here
-	delivers       []atomic.Bool   // by group: this process delivers it
-	reportedFull   []atomic.Bool   // by group: operators have been told that nothing more can be dead-lettered
-	lastDeadLetter atomic.Pointer[deadLetterRecord]
-
-	delivering []*semaphore.Weighted // by group: held by its delivery, so that a new term or revision waits for the previous one
 }
 
 // NewOutbox returns an outbox and registers its metrics with add. The engine's nodes must exist. The
@@ -127,52 +98,6 @@ func NewOutbox(cfg Config, add func(...prometheus.Collector) error) (*Outbox, er
 	return o, o.register(add)
 }
 
-// newReceiver returns the receiver of a hook. name has the attributes that name it in the log.
-func (o *Outbox) newReceiver(id [16]byte, h *Hook, sender *Sender, name ...any) *receiver {
-	groups := o.Replicas.Groups()
-	scope := &access.Identity{Venues: h.Venues}
-	delivering := make([]*semaphore.Weighted, groups)
-	for i := range delivering {
-		delivering[i] = semaphore.NewWeighted(1)
-	}
-	return &receiver{
-		id: id, host: h.Host(), log: o.Logger.With(name...).With("host", h.Host()), sender: sender, gate: NewGate(retryBackoff, o.Jobs.Scheduler),
-		subscription: subscription{h.News, h.Imported}, first: scope, whole: scope, setAsideAfter: cmp.Or(h.SetAsideAfter, DefaultSetAsideAfter),
-		lastSeq: make([]atomic.Uint64, groups), delivers: make([]atomic.Bool, groups), reportedFull: make([]atomic.Bool, groups), delivering: delivering,
-	}
-}
-
-func (r *receiver) isMail() bool { return r.id == MailSubscriber }
-
-// noun names the receiver in log messages.
-func (r *receiver) noun() string {
-	if r.isMail() {
-		return "the mail server"
-	}
-	return "a webhook receiver"
-}
-
-// alert logs a problem of the receiver, and what the operator can do. A venue's receiver is not the operator's to fix, so its
-// problems are only warnings.
-func (r *receiver) alert(problem, remedy string, args ...any) {
-	if r.webhook != nil {
-		r.log.Warn(problem, args...)
-		return
-	}
-	r.log.Error(problem+remedy, args...)
-}
-
-// subscription says which optional kinds of change a receiver gets, as in Hook.
-type subscription struct{ news, imported bool }
-
-// wants reports whether the receiver is to get a change.
-func (s subscription) wants(f *inventory.FeedEntry) bool {
-	if f.Kind == inventory.ChangeImported {
-		return s.imported
-	}
-	return s.news || !f.Kind.IsNews()
-}
-
 // ReplaceSecrets makes the messages to a hook be signed with other secrets. It returns false if there is no
 // such hook.
 func (o *Outbox) ReplaceSecrets(id [16]byte, secrets []signed.Secret) (known bool, err error) {
@@ -184,7 +109,7 @@ func (o *Outbox) ReplaceSecrets(id [16]byte, secrets []signed.Secret) (known boo
 	return false, nil
 }
 
-// Start starts the deliveries of a group that this process leads.
+// Start starts the deliveries of a group that this process leads. term runs goroutines until that leadership ends.
 func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
 	for _, r := range o.receivers {
 		d := o.newDelivery(r, g.No())
@@ -212,30 +137,6 @@ func (o *Outbox) Close() {
 	}
 }
 
-// markUp tells the receiver's gate that the receiver is up. Receivers on the same host are often down
-// together, so the others are tried at once.
-func (o *Outbox) markUp(r *receiver, permit Permit) {
-	if !permit.Up() {
-		return
-	}
-	r.log.Info("usher: " + r.noun() + " is up again")
-	for _, other := range o.receivers {
-		if other != r && r.webhook == nil && other.host == r.host {
-			other.gate.Hurry()
-		}
-	}
-}
-
-// markDown tells the receiver's gate that the receiver did not respond, or responded as if it were down. It returns
-// true if the gate delays the next attempt long enough.
-func (o *Outbox) markDown(r *receiver, permit Permit, wait time.Duration, err error) bool {
-	held, alert := permit.Down(wait)
-	if alert {
-		r.log.Warn("usher: "+r.noun()+" is down: one message at a time is retried until it responds", "err", err)
-	}
-	return held
-}
-
 // Configured returns the subscribers of Config.Hooks, in their order.
 func (o *Outbox) Configured() (ids [][16]byte) {
 	for _, r := range o.receivers {
@@ -257,17 +158,4 @@ func (o *Outbox) forget(ctx context.Context, group int, ids [][16]byte) (forgot 
 		forgot = forgot || err == nil
 	}
 	return forgot
-}
-
-// lag returns how many changes the receiver has not had yet, in the groups that this process leads.
-func (r *receiver) lag(set *replicas.Set) (n uint64) {
-	for group := 1; group < len(r.delivers); group++ {
-		if !r.delivers[group].Load() {
-			continue
-		}
-		had := r.lastSeq[group].Load()
-		// A replica that has halted adds nothing, because it cannot be read.
-		_ = set.Reader(group).View(func(s *shard.State) { n += max(s.FeedEnd(), had) - had })
-	}
-	return n
 }

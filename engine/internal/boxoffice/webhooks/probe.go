@@ -12,6 +12,8 @@ import (
 // Webhooks are delivered in order, so a message that keeps failing blocks all later messages. Before it is dead-lettered, a "probe"
 // checks that the receiver is not simply down: it sends a later change of the feed out of order. delivery.probed records each probe by
 // its sequence number, with whether it was accepted.
+//
+// Sequence numbers, Seq, rise through the feed. To dead-letter a message is to list it in the log as failed, and skip it.
 
 // probe sends one change from after the blocking change. If the receiver accepts it, it is not sent again at its turn.
 func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.FeedEntry) {
@@ -19,12 +21,16 @@ func (d *delivery) probe(ctx context.Context, feed Feed, blocking *inventory.Fee
 	if change == nil {
 		return
 	}
-	permit, ok := d.to.gate.Enter(ctx, true)
+	const fresh = true // a message that was not tried before skips the backoff of a receiver that is down
+	permit, ok := d.to.gate.Enter(ctx, fresh)
 	if !ok {
 		return
 	}
+
+	// Record the probe even if the change needed no message. Otherwise chooseProbe would never run out of changes, and so never retry
+	// the failed probes.
 	_, res, _ := d.attempt(ctx, permit, feed, change)
-	d.probed[change.Seq] = res.accepted // a change without a message counts as tried, or no new round would start
+	d.probed[change.Seq] = res.accepted
 }
 
 // chooseProbe returns a change after blocking, or nil if none is left to send. The search starts at random, because the next
@@ -37,7 +43,9 @@ func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 			start += rand.Uint64N(end - blocking)
 		}
 	})
-	maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq < blocking }) // replaced before their turn
+
+	// Forget the probes that the delivery has passed without reaching them, because a later change of their booking replaced them.
+	maps.DeleteFunc(d.probed, func(seq uint64, _ bool) bool { return seq < blocking })
 
 	// Search from the random start, and then from the blocking change. If all changes were tried, forget the failed probes and search
 	// once more.
@@ -47,7 +55,7 @@ func (d *delivery) chooseProbe(blocking uint64) *inventory.FeedEntry {
 				return change
 			}
 		}
-		maps.DeleteFunc(d.probed, func(_ uint64, accepted bool) bool { return !accepted }) // a new round
+		maps.DeleteFunc(d.probed, func(_ uint64, accepted bool) bool { return !accepted })
 	}
 	return nil
 }

@@ -19,6 +19,10 @@ import (
 // This file lets a shop poll for the changes of its bookings, instead of receiving webhooks. Each Raft group has its own feed of
 // changes, numbered by Seq. A Reader merges the feeds, and its position holds one Seq for each group. A restore from a backup begins a
 // new "era", in which old positions are invalid.
+//
+// A group "halts" when its replica can no longer be read. The reader then "stalls" in that group: it keeps its position there, and
+// goes on with the other groups. replicas.SkipHalted turns such an error into that flag. Group 0, the directory, has no feed, so index
+// i stands for group i+1.
 
 // ErrReset says that a position is from before a restore from a backup.
 var ErrReset = errors.New("usher: the cluster was restored from a backup: read the feed from the beginning")
@@ -32,9 +36,9 @@ type Reader struct {
 
 // groupReader is a reader's state in one group.
 type groupReader struct {
-	view
-	feed    Feed
-	at      Position              // encrypted only while this replica lacks the key
+	view                          // filters the feed to the reader's scope
+	feed    Feed                  // the feed's era and encryption key, as last read
+	at      Position              // the last change returned; it stays encrypted only while this replica lacks the key
 	entries []inventory.FeedEntry // the entries that were read; those from index next on are not returned yet
 	next    int
 	stalled bool // a group has halted, so the reader stays at its position
@@ -54,6 +58,9 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 		if err := replicas.SkipHalted(err, &g.stalled); err != nil {
 			return nil, err
 		}
+
+		// Start at the cursor's position. Without one, start at the beginning of the present era, which a halted group cannot tell
+		// yet.
 		g.scope = scope
 		g.at = unread
 		if after != "" {
@@ -65,8 +72,9 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 		if g.at == unread {
 			g.at = Position{Era: g.feed.Era}
 		}
-		// A limited reader could forge unencrypted positions to learn sequence numbers, so such a position is moved back to where
-		// encryption began. A genuine one was issued to a reader of all events, who then gets some changes again.
+
+		// A reader with a limited scope could forge unencrypted positions to learn sequence numbers. So such a position is moved back
+		// to where encryption began. If it was genuine, it was issued to a reader of all events, who now gets some changes again.
 		if key := &g.feed.key; scope.Limited() && !g.at.Encrypted && key.Covers(g.at.Seq) {
 			g.at.Seq = key.After
 		}
@@ -77,8 +85,9 @@ func NewReader(set *replicas.Set, scope *access.Identity, after string) (*Reader
 	return r, nil
 }
 
-// check decrypts the position if it can, and returns ErrReset if that is not one in the feed. A snapshot may have replaced
-// the replica's state with one of another era.
+// check records the feed's present identity, and decrypts the position if the key is known. It returns ErrReset if the position
+// belongs to another era. It is called at each read, because a snapshot may have replaced the replica's state with that of another
+// era.
 func (g *groupReader) check(feed Feed) error {
 	g.feed = feed
 	if g.at.Encrypted && !feed.key.IsZero() {
@@ -116,6 +125,7 @@ func (r *Reader) AwaitFreshness(ctx context.Context, wait time.Duration) error {
 	return nil
 }
 
+// awaitGroup waits until this replica of a group is as fresh as ctx demands, and has reached the reader's position if it can.
 func (r *Reader) awaitGroup(ctx context.Context, group int, wait time.Duration) error {
 	if err := r.replicas.AwaitFreshness(ctx, group); err != nil {
 		return err
@@ -143,7 +153,8 @@ func (r *Reader) Incomplete() bool {
 	return slices.ContainsFunc(r.groups, func(g groupReader) bool { return g.stalled })
 }
 
-// ahead reports whether the reader's position is beyond the end of this replica's feed.
+// ahead reports whether the reader's position is beyond the end of this replica's feed. A position that is still encrypted counts as
+// ahead, because the replica has yet to receive the key.
 func (r *Reader) ahead(group int) (bool, error) {
 	var feed Feed
 	var end uint64
@@ -158,9 +169,9 @@ func (r *Reader) ahead(group int) (bool, error) {
 	return g.at.Encrypted || g.at.Seq > end, err
 }
 
-// reach lets a replica catch up with the reader's position. If it cannot now, the group simply has
-// no new changes. If it can, and the position is still beyond the end, the position is from before
-// a restore: ErrReset.
+// reach lets this replica catch up with the leader, for a position that is ahead of it. If the leader does not respond in time, reach
+// returns nil, and the reader sees no new changes. If the position is still ahead after catching up, it must be from before a restore,
+// and reach returns ErrReset.
 func (r *Reader) reach(ctx context.Context, group int, wait time.Duration) error {
 	if replicas.LevelOf(ctx) == replicas.Local {
 		return nil
@@ -189,6 +200,8 @@ func (r *Reader) Next(limit int) (entries []Entry, more bool, err error) {
 			return nil, false, err
 		}
 	}
+
+	// Merge the groups' changes, oldest first. One change more than limit was read, so any that are left show that there are more.
 	for range limit {
 		i := oldest(r.groups)
 		if i < 0 {
@@ -221,15 +234,15 @@ func (r *Reader) read(i, limit int) (err error) {
 // oldest returns the index of the group whose next change is the oldest, or -1 if there are no changes.
 func oldest(groups []groupReader) int {
 	best := -1
-	at := int64(0)
+	bestTime := int64(0)
 	for i := range groups {
 		g := &groups[i]
 		if g.next == len(g.entries) {
 			continue
 		}
-		if t := g.entries[g.next].At; best < 0 || t < at {
+		if t := g.entries[g.next].At; best < 0 || t < bestTime {
 			best = i
-			at = t
+			bestTime = t
 		}
 	}
 	return best

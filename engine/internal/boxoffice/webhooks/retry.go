@@ -2,26 +2,27 @@ package webhooks
 
 import (
 	"context"
-	"errors"
-	"net/http"
 	"time"
 
-	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
 // This file retries one message, and decides whether its receiver is down or the message should be dead-lettered, so that later
 // messages can go. A message reports a "change" in the feed. The receiver's "gate" gives a permit for each attempt, and backs off
 // while the receiver is down.
+//
+// To "dead-letter" a message ("set aside" in names) is to list it in the log as failed, and skip it. That happens in two cases: the
+// receiver has refused the message for long, or the message keeps failing while the receiver accepts others. To find out the latter, a
+// "probe" sends a later change out of turn. Times of type time.Duration are readings of a monotonic clock.
 
 // result says what has become of a change that is sent to a receiver.
 type result uint8
 
 const (
-	resultOpen         result = iota
-	resultAccepted            // the receiver has it, or no longer needs it
-	resultDeadLettered        // it was dead-lettered
-	resultRejected            // the mail server has rejected it, and its mailQueue decides what follows
+	resultOpen         result = iota // it must be tried again
+	resultAccepted                   // the receiver has it, or no longer needs it
+	resultDeadLettered               // it was dead-lettered
+	resultRejected                   // the mail server has rejected it, and its mailQueue decides what follows
 )
 
 // enoughTries is how often a change must fail, while the receiver accepts others, before the change
@@ -30,16 +31,16 @@ const enoughTries = 4
 
 // outgoing is one change on its way to one receiver, with the state of its retries.
 type outgoing struct {
-	d             *delivery
+	d             *delivery // sends the feed to the receiver, d.to
 	feed          Feed
 	change        *inventory.FeedEntry
 	setAsideAfter time.Duration // how long it may fail before it is dead-lettered; negative: forever
 	again         bool          // it was dead-lettered, and an operator wants it sent again
 
 	result         result
-	rejection      *rejection    // with resultRejected
+	rejection      *rejection    // the mail server's reply, if result is resultRejected
 	failed         int           // number of failed attempts
-	unreadable     int           // how often its message could not be written
+	unreadable     int           // how often its message could not be composed
 	began          time.Duration // time of the first failed try
 	acceptedBefore uint64        // how many messages the receiver had accepted when the last try began
 	failsAlone     bool          // it failed, the receiver accepted another message, and it failed again
@@ -56,7 +57,8 @@ func (out *outgoing) try(ctx context.Context) {
 		out.result = resultAccepted
 		return
 	}
-	permit, ok := d.to.gate.Enter(ctx, out.failed == 0)
+	isFirstTry := out.failed == 0
+	permit, ok := d.to.gate.Enter(ctx, isFirstTry)
 	if !ok {
 		return
 	}
@@ -70,7 +72,7 @@ func (out *outgoing) try(ctx context.Context) {
 	case err != nil:
 		d.to.log.Debug("usher: could not read a booking for a webhook; retrying", "group", d.group, "seq", out.change.Seq, "err", err)
 		d.outbox.Jobs.Sleep(ctx, retryBackoff.Min)
-	case item == nil, got.accepted:
+	case item == nil, got.accepted: // item is nil if the change needs no message
 		out.result = resultAccepted
 	case got.refused && d.mail != nil && !out.again:
 		out.result = resultRejected
@@ -96,6 +98,8 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 	if res.suspect && !out.mustDeadLetter(res) && out.blocksTooLong() && !out.again && out.d.canDeadLetter(ctx, out.again) {
 		out.d.probe(ctx, out.feed, out.change)
 	}
+
+	// Dead-letter the change if that is due. Otherwise warn at its first refusal.
 	switch {
 	case out.mustDeadLetter(res) && out.d.deadLetter(ctx, item, out, res):
 		out.result = resultDeadLettered
@@ -104,6 +108,8 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 		out.d.to.log.Warn("usher: "+out.d.to.noun()+" rejected a message: later messages wait while it is retried",
 			"message", item.ID, "type", item.Type, "event", item.Event, "set_aside_after", out.setAsideAfter, "err", res.err)
 	}
+
+	// Back off here if the change is at fault, or if the gate will not delay the next attempt.
 	if alone || !res.held {
 		out.d.outbox.Jobs.Sleep(ctx, out.backoff())
 	}
@@ -135,95 +141,4 @@ func (out *outgoing) backoff() time.Duration {
 		wait = min(wait, left)
 	}
 	return wait
-}
-
-// sendResult is the result of sending a message.
-type sendResult struct {
-	accepted bool
-	gone     bool
-	refused  bool   // the receiver is up, and would refuse the message again
-	suspect  bool   // the message itself may cause the failure
-	held     bool   // the receiver is down, and its gate delays the next try
-	status   uint16 // the HTTP status or SMTP reply code; 0 if there was no response
-	err      error
-}
-
-// attempt writes the message for a change, and sends it once. item is nil if the receiver needs no message, or if the booking could
-// not be read, which err then reports.
-func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
-	entry := &Entry{feed, *change}
-	if d.to.isMail() {
-		// Send one message about a booking at a time.
-		bookingLock := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
-		bookingLock.Lock()
-		defer bookingLock.Unlock()
-		item, err = d.outbox.Mail(ctx, entry)
-	} else {
-		item, err = d.outbox.Message(ctx, entry, d.to.whole)
-	}
-	if err != nil || item == nil {
-		permit.Drop()
-		return nil, res, err
-	}
-	return item, d.send(ctx, permit, item), nil
-}
-
-// send sends a message once, and tells the receiver's gate whether the receiver is up.
-func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res sendResult) {
-	var err error
-	if d.to.isMail() {
-		err = item.SendMail(ctx)
-	} else {
-		now := d.outbox.Wall()
-		d.to.expireOldSecret(now)
-		err = d.to.sender.Send(ctx, item.ID, now, item.Body)
-	}
-	res.err = err
-
-	// Work out whether the message itself may be at fault.
-	var response *AnswerError
-	var rejected *mail.RejectedError
-	switch {
-	case errors.As(err, &response):
-		res.status = uint16(response.Status)
-		res.refused = response.Refuses()
-		res.suspect = response.Refuses() || response.Fails()
-	case errors.As(err, &rejected):
-		res.status = uint16(rejected.Code)
-		res.refused = true
-	default:
-		res.suspect = !Unreachable(err)
-	}
-
-	// Count the result, and tell the gate. A receiver that refuses a message is up.
-	switch {
-	case err == nil:
-		res.accepted = true
-		d.to.counts.delivered.Inc()
-		d.to.accepted.Add(1)
-		d.outbox.markUp(d.to, permit)
-	case errors.Is(err, ErrGone):
-		res.gone = true
-		d.to.counts.gone.Inc()
-		d.outbox.markUp(d.to, permit)
-		if !d.to.gone.Swap(true) {
-			d.to.alert("usher: a webhook receiver responded with 410 (Gone): delivery stops", " until this process restarts")
-		}
-	case ctx.Err() != nil:
-		permit.Drop()
-	case res.refused:
-		d.to.counts.failed.Inc()
-		d.outbox.markUp(d.to, permit)
-	default:
-		d.to.counts.failed.Inc()
-		wait := time.Duration(0)
-		if response != nil {
-			wait = response.Wait
-			if response.Status == http.StatusTooManyRequests {
-				wait = max(wait, retryBackoff.Min)
-			}
-		}
-		res.held = d.outbox.markDown(d.to, permit, wait, err)
-	}
-	return res
 }

@@ -16,6 +16,9 @@ import (
 // Organizers can give a venue its own webhooks through the API. The directory (Raft group 0) stores them. This file keeps a
 // "receiver", the state for delivering to one webhook, for each of them, and replaces it when the webhook changes.
 
+// directoryGroup is the number of the directory's Raft group.
+const directoryGroup = 0
+
 // WebhookPrefix begins the public id of a venue's webhook.
 const WebhookPrefix = "wh_"
 
@@ -37,7 +40,7 @@ func newVenueHooks() *venueHooks {
 
 // Integrations returns the venues' integrations, including their webhooks, as this replica of the directory has them.
 func (o *Outbox) Integrations() (x directory.Integrations, err error) {
-	err = o.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { x = d.Integrations() })
+	err = o.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { x = d.Integrations() })
 	return x, err
 }
 
@@ -46,7 +49,7 @@ func (o *Outbox) WatchVenues() {
 	o.Jobs.Go(func() {
 		var current []*directory.Webhook
 		for ctx, idle := o.Jobs.Context(), o.Jobs.NewWaiter(); ctx.Err() == nil; {
-			changed := o.Replicas.Changes.Group(0)
+			changed := o.Replicas.Changes.Group(directoryGroup)
 			if x, err := o.Integrations(); err == nil && !slices.Equal(x.Webhooks, current) {
 				current = x.Webhooks
 				o.setVenueHooks(current)
@@ -56,6 +59,7 @@ func (o *Outbox) WatchVenues() {
 	})
 }
 
+// setVenueHooks replaces the set of receivers. A webhook that has not changed keeps its receiver.
 func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 	old := o.venues.Load()
 	next := newVenueHooks()
@@ -67,11 +71,15 @@ func (o *Outbox) setVenueHooks(all []*directory.Webhook) {
 		next.byID[r.id] = r
 		next.byVenue[w.Venue] = append(next.byVenue[w.Venue], r)
 	}
+
+	// Publish the new set, and wake each group's fanout, the goroutine that starts and stops the deliveries to these receivers.
 	o.venues.Store(next)
 	close(old.replaced)
 	for group := 1; group < o.Replicas.Groups(); group++ {
-		o.Replicas.Changes.Raise(group) // wakes the group's fanout, which then picks up the new receivers
+		o.Replicas.Changes.Raise(group)
 	}
+
+	// Close the connections of the receivers that were replaced or removed.
 	for id, r := range old.byID {
 		if next.byID[id] != r {
 			r.sender.Close()
@@ -91,9 +99,13 @@ func (o *Outbox) newVenueReceiver(w *directory.Webhook, before *receiver) *recei
 	r.webhook = w
 	r.counts = o.counters("venues")
 	r.whole = &access.Identity{Venues: slices.Concat(h.Venues, w.OtherVenues)}
+
+	// After a rotation, messages are signed with both secrets for a while, and then only with the new one.
 	if len(h.Secrets) > 1 {
 		r.lastingSecrets = h.Secrets[:1]
 	}
+
+	// Share the locks of the previous receiver, so that its deliveries end before the new ones begin.
 	if before != nil {
 		r.delivering = before.delivering
 	}

@@ -22,13 +22,13 @@ type Waiters struct {
 
 // watch follows the feeds for the readers of some venues.
 type watch struct {
-	changed replicas.Latch
-	readers int // guarded by Waiters.mu
-	stop    chan struct{}
+	changed replicas.Latch // wakes the readers
+	readers int            // guarded by Waiters.mu
+	stop    chan struct{}  // closed when the last reader leaves
 
-	// Only one goroutine at a time uses these. Index i is for group i+1.
-	views []view
-	feeds []Feed
+	// Only poll uses these. Index i is for group i+1, because group 0, the directory, has no feed.
+	views []view // each filters a feed to the venues; its field scanned is how far the feed was checked
+	feeds []Feed // each feed's identity at the last poll
 }
 
 // Join adds a reader, which must call leave. changed returns a channel that is closed when the feed may have more in the scope,
@@ -41,22 +41,22 @@ func (w *Waiters) Join(set *replicas.Set, scope *access.Identity) (changed func(
 	key := strings.Join(venues, ",")
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	x := w.byVenues[key]
-	if x == nil {
-		x = startWatch(set, venues)
+	shared := w.byVenues[key]
+	if shared == nil {
+		shared = startWatch(set, venues)
 		if w.byVenues == nil {
 			w.byVenues = map[string]*watch{}
 		}
-		w.byVenues[key] = x
+		w.byVenues[key] = shared
 	}
-	x.readers++
-	return x.changed.Wait, func() {
+	shared.readers++
+	return shared.changed.Wait, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		x.readers--
-		if x.readers == 0 {
+		shared.readers--
+		if shared.readers == 0 {
 			delete(w.byVenues, key)
-			close(x.stop)
+			close(shared.stop)
 		}
 	}
 }
@@ -75,27 +75,28 @@ func venuesOf(scope *access.Identity) []string {
 
 // startWatch returns a watch that reports every change after the call.
 func startWatch(set *replicas.Set, venues []string) *watch {
-	x := &watch{stop: make(chan struct{}), views: make([]view, set.Groups()-1), feeds: make([]Feed, set.Groups()-1)}
+	w := &watch{stop: make(chan struct{}), views: make([]view, set.Groups()-1), feeds: make([]Feed, set.Groups()-1)}
 	scope := &access.Identity{Venues: venues}
 	changed := set.Changes.AnyGroup()
-	x.poll(set, scope)
+	w.poll(set, scope)
 	go func() {
 		for {
 			select {
 			case <-changed:
-			case <-x.stop:
+			case <-w.stop:
 				return
 			}
 			changed = set.Changes.AnyGroup()
-			if x.poll(set, scope) {
-				x.changed.Open()
+			if w.poll(set, scope) {
+				w.changed.Open()
 			}
 		}
 	}()
-	return x
+	return w
 }
 
-// poll reports whether anything has happened since the last call that the readers must see.
+// poll reports whether the readers must be woken: since the last call, a feed has got a change in scope or a new identity, or a group
+// cannot be read because it has halted.
 func (x *watch) poll(set *replicas.Set, scope *access.Identity) (found bool) {
 	for i := range x.views {
 		v := &x.views[i]

@@ -37,35 +37,40 @@ func (s *ChartStore) SaveDraft(ctx context.Context, cmd *directory.SaveDraft, de
 	}); err != nil {
 		return res, err
 	}
-	docs := []*shard.Chart{s.Pack(cmd.Design.Sum, 0, design)}
+
+	// The log stores every document as a shard.Chart, but a draft has no count of seats.
+	const noSeats = 0
+	docs := []*shard.Chart{s.Pack(cmd.Design.Sum, noSeats, design)}
 	if pictures != nil {
-		docs = append(docs, s.Pack(cmd.Pictures.Sum, 0, pictures))
+		docs = append(docs, s.Pack(cmd.Pictures.Sum, noSeats, pictures))
 	}
 	return s.commitWith(ctx, cmd, docs...)
 }
 
 // Draft returns a chart id's draft as of the latest save on any node, with its documents. pictures is nil if it has none. Errors:
 // those of [directory.Directory.Draft], and read errors.
-func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Scope) (r *directory.Draft, design, pictures []byte, err error) {
+func (s *ChartStore) Draft(ctx context.Context, chartID string, by directory.Scope) (draft *directory.Draft, design, pictures []byte, err error) {
 	var packedDesign, packedPictures *shard.Chart
 	if err := s.readLatest(ctx, func(d *directory.Directory) (err error) {
-		r, err = d.Draft(chartID, by)
+		draft, err = d.Draft(chartID, by)
 		if err == nil { // under one lock, since the next save drops the documents
-			packedDesign, packedPictures = d.Chart(r.Design.Sum), d.Chart(r.Pictures.Sum)
+			packedDesign, packedPictures = d.Chart(draft.Design.Sum), d.Chart(draft.Pictures.Sum)
 		}
 		return err
 	}); err != nil {
 		return nil, nil, nil, err
 	}
-	// The pictures count twice, because the caller decodes them into a second copy.
-	if err := replicas.Use(ctx, int(r.Design.Bytes+2*r.Pictures.Bytes)); err != nil {
+
+	// Charge the memory for the decompressed documents to the call. The pictures count twice, because the caller decodes them into a
+	// second copy.
+	if err := replicas.Use(ctx, int(draft.Design.Bytes+2*draft.Pictures.Bytes)); err != nil {
 		return nil, nil, nil, err
 	}
 	design, err = unpackDraft(chartID, packedDesign)
 	if err == nil && packedPictures != nil {
 		pictures, err = unpackDraft(chartID, packedPictures)
 	}
-	return r, design, pictures, err
+	return draft, design, pictures, err
 }
 
 // Drafts returns the drafts of some venues, or of all, by chart id, as of the latest save on any node.
@@ -79,7 +84,7 @@ func (s *ChartStore) Drafts(ctx context.Context, by directory.Scope) (all []*dir
 
 // readLatest reads linearizably, whatever ctx asks for: an editor that opened an older save would see its own work as lost.
 func (s *ChartStore) readLatest(ctx context.Context, read func(*directory.Directory) error) error {
-	if err := s.replicas.AwaitFreshness(replicas.WithLevel(ctx, replicas.Linearizable), 0); err != nil {
+	if err := s.replicas.AwaitFreshness(replicas.WithLevel(ctx, replicas.Linearizable), directoryGroup); err != nil {
 		return err
 	}
 	return s.view(read)

@@ -9,13 +9,15 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// When an event moves to another chart, its seats keep their numbers in the log, and new seats get new ones: see chart.Grown. The
-// event's floor plan stores these numbers. This file reads them, and computes those for the next move.
+// The log identifies seats by number. When an event moves to another chart, its seats keep their numbers, and new seats get new
+// numbers, so the numbers no longer follow the chart's order. A chart.Grown is a chart with such numbers. They are stored in the
+// event's "plan", the compact form of the chart that the event's Raft group holds. Charts and plans are identified by their SHA-256
+// sums. This file reads the numbers, and computes those for the next move.
 
 // grown is a cached chart, with the stable seat numbers that an event uses for it.
 type grown struct {
 	*chart.Grown
-	index *chart.Index // by number
+	index *chart.Index // the chart, with its seats in the order of their numbers
 }
 
 // numberedBy identifies a chart with the numbers of its seats. Charts with other seat ids can share a plan.
@@ -36,9 +38,10 @@ func (s *ChartStore) grown(group int, sum, plan ChartSum) (*grown, error) {
 	return cached(s, &s.numbered, numberedBy{sum, plan}, "numbers %x", func() (*grown, error) { return s.number(group, sum, plan) })
 }
 
-// number builds what grown caches.
+// number reads a chart and the seat numbers of a plan, and combines them. If the plan has no numbers, the seats are numbered in chart
+// order.
 func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
-	x, err := s.Index(sum)
+	shown, err := s.Index(sum)
 	if err != nil {
 		return nil, err
 	}
@@ -46,11 +49,11 @@ func (s *ChartStore) number(group int, sum, plan ChartSum) (*grown, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &grown{index: x}
+	g := &grown{index: shown}
 	if numbers == nil {
-		g.Grown = chart.NewGrown(x)
+		g.Grown = chart.NewGrown(shown)
 	} else {
-		g.Grown, err = chart.ReadGrown(x, numbers.Seats(), numbers.Memo)
+		g.Grown, err = chart.ReadGrown(shown, numbers.Seats(), numbers.Memo)
 		if err != nil {
 			return nil, fmt.Errorf("%w: plan %x: %w", disk.ErrDamaged, plan[:4], err)
 		}

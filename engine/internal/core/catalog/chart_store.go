@@ -21,13 +21,13 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file stores charts in the Raft log, and caches in memory what is computed from them. A chart's floor plan is the compact
-// form of it in which the log searches for seats. The directory is group 0, which holds what is common to the whole cluster.
+// This file stores charts in the Raft log, and caches in memory what is computed from them. The log stores "documents", of type
+// shard.Chart: a chart's JSON, a draft of the chart designer, or a chart's floor plan, the compact form in which the log searches for
+// seats. A document is identified by its SHA-256, or "sum", so what a sum stands for never changes. A node that finishes an event
+// which another node began to create therefore finds the same plan.
 //
-// A chart is compressed and sent in chunks, first to the directory and from there to each group that has an event on it. Its floor
-// plan is sent in the same way, under its own SHA-256, or sum. Creating an event takes several steps, and another node may finish
-// them: the sum then leads to the same plan. What a sum stands for never changes. The documents of drafts are stored in the same
-// way, but stay in the directory.
+// A document is sent in chunks, first to the directory (group 0, which holds what is common to the whole cluster). Charts and plans
+// are copied from there to each group that has an event on them.
 
 // chunkBytes is how many bytes of a document one command carries.
 const chunkBytes = 64 << 10
@@ -38,20 +38,23 @@ type ChartSum = [32]byte
 // ChartStore gives access to the charts in the log.
 type ChartStore struct {
 	replicas *replicas.Set
+
+	// These caches hold each chart's index, and what is derived from it for events.
 	charts   sync.Map // ChartSum → *chart.Index
 	plans    sync.Map // *chart.Index → *shard.Chart: the plan as it is sent
 	scales   sync.Map // *chart.Index → *Scale
 	aisles   sync.Map // *chart.Index → []bool
 	shapes   sync.Map // *chart.Index → *heat.Shape
-	numbered sync.Map // numberedBy → *grown
+	numbered sync.Map // numberedBy → *grown: a "numbering", the chart with the seat numbers that an event uses
 
-	wanted atomic.Pointer[[]warmChart] // see warm
+	wanted atomic.Pointer[[]warmChart] // the charts to keep in memory for coming sales
 	warmed sync.Map                    // the ChartSum of each chart that warm has built
 
+	// These caches hold what lists of charts show.
 	names     sync.Map // ChartSum → string
 	summaries sync.Map // ChartSum → ChartSummary
 
-	building singleflight.Group // see cached
+	building singleflight.Group // lets concurrent callers share the work for a missing cache entry
 	encoders sync.Pool          // of *zstd.Encoder. Each takes 1.6 MB, and an editor saves a draft every few seconds
 }
 
@@ -73,7 +76,7 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	// Drop the deleted charts, and then what was derived from them.
 	kept := make(map[any]bool)
 	for sum, x := range s.charts.Range {
-		kept[x] = s.hasDocument(0, sum.(ChartSum))
+		kept[x] = s.hasDocument(directoryGroup, sum.(ChartSum))
 		if !kept[x] {
 			s.charts.Delete(sum)
 		}
@@ -85,13 +88,14 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 			}
 		}
 	}
-	for sum := range s.names.Range { // a list reads the name before the summary
-		if !s.hasDocument(0, sum.(ChartSum)) {
+	for sum := range s.names.Range { // every chart with a cached summary has a cached name too
+		if !s.hasDocument(directoryGroup, sum.(ChartSum)) {
 			s.names.Delete(sum)
 			s.summaries.Delete(sum)
 		}
 	}
 
+	// Drop the numberings that no event uses.
 	for key, g := range s.numbered.Range {
 		if !inUse[g.(*grown).index] {
 			s.numbered.Delete(key)
@@ -99,8 +103,8 @@ func (s *ChartStore) Prune(inUse map[*chart.Index]bool) {
 	}
 }
 
-// Put stores a chart's canonical JSON as cmd says, and reports whether that is a change. It uploads nothing if the directory would
-// reject cmd.
+// Put uploads a chart's canonical JSON, and commits cmd, which stores it under a chart id. It reports whether that changed anything.
+// It uploads nothing if the directory would reject cmd.
 func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats uint32, canonical []byte) (changed bool, err error) {
 	if err := s.precheck(ctx, func(d *directory.Directory) error {
 		_, err := d.RefuseChart(cmd, int64(len(canonical)))
@@ -112,12 +116,13 @@ func (s *ChartStore) Put(ctx context.Context, cmd *directory.NameChart, seats ui
 	return res.Changed() > 0, err
 }
 
-// precheck returns why the directory would reject a command, so that its documents need not be sent. refuse asks the directory.
+// precheck returns the error with which the directory would reject a command, or nil, so that a doomed command's documents are not
+// sent. refuse computes that error from a replica of the directory.
 func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Directory) error) error {
 	if s.view(refuse) == nil {
 		return nil
 	}
-	if err := s.replicas.CatchUpToReject(ctx, 0); err != nil { // this replica may be behind
+	if err := s.replicas.CatchUpToReject(ctx, directoryGroup); err != nil { // this replica may be behind
 		return err
 	}
 	return ExplainQuota(shard.Result{}, s.view(refuse))
@@ -125,19 +130,19 @@ func (s *ChartStore) precheck(ctx context.Context, refuse func(*directory.Direct
 
 // view calls read with this replica of the directory.
 func (s *ChartStore) view(read func(*directory.Directory) error) (err error) {
-	viewErr := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { err = read(d) })
+	viewErr := s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { err = read(d) })
 	return cmp.Or(viewErr, err)
 }
 
 // commitWith sends documents to the directory, and then the command that needs them.
 func (s *ChartStore) commitWith(ctx context.Context, cmd directory.Command, docs ...*shard.Chart) (res shard.Result, err error) {
-	err = s.RetryIfDropped(ctx, 0, func() (err error) {
+	err = s.RetryIfDropped(ctx, directoryGroup, func() (err error) {
 		for _, doc := range docs {
-			if err := s.Send(ctx, 0, doc); err != nil {
+			if err := s.Send(ctx, directoryGroup, doc); err != nil {
 				return err
 			}
 		}
-		res, err = s.replicas.Commit(ctx, 0, cmd)
+		res, err = s.replicas.Commit(ctx, directoryGroup, cmd)
 		return err
 	})
 	return res, ExplainQuota(res, err)
@@ -170,12 +175,12 @@ func (s *ChartStore) RetryIfDropped(ctx context.Context, group int, send func() 
 
 // Pack compresses a chart's canonical JSON, or a draft's design or pictures, into the document that is sent through the log.
 func (s *ChartStore) Pack(sum ChartSum, seats uint32, canonical []byte) *shard.Chart {
-	z, ok := s.encoders.Get().(*zstd.Encoder)
+	encoder, ok := s.encoders.Get().(*zstd.Encoder)
 	if !ok {
-		z, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1)) // only invalid options are an error
+		encoder, _ = zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1)) // only invalid options are an error
 	}
-	defer s.encoders.Put(z)
-	data := z.EncodeAll(canonical, nil)
+	defer s.encoders.Put(encoder)
+	data := encoder.EncodeAll(canonical, nil)
 	return &shard.Chart{Sum: sum, Blob: sha256.Sum256(data), Seats: seats, Size: uint32(len(data)), Data: data}
 }
 
@@ -191,16 +196,16 @@ func unpack(packed *shard.Chart) ([]byte, error) {
 
 // Send writes a chart or a plan to a group's log, in chunks. It stops as soon as the group has the
 // document.
-func (s *ChartStore) Send(ctx context.Context, group int, c *shard.Chart) error {
-	for off := uint32(0); off < c.Size; off += chunkBytes {
-		if s.hasDocument(group, c.Sum) {
+func (s *ChartStore) Send(ctx context.Context, group int, doc *shard.Chart) error {
+	for off := uint32(0); off < doc.Size; off += chunkBytes {
+		if s.hasDocument(group, doc.Sum) {
 			return nil
 		}
 		_, err := s.replicas.Commit(ctx, group, &shard.ChartChunk{
-			Sum: c.Sum, Blob: c.Blob, Seats: c.Seats, Size: c.Size, Offset: off, Data: c.Data[off:min(off+chunkBytes, c.Size)],
+			Sum: doc.Sum, Blob: doc.Blob, Seats: doc.Seats, Size: doc.Size, Offset: off, Data: doc.Data[off:min(off+chunkBytes, doc.Size)],
 		})
 		if err != nil {
-			return fmt.Errorf("usher: chart %x could not be sent to group %d: %w", c.Sum[:4], group, err)
+			return fmt.Errorf("usher: chart %x could not be sent to group %d: %w", doc.Sum[:4], group, err)
 		}
 	}
 	return nil
@@ -208,8 +213,8 @@ func (s *ChartStore) Send(ctx context.Context, group int, c *shard.Chart) error 
 
 // hasDocument reports whether this replica of a group has the whole of a chart or a plan.
 func (s *ChartStore) hasDocument(group int, sum ChartSum) (found bool) {
-	if group == 0 {
-		_ = s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { found = d.Chart(sum) != nil })
+	if group == directoryGroup {
+		_ = s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { found = d.Chart(sum) != nil })
 		return found // if the replica has halted, the proposal that follows returns the reason
 	}
 	_ = s.replicas.Reader(group).View(func(st *shard.State) {
@@ -222,10 +227,10 @@ func (s *ChartStore) hasDocument(group int, sum ChartSum) (found bool) {
 // Find returns the sum of the chart that chartID stands for now. With hexSum it accepts any chart
 // that chartID ever stood for. It returns directory.ErrUnknownChart, or an error of the read.
 func (s *ChartStore) Find(ctx context.Context, chartID, hexSum string) (sum ChartSum, err error) {
-	if err := s.replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := s.replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return sum, err
 	}
-	err = s.replicas.RetryAfterCatchUp(ctx, 0, func() error {
+	err = s.replicas.RetryAfterCatchUp(ctx, directoryGroup, func() error {
 		sum, err = s.findHere(chartID, hexSum)
 		return err
 	})
@@ -235,7 +240,7 @@ func (s *ChartStore) Find(ctx context.Context, chartID, hexSum string) (sum Char
 // findHere looks a chart up in this replica of the directory, without waiting.
 func (s *ChartStore) findHere(chartID, hexSum string) (sum ChartSum, err error) {
 	found := false
-	if err := s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	if err := s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		if hexSum == "" {
 			sum, found = d.ChartNamed(chartID)
 		} else if b, _ := hex.DecodeString(hexSum); len(b) == len(sum) && hex.EncodeToString(b) == hexSum {
@@ -315,7 +320,7 @@ func (s *ChartStore) PutPlan(ctx context.Context, x *chart.Index) (sum ChartSum,
 	if doc == nil {
 		return sum, nil
 	}
-	return doc.Sum, s.Send(ctx, 0, doc)
+	return doc.Sum, s.Send(ctx, directoryGroup, doc)
 }
 
 // planDocument returns the encoded plan of a chart as it is sent.

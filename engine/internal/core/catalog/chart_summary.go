@@ -83,7 +83,7 @@ func (s *ChartStore) Name(sum ChartSum) (string, error) {
 
 // stored returns a complete document of the directory, which never changes.
 func (s *ChartStore) stored(sum ChartSum) (doc *shard.Chart, err error) {
-	if err = s.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { doc = d.Chart(sum) }); err == nil && doc == nil {
+	if err = s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { doc = d.Chart(sum) }); err == nil && doc == nil {
 		err = directory.ErrUnknownChart
 	}
 	return doc, err

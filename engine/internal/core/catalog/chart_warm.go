@@ -9,6 +9,9 @@ import (
 
 // This file warms charts: it builds their indexes before a sale opens, so that the first buyers need not wait for that. A Warmer
 // chooses the charts, and Prune leaves them in the cache although no cached event uses them yet.
+//
+// A chart is identified by its SHA-256, a ChartSum. Events on one chart can number its seats differently, so s.numbered caches one
+// "numbering", a *grown, for each pair of chart and floor plan. Shown returns the chart in its own order, which all numberings share.
 
 // warm builds what events need of these charts, one at a time so that a sale in progress keeps the other CPUs. Prune keeps the charts
 // until the next call.
@@ -55,6 +58,7 @@ func (s *ChartStore) pruneWarm(inUse map[*chart.Index]bool) {
 		}
 	}
 
+	// Drop the other charts that were built only for warming.
 	for sum := range s.warmed.Range {
 		if !needed[sum.(ChartSum)] {
 			s.warmed.Delete(sum)

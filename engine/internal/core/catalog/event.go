@@ -20,55 +20,68 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file defines Event, which the rest of the engine calls ref: a node's cached copy of an event. The log knows seats only by
+// number. A "code" is either a seat's number, or a standing area packed together with a count of places, which inventory.SplitCode
+// unpacks. Seats keep their numbers when an event moves to another chart, so the order of the numbers can differ from "chart order",
+// in which the chart shows the seats.
+
 // Event holds one version of an event's settings, and what follows from them. They are read once, so that claims work with numbers
 // in place of names. When the settings change, the catalog makes a new Event. Only Attempts, Signals, Room and the caches are
 // mutable.
 type Event struct {
 	Replicas *replicas.Set
 	Catalog  *Catalog
+
+	// These fields identify the event.
 	ID       string
-	Group    int
-	No       uint32   // in its group
-	Nonce    [16]byte // as in directory.Listed, like SeriesNo
-	SeriesNo uint32
-	Epoch    string // RawEpoch in hex
-	RawEpoch [16]byte
+	Group    int      // the Raft group that holds it
+	No       uint32   // its number in that group
+	Nonce    [16]byte // tells it from a deleted event with the same ID
+	SeriesNo uint32   // identifies its series, together with Settings.Series
+	Epoch    string   // RawEpoch in hex
+	RawEpoch [16]byte // changes with the chart and after a restore; versions of the seat map compare only within one epoch
+
+	// These fields describe its sale.
 	Created  int64 // unix ms
-	Offsale  int64 // unix ms; 0: the sale has no end
+	Offsale  int64 // the end of the sale in unix ms, or 0 if it has none
 	Settings settings.Settings
-	Version  uint32       // of the settings, from 1
-	Gated    bool         // a claim needs an admission token
-	Evicted  bool         // the event was evicted when this Event was made; the catalog makes a new Event after an eviction
-	Chart    *chart.Index // by the numbers that seats have in the log; Chart.Shown is in chart order
-	Shape    *heat.Shape  // of Chart.Shown
-	Scale    *Scale       // of Chart.Shown
-	Attempts *heat.Counter
-	ChartSum [32]byte
-	ChartSHA string   // ChartSum in hex
-	PlanSum  [32]byte // hash of the seating plan
-	Ciphers  publicid.Ciphers
-	Prices   *PriceList
+	Version  uint32 // the version of Settings, from 1
+	Gated    bool   // a claim needs an admission token from a waiting room
+	Evicted  bool   // the event was evicted from memory when this Event was made; the catalog makes a new Event after an eviction
+
+	// These fields describe its chart.
+	Chart    *chart.Index  // indexed by the seats' numbers in the log; Chart.Shown is in chart order
+	Shape    *heat.Shape   // how Chart.Shown is divided into sections
+	Scale    *Scale        // converts the coordinates of Chart.Shown to those of the floor plan
+	Attempts *heat.Counter // counts claims, to show which seats are contested
+	ChartSum [32]byte      // the chart's SHA-256
+	ChartSHA string        // ChartSum in hex
+	PlanSum  [32]byte      // the SHA-256 of the floor plan, the form of the chart in which the log searches for seats
+
+	Ciphers publicid.Ciphers // make and verify the public ids of its holds, bookings and tickets
+	Prices  *PriceList
 	// OverridesVouchers means that the event's voucher list has a code that Settings has too. That changes only with Version.
 	OverridesVouchers bool
 	Signals           Signals
-	Room              atomic.Pointer[Room] // nil until events.Manager.Room has found it
+	Room              atomic.Pointer[Room] // its waiting room; nil until events.Manager.Room has found it
 
 	hasVoucherList bool          // the event had vouchers outside its settings when this Event was made
-	prunedAt       atomic.Uint64 // one more than the version of its seats at the last Prune
+	prunedAt       atomic.Uint64 // 1 + the version of its seat map at the last Catalog.Prune, which detects idle events
 
 	past       []boxoffice.PastSettings // earlier settings that holds were made with, the oldest first
 	pastLists  pastPrices               // by index in past
 	pastCharts []*chart.Index           // by index in past
-	packages   sync.Map                 // name → *Package, for the packages whose first night to come is this event
+	packages   sync.Map                 // name → *Package; a package of several events is cached by its next event
 }
 
-// Signals caches the router's inputs for an event. claims.Router maintains it.
+// Signals caches the inputs from which the router chooses how a claim competes for the event's seats. claims.Router maintains it,
+// under Mu.
 type Signals struct {
 	Mu        sync.Mutex
 	ReadAt    time.Duration // when the signals were last read (monotonic); 0: never
 	CountedAt time.Duration // when the series' events were last counted
-	Shows     int
-	State     router.State
+	Shows     int           // the events of the series in the week around this event
+	State     router.State  // what the router remembers between two readings
 	Inputs    router.Inputs // the last signals, without the fields about a request
 }
 
@@ -80,7 +93,7 @@ type Room struct {
 
 // Stale reports whether this replica has other settings of the event, or has deleted it.
 func (ref *Event) Stale() (stale bool) {
-	_ = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { stale = o.SettingsVersion(ref.No) != ref.Version }) // a halted one fails the next read
+	_ = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { stale = o.SettingsVersion(ref.No) != ref.Version }) // a halted replica fails the caller's next read
 	return stale
 }
 
@@ -172,7 +185,7 @@ func (ref *Event) NumbersSeatsLike(other *Event) bool {
 	return ref.ChartSum == other.ChartSum && (asDrawn || ref.PlanSum == other.PlanSum)
 }
 
-// Cancellation returns whether the event was cancelled.
+// Cancellation returns the record of the event's cancellation, if any.
 func (ref *Event) Cancellation() (c boxoffice.Cancellation, err error) {
 	err = ref.Replicas.Reader(ref.Group).ViewOffice(func(o *boxoffice.Office) { c = o.Cancellation(ref.No) })
 	return c, err

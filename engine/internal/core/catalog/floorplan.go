@@ -21,6 +21,8 @@ func FloorPlan(x *chart.Index) *seating.PlanSpec {
 		index: x, scale: newScale(x), apart: x.Apart(), category: make(map[string]uint16, len(c.Categories)),
 		spec: &seating.PlanSpec{Categories: uint16(len(c.Categories)), Sections: uint16(len(c.Sections)), Seats: make([]seating.PlanSeat, 0, x.Len())},
 	}
+
+	// Number the categories, and add the seats, the areas and the focal point, such as the stage.
 	for i := range c.Categories {
 		m.category[c.Categories[i].Name] = uint16(i)
 	}
@@ -42,11 +44,11 @@ type planMaker struct {
 	spec     *seating.PlanSpec
 	category map[string]uint16 // the number of each category, by name
 	scale    *Scale
-	apart    []bool // by seat: apart from the seat before it
+	apart    []bool // by seat: a gap, such as an aisle, separates it from the seat before
 }
 
-// row adds the next n seats. The seats of a row that is sold as a whole count as adjacent, wherever they are around the
-// table.
+// row adds a row of n seats, which are the next seats in chart order. The flags Row and Whole are set only on a row's first seat. The
+// seats of a row that is sold as a whole, such as a table, count as adjacent despite any gaps.
 func (m *planMaker) row(section uint16, n uint32, whole bool) {
 	from := uint32(len(m.spec.Seats))
 	for i := from; i < from+n; i++ {
@@ -63,9 +65,9 @@ func (m *planMaker) row(section uint16, n uint32, whole bool) {
 	}
 }
 
-// grownPlan returns the plan of an event whose chart has changed, using the stable numbers that g has assigned to seats,
-// areas, categories and sections. It returns nil if FloorPlan would, or if the removed items take their count over the
-// limit.
+// grownPlan returns the plan of an event that has moved to another chart. The log refers to seats, areas, categories and sections by
+// number, so they keep their numbers across the move. g holds these stable numbers: g.Index is ordered by them and includes removed
+// items, and its Shown is the new chart as drawn. grownPlan returns nil if either is too large for a plan.
 func grownPlan(g *chart.Grown) *seating.PlanSpec {
 	x := g.Index()
 	c := x.Chart()

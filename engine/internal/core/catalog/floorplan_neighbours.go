@@ -10,6 +10,33 @@ import (
 // This file suggests alternatives to a buyer whose seats are taken: groups of adjacent free seats near the wanted ones. Neighbours
 // scans the chart row by row, and keeps the nearest groups.
 
+// Neighbours returns the first seats of up to max groups of free seats. Each group has as many seats as were requested,
+// adjacent in one row and in the category of the first requested seat. The nearest groups come first, and those on
+// other floors last. apart reports for each seat whether it is separated from the previous one.
+func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
+	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
+
+	// Distances are measured from the centre of the wanted seats.
+	for _, i := range wanted {
+		seatX, seatY := coordinates(s.chart, i)
+		s.x += seatX / float64(len(wanted))
+		s.y += seatY / float64(len(wanted))
+	}
+
+	// Search each row. A table that is sold whole counts only if it has exactly the wanted size.
+	for i := uint32(0); i < uint32(x.Len()); {
+		from, to := x.RowRange(i)
+		if whole := x.SoldWhole(from); !whole || to-from == s.size {
+			s.row(from, to, whole)
+		}
+		i = to
+	}
+	for _, g := range s.found {
+		first = append(first, g.first)
+	}
+	return first
+}
+
 // neighbourSearch finds groups of adjacent free seats near the wanted ones. It keeps the max nearest groups
 // that share no seat, and skips candidates that are farther away than all of these.
 type neighbourSearch struct {
@@ -18,8 +45,8 @@ type neighbourSearch struct {
 	apart    []bool // by seat: not adjacent to the previous seat
 	size     uint32 // seats in a group
 	max      int
-	category string
-	floor    string
+	category string      // the category of the first wanted seat
+	floor    string      // the floor of the first wanted seat; empty if the chart has no floors
 	x, y     float64     // centre of the wanted seats
 	found    []seatGroup // nearest first, at most max
 }
@@ -40,33 +67,6 @@ func (g seatGroup) compare(h seatGroup) int {
 		return 1
 	}
 	return -1
-}
-
-// Neighbours returns the first seats of up to max groups of free seats. Each group has as many seats as were requested,
-// adjacent in one row and in the category of the first requested seat. The nearest groups come first, and those on
-// other floors last. apart reports for each seat whether it is separated from the previous one.
-func Neighbours(x *chart.Index, apart []bool, free func(seat uint32) bool, wanted []uint32, max int) (first []uint32) {
-	s := &neighbourSearch{chart: x, free: free, apart: apart, size: uint32(len(wanted)), max: max, category: x.Category(wanted[0]), floor: x.Floor(wanted[0])}
-
-	// Distances are measured from the centre of the wanted seats.
-	for _, i := range wanted {
-		x, y := coordinates(s.chart, i)
-		s.x += x / float64(len(wanted))
-		s.y += y / float64(len(wanted))
-	}
-
-	// Search each row. A table that is sold whole counts only if it has exactly the wanted size.
-	for i := uint32(0); i < uint32(x.Len()); {
-		from, to := x.RowRange(i)
-		if whole := x.SoldWhole(from); !whole || to-from == s.size {
-			s.row(from, to, whole)
-		}
-		i = to
-	}
-	for _, g := range s.found {
-		first = append(first, g.first)
-	}
-	return first
 }
 
 // row searches seats from…to-1, which are one row in order. The seats of a whole table are adjacent regardless of

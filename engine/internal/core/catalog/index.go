@@ -20,6 +20,9 @@ import (
 // This file keeps the index from which events are listed. Each event has a Listing in it. The index is brought up to date on
 // demand: a stamp of each group's replica shows whether anything has changed, and the replica can usually tell which events. Group
 // 0 is the directory, which says which events exist and where; the other groups have their settings.
+//
+// A stamp holds a cursor into its replica's list of recently changed events. That list is bounded, so a cursor that is too old forces
+// a rebuild. A group has "halted" if its replica cannot be read.
 
 // index is an immutable, sorted list of all events. When events are added, changed or removed, the next index shares all other
 // listings and most nodes of its trees with this one. So a change costs the same beside a million other events.
@@ -30,22 +33,24 @@ type index struct {
 	// replicas of a group, and reads whichever is ahead.
 	seen map[*raftfsm.Group]stamp
 
-	byKey    *listings
+	byKey    *listings  // by Listing.Key, which orders by date and time
 	byVenue  *listings  // by venue, and then by Key
-	bySeries *listings  // likewise; only events in a series
+	bySeries *listings  // by series, and then by Key; only events in a series
 	halted   []*Listing // the events of groups that have halted, which are in no tree
-	charts   sync.Map   // chart id → *chartUsers
 
-	currentFrom sync.Map // name of a series → the result of firstCurrentDate
+	// These caches are filled on demand, and are valid as long as the index.
+	charts      sync.Map // chart id → *chartUsers, the events on each version of the chart
+	currentFrom sync.Map // name of a series → the date before which all its events are over
 }
 
 type listings = btree.BTreeG[*Listing]
 
-// stamp changes whenever a group gets an event, or the entry or the settings of one change.
+// stamp identifies the state of one replica, as far as lists are concerned. It changes when the group gets a new event, or when an
+// event's settings or its entry in the directory change.
 type stamp struct {
 	replica *raftfsm.Group
-	events  int
-	changes table.Cursor
+	events  int          // how many events the group has; 0 for the directory
+	changes table.Cursor // the end of the replica's list of changed events
 	halted  bool
 }
 
@@ -96,7 +101,9 @@ func (c *Catalog) indexOfGroup(group int) (*index, error) {
 	if x == nil {
 		return c.index()
 	}
-	for _, no := range [...]int{0, group} {
+
+	// The index will do if it has seen the present state of both the directory and the group.
+	for _, no := range [...]int{directoryGroup, group} {
 		now, err := c.stampOf(no)
 		if err != nil {
 			return nil, err
@@ -128,7 +135,7 @@ func (c *Catalog) stamps() (_ []stamp, err error) {
 
 func (c *Catalog) stampOf(group int) (stamp, error) {
 	s := stamp{replica: c.Replicas.Reader(group)}
-	if group == 0 {
+	if group == directoryGroup {
 		err := s.replica.ViewDirectory(func(d *directory.Directory) { s.changes = d.Changes().End() })
 		return s, err
 	}
@@ -151,18 +158,18 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 	if err != nil && !rebuild {
 		return nil, err
 	}
-	x := &index{stamps: now, seen: make(map[*raftfsm.Group]stamp)}
+	next := &index{stamps: now, seen: make(map[*raftfsm.Group]stamp)}
 	if old != nil {
-		maps.Copy(x.seen, old.seen)
+		maps.Copy(next.seen, old.seen)
 	}
 	for _, s := range now {
-		x.seen[s.replica] = s
+		next.seen[s.replica] = s
 	}
 
 	// Read these events from the directory, and their listings from their groups.
 	var placed []*directory.Listed
-	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
-		x.groups = groupsWithEvents(d, now)
+	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
+		next.groups = groupsWithEvents(d, now)
 		if rebuild {
 			placed = d.Events()
 			return
@@ -183,14 +190,14 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 	// Begin with empty trees, or with copies of the old trees, which share their nodes.
 	if rebuild {
 		c.indexer.byID = btree.NewBTreeGOptions(func(a, b *Listing) bool { return a.ID < b.ID }, btree.Options{NoLocks: true})
-		x.byKey = newListings(noPrefix)
-		x.byVenue = newListings(venueOf)
-		x.bySeries = newListings(seriesOf)
+		next.byKey = newListings(noPrefix)
+		next.byVenue = newListings(venueOf)
+		next.bySeries = newListings(seriesOf)
 	} else {
-		x.byKey = old.byKey.Copy()
-		x.byVenue = old.byVenue.Copy()
-		x.bySeries = old.bySeries.Copy()
-		x.halted = slices.DeleteFunc(slices.Clone(old.halted), func(l *Listing) bool {
+		next.byKey = old.byKey.Copy()
+		next.byVenue = old.byVenue.Copy()
+		next.bySeries = old.bySeries.Copy()
+		next.halted = slices.DeleteFunc(slices.Clone(old.halted), func(l *Listing) bool {
 			_, changed := slices.BinarySearch(ids, l.ID)
 			return changed
 		})
@@ -198,12 +205,12 @@ func (c *Catalog) nextIndex(old *index, now []stamp) (*index, error) {
 
 	// Replace the listings of the changed events.
 	for _, id := range ids {
-		c.indexer.remove(x, id)
+		c.indexer.remove(next, id)
 	}
 	for _, l := range fresh {
-		c.indexer.add(x, l)
+		c.indexer.add(next, l)
 	}
-	return x, nil
+	return next, nil
 }
 
 func groupsWithEvents(d *directory.Directory, stamps []stamp) (groups []int) {
@@ -231,6 +238,8 @@ func (c *Catalog) changedSince(old *index, now []stamp) (ids []string, _ error) 
 			continue
 		}
 		was := seen[now[group].replica]
+
+		// Rebuild if the group is or was halted, or has too many new events to read under one lock.
 		if old.stamps[group].halted || now[group].halted || now[group].events-was.events > listedAtOnce {
 			return nil, errChangesUnknown
 		}

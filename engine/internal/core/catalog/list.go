@@ -14,7 +14,7 @@ import (
 type Filter struct {
 	Series, VenueID string
 	From, To        string // YYYY-MM-DD, inclusive
-	After           string // a Listing.Key
+	After           string // the Listing.Key after which the list continues
 	Descending      bool
 }
 
@@ -31,9 +31,8 @@ func (f Filter) matchesDate(date string) bool {
 	return date >= f.From && (f.To == "" || date <= f.To)
 }
 
-// List returns the events that have a filter's series, venue and dates, and come after its position, in the order of their keys
-// or its reverse. It loads none of them. Those of halted groups come first, whatever their dates and keys, since these may
-// have been changed.
+// List returns the events that a filter selects, in the order of their keys or its reverse, without loading them. The events of halted
+// groups, which this node cannot read, come first and ignore the filter's dates and After, because their present dates are unknown.
 func (c *Catalog) List(f Filter) (iter.Seq[*Listing], error) {
 	x, err := c.index()
 	if err != nil {
@@ -59,6 +58,8 @@ func (x *index) list(f Filter) iter.Seq[*Listing] {
 	if f.Descending {
 		walk = tree.Descend
 	}
+
+	// start is a made-up listing that sorts where the list begins. Its ID is the venue, because a venue is read from the start of an id.
 	start := &Listing{Listed: &directory.Listed{ID: f.VenueID, Series: f.Series}, Key: f.firstKey()}
 	return func(yield func(*Listing) bool) {
 		for _, l := range x.halted {
@@ -91,7 +92,7 @@ func (f Filter) firstKey() string {
 
 // AwaitFreshness waits until List has the consistency level of ctx.
 func (c *Catalog) AwaitFreshness(ctx context.Context) error {
-	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := c.Replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return err
 	}
 	x, err := c.index()

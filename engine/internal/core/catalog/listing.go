@@ -14,35 +14,40 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
+// This file defines what lists know about an event without loading it. A Listing joins the event's entry in the directory, a
+// directory.Listed, with a few facts from the Raft group that holds the event. A Summary adds some of its settings, which the group
+// stores as JSON ("meta").
+
 // Listing is an event in a list. Its Summary is read on demand: a cluster may have a million
 // events, most of them archived.
 type Listing struct {
 	*directory.Listed
 	Key       string // date!show time!id, for sorting: '!' sorts before all characters in dates and ids
-	LowerID   string // for searches
-	Offsale   int64  // as in Event
+	LowerID   string // the id in lower case, for searches
+	Offsale   int64  // the end of the sale in unix ms, or 0 if it has none
 	Cancelled bool
 	Halted    bool // its group has halted, so only Listed is set
 
 	epoch   [16]byte // tells the event from an earlier one with its id
-	version uint32   // of the settings; 0: the event is not in its group yet
+	version uint32   // the version of the settings, from 1; 0 while the event is not in its group yet
 	summary atomic.Pointer[Summary]
 }
 
-// listingOf returns old if it is still current, and otherwise a new listing without a Key. old may be nil.
-func listingOf(o *boxoffice.Office, p *directory.Listed, old *Listing) *Listing {
-	no, found := o.Seats().Find(p.ID)
+// listingOf returns the listing of an event, given its directory entry and the state of its group. old is the event's previous listing, or nil. It is
+// returned if it is still current. A new listing has no Key yet.
+func listingOf(office *boxoffice.Office, entry *directory.Listed, old *Listing) *Listing {
+	no, found := office.Seats().Find(entry.ID)
 	if !found {
-		return &Listing{Listed: p}
+		return &Listing{Listed: entry}
 	}
-	facts := o.Seats().Facts(no)
-	cancelled := o.IsCancelled(no)
-	version := o.SettingsVersion(no)
+	facts := office.Seats().Facts(no)
+	cancelled := office.IsCancelled(no)
+	version := office.SettingsVersion(no)
 	sameSettings := old != nil && old.epoch == facts.Epoch && old.version == version && version > 0
-	if sameSettings && old.Listed == p && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
+	if sameSettings && old.Listed == entry && old.Offsale == facts.OffsaleAt && old.Cancelled == cancelled {
 		return old
 	}
-	l := &Listing{Listed: p, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
+	l := &Listing{Listed: entry, Offsale: facts.OffsaleAt, Cancelled: cancelled, epoch: facts.Epoch, version: version}
 	if sameSettings {
 		l.summary.Store(old.summary.Load())
 	}
@@ -127,7 +132,7 @@ func (c *Catalog) Summary(l *Listing) (*Summary, error) {
 	if err := c.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) {
 		if no, found := o.Seats().Find(l.ID); found {
 			meta = o.Seats().Meta(no)
-			chart = o.Seats().ChartsOf(no)[0]
+			chart = o.Seats().ChartsOf(no)[0] // the event's present chart
 		}
 	}); err != nil {
 		return nil, err

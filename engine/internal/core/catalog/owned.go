@@ -30,14 +30,14 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	if err != nil {
 		return nil, err
 	}
-	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := c.Replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return nil, err
 	}
 
 	// Read the caller's charts, and sort those that come after the cursor.
 	var owned []directory.ChartVersion
 	var events []*directory.Listed
-	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	err = c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		owned = d.OwnedCharts(venues)
 		events = d.Events()
 	})
@@ -61,14 +61,14 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 	// Fill the page with the charts that match. Only these need their summaries, which cost more than their names.
 	matches := ChartSearch(query)
 	for i := 0; i < len(owned) && len(list) < limit; i++ {
-		one := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
-		one.Sum, err = c.listedSum(c.Identity(ctx), &owned[i])
+		listed := ListedChart{ChartVersion: owned[i], Events: uses[owned[i].ChartID]}
+		listed.Sum, err = c.listedSum(c.Identity(ctx), &owned[i])
 		if err == nil {
-			one.Name, err = c.Charts.Name(one.Sum)
+			listed.Name, err = c.Charts.Name(listed.Sum)
 		}
-		found := matches(one.ChartID, one.Name)
+		found := matches(listed.ChartID, listed.Name)
 		if err == nil && found {
-			one.ChartSummary, err = c.Charts.Summary(one.Sum)
+			listed.ChartSummary, err = c.Charts.Summary(listed.Sum)
 		}
 		switch {
 		case errors.Is(err, directory.ErrUnknownChart): // it is hidden, or was deleted meanwhile
@@ -77,22 +77,23 @@ func (c *Catalog) OwnCharts(ctx context.Context, query, after string, limit int)
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case found:
-			list = append(list, one)
+			list = append(list, listed)
 		}
 	}
 	return list, nil
 }
 
 // listedSum returns the newest version that a caller may see of one of its own charts.
-func (c *Catalog) listedSum(i *access.Identity, current *directory.ChartVersion) ([32]byte, error) {
-	if i.May(access.Make) {
+func (c *Catalog) listedSum(caller *access.Identity, current *directory.ChartVersion) ([32]byte, error) {
+	// A caller who may make charts sees the current version. Others must not see a version that would reveal an unpublished event.
+	if caller.May(access.Make) {
 		return current.Sum, nil
 	}
 	users, err := c.usersOf(current.ChartID)
-	if err != nil || users.isVisible(i, current.Sum) {
+	if err != nil || users.isVisible(caller, current.Sum) {
 		return current.Sum, err
 	}
-	return c.newestShown(i, current.ChartID, users)
+	return c.newestShown(caller, current.ChartID, users)
 }
 
 // ChartSearch returns a function that reports whether a chart or a draft has query in its id or name.
@@ -107,13 +108,13 @@ func ChartSearch(query string) func(chartID, name string) bool {
 // WholeVenues returns the venues whose charts the caller owns. An empty result means all venues. A caller that is limited to some
 // events is rejected.
 func (c *Catalog) WholeVenues(ctx context.Context) ([]string, error) {
-	switch i := c.Identity(ctx); {
-	case i == nil:
+	switch caller := c.Identity(ctx); {
+	case caller == nil:
 		return nil, nil
-	case len(i.Events) > 0:
+	case len(caller.Events) > 0:
 		return nil, fmt.Errorf("%w: a caller that is limited to some events owns no charts", access.ErrForbidden)
 	default:
-		return i.Venues, nil
+		return caller.Venues, nil
 	}
 }
 
@@ -123,9 +124,9 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	if len(venues) == 0 {
 		return err
 	}
-	return c.Replicas.RetryAfterCatchUp(ctx, 0, func() error {
+	return c.Replicas.RetryAfterCatchUp(ctx, directoryGroup, func() error {
 		owns := false
-		err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, venues) })
+		err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, venues) })
 		if err == nil && !owns {
 			err = ForeignChart(directory.ErrForeignChart)
 		}
@@ -133,10 +134,10 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	})
 }
 
-// CheckPage rejects a call from a web page whose origin is not allowed for the venue that owns a chart id. The log cannot check
-// that: it knows only the venues that share the caller's quotas.
+// CheckPage rejects a call from a web page, unless the caller's venues own the chart id. A page is allowed only for some venues. The
+// log cannot check that, because it knows only the wider set of venues that share the caller's quotas.
 func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
-	if i := c.Identity(ctx); i != nil && i.Page != "" && !c.ownsChart(i, chartID) {
+	if caller := c.Identity(ctx); caller != nil && caller.Page != "" && !c.ownsChart(caller, chartID) {
 		return ForeignChart(directory.ErrForeignChart)
 	}
 	return nil
@@ -162,10 +163,10 @@ func (c *Catalog) OwnVenues(ctx context.Context, after string, limit int) (list 
 	if err != nil {
 		return nil, err
 	}
-	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := c.Replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return nil, err
 	}
-	err = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	err = c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		ids := slices.Clone(venues)
 		if len(venues) == 0 {
 			ids = slices.Collect(d.Venues())

@@ -31,22 +31,24 @@ func (p *Package) matchSeats() *packageSeats {
 	first := p.Nights[0].Chart
 
 	// A span whose nights are all alike sells everything. Each claim has a span of its own, so this case must not scan the chart.
-	isUnlike := func(ref *Event) bool { return !ref.NumbersSeatsLike(p.Nights[0]) }
+	isUnlike := func(night *Event) bool { return !night.NumbersSeatsLike(p.Nights[0]) }
 	if p.IsSpan() && !slices.ContainsFunc(p.Nights, isUnlike) {
 		areas := slices.Repeat([]bool{true}, len(first.Areas()))
 		return &packageSeats{seats: seating.AllSeats(uint32(first.Len())), areas: areas, numbers: make([][]uint32, len(p.Nights))}
 	}
 
 	// Find the nights that must be compared with the first: those with another chart or other prices. Most nights need no scan.
-	m := &packageSeats{seats: seating.NewSeatSet(uint32(first.Len())), numbers: make([][]uint32, len(p.Nights)), offered: map[string]bool{}, gaps: map[string]bool{}}
-	distinct := []int{0}
-	for i, ref := range p.Nights {
-		if twin := slices.IndexFunc(p.Nights, ref.NumbersSeatsLike); p.IsSpan() && twin < i {
-			m.numbers[i] = m.numbers[twin] // a span matches no prices, so one scan for each chart is enough
-		} else if !ref.NumbersSeatsLike(p.Nights[0]) {
+	matched := &packageSeats{seats: seating.NewSeatSet(uint32(first.Len())), numbers: make([][]uint32, len(p.Nights)), offered: map[string]bool{}, gaps: map[string]bool{}}
+	distinct := []int{0} // indexes in p.Nights; the first night is included, since a category may have no price there
+	for i, night := range p.Nights {
+		twin := slices.IndexFunc(p.Nights, night.NumbersSeatsLike) // the earliest night with the same chart and seat numbers
+		priceDiffers := func(c chart.Category) bool { return p.samePrice(i, c.Name, c.Name) != p.samePrice(0, c.Name, c.Name) }
+		if p.IsSpan() && twin < i {
+			matched.numbers[i] = matched.numbers[twin] // a span matches no prices, so one scan for each chart is enough
+		} else if !night.NumbersSeatsLike(p.Nights[0]) {
 			distinct = append(distinct, i)
-			m.numbers[i] = make([]uint32, first.Len())
-		} else if slices.ContainsFunc(first.Chart().Categories, func(c chart.Category) bool { return p.samePrice(i, c.Name, c.Name) != p.samePrice(0, c.Name, c.Name) }) {
+			matched.numbers[i] = make([]uint32, first.Len())
+		} else if slices.ContainsFunc(first.Chart().Categories, priceDiffers) {
 			distinct = append(distinct, i)
 		}
 	}
@@ -56,20 +58,20 @@ func (p *Package) matchSeats() *packageSeats {
 		seat := first.Number(position)
 		category := first.Category(seat)
 		unsoldOnNight := func(i int) bool {
-			x := p.Nights[i].Chart
+			nightChart := p.Nights[i].Chart
 			there := seat
 			found := true
-			if m.numbers[i] != nil {
-				there, found = x.Find(first.ID(seat))
-				m.numbers[i][seat] = there
+			if matched.numbers[i] != nil {
+				there, found = nightChart.Find(first.ID(seat))
+				matched.numbers[i][seat] = there
 			}
-			return !found || !p.samePrice(i, category, x.Category(there))
+			return !found || !p.samePrice(i, category, nightChart.Category(there))
 		}
 		if slices.ContainsFunc(distinct, unsoldOnNight) {
-			m.gaps[category] = true
+			matched.gaps[category] = true
 		} else {
-			m.offered[category] = true
-			m.seats.Add(seat)
+			matched.offered[category] = true
+			matched.seats.Add(seat)
 		}
 	}
 
@@ -79,28 +81,28 @@ func (p *Package) matchSeats() *packageSeats {
 			there, found := p.Nights[i].Chart.FindArea(a.AreaID)
 			return !found || !p.samePrice(i, a.Category, p.Nights[i].Chart.Areas()[there].Category)
 		})
-		m.areas = append(m.areas, sold)
-		m.offered[a.Category] = m.offered[a.Category] || sold
+		matched.areas = append(matched.areas, sold)
+		matched.offered[a.Category] = matched.offered[a.Category] || sold
 	}
-	return m
+	return matched
 }
 
-// samePrice reports whether a category of the first night and one of Nights[i] are both sold, and cost
-// the same for all ticket types. A span sells any pair, because each of its nights has its own prices.
+// samePrice reports whether the package charges the same for category on its first night as for other on Nights[i], for all ticket
+// types. It is false if the package has no price for category. A span accepts any pair, because each of its nights has its own prices.
 func (p *Package) samePrice(i int, category, other string) bool {
 	if p.IsSpan() {
 		return true
 	}
-	a := p.Nights[0].Prices.Packages[p.Name]
-	b := p.Nights[i].Prices.Packages[p.Name]
-	price, same := a.Prices[category]
-	same = same && price == b.Prices[other]
+	firstPrices := p.Nights[0].Prices.Packages[p.Name]
+	nightPrices := p.Nights[i].Prices.Packages[p.Name]
+	price, same := firstPrices.Prices[category]
+	same = same && price == nightPrices.Prices[other]
 	if i == 0 {
 		return same
 	}
-	for name := range a.TicketTypes {
-		x, _ := a.Price(category, name)
-		y, _ := b.Price(other, name)
+	for name := range firstPrices.TicketTypes {
+		x, _ := firstPrices.Price(category, name)
+		y, _ := nightPrices.Price(other, name)
 		same = same && x == y
 	}
 	return same
@@ -140,12 +142,13 @@ func (p *Package) IsUniform(category string) bool {
 	return sellsAll && !slices.ContainsFunc(m.numbers, func(own []uint32) bool { return own != nil })
 }
 
-// Intersect removes from seats, which are numbered as on the first night, those that are not in ofNight, which is numbered as on
+// Intersect removes from seats those that are not in ofNight. seats uses the seat numbers of the first night, and ofNight those of
 // Nights[i].
 func (p *Package) Intersect(seats seating.SeatSet, i int, ofNight seating.SeatSet) {
 	numbers := p.seats().numbers[i]
 	if numbers == nil {
-		seats.And(ofNight)
+		seats.And(ofNight) // both nights have the same numbers
+		return
 	}
 	for seat, there := range numbers {
 		if seats.Has(uint32(seat)) && !ofNight.Has(there) {

@@ -20,6 +20,9 @@ import (
 // This file finds packages. A package is a named set of events of one series, its nights, that are sold together. Each night stores
 // a copy of the definition in its settings, with a revision. A package is saved night by night, so it is incomplete, and not on
 // sale, while the copies differ.
+//
+// The type Package also represents a "span": consecutive events, such as a hotel stay, that are sold together without a name or a
+// definition. The directory is the Raft group that lists all events, and a Listing describes an event without loading it.
 
 // Errors of packages.
 var (
@@ -33,7 +36,7 @@ var (
 type Season struct {
 	Group    int
 	Listings []*Listing                  // by date; none if the event has no series
-	Packages map[string]settings.Package // the newest copy of each
+	Packages map[string]settings.Package // by name, the copy with the highest revision
 	catalog  *Catalog
 }
 
@@ -55,7 +58,7 @@ func (c *Catalog) Season(ctx context.Context, eventID string) (*Season, error) {
 		if len(unlisted) == 0 || slices.Equal(unlisted, confirmed) {
 			return s, nil
 		}
-		if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 			return nil, err
 		}
 		confirmed = unlisted
@@ -96,7 +99,7 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 	if err := c.Ready(); err != nil {
 		return nil, err
 	}
-	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { named = d.Listed(eventID) }); err != nil {
+	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { named = d.Listed(eventID) }); err != nil {
 		return nil, err
 	}
 	if named == nil || !named.Active || named.Series == "" {
@@ -119,7 +122,7 @@ func (c *Catalog) readSeason(ctx context.Context, eventID string) (*Season, erro
 			return nil, err
 		}
 		for name, p := range summary.Packages {
-			if !l.Cancelled && p.Revision > s.Packages[name].Revision { // the settings of a cancelled event cannot be changed
+			if !l.Cancelled && p.Revision > s.Packages[name].Revision { // a cancelled event's copy can no longer be updated
 				s.Packages[name] = p
 			}
 		}
@@ -153,7 +156,7 @@ type Package struct {
 	Complete bool     // all nights have the newest definition
 	Closed   *Event   // a span's first event that is cancelled or whose sale is over; nil if there is none
 	revision uint64   // of the newest definition
-	sold     uint64   // one bit for each night that is sold, as in boxoffice.PackageShare.Nights
+	sold     uint64   // a bit mask of Nights, by each night's index in the definition
 	// These caches are filled on first use.
 	matching sync.Once
 	matched  *packageSeats
@@ -167,8 +170,8 @@ type PackagePrice struct {
 	Price, Fees, PerOrder, Gross int64 // Fees includes PerOrder, and Gross includes Price, Fees and taxes
 }
 
-// Prices returns the result of price, which it calls only once. A change of any night makes another Package, so the prices are never
-// out of date. Callers must not change them.
+// Prices returns the package's prices. The first call computes them with the function price, and later calls return the cached result.
+// A change of any night makes a new Package, so the prices are never out of date. Callers must not change them.
 func (p *Package) Prices(price func(*Package) []PackagePrice) []PackagePrice {
 	p.pricing.Do(func() { p.prices = price(p) })
 	return p.prices
@@ -231,12 +234,13 @@ func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, 
 		case err == nil:
 			return p, nil
 		case err == ErrPackageIncomplete && waits <= maxIncompleteWaits:
-			// Saving takes a few milliseconds for each night. The rest arrives without asking the leader, whom a package that was
-			// left incomplete would otherwise burden.
+			// Saving takes a few milliseconds for each night, so wait for the remaining nights to be replicated here. Do not ask the
+			// leader: if a package was left incomplete, every claim would then burden it.
 			time.Sleep(time.Duration(waits) * 2 * time.Millisecond)
 		case err == ErrPackageIncomplete, caughtUp, !c.Replicas.MayBeBehind(ctx, err):
 			return nil, err
 		default:
+			// The error may only mean that this replica is behind, so catch up once and try again.
 			if err := c.Replicas.CatchUpToReject(ctx, s.Group); err != nil {
 				return nil, err
 			}
@@ -247,7 +251,7 @@ func (c *Catalog) Package(ctx context.Context, eventID, name string) (*Package, 
 
 var errNightOutOfScope = fmt.Errorf("%w: the package has a night outside of the caller's scope", access.ErrForbidden)
 
-// CheckScope rejects a caller who does not reach one of a package's nights.
+// CheckScope returns an access.ErrForbidden if eventID, which is a night of a package, is outside the caller's scope.
 func (s *Season) CheckScope(ctx context.Context, eventID string) error {
 	if !s.catalog.Identity(ctx).Reaches(eventID) {
 		return errNightOutOfScope

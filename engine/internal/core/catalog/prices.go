@@ -15,6 +15,10 @@ import (
 
 // This file prepares an event's prices for claims. A hold keeps the prices that it was made with, so an event also has a price list
 // for each earlier version of its settings that holds have used.
+//
+// A claim's "terms" are what determines its price besides the seats: ticket types, voucher and channel. A "span" is a run of
+// consecutive events ("nights") that are sold together, such as a hotel stay. The hold of each night records its "share": whether it
+// is the first night, and any amounts that are computed over the whole span.
 
 // PriceList holds the prices of an event with one version of its settings.
 type PriceList struct {
@@ -24,10 +28,11 @@ type PriceList struct {
 	Currency  string            // empty: nothing costs anything
 	// NeedsTerms means that a price depends on more than the seat, so every claim must carry its ticket types and voucher.
 	NeedsTerms bool
-	Seats      []int64 // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
-	TypeLimits inventory.TypeLimits
-	// The rest is computed on first use.
-	firstNight, laterNight func() *pricing.List // of an online sale of a span whose shares have no amounts
+	Seats      []int64              // prices by seat, in minor units, of claims without terms; nil if nothing costs anything, or with NeedsTerms
+	TypeLimits inventory.TypeLimits // the limits on ticket types, in the form that the log checks
+
+	// These functions compute their results on first use, and cache them.
+	firstNight, laterNight func() *pricing.List // the lists for the nights of a span that is sold online, if its shares have no amounts
 	ByCategory             func() *settings.CategoryPrices
 	OfferRules             func() *inventory.OfferRules
 }
@@ -57,7 +62,8 @@ func newPriceList(s *settings.Settings, c *chart.Index) *PriceList {
 	return p
 }
 
-// For returns the list with the fees that apply to a hold.
+// For returns the list with the fees that apply to a hold. A sale at the box office's counter has its own fees, of which staff may
+// have waived some.
 func (p *PriceList) For(t *boxoffice.HoldTerms) *pricing.List {
 	if t.Counter == nil {
 		return p.List

@@ -11,6 +11,9 @@ import (
 
 // This file lists the events of a series. A series is a set of events that belong together, such as a run or a season. It is
 // identified by its name together with its number, SeriesNo, and all its events are in one group.
+//
+// In this file, ref is a loaded event, and a Listing describes an event without loading it. Listing.Active says that the event's
+// creation is complete.
 
 // SameSeries reports whether both events belong to one series, and so share a group.
 func (ref *Event) SameSeries(other *Event) bool {
@@ -40,7 +43,7 @@ func (c *Catalog) seriesListings(ctx context.Context, group int, series string, 
 	if series == "" {
 		return nil, nil
 	}
-	for _, group := range [...]int{0, group} {
+	for _, group := range [...]int{directoryGroup, group} {
 		if err := c.Replicas.AwaitFreshness(ctx, group); err != nil {
 			return nil, err
 		}
@@ -64,8 +67,8 @@ func (c *Catalog) seriesListings(ctx context.Context, group int, series string, 
 	return all, nil
 }
 
-// firstCurrentDate returns a date before which all events of the series of this name had begun and sold no more at now, in unix ms.
-// Time only adds such events, so the result is kept for as long as the index is.
+// firstCurrentDate returns a date before which all events of the named series are over at now, in unix ms: they have begun, and their
+// sales have ended. An event that is over stays over, so the result is cached until the index of events is replaced.
 func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 	x, err := c.index()
 	if err != nil {
@@ -74,7 +77,10 @@ func (c *Catalog) firstCurrentDate(series string, now int64) (string, error) {
 	if known, ok := x.currentFrom.Load(series); ok {
 		return known.(string), nil
 	}
-	first := time.UnixMilli(now).UTC().AddDate(0, 0, -2).Format(time.DateOnly) // earlier days are over in every time zone
+
+	// Start two days ago, since earlier days are over in every time zone. Then move the date back to the earliest event that is still
+	// on sale, if there is one.
+	first := time.UnixMilli(now).UTC().AddDate(0, 0, -2).Format(time.DateOnly)
 	x.bySeries.Ascend(&Listing{Listed: &directory.Listed{Series: series}}, func(l *Listing) (more bool) {
 		if l.Series != series || l.date() >= first {
 			return false

@@ -16,12 +16,22 @@ import (
 
 // A span is the consecutive events of a series from a first one through a last one: the nights of a stay, or the legs of a journey.
 // It is sold like a package that has no name and no prices of its own, so its value is a Package.
+//
+// The events between the two ends are found in this node's sorted index of Listings, which describe events without loading them. The
+// index follows the directory, the Raft group that lists all events, and may lag. Listing.Active says that an event's creation is
+// complete.
 
 // MaxSpan is the maximum number of events in a span.
 const MaxSpan = shard.MaxItems
 
-// usualSpan is a length that few spans exceed.
+// usualSpan is the initial capacity of a span's list. Few spans are longer.
 const usualSpan = 16
+
+// These are the values of the parameter caughtUp, which says whether this node's replicas have just caught up with their leaders.
+const (
+	mayLag     = false
+	isCaughtUp = true
+)
 
 // errUnlisted means that this node's list of a series lacks an event of a span, or has it as still being created.
 var errUnlisted = errors.New("usher: an event of the span is not listed yet")
@@ -34,23 +44,23 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 	if err != nil {
 		return nil, err
 	}
-	if err := c.Replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := c.Replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return nil, err
 	}
-	p, err := c.readSpan(ctx, first, lastID, false)
+	p, err := c.readSpan(ctx, first, lastID, mayLag)
 	if err != errUnlisted && !c.Replicas.MayBeBehind(ctx, err) {
 		return p, err
 	}
 
 	// The events may just have been created, moved or published through another node.
-	if err := c.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+	if err := c.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return nil, err
 	}
 	first, err = c.Current(ctx, first)
 	if err != nil {
 		return nil, err
 	}
-	p, err = c.readSpan(ctx, first, lastID, true)
+	p, err = c.readSpan(ctx, first, lastID, isCaughtUp)
 	if err == errUnlisted { // one of the two events has been moved or deleted since
 		return nil, boxoffice.ErrSettingsChanged
 	}
@@ -103,7 +113,7 @@ func (c *Catalog) CachedSpan(first *Event, lastID string) *Package {
 	if last == nil || checkEnds(first, last) != nil {
 		return nil
 	}
-	listings, err := c.listSpan(first, last, false)
+	listings, err := c.listSpan(first, last, mayLag)
 	if err != nil {
 		return nil
 	}
@@ -225,7 +235,8 @@ func (p *Package) adjacent(find func(id string) (*Event, error)) (adjacent []*Ev
 		return nil, err
 	}
 	now := first.Replicas.Reader(first.Group).Now()
-	for _, l := range [...]*Listing{x.neighbour(first, true), x.neighbour(last, false)} {
+	const previous, next = true, false
+	for _, l := range [...]*Listing{x.neighbour(first, previous), x.neighbour(last, next)} {
 		if l == nil || !l.sells(now) {
 			continue
 		}

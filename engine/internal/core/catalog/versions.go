@@ -46,14 +46,14 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 	}
 
 	for i := first; i < len(versions) && len(list) < limit; i++ {
-		one := ListedVersion{ListedChart{ChartVersion: versions[i], Events: events[versions[i].Sum]}, i == 0}
-		one.Name, err = c.Charts.Name(one.Sum)
+		listed := ListedVersion{ListedChart: ListedChart{ChartVersion: versions[i], Events: events[versions[i].Sum]}, Current: i == 0}
+		listed.Name, err = c.Charts.Name(listed.Sum)
 		if err == nil {
-			one.ChartSummary, err = c.Charts.Summary(one.Sum)
+			listed.ChartSummary, err = c.Charts.Summary(listed.Sum)
 		}
 		switch err = cmp.Or(err, ctx.Err()); {
 		case err == nil:
-			list = append(list, one)
+			list = append(list, listed)
 		case !errors.Is(err, directory.ErrUnknownChart): // else it was deleted meanwhile
 			return nil, err
 		}
@@ -64,31 +64,32 @@ func (c *Catalog) ChartVersions(ctx context.Context, chartID, after string, limi
 // visibleVersions returns the versions that the caller may see of a chart of its venues, the newest first.
 func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []string) ([]directory.ChartVersion, error) {
 	var versions []directory.ChartVersion
-	if err := c.Replicas.RetryAfterCatchUp(ctx, 0, func() (err error) {
-		viewErr := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, err = d.ChartVersions(chartID, venues) })
+	if err := c.Replicas.RetryAfterCatchUp(ctx, directoryGroup, func() (err error) {
+		viewErr := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { versions, err = d.ChartVersions(chartID, venues) })
 		return cmp.Or(viewErr, err)
 	}); err != nil {
 		return nil, ForeignChart(err)
 	}
 
-	// A caller who may make charts sees all versions. Others see only what the events on the chart show them.
-	i := c.Identity(ctx)
-	if i.May(access.Make) {
+	// A caller who may make charts sees all versions. Others must not see a version that would reveal an unpublished event.
+	caller := c.Identity(ctx)
+	if caller.May(access.Make) {
 		return versions, nil
 	}
 	users, err := c.usersOf(chartID)
 	if err != nil {
 		return nil, err
 	}
-	versions = users.onlyVisible(i, versions)
+	versions = users.onlyVisible(caller, versions)
 	if len(versions) == 0 {
 		return nil, unknownChart(chartID, "")
 	}
 	return versions, nil
 }
 
-// eventsByVersion counts the events of some venues, or of all, on each version of a chart. It does not ask the directory, which
-// also has the charts of moves that have failed in the last minute.
+// eventsByVersion counts the events on each version of a chart, for the given venues or, if there are none, for all. It reads the
+// events' own settings. The directory would count too many, because for a minute it also lists the chart to which an event has failed
+// to move.
 func (c *Catalog) eventsByVersion(chartID string, venues []string) (map[[32]byte]int, error) {
 	x, err := c.index()
 	if err != nil {

@@ -13,6 +13,9 @@ import (
 // This file decides which versions of a chart a caller may see, so that a chart does not give away an unpublished event. A caller
 // sees a version if it may see an event on that version, or may replace the chart. A version without events may be a near copy of
 // an unpublished event's version, so it is shown only to callers who see every version that has events.
+//
+// A version is identified by its SHA-256, or "sum". The directory is the Raft group that lists all charts and events. If another group
+// has "halted", this node cannot read the settings of its events.
 
 // VisibleChart returns the SHA-256 of a chart's version: of the one with hexSum, or else of the newest that the caller may see.
 // private means that other callers may get another result. The error for a hidden version is that for an unknown one.
@@ -27,13 +30,13 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 	if err != nil || users.isVisible(visitor, sum) {
 		return sum, false, err
 	}
-	switch i := c.Identity(ctx); {
-	case users.isVisible(i, sum) || c.mayReplace(i, chartID):
+	switch caller := c.Identity(ctx); {
+	case users.isVisible(caller, sum) || c.mayReplace(caller, chartID):
 		return sum, true, nil
-	case users.halted: // that event may be published
+	case users.halted: // an event that cannot be read may be published, so the result is unknown
 		return sum, true, outcome.ErrHalted
 	case hexSum == "":
-		sum, err = c.newestShown(i, chartID, users)
+		sum, err = c.newestShown(caller, chartID, users)
 		return sum, true, err
 	}
 	return sum, true, unknownChart(chartID, hexSum)
@@ -43,12 +46,12 @@ func (c *Catalog) VisibleChart(ctx context.Context, chartID, hexSum string) (sum
 var visitor = &access.Identity{Role: access.Nobody}
 
 // newestShown returns the newest version of a chart that the events on it let a caller see.
-func (c *Catalog) newestShown(i *access.Identity, chartID string, users *chartUsers) (sum [32]byte, _ error) {
+func (c *Catalog) newestShown(caller *access.Identity, chartID string, users *chartUsers) (sum [32]byte, _ error) {
 	var versions []directory.ChartVersion // none if the chart has just been deleted
-	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
+	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { versions, _ = d.ChartVersions(chartID, nil) }); err != nil {
 		return sum, err
 	}
-	versions = users.onlyVisible(i, versions)
+	versions = users.onlyVisible(caller, versions)
 	if len(versions) == 0 {
 		return sum, unknownChart(chartID, "")
 	}
@@ -61,19 +64,19 @@ func (c *Catalog) ChartForEvent(ctx context.Context, chartID, hexSum string) ([3
 	sum, err := c.ChartSum(replicas.WithLevel(ctx, replicas.Linearizable), chartID, hexSum)
 
 	// The full check searches all events, so it is left out where a cheaper one shows that the caller knows the chart.
-	if i := c.Identity(ctx); err == nil && i.Limited() && !c.hasEventOn(i, chartID, sum) && !c.ownsChart(i, chartID) {
+	if caller := c.Identity(ctx); err == nil && caller.Limited() && !c.hasEventOn(caller, chartID, sum) && !c.ownsChart(caller, chartID) {
 		sum, _, err = c.VisibleChart(ctx, chartID, hexSum)
 	}
 	return sum, err
 }
 
 // hasEventOn reports whether one of a caller's events is on a chart.
-func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (found bool) {
+func (c *Catalog) hasEventOn(caller *access.Identity, chartID string, sum [32]byte) (found bool) {
 	isChart := func(u directory.ChartUse) bool { return u.ChartID == chartID && u.Sum == sum }
-	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
-		for _, venue := range i.Venues {
+	_ = c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted replica shows nothing
+		for _, venue := range caller.Venues {
 			for _, id := range slices.Backward(d.EventsAt(venue)) {
-				found = slices.ContainsFunc(d.Listed(id).Charts, isChart) && i.IsStaffOf(id)
+				found = slices.ContainsFunc(d.Listed(id).Charts, isChart) && caller.IsStaffOf(id)
 				if found {
 					return
 				}
@@ -83,15 +86,17 @@ func (c *Catalog) hasEventOn(i *access.Identity, chartID string, sum [32]byte) (
 	return found
 }
 
-func (c *Catalog) mayReplace(i *access.Identity, chartID string) bool {
-	return i.May(access.Make) && c.ownsChart(i, chartID)
+// mayReplace reports whether the caller may upload a new version of a chart.
+func (c *Catalog) mayReplace(caller *access.Identity, chartID string) bool {
+	return caller.May(access.Make) && c.ownsChart(caller, chartID)
 }
 
-func (c *Catalog) ownsChart(i *access.Identity, chartID string) (owns bool) {
-	if i == nil {
+// ownsChart reports whether the caller's venues own a chart id. A nil caller is unrestricted.
+func (c *Catalog) ownsChart(caller *access.Identity, chartID string) (owns bool) {
+	if caller == nil {
 		return true
 	}
-	_ = c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, i.Venues) }) // a halted replica shows nothing
+	_ = c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { owns = d.OwnsChart(chartID, caller.Venues) }) // a halted replica shows nothing
 	return owns
 }
 
@@ -103,18 +108,18 @@ type chartUsers struct {
 }
 
 // isVisible reports whether the events let a caller see a version.
-func (u *chartUsers) isVisible(i *access.Identity, sum [32]byte) bool {
-	return u.hasVisibleEvent(i, sum) || u.allVisible(i)
+func (u *chartUsers) isVisible(caller *access.Identity, sum [32]byte) bool {
+	return u.hasVisibleEvent(caller, sum) || u.allVisible(caller)
 }
 
-func (u *chartUsers) hasVisibleEvent(i *access.Identity, sum [32]byte) bool {
-	return u.published[sum] || slices.ContainsFunc(u.hidden[sum], i.IsStaffOf)
+func (u *chartUsers) hasVisibleEvent(caller *access.Identity, sum [32]byte) bool {
+	return u.published[sum] || slices.ContainsFunc(u.hidden[sum], caller.IsStaffOf)
 }
 
 // allVisible reports whether a caller sees an event on every version that has events.
-func (u *chartUsers) allVisible(i *access.Identity) bool {
+func (u *chartUsers) allVisible(caller *access.Identity) bool {
 	for sum := range u.hidden {
-		if !u.hasVisibleEvent(i, sum) {
+		if !u.hasVisibleEvent(caller, sum) {
 			return false
 		}
 	}
@@ -122,11 +127,11 @@ func (u *chartUsers) allVisible(i *access.Identity) bool {
 }
 
 // onlyVisible removes the versions that the events do not let a caller see.
-func (u *chartUsers) onlyVisible(i *access.Identity, versions []directory.ChartVersion) []directory.ChartVersion {
-	if u.allVisible(i) {
+func (u *chartUsers) onlyVisible(caller *access.Identity, versions []directory.ChartVersion) []directory.ChartVersion {
+	if u.allVisible(caller) {
 		return versions
 	}
-	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.hasVisibleEvent(i, v.Sum) })
+	return slices.DeleteFunc(versions, func(v directory.ChartVersion) bool { return !u.hasVisibleEvent(caller, v.Sum) })
 }
 
 // usersOf returns which events are on the versions of a chart. The result is cached until the index of events changes.
@@ -143,7 +148,10 @@ func (c *Catalog) usersOf(chartID string) (*chartUsers, error) {
 	u := &chartUsers{published: make(map[[32]byte]bool), hidden: make(map[[32]byte][]string)}
 	undecided := func(use directory.ChartUse) bool { return use.ChartID == chartID && !u.published[use.Sum] }
 	for l := range x.byKey.Reverse { // archived events come last, and are seldom needed
-		if l.version <= 1 && !slices.ContainsFunc(l.Charts, undecided) { // after a change, the directory may be behind
+
+		// l.Charts is the directory's record of the event's charts. It can be trusted to skip an event only while the event has its
+		// first settings, since the directory may lag behind a later change.
+		if l.version <= 1 && !slices.ContainsFunc(l.Charts, undecided) {
 			continue
 		}
 		s, err := c.Summary(l)

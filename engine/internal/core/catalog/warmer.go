@@ -17,6 +17,9 @@ import (
 
 // This file chooses the charts to keep warm, which means built in memory before a buyer needs them. A background job tracks the
 // sales of all events with large charts, and picks those that have opened or are about to, within a budget of seats.
+//
+// A Key names an event by its Raft group and its number there. A numberedBy names a chart together with the floor plan that numbers
+// its seats. The directory, group 0, holds no seats.
 
 const (
 	// warmAhead is how long before a sale or a presale opens its chart is built.
@@ -35,7 +38,7 @@ type Warmer struct {
 	wall    func() time.Time
 	runner  *jobs.Runner
 	waiter  *jobs.Waiter
-	ready   atomic.Bool
+	ready   atomic.Bool // the charts that were needed at the start have been built, or have failed
 
 	mu      sync.Mutex
 	changed map[Key]struct{} // events to read again
@@ -47,10 +50,10 @@ type Warmer struct {
 
 // sale says when an event needs which charts.
 type sale struct {
-	openings []int64      // of the sale and its presales, unix ms, ascending; not empty
+	openings []int64      // when the sale and each presale open, in unix ms, ascending; never empty
 	ends     int64        // unix ms
-	seats    int          // of its chart
-	charts   []numberedBy // its own, and those of earlier holds, which the event is loaded with
+	seats    int          // the number of seats in the event's chart
+	charts   []numberedBy // the event's chart, and the earlier charts that its holds still refer to; loading needs them all
 }
 
 // NewWarmer returns a Warmer that notes changes, and acts on them after Start.
@@ -71,7 +74,7 @@ func (w *Warmer) Start() {
 
 // Changed notes that events of a group were created, changed or deleted. nil means all of them. It does not block.
 func (w *Warmer) Changed(group int, events []uint32) {
-	if group == 0 {
+	if group == directoryGroup {
 		return
 	}
 	w.mu.Lock()
@@ -201,9 +204,9 @@ func (w *Warmer) readSale(event Key) (s sale, ok bool) {
 	return s, err == nil
 }
 
-// choose returns the charts to keep warm, and the time at which that changes next, or math.MaxInt64. If not all fit, the sales that
-// open last win, because the crowd comes at the opening. That order changes only when an opening draws near, so charts do not
-// take turns.
+// choose returns the charts to keep warm, and the time at which that choice changes next, or math.MaxInt64. Times are in unix ms. If
+// not all charts fit into warmSeats, the sales that open last win, because the crowd comes at the opening. That order changes only
+// when an opening draws near, so no chart is dropped and rebuilt over and over.
 func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 	// Find the charts of the sales that have an opening in the past or the near future.
 	due = math.MaxInt64
@@ -213,7 +216,10 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 			delete(w.sales, event)
 			continue
 		}
-		near, _ := slices.BinarySearch(s.openings, now+warmAhead.Milliseconds()+1) // how many openings are near or past
+
+		// near counts the openings that are past, or at most warmAhead away. The choice changes when the next opening comes that
+		// close, or when the sale ends.
+		near, _ := slices.BinarySearch(s.openings, now+warmAhead.Milliseconds()+1)
 		if near < len(s.openings) {
 			due = min(due, s.openings[near]-warmAhead.Milliseconds())
 		}
@@ -224,7 +230,7 @@ func (w *Warmer) choose(now int64) (wanted []warmChart, due int64) {
 		opens := s.openings[near-1]
 		for _, c := range s.charts {
 			if other, found := needed[c]; !found || other.opens < opens {
-				needed[c] = warmChart{c, event.Group, s.seats, opens}
+				needed[c] = warmChart{numberedBy: c, group: event.Group, seats: s.seats, opens: opens}
 			}
 		}
 	}

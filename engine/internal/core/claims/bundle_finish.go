@@ -14,6 +14,8 @@ import (
 // This file has the background job that finishes bundles whose coordinator has crashed or is stuck. A bundle links the holds of a
 // reservation over several Raft groups. Its home, the group of its first event, decides whether it is committed, and the other
 // groups are then told (bundle_tell.go). bundle_reserve.go describes how a bundle is made.
+//
+// A group's own state refers to that group as ownGroup. "Log time" is the clock that a group's log entries carry, in unix ms.
 
 // Start starts the job that completes the unfinished bundles of a group that this process leads.
 func (c *Coordinator) Start(term *jobs.Runner, g *raftfsm.Group) {
@@ -35,9 +37,9 @@ const (
 	tellTimeout = 2 * time.Second
 )
 
-// Finish takes the next step for each unfinished bundle of a group, and returns the numbers of all of them. before is the
-// result of the previous call. A bundle that is not in before is usually skipped, because its coordinator is probably
-// still at work. next is 0 if a bundle was skipped, and otherwise jobs.Never.
+// Finish takes the next step for each unfinished bundle of a group, and returns the numbers of those bundles in seen. The caller
+// passes seen to the next call as before. A bundle that is new since then is usually skipped once, because its coordinator is probably
+// still at work. next is the time until there is more work: 0 if a bundle was skipped, and otherwise jobs.Never.
 func (c *Coordinator) Finish(ctx context.Context, g *raftfsm.Group, before map[uint32]bool) (seen map[uint32]bool, next time.Duration) {
 	var busy []shard.BundleInfo
 	_ = g.View(func(s *shard.State) { busy = s.BusyBundles(nil) }) // a halted replica has none
@@ -90,6 +92,7 @@ func (c *Coordinator) advanceBundle(ctx context.Context, group int, b *shard.Bun
 // state to the group. The home gives up the bundle if it is overdue. A bundle that the home does not know
 // has ended long ago, or its start was lost from the log.
 func (c *Coordinator) askHome(ctx context.Context, group int, b *shard.BundleInfo) {
+	// b.At is the bundle's number in its home. With Late, the home gives the bundle up only if its deadline has passed.
 	res, err := c.Decide(ctx, int(b.Home), &shard.Decide{Bundle: b.At, Late: true})
 	if err != nil {
 		c.logWait(group, b.Number, err)

@@ -36,6 +36,7 @@ func (c *Coordinator) TellGroups(ctx context.Context, home int, number uint32, a
 		return
 	}
 
+	// Tell each group that has not acknowledged the state (Pending), and each group in again.
 	groups := slices.Clip(bundle.Pending)
 	for _, group := range again {
 		if !slices.Contains(groups, uint16(group)) {
@@ -78,7 +79,8 @@ func partsIn(bundle *shard.BundleInfo, group uint16) (parts []shard.Part) {
 	return parts
 }
 
-// fillState sets out's state, whether the hold expired and, if the bundle was booked, its payment.
+// fillState copies into the message out what all groups are told: the bundle's state, whether its hold expired and, if it was booked,
+// its payment. The last two are read from the bundle's first part, which is in the home.
 func fillState(s *shard.State, b *shard.BundleInfo, out *shard.Resolve) {
 	out.State = b.State
 	if len(b.Parts) == 0 {
@@ -107,7 +109,7 @@ func (c *Coordinator) TellGroup(ctx context.Context, group int, msg *shard.Resol
 // lack the part's tickets and tax, and the event's report its share of the money. It returns false if the group did not store it.
 func (c *Coordinator) tellMissedBooking(ctx context.Context, group int, msg shard.Resolve) bool {
 	var joined shard.BundleInfo
-	_ = c.replicas.Reader(group).View(func(s *shard.State) { joined, _ = s.JoinedBundle(msg.Txn) }) // TellGroup fails too
+	_ = c.replicas.Reader(group).View(func(s *shard.State) { joined, _ = s.JoinedBundle(msg.Txn) }) // if the read fails, so does TellGroup below
 	if joined.State == shard.BundleBooked || joined.State == shard.BundleCancelled {
 		return true
 	}

@@ -1,0 +1,90 @@
+package tickets
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// This file chooses the event that a scanned pass is meant for. A pass is the one code for the same seat on several events ("nights")
+// of a series, which were sold together as a named package or as a span, such as a hotel stay. The parameter first is the first event
+// of the pass's booking.
+
+// NightAt returns the event that a result of FindPass is scanned for. Without an eventID, that is the only event in the caller's
+// scope, or else the booking's night at the time of the scan.
+func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
+	if caller := first.Catalog.Identity(ctx); eventID == "" && caller.Limited() && len(caller.Events) == 1 {
+		eventID = caller.Events[0]
+	}
+	if eventID == "" {
+		return nightOfDay(ctx, first, pass, at)
+	}
+	ref, err := first.Catalog.Event(ctx, eventID)
+	if errors.Is(err, shard.ErrUnknownEvent) || err == nil && !first.SameSeries(ref) {
+		return nil, errOtherNight
+	}
+	return ref, err
+}
+
+// nightOfDay returns the night of a pass that takes place at the time of a scan. It does not guess between two nights, since a wrong
+// guess would use up the other night's ticket. A night that a stay has given up counts only if there is no other.
+func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
+	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
+	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
+	if err != nil {
+		return nil, err
+	}
+
+	// Among the series' events from yesterday to tomorrow, find those that take place now and that the booking includes. A package
+	// without a name is a span, and only a span can give up a night.
+	var givenUp *catalog.Event
+	for listing := range near {
+		if !listing.Active || listing.SeriesNo != first.SeriesNo || !first.Catalog.Identity(ctx).Reaches(listing.ID) {
+			continue
+		}
+		night, err := first.Catalog.Event(ctx, listing.ID)
+		var included, isGivenUp bool
+		if err == nil && isDayOf(night, at) {
+			err = txn.Read(ctx, night, func(v txn.View) error {
+				booking, err := recordOfPass(v, pass)
+				included = booking != 0 && (saleTerms(v, booking).Package != nil || len(v.Office.OnPasses(v.No, booking)) > 0)
+				isGivenUp = included && !saleTerms(v, booking).Package.IsNamed() && v.Seats().NightOf(v.No, booking).End != 0
+				return err
+			})
+		}
+		switch {
+		case err != nil:
+			return nil, err
+		case isGivenUp:
+			givenUp = night
+		case included && found != nil:
+			return nil, input.Invalid("event_id", "is required, because the pass includes both %s and %s", found.ID, night.ID)
+		case included:
+			found = night
+		}
+	}
+	found = cmp.Or(found, givenUp)
+	if found == nil {
+		return nil, fmt.Errorf("%w: the pass includes none on %s", ErrForeign, day(0))
+	}
+	return found, nil
+}
+
+// isDayOf reports whether a scan at a time belongs to an event: on the event's date, or from 3 hours before its show time to 10 hours
+// after it, which may cross midnight. A night that is sold to late arrivals also lasts until its sale ends.
+func isDayOf(ref *catalog.Event, at time.Time) bool {
+	s := &ref.Settings
+	since := at.Sub(s.StartsAt)
+	if end, _ := s.ChosenOffsale(); s.OffsaleBeforeSeconds != nil && since >= 0 && at.Before(end) {
+		return true
+	}
+	return s.Local(at).Format(time.DateOnly) == s.EventDate || s.ShowTime != "" && since > -3*time.Hour && since < 10*time.Hour
+}
