@@ -27,7 +27,7 @@ type Part struct {
 	TicketIDs []string // the tickets of this part that a request names
 }
 
-// partsOf returns all parts of a booking, in order.
+// partsOf returns all parts of a booking, in order. The state links the parts of a booking over several events in a "bundle".
 func partsOf(ctx context.Context, first *catalog.Event, booking uint32) (parts []Part, err error) {
 	var bundle shard.BundleInfo
 	err = txn.Read(ctx, first, func(v txn.View) error {
@@ -37,7 +37,7 @@ func partsOf(ctx context.Context, first *catalog.Event, booking uint32) (parts [
 		bundle, _ = v.Seats().Bundle(v.Inventory().Booking(booking).Bundle)
 		return nil
 	})
-	if err != nil || bundle.Number == 0 {
+	if err != nil || bundle.Number == 0 { // an ordinary booking has no bundle
 		return []Part{{Event: first, Booking: booking}}, err
 	}
 	all, err := records.BookedParts(ctx, first, &bundle)

@@ -22,13 +22,13 @@ import (
 
 // A pass is the one code for the same seat on every event ("night") of a package, such as a season, or of a span of consecutive
 // events, such as a hotel stay. Each night still has its own booking record, and its own ticket for that seat. This file finds the
-// night and the ticket that a scanned pass stands for: NightAt chooses the night, and ResolvePass the ticket.
+// ticket that a scanned pass stands for on a given night.
 //
 // A pass consists of its "position" among the booking's passes and its "issue", a number that rises when the passes are replaced. A
-// ticket stores two issues: Reissue, that of its present code, and Revoked, that of the code which was last replaced. A ticket can
-// also be reissued alone, and boxoffice.IsPassIssue tells the issues of passes from those of single tickets.
+// ticket stores two issues: Reissue is that of its present code, and codes below Revoked had already been revoked before the last
+// reissue. A ticket can also be reissued alone, and boxoffice.IsPassIssue tells the issues of passes from those of single tickets.
 //
-// A txn.View is a read of the event with the number v.No. The parameter first is the booking's first event.
+// A txn.View is a read of the event with the number v.No. A parameter named first is the booking's first event.
 
 // PassAudience is Payload.EventID of a pass. It is no event's id, so a scanner that does not know passes rejects them.
 const PassAudience = "season"

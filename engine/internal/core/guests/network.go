@@ -16,8 +16,8 @@ import (
 // apply to all guests of a network together. A guest's commands carry a mark, which holds a keyed hash of the network and says
 // whether the guest has confirmed an e-mail address.
 
-// Mark returns the mark for the commands of a buyer who calls from an address. It is 0 unless the buyer is a guest, and until all nodes
-// know marks.
+// Mark returns the mark for the commands of a buyer who calls from an address. It returns 0, which means no mark, if the buyer is not
+// a guest, or if some node runs a release that does not know marks.
 func Mark(set *replicas.Set, holder string, from netip.Addr) network.Mark {
 	if !IsHolder(holder) || !set.Supports(network.Since) {
 		return 0
@@ -31,8 +31,8 @@ func VisitorMark(set *replicas.Set, from netip.Addr) network.Mark {
 	return Mark(set, anonymousPrefix, from)
 }
 
-// NetworkID returns the keyed hash of an address's network; 0 if the network is unknown or s is nil. Ids are stored, so what goes
-// into them never changes. The input is one block of SHA-256, which HMAC would make four.
+// NetworkID returns the keyed hash of an address's network, or 0 if the network is unknown or s is nil. Ids are stored, so the hash's
+// input must never change. It uses plain SHA-256 over the key and the address, which takes one block, where HMAC would take four.
 func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {
 	prefix := guest.NetworkOf(a)
 	if s == nil || !prefix.IsValid() {
@@ -49,26 +49,28 @@ func NetworkID(s *directory.GuestSecret, a netip.Addr) network.ID {
 	return max(id, 1) // 0 means unknown
 }
 
-// AddressGauge tells whether a node knows the IP addresses of its latest guests. The zero value has seen none.
+// AddressGauge tracks whether this node knows the IP addresses of its recent guests. Without them it cannot tell networks apart. The
+// zero value has seen no guests.
 type AddressGauge struct {
-	unknown atomic.Int32 // how many more were unknown than known, within about ±gaugeRange
+	unknown atomic.Int32 // the number of unknown addresses minus that of known addresses, clamped to about ±gaugeRange
 }
 
+// gaugeRange is small, so that a few guests are enough to change the result.
 const gaugeRange = 8
 
 // Note records the address of a guest.
 func (g *AddressGauge) Note(a netip.Addr) {
-	switch known, now := guest.NetworkOf(a).IsValid(), g.unknown.Load(); {
-	case known && now > -gaugeRange:
+	switch known, balance := guest.NetworkOf(a).IsValid(), g.unknown.Load(); {
+	case known && balance > -gaugeRange:
 		g.unknown.Add(-1)
-	case !known && now < gaugeRange:
+	case !known && balance < gaugeRange:
 		g.unknown.Add(1)
 	}
 }
 
-// MostlyUnknown reports whether most of the latest addresses were unknown. If there were none, or as many of each kind, it returns
-// suspected.
+// MostlyUnknown reports whether most recent addresses were unknown. If there were none, or equally many of each kind, it returns
+// suspected, the caller's own guess.
 func (g *AddressGauge) MostlyUnknown(suspected bool) bool {
-	now := g.unknown.Load()
-	return now > 0 || now == 0 && suspected
+	balance := g.unknown.Load()
+	return balance > 0 || balance == 0 && suspected
 }

@@ -17,15 +17,18 @@ import (
 // This file reads, creates and rotates that secret, which is stored in the directory (group 0). It has two keys: Identity, from
 // which holder ids are derived and which never changes, and Signing, which signs credentials and can be replaced.
 
+// directoryGroup is the Raft group that holds the cluster's shared data.
+const directoryGroup = 0
+
 // localSecret returns this replica's secret, or nil.
 func localSecret(set *replicas.Set) (s *directory.GuestSecret, err error) {
-	err = set.Reader(0).ViewDirectory(func(d *directory.Directory) { s = d.GuestSecret() })
+	err = set.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { s = d.GuestSecret() })
 	return s, err
 }
 
 // currentSecret returns the leader's secret, or nil.
 func currentSecret(ctx context.Context, set *replicas.Set) (*directory.GuestSecret, error) {
-	if err := set.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+	if err := set.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return nil, err
 	}
 	return localSecret(set)
@@ -47,15 +50,16 @@ func EnsureSecret(ctx context.Context, set *replicas.Set, now time.Time) (*direc
 	first := directory.GuestSecret{Created: now.UnixMilli(), Revision: 1}
 	rand.Read(first.Identity[:])
 	rand.Read(first.Signing[:])
-	if _, err := set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: first}); err != nil && !errors.Is(err, directory.ErrConflict) {
+	if _, err := set.Commit(ctx, directoryGroup, &directory.PutGuestSecret{GuestSecret: first}); err != nil && !errors.Is(err, directory.ErrConflict) {
 		return nil, err
 	}
 	return currentSecret(ctx, set)
 }
 
-// Verify returns the secret if valid accepts it, and otherwise the error invalid. A lagging node catches up before it rejects.
+// Verify checks a credential. It returns the secret if the function valid accepts the credential with that secret, and otherwise the
+// error invalid. A node whose replica may lag catches up before it rejects.
 func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*directory.GuestSecret) bool) (s *directory.GuestSecret, err error) {
-	err = set.RetryAfterCatchUp(ctx, 0, func() (err error) {
+	err = set.RetryAfterCatchUp(ctx, directoryGroup, func() (err error) {
 		s, err = localSecret(set)
 		if err == nil && (s == nil || !valid(s)) {
 			return invalid
@@ -65,41 +69,42 @@ func Verify(ctx context.Context, set *replicas.Set, invalid error, valid func(*d
 	return s, err
 }
 
-// anyKey reports whether valid accepts the signing key or, during an overlap, the previous one.
+// anyKey reports whether valid accepts the signing key or, for a while after a rotation, the previous signing key.
 func anyKey(s *directory.GuestSecret, now time.Time, valid func(key *[32]byte) bool) bool {
 	return valid(&s.Signing) || now.UnixMilli() < s.OldUntil && valid(&s.Old)
 }
 
-// Rotate replaces the signing key, and keeps the old key valid for the time overlap. request is the hash of an idempotency key: if
-// that request has set the current key, nothing changes. A zero request is never a retry.
+// Rotate replaces the signing key, and keeps the old key valid for the duration overlap. request is the hash of the call's idempotency
+// key, or zero if it has none. The secret records the request that made it, so a retry changes nothing and returns the present secret.
 func Rotate(ctx context.Context, set *replicas.Set, now time.Time, overlap time.Duration, request [16]byte) (*directory.GuestSecret, error) {
 	if request == [16]byte{} {
-		rand.Read(request[:]) // the commit itself may be retried
+		rand.Read(request[:]) // so that the loop below recognizes its own commit if that was retried
 	}
 
 	// Replace the secret that was read. If somebody else has replaced it first, read it and try again.
-	was, err := EnsureSecret(ctx, set, now)
-	for err == nil && was.Rotation != request {
-		next := directory.GuestSecret{Identity: was.Identity, Rotation: request, Created: now.UnixMilli(), Revision: was.Revision + 1}
+	current, err := EnsureSecret(ctx, set, now)
+	for err == nil && current.Rotation != request {
+		next := directory.GuestSecret{Identity: current.Identity, Rotation: request, Created: now.UnixMilli(), Revision: current.Revision + 1}
 		rand.Read(next.Signing[:])
 		if overlap > 0 {
-			next.Old = was.Signing
+			next.Old = current.Signing
 			next.OldUntil = next.Created + overlap.Milliseconds()
 		}
-		if _, err = set.Commit(ctx, 0, &directory.PutGuestSecret{GuestSecret: next, Replaces: was.Revision}); err == nil {
-			return &next, replicas.Applied(set.AwaitWrites(ctx, 0)) // so that this node no longer signs with the old key
+		if _, err = set.Commit(ctx, directoryGroup, &directory.PutGuestSecret{GuestSecret: next, Replaces: current.Revision}); err == nil {
+			return &next, replicas.Applied(set.AwaitWrites(ctx, directoryGroup)) // so that this node no longer signs with the old key
 		} else if !errors.Is(err, directory.ErrConflict) {
 			return nil, err
 		}
-		was, err = currentSecret(ctx, set)
+		current, err = currentSecret(ctx, set)
 		if err != nil {
 			return nil, replicas.MaybeApplied(err)
 		}
 	}
 
-	// This is a retry, so it must ask for the same overlap.
-	if err == nil && max(was.OldUntil-was.Created, 0) != overlap.Milliseconds() {
+	// Unless there was an error, this request has already made the present secret. A retry must ask for the same overlap as the
+	// original.
+	if err == nil && max(current.OldUntil-current.Created, 0) != overlap.Milliseconds() {
 		return nil, inventory.ErrIdempotencyMismatch
 	}
-	return was, err
+	return current, err
 }

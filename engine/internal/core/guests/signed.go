@@ -36,8 +36,9 @@ func seal(key *[32]byte, purpose, value string, expires int64, scope ...string) 
 	return text + "." + signature(key, purpose, strings.Join(scope, "\x00"), text)
 }
 
-// unseal returns the value in a result of seal, or "" if that is not valid. It accepts only the original spelling, since wrong
-// codes are counted by the text of their challenge.
+// unseal returns the value in a text that seal has made, or "" if the text is forged or has expired. It accepts only the exact text
+// that seal returns, and no other spelling of the expiry. Wrong guesses of a confirmation code are counted by the text of its sealed
+// challenge, so each other spelling would allow more guesses.
 func unseal(key *[32]byte, now time.Time, purpose, sealed string, scope ...string) string {
 	value, rest, _ := strings.Cut(sealed, ".")
 	digits, _, _ := strings.Cut(rest, ".")
@@ -65,14 +66,15 @@ func RefreshedHolder(s *directory.GuestSecret, now time.Time, venue, token strin
 	return holder, ok
 }
 
-// Link returns the token that opens a booking, the offer for an entry of a waiting list, or a TurnID. It depends on the address to
-// which it is sent, so it stops working when that is corrected or erased.
+// Link returns the token of a mailed link. id says what the link opens: a booking, the offer for an entry of a waiting list, or a
+// guest's turn in a waiting room (see TurnID). The signature covers the address to which the link is sent, so the link stops working
+// when that address is corrected or erased.
 func Link(key *[32]byte, id, email string) string {
 	return id + "." + signature(key, "link", id, strings.ToLower(email))
 }
 
-// OrderSubject returns the text that a link to a booking is signed for in place of the bare address. It includes the number of
-// reissues, so that a reissue of the tickets ends the link too.
+// OrderSubject returns what to pass as the email of a Link to a booking. It adds how often the booking's tickets have been reissued,
+// so that a reissue invalidates the link too.
 func OrderSubject(email string, reissues uint32) string {
 	if email == "" || reissues == 0 {
 		return email
@@ -85,8 +87,8 @@ func IsLink(s *directory.GuestSecret, now time.Time, link, id, email string) boo
 	return email != "" && anyKey(s, now, func(key *[32]byte) bool { return equal(link, Link(key, id, email)) })
 }
 
-// TurnID returns the id for the Link to a guest's admission. It contains the guest and the address, which a waiting room forgets when
-// the admission ends.
+// TurnID returns the id for a Link to a guest's admission from a waiting room. ticket is the guest's queue ticket. The id also
+// contains the holder id and the address, because the waiting room forgets both when the admission ends.
 func TurnID(ticket, holder, email string) string {
 	return ticket + "-" + publicid.Encoding.EncodeToString([]byte(email)) + "-" + strings.TrimPrefix(holder, HolderPrefix)
 }

@@ -13,20 +13,25 @@ import (
 // This file signs the JWTs of guests, buyers without an account. They have the form of the tokens that a shop signs for its own
 // buyers, but the key is derived from the cluster's secret.
 
-// KeyPrefix begins the key id (kid) of the cluster's own tokens, and the secret's revision ends it. Gateways of all releases take
-// it for the id of an API key, though no API key's id has a second underscore.
+// KeyPrefix begins the key id (kid) of the cluster's own tokens. The secret's revision follows it. It begins like the id of an API
+// key, so that gateways of all releases treat it as one. It cannot collide with a real API key, whose id has no second underscore.
 const KeyPrefix = "key_guests_"
 
-// tokenPrefix begins each result of Sign. Its 33 bytes fill whole groups of base64, so what follows does not change it.
+// neverExpires is the expiry of the present signing key.
+const neverExpires = 0
+
+// tokenPrefix is the text with which every token from Sign begins: the start of its JWT header, in base64. That start has 33 bytes, a
+// multiple of 3, so its encoding does not depend on the bytes that follow.
 var tokenPrefix = base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"HS256","kid":"` + KeyPrefix))
 
 // IsToken reports whether a bearer token looks like a result of Sign, valid or not.
 func IsToken(token string) bool { return strings.HasPrefix(token, tokenPrefix) }
 
-// Keys returns the secret, which may be nil, in the form of shops' keys, so that the same code verifies the tokens of both.
+// Keys returns the secret's signing keys in the form of shops' keys, so that the same code verifies the tokens of both. After a
+// rotation with an overlap, it includes the previous key. s may be nil.
 func Keys(s *directory.GuestSecret) (keys []*directory.Key) {
 	if s != nil {
-		keys = append(keys, keyOf(&s.Signing, s.Revision, 0))
+		keys = append(keys, keyOf(&s.Signing, s.Revision, neverExpires))
 		if s.OldUntil != 0 {
 			keys = append(keys, keyOf(&s.Old, s.Revision-1, s.OldUntil))
 		}
@@ -51,7 +56,7 @@ type Claims struct {
 
 // Sign returns a buyer's token.
 func Sign(s *directory.GuestSecret, c Claims) (string, error) {
-	key := keyOf(&s.Signing, s.Revision, 0)
+	key := keyOf(&s.Signing, s.Revision, neverExpires)
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, c)
 	token.Header["kid"] = key.ID
 	return token.SignedString([]byte(key.Signing))

@@ -68,21 +68,21 @@ func CheckHolder(v string) error {
 	if v == "" {
 		return Invalid("holder_id", "is required")
 	}
-	at := 0
+	position := 0
 	for _, c := range v {
-		at++
+		position++
 		if ' ' <= c && c <= '~' {
 			continue
 		}
 		if c == utf8.RuneError {
-			return Invalid("holder_id", "has a character at position %d that is not valid UTF-8, or half of a surrogate pair", at)
+			return Invalid("holder_id", "has a character at position %d that is not valid UTF-8, or half of a surrogate pair", position)
 		}
 		if !AllowedInNames(c) {
-			return Invalid("holder_id", "has %U at position %d: control characters, line breaks, and characters that are invisible, private or unassigned are not allowed", c, at)
+			return Invalid("holder_id", "has %U at position %d: control characters, line breaks, and characters that are invisible, private or unassigned are not allowed", c, position)
 		}
 	}
-	if at > MaxHolder {
-		return Invalid("holder_id", "has %d characters, at most %d are allowed", at, MaxHolder)
+	if position > MaxHolder {
+		return Invalid("holder_id", "has %d characters, at most %d are allowed", position, MaxHolder)
 	}
 	return nil
 }

@@ -19,8 +19,8 @@ const maxReturnURLLen = 500 // bytes
 
 // ParseReturnURL parses an address to which an admitted holder may be sent. The error says what is wrong with it.
 //
-// A standalone room guards a site as it is, and its admissions claim nothing. So it also accepts plain HTTP, and a bare path, which leads
-// to the queue page's own origin.
+// standalone means that the waiting room guards an existing web site and belongs to no event. Its admissions cannot claim seats, so
+// less is at stake: it also accepts plain HTTP, and a bare path, which leads to the queue page's own origin.
 func ParseReturnURL(raw string, standalone bool) (*url.URL, error) {
 	if len(raw) > maxReturnURLLen {
 		return nil, fmt.Errorf("has %d bytes; at most %d are allowed", len(raw), maxReturnURLLen)

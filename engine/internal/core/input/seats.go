@@ -39,7 +39,8 @@ func Seats(x *chart.Index, ids []string, limit int, seats []uint32) ([]uint32, e
 		if seats[i] == seats[i-1] {
 			id := x.ID(seats[i])
 			first := slices.Index(ids, id)
-			return nil, Invalid(fmt.Sprintf("seat_ids[%d]", first+1+slices.Index(ids[first+1:], id)), "seat %s is listed twice", id)
+			second := first + 1 + slices.Index(ids[first+1:], id)
+			return nil, Invalid(fmt.Sprintf("seat_ids[%d]", second), "seat %s is listed twice", id)
 		}
 	}
 	return seats, nil

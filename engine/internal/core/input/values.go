@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
+// This file holds the checks of single fields that many requests share. Their errors are of type *invalid.FieldError, and field is the
+// name of the field in the API.
+
 // MaxKeyLen is the maximum length of an idempotency key, in characters.
 const MaxKeyLen = 128
 

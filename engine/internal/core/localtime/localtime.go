@@ -38,7 +38,8 @@ func Parse(text, timezone string) (time.Time, error) {
 	return t, err
 }
 
-// localTime matches a date, a time, and the abbreviation of a zone. Where there is none in use, the tz database has the offset.
+// localTime matches a date, a time, and optionally the abbreviation of a zone. For zones without a customary abbreviation, the tz
+// database uses the offset instead, such as +04.
 var localTime = regexp.MustCompile(`^([\d-]+)[ T]([\d:.,]+)(?: ([A-Za-z]{3,5}|[+-]\d\d(?:\d\d)?))?$`)
 
 // parse reads a trimmed text in either form, without checking the range.
@@ -91,9 +92,9 @@ func inZone(clock time.Time, zone *time.Location, abbreviation string) (time.Tim
 	return clock, fmt.Errorf("occurs twice in %s because clocks go back: write %s or %s", zone, found[0].Format(time.RFC3339), found[1].Format(time.RFC3339))
 }
 
-// Occurrences returns the times at which clocks in the zone show the date and time that clock has in UTC, the earlier one first:
-// none if clocks go forward over it, two if they go back. It relies on clock changes being smaller than a day and more than two
-// days apart.
+// Occurrences returns the instants at which clocks in the zone show a given date and time, the earlier one first. That date and time
+// is passed in clock, as a time in UTC. There is usually one instant, none if clocks go forward over it, and two if they go back.
+// Occurrences relies on clock changes being smaller than a day and more than two days apart.
 func Occurrences(clock time.Time, zone *time.Location) (found []time.Time) {
 	// Try the zone's offset of the day before and that of the day after. An offset fits if it is in force at the resulting time.
 	for _, shift := range []time.Duration{-24 * time.Hour, 24 * time.Hour} {

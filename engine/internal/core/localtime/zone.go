@@ -41,7 +41,8 @@ func Zone(name string) *time.Location {
 	return zone
 }
 
-// load returns a zone, or UTC and false. It also takes the names that only earlier releases accepted for an event.
+// load returns a zone, or UTC and false if it is unknown. It also accepts names such as posix/Europe/Berlin, which earlier releases
+// allowed and stored events may still have.
 func load(name string) (*time.Location, bool) {
 	name = trimZonePrefix(name)
 	if zone, ok := zones.Load(name); ok {
@@ -60,12 +61,12 @@ func load(name string) (*time.Location, bool) {
 // systemZones is where time.LoadLocation looks first on macOS.
 var systemZones = os.DirFS("/usr/share/zoneinfo")
 
-// isMiscased reports whether a file in dir has this path, but in other case. The file system of macOS would open Europe/BERLIN,
-// which is no time zone on any other node.
+// isMiscased reports whether dir has a file whose path differs from name only in case. The file system of macOS would open
+// Europe/BERLIN, which is no time zone on any other node.
 func isMiscased(dir fs.FS, name string) bool {
 	at := "."
 	for segment := range strings.SplitSeq(name, "/") {
-		entries, _ := fs.ReadDir(dir, at) // without it, the zone came from elsewhere
+		entries, _ := fs.ReadDir(dir, at) // if this fails, the zone was not loaded from dir
 		if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == segment }) {
 			return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return strings.EqualFold(e.Name(), segment) })
 		}
@@ -104,28 +105,4 @@ func suggestZone(name string) string {
 		}
 	}
 	return "Europe/Berlin"
-}
-
-// NextDay returns the first moment after a date in a zone. Clocks may go forward at midnight, which then does not exist,
-// or back to midnight or across it, which then comes twice. So the search starts at noon of the next day and goes back
-// over such changes.
-func NextDay(date time.Time, zone *time.Location) time.Time {
-	next := date.AddDate(0, 0, 1)
-	t := time.Date(next.Year(), next.Month(), next.Day(), 12, 0, 0, 0, zone)
-	for {
-		// Go back to midnight by t's offset. That is right unless the offset has changed since then.
-		changed, _ := t.ZoneBounds()
-		h, m, s := t.Clock()
-		midnight := t.Add(-(time.Duration(h)*time.Hour + time.Duration(m)*time.Minute + time.Duration(s)*time.Second + time.Duration(t.Nanosecond())))
-		if changed.IsZero() || midnight.After(changed) {
-			return midnight
-		}
-
-		// If the change itself began the day, it is the answer. Otherwise continue from just before it.
-		before := changed.Add(-time.Nanosecond)
-		if before.Day() != next.Day() {
-			return changed
-		}
-		t = before
-	}
 }

@@ -18,14 +18,18 @@ type Counts struct {
 	Claims []Claims             // by the number of the pattern: a map would slow down every claim
 	routes []prometheus.Counter // the patterns that the router chose, indexed in the same way
 
-	fresh, known, refused, failed prometheus.Counter // joins
-	admitted                      prometheus.Counter
-	admissions                    map[string]prometheus.Counter // the other results
+	// These count joins to waiting rooms. A join is known if its holder was already in the queue.
+	fresh, known, refused, failed prometheus.Counter
+
+	// These count the checks of admissions, the permissions to claim that a waiting room gives.
+	admitted   prometheus.Counter            // the admission was accepted
+	admissions map[string]prometheus.Counter // the other results, by label
 }
 
 // Claims counts the claims of one allocation pattern (an engine.Mode) by result.
 type Claims struct{ Granted, Unavailable, Refused, Failed prometheus.Counter }
 
+// admissionResult pairs an error that rejects an admission with its label in the metrics.
 type admissionResult struct {
 	name string
 	err  error
@@ -75,8 +79,8 @@ func NewCounts(reg *Registry, patterns []string) (*Counts, error) {
 	return c, nil
 }
 
-// NewAlarms returns the counter of problems that need an operator. It is separate from Counts because the guard of the embedder's
-// code needs it first.
+// NewAlarms returns the counter of problems that need an operator. It is separate from Counts because it is needed earlier, by the
+// guard.Guard that catches panics in the embedding application's code.
 func NewAlarms() prometheus.Counter {
 	return prometheus.NewCounter(prometheus.CounterOpts{
 		Namespace: "usher", Name: "checkout_alarms_total",
@@ -120,8 +124,9 @@ func (c *Counts) Joins(n, fresh int, err error) {
 	}
 }
 
-// AdmissionOfClaim counts the admission of a claim that ended with err. It is granted, unless the log has rejected the
-// admission itself, or the claim was to begin the session and has failed.
+// AdmissionOfClaim counts the admission check of a claim that ended with err. The admission counts as granted even if the claim was
+// refused, with two exceptions: err rejects the admission itself, or the engine failed on the claim that was to begin the buyer's
+// shopping session, which begins says.
 func (c *Counts) AdmissionOfClaim(err error, begins bool) {
 	ofAdmission := func(r admissionResult) bool { return errors.Is(err, r.err) }
 	rejectedAdmission := err != nil && slices.ContainsFunc(admissionResults, ofAdmission)

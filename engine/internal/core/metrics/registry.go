@@ -10,11 +10,11 @@ import (
 	"github.com/usherhq/usher/engine/guard"
 )
 
-// Registry records what was registered with the embedder's Registerer, so that Close can unregister it. The next engine
+// Registry records what was registered with the embedder's Registerer, so that Forget can unregister it. The next engine
 // can then use the same Registerer.
 type Registry struct {
 	prometheus.Registerer
-	guard *guard.Guard
+	guard *guard.Guard // catches panics in the Registerer, which is the embedding application's code
 	mu    sync.Mutex
 	list  []prometheus.Collector
 }

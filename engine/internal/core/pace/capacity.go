@@ -1,18 +1,22 @@
 package pace
 
-// This file estimates how much load a shop can take. The shop's reports are summed over windows of ten seconds, and a window is
-// healthy if few of its responses were slow. The estimate is set at the end of each overload, and creeps up while the shop is
-// healthy. regulator.go turns it into a pace of admissions.
+// This file estimates how much load, in requests a minute, a shop can take. The shop reports its responses, and the reports are summed
+// over windows of ten seconds. A window is healthy if few of its responses were slow, and an "overload" is a run of windows that are
+// not. At the end of each overload, the estimate sets a "target", the load to aim at. The target then creeps up while the shop is
+// healthy. regulator.go turns it into a waiting room's pace of admissions.
+//
+// A measurement describes one window. It is "timed" if the window's length is known, so that its load is reliable, and "binding" if
+// people are waiting because of the pace.
 
 const (
 	severeShare  = 0.15 // an overload is severe if a window has more than this share of slow responses
-	briefShare   = 0.4  // and brief if none has this share
+	briefShare   = 0.4  // an overload is brief if no window reaches this share
 	severeMargin = 0.87 // the target after a severe overload, as a fraction of the load at which the shop became slow
-	mildMargin   = 1.05 // the same after a mild one, which may have been chance
+	mildMargin   = 1.05 // the target, as such a fraction, after a mild overload, which may have been chance
 	retreat      = 0.95 // each further overload leaves at most this fraction of the target
 
-	// If the load before an overload was below steep times its first load, the average of that first window understates the capacity.
-	// The estimate is then at least peakFraction of the overload's highest load.
+	// A rise in load is steep if the load before the overload was below this fraction of the overload's first load. The average of the
+	// first window then understates the capacity, so the estimate is at least peakFraction of the overload's highest load.
 	steep        = 0.7
 	peakFraction = 0.95
 
@@ -35,8 +39,8 @@ type overload struct {
 	crowded             bool    // people waited when it began
 	before, first, last float64 // the loads of the window before it, and of its own first and last
 	peak                float64 // its highest load
-	worstShare          float64
-	nearlyIdle          int // windows with less than a quarter of the first load
+	worstShare          float64 // the highest share of slow responses in any of its windows
+	nearlyIdle          int     // windows with less than a quarter of the first load
 }
 
 // beginOverload notes that the shop has become slow, unless it already is. before is the previous window, and binding means that
@@ -54,7 +58,7 @@ func (c *capacityEstimate) beginOverload(before measurement, binding bool) {
 // learn updates the estimate with a window that has ended.
 func (c *capacityEstimate) learn(m measurement) {
 	switch {
-	case !m.timed:
+	case !m.timed: // its load is only a guess
 	case c.overload != nil && !m.isHealthy():
 		c.overload.add(m)
 	case c.overload != nil:
@@ -79,26 +83,29 @@ func (o *overload) add(m measurement) {
 
 // endOverload sets a new target from the overload that has just ended.
 func (c *capacityEstimate) endOverload() {
-	o := c.overload
+	ended := c.overload
 	c.overload = nil
 	// A shop that is slow without a crowd, or without load, has some other problem.
-	if !o.crowded || o.nearlyIdle >= 2 || o.first == 0 {
+	if !ended.crowded || ended.nearlyIdle >= 2 || ended.first == 0 {
 		return
 	}
 
 	// Estimate the load at which the shop became slow.
-	c.slowAt = max(o.before, o.first, o.last)
-	if o.before < o.first*steep {
-		c.slowAt = max(c.slowAt, o.peak*peakFraction)
+	c.slowAt = max(ended.before, ended.first, ended.last)
+	if ended.before < ended.first*steep {
+		c.slowAt = max(c.slowAt, ended.peak*peakFraction)
 	}
-	if o.worstShare < briefShare { // an alarm has ended it within a window, whose average load therefore says little
+
+	// A brief overload was ended within a window, by an emergency cut of the pace. That window's average load is too low to go by, so
+	// do not estimate below the present target.
+	if ended.worstShare < briefShare {
 		c.slowAt = max(c.slowAt, c.target)
 	}
 
 	// Aim below that load after a severe overload, and always below the previous target.
 	target := c.slowAt * mildMargin
 	c.calm = 0
-	if o.worstShare > severeShare {
+	if ended.worstShare > severeShare {
 		target = c.slowAt * severeMargin
 		c.calm = -restWindows
 	}

@@ -44,26 +44,28 @@ func (c Counts) slowShare() float64 { return float64(c.Slow) / float64(max(c.Req
 // Input holds the state of a line, one queue of a waiting room, and what was measured since the last step.
 type Input struct {
 	Now       time.Time
-	Limit     uint32 // new_per_minute
+	Limit     uint32 // the highest pace allowed, the setting new_per_minute
 	Admitting bool   // the line has opened, and is not paused
 	Binding   bool   // people wait, and only because of the pace
-	Admitted  uint32
+	Admitted  uint32 // how many people were admitted
 
-	ClaimLatency time.Duration
+	ClaimLatency time.Duration // the 99th percentile
 	Payments     Counts
 	Shop         Counts    // the sum of the shop's reports
-	ReportedAt   time.Time // when the last of these arrived; zero: there was none
+	ReportedAt   time.Time // when the shop's last report arrived; zero if none did since the last step
 }
 
 // Decision is a pace with its explanation.
 type Decision struct {
-	Pace uint32
-	waitroom.Pacing
+	Pace            uint32
+	waitroom.Pacing // what limits the pace, and whether the shop sends reports
 }
 
 // Controller decides the pace of one line.
 type Controller struct {
-	last     Decision
+	last Decision // the result of the previous Step
+
+	// Each of these allows some pace. A brake sets no limit until it is tightened, while the shop always has a pace.
 	claims   brake
 	payments brake
 	shop     shop
@@ -112,7 +114,7 @@ func (c *Controller) Step(in Input) Decision {
 		lowest = c.claims.pace
 		c.last.Bottleneck = waitroom.SlowClaims
 	}
-	c.last.Pace = min(uint32(lowest+1e-6), in.Limit) // 420 × 0.7 must not be rounded down to 293
+	c.last.Pace = min(uint32(lowest+1e-6), in.Limit) // the 1e-6 keeps a float error from truncating, say, 420 × 0.7 to 293
 	return c.last
 }
 

@@ -9,21 +9,24 @@ import "github.com/usherhq/usher/waitroom"
 // the shop is slow would swing between overload and idleness. So the regulator overloads the shop once, to learn its capacity. From
 // then on, the pace is a target load below that capacity, divided by the requests of a visit.
 //
+// A "visit" is all requests of one admitted person. A window is healthy if few of its responses were slow. An "alarm" is an emergency
+// cut of the pace in the middle of a window.
+
 // The constants here and in capacity.go were tuned on the simulated shops of goal_test.go.
 const (
 	growth    = 1.6  // the factor by which the pace grows in a window, while the capacity is unknown
 	settled   = 1.15 // if the load per admission grows by more than this in a window, visits are still piling up
 	alarmCut  = 0.05 // what remains of the pace after an alarm
 	gainBelow = 0.06 // the fraction of the distance to the target load that one window corrects, from below
-	gainAbove = 0.3  // the same from above
+	gainAbove = 0.3  // the fraction that one window corrects when the load is above the target
 	foresight = 1.4  // for how many windows a rising load is expected to go on rising
 
-	// The averages cover at least this many windows, and this many visits.
+	// The moving averages cover at least memoryWindows windows, and at least the duration of memoryVisits visits.
 	memoryWindows = 5
 	memoryVisits  = 1.7
 )
 
-// shopFloor lets one visitor in for each Window, whose requests show when the shop has recovered.
+// shopFloor is the lowest pace. It admits one visitor in each window, whose requests show when the shop has recovered.
 const shopFloor = 6
 
 // measurement describes one window of the shop.
@@ -33,31 +36,22 @@ type measurement struct {
 	sustained  bool    // they have done so for most of the window
 	timed      bool    // false for a first report, which covers an unknown period. Its rates are guesses
 	load       float64 // requests a minute
-	admissions float64 // a minute
+	admissions float64 // admissions a minute
 }
 
 // regulator turns measurements of the shop into a pace.
 type regulator struct {
-	pace     float64
-	wasSlow  bool // the shop is why the pace is not higher
+	pace     float64 // the pace that the shop allows, in admissions a minute
+	wasSlow  bool    // the shop's slowness is what limits the pace
 	capacity capacityEstimate
-	previous measurement
+	previous measurement // the window before the present one
 
 	// The ratio of these averages is the number of requests in a visit.
 	averageLoad, averageAdmissions float64
-	// entryCost bounds the requests of a visit's first window, and so how much an admission adds to the next load; 0: unknown.
+
+	// entryCost is an upper bound on the requests that a visitor makes in their first window, and so on how much one admission adds to
+	// the next window's load. It is the lowest ratio of load to admissions seen lately, or 0 while unknown.
 	entryCost float64
-}
-
-// alarm nearly stops admissions without waiting for the window's end, because each of them would prolong the overload.
-func (r *regulator) alarm(binding bool) {
-	r.noteSlow(binding)
-	r.pace = max(r.pace*alarmCut, shopFloor)
-}
-
-func (r *regulator) noteSlow(binding bool) {
-	r.wasSlow = true
-	r.capacity.beginOverload(r.previous, binding)
 }
 
 // judge sets the pace at the end of a window.
@@ -68,6 +62,8 @@ func (r *regulator) judge(m measurement) {
 	r.learnVisits(m)
 	r.capacity.learn(m)
 
+	// Cut the pace if the shop is slow. If it is healthy, follow the demand while nobody waits, probe for the capacity while that is
+	// unknown, and otherwise aim at the target load.
 	switch {
 	case m.isSlow():
 		r.pace = min(r.pace, r.useful(m)) * cut
@@ -83,12 +79,26 @@ func (r *regulator) judge(m measurement) {
 	r.previous = m
 }
 
+// alarm nearly stops admissions without waiting for the window's end, because each of them would prolong the overload.
+func (r *regulator) alarm(binding bool) {
+	r.noteSlow(binding)
+	r.pace = max(r.pace*alarmCut, shopFloor)
+}
+
+func (r *regulator) noteSlow(binding bool) {
+	r.wasSlow = true
+	r.capacity.beginOverload(r.previous, binding)
+}
+
 // learnVisits updates the moving averages of load and admissions, and the estimate of entryCost.
 func (r *regulator) learnVisits(m measurement) {
 	memory := max(memoryWindows, memoryVisits*r.visitWindows())
 	r.averageLoad += (m.load - r.averageLoad) / memory
 	r.averageAdmissions += (m.admissions - r.averageAdmissions) / memory
-	if !m.timed || m.admissions == 0 || m.binding && !m.sustained { // the reports lag behind a crowd that has just come
+
+	// Learn entryCost only from a window with reliable rates. When a crowd has only just come, the reports still lag behind its
+	// admissions.
+	if !m.timed || m.admissions == 0 || m.binding && !m.sustained {
 		return
 	}
 	cost := max(m.load/m.admissions, 1)
@@ -103,7 +113,9 @@ func (r *regulator) visitWindows() float64 {
 	if r.entryCost == 0 {
 		return 0
 	}
-	return min(r.averageLoad/max(r.averageAdmissions, 1)/r.entryCost, 60)
+	const maxWindows = 60
+	requestsPerVisit := r.averageLoad / max(r.averageAdmissions, 1)
+	return min(requestsPerVisit/r.entryCost, maxWindows)
 }
 
 // useful returns the highest pace that the present demand justifies. A higher one is untested, and would let a sudden crowd in at once.
@@ -118,13 +130,14 @@ func (r *regulator) useful(m measurement) float64 {
 func (r *regulator) followDemand(m measurement) {
 	useful := r.useful(m)
 	r.pace = min(r.pace+max(step, r.pace/10), useful)
-	if r.pace == useful && !m.binding { // the rush is over, and the next may find another shop
+	if r.pace == useful && !m.binding { // the rush is over, and the shop's capacity may differ by the next one
 		r.wasSlow = false
 		r.capacity = capacityEstimate{}
 	}
 }
 
-// probe raises the pace whenever the load has shown the whole effect of the present one.
+// probe searches for the shop's capacity. It raises the pace whenever the load has settled, and so shows the whole effect of the
+// present pace.
 func (r *regulator) probe(m measurement) {
 	// The load per admission is still growing. Both sides are multiplied out, since admissions may be 0.
 	pilingUp := m.load*r.previous.admissions > settled*r.previous.load*m.admissions
@@ -139,7 +152,7 @@ func (r *regulator) probe(m measurement) {
 // followTarget sets the pace that causes the target load in the long run, and corrects it by the present distance from that load.
 func (r *regulator) followTarget(m measurement) {
 	target := r.capacity.target
-	steady := target * r.averageAdmissions / max(r.averageLoad, 1)
+	steady := target * r.averageAdmissions / max(r.averageLoad, 1) // the target load, divided by the requests of a visit
 	expectedLoad := m.load + foresight*max(m.load-r.previous.load, 0)
 	gain := gainBelow
 	if expectedLoad > target {

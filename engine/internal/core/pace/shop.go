@@ -6,15 +6,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file collects a shop's health reports into windows, and hands each window to the regulator, which sets the waiting room's
-// pace. A step is one second. The pace is binding while people wait only because of it.
+// This file collects a shop's health reports into windows of about ten seconds, and hands each window to the regulator, which computes
+// the pace of admissions that the shop allows. It is called once a second, which is a "step". The pace is "binding" while people wait
+// only because of it. Slow claims or payments can hold the waiting room's pace lower still, by a "brake".
 
 const (
 	// Silence is the time without a report after which reports count as stopped.
 	Silence = 30 * time.Second
-	// firstReportSteps is for how many steps people wait at the starting pace before the room concludes that its shop does not report.
+
+	// If people have waited for more than firstReportSteps steps without any report, the room concludes that its shop does not report.
 	firstReportSteps = 15
-	// sustainedSteps is most of a Window.
+
+	// sustainedSteps is in how many steps of a window the pace must be binding for the demand to count as sustained.
 	sustainedSteps = 8
 	// jitter is how much earlier than after a Window a report may arrive and still end that window.
 	jitter = 500 * time.Millisecond
@@ -32,14 +35,14 @@ func (c Counts) isSlow() bool    { return !c.isHealthy() && c.Slow >= minSlowRes
 // shop holds the pace that the shop allows, and the window of reports that is being collected.
 type shop struct {
 	regulator
-	reports    waitroom.Reports
+	reports    waitroom.Reports // whether reports are arriving, have stopped, or have never come
 	lastReport time.Time
 
 	// A window begins and ends with a report, so that its request rate is right at any interval of the reports.
 	began        time.Time // zero: the next report begins a window
-	counts       Counts
-	admitted     uint32
-	bindingSteps int
+	counts       Counts    // the sum of the window's reports
+	admitted     uint32    // the people admitted in the window
+	bindingSteps int       // the window's steps in which the pace was binding
 }
 
 func newShop(now time.Time, from Decision) shop {
@@ -82,7 +85,7 @@ func (s *shop) step(in Input, last Decision) {
 	}
 	switch {
 	case !in.Admitting || s.reports == waitroom.ReportsStopped:
-		s.beginWindow(time.Time{})
+		s.beginWindow(time.Time{}) // discard the window; the next report begins a new one
 	case s.reports == waitroom.NoReports:
 		s.rampUp(binding)
 	case reported && in.ReportedAt.Sub(s.began) >= Window-jitter:
@@ -92,7 +95,8 @@ func (s *shop) step(in Input, last Decision) {
 	s.pace = min(s.pace, float64(in.Limit))
 }
 
-// rampUp raises the pace of a room whose shop has never reported.
+// rampUp raises the pace of a room whose shop has never reported: up to waitroom.StartPace at first, and exponentially once people
+// have waited for long enough.
 func (s *shop) rampUp(binding bool) {
 	if binding && s.bindingSteps > firstReportSteps {
 		s.pace *= growth
@@ -118,7 +122,7 @@ func (s *shop) measure(binding bool) measurement {
 	}
 	m.load = float64(s.counts.Requests) / period.Minutes()
 	m.admissions = float64(s.admitted) / period.Minutes()
-	if !m.timed { // the admissions may be those of hours
+	if !m.timed { // the window's start is unknown, so its admissions may have taken hours
 		m.admissions = min(m.admissions, s.pace)
 	}
 	return m

@@ -40,25 +40,29 @@ var (
 
 // Code is a booking code that ParseCode has read.
 type Code struct {
-	body uint64 // bodyBits
-	tag  uint32
+	body uint64 // the booking's encrypted number, of bodyBits bits
+	tag  uint32 // the event's tag, without its mask
 }
 
 // groupStride spreads the groups over the tags, so that the first events of all groups have different ones.
 const groupStride = 97
 
+// tagOf returns the tag of an event, a short hash of its Raft group and its number there.
 func tagOf(group int, event uint32) uint32 { return (event + uint32(group)*groupStride) % CodeTags }
 
 // FirstEvent returns the lowest number of an event of a group that can have the code. The others follow every CodeTags.
 func (c Code) FirstEvent(group int) uint32 { return (c.tag - tagOf(group, 0)) % CodeTags }
 
-// mask keeps the codes of an event from having two digits in common, which would make them harder to tell apart.
+// mask returns a multiplicative hash of the body, with which the tag is XORed for printing. Without it, all codes of an event would
+// have two digits in common, and be harder to tell apart.
 func (c Code) mask() uint32 { return uint32(c.body * 0x9e3779b97f4a7c15 >> (64 - tagBits)) }
 
 // String returns the code as it is printed.
 func (c Code) String() string {
 	bits := c.body<<tagBits | uint64(c.tag^c.mask())
 	bits = bits<<5 | checkDigit(bits)
+
+	// Write the digits from right to left, five bits each, with a dash in the middle.
 	var text [codeDigits + 1]byte
 	for i := len(text) - 1; i >= 0; i-- {
 		text[i] = '-'
@@ -115,19 +119,24 @@ func ParseCode(text string) (Code, error) {
 
 // Code returns the code of a booking.
 func (c *Ciphers) Code(group int, event, booking uint32) Code {
-	return Code{permute(c.cipherFor(Booking, booking), uint64(booking), false), tagOf(group, event)}
+	const decrypt = false
+	return Code{body: permute(c.cipherFor(Booking, booking), uint64(booking), decrypt), tag: tagOf(group, event)}
 }
 
-// Bookings appends the numbers whose code this is, in an event that has the code's tag. There is at most one for each era (the time
-// between two restores), and the caller must check whether it was assigned. The code of a booking that a restore has lost fits no
-// number.
+// Bookings appends to buf the booking numbers that have this code, in an event with the code's tag. Each restore from a backup begins
+// an "era", whose new bookings use a new cipher. So Bookings decrypts the code with the cipher of every era, and keeps a result if
+// that number belongs to that era. The caller must check whether such a booking exists. The code of a booking that a restore has lost
+// yields no number.
 func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 	for i := range len(c.past) + 1 {
 		block := c.now.cipher
 		if i < len(c.past) {
 			block = c.past[i].cipher
 		}
-		if n := permute(block, code.body, true); n > 0 && n>>32 == 0 && c.cipherFor(Booking, uint32(n)) == block {
+		const decrypt = true
+		n := permute(block, code.body, decrypt)
+		isBookingNumber := n > 0 && n>>32 == 0
+		if isBookingNumber && c.cipherFor(Booking, uint32(n)) == block {
 			buf = append(buf, uint32(n))
 		}
 	}
@@ -144,6 +153,8 @@ func permute(c cipher.Block, v uint64, decrypt bool) uint64 {
 		if decrypt {
 			round = rounds - 1 - round
 		}
+
+		// Encrypt one half together with the round's number, and XOR the result into the other half. The halves swap roles each round.
 		*block = [aes.BlockSize]byte{byte(bookingCode), byte(round)}
 		binary.BigEndian.PutUint32(block[4:], halves[1-round%2])
 		c.Encrypt(block[:], block[:])

@@ -11,13 +11,16 @@ import (
 // This file has the ids that are scanned or issued at the door: it parses the ids of tickets and season passes, and makes and
 // parses the ids of check-ins. An id is a prefix and then, in base 32: the group (1 byte), the event's number (3 bytes), the
 // record's numbers (4 bytes each), and a MAC, a signature that only the event's ciphers can make.
+//
+// A restore from a backup begins a new "era", whose bookings get their ids from a new cipher. An id is verified by making it again,
+// and comparing the texts.
 
 // TicketID is the id of a ticket or a season pass, as ParseTicket or ParsePass has read it. Verify it with MadeWith.
 type TicketID struct {
 	Group                int
-	Event, Booking, Code uint32
-	kind                 Kind
-	text                 string
+	Event, Booking, Code uint32 // Code identifies the ticket or the pass within its booking
+	kind                 Kind   // ticket or pass
+	text                 string // the whole id, with a ticket's prefix even for a pass
 }
 
 // ParseTicket reads the id of a ticket. ok is false if text is not one.
@@ -25,7 +28,7 @@ func ParseTicket(text string) (id TicketID, ok bool) {
 	var b [ticketPlain + macLen]byte
 	digits, ok := strings.CutPrefix(text, ticketPrefix)
 	if ok && len(text) == ticketLen+eraDigits {
-		digits = digits[eraDigits:] // MadeWith checks these
+		digits = digits[eraDigits:] // skip the digits that name the era; MadeWith checks them
 	}
 	if !ok || !decode(b[:], digits) {
 		return TicketID{}, false

@@ -1,9 +1,9 @@
 // Package publicid encodes and parses public ids, and the cursors of lists.
 //
-// An id contains the place of a thing (group, event, number), so that any node finds it. Ten more
-// bytes make ids impossible to guess, because only the event's secret can produce them. They are
-// the first bytes of AES over one block with the kind and the place. No two ids have the same
-// block, and on distinct blocks a block cipher is a pseudo-random function.
+// An id contains the location of a record: its Raft group, its event's number there, and its own number. So any node can find the
+// record. A MAC of ten bytes follows, which makes ids impossible to guess, because only the event's secret can produce it. The MAC is
+// the start of one AES block that encrypts the kind and the location. That is sound because no two ids have the same block, and on
+// distinct blocks a block cipher is a pseudo-random function.
 //
 // Ciphers makes ids, Parse reads them, and ID.MadeWith verifies them. Ciphers.Code makes the short codes
 // of bookings. SealPosition and OpenPosition are for positions in lists, which are not secret. The package is pure.
@@ -63,9 +63,10 @@ type ID struct {
 	mac    [macLen]byte
 }
 
-// era holds the cipher for the numbers that were assigned since a restore.
+// era holds the cipher for the holds and bookings of one period: from the event's creation or a restore from a backup, until the next
+// restore.
 type era struct {
-	hold, booking uint64 // the first number of each kind; in a waiting room, hold is for queue tickets
+	hold, booking uint64 // the first hold number and booking number of the era; in a waiting room, hold is for queue tickets
 	cipher        cipher.Block
 	at            int64 // the time of the restore, in unix ms; 0: none is recorded
 }
@@ -76,7 +77,7 @@ type era struct {
 // else's hold.
 type Ciphers struct {
 	secret [32]byte
-	now    era
+	now    era   // the present era
 	past   []era // earlier eras, oldest first; the first one includes every number
 }
 
@@ -99,8 +100,9 @@ func NewCiphers(secret [32]byte, eras []inventory.Era) (c Ciphers, err error) {
 	return c, nil
 }
 
-// At returns the ciphers for a record whose own number does not identify its era, such as a waiting list entry. The era is that of
-// salt or, if salt is nil, that of hold: the event's next hold number when the record was created.
+// At returns the ciphers for a record whose own number does not identify its era, such as a waiting list entry. salt is the salt of
+// the era in which the record was created, from which that era's key is derived. If salt is nil, the era is found from hold, which is
+// the number that the event's next hold had at that time.
 func (c *Ciphers) At(hold uint32, salt []byte) Ciphers {
 	if salt == nil {
 		return Ciphers{now: era{cipher: c.cipherFor(Hold, hold)}}
@@ -113,6 +115,7 @@ func (c *Ciphers) At(hold uint32, salt []byte) Ciphers {
 	return Ciphers{now: era{cipher: block}}
 }
 
+// saltedKey derives the key of an era that began with a restore.
 func saltedKey(secret [32]byte, salt []byte) [32]byte {
 	return sha256.Sum256(append(secret[:], salt...))
 }
@@ -152,7 +155,8 @@ func (c *Ciphers) ID(kind Kind, group int, event, number uint32) string {
 // Put writes an id into text, for callers that write many ids into one buffer.
 func (c *Ciphers) Put(text *[Len]byte, kind Kind, group int, event, number uint32) {
 	var raw [plainLen + macLen]byte
-	mac := macOf(c.cipherFor(kind, number), (*[aes.BlockSize]byte)(text[:]), kind, group, event, number)
+	scratch := (*[aes.BlockSize]byte)(text[:]) // text is overwritten below, so its start can serve as the AES block
+	mac := macOf(c.cipherFor(kind, number), scratch, kind, group, event, number)
 	raw[0] = byte(group)
 	raw[1] = byte(event >> 16)
 	raw[2] = byte(event >> 8)
@@ -187,15 +191,18 @@ func encode(dst, raw []byte) {
 		bits += 8
 	}
 	for k := 0; bits > 0; k++ {
-		dst[k] = alphabet[acc<<5>>bits&31]
+		dst[k] = alphabet[acc<<5>>bits&31] // the top five of the remaining bits
 		bits -= 5
 	}
 }
 
-// digitValues maps each digit of alphabet to its value, and all other bytes to 255.
+// notDigit marks the bytes that are not in alphabet.
+const notDigit = 255
+
+// digitValues maps each digit of alphabet to its value, and all other bytes to notDigit.
 var digitValues = func() (values [256]byte) {
 	for i := range values {
-		values[i] = 255
+		values[i] = notDigit
 	}
 	for i := range len(alphabet) {
 		values[alphabet[i]] = byte(i)
@@ -203,8 +210,8 @@ var digitValues = func() (values [256]byte) {
 	return values
 }()
 
-// decode fills dst. It returns false if encode would not have made these digits from it. It is faster than Encoding, because leases are
-// renewed often.
+// decode reads base 32 digits into dst. It returns false unless the digits are exactly what encode writes for len(dst) bytes. It is
+// faster than Encoding, which matters because every renewal of a lease parses an id.
 func decode(dst []byte, digits string) bool {
 	if len(digits) != Encoding.EncodedLen(len(dst)) {
 		return false
@@ -213,7 +220,7 @@ func decode(dst []byte, digits string) bool {
 	bits := 0
 	for i := range len(digits) {
 		v := digitValues[digits[i]]
-		if v == 255 {
+		if v == notDigit {
 			return false
 		}
 		acc = acc<<5 | uint32(v)

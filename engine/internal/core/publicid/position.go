@@ -12,7 +12,8 @@ const positionVersion = 1
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// SealPosition returns the text for a position; list names the list.
+// SealPosition returns the opaque text for a position. numbers is the position in the caller's own encoding, and list names the list.
+// The text is not secret, and its checksum detects mistakes but not forgery.
 func SealPosition(numbers []byte, list ...string) string {
 	b := append([]byte{positionVersion}, numbers...)
 	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, positionSum(b, list)))
@@ -22,12 +23,13 @@ func SealPosition(numbers []byte, list ...string) string {
 // is false if SealPosition did not make text for the same list.
 func OpenPosition(text string, list ...string) (numbers []byte, ok bool) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
-	if err != nil || len(b) < 5 || b[0] != positionVersion {
+	const versionSize, sumSize = 1, 4 // bytes
+	if err != nil || len(b) < versionSize+sumSize || b[0] != positionVersion {
 		return nil, false
 	}
-	rest := b[:len(b)-4]
-	sum := binary.BigEndian.Uint32(b[len(b)-4:])
-	return rest[1:], positionSum(rest, list) == sum
+	rest := b[:len(b)-sumSize]
+	sum := binary.BigEndian.Uint32(b[len(b)-sumSize:])
+	return rest[versionSize:], positionSum(rest, list) == sum
 }
 
 func positionSum(b []byte, list []string) uint32 {

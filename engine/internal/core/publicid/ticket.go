@@ -11,6 +11,9 @@ import (
 // This file makes the ids of tickets and season passes. An id is a prefix and then, in base 32, the group, the event, the booking,
 // the ticket's code within the booking, and a MAC. The ids of an event sort by booking, so an offline scanner can tell from an id
 // whether the ticket was sold after its list was made. An era is the time between two restores from a backup.
+//
+// Each era has its own cipher for the MACs. A restore loses the sales after its backup, and their booking numbers are used again, so
+// the ids of a new era also begin with the time of its restore.
 
 const (
 	ticketPrefix = "tkt_"
@@ -36,12 +39,13 @@ func (c *Ciphers) Pass(group int, event, booking, code uint32) string {
 	return passPrefix + c.eraOf(Booking, booking).ticket(pass, group, event, booking, code)[len(ticketPrefix):]
 }
 
-// ticketStart appends what the era's ticket ids begin with. The ids of a later restore sort after those of all earlier eras, also
-// of eras that the restored data has never heard of. So no lost ticket looks like one that was sold after a scanner got its list.
+// ticketStart appends the text with which the era's ticket ids begin: the prefix and, after a restore, the time of that restore. The
+// ids of a later restore thus sort after those of all earlier eras, even of eras that the restore itself has lost. So no lost ticket
+// looks as if it was sold after a scanner got its list.
 func (a *era) ticketStart(text []byte) []byte {
 	text = append(text, ticketPrefix...)
 	if a.at == 0 {
-		return text
+		return text // the first era, or a restore that recorded no time
 	}
 	const aboveGroups = 1 << (5*eraDigits - 1) // the top bit sorts these ids after those that start with a group's number
 	for i := eraDigits - 1; i >= 0; i-- {
@@ -91,7 +95,8 @@ func (c *Ciphers) SoldAfter(group int, event, next uint32) string {
 	return c.now.ticketsFrom(group, event, next)
 }
 
-// LostTickets yields, for each restore, the range of the ticket ids that it has lost.
+// LostTickets yields, for each restore, the range of the ticket ids that it has lost. The range begins at the first booking number
+// that was used again, in the old era, and ends where the ids of the new era begin.
 func (c *Ciphers) LostTickets(group int, event uint32) iter.Seq2[string, string] {
 	return func(yield func(from, to string) bool) {
 		all := append(slices.Clip(c.past), c.now)
