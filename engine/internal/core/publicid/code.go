@@ -119,8 +119,7 @@ func ParseCode(text string) (Code, error) {
 
 // Code returns the code of a booking.
 func (c *Ciphers) Code(group int, event, booking uint32) Code {
-	const decrypt = false
-	return Code{body: permute(c.cipherFor(Booking, booking), uint64(booking), decrypt), tag: tagOf(group, event)}
+	return Code{body: permute(c.cipherFor(Booking, booking), uint64(booking), encrypting), tag: tagOf(group, event)}
 }
 
 // Bookings appends to buf the booking numbers that have this code, in an event with the code's tag. Each restore from a backup begins
@@ -133,8 +132,7 @@ func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 		if i < len(c.past) {
 			block = c.past[i].cipher
 		}
-		const decrypt = true
-		n := permute(block, code.body, decrypt)
+		n := permute(block, code.body, decrypting)
 		isBookingNumber := n > 0 && n>>32 == 0
 		if isBookingNumber && c.cipherFor(Booking, uint32(n)) == block {
 			buf = append(buf, uint32(n))
@@ -142,6 +140,12 @@ func (c *Ciphers) Bookings(code Code, buf []uint32) []uint32 {
 	}
 	return buf
 }
+
+// These are the values of permute's parameter decrypt.
+const (
+	encrypting = false
+	decrypting = true
+)
 
 // permute encrypts or decrypts a number of bodyBits, with a Feistel network of ten rounds whose halves differ by one bit.
 func permute(c cipher.Block, v uint64, decrypt bool) uint64 {
