@@ -6,6 +6,9 @@ import (
 	"time"
 )
 
+// This file runs periodic jobs. In production a ticker drives each job. A test, which may have moved the clock, calls
+// Scheduler.CatchUp instead of waiting: that runs all periodic jobs at once, until none has work left.
+
 // periodic is a job that runs at an interval of real time, and when a test calls CatchUp.
 type periodic struct {
 	owner *Runner
@@ -16,9 +19,9 @@ type periodic struct {
 	last time.Duration // when it last ran, by Scheduler.Now
 }
 
-// Poll runs job at every interval, and at every CatchUp. job does what the state says is due, so an extra run must be harmless. It
-// returns the time until it next has work, or Never; 0 asks for another round because the state has changed. Only CatchUp uses that
-// value.
+// Poll runs job at every interval, and at every CatchUp. job does what the state says is due, so an extra run must be harmless.
+// job returns the time until it next has work, or Never. It returns 0 to be run again at once, because it has changed the state.
+// Only CatchUp uses the result.
 func (r *Runner) Poll(interval time.Duration, job func() (next time.Duration)) {
 	r.startPeriodic(interval, &periodic{job: job})
 }
@@ -35,8 +38,8 @@ func (r *Runner) Every(interval time.Duration, job func()) {
 func (r *Runner) startPeriodic(interval time.Duration, p *periodic) {
 	p.last = r.Now()
 	p.owner = r
-	r.count(1, 0)
-	r.mu.Lock()
+	r.count(1, 0) // one more goroutine for Close to wait for, but no active task
+	r.mu.Lock()   // the lock and the list are those of the embedded Scheduler
 	r.periodic = append(r.periodic, p)
 	r.mu.Unlock()
 	go func() {
@@ -47,13 +50,16 @@ func (r *Runner) startPeriodic(interval time.Duration, p *periodic) {
 		for {
 			select {
 			case <-tick.C:
-				p.run(0)
+				p.run(noGap)
 			case <-r.ctx.Done():
 				return
 			}
 		}
 	}()
 }
+
+// noGap makes run ignore how recently the job has run.
+const noGap = 0
 
 // run runs the job, unless it was cancelled or has run within gap.
 func (p *periodic) run(gap time.Duration) (next time.Duration) {

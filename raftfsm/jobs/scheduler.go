@@ -22,15 +22,19 @@ type Scheduler struct {
 	start time.Time
 	clock clock.Clock // nil: real time
 
-	mu       sync.Mutex
-	changed  sync.Cond     // signalled when active, or a Runner's count of goroutines, reaches 0
-	ahead    time.Duration // Now − real time; it never falls
-	offset   time.Duration // the clock − real time, when they were last read
-	lag      time.Duration // by how much the clock has fallen behind real time, at most maxJitter
-	periodic []*periodic   // in the order in which they were started
-	waiting  map[*Waiter]struct{}
-	active   int    // tasks that are not waiting
-	wakeups  uint64 // how often a task has started or resumed
+	mu      sync.Mutex
+	changed sync.Cond // signalled when active, or a Runner's count of goroutines, reaches 0
+
+	// These fields let Now follow the jumps of a test's clock.
+	ahead  time.Duration // how far Now is ahead of real time; it never falls
+	offset time.Duration // how far the clock was ahead of real time when both were last read
+	lag    time.Duration // how much the clock has recently lost to real time, at most maxJitter
+
+	// These fields track the jobs.
+	periodic []*periodic          // in the order in which they were started
+	waiting  map[*Waiter]struct{} // the tasks that are waiting
+	active   int                  // tasks that are not waiting
+	wakeups  uint64               // how often a task has started or resumed
 }
 
 // New returns a Scheduler that follows c; nil means the system's clock.
@@ -69,7 +73,10 @@ func (s *Scheduler) now() time.Duration {
 	passed := time.Since(s.start)
 	jump := reading - passed - s.offset
 	s.offset += jump
-	if jump <= maxJitter { // a coarse clock first makes up for what it has lost since its last step
+
+	// A coarse clock falls behind between its steps, and catches up with each step. So a small gain first pays off that lag, and
+	// a loss, a negative jump, adds to it.
+	if jump <= maxJitter {
 		jump -= s.lag
 		s.lag = min(max(-jump, 0), maxJitter)
 	}
@@ -102,7 +109,7 @@ func (s *Scheduler) addActive(n int) {
 func (s *Scheduler) CatchUp() (next time.Duration) {
 	for next <= 0 {
 		s.mu.Lock()
-		s.now()
+		s.now() // wakes the tasks that are due
 		all := s.periodic
 		s.mu.Unlock()
 		next = Never
@@ -116,12 +123,14 @@ func (s *Scheduler) CatchUp() (next time.Duration) {
 // Drain returns when no job is due or running: every task has ended, or waits for a change or a later time. Its only
 // error is that of ctx. A job must not call it.
 func (s *Scheduler) Drain(ctx context.Context) error {
+	// The end of ctx must interrupt the wait in awaitIdle.
 	defer context.AfterFunc(ctx, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.changed.Broadcast()
 	})()
-	// Tasks and periodic jobs make work for each other, so the tasks must stay idle during a whole CatchUp.
+	// Tasks and periodic jobs make work for each other, so the tasks must stay idle during a whole CatchUp. They have if the
+	// count of wakeups is the same before and after it.
 	for before := s.awaitIdle(ctx); ctx.Err() == nil; {
 		s.CatchUp()
 		after := s.awaitIdle(ctx)

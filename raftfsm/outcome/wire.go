@@ -123,13 +123,19 @@ func (e *remoteError) Unwrap() error { return e.sentinel }
 // maxErrorText bounds the text of an error on the wire, in bytes.
 const maxErrorText = 1024
 
+// errorHeader is the size in bytes of what precedes the text of an error: its outcome, its number and the length of the text.
+const errorHeader = 1 + 2 + 2
+
+// noOutcome is the byte of an error that has no outcome.
+const noOutcome = 0
+
 // wireOutcomes maps the outcome's byte on the wire to its value.
 var wireOutcomes = [...]Outcome{"", Applied, NotApplied, Unknown}
 
 // Append writes an error: outcome (1 byte, 0 for none), number (2), length of the text (2), text.
 func Append(buf []byte, err error) []byte {
 	// The outcome gets a byte of its own, so an outermost *Error is left out of the text.
-	outcome := byte(0)
+	outcome := byte(noOutcome)
 	var oe *Error
 	if errors.As(err, &oe) {
 		for i, o := range wireOutcomes {
@@ -151,29 +157,29 @@ var errBadError = errors.New("the error that the other node sent cannot be read"
 
 // Read reads what Append wrote. It returns that error and the bytes after it.
 func Read(b []byte) (remote error, rest []byte, err error) {
-	if len(b) < 5 {
+	if len(b) < errorHeader {
 		return nil, nil, fmt.Errorf("%w: %d bytes", errBadError, len(b))
 	}
 	outcome := b[0]
-	no := binary.LittleEndian.Uint16(b[1:])
-	n := int(binary.LittleEndian.Uint16(b[3:]))
-	b = b[5:]
-	if int(outcome) >= len(wireOutcomes) || n > maxErrorText || n > len(b) {
-		return nil, nil, fmt.Errorf("%w: outcome %d, %d bytes of text, %d there", errBadError, outcome, n, len(b))
+	number := binary.LittleEndian.Uint16(b[1:])
+	textLen := int(binary.LittleEndian.Uint16(b[3:]))
+	b = b[errorHeader:]
+	if int(outcome) >= len(wireOutcomes) || textLen > maxErrorText || textLen > len(b) {
+		return nil, nil, fmt.Errorf("%w: outcome %d, %d bytes of text, %d there", errBadError, outcome, textLen, len(b))
 	}
 
 	// Rebuild the error. If its text is unchanged, it is the well-known error itself.
-	text := string(b[:n])
-	sentinel := Numbered[no]
+	text := string(b[:textLen])
+	sentinel := Numbered[number]
 	if sentinel != nil && sentinel.Error() == text {
 		remote = sentinel
 	} else {
 		remote = &remoteError{text, sentinel}
 	}
-	if outcome != 0 {
+	if outcome != noOutcome {
 		remote = &Error{wireOutcomes[outcome], remote}
 	}
-	return remote, b[n:], nil
+	return remote, b[textLen:], nil
 }
 
 // WireErrors writes and reads the errors of calls between nodes.

@@ -81,14 +81,16 @@ type fileStats struct {
 
 // stat reads the files' metadata. It follows symbolic links, so that a replaced link is seen as a new file.
 func (f Files) stat(now time.Time) fileStats {
-	l := fileStats{at: now}
+	stats := fileStats{at: now}
 	for i, path := range f.paths() {
 		if info, err := os.Stat(path); err == nil {
-			os.SameFile(info, info) // Windows reads a file's identity at the first comparison, from whatever has the path by then
-			l.infos[i] = info
+			// Windows reads a file's identity only at the first comparison, from whatever has the path by then. Comparing the
+			// file with itself records the identity now.
+			os.SameFile(info, info)
+			stats.infos[i] = info
 		}
 	}
-	return l
+	return stats
 }
 
 // minFileAge is how old the last change of a file has to be before its metadata is trusted: a second write

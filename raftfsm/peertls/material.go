@@ -10,14 +10,17 @@ import (
 	"time"
 )
 
+// This file parses and verifies the three files that a node needs for TLS: its certificate, its private key, and the certificates
+// of the CAs that it trusts.
+
 // material is one valid set of certificate, key and CA. It never changes.
 type material struct {
-	raw      contents
-	own      tls.Certificate
-	leaf     *x509.Certificate
-	roots    *x509.CertPool
-	notAfter time.Time // when leaf or a certificate above it expires, whichever comes first
-	caEnd    time.Time // when the certificates above leaf expire
+	raw      contents          // the bytes of the three files
+	own      tls.Certificate   // the node's certificate and key
+	leaf     *x509.Certificate // the node's certificate, parsed
+	roots    *x509.CertPool    // the trusted CAs
+	notAfter time.Time         // when leaf or a certificate above it expires, whichever comes first
+	caEnd    time.Time         // when the certificates above leaf expire
 	server   *tls.Config
 }
 
@@ -53,8 +56,8 @@ func newMaterial(f Files, c contents, now time.Time) (*material, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w (CA: %s)", f.Cert, err, f.CA)
 	}
-	m.notAfter = endOf(verified, 0)
-	m.caEnd = endOf(verified, 1)
+	m.notAfter = endOf(verified, fromLeaf)
+	m.caEnd = endOf(verified, fromIssuer)
 	m.server = m.serverConfig()
 	return m, nil
 }
@@ -137,8 +140,14 @@ func explain(err error, usage x509.ExtKeyUsage) error {
 	return fmt.Errorf("%w: %w", ErrUntrusted, err)
 }
 
-// endOf returns when the last of the chains expires. A chain expires when any of its certificates does, counting from position
-// from: 0 is the node's own, and 1 its issuer. If the node uses the CA's own certificate, that counts for both.
+// These are the positions in a chain of the node's own certificate, and of its issuer's.
+const (
+	fromLeaf   = 0
+	fromIssuer = 1
+)
+
+// endOf returns when the last of the chains expires. A chain expires when any of its certificates from the position from on does.
+// If the node uses the CA's own certificate, the chain has only that certificate, which then counts for both positions.
 func endOf(chains [][]*x509.Certificate, from int) time.Time {
 	var last time.Time
 	for _, chain := range chains {

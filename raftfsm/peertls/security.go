@@ -13,12 +13,12 @@ import (
 type Security struct {
 	files Files
 	log   *slog.Logger
-	every time.Duration // the minimum interval between checks of the files
-	inUse atomic.Pointer[material]
+	every time.Duration            // the minimum interval between checks of the files
+	inUse atomic.Pointer[material] // the parsed certificate, key and CA that handshakes use
 
 	mu      sync.Mutex
-	checked time.Time
-	seen    fileStats // as the files were when inUse was read
+	checked time.Time // when the files were last checked
+	seen    fileStats // the files' metadata from when inUse was read
 	refused string    // the fault that was logged last: a digest or an error's text
 	node    string    // the node that the certificate has to name; "" if not known yet
 }
@@ -84,29 +84,30 @@ func (s *Security) reload(now time.Time) {
 	if s.seen.sameAs(stats) {
 		return
 	}
-	c, err := s.files.read()
+	raw, err := s.files.read()
 	if err != nil {
 		s.refuse(err.Error(), err)
 		return
 	}
 	old := s.inUse.Load()
-	if !c.equal(old.raw) {
-		m, err := newMaterial(s.files, c, now)
+	if !raw.equal(old.raw) {
+		fresh, err := newMaterial(s.files, raw, now)
 		if err == nil && s.node != "" {
-			err = inFile(s.files.Cert, checkNodeName(m.leaf, s.node))
+			err = inFile(s.files.Cert, checkNodeName(fresh.leaf, s.node))
 		}
 		if err != nil {
-			s.refuse(c.digest(), err)
+			s.refuse(raw.digest(), err)
 			return
 		}
-		s.inUse.Store(m)
-		s.log.Info("peer certificates: reloaded", "cert", s.files.Cert, "not_after", m.notAfter)
+		s.inUse.Store(fresh)
+		s.log.Info("peer certificates: reloaded", "cert", s.files.Cert, "not_after", fresh.notAfter)
 	}
 	s.seen = stats
 	s.refused = ""
 }
 
-// refuse logs why the new files are not used, once for each fault.
+// refuse logs why the new files are not used, once for each fault. what identifies the fault: it is the
+// digest of the files' contents, or the text of the error if they could not be read.
 func (s *Security) refuse(what string, err error) {
 	if s.refused == what {
 		return
@@ -116,6 +117,7 @@ func (s *Security) refuse(what string, err error) {
 		"error", err, "not_after", s.inUse.Load().notAfter)
 }
 
+// inFile prefixes err with a file's path, unless err is nil.
 func inFile(path string, err error) error {
 	if err == nil {
 		return nil

@@ -7,8 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file tracks the seats that undecided log entries claim. A later claim of such a seat has probably lost, so the proposer
-// parks it: the claim waits until the entry is decided, instead of taking room in the log. Only the run goroutine uses the marks.
+// This file tracks the seats that are claimed by log entries in flight, which raft has not completed yet. A later claim of such a
+// seat has probably lost, so the proposer parks it: the claim waits until the entry is decided, instead of taking room in the
+// log.
+//
+// A claimed seat is marked in its event's bitmap, in Proposer.claimed. Only run, the goroutine that builds the entries, uses the
+// marks. A claim has one or more items, each of which asks for seats of one event. It needs a seat if it is rejected without that
+// seat.
 
 // isClaimed reports whether an undecided entry claims a seat that this claim needs.
 func (p *Proposer) isClaimed(claim *command.Envelope) bool {
@@ -55,8 +60,8 @@ func (p *Proposer) unmarkSeats(e *entry) {
 	e.marks = e.marks[:0]
 }
 
-// claimsKept is how many events keep their bitmap while none of their seats is marked. A new
-// bitmap for every claim of a busy event would cost more than the memory it saves.
+// claimsKept is the number of bitmaps up to which an empty bitmap is kept for its event's next claim. Allocating a new bitmap for
+// every claim of a busy event would cost more than the memory it saves.
 const claimsKept = 64
 
 // seatMark names a seat that an entry has marked.

@@ -10,9 +10,9 @@ import (
 // This file stops a Proposer. An orderly stop has three steps: Close, the shutdown of raft, and Wait. Fail is for a node that has
 // failed and cannot wait for raft.
 
-// Close stops the proposer: new requests fail, and so do those that are not in an entry yet. It lets the entries in flight
-// complete, because raft may abandon them at shutdown: see Wait. It must be called only once. The caller then shuts raft down,
-// and calls Wait.
+// Close stops the proposer: new requests fail, and so do the requests that are not in a log entry yet. Close then waits briefly
+// for the entries in flight, because raft may never complete them once it is shut down. It must be called only once. The caller
+// then shuts raft down, and calls Wait.
 func (p *Proposer) Close() {
 	p.stopTaking(outcome.ErrClosed)
 	close(p.stop)
@@ -35,10 +35,11 @@ func (p *Proposer) Wait() {
 // futuresWait is how long Wait waits for raft's last futures.
 const futuresWait = 2 * time.Second
 
-// lifecycle holds what stops the proposer's two goroutines, and what tells that they have ended.
+// lifecycle holds the signals that stop the proposer's two goroutines, and the signals that they have ended. The goroutine run
+// builds entries and submits them to raft, and awaitEntries waits for their results.
 type lifecycle struct {
 	stop     chan struct{}  // closed by Close
-	abandon  chan struct{}  // see Config.Abandon
+	abandon  chan struct{}  // closed by the owner after Wait; it ends the wait for a future that raft has dropped
 	runEnded chan struct{}  // closed when run has ended
 	failed   chan error     // carries the error of Fail to run; capacity 1
 	wg       sync.WaitGroup // counts run and awaitEntries
@@ -68,7 +69,7 @@ func (p *Proposer) Fail(err error) {
 	p.stopTaking(err)
 	select {
 	case p.failed <- err:
-	default:
+	default: // an earlier error is waiting already
 	}
 }
 

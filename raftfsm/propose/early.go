@@ -10,6 +10,9 @@ import (
 
 // This file lets a caller find out on its own goroutine that its claim (a request for seats) has already lost. Such a claim is
 // never queued, so in a rush the proposer handles only the claims that may win.
+//
+// The check reads the leader's state under the leader lease, a short time in which no other node can have become the leader. A
+// claim is decided if that state settles its result, and undecided if only the log can.
 
 // EarlyCheck compares claims with the leader's committed state. Get one from Proposer.EarlyCheck, call Run, and then call Count.
 type EarlyCheck struct {
@@ -41,7 +44,8 @@ const (
 )
 
 // Run checks len(verdicts) claims, and fills in their verdicts. The function claim returns the command of claim i and the memory
-// for its result. If marks is not nil, a claim gets the verdict Propose only if no concurrent caller has marked one of its seats.
+// for its result. If marks is not nil, Run marks in it the seats of each claim that gets the verdict Propose, which tells
+// concurrent callers that these seats are wanted. A claim with a seat that is marked already gets the verdict Wait.
 //
 // No entry is applied while Run works, so claim must not block, and there should be at most some dozens of claims. The caller must
 // call Count afterwards.
@@ -60,7 +64,7 @@ func (c *EarlyCheck) Run(verdicts []Verdict, marks *Marks, claim func(i int) (*c
 		return
 	}
 	defer p.fsm.UnlockSeats()
-	defer leaveToLog()
+	defer leaveToLog() // recovers from a panic, so that the log decides the remaining claims
 
 	// The lease must be recent, and the state must include everything that was committed when the claims arrived.
 	if !state.fresh || state.applied < c.committed {
@@ -99,8 +103,8 @@ type earlyChecks struct {
 	earlyRefusals atomic.Uint32 // counts the claims that early checks have decided
 	earlyCredit   atomic.Int64  // the early check is on while this is positive
 
-	// Being large, wanted also keeps the fields above, which every caller reads, off the cache line of the queue, which every
-	// caller writes.
+	// wanted is the bitmap of the seats that callers have marked. Being large, it also separates two cache lines: that of the
+	// fields above, which every caller reads, and that of the queue, which follows in Proposer and which every caller writes.
 	wanted wanted
 }
 
@@ -121,7 +125,8 @@ func (c *EarlyCheck) Count() {
 		return
 	}
 
-	// Each time the total of all callers' refusals crosses a multiple of earlyYield, add the credit for them and yield.
+	// Count the refusals. To spare the shared counter, credit is added in steps: only when the total of all callers' refusals
+	// crosses a multiple of earlyYield, and then for at least that many. The caller also yields the CPU then.
 	p.observer.Refused(decided)
 	totalBefore := p.earlyRefusals.Add(uint32(decided)) - uint32(decided)
 	crossedMultiple := totalBefore%earlyYield+uint32(decided) >= earlyYield

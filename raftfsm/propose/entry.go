@@ -8,23 +8,30 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file holds a log entry while the proposer fills it with commands, and encodes it for raft.
+// This file holds a log entry while the proposer fills it with commands, and encodes it for raft. A claim, a request for seats,
+// whose seat an undecided entry already claims is parked on an entry: it stays out of the log, and is queued again when that
+// entry completes.
 
 // entry is a log entry that is being built or is in flight, which means that raft has not completed it yet. Entries are reused.
 type entry struct {
-	head     command.Head
+	head command.Head // the entry's time, proposer, sequence number and count of commands; set by encode
+
+	// Most requests carry one command each.
 	data     []byte           // the encoded commands of requests
 	requests []*Request       // the requests with one command each, in the order of the log
 	results  []command.Result // one for each of requests; the state machine writes them before future completes
 
-	holds     []*Request // the bulk requests, which carry many claims each (Holds); their commands follow data
-	holdBytes int        // the total length of the bulk requests' commands
+	// A bulk request carries many claims, in a Holds. The commands of bulk requests follow data in the log.
+	holds     []*Request
+	holdBytes int // the total length of the bulk requests' commands
 
 	parked []*Request // the claims that wait for this entry, because it or an earlier entry claims their seats
 	marks  []seatMark // the seats that this entry claims
 	work   int        // the cost of applying the entry, in the unit of commandsInEntry
 
-	proposed time.Duration // the boot clock just before raft got the entry
+	// These fields are for the submission to raft. The entry ends with a vector clock: the newest entry of each group that this
+	// node knows of, from which a backup tells what the entry may depend on.
+	proposed time.Duration // the time since the machine's boot, just before raft got the entry
 	future   raft.ApplyFuture
 	causes   *command.VectorClock // gives the entry its vector clock; may be nil
 	overhead int                  // how many bytes followed the commands when this memory was last encoded
@@ -82,7 +89,8 @@ func (e *entry) encode(head command.Head) (data []byte, results [][]command.Resu
 	head.Count = uint32(len(e.requests))
 
 	// raft and its log keep a reference to the data, so each entry needs a new slice.
-	data = append(make([]byte, 0, len(e.data)+e.holdBytes+e.overhead+vectorGrowth), e.data...)
+	expectedBytes := len(e.data) + e.holdBytes + e.overhead + vectorGrowth
+	data = append(make([]byte, 0, expectedBytes), e.data...)
 
 	// The bulk requests follow. Each brings the memory for its own results.
 	for _, r := range e.holds {

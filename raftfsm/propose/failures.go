@@ -42,13 +42,13 @@ func (p *Proposer) failInFlight(reason error) {
 	for _, e := range p.inFlight {
 		err := &outcome.Error{Outcome: outcome.Unknown, Err: reason}
 		p.failAll(e.requests, err)
-		p.failAll(e.holds, err)
+		p.failAll(e.holds, err) // the bulk requests, which carry many claims each
 		e.forget()
 	}
 }
 
-// failQueued fails, with outcome.NotApplied, all requests that are in no entry yet. The requests in flight are left to
-// awaitEntries, which completes them when raft ends their entries.
+// failQueued fails, with outcome.NotApplied, all requests that are in no log entry yet. The requests of entries in flight, which
+// raft is working on, are left to the goroutine awaitEntries, which completes them when raft ends their entries.
 func (p *Proposer) failQueued(reason error) {
 	err := notApplied(reason)
 
@@ -74,6 +74,9 @@ func (p *Proposer) failAll(requests []*Request, err error) {
 		if r == nil {
 			continue
 		}
+
+		// A request must be taken before it is finished. The requests of an entry were taken when the entry was built. Take fails
+		// for a request that is complete or whose caller has left.
 		alreadyTaken := r.state.Load() == requestTaken
 		if alreadyTaken || r.Take() {
 			r.Finish(err)

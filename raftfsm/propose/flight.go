@@ -15,6 +15,10 @@ import (
 
 // This file follows a log entry while it is in flight: from its submission to raft until its callers have their results. Two
 // goroutines share the work. run calls submit and finishEntry, and awaitEntries waits for raft in between.
+//
+// An entry has two lists of requests: requests with one command each, and holds, the bulk requests with many claims each. It also
+// marks the seats that it claims. A later claim of a marked seat is parked, which means that it waits outside the log until the
+// entry is complete.
 
 // flight holds the entries that raft is working on.
 type flight struct {
@@ -36,12 +40,14 @@ func (p *Proposer) submit(e *entry) {
 	data, results := e.encode(command.Head{Stamp: p.clock.Stamp(), Origin: p.entries.Origin, Sequence: p.sequence})
 	p.entries.Put(e.head.Sequence, results)
 
-	// Record the entry as in flight. Its time is read before raft gets it, because the leader lease counts from that time.
+	// Record the entry as in flight. The entry's commit will renew the leader lease, the time in which this leader may refuse
+	// claims from memory. The lease counts from e.proposed, so that time must be read before raft gets the entry.
 	p.inFlight = append(p.inFlight, e)
 	p.observer.Entry(len(data), int(e.head.Count))
 	e.proposed = p.began()
 	p.progress.outstanding.Add(1)
 
+	// raft may drop a future at its shutdown. Until ends the wait for such a future when p.abandon is closed.
 	e.future = future.Until(p.raft.Apply(data, enqueueTimeout), p.abandon)
 	p.submitted <- e
 }
@@ -89,14 +95,15 @@ func (p *Proposer) deliver(e *entry) error {
 	now := p.bootNow()
 	p.bottleneck.noteCommit(now - e.proposed)
 
-	// Copy each result into its request. The conflicts go into the request's own memory, because the entry's is reused.
+	// Copy each result into its request. The conflicts, the seats that a losing claim could not get, go into the request's own
+	// memory, because the entry's memory is reused.
 	for i, r := range e.requests {
 		conflicts := r.Result.Conflicts[:0]
 		result := &e.results[i]
 		r.Result = *result
 		r.Result.Conflicts = append(conflicts, result.Conflicts...)
 		if cap(result.Conflicts) > conflictsKept {
-			result.Conflicts = nil
+			result.Conflicts = nil // too large to keep for the next entry
 		}
 		p.latency.record(r.arrivedAt, now)
 		r.Finish(nil)

@@ -12,7 +12,8 @@ import (
 // disks are the bottleneck, a few commands do better to wait for the entry in flight and share the next entry. A network, however,
 // carries several entries at once, so while the network is the bottleneck, waiting only adds latency.
 
-// commandsForEntry returns how many commands must be pending for the next entry. Only run calls it.
+// commandsForEntry returns how many commands must be pending for the next entry. Only run, the goroutine that builds entries,
+// calls it.
 func (p *Proposer) commandsForEntry() int {
 	if len(p.inFlight) == 0 || p.bottleneck.isNetwork() {
 		return 1
@@ -32,7 +33,7 @@ const (
 // bottleneck compares the time that a commit takes with the network's delay. The zero value is ready to use.
 type bottleneck struct {
 	networkDelay atomic.Int64 // nanoseconds
-	commitTime   atomic.Int64 // nanoseconds, a moving average; only awaitEntries writes it
+	commitTime   atomic.Int64 // nanoseconds, a moving average; only the goroutine that awaits commits writes it
 }
 
 // noteCommit adds the duration of a commit to the moving average.

@@ -13,15 +13,16 @@ import (
 // same error. Only the encoded command and the result of each claim are kept: with a Request for each, a busy sale would not fit
 // into the CPU's cache.
 //
-// Holds are not compared with committed state or with entries in flight: the state machine refuses those that have lost. That is
-// cheaper while few lose. When many do, the caller's EarlyCheck rejects most of them first.
+// The proposer does not check whether Holds have already lost, as it does for other claims: the state machine refuses the losers.
+// That is cheaper while few lose. When many do, the caller first rejects most of them with an EarlyCheck, which compares claims
+// with the leader's committed state.
 type Holds struct {
 	Results []command.Result // one for each claim, in order; valid when Await has returned nil
 
-	commands []byte // encoded
-	work     int    // cost of applying the commands, see commandsInEntry
-	p        *Proposer
-	request  *Request
+	commands []byte    // the encoded claims
+	work     int       // the cost of applying the claims, in plain commands; commandsInEntry limits it
+	p        *Proposer // the proposer that has queued the claims, or nil if none has
+	request  *Request  // carries all the claims through the proposer's queue
 }
 
 // Add adds a claim, and copies everything that the claim refers to. It returns false, and adds nothing, if the Holds are full or
@@ -73,8 +74,8 @@ func (p *Proposer) ProposeHolds(h *Holds) bool {
 	return false
 }
 
-// Await waits until the holds are decided or ctx ends. After an error, Results must not be read and h not be used for
-// other holds, because the proposer or the state machine may still use its memory.
+// Await waits until the claims are decided or ctx ends. After an error, Results must not be read and h must not be used again,
+// because the proposer or the state machine may still use its memory.
 func (h *Holds) Await(ctx context.Context) error {
 	err := h.request.Await(ctx)
 	h.p.outstanding.Add(-int64(len(h.Results)))
@@ -82,8 +83,8 @@ func (h *Holds) Await(ctx context.Context) error {
 	return err
 }
 
-// Reset removes all claims, so that others can be added. Rejected claims earn credit for the EarlyCheck, which thus turns on when
-// many claims lose.
+// Reset removes all claims, so that others can be added. It first tells the proposer how many claims were rejected. Rejections
+// earn credit, and the proposer offers its EarlyCheck only while it has credit.
 func (h *Holds) Reset() {
 	if wasProposed := h.p != nil; wasProposed {
 		lost := 0
@@ -94,7 +95,7 @@ func (h *Holds) Reset() {
 			}
 			lost++
 			if cap(result.Conflicts) > conflictsKept {
-				result.Conflicts = nil
+				result.Conflicts = nil // too large to keep for the next claim
 			}
 		}
 		if lost > 0 {

@@ -9,7 +9,7 @@ import (
 )
 
 // This file measures how long claims (requests for seats) wait at the leader. Timing every claim would be too expensive, so under
-// load only some hundred claims a second are timed. All times are readings of the boot clock.
+// load only some hundred claims a second are timed. All times are durations since the machine's boot.
 
 // ClaimLatency returns the 99th percentile of the time from a claim's arrival at this leader to its result, over a
 // sample of the claims completed in the last 5 s, or 0 if there was none. Claims refused early do not count, because
@@ -21,7 +21,8 @@ const (
 	latencyWindow = 5 * time.Second
 	// latencyEvery is the minimum time between the arrivals of two claims that are timed.
 	latencyEvery = 2 * time.Millisecond
-	// timedEvery reduces reads of the clock: with this many callers or more, one in timedEvery claims may be timed.
+	// timedEvery saves reads of the clock. While at least this many requests are in progress, only one claim in timedEvery is a
+	// candidate for the sample.
 	timedEvery = 64
 )
 
@@ -76,7 +77,8 @@ func (l *latencies) p99(now time.Duration) time.Duration {
 
 	var recent []time.Duration
 	for _, claim := range ring {
-		if claim.at != 0 && now-claim.at < latencyWindow {
+		wasWritten := claim.at != 0
+		if wasWritten && now-claim.at < latencyWindow {
 			recent = append(recent, claim.took)
 		}
 	}

@@ -7,39 +7,34 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file proves that a leader is still the leader without asking the other nodes. All times are readings of the boot clock.
+// This file proves that a leader is still the leader without asking the other nodes. Times are readings of the boot clock, which
+// counts the time since the machine's boot, sleep included.
 
 // lease is the leader lease, under which a leader may reject a claim from memory, without the log.
 //
-// An entry that was proposed at time t, and then was committed and applied here, proves
-// that a majority heard from this leader after t. None of those nodes gives its vote to another
-// node, or to itself, for the vote hold after that (raftnet.TransportConfig.VoteHold). So no
-// other leader can have been elected before t + hold, and until then only this
-// replica can have committed entries. One tenth of that time is a margin for clocks that run
-// at different speeds. Where clocks advance in steps (clock.Tick), the lease is one step shorter and the hold one step longer.
+// A node that hears from a leader gives no vote, not even to itself, for a fixed time, the vote hold
+// (raftnet.TransportConfig.VoteHold). An entry that was proposed at time t, and then was committed and applied here, proves that
+// a majority heard from this leader after t. So no other leader can have been elected before t + hold, and until then only this
+// replica can have committed entries. The lease is one tenth shorter than the hold, as a margin for clocks that run at different
+// speeds. Where clocks advance in steps (clock.Tick), the lease is one step shorter and the hold one step longer.
 //
-// It holds provided that
+// This reasoning is valid provided that
 //
-//   - at least one clock of this machine counts all time that passes, also while the machine
-//     sleeps or is paused (clock.Boot);
-//   - a restarted follower, which knows no leader, gives no vote for one
-//     HeartbeatTimeout (raftnet.Transport);
-//   - the lease is dropped before a leadership transfer and stays off until it ends, as a transfer makes followers vote
-//     at once;
-//   - this replica has led without a break: a leader that steps down knows no leader and
-//     votes at once. So raft's term is read before the state. Afterwards the replica must
-//     lead in the same term, and have applied an entry of it;
-//   - the lease is checked while the state is locked to be read, and leadership after that. A goroutine may stall
-//     between any two of these steps;
-//   - the state includes all entries that were committed when the claim arrived. A follower may apply an entry earlier
-//     than this replica, and a buyer may have seen it there.
+//   - at least one clock of this machine counts all time that passes, also while the machine sleeps or is paused (clock.Boot);
+//   - a restarted follower, which knows no leader, gives no vote for one HeartbeatTimeout (raftnet.Transport);
+//   - the lease is dropped before a leadership transfer and stays off until it ends, as a transfer makes followers vote at once;
+//   - this replica has led without a break, because a leader that steps down knows no leader and votes at once. So raft's term
+//     is read before the state. Afterwards the replica must lead in the same term, and have applied an entry of that term;
+//   - the lease is checked while the state is locked to be read, and leadership after that. A goroutine may stall between any
+//     two of these steps;
+//   - the state includes all entries that were committed when the claim arrived. A follower may apply an entry earlier than
+//     this replica, and a buyer may have seen it there.
 //
-// raft.VerifyLeader is no substitute: it counts acknowledgements of heartbeats that were
-// sent before it was called.
+// raft.VerifyLeader is no substitute: it counts acknowledgements of heartbeats that were sent before it was called.
 type lease struct {
 	span         time.Duration // how long an entry proves leadership
 	tick         time.Duration // how far the clock may be behind
-	provedAt     atomic.Int64  // when the newest such entry was proposed, boot clock; 0: none
+	provedAt     atomic.Int64  // when the newest entry that proves leadership was proposed; 0 if there is none
 	ignoreBefore atomic.Int64  // entries proposed before this do not count
 	suspensions  atomic.Int32  // suspends that have not been resumed; above 0 the lease is invalid
 }
@@ -94,9 +89,9 @@ func (l *lease) isWithin(now, span time.Duration) bool {
 type leasedState struct {
 	*machine.Seats
 	now     int64         // the group's time, in unix ms
-	boot    time.Duration // when the lease was checked
+	boot    time.Duration // when the lease was checked, on the boot clock
 	applied uint64        // the last entry in the state. A claim may be decided only if no later entry was committed when it arrived
-	fresh   bool          // if false, an entry should renew the lease
+	fresh   bool          // false if half of the lease has elapsed, so that an entry should renew it
 }
 
 // waitForLock makes lockLeased wait while an entry is being applied.

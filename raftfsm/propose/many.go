@@ -12,6 +12,9 @@ import (
 
 // This file lets one caller propose several requests and be woken only once. Each request still has a result or an error of its
 // own, and the requests may end up in different log entries.
+//
+// The caller may withdraw a request that has no result in time. An error has an outcome, which says whether the command may have
+// taken effect: NotApplied or Unknown.
 
 // ProposeMany queues the requests of a batch, and does not wait for their results. The caller must call Batch.Await.
 func (p *Proposer) ProposeMany(b *Batch) {
@@ -24,12 +27,12 @@ func (p *Proposer) ProposeMany(b *Batch) {
 	withinLimit := b.Enter(&p.outstanding, p.limit)
 	queue := make([]*Request, 0, len(withinLimit))
 	for _, r := range withinLimit {
-		if r.Prepare() {
+		if r.Prepare() { // validates the command, and encodes it if necessary
 			queue = append(queue, r)
 			continue
 		}
 		r.Result = command.Refusal(p.clock.Now(), inventory.ErrBadRequest)
-		r.finishUnqueued(nil)
+		r.finishUnqueued(nil) // a refusal is a result, and not an error
 	}
 	if len(queue) == 0 {
 		return
@@ -86,8 +89,8 @@ func (b *Batch) Refuse(requests []*Request, why error) {
 	b.Fail(requests, notApplied(why))
 }
 
-// Fail completes requests of the batch that are in no queue with err, which must already carry an outcome. It is for requests
-// that have failed in another way before.
+// Fail completes requests of the batch with err, which must already carry an outcome. The requests must be in no queue. Unlike
+// Refuse, Fail does not claim that nothing was applied, so it suits requests whose earlier attempt has failed.
 func (b *Batch) Fail(requests []*Request, err error) {
 	for _, r := range requests {
 		r.finishUnqueued(err)
@@ -138,7 +141,8 @@ func (b *Batch) await(ctx context.Context, deadlines []time.Time) {
 		case <-b.done:
 			return
 		case <-ctx.Done():
-			b.withdraw(ctx.Err(), func(int) bool { return true })
+			all := func(int) bool { return true }
+			b.withdraw(ctx.Err(), all)
 			return
 		case now := <-timeout:
 			isOverdue := func(i int) bool { return !deadlines[i].After(now) }
@@ -160,7 +164,8 @@ func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	return next
 }
 
-// withdraw abandons the incomplete requests for whose index selects returns true.
+// withdraw stops waiting for incomplete requests, with the error why. selects gets the index of each request, and reports whether
+// to withdraw it.
 func (b *Batch) withdraw(why error, selects func(i int) bool) {
 	for i, r := range b.Requests {
 		if !r.isOver() && selects(i) && r.abandon(why) {

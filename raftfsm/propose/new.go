@@ -11,7 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file declares the Proposer and starts it. What a Proposer does is in proposer.go.
+// This file declares the Proposer and starts it. A Proposer runs on the leader of a group, and writes its callers' commands to
+// the group's Raft log (proposer.go). It refuses claims that have already lost without the log. That is safe during the leader
+// lease, a short time after each commit in which no other node can have become the leader. The lease is measured on the boot
+// clock, which counts the time since the machine's boot.
 
 // Proposer packs the commands of many callers into few log entries of one group.
 //
@@ -27,20 +30,20 @@ type Proposer struct {
 	clock     *clock.Logical       // the group's time, which stamps the entries
 	bootNow   func() time.Duration // the latest that the boot clock may be now (clock.Boot.Latest)
 	began     func() time.Duration // the earliest that the boot clock may be now (clock.Boot.Earliest)
-	lease     *lease
-	causes    *command.VectorClock // see Config.Causes
+	lease     *lease               // the leader lease
+	causes    *command.VectorClock // gives each entry its vector clock; may be nil
 	entries   *machine.ResultTable // tells the state machine where to write the results of each entry
-	limit     int                  // see Config.Limit
+	limit     int                  // how many requests may be in progress
 
 	// Measurements.
-	observer   Observer
-	progress   progress
-	latency    latencies
-	bottleneck bottleneck
+	observer   Observer   // receives events for metrics
+	progress   progress   // counts the entries, for the detection of a stuck leader
+	latency    latencies  // samples how long claims wait
+	bottleneck bottleneck // tells whether the network is what makes commits slow
 
 	// Signals to run.
 	wake   chan struct{}         // says that there may be requests to take; capacity 1
-	paused atomic.Pointer[Pause] // the current pause, or nil
+	paused atomic.Pointer[Pause] // the pause in which a backup keeps the proposer from proposing, or nil
 
 	earlyChecks // the state of the checks on the callers' goroutines (early.go)
 	intake      // the requests that wait for an entry (queue.go)
@@ -52,7 +55,7 @@ type Proposer struct {
 	refused   []*Request         // the claims of batch that have already lost
 	claimed   map[uint32]*claims // by event, the seats that undecided entries claim
 	spare     []*entry           // completed entries, for reuse
-	lastSpare []*Request         // a former slice of the queue, which requeue reuses
+	lastSpare []*Request         // spare memory for the queue, used when waiting claims return to its front
 }
 
 // New starts a Proposer. The caller must end it with Close and Wait.
@@ -97,11 +100,12 @@ type Config struct {
 	FSM  *machine.FSM
 	// Abandon must be closed after Wait. That ends the wait for a future which raft has dropped at its shutdown.
 	Abandon chan struct{}
-	// Results is the table that FSM was made with.
+	// Results tells the state machine where to write the results of commands. It must be the table that FSM was made with.
 	Results *machine.ResultTable
-	Clock   *clock.Logical
-	Boot    *clock.Boot
-	// Causes gives each entry its vector clock. It may be nil.
+	Clock   *clock.Logical // the group's time, which stamps the entries
+	Boot    *clock.Boot    // measures the leader lease
+	// Causes gives each entry its vector clock: the newest entry of each group that this node knows of, from which a backup tells
+	// what the entry may depend on. It may be nil.
 	Causes *command.VectorClock
 	// VoteHold is how long after a message from the leader a follower votes for no other node.
 	VoteHold time.Duration

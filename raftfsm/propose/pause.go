@@ -7,7 +7,8 @@ import (
 )
 
 // This file lets a backup stop a group's proposals for a moment. The backup calls Proposer.Pause, waits for Pause.Quiet, freezes
-// the state, and calls Pause.End.
+// the state, and calls Pause.End. An entry is in flight until raft has completed it. run is the
+// goroutine of the Proposer that builds the entries.
 
 // Pause is a period in which a Proposer proposes nothing. Requests wait in its queue meanwhile.
 type Pause struct {

@@ -10,6 +10,7 @@ package propose
 //go:noinline
 func prefetchCommands(requests []*Request) (meaningless int) {
 	for _, r := range requests {
+		// The terms are spread over the request's memory. Prefetch reads the lines of the command itself.
 		meaningless += int(r.state.Load()) + int(r.commitIndex) + int(r.shortHolder[len(r.shortHolder)-1]) + r.Prefetch()
 	}
 	return meaningless
@@ -17,6 +18,7 @@ func prefetchCommands(requests []*Request) (meaningless int) {
 
 // fetch reads each cache line of the result that the proposer has just written, and returns the request's error.
 func (r *Request) fetch() error {
+	// The condition touches fields all over the result and the command. Its value does not matter, and neither does r.fetched.
 	if res := &r.Result; res.Err != nil || res.Now+int64(cap(res.Conflicts)+len(res.Joined)+r.Prefetch()) != 0 {
 		r.fetched++
 	}

@@ -18,7 +18,7 @@ type intake struct {
 	wakeAt  int        // run is woken when queued reaches this number
 	closed  error      // why no more requests are accepted, or nil while they are
 
-	outstanding atomic.Int64 // the commands whose callers are waiting: pending, parked or in flight
+	outstanding atomic.Int64 // the commands whose callers are waiting, whether they are still queued or not
 	_           [64]byte     // keeps the fields that follow, which run writes, off the callers' cache line
 }
 
@@ -99,7 +99,8 @@ func (p *Proposer) takePending() bool {
 	return true
 }
 
-// requeue puts requests back at the front of the queue, so that they keep their turn. It skips nil elements.
+// requeue puts requests back at the front of the queue, so that they keep their turn. It is for claims that have waited for the
+// outcome of an earlier entry, which wanted the same seats. It skips nil elements.
 func (p *Proposer) requeue(requests []*Request) {
 	if len(requests) == 0 {
 		return

@@ -6,9 +6,10 @@ import (
 )
 
 // This file keeps claims (requests for seats) out of the next log entry if they have already lost. The leader refuses them from
-// its committed state, which is safe while it holds the leader lease (lease.go). Most losers were already refused on their callers'
-// goroutines (early.go). The losers here came from other nodes, were not checked early, or were parked, which means that they
-// waited for an entry in flight.
+// its committed state. That is safe during the leader lease, a short time after each commit in which no other node can have
+// become the leader. Most losers were already refused on their callers' goroutines (early.go). The losers here came from other
+// nodes, were not checked early, or were parked, which means that they waited outside the log for an entry that raft had not
+// completed.
 
 // refuseLost completes the claims of a batch that committed state has already decided. It parks a lost claim if the state is not
 // yet recent enough to refuse it. In both cases it sets the claim's element of batch to nil.
@@ -32,13 +33,13 @@ func (p *Proposer) refuseLost(batch []*Request) {
 
 	// Wake their callers, now that the lock is released.
 	for _, r := range p.refused {
-		if r.Take() {
+		if r.Take() { // false if the caller has stopped waiting
 			p.latency.record(r.arrivedAt, state.boot)
 			r.Finish(nil)
 		}
 	}
 
-	// Count the refusals. They also show that checking claims early pays off.
+	// Count the refusals. They also earn credit, which keeps the early check turned on.
 	p.observer.Refused(len(p.refused))
 	p.addCredit(len(p.refused))
 	clear(p.refused)
@@ -61,13 +62,13 @@ func (p *Proposer) findLost(batch []*Request, state *leasedState, committed uint
 
 		switch {
 		case p.isClaimed(&r.Envelope):
-			continue // its seat was free a moment ago, and pack parks it
+			continue // an undecided entry claims its seat, so it is parked later, when the entry is built
 		case !state.Decided(state.now, &r.Envelope, &r.Result.Result):
 			continue // it may win
 		case mustRenewLease:
 			mustRenewLease = false
 			continue // one lost claim goes through the log, which renews the lease before it expires
-		case r.commitIndex <= state.applied:
+		case r.commitIndex <= state.applied: // the claim has lost, and the state is recent enough to say so
 			p.refused = append(p.refused, r)
 		case len(p.inFlight) > 0: // the state lags, so try again after the oldest entry in flight
 			oldest := p.inFlight[0]

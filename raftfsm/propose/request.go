@@ -23,20 +23,20 @@ import (
 
 // Request is a command to be proposed, and then its result. Get one from NewRequest, and call Free when the result has been read.
 type Request struct {
-	state        atomic.Uint32
-	fetched      uint8 // has no meaning, but keeps the compiler from leaving out the reads of fetch
-	mayBeApplied bool  // an earlier proposal of the request may have been applied; see Again
-	NeedsLog     bool  // the claim goes through the log even if it has lost, so the proposer need not check it
+	state        atomic.Uint32 // one of the states below
+	fetched      uint8         // a dummy that keeps the compiler from removing the reads by which fetch warms the CPU's cache
+	mayBeApplied bool          // an earlier proposal of the request may have been applied; see Again
+	NeedsLog     bool          // the claim goes through the log even if it has lost, so the proposer need not check it
 
 	batch *Batch        // the batch that the caller waits for, or nil if the caller waits for this request alone
-	holds *Holds        // if not nil, these claims are proposed instead of Cmd
+	holds *Holds        // if not nil, this set of claims is proposed instead of the Buffer's command
 	done  chan struct{} // wakes the caller; capacity 1; unused in a batch
 
 	err       error // valid in the state requestDone
-	withdrawn error // valid in the state requestAbandoned
+	withdrawn error // the caller's own error, valid in the state requestAbandoned
 
-	arrivedAt   time.Duration // when a timed claim arrived, on the boot clock; otherwise notTimed
-	commitIndex uint64        // raft's commit index when refuseLost first saw this claim, or 0 before that
+	arrivedAt   time.Duration // when the claim arrived, as time since boot, if its latency is sampled; otherwise notTimed
+	commitIndex uint64        // raft's commit index when the proposer first checked whether this claim has lost, or 0 before that
 
 	// This memory keeps the seats and the holder of a hold next to the request; see OwnHold.
 	seats       []uint32 // begins as a slice of fewSeats
@@ -56,7 +56,8 @@ const (
 	requestAbandoned = 3 // its caller has stopped waiting
 )
 
-// conflictsKept is the largest capacity at which a slice of conflicts or seats is reused. Larger slices are freed.
+// conflictsKept is the largest capacity at which a slice of seats or of conflicts (the seats that a claim could not get) is
+// reused. Larger slices are freed.
 const conflictsKept = 64
 
 // requestPool holds freed requests, so that a claim allocates nothing.
@@ -102,8 +103,9 @@ func (r *Request) Err() error {
 		return err
 	}
 
-	// An earlier proposal may have been applied, so no failure of this proposal can promise that nothing has happened. The same
-	// goes for a revoked API key, which, unlike other rejections, says nothing about the earlier proposal.
+	// An earlier proposal may have been applied, so no failure of this proposal can promise that nothing has happened. A
+	// rejection for a revoked API key counts as such a failure: unlike other rejections, it says nothing about the earlier
+	// proposal.
 	if err == nil && r.Result.Err == apikey.ErrRevoked {
 		err = r.Result.Err
 	}

@@ -6,9 +6,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file lets concurrent callers of an EarlyCheck see that they want the same seats, so that only the first of them proposes its
-// claim while the others wait for the outcome. The marks are only a hint, and decide nothing: seats of different events may share a
-// mark, and a mark may be removed too early.
+// This file lets concurrent callers see that they want the same seats, so that only the first of them proposes its claim while
+// the others wait for the outcome. Before it proposes, a caller marks each seat by setting a bit in a shared bitmap. The marks
+// are only a hint, and decide nothing: seats of different events may share a bit, and a mark may be removed too early.
 
 // Marks lists the marks that one caller has set. The zero value has none.
 type Marks struct {
@@ -31,13 +31,16 @@ const (
 func (m *Marks) set(in *wanted, claim *command.Envelope) bool {
 	marksBefore := len(m.bits)
 	m.in = in
+
+	// Each item of a claim asks for seats of one event. The needed seats are those without which the claim is rejected.
 	for item := range claim.ClaimedItems() {
 		for _, seat := range claim.NeededSeats(item) {
 			bit := (seat + claim.ClaimedEvent(item)*eventHashFactor) % wantedBits
 			word := &in[bit/bitsPerWord]
 			mask := uint64(1) << (bit % bitsPerWord)
 
-			// Read before writing, which is cheaper if the seat is marked. Or returns the word as it was before.
+			// The Load saves a write if the seat is marked already. The atomic Or returns the word as it was before, and so
+			// reveals a concurrent caller who was faster.
 			if word.Load()&mask != 0 || word.Or(mask)&mask != 0 {
 				m.clearFrom(marksBefore)
 				return false

@@ -8,12 +8,14 @@ import "time"
 type Watchdog struct {
 	Limit time.Duration // how long a leader may commit nothing
 	Step  time.Duration // the time between two calls of Advise
+
+	// Advise maintains the remaining fields.
 	Stuck time.Duration // how long nothing has been committed although there were requests
 
-	done            uint64 // Progress.Done at the last call
-	refused         uint64 // Progress.Refused at the last call
-	transferAdvised bool
-	transferFailed  bool
+	done            uint64 // the count of committed entries at the last call
+	refused         uint64 // the count of entries that raft had refused at the last call
+	transferAdvised bool   // Advise has returned GiveLeadAway since the last commit
+	transferFailed  bool   // TransferFailed was called since the last commit
 }
 
 // Advise returns what to do now, given whether this replica leads and its proposer's counts. It must be called once every Step.

@@ -17,8 +17,8 @@ import (
 // At most one write is in flight. Meanwhile, commands accumulate for the next entry.
 type AheadLog struct {
 	raft.LogStore
-	canWait func() bool
-	last    atomic.Pointer[aheadWrite] // nil: there was none
+	canWait func() bool                // reports whether a commit needs another voter, whose response can be held back
+	last    atomic.Pointer[aheadWrite] // the latest write that Raft did not wait for, or nil
 }
 
 // aheadWrite is a write that Raft did not wait for.
@@ -67,9 +67,13 @@ func (a *AheadLog) StoreLogs(logs []*raft.Log) error {
 	if !a.areNewCommands(logs) {
 		return a.LogStore.StoreLogs(logs)
 	}
+
+	// Give each entry its seal, a checksum, now: other goroutines may read the entry as soon as this call returns.
 	for _, l := range logs {
-		l.Extensions = Seal(l) // before others read the entry
+		l.Extensions = Seal(l)
 	}
+
+	// Write in the background.
 	w := &aheadWrite{first: logs[0].Index, logs: logs, ended: make(chan struct{})}
 	a.last.Store(w)
 	go func() {
@@ -79,8 +83,9 @@ func (a *AheadLog) StoreLogs(logs []*raft.Log) error {
 	return nil
 }
 
-// areNewCommands reports whether the entries are commands that this leader has just made. It is false for a change
-// of the configuration: a smaller group may commit without others, so all before that must be on the disk.
+// areNewCommands reports whether the entries are commands that this leader has just made, and so have no checksum in Extensions
+// yet. It is false for a change of the configuration: a smaller group may commit without other replicas, so every earlier entry
+// must be on the disk by then.
 func (a *AheadLog) areNewCommands(logs []*raft.Log) bool {
 	for _, l := range logs {
 		if l.Type != raft.LogCommand || len(l.Extensions) > 0 {

@@ -14,7 +14,8 @@ import (
 // This file is one of the two stores for a Raft log: a bbolt file, log.db, through the library raft-boltdb. The wrapper adds
 // checks for corruption, and a lock, so that Purge (purge.go) can replace the file by a copy without the bytes of deleted entries.
 
-// logSchema describes log.db. SealedLog verifies its values.
+// logSchema lists the buckets of log.db, each with a function that verifies its keys. The bucket conf must be empty, and the keys
+// of logs are entries' indexes. SealedLog verifies the values.
 var logSchema = boltSchema{"conf": noKeys, "logs": func(key, _ []byte) error {
 	if len(key) != 8 || isZero(key) {
 		return fmt.Errorf("key %x is not an index", key)
@@ -32,6 +33,8 @@ type boltLog struct {
 	failed   firstError // the first failed write, after which all writes fail
 }
 
+// openBoltLog verifies and opens the file at path, and makes it the log of s. catchDecoder turns a panic on a corrupt page into
+// an error.
 func (s *Stores) openBoltLog(path string, readOnly bool) error {
 	db, err := openBolt(path, logSchema, readOnly)
 	if err != nil {
@@ -46,7 +49,8 @@ func (s *Stores) openBoltLog(path string, readOnly bool) error {
 	return nil
 }
 
-// checkLastKey compares the last key with its entry. No other key limits it, so a flipped bit could open a gap that takes years to scan.
+// checkLastKey compares the last key with the index stored in its entry. The order of the keys bounds every other key, but not
+// the last, so a flipped bit in it could open a gap that takes years to scan.
 func (l *boltLog) checkLastKey() error {
 	last, err := l.LastIndex()
 	if err != nil || last == 0 {
@@ -59,7 +63,7 @@ func (l *boltLog) checkLastKey() error {
 	return nil
 }
 
-// change runs a transaction, unless an earlier one has failed. The transaction would build on pages that the disk may lack.
+// change runs a write transaction, unless an earlier one has failed: it would then build on pages that the disk may lack.
 func (l *boltLog) change(transaction func() error) error {
 	l.mu.RLock()
 	defer l.mu.RUnlock()

@@ -14,7 +14,11 @@ import (
 )
 
 // This file verifies the structure of a bbolt file before bbolt maps it. A flipped bit in a page can hide a key, bring back an old
-// page, or crash the process, also in bbolt's own Tx.Check. Pages have no checksum, but each of their numbers follows from the others.
+// page, or crash the process, also in bbolt's own Tx.Check. Pages have no checksum, but their ids, offsets and lengths are
+// redundant, so they can be checked against each other.
+//
+// A bbolt file begins with two meta pages, which point to the list of free pages and to a B+ tree of buckets. Each bucket is a
+// B+ tree of keys and values. An element is the fixed-size record of one key in a page.
 
 // The layout of bbolt's format 2, from its package internal/common.
 const (
@@ -39,12 +43,16 @@ type boltSchema map[string]func(key, value []byte) error
 // noKeys verifies a bucket that is not used.
 func noKeys(key, _ []byte) error { return fmt.Errorf("key %q is unknown", key) }
 
+// boltHeader is the beginning of every page. Count is the number of its elements, and Overflow that of the pages that continue
+// it.
 type boltHeader struct {
 	ID          uint64
 	Kind, Count uint16
 	Overflow    uint32
 }
 
+// boltMeta is the content of a meta page. Root and Freelist are ids of pages, Pages is their number, Txn is the transaction that
+// wrote the meta page, and Sum is its checksum.
 type boltMeta struct {
 	Header                                    boltHeader
 	Magic, Version, PageSize, Flags           uint32
@@ -102,6 +110,7 @@ func (f *boltFile) readMeta() error {
 	for id := range uint64(boltMetaPages) {
 		var m boltMeta
 		raw := make([]byte, binary.Size(m))
+		// The page size is still 0 when page 0 is read, and is known for page 1.
 		if _, err := f.ReadAt(raw, int64(id)*int64(f.meta.PageSize)); err != nil {
 			return err
 		}
@@ -118,7 +127,7 @@ func (f *boltFile) readMeta() error {
 	return nil
 }
 
-// claim checks that a page exists, and has only one use.
+// claim checks that a page exists and was not seen before, and marks it as seen.
 func (f *boltFile) claim(id uint64) error {
 	if id < boltMetaPages || id >= f.meta.Pages || f.seen[id] {
 		return fmt.Errorf("page %d does not exist, or is used twice", id)
@@ -185,9 +194,9 @@ func (f *boltFile) verifyBuckets(schema boltSchema) error {
 		switch {
 		case tree.verify == nil:
 			return fmt.Errorf("bucket %q is unknown", name)
-		case len(value) == boltBucketHeader:
+		case len(value) == boltBucketHeader: // the bucket has pages of its own
 			return tree.walk(littleEndian.Uint64(value))
-		case len(value) >= boltBucketHeader+boltPageHeader && isZero(value[:boltBucketHeader+8]): // root, sequence and page id
+		case len(value) >= boltBucketHeader+boltPageHeader && isZero(value[:boltBucketHeader+8]): // inline: root, sequence and page id are 0
 			return tree.walkPage(value[boltBucketHeader:])
 		}
 		return fmt.Errorf("bucket %q is not valid", name)
@@ -201,9 +210,10 @@ type boltTree struct {
 	flags  uint32 // of every element of its leaves
 	verify func(key, value []byte) error
 
-	leafKey, branchKey []byte // the last ones so far
+	leafKey, branchKey []byte // the latest key of a leaf, and of a branch, that the walk has passed
 }
 
+// walk verifies the page with this id, and the pages below it.
 func (t *boltTree) walk(id uint64) error {
 	page, err := t.file.readPage(id)
 	if err != nil {
@@ -212,7 +222,8 @@ func (t *boltTree) walk(id uint64) error {
 	return t.walkPage(page)
 }
 
-// walkPage relies on how bbolt writes a page: into zeros, first the elements, and then their keys and values without gaps.
+// walkPage verifies a page, and the pages below it. It relies on how bbolt writes a page: into zeroed memory, first the elements,
+// and then their keys and values without gaps.
 func (t *boltTree) walkPage(page []byte) error {
 	h, body := splitPage(page)
 	next := uint64(h.Count) * boltElement // where the next key must begin

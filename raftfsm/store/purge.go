@@ -16,23 +16,28 @@ import (
 
 // Deleting entries does not remove their bytes: raft-wal keeps a segment's file until its last entry is deleted, and bbolt only
 // marks pages as free. This file removes the bytes too, so that erased personal data leaves the disk.
+//
+// There is a Purger for each of the two log stores. walLog uses raft-wal, which keeps the log in a series of files, the segments.
+// It appends to the last segment, the tail, until that is sealed. A segment can be removed only as a whole, and only once it is
+// sealed. boltLog keeps the log in one bbolt file, which it replaces by a copy.
 
 // Purger removes the bytes of old entries from a log's files. Its methods may run together with those of the log.
 type Purger interface {
-	// Boundary returns up to which entry the log must be deleted, so that Purge can remove those up to index. If that is not
-	// known yet, it returns false, and the next append ends the log's present file: ask again after that.
+	// Boundary returns the entry up to which the log must be deleted before Purge can remove the entries up to index. It returns
+	// false if those entries are in the file that is still being appended to. The next append then ends that file, and the caller
+	// must ask again.
 	Boundary(index uint64) (uint64, bool)
 	// Purge removes the bytes of the deleted entries up to index. It returns an error if some may be left.
 	Purge(index uint64) error
 }
 
-// Boundary implements Purger.
+// Boundary returns the last entry of the last segment that has entries up to index.
 func (l *walLog) Boundary(index uint64) (end uint64, ok bool) {
 	for _, s := range *l.meta.segments.Load() {
 		switch {
-		case s.BaseIndex > index:
+		case s.BaseIndex > index: // the segment has only later entries
 		case s.SealTime.IsZero(): // the segment is still being appended to
-			l.filer.sealBelow.Store(s.ID + 1)
+			l.filer.sealBelow.Store(s.ID + 1) // makes its next append seal it
 			return 0, false
 		default:
 			end = s.MaxIndex
@@ -41,7 +46,7 @@ func (l *walLog) Boundary(index uint64) (end uint64, ok bool) {
 	return end, true
 }
 
-// Purge implements Purger. raft-wal removes a segment's file once its last reader is done, and only logs a failure.
+// Purge only checks that the segments are gone. raft-wal removes a segment's file once its last reader is done, and only logs a failure.
 func (l *walLog) Purge(index uint64) error {
 	files, err := l.filer.List()
 	for _, first := range files {
@@ -66,7 +71,7 @@ func (f *walFiler) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, err
 type sealingWriter struct {
 	types.SegmentWriter
 	id        uint64
-	sealBelow *atomic.Uint64
+	sealBelow *atomic.Uint64 // an append seals the segment if its id is lower than this value
 }
 
 func (w *sealingWriter) Append(entries []types.LogEntry) error {
@@ -77,7 +82,7 @@ func (w *sealingWriter) Append(entries []types.LogEntry) error {
 	return err
 }
 
-// Boundary implements Purger.
+// Boundary returns index itself, because a copy can begin at any entry.
 func (*boltLog) Boundary(index uint64) (uint64, bool) { return index, true }
 
 // Purge implements Purger. It copies the remaining entries to a new file, and appends wait meanwhile. Call it soon after a snapshot,
@@ -104,7 +109,7 @@ func (l *boltLog) Purge(uint64) error {
 
 	// Replace the old file with the copy.
 	if os.Rename(path, l.path) != nil {
-		return l.replaceClosed(next, path)
+		return l.replaceClosed(next, path) // on Windows, the files must be closed first
 	}
 	old := l.db
 	l.db = next
@@ -121,6 +126,8 @@ func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
 	if err := next.Close(); err != nil {
 		return errors.Join(err, disk.Remove(path))
 	}
+
+	// Close the old file, and rename the copy over it.
 	err := l.db.Close()
 	if err == nil {
 		err = disk.Rename(path, l.path)
@@ -130,6 +137,8 @@ func (l *boltLog) replaceClosed(next *raftboltdb.BoltStore, path string) error {
 	} else if err := disk.SyncDir(filepath.Dir(l.path)); err != nil {
 		return l.failed.set(err) // a crash could bring the old file back, without later entries
 	}
+
+	// Open whichever file now has the log's name.
 	db, openErr := raftboltdb.New(raftboltdb.Options{Path: l.path, BoltOptions: boltOptions(false)})
 	if openErr == nil {
 		l.db = db

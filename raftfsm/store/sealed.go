@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file protects each entry of a Raft log against corruption on the disk or on the network.
+//
 // An entry's seal is a checksum in raft.Log.Extensions: sealVersion, and then the xxHash64 of index, term, type and data,
 // little-endian. The data of a command already has a checksum from the proposer. The seal also covers what is known only when the
 // leader appends the entry: a flipped bit in a term makes a log look newer than it is, and one in a configuration can change who
@@ -30,12 +32,12 @@ var errSealMissing = errors.New("entry has no seal")
 // and GetLog also from the replication goroutines, at the same time.
 type SealedLog struct {
 	inner raft.LogStore
-	check func(data []byte) error
-	fence func(error)
+	check func(data []byte) error // verifies the data of a command; may be nil
+	fence func(error)             // cuts the replica off
 
-	started atomic.Bool
-	once    sync.Once
-	broken  atomic.Pointer[error]
+	started atomic.Bool           // Started was called
+	once    sync.Once             // calls fence
+	broken  atomic.Pointer[error] // why writes are refused, or nil
 }
 
 var (
@@ -187,8 +189,8 @@ func (v *SealedLog) verify(l *raft.Log) error {
 	return nil
 }
 
-// Refuse makes every later StoreLogs and DeleteRange fail with err; later calls of Refuse change nothing. The
-// owner of the fence calls it when something other than this log raised the fence.
+// Refuse makes every later StoreLogs and DeleteRange fail with err. Only its first call has an effect. It is called when the
+// replica is cut off for a fault outside this log.
 func (v *SealedLog) Refuse(err error) { v.broken.CompareAndSwap(nil, &err) }
 
 // raise refuses further writes and calls fence. Every caller returns only after fence has returned.
@@ -227,8 +229,8 @@ func CheckSeal(l *raft.Log) error {
 	return nil
 }
 
-// entrySum is not a CRC-32C: the data of a command ends in its own, and the CRC of bytes followed by their CRC is
-// always the same.
+// entrySum returns the checksum in an entry's seal. It is not a CRC-32C, because the data of a command ends in its own CRC-32C,
+// and the CRC of bytes followed by their CRC is always the same.
 func entrySum(l *raft.Log) uint64 {
 	var head [17]byte
 	binary.LittleEndian.PutUint64(head[0:], l.Index)

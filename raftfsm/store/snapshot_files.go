@@ -16,7 +16,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file reads and verifies snapshots without changing anything, for both a node and `usher check`.
+// This file reads and verifies snapshots without changing anything, for both a node and `usher check`. A snapshot is a
+// directory with two files: state.bin holds a group's state, and meta.json describes it.
 
 // The file names are those of raft's FileSnapshotStore, which earlier releases use.
 const (
@@ -99,7 +100,8 @@ func (s *Snapshot) checkFields() error {
 	return nil
 }
 
-// isInvalidMember relies on a member's address being its id: see raftnet.Address.
+// isInvalidMember reports whether a member of a configuration cannot be one of this cluster, in which a member's address is its
+// id.
 func isInvalidMember(m raft.Server) bool {
 	hasKnownSuffrage := m.Suffrage == raft.Voter || m.Suffrage == raft.Nonvoter
 	return m.ID == "" || string(m.Address) != string(m.ID) || !hasKnownSuffrage

@@ -26,15 +26,16 @@ type snapshotSink struct {
 	snapshot Snapshot
 	file     *os.File
 	buffer   *bufio.Writer // it keeps the first error of a write
-	sum      hash.Hash64
-	ended    bool // both the state machine and raft close or cancel a sink
+	sum      hash.Hash64   // the checksum of the state that has been written
+	ended    bool          // makes a second Close or Cancel do nothing; the state machine and raft both call them
 }
 
-// Create begins a snapshot.
-func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, at uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+// Create begins a snapshot that ends with the entry at index. c is the configuration of the group, and configIndex the entry that
+// set it.
+func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raft.Configuration, configIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
 	id := fmt.Sprintf(snapshotIDFormat, term, index, time.Now().UnixMilli())
 	sink := &snapshotSink{store: s, sum: crc64.New(snapshotCRC), snapshot: Snapshot{
-		SnapshotMeta: raft.SnapshotMeta{Version: v, ID: id, Index: index, Term: term, Configuration: c, ConfigurationIndex: at},
+		SnapshotMeta: raft.SnapshotMeta{Version: v, ID: id, Index: index, Term: term, Configuration: c, ConfigurationIndex: configIndex},
 		dir:          filepath.Join(s.dir, id+unfinishedSnapshot),
 	}}
 	if err := sink.open(); err != nil {
@@ -44,6 +45,7 @@ func (s *SnapshotStore) Create(v raft.SnapshotVersion, index, term uint64, c raf
 	return sink, nil
 }
 
+// open creates the temporary directory, and the file for the state in it.
 func (s *snapshotSink) open() error {
 	if err := os.Mkdir(s.snapshot.dir, 0o700); err != nil {
 		return err
@@ -99,7 +101,7 @@ func (s *snapshotSink) commit() error {
 	if err := disk.Rename(s.snapshot.dir, filepath.Join(s.store.dir, s.ID())); err != nil {
 		return err
 	}
-	return disk.SyncDir(s.store.dir) // raft cuts the log next
+	return disk.SyncDir(s.store.dir) // raft next deletes the entries that the snapshot covers
 }
 
 // Cancel removes the unfinished snapshot.

@@ -26,7 +26,11 @@ type SnapshotStore struct {
 	verified atomic.Pointer[string] // the directory that OpenSnapshots has verified, until the first Open
 }
 
-// OpenSnapshots opens or creates the snapshots in a group's directory. onResult gets the result of each later one, which raft only logs.
+// OpenSnapshots opens or creates the snapshots in a group's directory. onResult is called with the outcome of each snapshot that
+// is written later, because raft only logs a failure.
+//
+// The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would otherwise start from an older snapshot, although the
+// entries between the two may be gone.
 //
 // The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would start from an older one, although the entries between
 // the two may be gone.
@@ -42,11 +46,12 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 
 	// The newest snapshot must be intact. A fault in an older one is only logged.
 	for i, dir := range dirs {
-		switch err := adoptSnapshot(dir, i == 0); {
-		case err == nil && i == 0:
+		isNewest := i == 0
+		switch err := adoptSnapshot(dir, isNewest); {
+		case err == nil && isNewest:
 			s.verified.Store(&dir)
 		case err == nil:
-		case i > 0:
+		case !isNewest:
 			logger.Warn("an older snapshot cannot be used", "error", err)
 		case errors.Is(err, os.ErrNotExist):
 			return nil, disk.Damaged(dir, err)
@@ -57,8 +62,8 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	return s, nil
 }
 
-// adoptSnapshot verifies a snapshot, and adds the checksum to the meta.json of an earlier release. It reads the state of an older
-// snapshot only for that, because a start does not use it.
+// adoptSnapshot verifies a snapshot. If an earlier release wrote its meta.json without a checksum, adoptSnapshot adds one. A node
+// starts only from the newest snapshot, so the state of an older snapshot is verified only before a checksum is added.
 func adoptSnapshot(dir string, isNewest bool) error {
 	snapshot, err := ReadSnapshot(dir)
 	if err != nil || snapshot.hasChecksum && !isNewest {
@@ -70,6 +75,7 @@ func adoptSnapshot(dir string, isNewest bool) error {
 	return disk.WriteJSON(snapshot.metaPath(), snapshot)
 }
 
+// finished returns the directories of the complete snapshots, newest first.
 func (s *SnapshotStore) finished() ([]string, error) { return SnapshotDirs(filepath.Dir(s.dir)) }
 
 // List returns the snapshots, newest first. It fails if the newest one cannot be read, and leaves out an older one that cannot.

@@ -22,13 +22,15 @@ var crcTable = crc32.MakeTable(crc32.Castagnoli)
 // change.
 var ErrNotFound = errors.New("not found")
 
-// stableSchema describes stable.db. Every value is verified, because one with a flipped bit in its key would only seem to be missing.
+// stableSchema lists the buckets of stable.db, each with a function that verifies its keys and values. The bucket logs must be
+// empty. Every value in conf is verified, because a value with a flipped bit in its key would only seem to be missing.
 var stableSchema = boltSchema{"logs": noKeys, "conf": func(key, value []byte) error {
 	_, err := unsealStable(key, value)
 	return err
 }}
 
-// stableFile verifies stable.db before each use. Elections are rare, so its pages may come from the disk again long after the start.
+// stableFile verifies stable.db before each use, and fails only if it finds corruption. Elections are rare, so the file's pages
+// may be read from the disk again long after the start.
 type stableFile struct {
 	raft.StableStore
 	path string
@@ -72,11 +74,11 @@ func (s sealedStable) Get(key []byte) ([]byte, error) {
 
 // unsealStable verifies a stored value, and returns it without its checksum.
 func unsealStable(key, raw []byte) ([]byte, error) {
-	if len(raw) < 4 {
+	if len(raw) < crc32.Size {
 		return nil, fmt.Errorf("%w: stable value %q is %d bytes", disk.ErrDamaged, key, len(raw))
 	}
-	val := raw[:len(raw)-4]
-	sum := binary.LittleEndian.Uint32(raw[len(raw)-4:])
+	val := raw[:len(raw)-crc32.Size]
+	sum := binary.LittleEndian.Uint32(raw[len(raw)-crc32.Size:])
 	if sum != stableSum(key, val) {
 		return nil, fmt.Errorf("%w: stable value %q fails its checksum", disk.ErrDamaged, key)
 	}

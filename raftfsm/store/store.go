@@ -15,6 +15,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file opens the files in which one replica keeps its Raft log, term and vote. Two libraries can keep the log: raft-wal, the
+// default, writes a series of files called segments, and raft-boltdb writes one bbolt file.
+
 // Kind names the library that keeps a node's Raft logs.
 type Kind string
 
@@ -147,6 +150,9 @@ func (s *Stores) open(dir string, kind Kind, segmentBytes int, readOnly, hasStab
 		return fmt.Errorf("the file with Raft's term and vote cannot be opened: %w", err)
 	}
 	s.closers = append(s.closers, stable.Close)
+
+	// Each wrapper adds one protection: stableFile verifies the file, sealedStable adds a checksum to each value, and atomicVotes
+	// makes a vote a single write.
 	s.Stable = &atomicVotes{StableStore: sealedStable{stableFile{stable, stablePath}}}
 	return nil
 }
@@ -226,6 +232,7 @@ func boltOptions(readOnly bool) *bbolt.Options {
 	return &bbolt.Options{Timeout: boltOpenTimeout, ReadOnly: readOnly, FreelistType: bbolt.FreelistMapType}
 }
 
+// boltOpenError adds the path to an error of opening a bbolt file, and explains a timeout.
 func boltOpenError(path string, err error) error {
 	if err == nil {
 		return nil

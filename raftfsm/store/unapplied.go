@@ -11,11 +11,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file proves that a replica has never applied a log entry, not even before a restart. Only then may a command
-// of the entry be skipped. A panic in a replay proves nothing: another binary may have applied the entry and acknowledged it.
+// This file proves that a replica has never applied a log entry, not even before a restart. An operator may skip a command that
+// makes the state machine panic, but only with that proof. A panic during the replay of the log at startup proves nothing:
+// another binary may have applied the entry earlier, and acknowledged it.
 //
-// An entry that arrived after the start was never applied before. If such an entry panics, a file says so to later starts. The
-// file is removed before anybody can see the effects of that entry.
+// An entry that arrived after the start of this process was never applied before. If such an entry panics, a file records that
+// for later starts. If the entry is applied after all, the file is removed before anybody can see the entry's effects.
 
 // UnappliedFile is the name of the file in a group's directory.
 const UnappliedFile = "unapplied.json"
@@ -23,18 +24,19 @@ const UnappliedFile = "unapplied.json"
 // unappliedRecord is the content of UnappliedFile.
 type unappliedRecord struct {
 	From uint64 `json:"from"` // this replica has never applied this entry or a later one
-	// Witness is another node that was seen to have applied the entries up to WitnessApplied. It may be gone when a skip is asked for.
+	// Witness is another node that was seen to have applied the entries up to WitnessApplied, which forbids skipping their
+	// commands. It is recorded because that node may be gone when a skip is asked for.
 	Witness        string `json:"witness,omitempty"`
 	WitnessApplied uint64 `json:"witness_applied,omitempty"`
 }
 
 // Unapplied records which entries a replica has certainly never applied. It is safe for concurrent use.
 type Unapplied struct {
-	path      string // "" in memory
+	path      string // the path of the file; if empty, the record is only in memory
 	firstNew  uint64 // no entry from this one on was applied before the start
-	termAtEnd uint64 // of the log's last entry at the start
+	termAtEnd uint64 // the term of the log's last entry at the start; an entry of a later term arrived afterwards
 
-	from atomic.Uint64 // file.From, for the apply loop; 0: there is no file
+	from atomic.Uint64 // a copy of file.From that can be read without the lock; 0 if there is no record
 	mu   sync.Mutex
 	file unappliedRecord
 }
@@ -62,8 +64,9 @@ func OpenUnapplied(dir string, last, term uint64) (*Unapplied, error) {
 	return r, nil
 }
 
-// Panicked notes that an entry has panicked which this process has not applied. After an error the record is still right, but a
-// later start will not know.
+// Panicked notes that the entry with this index and term has panicked, so that this process has not applied it. It records
+// nothing if an earlier process may have applied the entry. After an error the record in memory is still right, but a later start
+// will not find it.
 func (r *Unapplied) Panicked(index, term uint64) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -42,7 +42,7 @@ func (s *Stores) openWAL(dir string, segmentBytes int, readOnly bool, logger hcl
 	meta.files = files
 	filer := &walFiler{Filer: segment.NewFiler(dir, files), failed: &meta.failed, logger: logger}
 	w, err := wal.Open(dir, wal.WithMetaStore(meta), wal.WithSegmentFiler(filer), wal.WithSegmentSize(segmentBytes), wal.WithLogger(logger))
-	files.endTracking(err != nil)
+	files.endTracking(err != nil) // after a failure, this closes the files that the library left open
 	if err != nil {
 		return errors.Join(err, meta.Close())
 	}
@@ -61,13 +61,14 @@ type walMeta struct {
 	readOnly     bool
 	files        types.VFS
 	db           *bbolt.DB
-	failed       firstError                          // of CommitState, or of creating a segment
+	failed       firstError                          // the first failure of CommitState or of creating a segment
 	segments     atomic.Pointer[[]types.SegmentInfo] // as last loaded or committed, oldest first
 }
 
 var _ types.MetaStore = (*walMeta)(nil)
 
-// walMetaSchema describes wal-meta.db. Its only value is verified when it is decoded.
+// walMetaSchema lists the buckets of wal-meta.db, each with a function that verifies its keys. The file's only value is the list
+// of segments, which is verified when it is decoded.
 var walMetaSchema = boltSchema{metadb.StableBucket: noKeys, metadb.MetaBucket: func(key, value []byte) error {
 	if string(key) != metadb.MetaKey {
 		return noKeys(key, value)
@@ -75,8 +76,8 @@ var walMetaSchema = boltSchema{metadb.StableBucket: noKeys, metadb.MetaBucket: f
 	return nil
 }}
 
-// Load verifies the segments, and returns their list. Unless read-only, it first creates the list, adds its checksum or completes a
-// rotation.
+// Load verifies the segments, and returns their list. Unless the log is read-only, it also repairs: it creates a missing list,
+// adds a checksum to a list without one, and completes an interrupted rotation.
 func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 	if err := m.open(filepath.Join(dir, walMetaName)); err != nil {
 		return types.PersistentState{}, err
@@ -129,6 +130,7 @@ func (m *walMeta) verifySegments(dir string, state types.PersistentState) error 
 	return nil
 }
 
+// open verifies and opens the bbolt file, unless it is open. It creates a missing file if the log is writable.
 func (m *walMeta) open(path string) error {
 	if m.db != nil {
 		return nil
@@ -245,8 +247,9 @@ func (m *walMeta) Close() error {
 	return db.Close()
 }
 
-// walLog adds the cause to an error of raft-wal, which creates the next segment after the append that filled
-// one. If that fails, it only logs the cause, and the next append fails with "segment is sealed".
+// walLog is raft-wal's log, with better errors and a faster DeleteRange. raft-wal creates the next segment after the append that
+// filled one. If that fails, it only logs the cause, and the next append fails with "segment is sealed". walLog returns the cause
+// instead.
 type walLog struct {
 	*wal.WAL
 	meta  *walMeta
@@ -255,8 +258,8 @@ type walLog struct {
 
 func (l *walLog) StoreLog(log *raft.Log) error { return l.StoreLogs([]*raft.Log{log}) }
 
-// StoreLogs stores entries. It fails if a change of the segments has failed, even while it waited for that change: the list on the
-// disk may no longer have the segment that it wrote to.
+// StoreLogs stores entries. It fails if a change to the list of segments has failed, even if raft-wal reports success, because
+// the list on the disk may lack the segment that got the entries.
 func (l *walLog) StoreLogs(logs []*raft.Log) error {
 	err := l.WAL.StoreLogs(logs)
 	if cause := l.meta.failed.get(); cause != nil {
@@ -276,6 +279,7 @@ func (l *walLog) DeleteRange(minIndex, maxIndex uint64) error {
 // firstError keeps the first error that it is given. It is safe for concurrent use.
 type firstError struct{ atomic.Pointer[error] }
 
+// set keeps err if it is the first error that is not nil. It returns err.
 func (e *firstError) set(err error) error {
 	if err != nil {
 		e.CompareAndSwap(nil, &err)

@@ -9,12 +9,13 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// walFiler creates and deletes the segments of raft-wal, the files that hold a Raft log. It remembers why a segment could not be
-// created, lets Boundary end a segment early, and lets walLog.DeleteRange choose when segments are deleted.
+// walFiler creates and deletes the segments of raft-wal, the files that hold a Raft log. It adds three things to the library's
+// Filer. It remembers why a segment could not be created. It can seal a segment, or end it, before it is full, so that erased
+// data can be deleted with it. And it can postpone the removal of files until raft-wal has released the lock that appends need.
 type walFiler struct {
 	*segment.Filer
 	logger    hclog.Logger
-	failed    *firstError
+	failed    *firstError   // keeps the first error of Create
 	sealBelow atomic.Uint64 // a segment with a lower id is sealed by its next append
 
 	mu         sync.Mutex
@@ -22,8 +23,10 @@ type walFiler struct {
 	postponed  []segmentName
 }
 
+// segmentName identifies a segment's file by the segment's first entry and its id.
 type segmentName struct{ baseIndex, id uint64 }
 
+// Create creates a segment, whose writer seals it early once sealBelow exceeds its id.
 func (f *walFiler) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
 	w, err := f.Filer.Create(info)
 	if f.failed.set(err) != nil {

@@ -21,10 +21,12 @@ import (
 // sectorBytes is the least that a disk writes or loses.
 const sectorBytes = 512
 
-// isTorn reports whether the bytes of the last segment from start on, where no intact append begins, can be a torn append.
+// isTorn reports whether the last segment may end in a torn append. data is the segment, and start is the end of its intact
+// appends. The bytes from start on are corrupt, and not torn, if an intact append follows them or if they differ from an intact
+// append in only one bit.
 func isTorn(data []byte, start int) bool {
 	if _, end, _ := readAppend(data, start); end > 0 && hasFlippedBit(data[:end], start) {
-		return false // only an append after this one can be torn
+		return false // the first append is complete but has a flipped bit, whatever follows it
 	}
 	return !hasLaterAppend(data, start) && !hasFlippedBit(data, start)
 }
@@ -50,7 +52,8 @@ func hasFlippedBit(data []byte, start int) bool {
 	if isZero(data[max(sector, start):min(sector+sectorBytes, len(data))]) {
 		return false // the sector may never have been written
 	}
-	// The CRC of a long torn append can point at a bit by chance, so the entries' seals must confirm it.
+	// The CRC of a long torn append can point at a bit by chance. So repair the bit, and require that each entry then matches its
+	// own checksum, the seal.
 	repaired := bytes.Clone(data)
 	repaired[at] ^= 1 << (bit % 8)
 	entries, _, ok := readAppend(repaired, start)
@@ -59,15 +62,17 @@ func hasFlippedBit(data []byte, start int) bool {
 
 // locateFlip returns the one bit that must change for data to end in a commit frame with its checksum, if there is such a bit.
 func locateFlip(data []byte) (bit int, found bool) {
-	// The flipped bit may be in the commit frame itself.
+	// Compare the commit frame with what it should be: its type in the low half, and the CRC in the high half. If they differ in
+	// one bit, the flipped bit is in the frame itself.
 	commit := len(data) - walFrameHeader
 	wanted := uint64(crc32.Checksum(data[:commit], crcTable))<<32 | walFrameCommit
 	difference := wanted ^ littleEndian.Uint64(data[commit:])
 	if bits.OnesCount64(difference) == 1 {
 		return 8*commit + bits.TrailingZeros64(difference), true
 	}
-	// Otherwise try each bit of the data, from the last. A CRC is linear, so a bit's effect on it depends only on the bit's
-	// distance from the end.
+	// Otherwise try each bit of the data, from the last. A CRC is linear, so the change that a flipped bit makes to it depends
+	// only on the bit's distance from the end. Each round advances that change by one bit, with the usual step of a CRC: shift,
+	// and add the polynomial if a 1 was shifted out.
 	effect := uint32(1)
 	for bit := 8*commit - 1; bit >= 0; bit-- {
 		effect = effect>>1 ^ (effect&1)*crc32.Castagnoli
@@ -85,8 +90,9 @@ func failsSeal(encoded []byte) bool {
 	return err != nil || CheckSeal(&l) != nil
 }
 
-// eraseTorn durably overwrites a torn append with zeros. raft-wal (v0.4.0 to v0.4.2) would leave it, and later read its remains as
-// frames. If it has an index, the library would also take the segment for sealed, and lose entries that were acknowledged before.
+// eraseTorn durably overwrites a torn append with zeros. raft-wal (v0.4.0 to v0.4.2) would leave it, and later read its remains
+// as frames. If the append includes the index with which a full segment ends, the library would also take the segment for
+// complete, and lose entries that were acknowledged before.
 func eraseTorn(path string, start, end int) error {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {

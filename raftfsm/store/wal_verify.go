@@ -29,8 +29,8 @@ const (
 	walFrameCommit = 3
 )
 
-// checkSegmentList compares the list of segments with itself and with the files, whose first entries are given by id. Nothing else
-// protects the list of an earlier release.
+// checkSegmentList checks that the list of segments is consistent, and matches the files. files maps the id of each segment on
+// the disk to its first entry. An earlier release stored the list without a checksum, so nothing else protects such a list.
 func checkSegmentList(state types.PersistentState, files map[uint64]uint64) error {
 	if len(state.Segments) == 0 && len(files) > 0 {
 		return errors.New("it lists none of the segments")
@@ -38,10 +38,12 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	for i, s := range state.Segments {
 		isTail := i == len(state.Segments)-1
 		first, exists := files[s.ID]
-		isMissing := exists && first != s.BaseIndex || !exists && !isTail // a crash may have kept the tail from being created
+		hasWrongFile := exists && first != s.BaseIndex
+		isMissing := hasWrongFile || (!exists && !isTail) // a crash may have kept the tail from being created
 		hasWrongSeal := isTail != s.SealTime.IsZero()
 		hasWrongID := isTail && s.ID+1 != state.NextSegmentID
-		hasWrongStart := s.MinIndex < s.BaseIndex || i > 0 && s.MinIndex != state.Segments[i-1].MaxIndex+1
+		followsPrevious := i == 0 || s.MinIndex == state.Segments[i-1].MaxIndex+1
+		hasWrongStart := s.MinIndex < s.BaseIndex || !followsPrevious // MinIndex is the first entry that is not deleted
 		switch {
 		case isMissing:
 			return fmt.Errorf("it lists %s, which is missing", segment.FileName(s))
@@ -52,7 +54,8 @@ func checkSegmentList(state types.PersistentState, files map[uint64]uint64) erro
 	return nil
 }
 
-// verifySegment verifies every append to a segment. Unless readOnly is set, it erases a torn append at the end of the log.
+// verifySegment verifies every append to a segment. Unless readOnly is set, it erases a torn append at the end of the log:
+// an append that a crash cut short, and that was never acknowledged.
 func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 	path := filepath.Join(dir, segment.FileName(info))
 	isTail := info.SealTime.IsZero()
@@ -137,6 +140,7 @@ func readAppend(data []byte, start int) (entries [][]byte, end int, ok bool) {
 	return nil, 0, false
 }
 
+// walFrame decodes a frame's header into its type and its number.
 func walFrame(header []byte) (kind, value uint32) {
 	return littleEndian.Uint32(header), littleEndian.Uint32(header[4:])
 }

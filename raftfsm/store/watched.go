@@ -23,21 +23,21 @@ const defaultHangLimit = 10 * time.Second
 // Raft calls it from its main goroutine; DeleteRange from the snapshot goroutine too.
 type WatchedLog struct {
 	raft.LogStore
-	limit   time.Duration
+	limit   time.Duration // how long a write may take
 	onHang  func(error)
-	onFail  func(error)
-	observe func(d time.Duration, entries, bytes int)
+	onFail  func(error)                               // set by OnFail; may be nil
+	observe func(d time.Duration, entries, bytes int) // set by OnStored; may be nil
 
-	epoch   time.Time    // storing and others count from here
-	storing atomic.Int64 // when the current StoreLogs began, in nanoseconds since epoch; 0: none
+	epoch   time.Time    // the zero point of the times in storing and others
+	storing atomic.Int64 // when the current StoreLogs began, in nanoseconds since epoch; 0 if none is running
 	mu      sync.Mutex
-	others  []write // the other writes in flight, oldest first
-	hung    sync.Once
-	failed  atomic.Pointer[error]
+	others  []write               // the deletions and the writes of term and vote that are in flight, oldest first
+	hung    sync.Once             // calls onHang
+	failed  atomic.Pointer[error] // the first error of a write, or nil
 
-	stop chan struct{}
-	done chan struct{}
-	once sync.Once
+	stop chan struct{} // closed by Close
+	done chan struct{} // closed when the goroutine watch has ended
+	once sync.Once     // closes stop
 }
 
 // write is a write in flight.
@@ -107,7 +107,8 @@ func (w *WatchedLog) DeleteRange(minIndex, maxIndex uint64) error {
 	if p := w.failed.Load(); p != nil {
 		return *p
 	}
-	defer w.begin("DeleteRange")()
+	end := w.begin("DeleteRange")
+	defer end()
 	if err := w.LogStore.DeleteRange(minIndex, maxIndex); err != nil {
 		return w.fail(err)
 	}
@@ -150,12 +151,14 @@ type watchedStable struct {
 }
 
 func (s watchedStable) Set(key, val []byte) error {
-	defer s.log.begin(string(key))()
+	end := s.log.begin(string(key))
+	defer end()
 	return s.StableStore.Set(key, val)
 }
 
 func (s watchedStable) SetUint64(key []byte, val uint64) error {
-	defer s.log.begin(string(key))()
+	end := s.log.begin(string(key))
+	defer end()
 	return s.StableStore.SetUint64(key, val)
 }
 

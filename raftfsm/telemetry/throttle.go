@@ -120,11 +120,12 @@ type faults struct {
 	seen map[string]*fault
 }
 
+// fault records when one recurring fault may next be logged at its own level.
 type fault struct {
-	interval   time.Duration
-	until      time.Time // no line before this time
-	last       time.Time // when it last occurred
-	suppressed int       // lines suppressed since the last one
+	interval   time.Duration // the current time between two lines
+	until      time.Time     // no line before this time
+	last       time.Time     // when it last occurred
+	suppressed int           // lines suppressed since the last one
 }
 
 // observe notes that a fault occurred. It returns whether to log it now, and how many lines were suppressed before.
@@ -132,27 +133,27 @@ func (f *faults) observe(key string) (suppressed int, emit bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	now := f.now()
-	e := f.seen[key]
-	if e == nil || now.Sub(e.last) >= endedAfter {
+	known := f.seen[key]
+	if known == nil || now.Sub(known.last) >= endedAfter {
 		return f.begin(key, now), true
 	}
-	e.last = now
-	if now.Before(e.until) {
-		e.suppressed++
+	known.last = now
+	if now.Before(known.until) {
+		known.suppressed++
 		return 0, false
 	}
-	suppressed = e.suppressed
-	e.suppressed = 0
-	e.interval = min(e.interval*intervalFactor, maxInterval)
-	e.until = now.Add(e.interval)
+	suppressed = known.suppressed
+	known.suppressed = 0
+	known.interval = min(known.interval*intervalFactor, maxInterval)
+	known.until = now.Add(known.interval)
 	return suppressed, true
 }
 
 // begin notes a fault that is new, or recurs after endedAfter, and returns how many of its lines were suppressed
 // before.
 func (f *faults) begin(key string, now time.Time) (suppressed int) {
-	if e := f.seen[key]; e != nil {
-		suppressed = e.suppressed
+	if known := f.seen[key]; known != nil {
+		suppressed = known.suppressed
 	} else if len(f.seen) >= maxFaults {
 		clear(f.seen)
 	}

@@ -12,12 +12,16 @@ import (
 	"time"
 )
 
+// This file is the entry point for calls between nodes. A call is a request and its reply, both plain bytes. Its kind, a number,
+// selects the handler on the called node.
+
 const (
 	// callTimeout is the deadline of a call whose context has none.
 	callTimeout = 10 * time.Second
 	// maxCallsInFlight bounds the calls in flight to one peer.
 	maxCallsInFlight = 4096
 
+	// These bound the handlers that run at once: for all peers together, and for one connection.
 	maxHandlersPerNode = 256
 	maxHandlersPerConn = 64
 	// maxServedConns bounds the connections that peers keep to this node.
@@ -35,23 +39,23 @@ var (
 // Calls handles the calls between this node and all others. This node keeps one connection to each peer for
 // the calls that it makes. A peer's calls arrive over the connection that the peer keeps.
 type Calls struct {
-	mux    *Mux
-	layer  *Layer
-	errs   Errors
+	mux    *Mux   // the node's port
+	layer  *Layer // the share of the port on which peers' connections for calls arrive
+	errs   Errors // encodes and decodes the handlers' errors
 	logger *slog.Logger
 
-	handlers [256]atomic.Pointer[handler]
-	slots    chan struct{} // one for each running handler
-	quiet    time.Duration // how long a peer may be silent before it is pinged
-	silence  time.Duration // how long it may be silent before its connection is closed
+	handlers [256]atomic.Pointer[handler] // by kind of call
+	slots    chan struct{}                // a semaphore with one element for each running handler
+	quiet    time.Duration                // how long a peer may be silent before it is pinged
+	silence  time.Duration                // how long it may be silent before its connection is closed
 
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc
 	wg     sync.WaitGroup
 
 	mu     sync.Mutex
-	links  map[string]*link
-	conns  map[*servedConn]struct{}
+	links  map[string]*link         // the outgoing connections, by node id
+	conns  map[*servedConn]struct{} // the incoming connections
 	closed bool
 }
 
@@ -116,7 +120,8 @@ func (cs *Calls) CallAddr(ctx context.Context, addr string, kind uint8, body []b
 	}
 	ctx, cancel := withCallTimeout(ctx)
 	defer cancel()
-	c, err := cs.connect(ctx, "", addr)
+	const anyNode = ""
+	c, err := cs.connect(ctx, anyNode, addr)
 	if err != nil {
 		return "", nil, fmt.Errorf("%w: %s: %w", ErrNotSent, addr, err)
 	}
@@ -125,6 +130,7 @@ func (cs *Calls) CallAddr(ctx context.Context, addr string, kind uint8, body []b
 	return c.to.Node, reply, err
 }
 
+// withCallTimeout gives ctx the deadline callTimeout, unless it has a deadline.
 func withCallTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, ok := ctx.Deadline(); ok {
 		return ctx, func() {}

@@ -52,16 +52,19 @@ func (c *pendingCall) send() bool { return c.state.CompareAndSwap(callQueued, ca
 type callConn struct {
 	owner *Calls
 	conn  net.Conn
-	self  Identity // as the other side knows this node
-	to    Identity
-	out   *frameWriter
+	self  Identity     // this node's identity when it made the connection
+	to    Identity     // the called node
+	out   *frameWriter // the queue of requests to send
 
-	heard      atomic.Uint64 // a change resets watch's silence timer: at each received frame, and at a call on an idle connection
+	// The goroutine watch closes the connection if heard stays the same for too long while calls are waiting. heard grows with
+	// each received frame, and with a call on an idle connection.
+	heard atomic.Uint64
+
 	mu         sync.Mutex
-	calls      map[uint64]*pendingCall
+	calls      map[uint64]*pendingCall // the calls that wait for a reply, by id
 	lastCallID uint64
 	err        error         // why it is closed
-	retired    bool          // accepts no new calls, and is closed after the last response
+	retired    bool          // the connection is given no new calls, and is closed after the last response
 	done       chan struct{} // closed with the connection
 }
 
@@ -132,7 +135,7 @@ func (c *callConn) begin(kind uint8, body []byte) (uint64, *pendingCall, error) 
 	return id, call, nil
 }
 
-// retire closes the connection once all its current calls have completed.
+// retire marks the connection to be closed once all its current calls have completed. The goroutine watch closes it.
 func (c *callConn) retire() {
 	c.mu.Lock()
 	c.retired = true
@@ -140,7 +143,7 @@ func (c *callConn) retire() {
 }
 
 // waiting reports whether calls are in flight, and whether a retired connection can be closed.
-func (c *callConn) waiting() (waiting, over bool) {
+func (c *callConn) waiting() (hasCalls, canClose bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.calls) > 0, c.retired && len(c.calls) == 0

@@ -9,7 +9,11 @@ import (
 	"net"
 )
 
-// connect connects to a node, or, if node is "", to whichever node is at addr.
+// This file opens the connection over which this node calls another. The two nodes first exchange headers, in which each says who
+// it is.
+
+// connect opens a connection for calls to the node with the id node. addr is then that id too, which is resolved when it is
+// dialed. If node is "", addr is a host and port, and any node there is accepted.
 func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, error) {
 	self := cs.mux.identity()
 	dial := cs.mux.dialNode
@@ -28,9 +32,10 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 		return nil, err
 	}
 
-	// Start the connection's three goroutines.
+	// Start the connection's three goroutines, which send requests, receive replies, and watch for a silent peer.
+	const maxQueuedFrames, maxQueuedBytes = 2 * maxCallsInFlight, MaxReply
 	conn := &callConn{
-		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, 2*maxCallsInFlight, MaxReply),
+		owner: cs, conn: c, self: self, to: to, out: newFrameWriter(c, maxQueuedFrames, maxQueuedBytes),
 		calls: make(map[uint64]*pendingCall), done: make(chan struct{}),
 	}
 	for _, f := range []func(){conn.write, conn.read, conn.watch} {
@@ -45,6 +50,7 @@ func (cs *Calls) connect(ctx context.Context, node, addr string) (*callConn, err
 // receiveHeader reads the other node's header and checks that it is the right node. A node that refuses the
 // connection closes it instead.
 func (cs *Calls) receiveHeader(ctx context.Context, c net.Conn, self Identity, node string) (Identity, error) {
+	// Closing the connection is what interrupts the read when ctx ends.
 	stop := context.AfterFunc(ctx, func() { c.Close() })
 	defer stop()
 	h, err := readHeader(c)
@@ -71,7 +77,7 @@ func (cs *Calls) receiveHeader(ctx context.Context, c net.Conn, self Identity, n
 	case h.from.Cluster != self.Cluster:
 		return Identity{}, fmt.Errorf("%w: it is in cluster %x, and this node in cluster %x", errOtherNode, h.from.Cluster, self.Cluster)
 	}
-	if !stop() {
+	if !stop() { // ctx has ended after all, and the connection is being closed
 		return Identity{}, ctx.Err()
 	}
 	return h.from, nil

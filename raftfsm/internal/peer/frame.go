@@ -18,9 +18,11 @@ import (
 // all before it (4). Integers are little-endian.
 const (
 	maxFrame      = 1 << 20 // without the length itself
-	frameHeader   = 4 + 8 + 1
+	lengthBytes   = 4
+	kindOffset    = lengthBytes + 8 // the kind follows the call id
+	frameHeader   = kindOffset + 1
 	frameTrailer  = 4
-	frameOverhead = frameHeader - 4 + frameTrailer
+	frameOverhead = frameHeader - lengthBytes + frameTrailer // what the length counts besides the body
 	// maxCallBody bounds the body of a request.
 	maxCallBody = maxFrame - frameOverhead
 
@@ -35,9 +37,10 @@ var (
 	errConnEnded = errors.New("the connection has ended")
 )
 
+// frame is a request, a reply, or one chunk of a long reply.
 type frame struct {
-	id   uint64
-	kind uint8
+	id   uint64 // the call that the frame belongs to
+	kind uint8  // the kind of a request's call, or the status of a reply
 	body []byte
 	call *pendingCall // for a request; nil for other frames
 }
@@ -45,22 +48,26 @@ type frame struct {
 // readFrame reads a frame. Its body is newly allocated.
 func readFrame(r *bufio.Reader) (f frame, err error) {
 	var head [frameHeader]byte
-	if _, err := io.ReadFull(r, head[:4]); err != nil {
+	if _, err := io.ReadFull(r, head[:lengthBytes]); err != nil {
 		return f, err
 	}
 	n := binary.LittleEndian.Uint32(head[:])
 	if n < frameOverhead || n > maxFrame {
 		return f, fmt.Errorf("%w: its length is %d bytes; want %d to %d", errBadFrame, n, frameOverhead, maxFrame)
 	}
-	if _, err := io.ReadFull(r, head[4:]); err != nil {
+
+	// Read the rest of the header, and then the body together with its checksum.
+	if _, err := io.ReadFull(r, head[lengthBytes:]); err != nil {
 		return f, err
 	}
-	body := make([]byte, int(n)-(frameHeader-4))
+	body := make([]byte, int(n)-(frameHeader-lengthBytes))
 	if _, err := io.ReadFull(r, body); err != nil {
 		return f, err
 	}
-	f.id = binary.LittleEndian.Uint64(head[4:])
-	f.kind = head[12]
+
+	// Split the checksum off the body, and verify it.
+	f.id = binary.LittleEndian.Uint64(head[lengthBytes:])
+	f.kind = head[kindOffset]
 	f.body = body[: len(body)-frameTrailer : len(body)-frameTrailer]
 	want := binary.LittleEndian.Uint32(body[len(f.body):])
 	if got := frameSum(head[:], f.body); got != want {
@@ -79,9 +86,9 @@ func frameSum(head, body []byte) uint32 {
 type frameWriter struct {
 	conn     net.Conn
 	out      *bufio.Writer
-	head     [frameHeader + frameTrailer]byte
+	head     [frameHeader + frameTrailer]byte // scratch memory for the frame that is being written
 	maxBytes int
-	maxQueue int
+	maxQueue int // the most frames that queue may hold
 
 	mu     sync.Mutex
 	queue  []frame
@@ -149,7 +156,7 @@ func (w *frameWriter) run() error {
 		w.mu.Lock()
 		batch, w.queue = w.queue, batch[:0]
 		w.queued = 0
-		over := w.ending
+		ending := w.ending
 		closed := w.closed
 		w.mu.Unlock()
 		if closed {
@@ -158,7 +165,7 @@ func (w *frameWriter) run() error {
 
 		// With nothing to write, flush and sleep.
 		if len(batch) == 0 {
-			if err := w.out.Flush(); err != nil || over {
+			if err := w.out.Flush(); err != nil || ending {
 				return err
 			}
 			<-w.wake
@@ -177,14 +184,15 @@ func (w *frameWriter) run() error {
 	}
 }
 
+// write writes one frame to the buffer, unless it is a request that has been withdrawn.
 func (w *frameWriter) write(f *frame) error {
 	if f.call != nil && !f.call.send() {
 		return nil // its caller has given up
 	}
 	head := w.head[:frameHeader]
 	binary.LittleEndian.PutUint32(head, uint32(frameOverhead+len(f.body)))
-	binary.LittleEndian.PutUint64(head[4:], f.id)
-	head[12] = f.kind
+	binary.LittleEndian.PutUint64(head[lengthBytes:], f.id)
+	head[kindOffset] = f.kind
 	sum := w.head[frameHeader:]
 	binary.LittleEndian.PutUint32(sum, frameSum(head, f.body))
 	for _, piece := range [...][]byte{head, f.body, sum} {

@@ -12,12 +12,14 @@ import (
 // header from the caller. The header names both nodes and the route, which says what the connection is for: one group's Raft, or
 // calls. Each route has a Layer that accepts its connections.
 
-// handleConn does the handshake and hands the connection to its layer, within m.handshake. It returns the id
-// that the caller gave, even with an error.
+// handleConn does the handshake of an accepted connection, and hands the connection to its layer, all within the timeout
+// m.handshake. It returns the id that the caller gave, even with an error.
 func (m *Mux) handleConn(raw net.Conn) (node string, err error) {
 	ctx, cancel := context.WithTimeout(m.ctx, m.handshake)
 	defer cancel()
 	c, err := m.serverHandshake(ctx, raw)
+
+	// The connection is no longer in its handshake, so Close need not end it. Look up the layer of its route.
 	m.mu.Lock()
 	delete(m.conns, raw)
 	var l *Layer
@@ -63,6 +65,9 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 			return c, fmt.Errorf("the other node says that it is %q: %w", c.hello.from.Node, err)
 		}
 	}
+
+	// A caller from outside the cluster may be let in for the calls that are open to all. notMemberErr then says why it is no
+	// member.
 	c.notMemberErr, err = m.checkCaller(&c.hello)
 	if err != nil {
 		return c, err
@@ -70,14 +75,15 @@ func (m *Mux) serverHandshake(ctx context.Context, raw net.Conn) (*inbound, erro
 	return c, raw.SetDeadline(time.Time{})
 }
 
-// dialNode opens a connection to a route of a node.
+// dialNode opens a connection to a route of a node. The node's id serves as its address, which m.dial resolves.
 func (m *Mux) dialNode(ctx context.Context, r route, node string) (net.Conn, error) {
 	return m.dialRoute(ctx, r, m.dial, node, node)
 }
 
 // dialAnyone opens a connection to the node at an address, whichever it is.
 func (m *Mux) dialAnyone(ctx context.Context, r route, addr string) (net.Conn, error) {
-	return m.dialRoute(ctx, r, DialTCP, addr, "")
+	const anyNode = ""
+	return m.dialRoute(ctx, r, DialTCP, addr, anyNode)
 }
 
 // dialRoute dials addr, and does the handshake for a route. node is the id that is expected there, or "" for any.

@@ -7,13 +7,15 @@ import (
 	"io"
 )
 
-// A connection begins with this header: "USHR", version, kind, group (2 bytes, big-endian), cluster id (16),
+// This file encodes the header with which a connection between two nodes begins.
+//
+// The header holds "USHR", version, kind, group (2 bytes, big-endian), cluster id (16),
 // the caller's node id and that of the called node (each a length of one byte and 0…64 bytes), the caller's
 // incarnation (16).
 const (
 	magic     = "USHR"
 	version   = 2
-	headerLen = 8
+	headerLen = 8 // the bytes up to and including the group
 	maxNodeID = 64
 
 	kindRaft  = 1 // one group's Raft RPCs
@@ -22,7 +24,7 @@ const (
 
 var errHeader = errors.New("the connection has no valid header")
 
-// route is what a connection is for.
+// route says what a connection is for: the Raft of one group, or calls. With kindCalls, group is 0.
 type route struct {
 	kind  uint8
 	group uint16

@@ -29,8 +29,8 @@ type AllowFunc func(node string, incarnation [16]byte) error
 type inbound struct {
 	net.Conn
 	hello hello
-	// notMemberErr says why the caller is not a node of this cluster; nil if it is. Others may call only handlers that are open to
-	// all.
+	// notMemberErr says why the caller is not a node of this cluster, and is nil if it is one. A caller from outside may use only
+	// the handlers that are open to all.
 	notMemberErr error
 }
 
@@ -43,15 +43,16 @@ func (m *Mux) identity() Identity { return *m.self.Load() }
 // all.
 func (m *Mux) SetAllow(f AllowFunc) { m.allow.Store(&f) }
 
-// checkCaller returns err if the connection must be refused. Calls from outside the cluster are admitted, since a request to join
-// comes from there; notMemberErr then says why the caller does not belong.
+// checkCaller decides whether to accept a connection with the header h. If err is not nil, the connection must be refused. A
+// connection for calls is accepted even from outside the cluster, since a request to join comes from there. notMemberErr then
+// says why the caller is no member.
 func (m *Mux) checkCaller(h *hello) (notMemberErr, err error) {
-	why := m.checkMembership(h)
+	membershipErr := m.checkMembership(h)
 	wrongNode := h.to != "" && h.to != m.identity().Node
 	if h.route.kind == kindCalls && !wrongNode {
-		return why, nil
+		return membershipErr, nil
 	}
-	return nil, why
+	return nil, membershipErr
 }
 
 // checkMembership returns nil if the caller is a node of this cluster, and otherwise an ErrStranger that says why not.

@@ -20,6 +20,7 @@ func (m *Mux) Layer(group uint16, advertise net.Addr) *Layer {
 	return m.layerOf(route{kindRaft, group}, advertise)
 }
 
+// layerOf creates and registers the layer of a route. If the route has a layer already, the new layer is closed from the start.
 func (m *Mux) layerOf(r route, advertise net.Addr) *Layer {
 	if advertise == nil {
 		advertise = m.addr()
@@ -41,9 +42,9 @@ type Layer struct {
 	mux   *Mux
 	route route
 	addr  net.Addr
-	conns chan *inbound
+	conns chan *inbound // hands accepted connections from the Mux to Accept
 
-	ctx    context.Context
+	ctx    context.Context // ends when the layer or the Mux is closed
 	cancel context.CancelCauseFunc
 }
 
@@ -89,7 +90,9 @@ func (l *Layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Con
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	return l.mux.dialRoute(ctx, l.route, redialing(l.mux.dial), string(address), string(address))
+	node := string(address)
+	dial := redialing(l.mux.dial) // makes additional attempts while the first gets no response
+	return l.mux.dialRoute(ctx, l.route, dial, node, node)
 }
 
 // offer hands c to Accept.
@@ -104,6 +107,7 @@ func (l *Layer) offer(ctx context.Context, c *inbound) error {
 	}
 }
 
+// closedErr returns why the layer is closed.
 func (l *Layer) closedErr() error {
 	if err := context.Cause(l.ctx); !errors.Is(err, context.Canceled) {
 		return err

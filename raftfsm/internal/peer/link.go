@@ -10,9 +10,11 @@ import (
 
 const (
 	dialTimeout = 5 * time.Second
-	redialMin   = 50 * time.Millisecond
-	redialMax   = 2 * time.Second
-	redialGrow  = 6 // doublings from redialMin to redialMax
+
+	// The backoff after a failed dial doubles from redialMin up to redialMax.
+	redialMin  = 50 * time.Millisecond
+	redialMax  = 2 * time.Second
+	redialGrow = 6 // doublings from redialMin to redialMax
 )
 
 // link is the connection to one node, or the attempt to make it. At most one dial is in progress. After a
@@ -22,11 +24,11 @@ type link struct {
 	node  string
 
 	mu       sync.Mutex
-	conn     *callConn
+	conn     *callConn     // nil if there is no connection
 	dialing  chan struct{} // closed when the dial in progress ends; nil: none is
-	failures int
-	retry    time.Time // no dial before this time
-	err      error     // of the last dial
+	failures int           // the failed dials in a row
+	retry    time.Time     // no dial before this time
+	err      error         // of the last dial
 }
 
 // get returns a connection that works, as far as is known.
@@ -85,12 +87,12 @@ func (l *link) dial(done chan struct{}) {
 		l.err = fmt.Errorf("no connection: %w", err)
 		backoff := min(redialMin<<min(l.failures, redialGrow), redialMax)
 		l.failures++
-		l.retry = time.Now().Add(backoff/2 + rand.N(backoff))
+		l.retry = time.Now().Add(backoff/2 + rand.N(backoff)) // a random time of 0.5 to 1.5 times the backoff
 		return
 	}
 	l.failures = 0
 	l.conn = c
-	if l.owner.ctx.Err() != nil { // end was called before there was a connection
+	if l.owner.ctx.Err() != nil { // Calls.Close ran during the dial, and found no connection to close
 		c.close(ErrClosed)
 	}
 }

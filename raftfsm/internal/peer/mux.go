@@ -32,17 +32,18 @@ var (
 	errManyHandshakes = errors.New("too many connections are in their handshake")
 )
 
-// Mux carries all traffic between nodes over one port. Each connection begins with a header (header.go), over TLS if that is
-// configured.
+// Mux carries all traffic between nodes over one port. Each connection begins with a handshake: TLS, if that is configured, and
+// then a header. The header names a route, which is either the Raft of one group or the calls between nodes. The Mux hands the
+// connection to the Layer of that route, which acts as a listener of its own.
 type Mux struct {
 	ln        net.Listener // nil: a single node without a port
-	dial      DialFunc     // by node id
+	dial      DialFunc     // connects to a node, given its id
 	security  Security     // nil: plaintext
 	self      atomic.Pointer[Identity]
-	allow     atomic.Pointer[AllowFunc]
+	allow     atomic.Pointer[AllowFunc] // may refuse a node of this cluster
 	logger    *slog.Logger
-	handshake time.Duration
-	slots     chan struct{} // one for each connection in its handshake
+	handshake time.Duration // the timeout of a handshake
+	slots     chan struct{} // a semaphore with one element for each connection in its handshake
 
 	ctx    context.Context // ends with Close
 	cancel context.CancelFunc

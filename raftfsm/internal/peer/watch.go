@@ -6,8 +6,10 @@ import (
 	"time"
 )
 
-// This file has the three goroutines of an outgoing connection: they write, read, and detect a silent peer.
+// This file has the three goroutines of a connection over which this node calls another: they write requests, read replies, and
+// detect a silent peer. Each message is a frame with the id of its call. A long reply comes in several frames.
 
+// write sends the queued frames until the connection ends.
 func (c *callConn) write() { c.close(c.out.run()) }
 
 // read hands replies to their callers until the connection ends.
@@ -16,7 +18,7 @@ func (c *callConn) read() {
 	for {
 		f, err := readFrame(in)
 		if err == nil {
-			c.heard.Add(1)
+			c.heard.Add(1) // tells watch that the peer is alive
 			err = c.reply(&f)
 		}
 		if err != nil {
@@ -65,11 +67,12 @@ func (c *callConn) reply(f *frame) error {
 	return nil
 }
 
-// watch closes the connection if calls are waiting and the peer sends nothing, not even a ping response. The peer is
-// gone or stopped, or nothing from it arrives. So callers need not wait for their deadlines, and do not pile up until
-// then.
+// watch detects a peer that sends nothing while calls are waiting. It first pings the peer, and closes the connection if even the
+// ping gets no response. Callers thus need not wait for their deadlines, and do not pile up until then. watch also closes a
+// connection that has been replaced, once its last call is complete.
 func (c *callConn) watch() {
-	s := silence{step: c.owner.quiet / 3}
+	const ticksBeforePing = 3
+	s := silence{step: c.owner.quiet / ticksBeforePing}
 	tick := time.NewTicker(s.step)
 	defer tick.Stop()
 	for {
@@ -79,15 +82,15 @@ func (c *callConn) watch() {
 		case <-tick.C:
 		}
 		waiting, drained := c.waiting()
-		quiet := s.lasts(c.heard.Load())
+		silentFor := s.lasts(c.heard.Load())
 		switch {
 		case drained:
 			c.close(errConnEnded)
 			return
-		case waiting && quiet > c.owner.silence:
-			c.close(fmt.Errorf("%w for %v", errSilent, quiet.Round(time.Millisecond)))
+		case waiting && silentFor > c.owner.silence: // the limit for closing
+			c.close(fmt.Errorf("%w for %v", errSilent, silentFor.Round(time.Millisecond)))
 			return
-		case waiting && quiet > c.owner.quiet:
+		case waiting && silentFor > c.owner.quiet: // the lower limit, for a ping
 			// If the ping cannot be queued, the silence goes on and ends the connection.
 			_ = c.out.put(frame{kind: callPing})
 		}
@@ -98,8 +101,8 @@ func (c *callConn) watch() {
 // itself was paused, it did not listen, and the peer's frames are still in its sockets.
 type silence struct {
 	step  time.Duration // between ticks
-	heard uint64
-	ticks time.Duration
+	heard uint64        // callConn.heard at the last tick
+	ticks time.Duration // the sum of the steps since heard last changed
 }
 
 // lasts is called at each tick with the value of callConn.heard. It returns how long the peer has been

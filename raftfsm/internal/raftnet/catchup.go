@@ -10,9 +10,11 @@ import (
 
 // This file keeps the log that a follower needs to catch up. Raft keeps a fixed number of entries behind each snapshot. Under heavy
 // writes the leader takes its next snapshot before the follower has installed the last one, and so would send snapshots forever.
+// So the leader's log store is wrapped, and postpones the deletion of the entries that such a follower still needs.
 
 const (
-	// MaxKeptBytes is how much may be appended to a log while it is kept, for all followers together.
+	// MaxKeptBytes is how many bytes may be appended to a log while a deletion is postponed. Beyond that, nothing is kept for any
+	// follower.
 	MaxKeptBytes = 2 << 30
 	// keptSilence is how long the log is kept for a follower that acknowledges nothing, unless it is installing a snapshot.
 	keptSilence = time.Minute
@@ -20,8 +22,8 @@ const (
 
 // CatchUps tracks the followers that are behind a leader. The zero value is ready, and safe for concurrent use.
 type CatchUps struct {
-	appended atomic.Int64 // bytes appended since the log was last deleted as far as Raft wanted
-	behind   atomic.Bool  // followers is not empty
+	appended atomic.Int64 // the bytes appended since the last deletion that was not cut short
+	behind   atomic.Bool  // false only if followers is empty; it lets notePipelined skip the lock
 
 	mu        sync.Mutex
 	followers map[raft.ServerID]*catchUp
@@ -29,9 +31,9 @@ type CatchUps struct {
 
 // catchUp is the progress of one follower.
 type catchUp struct {
-	has        uint64 // the last entry that it has, or will have after its install
-	installing bool
-	heardAt    time.Time
+	has        uint64    // the last entry that the follower has, or will have once it has installed its snapshot
+	installing bool      // the follower is being sent a snapshot
+	heardAt    time.Time // when its progress was last noted
 }
 
 // note records how far a follower has come.
@@ -65,33 +67,37 @@ func (c *CatchUps) notePipelined(id raft.ServerID, req *raft.AppendEntriesReques
 	}
 }
 
+// forget stops keeping entries for a follower.
 func (c *CatchUps) forget(id raft.ServerID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.followers, id)
 }
 
-// deletable returns up to which entry the log may be deleted, if Raft wants to delete it up to wanted. It forgets the followers that
-// need none of these entries or are silent, and all of them once the log is too long.
+// deletable returns the last entry that may be deleted, if Raft wants to delete the log up to wanted. It stops tracking a
+// follower that needs none of these entries or has been silent, and all followers once MaxKeptBytes is exceeded.
 func (c *CatchUps) deletable(wanted uint64) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	last := wanted
-	for id, f := range c.followers {
-		isSilent := !f.installing && time.Since(f.heardAt) > keptSilence
-		hasCaughtUp := !f.installing && f.has > wanted
+	for id, follower := range c.followers {
+		isSilent := !follower.installing && time.Since(follower.heardAt) > keptSilence
+		hasCaughtUp := !follower.installing && follower.has > wanted
 		if isSilent || hasCaughtUp || c.appended.Load() > MaxKeptBytes {
 			delete(c.followers, id)
 			continue
 		}
-		last = min(last, max(f.has, 1)-1) // Raft needs the term of the follower's last entry
+
+		// The follower's last entry must stay too, because Raft needs its term. max keeps the subtraction from wrapping around.
+		last = min(last, max(follower.has, 1)-1)
 	}
 	c.behind.Store(len(c.followers) > 0)
 	return last
 }
 
-// Keep returns a log that deletes no entry which a follower still needs, while mayKeep returns true. That must be false unless the
-// replica leads: a leader deletes entries only behind a snapshot.
+// Keep wraps a log, so that it deletes no entry which a follower still needs, as long as mayKeep returns true. mayKeep must
+// return false unless the replica leads. A leader deletes only old entries that a snapshot covers, which can wait. A follower
+// also deletes entries that conflict with its leader's.
 func (c *CatchUps) Keep(log raft.LogStore, mayKeep func() bool) raft.LogStore {
 	return &keptLog{log, c, mayKeep}
 }

@@ -28,7 +28,7 @@ func malformed(format string, args ...any) error {
 
 // checkAppend returns an error if Raft cannot take the request. Raft panics on a nil entry, an unknown type
 // and a configuration that does not decode. It stores other malformed entries, and fails on them at the next
-// start.
+// start. maxBytes limits an entry's data, and check, if not nil, verifies the data of a command.
 func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte) error) error {
 	if len(req.Entries) > maxAppendEntries {
 		return malformed("%d entries, at most %d", len(req.Entries), maxAppendEntries)
@@ -45,7 +45,7 @@ func checkAppend(req *raft.AppendEntriesRequest, maxBytes int, check func([]byte
 			return malformed("entry %d of %d is nil", i, len(req.Entries))
 		}
 		index++
-		if l.Index != index || index == 0 {
+		if l.Index != index || index == 0 { // 0 means that the index has wrapped around
 			return malformed("index %d where %d follows", l.Index, index)
 		}
 		if l.Term > req.Term {
@@ -67,7 +67,7 @@ func checkEntry(l *raft.Log, maxBytes int, check func([]byte) error) error {
 	if len(l.Data) > maxBytes {
 		return fmt.Errorf("%d bytes of data, at most %d", len(l.Data), maxBytes)
 	}
-	if len(l.Extensions) > 0 {
+	if len(l.Extensions) > 0 { // the field holds the checksum, which package store calls the seal
 		if err := store.CheckSeal(l); err != nil {
 			return err
 		}

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// InstallWatch reports this many snapshot installs in a row without progress, within installWindow of the first one's end.
-	maxFruitless  = 3
+	// maxFruitless is the number of installs in a row without progress at which a replica is reported.
+	maxFruitless = 3
+	// installWindow is how long after its end an install without progress still counts.
 	installWindow = 2 * time.Minute
 )
 
@@ -32,13 +33,13 @@ const (
 //
 // Raft reads and installs one snapshot at a time, and calls the methods while it does.
 type InstallWatch struct {
-	applied func() uint64
+	applied func() uint64 // returns the last entry that raft has applied
 	now     func() time.Time
 	report  func(error) // called at most once
 
 	mu        sync.Mutex
-	last      *installSeen
-	fruitless []time.Time // when each had arrived completely
+	last      *installSeen // the latest install, or nil
+	fruitless []time.Time  // when each of the latest fruitless installs had arrived completely, oldest first
 	reported  bool
 }
 
@@ -68,30 +69,31 @@ func (w *InstallWatch) Follow(req *raft.InstallSnapshotRequest, body io.Reader) 
 	return &installReader{Reader: body, watch: w, index: req.LastLogIndex, left: req.Size}
 }
 
-// begin notes that raft begins with an install, and judges the one before it.
+// begin notes that raft begins with the install of a snapshot that ends at index, and judges the previous install.
 func (w *InstallWatch) begin(index uint64) *installSeen {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if l := w.last; l != nil && !l.completedAt.IsZero() {
+	if previous := w.last; previous != nil && !previous.completedAt.IsZero() {
 		appliedIndex := w.applied()
-		wasRefused := appliedIndex < l.index
-		isStuck := appliedIndex == l.index && index <= l.index
+		wasRefused := appliedIndex < previous.index
+		isStuck := appliedIndex == previous.index && index <= previous.index
 		if wasRefused || isStuck {
-			w.fruitless = append(w.fruitless, l.completedAt)
+			w.fruitless = append(w.fruitless, previous.completedAt)
 		} else {
 			w.fruitless = nil
 		}
 	}
 	w.last = &installSeen{index: index}
 
-	// Forget old failures, and report if too many are left.
+	// Forget old failures, and report if too many are left. The install that begins now counts too, because it will end like the
+	// others.
 	for len(w.fruitless) > 0 && w.now().Sub(w.fruitless[0]) > installWindow {
 		w.fruitless = w.fruitless[1:]
 	}
-	if n := len(w.fruitless); n >= maxFruitless-1 && !w.reported { // this install will end like the others
+	if count := len(w.fruitless); count >= maxFruitless-1 && !w.reported {
 		w.reported = true
 		w.report(fmt.Errorf("usher: this replica received %d snapshots within %v but is stuck at entry %d: restart the node; "+
-			"if that does not help, remove it and let it join under a new id", n+1, installWindow, index))
+			"if that does not help, remove it and let it join under a new id", count+1, installWindow, index))
 	}
 	return w.last
 }
@@ -106,9 +108,9 @@ func (w *InstallWatch) noteComplete(i *installSeen) {
 type installReader struct {
 	io.Reader
 	watch *InstallWatch
-	index uint64
-	left  int64
-	seen  *installSeen
+	index uint64       // the last entry in the snapshot
+	left  int64        // the bytes that have not been read yet
+	seen  *installSeen // the watch's record of this install; nil until the first Read
 }
 
 // Read notes when the first byte is wanted and when the last one has been read.

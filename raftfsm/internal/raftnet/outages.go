@@ -14,8 +14,8 @@ import (
 // responded to a heartbeat. Raft then has counted few failures, and soon sends a new request.
 
 const (
-	// promptFailures is how many calls in a row fail without waiting, so that a reset connection is replaced at once. RetryNow
-	// needs two.
+	// promptFailures is how many calls in a row fail without waiting, so that a reset connection is replaced at once. It must be
+	// at least two, for the reason given at RetryNow.
 	promptFailures = 2
 	// replicationPoll is how often a waiting call checks that Raft still replicates to its peer.
 	replicationPoll = 100 * time.Millisecond
@@ -27,9 +27,10 @@ type outages struct {
 	peers map[raft.ServerID]*outage
 }
 
+// outage is a run of failed calls to one peer.
 type outage struct {
 	failures int
-	ended    chan struct{}
+	ended    chan struct{} // closed when the peer responds again, or by RetryNow
 }
 
 // noteFailure counts a failed call. It returns a channel that is closed at the end of the outage, or nil if the call should not wait.
@@ -51,6 +52,7 @@ func (o *outages) noteFailure(id raft.ServerID) <-chan struct{} {
 	return current.ended
 }
 
+// end ends a peer's outage, if it has one, which releases the calls that wait.
 func (o *outages) end(id raft.ServerID) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -60,9 +62,9 @@ func (o *outages) end(id raft.ServerID) {
 	}
 }
 
-// RetryNow ends the wait for a peer. It must be called after a leadership transfer to that peer has failed. Raft refuses all
-// writes until the goroutine that replicates to the peer has taken the transfer's request from a queue, which that goroutine
-// does after two more failures at most.
+// RetryNow ends the wait for a peer. It must be called after a leadership transfer to that peer has failed. The transfer leaves a
+// request in the queue of Raft's goroutine for that peer, and Raft refuses all writes until the goroutine has taken it. The
+// goroutine does so after at most two more failed calls, which do not wait once the outage has been ended.
 func (t *Transport) RetryNow(id raft.ServerID) { t.outages.end(id) }
 
 // awaitReturn is called after a failed call with entries or a snapshot. It waits until the peer responds again, or Raft no longer
@@ -79,9 +81,9 @@ func (t *Transport) awaitReturn(id raft.ServerID, term uint64) {
 		case <-poll.C:
 		case <-ended:
 			return
-		case <-t.cutCh:
+		case <-t.cutCh: // this replica was cut off from its group
 			return
-		case <-t.stop:
+		case <-t.stop: // the transport was closed
 			return
 		}
 	}
@@ -101,8 +103,4 @@ func releaseSnapshot(data io.Reader) {
 	if file, ok := data.(io.Closer); ok {
 		_ = file.Close() // the file was only read; Raft closes it again, and ignores that error
 	}
-}
-
-func isHeartbeat(req *raft.AppendEntriesRequest) bool {
-	return req.PrevLogEntry == 0 && len(req.Entries) == 0
 }

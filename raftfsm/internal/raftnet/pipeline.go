@@ -9,7 +9,8 @@ import (
 
 // This file wraps Raft's pipeline, the connection over which a leader sends entries to one follower without waiting for each
 // response. The wrapper avoids a deadlock in Raft, drops requests that say nothing new, and holds a response back until the
-// leader's own disk has the entries too.
+// leader's own disk has the entries too. The leader sends entries while its disk still writes them, and Raft would otherwise
+// count them as stored. Like the transport, a pipeline sends nothing once the replica is fenced, or cut off after a fault.
 
 // maxBufferedResponses bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
 // replica's own disk. Only a leadership transfer, in which Raft sends without a break, makes that many. The pipeline then
@@ -45,20 +46,23 @@ type safePipeline struct {
 	raft.AppendPipeline
 	t         *Transport
 	peer      raft.ServerID
-	responses chan raft.AppendFuture
-	once      sync.Once
-	stop      chan struct{}
-	done      chan struct{} // closed when relay has ended
+	responses chan raft.AppendFuture // from relay to Raft
+	once      sync.Once              // closes stop
+	stop      chan struct{}          // tells relay to end
+	done      chan struct{}          // closed when relay has ended
 
 	sending chan struct{} // a lock of capacity 1, held during a send; it guards last
-	last    lastSent
-	askedAt time.Time // of Raft's last call of AppendEntries
+	last    lastSent      // the last request that was sent
+	askedAt time.Time     // when Raft last called AppendEntries
 }
 
 // AppendEntries sends the request, unless it only repeats the last one. The future is then nil, and Raft never reads it.
 func (p *safePipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	p.sending <- struct{}{}
 	defer func() { <-p.sending }()
+
+	// A repetition is dropped only after a pause. During a leadership transfer Raft asks without a break, and would spin if its
+	// requests were not sent.
 	wasIdle := time.Since(p.askedAt) >= minIdle
 	p.askedAt = time.Now()
 	if wasIdle && p.last.isRepeatedBy(args, p.t.lostHeartbeats.Load()) {
@@ -95,14 +99,6 @@ func (p *safePipeline) relay() {
 	var queue []raft.AppendFuture
 	var awaitingDisk bool          // this replica's own disk does not have the entries of queue[0] yet
 	var writeEnded <-chan struct{} // closed at the end of their write; nil if it failed
-	checkStored := func() {
-		awaitingDisk = false
-		if len(queue) > 0 {
-			var err error
-			writeEnded, err = p.t.storing(queue[0].Request().Entries)
-			awaitingDisk = writeEnded != nil || err != nil
-		}
-	}
 	for {
 		if len(queue) == maxBufferedResponses {
 			_ = p.AppendPipeline.Close() // Raft's next send fails, and it calls Close
@@ -110,27 +106,35 @@ func (p *safePipeline) relay() {
 		}
 
 		// Offer the oldest response to Raft, if it is ready. A nil channel is never chosen.
-		out := p.responses
+		var out chan raft.AppendFuture
 		var next raft.AppendFuture
-		if len(queue) > 0 {
+		if len(queue) > 0 && !awaitingDisk {
+			out = p.responses
 			next = queue[0]
-		}
-		if len(queue) == 0 || awaitingDisk {
-			out = nil
 		}
 		select {
 		case f := <-p.AppendPipeline.Consumer():
 			queue = append(queue, f)
 			if len(queue) == 1 {
-				checkStored()
+				writeEnded, awaitingDisk = p.diskWait(queue)
 			}
 		case <-writeEnded:
-			checkStored()
+			writeEnded, awaitingDisk = p.diskWait(queue)
 		case out <- next:
 			queue = queue[1:]
-			checkStored()
+			writeEnded, awaitingDisk = p.diskWait(queue)
 		case <-p.stop:
 			return
 		}
 	}
+}
+
+// diskWait reports whether the oldest response in queue must wait, because this replica's own disk lacks its entries. writeEnded
+// is then closed at the end of their write. It is nil if the write has failed, so that the response waits forever.
+func (p *safePipeline) diskWait(queue []raft.AppendFuture) (writeEnded <-chan struct{}, mustWait bool) {
+	if len(queue) == 0 {
+		return nil, false
+	}
+	writeEnded, err := p.t.storing(queue[0].Request().Entries)
+	return writeEnded, writeEnded != nil || err != nil
 }

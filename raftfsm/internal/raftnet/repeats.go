@@ -14,8 +14,9 @@ import (
 
 var errHasSnapshot = errors.New("this replica already has the snapshot's entries")
 
-// skipApplied makes Raft accept a request that begins with applied entries, which its log may no longer have. They are committed, so
-// they match those of any leader that Raft accepts.
+// skipApplied removes from a request the entries that this replica has already applied. Its log may no longer have them, and Raft
+// would then reject the request. They need no comparison: they are committed, so they match the entries of any leader that Raft
+// accepts.
 func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	r := t.cfg.Raft()
 	if r == nil || isHeartbeat(req) { // r is nil while Raft starts
@@ -25,19 +26,24 @@ func (t *Transport) skipApplied(req *raft.AppendEntriesRequest) {
 	if req.PrevLogEntry > applied {
 		return
 	}
+
+	// Leave the request alone if Raft still counts entries that the install of a snapshot has deleted from the log. The leader
+	// then sends more snapshots, by which InstallWatch detects that this replica is stuck.
 	if raftLast := r.LastIndex(); raftLast > applied {
 		if stored, err := t.cfg.Log.LastIndex(); err != nil || stored < raftLast {
-			return // Raft still counts entries that an install has deleted. InstallWatch must see the snapshots that follow
+			return
 		}
 	}
 
 	// Drop the applied entries from the request.
 	end := req.PrevLogEntry + uint64(len(req.Entries))
-	req.Entries = req.Entries[min(applied, end)-req.PrevLogEntry:]
+	appliedCount := min(applied, end) - req.PrevLogEntry
+	req.Entries = req.Entries[appliedCount:]
+
 	// With these fields zero, Raft compares no previous entry.
 	req.PrevLogEntry = 0
 	req.PrevLogTerm = 0
-	req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // later entries here may be a deposed leader's
+	req.LeaderCommitIndex = min(req.LeaderCommitIndex, end) // this replica's entries after end may be a deposed leader's
 }
 
 // hasSnapshot reports whether this replica has all entries of a snapshot from the current leader.
@@ -69,8 +75,9 @@ func (t *Transport) handleSnapshot(rpc raft.RPC, req *raft.InstallSnapshotReques
 	t.respond(rpc, &raft.InstallSnapshotResponse{RPCHeader: raft.RPCHeader{ProtocolVersion: req.ProtocolVersion}, Term: req.Term, Success: true}, nil)
 }
 
-// recheck fails an install whose entries have arrived while it waited for Raft's main goroutine, which does the reading. The leader
-// then sends the snapshot again.
+// recheck reads a snapshot's bytes, and first checks again whether the snapshot is needed. A snapshot waits for Raft's main
+// goroutine, which does the reading, and its entries may arrive in the meantime. The install then fails, and the leader sends the
+// snapshot again.
 type recheck struct {
 	io.Reader
 	isRedundant func() bool
@@ -81,7 +88,7 @@ func (r *recheck) Read(b []byte) (int, error) {
 	if !r.checked {
 		r.checked = true
 		if r.isRedundant() {
-			_, err := io.Copy(io.Discard, r.Reader) // see respond
+			_, err := io.Copy(io.Discard, r.Reader) // unread bytes would be parsed as the next request
 			return 0, errors.Join(errHasSnapshot, err)
 		}
 	}

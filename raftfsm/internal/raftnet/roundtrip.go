@@ -20,6 +20,7 @@ type roundTrips struct {
 	peers map[raft.ServerID]time.Duration
 }
 
+// note records the round trip of a heartbeat. The peer's estimate falls to a faster measurement at once, but rises only slowly.
 func (r *roundTrips) note(id raft.ServerID, took time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -27,7 +28,8 @@ func (r *roundTrips) note(id raft.ServerID, took time.Duration) {
 		r.peers = map[raft.ServerID]time.Duration{}
 	}
 	if known := r.peers[id]; known > 0 {
-		took = min(took, known+max(known/riseDivisor, time.Microsecond))
+		maxRise := max(known/riseDivisor, time.Microsecond)
+		took = min(took, known+maxRise)
 	}
 	r.peers[id] = took
 }
@@ -74,4 +76,9 @@ func (t *Transport) heartbeat(id raft.ServerID, target raft.ServerAddress, args 
 	t.roundTrips.note(id, time.Since(sent))
 	t.outages.end(id)
 	return nil
+}
+
+// isHeartbeat reports whether a request is a heartbeat, which has no entries and names no previous entry.
+func isHeartbeat(req *raft.AppendEntriesRequest) bool {
+	return req.PrevLogEntry == 0 && len(req.Entries) == 0
 }

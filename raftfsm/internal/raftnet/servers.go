@@ -7,6 +7,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file names the nodes in a group's Raft configuration, and answers questions about a running Raft: who votes, and where its
+// log ends.
+
 // Server returns a node's entry in a group's configuration. The id also serves as the address: the node's
 // present address is looked up at every dial.
 func Server(id string, s raft.ServerSuffrage) raft.Server {
@@ -28,7 +31,7 @@ func LeadsOthers(r *raft.Raft) bool {
 	if r == nil || r.State() != raft.Leader {
 		return false
 	}
-	n := 0 // not Voters, which would allocate for each entry
+	n := 0 // counted here, because this runs for each log entry and Voters allocates
 	for _, s := range r.GetConfiguration().Configuration().Servers {
 		if s.Suffrage == raft.Voter {
 			n++

@@ -8,16 +8,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// streams is a stream layer that tracks its connections and can close them all. Raft's transport closes only
-// those in its pool: an accepted connection would occupy a goroutine until the peer hangs up. One goroutine
-// of the transport calls Accept, many call Dial.
+// streams is a stream layer that tracks its connections, and can cut them: close them all, and allow no more. Raft's transport
+// closes only the connections in its pool, so an accepted connection would occupy a goroutine until the peer hangs up. One
+// goroutine of the transport calls Accept, and many call Dial.
 type streams struct {
 	raft.StreamLayer
 
 	mu     sync.Mutex
 	conns  map[*streamConn]struct{}
-	cutErr error // if not nil, there are no more connections
-	closed bool
+	cutErr error // why the layer was cut; once it is set, no connection is made or accepted
+	closed bool  // Close was called
 }
 
 func newStreams(layer raft.StreamLayer) *streams {
@@ -74,6 +74,7 @@ func (s *streams) cut(err error) {
 	}
 }
 
+// add tracks a new connection. After cut it closes the connection instead, and returns the error of cut.
 func (s *streams) add(c net.Conn) (net.Conn, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -86,6 +87,7 @@ func (s *streams) add(c net.Conn) (net.Conn, error) {
 	return tracked, nil
 }
 
+// isCut returns the error of cut, or nil if cut has not been called.
 func (s *streams) isCut() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -98,6 +100,7 @@ func (s *streams) isClosed() bool {
 	return s.closed
 }
 
+// streamConn is a tracked connection, which leaves the set of its owner when it is closed.
 type streamConn struct {
 	net.Conn
 	owner *streams

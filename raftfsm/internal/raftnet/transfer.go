@@ -10,14 +10,18 @@ import (
 )
 
 // This file sends the last message of a leadership transfer, TimeoutNow, which tells a follower to stand for election at once.
-// Voters normally withhold their votes while the leader may hold a lease, a short time in which it serves from memory. A transfer
-// is exempt from that rule, so the message says for which log the exemption is valid.
+// Voters normally withhold their votes while the leader may hold a lease, a short time in which it serves from memory. The leader
+// drops its lease for a transfer, so that election is exempt from the rule.
+//
+// If the transfer fails, the leader gets a new lease by committing a later entry, and a delayed message must not be exempt any
+// more. So the message says where the leader's log ended, and the exemption is valid only for a candidate whose log ends no
+// later.
 
 var errNoResponse = errors.New("the node has not responded in time")
 
-// TimeoutNow asks a node to stand for election, to transfer leadership to it. Raft refuses all writes until the call
-// returns, so it waits only for TransferTimeout. The request may still arrive later, when this replica has a lease again.
-// It therefore carries the end of this replica's log: see voteGate.
+// TimeoutNow asks a node to stand for election, to transfer leadership to it. Raft refuses all writes until the call returns, so
+// it waits only for TransferTimeout, although the request may still arrive later. It sends nothing if this replica is fenced, or
+// cut off after a fault.
 func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
 	// The goroutine may outlive this call, so it gets its own request and response.
 	req := *args

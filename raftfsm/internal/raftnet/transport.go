@@ -13,6 +13,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+// This file is the transport of one replica's Raft. It sends Raft's requests to the other nodes, and filters the requests that
+// arrive. Two terms recur. A replica is fenced when a fault has cut it off from its group for good. The leader lease is a short
+// time after each commit in which a leader serves from memory, relying on no other leader being elected.
+
 const (
 	// transportTimeout bounds each send and each wait for a response. A snapshot gets that much time for every 256 KiB.
 	transportTimeout     = 10 * time.Second
@@ -44,17 +48,18 @@ type TransportConfig struct {
 	// Installing, if not nil, gets the bytes of each incoming snapshot and returns the reader that Raft uses
 	// instead. A snapshot that is not needed is read, but not installed.
 	Installing func(req *raft.InstallSnapshotRequest, body io.Reader, needed bool) io.Reader
-	// Raft, if not nil, returns the replica's Raft, or nil until that runs. Log then has the entries that are on its disk. With them, the
-	// transport recognizes what a leader sends twice.
+	// Raft, if not nil, returns the replica's Raft, or nil until that runs. Log is the replica's log on disk, and must be set
+	// together with Raft. The transport uses both to recognize entries and snapshots that a leader sends twice.
 	Raft func() *raft.Raft
 	Log  raft.LogStore
-	// Storing, if not nil, tells whether this replica's own disk has the entry with this index. See
-	// store.AheadLog.Storing.
+	// Storing, if not nil, tells whether this replica's own disk has the entry with this index. It returns nil and nil if so, a
+	// channel that is closed at the end of the write while the entry is being written, and an error if the write has failed.
 	Storing func(index uint64) (<-chan struct{}, error)
 	// Logger may be nil: then nothing is logged.
 	Logger hclog.Logger
 }
 
+// fill replaces zero values by their defaults.
 func (c *TransportConfig) fill() {
 	c.TransferTimeout = cmp.Or(c.TransferTimeout, transportTimeout)
 	c.MaxEntryBytes = cmp.Or(c.MaxEntryBytes, defaultMaxEntryBytes)
@@ -85,24 +90,24 @@ func (c *TransportConfig) fill() {
 // Raft calls the sending methods from many goroutines and reads Consumer from its main one.
 type Transport struct {
 	*raft.NetworkTransport
-	CatchUps CatchUps
+	CatchUps CatchUps // the followers for which the leader keeps old entries
 
 	cfg     TransportConfig
-	streams *streams
-	out     chan raft.RPC
-	votes   voteGate
-	outages outages
+	streams *streams      // the connections, which Fence closes
+	out     chan raft.RPC // the incoming requests that have passed the filter
+	votes   voteGate      // withholds this replica's vote
+	outages outages       // the peers to which replication is failing
 
-	pipelines      sync.Map // the open *safePipeline of each raft.ServerID
-	roundTrips     roundTrips
-	lostHeartbeats atomic.Uint64 // to any peer
+	pipelines      sync.Map      // the open *safePipeline of each raft.ServerID
+	roundTrips     roundTrips    // the estimated delay to each peer
+	lostHeartbeats atomic.Uint64 // counts the failed heartbeats to all peers
 
-	cut   atomic.Pointer[error]
-	cutCh chan struct{}
-	stop  chan struct{}
-	done  chan struct{}
-	drain sync.WaitGroup
-	once  sync.Once
+	cut   atomic.Pointer[error] // the error of Fence, or nil
+	cutCh chan struct{}         // closed by Fence
+	stop  chan struct{}         // closed by Close
+	done  chan struct{}         // closed when the goroutine filter has ended
+	drain sync.WaitGroup        // counts the goroutines that discard the bytes of snapshots
+	once  sync.Once             // closes stop
 }
 
 var (
@@ -175,7 +180,7 @@ func (t *Transport) unfenced(send func() error) error {
 	return t.fenced()
 }
 
-// storing tells whether this replica's own disk has all of the entries, see TransportConfig.Storing.
+// storing asks TransportConfig.Storing about the last of the entries. Two nil results mean that this replica's disk has them all.
 func (t *Transport) storing(entries []*raft.Log) (<-chan struct{}, error) {
 	if t.cfg.Storing == nil || len(entries) == 0 {
 		return nil, nil
@@ -200,7 +205,14 @@ func (t *Transport) awaitStored(entries []*raft.Log) error {
 	}
 }
 
-// AppendEntries sends the RPC, unless the transport is fenced. So do the methods below.
+// These constants tell CatchUps.note whether a follower is being sent a snapshot.
+const (
+	isInstalling  = true
+	notInstalling = false
+)
+
+// AppendEntries sends entries or a heartbeat, unless the transport is fenced. It records the follower's progress, and returns
+// only when this replica's own disk has the entries too. A failed call with entries may wait until the follower is back.
 func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	return t.unfenced(func() error {
 		if isHeartbeat(args) {
@@ -213,28 +225,29 @@ func (t *Transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, a
 		}
 		t.outages.end(id)
 		if resp.Success {
-			t.CatchUps.note(id, args.PrevLogEntry+uint64(len(args.Entries)), false)
+			t.CatchUps.note(id, args.PrevLogEntry+uint64(len(args.Entries)), notInstalling)
 		}
 		return t.awaitStored(args.Entries)
 	})
 }
 
-// RequestPreVote sends the RPC, see AppendEntries.
+// RequestPreVote sends the RPC, unless the transport is fenced.
 func (t *Transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
 	return t.unfenced(func() error { return t.NetworkTransport.RequestPreVote(id, target, args, resp) })
 }
 
-// InstallSnapshot sends the RPC, see AppendEntries.
+// InstallSnapshot sends a snapshot, unless the transport is fenced. The entries after the snapshot are kept for the follower
+// meanwhile.
 func (t *Transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	return t.unfenced(func() error {
-		t.CatchUps.note(id, args.LastLogIndex, true)
+		t.CatchUps.note(id, args.LastLogIndex, isInstalling)
 		if err := t.NetworkTransport.InstallSnapshot(id, target, args, resp, data); err != nil {
 			t.CatchUps.forget(id) // the next attempt sends the newest snapshot
 			releaseSnapshot(data)
 			t.awaitReturn(id, args.Term)
 			return err
 		}
-		t.CatchUps.note(id, args.LastLogIndex, false)
+		t.CatchUps.note(id, args.LastLogIndex, notInstalling)
 		return nil
 	})
 }
@@ -290,14 +303,15 @@ func (t *Transport) admit(cmd any) error {
 	case *raft.RequestPreVoteRequest:
 		return t.votes.admitPreVote()
 	case *raft.TimeoutNowRequest:
-		t.votes.standing(new(transferEnd(req)))
+		leaderLogEnd := transferEnd(req)
+		t.votes.standing(&leaderLogEnd)
 	case *raft.AppendEntriesRequest:
 		if err := checkAppend(req, t.cfg.MaxEntryBytes, t.cfg.Check); err != nil {
 			return err
 		}
 		t.votes.heard(req.ID, req.Term)
-		// The next leader may send what this replica sent it before. Raft acknowledges entries that it has
-		// without storing them again.
+		// Raft acknowledges entries that it already has without storing them again. If this replica has just been the leader, its
+		// disk may still be writing those entries, so wait for that write.
 		return t.awaitStored(req.Entries)
 	case *raft.InstallSnapshotRequest:
 		if err := checkInstall(req); err != nil {
@@ -310,7 +324,8 @@ func (t *Transport) admit(cmd any) error {
 
 // refuse responds with err.
 func (t *Transport) refuse(rpc raft.RPC, err error) {
-	if !errors.Is(err, errVoteHeld) && !errors.Is(err, errOvertaken) && !errors.Is(err, errFenced) {
+	isRoutine := errors.Is(err, errVoteHeld) || errors.Is(err, errOvertaken) || errors.Is(err, errFenced)
+	if !isRoutine {
 		t.cfg.Logger.Warn("a Raft message from another node was refused", "type", fmt.Sprintf("%T", rpc.Command), "error", err)
 	}
 	t.respond(rpc, nil, err)

@@ -35,20 +35,20 @@ const (
 // even to itself, for TransportConfig.VoteHold. The only exception is a leadership transfer, before which the leader
 // drops its lease.
 //
-// The exception holds only while the candidate's log ends no later than the leader's did in the transfer. A lease that
-// begins after a failed transfer rests on a later entry, which a majority has. A candidate without that entry cannot win,
-// and one with it is not exempt.
+// The exception holds only while the candidate's log ends no later than the leader's log did at the transfer. If the transfer
+// fails, the leader's next lease rests on a later entry, which a majority has. A candidate without that entry cannot win, and a
+// candidate with that entry is not exempt.
 //
 // Entries and vote requests pass the gate on one goroutine, in the order in which Raft handles them. So entries either
 // come before a vote request and hold it off, or come after it, when Raft has a newer term and rejects them.
 type voteGate struct {
-	hold  time.Duration
-	opens time.Time // a restart forgets the last contact, so no votes are granted before this time
+	hold  time.Duration // how long each message from a leader withholds the vote
+	opens time.Time     // a restart forgets the last contact, so no votes are granted before this time
 
 	mu       sync.Mutex
 	contact  Contact
 	stance   Stance
-	transfer *Position // the end of the leader's log, if the last request to stand came from another node
+	transfer *Position // where the leader's log ended when it asked this replica to stand; nil if the last such request was local
 }
 
 // heard records a message from a leader, before Raft handles it.
@@ -93,7 +93,8 @@ func (g *voteGate) admitVote(req *raft.RequestVoteRequest) error {
 	return nil
 }
 
-// standing records a request to start an election (TimeoutNow), before Raft handles it.
+// standing records a request to start an election (TimeoutNow), before Raft handles it. transfer is where the sender's log ended,
+// or nil if the request is this replica's own.
 func (g *voteGate) standing(transfer *Position) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -101,9 +102,10 @@ func (g *voteGate) standing(transfer *Position) {
 	g.stance = Electing
 }
 
-// soliciting returns the vote request to send in place of Raft's, and how long to wait first. A candidate has already
-// voted for itself, so its vote is withheld by not asking for the others. Raft marks every election that skips the
-// pre-vote as a transfer, and only a real one may keep the mark.
+// soliciting is called when this replica, as a candidate, asks another for its vote. It returns the request to send in place of
+// Raft's, and how long to wait first. A candidate has already voted for itself, so the only way to withhold that vote is to delay
+// asking for the others. Raft sets LeadershipTransfer in every election that skips the pre-vote. Voters do not withhold their
+// votes from such a request, so only a real transfer may keep the flag.
 func (g *voteGate) soliciting(req raft.RequestVoteRequest) (_ *raft.RequestVoteRequest, wait time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -132,14 +134,18 @@ func (t *Transport) GiveUp(last Contact) bool {
 	g := &t.votes
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.contact != last || g.stance == Electing || g.heldFor() > 0 || time.Now().Before(g.opens) {
+	if g.contact != last || g.stance == Electing {
+		return false
+	}
+	if isWithheld := g.heldFor() > 0 || time.Now().Before(g.opens); isWithheld {
 		return false
 	}
 	g.stance = GaveUp
 	return true
 }
 
-// RequestVote sends the RPC once this replica's own vote is no longer withheld, see AppendEntries.
+// RequestVote sends the RPC once this replica's own vote is no longer withheld. It sends nothing if the replica is fenced, or cut
+// off after a fault.
 func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	req, wait := t.votes.soliciting(*args) // a copy, since Raft shares args between goroutines
 	if wait > 0 {
