@@ -26,10 +26,17 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file holds the request for a change, and PlanChange, which turns the request into a command for the Raft log.
+//
+// A booking has one numbered "record" in each of its events. A txn.View is one event with the state of its Raft group, read under the
+// group's lock; its field No is the event's number in that group. A "stay", or span, is a booking of consecutive nights, as in a
+// hotel. A "channel" keeps places for buyers who know its key. ActionGiveBack lists tickets for resale, and ActionTakeBack withdraws
+// them.
+
 // Change is a change of some tickets of a booking.
 type Change struct {
 	Action  boxoffice.Action
-	Booking uint32
+	Booking uint32 // the number of the booking's record in the event
 	// IfRevision, if set, is the revision that the booking must still have. The engine checks it, not PlanChange.
 	IfRevision string
 
@@ -38,7 +45,7 @@ type Change struct {
 
 	// Resolve, which may be nil, sets Selection.Places or Best from an event's chart.
 	Resolve func(*catalog.Event) error
-	// Night is set by PlanChange: the event that it has looked at last, and so the one that its error is about.
+	// Night is an output. PlanChange sets it to each event that it examines, so after an error it is the event that caused the error.
 	Night *catalog.Event
 
 	// In a cancellation, the organizer keeps the amount Keep instead of refunding it, or everything with KeepAll.
@@ -46,14 +53,14 @@ type Change struct {
 	KeepAll bool
 
 	// These fields describe an exchange. The maps' keys are seat ids or ticket ids. In Seats, an area's id stands for one place.
-	Seats   map[string]string
+	Seats   map[string]string // the new seat of each ticket
 	Areas   []AreaMove
-	Types   map[string]string
-	Payment boxoffice.Payment // its Method, Options, Grace and Seller
+	Types   map[string]string // the new ticket type of each ticket
+	Payment boxoffice.Payment // how to pay a surcharge; the caller sets Method, Options, Grace and Seller
 	To      *catalog.Event    // the night of the new seats; nil if the tickets stay on their night
 	Best    *seating.Best     // the new seats of the tickets in BestFor
-	BestFor []string
-	Stay    *Stay // the new ends of a span. Seats, Areas and Types are then about the nights that it gains
+	BestFor []string          // the tickets that move to the best available seats
+	Stay    *Stay             // the new ends of a span. Seats, Areas and Types are then about the nights that it gains
 	// Channel is the name of a channel whose seats the tickets may take. With OwnChannels they may also take those of the channels that
 	// they are in.
 	Channel     string
@@ -61,63 +68,21 @@ type Change struct {
 
 	Buyer    bool // the caller is a buyer
 	Override bool // the caller accepts that the change breaks the event's rules; buyers cannot
-	// Mixed means that the cluster may have older nodes, which know only positional commands: see change_positional.go.
+	// Mixed means that the cluster may have older nodes, which know only "positional" commands. Such a command identifies a
+	// ticket by its seat or by its position in an area, and PlanChange translates to it where possible.
 	Mixed bool
 	// Version18 means that the cluster has shard.OriginsVersion: an exchange can record the sale of its tickets, and the cancellation
 	// of a whole booking can say which nights keep money.
 	Version18 bool
 
-	booking *account.Booking // set by PlanChange, unless the change moves no money
-	granted billing.Granted  // likewise; the plans of all nights share it
+	booking *account.Booking // the booking's tickets and payments; load sets it for all actions but a reissue
+	granted billing.Granted  // the voucher discounts given so far, which the plans of all nights share
 }
 
 // AreaMove moves places from one area to another.
 type AreaMove struct {
 	AreaID, ToAreaID string
 	Quantity         int
-}
-
-// PlannedChange is a change that is ready for the log, unless it has a payment without a method.
-type PlannedChange struct {
-	boxoffice.ChangeTickets
-	// Nights is set if the change needs a command for several nights. ChangeTickets then holds only the booking, the action and the
-	// payment.
-	Nights *boxoffice.ChangeNights
-
-	// Command is what to commit: ChangeTickets, Nights, an equivalent command for older nodes, or the cancellation of a whole booking.
-	Command command.Command
-
-	booking  *account.Booking
-	currency string // of the event that the change is about
-	fees     int64  // see ledger.Preview
-}
-
-// Preview returns what a planned cancellation or exchange would add to the booking's ledger. The plan must not be for a Mixed cluster.
-func (c *PlannedChange) Preview() ledger.Preview {
-	p := c.booking.Preview(c.Command)
-	p.Currency = cmp.Or(p.Currency, c.currency)
-	p.Fees = c.fees
-	return p
-}
-
-// Refuse predicts whether the state machine would reject the change. The result's Err is nil if it would not.
-func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
-	res.Event = v.No
-	if c.Nights != nil {
-		res.Err = v.Office.RefuseNights(v.Now, c.Nights, &res)
-	} else {
-		res.Err = v.Office.RefuseChange(v.Now, &c.ChangeTickets, &res)
-	}
-	return res
-}
-
-// planner holds the state that the steps of PlanChange share.
-type planner struct {
-	txn.View
-	*Change
-	tickets    boxoffice.Tickets
-	positional bool     // the result must be a positional command
-	to         txn.View // of the night that has the new seats
 }
 
 // ErrWholeBooking means that a cancellation names the only event of its booking, which has no series.
@@ -158,21 +123,64 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 
 	// Build the command, and translate it if older nodes must understand it.
 	p.positional = r.Mixed && p.tickets.Revision == 0 && r.isPositional() // revision 0: no ticket list is stored yet
-	out := &PlannedChange{ChangeTickets: cmd, booking: r.booking, currency: v.Prices.Currency}
-	out.Key = key
-	out.Command = &out.ChangeTickets
-	if err := p.plan(&out.ChangeTickets); err != nil {
+	planned := &PlannedChange{ChangeTickets: cmd, booking: r.booking, currency: v.Prices.Currency}
+	planned.Key = key
+	planned.Command = &planned.ChangeTickets
+	if err := p.plan(&planned.ChangeTickets); err != nil {
 		return nil, err
 	}
 	if r.Action == boxoffice.ActionCancel {
-		if err := r.refundTickets(out); err != nil {
+		if err := r.refundTickets(planned); err != nil {
 			return nil, err
 		}
 	}
-	if p.positional && out.Tax == "" {
-		out.Command = p.asPositional(&out.ChangeTickets)
+	if p.positional && planned.Tax == "" {
+		planned.Command = p.asPositional(&planned.ChangeTickets)
 	}
-	return out, nil
+	return planned, nil
+}
+
+// PlannedChange is a change that is ready for the log, unless it has a payment without a method.
+type PlannedChange struct {
+	boxoffice.ChangeTickets
+	// Nights is set if the change needs a command for several nights. ChangeTickets then holds only the booking, the action and the
+	// payment.
+	Nights *boxoffice.ChangeNights
+
+	// Command is what to commit: ChangeTickets, Nights, an equivalent command for older nodes, or the cancellation of a whole booking.
+	Command command.Command
+
+	booking  *account.Booking
+	currency string // of the event that the change is about
+	fees     int64  // the fees of a cancellation, which Preview reports
+}
+
+// Preview returns what a planned cancellation or exchange would add to the booking's ledger. The plan must not be for a Mixed cluster.
+func (c *PlannedChange) Preview() ledger.Preview {
+	p := c.booking.Preview(c.Command)
+	p.Currency = cmp.Or(p.Currency, c.currency)
+	p.Fees = c.fees
+	return p
+}
+
+// Refuse predicts whether the state machine would reject the change. The result's Err is nil if it would not.
+func (c *PlannedChange) Refuse(v txn.View) (res shard.Result) {
+	res.Event = v.No
+	if c.Nights != nil {
+		res.Err = v.Office.RefuseNights(v.Now, c.Nights, &res)
+	} else {
+		res.Err = v.Office.RefuseChange(v.Now, &c.ChangeTickets, &res)
+	}
+	return res
+}
+
+// planner holds the state that the steps of PlanChange share.
+type planner struct {
+	txn.View
+	*Change
+	tickets    boxoffice.Tickets // the record's tickets before the change
+	positional bool              // the result must be a positional command
+	to         txn.View          // of the night that has the new seats
 }
 
 // load reads the booking's money, if the change needs it.
@@ -184,13 +192,17 @@ func (r *Change) load(v txn.View) (err error) {
 	return err
 }
 
-// newPlanner returns the planner for the record r.Booking, and a command that changes nothing yet. The record 0 has no tickets.
+// newPlanner returns the planner for the record r.Booking, and a command that changes nothing yet. If r.Booking is 0, the booking has
+// no record in this event yet, and the planner has no tickets.
 func newPlanner(v txn.View, r *Change) (p *planner, cmd boxoffice.ChangeTickets, err error) {
 	p = &planner{View: v, Change: r, to: v}
 	cmd = boxoffice.ChangeTickets{Event: v.No, Booking: r.Booking, Action: r.Action, Settings: v.Version, Override: r.overrides()}
 	if r.Booking == 0 {
 		return p, cmd, nil
 	}
+
+	// The command names the revision of the ticket list that it was planned for. Revision 0 means that no list is stored yet, so the
+	// command carries the whole list.
 	p.tickets, err = billing.TicketsToChange(v, r.Booking)
 	if p.tickets.Revision == 0 {
 		cmd.From = p.tickets
@@ -211,6 +223,7 @@ func (p *planner) plan(cmd *boxoffice.ChangeTickets) error {
 	return p.checkRules(cmd.After(p.Office, p.Now, p.tickets.List))
 }
 
+// resolve converts the request's seat ids and criteria with the chart of v's event, if the caller has supplied a function for that.
 func (r *Change) resolve(v txn.View) error {
 	if r.Resolve == nil {
 		return nil
@@ -218,15 +231,21 @@ func (r *Change) resolve(v txn.View) error {
 	return r.Resolve(v.Event)
 }
 
+// overrides reports whether staff have asked to break the event's rules.
 func (r *Change) overrides() bool { return r.Override && !r.Buyer }
 
 // RefuseBooking returns an error if the booking does not allow this kind of change, and otherwise nil.
 func RefuseBooking(v txn.View, r *Change) error {
-	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue { // each event has its own tickets
+	// Callers know a booking only by its first record, which is the one that is "shown". A reissue may name any record, because each
+	// event has its own tickets.
+	if !v.Office.Seats().BookingIsShown(v.No, r.Booking) && r.Action != boxoffice.ActionReissue {
 		return inventory.ErrUnknownBooking
 	}
+
+	// A booking over unrelated events allows no change but a reissue. If the event of an exchange is cancelled, the error says that.
+	concernsOneEvent := r.Action == boxoffice.ActionReissue || billing.ExtentOf(v, r.Booking) == billing.OneEvent
 	switch {
-	case r.Action == boxoffice.ActionReissue || billing.ExtentOf(v, r.Booking) == billing.OneEvent || r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
+	case concernsOneEvent, r.Action == boxoffice.ActionExchange && v.Office.IsCancelled(v.No):
 		return refuseNight(v, r)
 	case r.Action == boxoffice.ActionCancel:
 		return input.Invalid("seat_ids", "cannot be used: a booking over several events can only be cancelled as a whole, unless they are in one series")
@@ -238,12 +257,12 @@ func RefuseBooking(v txn.View, r *Change) error {
 
 // refuseNight returns an error if the state of one night's record, or of its event, forbids the change.
 func refuseNight(v txn.View, r *Change) error {
-	switch b := v.Inventory().Booking(r.Booking); {
+	switch record := v.Inventory().Booking(r.Booking); {
 	case (r.Action == boxoffice.ActionExchange || r.Action == boxoffice.ActionReissue) && v.Office.IsCancelled(v.No):
 		return boxoffice.ErrEventCancelled
-	case b.State != inventory.BookingBooked && r.Action == boxoffice.ActionExchange:
+	case record.State != inventory.BookingBooked && r.Action == boxoffice.ActionExchange:
 		return boxoffice.ErrBookingCancelled
-	case b.State != inventory.BookingBooked && r.Action != boxoffice.ActionTakeBack:
+	case record.State != inventory.BookingBooked && r.Action != boxoffice.ActionTakeBack:
 		return fmt.Errorf("%w: it is cancelled", inventory.ErrNotOfBooking)
 	}
 	return nil

@@ -20,27 +20,31 @@ import (
 // This file plans the exchange of a booking's tickets for another event of the same series. Each such event is a "night". An exchange
 // is two commands in one: the old tickets "leave" their night, and new tickets "arrive" on the other night. A "channel" reserves
 // places for buyers who know its key.
+//
+// Places are given as "codes": a seat's code is its number in the chart, and the code of a standing area packs the area's number with
+// a quantity. A planner holds one night's state and tickets, and its field "to" is the night of the new places.
 
-// planArrival adds to cmd the exchange of the tickets of night s for tickets of r.To. nights lists all nights of the booking.
-func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []Night) error {
+// planArrival adds to cmd the exchange of tickets of the night from for tickets of the event r.To. nights lists all nights of the
+// booking.
+func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights []Night) error {
 	// Find the booking's record on the new night, if it has one, and check that both nights allow the exchange.
-	to := Night{View: s.At(r.To.No)}
+	to := Night{View: from.At(r.To.No)}
 	if i := slices.IndexFunc(nights, func(n Night) bool { return n.No == to.No }); i >= 0 {
 		to = nights[i]
 	} else if len(nights) == shard.MaxItems {
 		return input.Invalid("event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
 	}
-	request, err := r.only(s, to.View)
+	request, err := r.only(from, to.View)
 	switch {
 	case err != nil:
 		return err
-	case s.Office.Cancellation(s.No).Refund: // without refunds, another night is what buyers are offered
+	case from.Office.Cancellation(from.No).Refund: // if the event was cancelled without refunds, its buyers may still exchange
 		return boxoffice.ErrEventCancelled
-	case s.Inventory().Booking(s.Booking).State != inventory.BookingBooked:
+	case from.Inventory().Booking(from.Booking).State != inventory.BookingBooked:
 		return boxoffice.ErrBookingCancelled
 	}
 	r.Night = to.Event
-	if err := checkOtherNight(s.Night, to); err != nil {
+	if err := checkOtherNight(from.Night, to); err != nil {
 		return err
 	}
 	if isOver(to.View) && !r.overrides() {
@@ -50,7 +54,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	// Begin a command for each of the two nights, and choose the new places.
 	requestOnTarget := *request
 	requestOnTarget.Booking = to.Booking
-	source, leave, errSource := newPlanner(s.View, request)
+	source, leave, errSource := newPlanner(from.View, request)
 	target, arrive, errTarget := newPlanner(to.View, &requestOnTarget)
 	source.to = to.View
 	if errSource != nil || errTarget != nil {
@@ -66,20 +70,20 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, s selected, nights []N
 	for _, c := range arrive.Changes {
 		leave.Changes = append(leave.Changes, boxoffice.TicketChange{Index: c.Index, Unused: c.Unused})
 	}
-	var old boxoffice.TicketList
+	var oldTickets boxoffice.TicketList
 	for _, c := range leave.Changes {
-		old = append(old, source.tickets.List[c.Index])
+		oldTickets = append(oldTickets, source.tickets.List[c.Index])
 	}
 
 	// Both nights must still follow their events' rules.
-	after := target.tickets.List.Receive(arrive.Changes, 1)
+	after := target.tickets.List.Receive(arrive.Changes, plannedIssueStep)
 	if err := cmp.Or(target.checkDistinct(after), source.checkRules(source.tickets.List.End(leave.Changes)), target.checkRules(after)); err != nil {
 		return err
 	}
 
 	// Price the new tickets.
-	_, take := boxoffice.TicketDifference(target.tickets.List, after)
-	channels := source.channelsOfArrivals(&arrive, old.Seats(), take)
+	_, neededPlaces := boxoffice.TicketDifference(target.tickets.List, after)
+	channels := source.channelsOfArrivals(&arrive, oldTickets.Seats(), neededPlaces)
 	cmd.To = &boxoffice.Arrival{Night: arrive}
 	err = billing.PriceExchange(to.View, r.booking, billing.Exchange{Leave: &leave, Arrival: cmd.To, Channels: channels, WithOrigins: r.Version18})
 	cmd.Nights = append(cmd.Nights, leave)
@@ -98,18 +102,22 @@ func checkOtherNight(from, to Night) error {
 	return nil
 }
 
-// channelsOfArrivals sets the channel that the new tickets on another night need, and returns for each of them the channel that its
-// place comes from, or "". old lists the places that the tickets leave, and take the places that they need.
-func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, old, take []uint32) []string {
-	left := make(map[uint32]uint32) // by place: how many tickets get theirs from the channel
-	for _, code := range p.openChannel(arrive, old, take) {
-		left[boxoffice.TicketPlace(code)] = inventory.People([]uint32{code})
+// channelsOfArrivals sets arrive.Channel to the channel that the new tickets on another night need. For each new ticket, it returns
+// the channel that the ticket's place comes from, or "" for general sale. vacated lists the places that the tickets leave, and needed
+// lists the places that they take.
+func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, vacated, needed []uint32) []string {
+	// Count how many places the channel supplies for each seat or area.
+	fromChannel := make(map[uint32]uint32)
+	for _, code := range p.openChannel(arrive, vacated, needed) {
+		fromChannel[boxoffice.TicketPlace(code)] = inventory.People([]uint32{code})
 	}
+
+	// Hand those places to the tickets in order.
 	channels := make([]string, len(arrive.Changes))
-	for i, c := range arrive.Changes {
-		if left[c.Seat] > 0 {
+	for i, change := range arrive.Changes {
+		if fromChannel[change.Seat] > 0 {
 			channels[i] = arrive.Channel
-			left[c.Seat]--
+			fromChannel[change.Seat]--
 		}
 	}
 	return channels
@@ -120,7 +128,8 @@ func isOver(v txn.View) bool {
 	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) <= v.Now
 }
 
-// lateExchange returns the warning for an exchange to a night that has begun; none if the night is still to come.
+// lateExchange returns a warning if an exchange goes to a night that has begun or is over. It returns nil if the night is still to
+// come, is not loaded, or has a sale without an end.
 func (r *Change) lateExchange(v txn.View) []chart.Problem {
 	if r.To == nil {
 		return nil
@@ -135,8 +144,9 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 	return nil
 }
 
-// departures returns the tickets that go to another night, with their places and types there. If the request gives no ticket a new
-// place, or changes a stay, all tickets go. A ticket without a new place gets the place with the same id.
+// departures returns the tickets that go to another night, with their places and types there. c holds the valid tickets of the old
+// night. Only the tickets that the request names go, but all go if the request gives no ticket a new place, or if it changes a stay (a
+// booking of consecutive nights). A ticket without a new place gets the place with the same id on the new night.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)
@@ -146,27 +156,27 @@ func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	}
 
 	// Collect the places and types that the request gives.
-	x := make(exchanged)
-	if err := c.move(x); err != nil {
+	byTicket := make(exchanged)
+	if err := c.move(byTicket); err != nil {
 		return nil, err
 	}
-	placed := maps.Clone(x)
-	if allGo := len(placed) == 0 || c.Stay != nil; allGo {
+	withNewPlace := maps.Clone(byTicket)
+	if allGo := len(withNewPlace) == 0 || c.Stay != nil; allGo {
 		for i := range c.list {
-			x.of(&c.list[i])
+			byTicket.of(&c.list[i]) // adds the ticket with its present place and type
 		}
 	}
-	if err := c.changeTypes(x); err != nil {
+	if err := c.changeTypes(byTicket); err != nil {
 		return nil, err
 	}
 
 	// Check that the other night has each type, and find the places that the request left open.
-	for _, i := range slices.Sorted(maps.Keys(x)) {
+	for _, i := range slices.Sorted(maps.Keys(byTicket)) {
 		var err error
-		change := *x[i]
+		change := *byTicket[i]
 		if change.Type != "" && c.to.Prices.CheckType("", change.Type) != nil {
 			err = input.Invalid("ticket_types", "must give %s another type: %s has no %s", c.PlaceID(c.tickets.List[i].Seat), c.to.ID, change.Type)
-		} else if placed[i] == nil {
+		} else if withNewPlace[i] == nil {
 			change.Seat, err = placeIn(c.to, c.PlaceID(change.Seat))
 		}
 		changes = append(changes, change)

@@ -10,8 +10,25 @@ import (
 
 // This file decides from which channel an exchange may take its new seats. A channel reserves places for buyers who know its key, as
 // in a presale. Only staff can move tickets into one. The planner's field "to" is the event of the new seats.
+//
+// Lists of places hold "codes": a seat's number, or a standing area's number packed with a quantity. boxoffice.TicketPlace maps a code
+// to the form that a ticket stores. Each event of a booking is a "night".
 
-// checkChannel rejects a channel that the event does not have. Buyers may use no channel, and get the same error.
+// openChannel sets cmd.Channel to the channel whose seats an exchange needs, if the request may use it. The exchange frees the places
+// in free, and needs the places in take. It returns the places that come from that channel.
+func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32) []uint32 {
+	ev := p.to.Inventory()
+
+	// Among the allowed channels, choose the one whose key helps to get the places. cmd.Channel stays empty if no key helps.
+	keyHash := ev.KeyFor(&inventory.Item{Seats: take}, p.channelsFor(free))
+	cmd.Channel = ev.ChannelWithKey(keyHash)
+	taken := ev.FromChannel(cmd.Channel, take)
+	cmd.FromChannel = inventory.People(taken)
+	return taken
+}
+
+// checkChannel rejects a channel that the event does not have. Buyers may use no channel, and get the same error. KeyOf returns the
+// hash of a channel's key, which is zero for an unknown channel.
 func (p *planner) checkChannel() error {
 	if p.Channel != "" && (p.Buyer || p.to.Inventory().KeyOf(p.Channel) == [16]byte{}) {
 		return input.Invalid("channel", "the event has no channel %q", p.Channel)
@@ -19,7 +36,8 @@ func (p *planner) checkChannel() error {
 	return nil
 }
 
-// channelsFor returns the channels from which an exchange may take seats. vacated lists the places that its tickets leave.
+// channelsFor returns the channels from which an exchange may take seats: the channel that the request names or, with OwnChannels, the
+// channels that the tickets are in. vacated lists the places that the tickets leave.
 func (p *planner) channelsFor(vacated []uint32) []string {
 	switch ev := p.Inventory(); {
 	case p.Channel != "":
@@ -30,7 +48,8 @@ func (p *planner) channelsFor(vacated []uint32) []string {
 	return nil
 }
 
-// withChannelsOfSales adds the channels that tickets from other nights were sold through, if they vacate their places.
+// withChannelsOfSales extends channels for the tickets that an earlier exchange has brought from another night. If such a ticket
+// vacates its place, the channel through which it was first sold is added.
 func (p *planner) withChannelsOfSales(channels []string, vacated []uint32) []string {
 	for _, t := range p.booking.Nights[p.booking.NightOf(p.No)].Tickets {
 		vacates := !t.Ended && slices.ContainsFunc(vacated, func(code uint32) bool { return boxoffice.TicketPlace(code) == t.Seat })
@@ -39,14 +58,4 @@ func (p *planner) withChannelsOfSales(channels []string, vacated []uint32) []str
 		}
 	}
 	return channels
-}
-
-// openChannel sets cmd.Channel to the channel whose seats an exchange needs, if the request may use it. The exchange frees the places
-// in free, and needs the places in take. It returns the places that come from that channel.
-func (p *planner) openChannel(cmd *boxoffice.ChangeTickets, free, take []uint32) []uint32 {
-	ev := p.to.Inventory()
-	cmd.Channel = ev.ChannelWithKey(ev.KeyFor(&inventory.Item{Seats: take}, p.channelsFor(free)))
-	taken := ev.FromChannel(cmd.Channel, take)
-	cmd.FromChannel = inventory.People(taken)
-	return taken
 }

@@ -19,6 +19,13 @@ import (
 )
 
 // This file works out the new seats, areas and ticket types of an exchange. change_money.go prices them.
+//
+// The methods work on "candidates": the booking's valid tickets, together with the request (Change) and the event of the new seats
+// (to). A ticket that the request has named is "picked", so that no other item of the request takes it. A ticket's Seat is a "code",
+// which is either a seat's number or the one value that all places of a standing area share.
+
+// plannedIssueStep is how far the serial number in a ticket's code advances when a planner predicts the tickets after a change.
+const plannedIssueStep boxoffice.IssueStep = 1
 
 // exchanged maps the index of each ticket in an exchange to its change.
 type exchanged map[uint32]*boxoffice.TicketChange
@@ -44,19 +51,19 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	}
 
 	// Collect the new places and types, in the order of the tickets.
-	x := make(exchanged)
-	if err := c.move(x); err != nil {
+	byTicket := make(exchanged)
+	if err := c.move(byTicket); err != nil {
 		return nil, err
 	}
-	if err := c.changeTypes(x); err != nil {
+	if err := c.changeTypes(byTicket); err != nil {
 		return nil, err
 	}
-	for _, i := range slices.Sorted(maps.Keys(x)) {
-		changes = append(changes, *x[i])
+	for _, i := range slices.Sorted(maps.Keys(byTicket)) {
+		changes = append(changes, *byTicket[i])
 	}
 
 	// Reject an exchange that changes nothing, or that gives two tickets one seat.
-	after := c.tickets.List.Exchange(changes, 1)
+	after := c.tickets.List.Exchange(changes, plannedIssueStep)
 	_, take := boxoffice.TicketDifference(c.tickets.List, after)
 	switch same := slices.Equal(after, c.tickets.List); {
 	case same && len(c.Types) > 0:
@@ -67,6 +74,7 @@ func (c *candidates) exchange() (changes []boxoffice.TicketChange, err error) {
 	return changes, c.checkDistinct(after)
 }
 
+// checkDistinct rejects a list of tickets in which two valid tickets have the same seat.
 func (p *planner) checkDistinct(tickets boxoffice.TicketList) error {
 	seats := tickets.Seats()
 	for i := 1; i < len(seats); i++ {
@@ -78,16 +86,17 @@ func (p *planner) checkDistinct(tickets boxoffice.TicketList) error {
 }
 
 // move sets the new places that the request names, or asks Usher to find.
-func (c *candidates) move(x exchanged) error {
+func (c *candidates) move(byTicket exchanged) error {
 	for _, step := range []func(exchanged) error{c.moveSeats, c.moveAreas, c.moveToBest} {
-		if err := step(x); err != nil {
+		if err := step(byTicket); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c *candidates) moveSeats(x exchanged) error {
+// moveSeats applies Change.Seats, which maps a ticket id, a seat id or an area id to the id of the new place.
+func (c *candidates) moveSeats(byTicket exchanged) error {
 	for _, from := range ticketIDsFirst(c.Change.Seats) {
 		to, err := placeIn(c.to, c.Change.Seats[from])
 		if err != nil {
@@ -97,7 +106,7 @@ func (c *candidates) moveSeats(x exchanged) error {
 		if err != nil {
 			return err
 		}
-		x.of(t).Seat = to
+		byTicket.of(t).Seat = to
 	}
 	return nil
 }
@@ -122,7 +131,8 @@ func (c *candidates) one(id string) (*candidate, error) {
 	return taken[0], nil
 }
 
-func (c *candidates) moveAreas(x exchanged) error {
+// moveAreas applies Change.Areas, each of which moves a number of tickets from one standing area to another.
+func (c *candidates) moveAreas(byTicket exchanged) error {
 	for i, a := range c.Areas {
 		from, errFrom := areaIn(c.View, a.AreaID)
 		to, errTo := areaIn(c.to, a.ToAreaID)
@@ -137,12 +147,13 @@ func (c *candidates) moveAreas(x exchanged) error {
 			return fmt.Errorf("%w: %s", c.missing, a.AreaID)
 		}
 		for _, t := range taken {
-			x.of(t).Seat = to
+			byTicket.of(t).Seat = to
 		}
 	}
 	return nil
 }
 
+// checkBest returns an error unless Best asks for exactly one seat for each ticket in BestFor.
 func (r *Change) checkBest() error {
 	switch {
 	case r.Best == nil && len(r.BestFor) > 0:
@@ -155,14 +166,14 @@ func (r *Change) checkBest() error {
 
 // moveToBest moves the tickets in BestFor to the best available seats, other than those that the request names for other
 // tickets.
-func (c *candidates) moveToBest(x exchanged) error {
+func (c *candidates) moveToBest(byTicket exchanged) error {
 	if c.Best == nil {
 		return nil
 	}
 
 	// List the seats that the request gives to other tickets, and pick the tickets to move.
 	var named, from []uint32
-	for _, change := range x {
+	for _, change := range byTicket {
 		named = append(named, change.Seat)
 	}
 	slices.Sort(named)
@@ -172,15 +183,21 @@ func (c *candidates) moveToBest(x exchanged) error {
 		if err != nil {
 			return err
 		}
-		if x[t.number] != nil {
+		if byTicket[t.number] != nil {
 			return input.Invalid("best_for", "has %s, which the request moves already", id)
 		}
-		moving, from = append(moving, x.of(t)), append(from, t.Seat)
+		moving = append(moving, byTicket.of(t))
+		from = append(from, t.Seat)
 	}
 
 	// Search for the best seats among those that the request may use.
 	ev := c.to.Inventory()
-	reach, _ := ev.ReachOf(math.MaxInt64, ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from)), false) // presales do not bind staff
+	const (
+		afterAllPresales = math.MaxInt64 // the times of presales do not bind staff
+		byChannelLine    = false         // the holder was not admitted from a channel's line in the waiting room
+	)
+	channelKey := ev.KeyFor(&inventory.Item{Best: c.Best}, c.channelsFor(from))
+	reach, _ := ev.ReachOf(afterAllPresales, channelKey, byChannelLine)
 	seats, err := ev.BestForChange(c.Best, reach, nil, named)
 	for i, seat := range seats {
 		moving[i].Seat = seat
@@ -188,7 +205,8 @@ func (c *candidates) moveToBest(x exchanged) error {
 	return err
 }
 
-func (c *candidates) changeTypes(x exchanged) error {
+// changeTypes applies Change.Types, which maps a ticket id or a seat id to the new ticket type. An empty name removes the type.
+func (c *candidates) changeTypes(byTicket exchanged) error {
 	offered := c.to.Prices.Settings
 	if c.Buyer {
 		offered = c.to.Prices.ForBuyers
@@ -203,12 +221,13 @@ func (c *candidates) changeTypes(x exchanged) error {
 		if err != nil {
 			return err
 		}
-		x.of(t).Type = name
+		byTicket.of(t).Type = name
 	}
 	return nil
 }
 
-// toRetype returns the ticket with an id, or the one for a seat. It may be one that also moves.
+// toRetype returns the ticket that a ticket id or a seat id names. It does not pick the ticket, because the same request may also move
+// it. field names the request's field in errors.
 func (c *candidates) toRetype(field, id string) (*candidate, error) {
 	if isTicketID(id) {
 		return c.byID(id)

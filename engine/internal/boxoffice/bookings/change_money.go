@@ -16,8 +16,12 @@ import (
 
 // This file puts the money of a change into its command. The state machine knows no prices, so that happens before the change is
 // proposed. The rules are elsewhere: account/refund.go decides what a cancellation refunds, and package billing prices new places.
+//
+// A booking has a record in each of its events, or "nights". Change.booking holds the tickets and payments of all nights. To "keep"
+// money means that the organizer does not refund it.
 
-// price sets the money of an exchange, and the tax note of tickets that are given back.
+// price sets the money of an exchange. For tickets that are listed for resale (ActionGiveBack) no money moves yet, so it only records
+// their taxes in the command.
 func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
 	switch p.Action {
 	case boxoffice.ActionExchange:
@@ -35,20 +39,23 @@ func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
 
 // priceMove refunds the difference if the changed tickets cost less, and asks for a payment if they cost more.
 func (p *planner) priceMove(cmd *boxoffice.ChangeTickets) error {
+	// Price the places that the booking takes against the places that it frees. A negative surcharge is a refund.
 	before := p.tickets.List
 	free, take := boxoffice.TicketDifference(before, cmd.After(p.Office, p.Now, before))
-	taken := p.openChannel(cmd, free, take)
-	more, err := billing.PriceMove(p.View, p.booking, p.booking.NightOf(p.No), cmd, taken, p.granted)
+	fromChannel := p.openChannel(cmd, free, take)
+	surcharge, err := billing.PriceMove(p.View, p.booking, p.booking.NightOf(p.No), cmd, fromChannel, p.granted)
 	if err != nil {
 		return err
 	}
-	if paid := p.booking.Currency(); more != 0 && paid != "" && paid != p.Prices.Currency {
+	if paid := p.booking.Currency(); surcharge != 0 && paid != "" && paid != p.Prices.Currency {
 		return input.Invalid("seats", "have another price, and the booking was paid in %s, not in %s. Cancel it and book again", paid, p.Prices.Currency)
 	}
-	cmd.Refund = max(-more, 0)
-	if more > 0 {
+
+	// Refund the difference, or ask for a payment that may take as long as a hold lasts. TTL is in milliseconds.
+	cmd.Refund = max(-surcharge, 0)
+	if surcharge > 0 {
 		cmd.Payment = p.Payment
-		cmd.Payment.Amount = more
+		cmd.Payment.Amount = surcharge
 		cmd.Payment.TTL = int64(p.Settings.HoldSeconds) * 1000
 		copy(cmd.Payment.Currency[:], p.Prices.Currency)
 	}
@@ -76,15 +83,15 @@ func (r *Change) revisionsOfVoucherNights(v txn.View) (revisions []uint32) {
 // cancel computes what a cancellation refunds and keeps, and writes the amounts into the given commands, one for each night. Without
 // commands, it computes the cancellation of the whole booking.
 func (r *Change) cancel(nights ...*boxoffice.ChangeTickets) (account.Refund, error) {
-	c := account.Cancellation{Keep: r.Keep, KeepAll: r.KeepAll}
+	cancellation := account.Cancellation{Keep: r.Keep, KeepAll: r.KeepAll}
 	for _, cmd := range nights {
 		ending := account.Ending{Night: r.booking.NightOf(cmd.Event)}
 		for _, change := range cmd.Changes {
 			ending.Tickets = append(ending.Tickets, int(change.Index))
 		}
-		c.Endings = append(c.Endings, ending)
+		cancellation.Endings = append(cancellation.Endings, ending)
 	}
-	refund, err := r.booking.Cancel(c)
+	refund, err := r.booking.Cancel(cancellation)
 	for i, share := range refund.Nights {
 		nights[i].Refund = share.Refund
 		nights[i].Keep = share.Keep
@@ -111,7 +118,7 @@ func (r *Change) refundNights(plan *PlannedChange) error {
 	refund, err := r.cancel(nights...)
 	for i, share := range refund.Nights {
 		if share.EndsNight {
-			nights[i].Changes = nil // the command then also ends what the night has for resale
+			nights[i].Changes = nil // a command without changes ends the whole night, including its resale listings
 		}
 	}
 	plan.Nights.Keep, _ = refund.KeptOfRest()
@@ -134,6 +141,8 @@ func PlanCancellation(ctx context.Context, ref *catalog.Event, reader txn.Reader
 	if err != nil {
 		return nil, err
 	}
+
+	// The command states what the organizer keeps and, if all nodes understand that, how the sum is divided among the nights.
 	cmd := &shard.CancelSeats{Event: ref.No, Booking: r.Booking, Key: key}
 	kept, byNight := refund.KeptOfRest()
 	cmd.Keep = kept

@@ -18,12 +18,99 @@ import (
 // A booking can cover several events of a series. It then has one record, a "night", in each event. This file divides a requested
 // change among the nights, plans each night's share, and joins the plans into one boxoffice.ChangeNights command. planNights is the
 // entry point.
+//
+// A txn.View is one event with the state of its Raft group, and its field No is the event's number there. In this file, "places" are
+// the seats and standing areas that a request names by id. ActionGiveBack lists tickets for resale, and ActionTakeBack withdraws them.
 
 // Night is a booking's record in one event.
 type Night struct {
 	txn.View
-	Booking uint32
-	End     shard.NightEnd
+	Booking uint32         // the record's number; 0 if the booking has no record in the event yet
+	End     shard.NightEnd // why the night was cancelled or exchanged; 0 while it is open
+}
+
+// planNights plans a change to a booking whose nights can change independently.
+func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
+	nights := NightsOf(v, r.Booking)
+	chosen, err := r.selectNights(nights)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.load(v); err != nil {
+		return nil, err
+	}
+
+	// Plan each selected night.
+	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
+	for _, night := range chosen {
+		if r.To != nil && r.To.No != night.No {
+			err = r.planArrival(cmd, night, nights)
+		} else {
+			err = r.planNight(cmd, night)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	// Add the refund or the payment, and the revisions that guard a voucher against concurrent changes.
+	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
+	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
+		if err := r.refundNights(plan); err != nil {
+			return nil, err
+		}
+	}
+	if r.Action == boxoffice.ActionExchange && r.Version18 {
+		cmd.Revisions = r.revisionsOfVoucherNights(v)
+	}
+	if r.Action == boxoffice.ActionExchange && r.booking.IsStay() && r.booking.Sale().Voucher != "" { // all nights may share its amount
+		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
+	}
+	r.setPayment(plan, cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
+	return plan, nil
+}
+
+// planNight adds a change within one night to the command.
+func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
+	if r.cancelsNights() && (s.End != 0 || s.Inventory().Booking(s.Booking).State != inventory.BookingBooked) {
+		return nil // cancelling it again changes nothing
+	}
+
+	// Plan the night. A command that cancels a whole night needs no list of tickets.
+	request, err := r.only(s, s.View)
+	if err != nil {
+		return err
+	}
+	p, nightCmd, err := newPlanner(s.View, request)
+	if err = cmp.Or(err, refuseNight(s.View, request)); err == nil && !r.cancelsNights() {
+		err = p.plan(&nightCmd)
+	}
+	if err != nil {
+		return err
+	}
+	if r.Action == boxoffice.ActionTakeBack && len(nightCmd.Resales) == 0 {
+		return nil // the night has nothing to withdraw
+	}
+
+	// Add the night to the command. A night states only the amount of its surcharge, since one payment covers all nights.
+	nightCmd.Refund = min(nightCmd.Refund, s.Seats().RefundableFor(s.No, s.Booking)) // imported tickets may be worth more than was paid
+	nightCmd.Payment = boxoffice.Payment{Amount: nightCmd.Payment.Amount}
+	cmd.Nights = append(cmd.Nights, nightCmd)
+	cmd.Payment.Amount += nightCmd.Payment.Amount
+	return nil
+}
+
+// setPayment completes the payment of a plan for several nights, once the nights have added up its amount. The payment may take as
+// long as a hold lasts.
+func (r *Change) setPayment(plan *PlannedChange, currency string) {
+	cmd := plan.Nights
+	if due := cmd.Payment.Amount; due > 0 {
+		cmd.Payment = r.Payment
+		cmd.Payment.Amount = due
+		cmd.Payment.TTL = int64(r.Night.Settings.HoldSeconds) * 1000
+	}
+	copy(cmd.Payment.Currency[:], currency)
+	plan.ChangeTickets = boxoffice.ChangeTickets{Event: cmd.Event, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
 }
 
 // NightsOf returns the records of a booking, or only the first if others are in other groups. v must be from txn.WithNights.
@@ -34,7 +121,8 @@ func NightsOf(v txn.View, booking uint32) (all []Night) {
 	return all
 }
 
-// checkOnlyNight checks EventIDs for a booking whose nights do not change alone.
+// checkOnlyNight checks EventIDs for a booking whose nights cannot change independently. It returns ErrWholeBooking if the request
+// cancels all tickets of the booking's only event.
 func (r *Change) checkOnlyNight(v txn.View, extent billing.Extent) error {
 	switch {
 	case len(r.EventIDs) == 0:
@@ -48,6 +136,7 @@ func (r *Change) checkOnlyNight(v txn.View, extent billing.Extent) error {
 	return ErrWholeBooking
 }
 
+// checkEventIDs returns an error if the request names an event that is not among nights.
 func (r *Change) checkEventIDs(nights []Night) error {
 	for _, id := range r.EventIDs {
 		if !slices.ContainsFunc(nights, func(n Night) bool { return n.ID == id }) {
@@ -57,6 +146,7 @@ func (r *Change) checkEventIDs(nights []Night) error {
 	return nil
 }
 
+// cancelsNights reports whether the request cancels whole nights, rather than some of their tickets.
 func (r *Change) cancelsNights() bool {
 	return r.Action == boxoffice.ActionCancel && r.Selection.IsAll()
 }
@@ -92,16 +182,16 @@ func (n Night) hasTicket(id string) bool {
 // offers reports whether the night has a ticket that the action could apply to, in one of the given seats and areas. If none is given,
 // any ticket counts.
 func (n Night) offers(action boxoffice.Action, places []string) bool {
-	has := n.Inventory().BookingSeats(n.Booking)
+	eligible := n.Inventory().BookingSeats(n.Booking)
 	if action == boxoffice.ActionTakeBack {
-		has = nil
+		eligible = nil
 		for _, r := range n.Office.Resales(n.No, n.Booking) {
 			if r.Status == boxoffice.ResaleOpen {
-				has = append(has, r.Seat)
+				eligible = append(eligible, r.Seat)
 			}
 		}
 	}
-	return slices.ContainsFunc(has, func(code uint32) bool { return len(places) == 0 || slices.Contains(places, n.PlaceID(code)) })
+	return slices.ContainsFunc(eligible, func(code uint32) bool { return len(places) == 0 || slices.Contains(places, n.PlaceID(code)) })
 }
 
 // selected is a night that a change is about.
@@ -112,7 +202,7 @@ type selected struct {
 
 // selectNights returns the nights that a request is about. A request names them by their events or their tickets, or else by seats
 // that the booking has on only one night.
-func (r *Change) selectNights(nights []Night) (all []selected, _ error) {
+func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 	if err := r.checkEventIDs(nights); err != nil {
 		return nil, err
 	}
@@ -121,42 +211,45 @@ func (r *Change) selectNights(nights []Night) (all []selected, _ error) {
 
 	// Select each night that has the named places, or one of the named tickets.
 	for _, n := range nights {
-		s := selected{Night: n, byPlace: len(places) > 0 || len(tickets) == 0}
+		choice := selected{Night: n, byPlace: len(places) > 0 || len(tickets) == 0}
 		if len(r.EventIDs) == 0 {
 			isTooLateToResell := len(places) == 0 && r.Action == boxoffice.ActionGiveBack && n.Inventory().SaleOver(n.Now)
-			s.byPlace = s.byPlace && n.offers(r.Action, places) && !isTooLateToResell
+			choice.byPlace = choice.byPlace && n.offers(r.Action, places) && !isTooLateToResell
 		} else if !slices.Contains(r.EventIDs, n.ID) {
 			continue
 		}
-		if s.byPlace {
+		if choice.byPlace {
 			nightsWithPlaces++
 		}
-		if s.byPlace || slices.ContainsFunc(tickets, n.hasTicket) {
-			all = append(all, s)
+		if choice.byPlace || slices.ContainsFunc(tickets, n.hasTicket) {
+			chosen = append(chosen, choice)
 		}
 	}
 
 	// Reject tickets of other bookings, and requests that are ambiguous.
 	for _, id := range tickets {
-		if !slices.ContainsFunc(all, func(s selected) bool { return s.hasTicket(id) }) {
+		if !slices.ContainsFunc(chosen, func(choice selected) bool { return choice.hasTicket(id) }) {
 			return nil, fmt.Errorf("%w: %s", inventory.ErrNotOfBooking, id)
 		}
 	}
 	switch {
 	case nightsWithPlaces > 1 && len(r.EventIDs) == 0 && len(places) > 0:
 		return nil, input.Invalid("event_ids", "is required, because the booking has these seats on %d nights. Or name the tickets by their ids", nightsWithPlaces)
-	case len(all) > 1 && (r.To != nil || r.Best != nil):
+	case len(chosen) > 1 && (r.To != nil || r.Best != nil):
 		return nil, input.Invalid("event_ids", "must name the one night whose tickets get the best seats, or are exchanged for another night")
-	case len(all) == 0: // the planner of any night has the right error
+	case len(chosen) == 0:
+		// No night matches. Select the first open night, so that planning it reports what is wrong with the request.
 		firstOpen := max(slices.IndexFunc(nights, func(n Night) bool { return n.End == 0 }), 0)
-		all = append(all, selected{Night: nights[firstOpen], byPlace: true})
+		chosen = append(chosen, selected{Night: nights[firstOpen], byPlace: true})
 	case nightsWithPlaces == 0 && len(places) > 0:
-		all[0].byPlace = true
+		// No night has the named places. Apply them to the first selected night, so that they are not silently ignored.
+		chosen[0].byPlace = true
 	}
-	return all, nil
+	return chosen, nil
 }
 
-// only returns a copy of the request that is narrowed to one night. seatsIn is the event whose chart Resolve needs.
+// only returns a copy of the request that is narrowed to the night s. seatsIn is the event with whose chart the request's seat ids and
+// criteria are resolved.
 func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 	r.Night = s.Event
 	if s.byPlace || r.Best != nil {
@@ -164,6 +257,8 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 			return nil, err
 		}
 	}
+
+	// Drop the tickets and places of other nights, and the money, which is settled once for all nights.
 	isForOtherNight := func(id string) bool { return !s.hasTicket(id) && (isTicketID(id) || !s.byPlace) }
 	narrowed := *r
 	if !s.byPlace {
@@ -181,80 +276,4 @@ func (r *Change) only(s selected, seatsIn txn.View) (*Change, error) {
 		maps.DeleteFunc(m, func(id, _ string) bool { return isForOtherNight(id) })
 	}
 	return &narrowed, nil
-}
-
-// planNights plans a change to a booking whose nights can change independently.
-func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
-	nights := NightsOf(v, r.Booking)
-	all, err := r.selectNights(nights)
-	if err != nil {
-		return nil, err
-	}
-	if err := r.load(v); err != nil {
-		return nil, err
-	}
-
-	// Plan each selected night.
-	cmd := &boxoffice.ChangeNights{Event: v.No, Booking: r.Booking, Key: key}
-	for _, night := range all {
-		if r.To != nil && r.To.No != night.No {
-			err = r.planArrival(cmd, night, nights)
-		} else {
-			err = r.planNight(cmd, night)
-		}
-		if err != nil {
-			return nil, err
-		}
-	}
-
-	// Add the refund or the payment, and the revisions that guard a voucher against concurrent changes.
-	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
-	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
-		if err := r.refundNights(plan); err != nil {
-			return nil, err
-		}
-	}
-	if r.Action == boxoffice.ActionExchange && r.Version18 {
-		cmd.Revisions = r.revisionsOfVoucherNights(v)
-	}
-	if r.Action == boxoffice.ActionExchange && r.booking.IsStay() && r.booking.Sale().Voucher != "" { // all nights may share its amount
-		cmd.Revision = v.Office.RevisionOfNights(v.No, r.Booking)
-	}
-	r.setPayment(plan, cmp.Or(r.Night.Prices.Currency, r.booking.Currency(), v.Prices.Currency))
-	return plan, nil
-}
-
-// setPayment completes the payment of a plan with Nights, whose amount is known.
-func (r *Change) setPayment(plan *PlannedChange, currency string) {
-	cmd := plan.Nights
-	if due := cmd.Payment.Amount; due > 0 {
-		cmd.Payment = r.Payment
-		cmd.Payment.Amount = due
-		cmd.Payment.TTL = int64(r.Night.Settings.HoldSeconds) * 1000
-	}
-	copy(cmd.Payment.Currency[:], currency)
-	plan.ChangeTickets = boxoffice.ChangeTickets{Event: cmd.Event, Booking: r.Booking, Action: r.Action, Payment: cmd.Payment}
-}
-
-// planNight adds a change within one night to the command.
-func (r *Change) planNight(cmd *boxoffice.ChangeNights, s selected) error {
-	if r.cancelsNights() && (s.End != 0 || s.Inventory().Booking(s.Booking).State != inventory.BookingBooked) {
-		return nil // cancelling it again changes nothing
-	}
-	one, err := r.only(s, s.View)
-	if err != nil {
-		return err
-	}
-	p, night, err := newPlanner(s.View, one)
-	if err = cmp.Or(err, refuseNight(s.View, one)); err == nil && !r.cancelsNights() {
-		err = p.plan(&night)
-	}
-	if err != nil || r.Action == boxoffice.ActionTakeBack && len(night.Resales) == 0 {
-		return err
-	}
-	night.Refund = min(night.Refund, s.Seats().RefundableFor(s.No, s.Booking)) // imported tickets may be worth more than was paid
-	night.Payment = boxoffice.Payment{Amount: night.Payment.Amount}
-	cmd.Nights = append(cmd.Nights, night)
-	cmd.Payment.Amount += night.Payment.Amount
-	return nil
 }

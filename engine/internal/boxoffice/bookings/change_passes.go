@@ -12,6 +12,9 @@ import (
 
 // This file plans new codes for the tickets of a package: several events ("nights") that were sold together. Such a booking has a
 // ticket for each night, and also a "pass" for each seat, which is one code for all nights.
+//
+// To "reissue" a ticket is to revoke its code and give it a new one. A tickets.Part names the booking's record in one night, and the
+// tickets to reissue there.
 
 // PlanSeasonReissue plans a reissue for the booking of a package. It reissues the named tickets, or else the tickets of the named
 // events, or else the passes. The caller sets the idempotency key. The errors are the same as for PlanChange.
@@ -22,6 +25,8 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 	} else if len(eventIDs) > 0 {
 		cmd.Scope = boxoffice.ReissueNights
 	}
+
+	// Plan each night. A reissue of the passes skips the nights that are long over.
 	parts, err := tickets.ByPart(ctx, first, booking, eventIDs, ticketIDs, cmd.Scope == boxoffice.ReissuePasses)
 	for i := 0; i < len(parts) && err == nil; i++ {
 		err = txn.Local(ctx, parts[i].Event, func(v txn.View) error {
@@ -39,11 +44,15 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 
 // planSeasonNight plans one night's share of the reissue.
 func planSeasonNight(v txn.View, part tickets.Part, scope boxoffice.ReissueScope) (boxoffice.SeasonNight, error) {
+	// Check that the night allows a reissue, and pick its tickets. A night with resale listings may have no valid ticket left, which
+	// must not stop a reissue of the passes.
 	p, cmd, err := newPlanner(v, Reissue(part))
-	hasListed := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking) // it may have no valid ticket
+	hasListed := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking)
 	if err = cmp.Or(err, refuseNight(v, p.Change)); err == nil && !hasListed {
 		err = p.pick(&cmd)
 	}
+
+	// Only a reissue of named tickets lists them. The other scopes cover the whole night.
 	if scope != boxoffice.ReissueNamed {
 		cmd.Changes = nil
 	}

@@ -15,6 +15,10 @@ import (
 
 // This file finds the tickets that a change is about. A request names them by ticket id, by seat, or as a number of places in a
 // standing area. Its Selection is matched against the "candidates": the booking's valid tickets, or its resale listings.
+//
+// A planner holds the request and the state of the event. Places are given as "codes": a seat's number, or a standing area's number
+// packed with a quantity. A ticket's Seat is such a code with the quantity 1, whereas its Code identifies the ticket at the door.
+// ActionTakeBack withdraws tickets from resale.
 
 // candidate is a ticket that a request may name.
 type candidate struct {
@@ -22,15 +26,47 @@ type candidate struct {
 	number uint32 // its index in the booking's tickets, or the number of its resale listing
 	used   bool   // it is checked in
 	hasID  bool   // false for a resale listing that has no reference to its ticket
-	picked bool
-	unused bool // it was picked among an area's tickets because it is not checked in
+	picked bool   // the request has selected it
+	unused bool   // it was picked among an area's tickets because it is not checked in
 }
 
 // candidates are the tickets that a request can choose from, ordered by number.
 type candidates struct {
 	*planner
 	list    []candidate
-	missing error // for a ticket that is not in the list
+	missing error // the error to return for a ticket that is not in the list
+}
+
+// pick sets the tickets that the command changes.
+func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
+	if p.Action == boxoffice.ActionExchange {
+		cmd.Changes, err = p.valid().exchange()
+		return err
+	}
+
+	// Choose the candidates, and mark those that the request names.
+	c := p.valid()
+	if p.Action == boxoffice.ActionTakeBack {
+		c = p.listed()
+	} else if len(c.list) == 0 {
+		return fmt.Errorf("%w: it has no seats left", inventory.ErrNotOfBooking)
+	}
+	if err := c.pickNamed(); err != nil {
+		return err
+	}
+
+	// Put the marked tickets into the command. An empty selection means all tickets.
+	all := p.Selection.IsAll()
+	for _, t := range c.list {
+		switch {
+		case !t.picked && !all:
+		case p.Action == boxoffice.ActionTakeBack:
+			cmd.Resales = append(cmd.Resales, t.number)
+		default:
+			cmd.Changes = append(cmd.Changes, boxoffice.TicketChange{Index: t.number, Unused: t.unused})
+		}
+	}
+	return nil
 }
 
 // valid returns the booking's valid tickets.
@@ -54,34 +90,6 @@ func (p *planner) listed() *candidates {
 		}
 	}
 	return c
-}
-
-// pick sets the tickets that the command changes.
-func (p *planner) pick(cmd *boxoffice.ChangeTickets) (err error) {
-	if p.Action == boxoffice.ActionExchange {
-		cmd.Changes, err = p.valid().exchange()
-		return err
-	}
-	c := p.valid()
-	if p.Action == boxoffice.ActionTakeBack {
-		c = p.listed()
-	} else if len(c.list) == 0 {
-		return fmt.Errorf("%w: it has no seats left", inventory.ErrNotOfBooking)
-	}
-	if err := c.pickNamed(); err != nil {
-		return err
-	}
-	all := p.Selection.IsAll()
-	for _, t := range c.list {
-		switch {
-		case !t.picked && !all:
-		case p.Action == boxoffice.ActionTakeBack:
-			cmd.Resales = append(cmd.Resales, t.number)
-		default:
-			cmd.Changes = append(cmd.Changes, boxoffice.TicketChange{Index: t.number, Unused: t.unused})
-		}
-	}
-	return nil
 }
 
 // pickNamed picks the tickets of the request, the most specific first, so that a count does not take a ticket that is named.
@@ -108,7 +116,8 @@ func (c *candidates) pickNamed() error {
 		}
 	}
 	for _, code := range c.Selection.Places {
-		if _, ok := c.take(boxoffice.TicketPlace(code), int(inventory.People([]uint32{code})), nil); !ok {
+		quantity := int(inventory.People([]uint32{code}))
+		if _, ok := c.take(boxoffice.TicketPlace(code), quantity, nil); !ok {
 			return fmt.Errorf("%w: %s", c.missing, c.PlaceID(code))
 		}
 	}
@@ -125,7 +134,9 @@ func typeText(name string) string {
 // take picks n more tickets for a seat or an area, and reports whether it found that many. If ofType is not nil, they must have that
 // type. It prefers tickets that are not checked in, and among those the last in the list.
 func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candidate, ok bool) {
-	for _, evenIfUsed := range []bool{c.positional, true} { // the commands of older nodes take the last ones, used or not
+	// The first round skips tickets that are checked in, and the second takes any ticket. If the command is for older nodes
+	// (positional), both rounds take any ticket, because those nodes always take the last tickets of an area.
+	for _, evenIfUsed := range []bool{c.positional, true} {
 		for i := len(c.list) - 1; i >= 0 && len(taken) < n; i-- {
 			t := &c.list[i]
 			isAvailable := !t.picked && (evenIfUsed || !t.used)
@@ -140,7 +151,7 @@ func (c *candidates) take(place uint32, n int, ofType *string) (taken []*candida
 	return taken, len(taken) == n
 }
 
-// byID returns the ticket with an id.
+// byID returns the candidate with a ticket id. It rejects an id that is of another booking, or was not made with the event's secret.
 func (c *candidates) byID(id string) (*candidate, error) {
 	raw, ok := publicid.ParseTicket(asIssued(id))
 	isOfBooking := ok && raw.Group == c.Group && raw.Event == c.No && raw.Booking == c.Booking
@@ -165,7 +176,8 @@ func areaIn(v txn.View, id string) (uint32, error) {
 	return inventory.AreaCode(uint32(no), 1), nil
 }
 
-// ticketIDsFirst returns the keys of a request's map with ticket ids first, as in pickNamed.
+// ticketIDsFirst returns the keys of a request's map with the ticket ids first, so that an area's id does not take a ticket that is
+// also named by its own id.
 func ticketIDsFirst(m map[string]string) []string {
 	var ticketIDs, others []string
 	for _, id := range input.SortedKeys(m) {

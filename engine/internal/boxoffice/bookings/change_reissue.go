@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// A reissue revokes the codes of tickets and gives them new codes, for example after they were lost. A booking over several events has
+// a "part" in each event, and each part is reissued by a command of its own.
+
 // Reissue returns the request that reissues the tickets of one event of a booking.
 func Reissue(p tickets.Part) *Change {
 	return &Change{Action: boxoffice.ActionReissue, Booking: p.Booking, Selection: Selection{TicketIDs: p.TicketIDs}}

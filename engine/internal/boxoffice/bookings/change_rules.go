@@ -15,33 +15,15 @@ import (
 
 // This file checks a changed booking against the rules that a claim must follow: ticket types that need a companion, and tables that
 // are only sold whole. Staff can override the rules, and then get Warnings instead of an error.
-
-// violations says how a booking's tickets break the rules that a claim must follow.
-type violations struct {
-	missing       *pricing.Missing // the first ticket rule that is broken
-	unaccompanied int              // how many tickets lack the companion that a ticket rule requires, such as a child without an adult
-	restOfTables  []uint32         // the missing seats of tables of which the booking has only some seats
-}
-
-func violationsOf(v txn.View, tickets boxoffice.TicketList) (b violations) {
-	count := make(map[string]int)
-	for _, t := range tickets.Valid() {
-		count[t.Type]++
-	}
-	b.missing = v.Prices.Company(count)
-	b.unaccompanied = v.Prices.Unaccompanied(count)
-	if plan := v.Inventory().Plan(); plan != nil {
-		b.restOfTables = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
-		b.restOfTables = slices.DeleteFunc(b.restOfTables, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
-	}
-	return b
-}
+//
+// A planner holds the request, the event's state and the booking's present tickets. A booking has a record in each of its events, or
+// "nights". ActionTakeBack withdraws tickets from resale, so the holder gains seats again.
 
 // checkRules decides whether the event's rules allow a booking to have these tickets in place of its present ones. A booking may
 // already break a rule, after an import or an override, or because the rule is newer. A change then must not make that worse.
 //
-// The holder's limit and the seats of its invitations also depend on its other holds and bookings, which may change at any moment.
-// The log checks them, with the function that it uses for claims.
+// The per-holder limit and the limit of an invitation are not checked here. They depend on the holder's other holds and bookings,
+// which may change at any moment, so the state machine checks them as it does for claims.
 func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	if p.overrides() {
 		return nil
@@ -76,12 +58,36 @@ func (p *planner) checkRules(tickets boxoffice.TicketList) error {
 	return nil
 }
 
+// violations says how a booking's tickets break the rules that a claim must follow.
+type violations struct {
+	missing       *pricing.Missing // the first ticket rule that is broken
+	unaccompanied int              // how many tickets lack the companion that a ticket rule requires, such as a child without an adult
+	restOfTables  []uint32         // the missing seats of tables of which the booking has only some seats
+}
+
+// violationsOf checks a list of tickets against the rules of the event. It ignores the tickets that have ended.
+func violationsOf(v txn.View, tickets boxoffice.TicketList) (broken violations) {
+	count := make(map[string]int)
+	for _, t := range tickets.Valid() {
+		count[t.Type]++
+	}
+	broken.missing = v.Prices.Company(count)
+	broken.unaccompanied = v.Prices.Unaccompanied(count)
+	if plan := v.Inventory().Plan(); plan != nil {
+		// The seating plan knows which seats form a table. Keep only the numbers that are seats of the chart.
+		broken.restOfTables = plan.RestOfWhole(billing.SeatsOf(tickets.Seats()), nil)
+		broken.restOfTables = slices.DeleteFunc(broken.restOfTables, func(seat uint32) bool { return int(seat) >= v.Chart.Len() })
+	}
+	return broken
+}
+
 // isStaffOnly reports whether the request is one that only staff can make. Ticket rules do not stop those: an adult who
 // cannot come must be refunded, whoever then takes the child.
 func (r *Change) isStaffOnly() bool {
 	return !r.Buyer && (r.Action == boxoffice.ActionCancel || r.Action == boxoffice.ActionExchange)
 }
 
+// tableOf returns the name of the table that a seat belongs to. In a chart, a table is a row.
 func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " + x.Row(seat) }
 
 // Warnings lists the rules that a booking breaks after a change by staff, whom those rules did not stop.
@@ -89,9 +95,9 @@ func tableOf(x *chart.Index, seat uint32) string { return x.Section(seat) + " " 
 func Warnings(v txn.View, r *Change) (all []chart.Problem, _ error) {
 	all = append(r.lateExchange(v), r.offSaleWarnings(v)...)
 	for _, n := range NightsOf(v, r.Booking) {
-		one := *r
-		one.Booking = n.Booking
-		more, err := warningsOf(n.View, &one)
+		ofNight := *r
+		ofNight.Booking = n.Booking
+		more, err := warningsOf(n.View, &ofNight)
 		if err != nil {
 			return nil, err
 		}
@@ -113,7 +119,8 @@ func tourWarnings(v txn.View, holder []byte) []chart.Problem {
 // warningsOf lists the rules that one night of the booking breaks.
 func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 	ev := v.Inventory()
-	if !r.overrides() && !r.isStaffOnly() || ev.Booking(r.Booking).State != inventory.BookingBooked {
+	mayBreakRules := r.overrides() || r.isStaffOnly()
+	if !mayBreakRules || ev.Booking(r.Booking).State != inventory.BookingBooked {
 		return nil, nil
 	}
 	tickets, err := billing.Tickets(v, r.Booking)
@@ -136,11 +143,17 @@ func warningsOf(v txn.View, r *Change) (all []chart.Problem, err error) {
 			all = append(all, p)
 		}
 	}
+
+	// A change that takes seats may break the waiting room's guarantee of tickets, or its limit per holder.
 	if r.Action == boxoffice.ActionTakeBack || r.Action == boxoffice.ActionExchange {
 		all = slices.Concat(all, v.BrokenPromises(), tourWarnings(v, ev.BookingHolder(r.Booking)))
 	}
+
+	// Asking for no additional places fails only if the holder is already over a limit. In the outcome, Count is the holder's
+	// number of seats, and Number is the limit of an invitation, or 0.
+	const noMorePlaces = 0
 	var over inventory.Outcome
-	if r.Action == boxoffice.ActionTakeBack && v.Seats().RefuseMore(v.No, ev.BookingHolder(r.Booking), 0, &over) != nil {
+	if r.Action == boxoffice.ActionTakeBack && v.Seats().RefuseMore(v.No, ev.BookingHolder(r.Booking), noMorePlaces, &over) != nil {
 		p := chart.Problem{Where: "limits.per_holder", Problem: fmt.Sprintf("overridden: the holder has %d seats, and may have %d", over.Count, ev.Rules().PerHolder)}
 		if over.Number != 0 { // the limit is an invitation's number of seats
 			p = chart.Problem{Where: "invitation", Problem: fmt.Sprintf("overridden: the holder has %d seats, and is invited for %d", over.Count, over.Number)}

@@ -24,86 +24,23 @@ import (
 // night: which nights it drops and adds, and the places on the added nights. Package billing prices them. planStay is the entry point.
 //
 // An added night copies its places from an existing night, its "model". A "pass" is the one code for the same seat on all nights.
+//
+// The "span" is the list of events from the new first night through the new last night. The booking has a record in each night that it
+// has ever had, and a night is "open" until it is cancelled or exchanged. A *catalog.Event is this node's copy of an event's settings,
+// and No is the event's number in its Raft group. Errors name the request's field "through", which is the new last night.
 
 // Stay holds the new first and last night of a stay, as event ids.
 type Stay struct {
 	FirstID string // empty: the first night stays the first
 	LastID  string
 
-	span   []*catalog.Event // set by WithNights
-	caller *access.Identity // likewise
-	added  []*catalog.Event // set by PlanChange
+	span   []*catalog.Event // the events from the new first night through the new last night; set by WithNights
+	caller *access.Identity // whose scope must include the added nights; set by WithNights
+	added  []*catalog.Event // the events of span that the stay gains; set by PlanChange
 }
 
-// errFirstNightChanged means that the booking has another first night than the span was listed for.
+// errFirstNightChanged means that the booking's first night has changed since listSpan listed the span. WithNights then tries again.
 var errFirstNightChanged = fmt.Errorf("%w while its new nights were listed", boxoffice.ErrBookingChanged)
-
-// WithNights calls fn with the view that PlanChange needs. ref is the booking's first event.
-func (r *Change) WithNights(ctx context.Context, ref *catalog.Event, fn func(txn.View) error) (err error) {
-	if r.Stay == nil {
-		return txn.WithNights(ctx, ref, r.Booking, r.To, fn)
-	}
-	for range txn.MaxTries {
-		if err := r.listSpan(ctx, ref); err != nil {
-			return err
-		}
-		err = txn.WithNightsAnd(ctx, ref, r.Booking, r.Stay.span, fn)
-		if !errors.Is(err, errFirstNightChanged) {
-			break
-		}
-	}
-	return err
-}
-
-// listSpan finds the events from the stay's new first night through its new last night.
-func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
-	firstID := r.Stay.FirstID
-	if err := txn.WithNights(ctx, ref, r.Booking, nil, func(v txn.View) error {
-		open, err := r.openNights(v)
-		if err == nil {
-			firstID = cmp.Or(firstID, open[0].ID)
-		}
-		return err
-	}); err != nil {
-		return err
-	}
-	span, err := ref.Catalog.Span(ctx, firstID, r.Stay.LastID)
-	if err != nil {
-		return err
-	}
-	if !ref.SameSeries(span.Nights[0]) {
-		return input.Invalid("event_id", "%s is not in one series with %s. Cancel the booking and book again", firstID, ref.ID)
-	}
-	r.Stay.span = span.Nights
-	r.Stay.caller = ref.Catalog.Identity(ctx)
-	return nil
-}
-
-// openNights returns the nights of a stay that have not ended, by date. There is at least one. It rejects a booking that is no stay.
-func (r *Change) openNights(v txn.View) ([]Night, error) {
-	if !v.Seats().BookingIsShown(v.No, r.Booking) {
-		return nil, inventory.ErrUnknownBooking
-	}
-	record := v.Inventory().Booking(r.Booking)
-	share := billing.TermsOfSale(v, r.Booking).Package
-	soldNights := len(v.Bundle(r.Booking).AsSold().Parts)
-	switch {
-	case record.State != inventory.BookingBooked:
-		return nil, boxoffice.ErrBookingCancelled
-	case share.IsNamed():
-		return nil, input.Invalid("through", "cannot change the nights of the package %s. Exchange or cancel single nights instead", share.Name)
-	case v.Settings.Series == "", billing.ExtentOf(v, r.Booking) == billing.UnrelatedEvents, share == nil && soldNights > 1:
-		return nil, input.Invalid("through", "needs a booking that was sold as a span, or for one event of a series")
-	case record.Money == inventory.MoneyElsewhere:
-		return nil, input.Invalid("through", "cannot change an imported booking, whose fees and discounts are unknown")
-	}
-	open := slices.DeleteFunc(NightsOf(v, r.Booking), func(n Night) bool { return n.End != 0 })
-	if len(open) == 0 {
-		return nil, boxoffice.ErrBookingCancelled
-	}
-	slices.SortFunc(open, func(a, b Night) int { return catalog.ByTime(a.Event, b.Event) })
-	return open, nil
-}
 
 // planStay plans a change that has r.Stay set.
 func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) {
@@ -152,8 +89,75 @@ func planStay(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error) 
 	return plan, nil
 }
 
-// divide returns the open nights that stay and those that are dropped, and sets the events that are added. An event between two
-// nights that stay is not added: the booking has given it up before, or has never had it.
+// WithNights calls fn with the view that PlanChange needs. ref is the booking's first event.
+func (r *Change) WithNights(ctx context.Context, ref *catalog.Event, fn func(txn.View) error) (err error) {
+	if r.Stay == nil {
+		return txn.WithNights(ctx, ref, r.Booking, r.To, fn)
+	}
+	for range txn.MaxTries {
+		if err := r.listSpan(ctx, ref); err != nil {
+			return err
+		}
+		err = txn.WithNightsAnd(ctx, ref, r.Booking, r.Stay.span, fn)
+		if !errors.Is(err, errFirstNightChanged) {
+			break
+		}
+	}
+	return err
+}
+
+// listSpan finds the events from the stay's new first night through its new last night.
+func (r *Change) listSpan(ctx context.Context, ref *catalog.Event) error {
+	firstID := r.Stay.FirstID
+	if err := txn.WithNights(ctx, ref, r.Booking, nil, func(v txn.View) error {
+		open, err := r.openNights(v)
+		if err == nil {
+			firstID = cmp.Or(firstID, open[0].ID)
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	span, err := ref.Catalog.Span(ctx, firstID, r.Stay.LastID)
+	if err != nil {
+		return err
+	}
+	if !ref.SameSeries(span.Nights[0]) {
+		return input.Invalid("event_id", "%s is not in one series with %s. Cancel the booking and book again", firstID, ref.ID)
+	}
+	r.Stay.span = span.Nights
+	r.Stay.caller = ref.Catalog.Identity(ctx)
+	return nil
+}
+
+// openNights returns the nights of a stay that have not ended, by date. There is at least one. It rejects a booking that is no stay.
+func (r *Change) openNights(v txn.View) ([]Night, error) {
+	if !v.Seats().BookingIsShown(v.No, r.Booking) {
+		return nil, inventory.ErrUnknownBooking
+	}
+	record := v.Inventory().Booking(r.Booking)
+	soldAs := billing.TermsOfSale(v, r.Booking).Package // nil unless sold as a package or a span; only a package has a name
+	soldNights := len(v.Bundle(r.Booking).AsSold().Parts)
+	switch {
+	case record.State != inventory.BookingBooked:
+		return nil, boxoffice.ErrBookingCancelled
+	case soldAs.IsNamed():
+		return nil, input.Invalid("through", "cannot change the nights of the package %s. Exchange or cancel single nights instead", soldAs.Name)
+	case v.Settings.Series == "", billing.ExtentOf(v, r.Booking) == billing.UnrelatedEvents, soldAs == nil && soldNights > 1:
+		return nil, input.Invalid("through", "needs a booking that was sold as a span, or for one event of a series")
+	case record.Money == inventory.MoneyElsewhere:
+		return nil, input.Invalid("through", "cannot change an imported booking, whose fees and discounts are unknown")
+	}
+	open := slices.DeleteFunc(NightsOf(v, r.Booking), func(n Night) bool { return n.End != 0 })
+	if len(open) == 0 {
+		return nil, boxoffice.ErrBookingCancelled
+	}
+	slices.SortFunc(open, func(a, b Night) int { return catalog.ByTime(a.Event, b.Event) })
+	return open, nil
+}
+
+// divide splits the open nights into those that are kept and those that are dropped, and sets s.added. An event between two kept
+// nights is not added: the booking has given it up before, or has never had it.
 func (s *Stay) divide(open []Night) (kept, dropped []Night) {
 	for _, night := range open {
 		if slices.ContainsFunc(s.span, func(ref *catalog.Event) bool { return ref.No == night.No }) {
@@ -177,6 +181,8 @@ func (r *Change) checkStay(dropped []Night) error {
 	case len(added) == 0 && len(r.Seats)+len(r.Areas)+len(r.Types) > 0:
 		return input.Invalid("seats", "are for the nights that through adds, and it adds none. Move the other nights without through")
 	}
+
+	// Count the records that the booking will have. A dropped night keeps its record, and uses it again if it is added back.
 	records := len(r.booking.Nights)
 	for _, ref := range added {
 		if !r.Stay.caller.Reaches(ref.ID) {
@@ -222,7 +228,8 @@ func (r *Change) dropNight(cmd *boxoffice.ChangeNights, night Night) error {
 	return nil
 }
 
-// addNights adds the new nights to a change. Each is modelled on the nearest night that stays or, if none does, of the old stay.
+// addNights adds the new nights to a change. The model of each is the next later night that is kept, or else the last kept night. If
+// no kept night has seats, the models are chosen in the same way from all open nights.
 func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []Night) error {
 	if len(r.Stay.added) == 0 {
 		return nil
@@ -238,7 +245,7 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 		return fmt.Errorf("%w: it has no seats left", inventory.ErrNotOfBooking)
 	}
 
-	// Read the passes, so that the new tickets can join their latest issue.
+	// Read the passes. Their "issue" is a serial number that rises when their codes are replaced, and new tickets join the latest.
 	nights := NightsOf(v, r.Booking)
 	passes := make([]tickets.Night, len(nights))
 	for i, night := range nights {
@@ -295,31 +302,34 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 	if err != nil {
 		return err
 	}
-	after := target.tickets.List.Receive(arrive.Changes, 1)
+	after := target.tickets.List.Receive(arrive.Changes, plannedIssueStep)
 	if err := cmp.Or(target.checkDistinct(after), target.checkRules(after)); err != nil {
 		return err
 	}
-	_, take := boxoffice.TicketDifference(target.tickets.List, after)
-	change.Channels = append(change.Channels, source.channelsOfArrivals(&arrive, source.tickets.List.Seats(), take))
+	_, neededPlaces := boxoffice.TicketDifference(target.tickets.List, after)
+	change.Channels = append(change.Channels, source.channelsOfArrivals(&arrive, source.tickets.List.Seats(), neededPlaces))
 
-	// Link each new ticket to the pass of the ticket that it copies. The position -1 means no pass.
-	index := r.booking.NightOf(model.No)
-	added := boxoffice.AddedNight{Arrival: boxoffice.Arrival{Night: arrive}, Model: uint8(index)}
-	var sold []string
+	// Link each new ticket to the pass of the ticket that it copies. The command stores the pass's position plus 1, so 0 means no pass.
+	const noPass = -1
+	modelIndex := r.booking.NightOf(model.No)
+	added := boxoffice.AddedNight{Arrival: boxoffice.Arrival{Night: arrive}, Model: uint8(modelIndex)}
+	var soldThrough []string
 	for _, c := range arrive.Changes {
-		t := &r.booking.Nights[index].Tickets[c.Index]
-		position := passes[index].PositionOf(int(c.Index))
-		if position < 0 && t.SoldAs >= 0 { // an exchange has taken the ticket off its pass
-			position = passes[t.SoldOn].PositionOf(t.SoldAs)
+		ticket := &r.booking.Nights[modelIndex].Tickets[c.Index]
+		position := passes[modelIndex].PositionOf(int(c.Index))
+		if position < 0 && ticket.SoldAs >= 0 {
+			// An exchange has taken the ticket off its pass, so use the pass of the ticket as it was sold.
+			position = passes[ticket.SoldOn].PositionOf(ticket.SoldAs)
 		}
-		hasForgottenPass := !boxoffice.IsPassIssue(t.Reissue) && !boxoffice.IsPassIssue(t.Revoked)
-		if hasForgottenPass && change.Command.Stay.Issue == 0 { // the passes may have been replaced, and the first must not admit
-			position = -1
+		hasForgottenPass := !boxoffice.IsPassIssue(ticket.Reissue) && !boxoffice.IsPassIssue(ticket.Revoked)
+		if hasForgottenPass && change.Command.Stay.Issue == 0 {
+			// The ticket no longer shows whether its pass was replaced, and a replaced pass must not admit on the new night.
+			position = noPass
 		}
-		added.Copies = append(added.Copies, boxoffice.Model{Key: t.Key, Pass: uint32(position + 1)})
-		sold = append(sold, t.Channel)
+		added.Copies = append(added.Copies, boxoffice.Model{Key: ticket.Key, Pass: uint32(position + 1)})
+		soldThrough = append(soldThrough, ticket.Channel)
 	}
-	change.Sold = append(change.Sold, sold)
+	change.Sold = append(change.Sold, soldThrough)
 	change.Command.Stay.Added = append(change.Command.Stay.Added, added)
 	return nil
 }
@@ -329,7 +339,7 @@ func (c *PlannedChange) NightsInTheWay(v txn.View) (ids []string) {
 	for i := range c.Nights.Stay.Added {
 		added := &c.Nights.Stay.Added[i].Night
 		night := v.At(added.Event)
-		places := boxoffice.TicketList(nil).Receive(added.Changes, 1).Seats()
+		places := boxoffice.TicketList(nil).Receive(added.Changes, plannedIssueStep).Seats()
 		if night.Inventory().UnavailableIn(added.Channel, v.Now, places, new(inventory.Outcome)) != nil {
 			ids = append(ids, night.ID)
 		}

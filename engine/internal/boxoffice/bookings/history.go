@@ -22,13 +22,17 @@ import (
 )
 
 // This file derives a booking's history from its ledger, tickets, scans and resale listings. The history itself is not stored.
+//
+// A booking has a "part" in each of its events. addSale adds what concerns the whole booking, and addTickets adds what has happened in
+// one part. A txn.View is one event with the state of its Raft group. Times of type int64 are the log's, in unix ms.
 
 // timeline collects the items of a history. What has happened in one log entry is one item.
 type timeline struct {
 	history.History
-	index map[itemKey]int
+	index map[itemKey]int // the index of each item in Items
 }
 
+// itemKey identifies an item: what has happened, when, and for a scan at which door.
 type itemKey struct {
 	history.Type
 	at   int64
@@ -57,7 +61,8 @@ func History(ctx context.Context, ref *catalog.Event, booking uint32) (history.H
 	return t.History, err
 }
 
-// tieBreak orders the items of one millisecond: the cancellation of an event comes before that of its booking, and that before a payout.
+// tieBreak orders the items of one millisecond. The cancellation of an event comes before the cancellation of its booking, and payouts
+// come last. All types that are not listed get -1, and so come first.
 func tieBreak(kind history.Type) int {
 	return slices.Index([]history.Type{history.EventCancelled, history.Cancelled, history.KeptRefunded, history.PaidOut}, kind)
 }
@@ -74,31 +79,32 @@ func (t *timeline) item(kind history.Type, at time.Time, door string) *history.I
 	return &t.Items[i]
 }
 
+// logged returns the item of a type at a time of the log, and adds the item if it is new.
 func (t *timeline) logged(kind history.Type, at int64) *history.Item {
 	return t.item(kind, localtime.FromLog(at), "")
 }
 
 // addSale adds what belongs to the booking as a whole.
 func (t *timeline) addSale(v txn.View, booking uint32, money *account.Booking) {
-	b := v.Inventory().Booking(booking)
+	record := v.Inventory().Booking(booking)
 	order := v.Office.Order(v.No, booking)
 	if order.Imported {
 		t.logged(history.Booked, order.BookedAt)
-		t.logged(history.Imported, b.BookedAt)
+		t.logged(history.Imported, record.BookedAt)
 	} else {
-		t.logged(history.Booked, b.BookedAt).By = v.Office.Seller(v.No, booking)
+		t.logged(history.Booked, record.BookedAt).By = v.Office.Seller(v.No, booking)
 	}
 	statement := money.Statement()
 	if statement.Ledger != nil {
 		t.addLedger(money, statement.Ledger)
 	}
-	if b.State == inventory.BookingCancelled {
-		t.logged(history.Cancelled, b.CancelledAt)
+	if record.State == inventory.BookingCancelled {
+		t.logged(history.Cancelled, record.CancelledAt)
 	}
 	for i := range money.Payments {
 		for _, c := range money.Corrections(&money.Payments[i]) {
-			it := t.logged(history.TenderCorrected, c.At)
-			it.Method, it.By = c.Method, c.By
+			item := t.logged(history.TenderCorrected, c.At)
+			item.Method, item.By = c.Method, c.By
 		}
 	}
 	for _, d := range statement.Disputes {
@@ -117,49 +123,51 @@ var typeByDisputeStatus = map[dispute.Status]history.Type{dispute.Won: history.D
 // addLedger adds the amounts of the ledger's entries to the items that caused them.
 func (t *timeline) addLedger(money *account.Booking, l *ledger.Ledger) {
 	// add adds an entry to one of an item's sums. The item names a payment method only if all its entries agree on it.
-	add := func(it *history.Item, sum **payment.Money, e *ledger.Entry) {
-		if first := it.Paid == nil && it.Refunded == nil && it.Owed == nil && it.Kept == nil; first {
-			it.Method = e.Method
-		} else if it.Method != e.Method {
-			it.Method = ""
+	add := func(item *history.Item, sum **payment.Money, entry *ledger.Entry) {
+		if first := item.Paid == nil && item.Refunded == nil && item.Owed == nil && item.Kept == nil; first {
+			item.Method = entry.Method
+		} else if item.Method != entry.Method {
+			item.Method = ""
 		}
-		*sum = &payment.Money{Amount: cmp.Or(*sum, &payment.Money{}).Amount + e.Amount, Currency: l.Currency}
+		*sum = &payment.Money{Amount: cmp.Or(*sum, &payment.Money{}).Amount + entry.Amount, Currency: l.Currency}
 	}
 	sale := money.Sale()
 	unspent := unspentPayments(money)
-	for _, e := range l.Entries {
+	for _, entry := range l.Entries {
 		// Decide which item the entry belongs to.
-		kind := typeByReason[e.Reason]
+		kind := typeByReason[entry.Reason]
 		switch {
-		case kind == "" || e.At.IsZero() || e.Type == ledger.Chargeback || e.Type == ledger.ChargebackReversal:
+		case kind == "" || entry.At.IsZero() || entry.Type == ledger.Chargeback || entry.Type == ledger.ChargebackReversal:
 			continue // disputes have items of their own, and refunds by older releases have no time
-		case kind != history.Booked && slices.Contains(unspent, e.PaymentID):
+
+		// A payment for a move that was not made is shown only by its refund.
+		case kind != history.Booked && slices.Contains(unspent, entry.PaymentID):
 			kind = history.Returned
-			if e.Type == ledger.Payment {
+			if entry.Type == ledger.Payment {
 				continue
 			}
-		case kind == history.TicketsCancelled && sale.Cancelled && e.At.UnixMilli() == sale.CancelledAt:
+		case kind == history.TicketsCancelled && sale.Cancelled && entry.At.UnixMilli() == sale.CancelledAt:
 			kind = history.Cancelled
 		}
 
 		// Add its amount to the right sum. A payout by hand is an item of its own.
-		switch it := t.item(kind, e.At, ""); {
-		case e.Type == ledger.Kept: // even if it was refunded or charged back later
-			add(it, &it.Kept, &e)
-		case e.State == ledger.Cancelled:
-		case e.State == ledger.Owed:
-			add(it, &it.Owed, &e)
-		case e.Type == ledger.Payment:
-			add(it, &it.Paid, &e)
-			it.By = e.Seller
-		case e.Type == ledger.Refund:
-			add(it, &it.Refunded, &e)
+		switch item := t.item(kind, entry.At, ""); {
+		case entry.Type == ledger.Kept: // even if it was refunded or charged back later
+			add(item, &item.Kept, &entry)
+		case entry.State == ledger.Cancelled: // it adds to no sum
+		case entry.State == ledger.Owed:
+			add(item, &item.Owed, &entry)
+		case entry.Type == ledger.Payment:
+			add(item, &item.Paid, &entry)
+			item.By = entry.Seller
+		case entry.Type == ledger.Refund:
+			add(item, &item.Refunded, &entry)
 		}
-		if !e.PaidOutAt.IsZero() {
-			it := t.item(history.PaidOut, e.PaidOutAt, "")
-			e.Method = cmp.Or(e.PaidOutWith, e.Method)
-			add(it, &it.Refunded, &e)
-			it.By = e.PaidOutBy
+		if !entry.PaidOutAt.IsZero() {
+			item := t.item(history.PaidOut, entry.PaidOutAt, "")
+			entry.Method = cmp.Or(entry.PaidOutWith, entry.Method)
+			add(item, &item.Refunded, &entry)
+			item.By = entry.PaidOutBy
 		}
 	}
 }
@@ -187,42 +195,46 @@ func (t *timeline) addTickets(v txn.View, booking uint32) error {
 	if err != nil {
 		return err
 	}
-	b := v.Inventory().Booking(booking)
+	record := v.Inventory().Booking(booking)
+
+	// Fees that staff have waived at the counter belong to the item of the sale.
 	if counter := billing.TermsOfSale(v, booking).Counter; counter != nil {
 		sale := &t.Items[0] // addSale begins with it
 		sale.WaivedFees = append(sale.WaivedFees, counter.Waived...)
 		slices.Sort(sale.WaivedFees)
 		sale.WaivedFees = slices.Compact(sale.WaivedFees)
 	}
-	addPlace := func(it *history.Item, seat uint32) { it.Places = append(it.Places, historyPlace(v, seat)) }
-	for _, one := range tickets.List {
-		if one.ReissuedAt != 0 {
-			addPlace(t.logged(history.Reissued, one.ReissuedAt), one.Seat)
+
+	// Add the reissues, the scans at the doors and the resale listings, each with its places.
+	addPlace := func(item *history.Item, seat uint32) { item.Places = append(item.Places, historyPlace(v, seat)) }
+	for _, ticket := range tickets.List {
+		if ticket.ReissuedAt != 0 {
+			addPlace(t.logged(history.Reissued, ticket.ReissuedAt), ticket.Seat)
 		}
-		for _, scan := range v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: one.Key}) {
-			addPlace(t.item(typeByScan[scan.Kind], localtime.FromLog(scan.At), scan.Door), one.Seat)
+		for _, scan := range v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: ticket.Key}) {
+			addPlace(t.item(typeByScan[scan.Kind], localtime.FromLog(scan.At), scan.Door), ticket.Seat)
 		}
-		if one.Ended || b.State == inventory.BookingCancelled {
-			t.Ended = append(t.Ended, historyPlace(v, one.Seat))
+		if ticket.Ended || record.State == inventory.BookingCancelled {
+			t.Ended = append(t.Ended, historyPlace(v, ticket.Seat))
 		}
 	}
-	for _, r := range v.Office.Resales(v.No, booking) {
-		addPlace(t.logged(history.Listed, r.GivenAt), r.Seat)
-		switch r.Status {
+	for _, listing := range v.Office.Resales(v.No, booking) {
+		addPlace(t.logged(history.Listed, listing.GivenAt), listing.Seat)
+		switch listing.Status {
 		case boxoffice.ResaleSold:
-			addPlace(t.logged(history.Resold, r.EndedAt), r.Seat)
+			addPlace(t.logged(history.Resold, listing.EndedAt), listing.Seat)
 		case boxoffice.ResaleTakenBack:
-			addPlace(t.logged(history.Withdrawn, r.EndedAt), r.Seat)
+			addPlace(t.logged(history.Withdrawn, listing.EndedAt), listing.Seat)
 		}
 	}
 
 	// The event's cancellation is shown only if it affected this booking.
 	end := v.Seats().NightOf(v.No, booking).End
-	c := v.Office.Cancellation(v.No)
+	cancellation := v.Office.Cancellation(v.No)
 	hadNight := end == 0 || end == shard.NightCalledOff
-	wasBooked := b.State == inventory.BookingBooked || c.At <= b.CancelledAt
-	if c.At != 0 && hadNight && wasBooked {
-		t.logged(history.EventCancelled, c.At).Reason = c.Reason
+	wasBooked := record.State == inventory.BookingBooked || cancellation.At <= record.CancelledAt
+	if cancellation.At != 0 && hadNight && wasBooked {
+		t.logged(history.EventCancelled, cancellation.At).Reason = cancellation.Reason
 	}
 	return nil
 }

@@ -16,10 +16,13 @@ import (
 // A ticket that is listed for resale is refunded once its new buyer has paid. If that buyer's booking covers events in several Raft
 // groups, only the group of its first event learns whether the payment was captured. The job in this file finds that out for the other
 // groups, and commits the command that settles their listings.
+//
+// Such a booking has a "part" in each event. In a boxoffice.SettleResales command, Buyer is the number of the new buyer's part in the
+// event with the listings.
 
 const settleResalesEvery = time.Second
 
-// SettleResales starts the job for one group. It runs as long as term does.
+// SettleResales starts the job for one group. The job ends with term, which is this node's term as the group's leader.
 func SettleResales(term *jobs.Runner, c *catalog.Catalog, group int) {
 	term.Poll(settleResalesEvery, func() time.Duration {
 		var awaited []boxoffice.SettleResales
@@ -30,7 +33,7 @@ func SettleResales(term *jobs.Runner, c *catalog.Catalog, group int) {
 				continue
 			}
 			if _, err := c.Replicas.Commit(term.Context(), group, &cmd); err == nil {
-				next = 0
+				next = 0 // the state has changed, so another round may find more
 			}
 		}
 		return next
@@ -50,6 +53,8 @@ func paymentHasEnded(ctx context.Context, c *catalog.Catalog, group int, cmd box
 	if err != nil || cancelled {
 		return cancelled, err
 	}
+
+	// The payment is recorded with the booking's first part. MoneyReserved means that it is authorized, but not yet captured.
 	whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: cmd.Buyer})
 	if errors.Is(err, inventory.ErrUnknownBooking) {
 		return true, nil // a recovery has lost the payment's record, and the seats stay sold

@@ -28,33 +28,15 @@ const (
 
 // findExact finds the bookings that have the text as their id, ticket, seat, code, order number or e-mail address.
 func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error {
+	// Try each meaning that the text can have.
 	var named []records.Ref
 	for _, find := range []func() ([]records.Ref, error){
-		func() ([]records.Ref, error) {
-			ref, n, err := catalog.BookingID(strings.ToLower(s.Text))(ctx, s.catalog)
-			return []records.Ref{{Event: ref, Number: n}}, err
-		},
-		func() ([]records.Ref, error) { // ended tickets match too, so that staff can tell their owners what happened
-			ref, t, err := tickets.Find(ctx, s.catalog, secrets, s.Text)
-			return []records.Ref{{Event: ref, Number: t.Booking}}, err
-		},
+		func() ([]records.Ref, error) { return s.withBookingID(ctx) },
+		func() ([]records.Ref, error) { return s.withTicket(ctx, secrets) },
 		func() ([]records.Ref, error) { return s.ownersOfSeats(ctx) },
-		func() ([]records.Ref, error) {
-			code, err := publicid.ParseCode(s.Text)
-			if err != nil {
-				return nil, nil
-			}
-			return s.listed(ctx, records.BookingQuery{Code: &code})
-		},
-		func() ([]records.Ref, error) {
-			return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Reference: s.Text}})
-		},
-		func() ([]records.Ref, error) {
-			if !strings.Contains(s.Text, "@") {
-				return nil, nil
-			}
-			return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Email: s.Text}})
-		},
+		func() ([]records.Ref, error) { return s.withCode(ctx) },
+		func() ([]records.Ref, error) { return s.withOrderNumber(ctx) },
+		func() ([]records.Ref, error) { return s.withEmail(ctx) },
 	} {
 		if some, err := find(); err == nil {
 			named = append(named, some...)
@@ -62,12 +44,50 @@ func (s *searcher) findExact(ctx context.Context, secrets *access.Access) error 
 			return err
 		}
 	}
+
+	// Record the matches in s.exact.
 	for _, r := range named {
 		if err := replicas.SkipHalted(ignoreUnknown(s.addExact(ctx, r)), &s.partial); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// withBookingID returns the booking whose id is the text.
+func (s *searcher) withBookingID(ctx context.Context) ([]records.Ref, error) {
+	locate := catalog.BookingID(strings.ToLower(s.Text))
+	event, number, err := locate(ctx, s.catalog)
+	return []records.Ref{{Event: event, Number: number}}, err
+}
+
+// withTicket returns the booking of the ticket that the text names. Ended tickets match too, so that staff can tell their owners
+// what happened.
+func (s *searcher) withTicket(ctx context.Context, secrets *access.Access) ([]records.Ref, error) {
+	event, ticket, err := tickets.Find(ctx, s.catalog, secrets, s.Text)
+	return []records.Ref{{Event: event, Number: ticket.Booking}}, err
+}
+
+// withCode returns the bookings whose booking code is the text.
+func (s *searcher) withCode(ctx context.Context) ([]records.Ref, error) {
+	code, err := publicid.ParseCode(s.Text)
+	if err != nil {
+		return nil, nil // the text is not a code
+	}
+	return s.listed(ctx, records.BookingQuery{Code: &code})
+}
+
+// withOrderNumber returns the bookings whose order has the text as the shop's reference.
+func (s *searcher) withOrderNumber(ctx context.Context) ([]records.Ref, error) {
+	return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Reference: s.Text}})
+}
+
+// withEmail returns the bookings whose order has the text as its e-mail address.
+func (s *searcher) withEmail(ctx context.Context) ([]records.Ref, error) {
+	if !strings.Contains(s.Text, "@") {
+		return nil, nil
+	}
+	return s.listed(ctx, records.BookingQuery{Order: boxoffice.OrderQuery{Email: s.Text}})
 }
 
 // ignoreUnknown drops the errors that only mean that nothing was found.
@@ -90,7 +110,8 @@ func (s *searcher) listed(ctx context.Context, q records.BookingQuery) ([]record
 	return page.Items, err
 }
 
-// ownersOfSeats returns the bookings that have the seats that the text names. Every event has a seat A-1, so this needs one event.
+// ownersOfSeats returns the bookings that have the seats that the text names. Seat labels repeat across events, so it finds
+// nothing unless the search is limited to one event.
 func (s *searcher) ownersOfSeats(ctx context.Context) (owners []records.Ref, err error) {
 	if s.onlyEvent == nil {
 		return nil, nil
@@ -119,6 +140,8 @@ func (s *searcher) addExact(ctx context.Context, r records.Ref) error {
 	if err != nil {
 		return err
 	}
+
+	// Rank the booking's first record, which is the only one that callers are shown.
 	at := locationOf(whole)
 	return txn.Event(s.catalog.Replicas, at.group, at.event, func(state *shard.State) {
 		if ev := state.Event(at.event); state.BookingIsShown(at.event, at.number) && s.hasHolderAndState(ev, at.number) {

@@ -23,12 +23,13 @@ type word struct {
 // words holds the words of one search.
 type words struct {
 	all    []word
-	folded map[rune]string // the characters beyond ASCII that mayBeIn has seen
+	folded map[rune]string // a cache for mayBeIn: the folded form of each character beyond ASCII
 }
 
 // maxWords is how many words of a search count. It is the number of bits in areIn's mask.
 const maxWords = 16
 
+// wordsOf splits a search text into folded words. Fields that are only punctuation are dropped, unless the text has nothing else.
 func wordsOf(text string) words {
 	var all []word
 	fields := strings.Fields(text)
@@ -71,19 +72,19 @@ func (ws words) areIn(o *boxoffice.Order) bool {
 }
 
 // mayBeIn is a fast prefilter: it reports whether word is a subsequence of text, with each character folded separately. Folding
-// the whole text takes ten times as long, and can only drop more characters.
+// the whole text takes ten times as long and can only drop more characters, so the prefilter rejects no true match.
 func (ws words) mayBeIn(word, text string) bool {
-	n := 0
+	matched := 0
 	for _, r := range text {
-		if n == len(word) {
+		if matched == len(word) {
 			break
 		}
 		if r < utf8.RuneSelf {
 			if 'A' <= r && r <= 'Z' {
 				r += 'a' - 'A'
 			}
-			if byte(r) == word[n] {
-				n++
+			if byte(r) == word[matched] {
+				matched++
 			}
 			continue
 		}
@@ -92,13 +93,13 @@ func (ws words) mayBeIn(word, text string) bool {
 			folded = spelling.Fold(string(r))
 			ws.folded[r] = folded
 		}
-		for i := 0; i < len(folded) && n < len(word); i++ {
-			if folded[i] == word[n] {
-				n++
+		for i := 0; i < len(folded) && matched < len(word); i++ {
+			if folded[i] == word[matched] {
+				matched++
 			}
 		}
 	}
-	return n == len(word)
+	return matched == len(word)
 }
 
 // isIn reports whether a folded text contains w. A match may skip spaces only if it starts at the beginning of a word: obrien
@@ -110,13 +111,13 @@ func (w word) isIn(folded string) bool {
 
 	// From the start of each word of the text, compare with w while skipping spaces.
 	for rest, more := folded, true; more; _, rest, more = strings.Cut(rest, " ") {
-		n := 0
-		for i := 0; i < len(rest) && n < len(w.joined) && (rest[i] == ' ' || rest[i] == w.joined[n]); i++ {
+		matched := 0
+		for i := 0; i < len(rest) && matched < len(w.joined) && (rest[i] == ' ' || rest[i] == w.joined[matched]); i++ {
 			if rest[i] != ' ' {
-				n++
+				matched++
 			}
 		}
-		if n == len(w.joined) {
+		if matched == len(w.joined) {
 			return true
 		}
 	}
@@ -164,17 +165,17 @@ func seatsNamed(x *chart.Index, text string) (ids []string) {
 
 // tokens splits a label into its runs of letters and of digits, without the words "row" and "seat".
 func tokens(label string) (all []string) {
-	for _, f := range strings.FieldsFunc(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
-		for f != "" {
-			digits := unicode.IsDigit([]rune(f)[0])
-			end := strings.IndexFunc(f, func(r rune) bool { return unicode.IsDigit(r) != digits })
+	for _, field := range strings.FieldsFunc(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
+		for field != "" {
+			digits := unicode.IsDigit([]rune(field)[0])
+			end := strings.IndexFunc(field, func(r rune) bool { return unicode.IsDigit(r) != digits })
 			if end < 0 {
-				end = len(f)
+				end = len(field)
 			}
-			if f[:end] != "row" && f[:end] != "seat" {
-				all = append(all, f[:end])
+			if field[:end] != "row" && field[:end] != "seat" {
+				all = append(all, field[:end])
 			}
-			f = f[end:]
+			field = field[end:]
 		}
 	}
 	return all

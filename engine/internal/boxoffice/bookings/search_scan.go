@@ -15,7 +15,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file scans the bookings of events for Search, newest first. A rank is a booking's sort key in the results.
+// This file scans the bookings of events for Search, newest first. A rank is a booking's sort key in the results. highest is the entry
+// point: it takes the most promising events from a heap of "sources", and scans each from its newest booking downwards.
+//
+// An archived event is one that has been evicted from memory, except for its indexes. A multi-event booking has a "part" in each
+// event, and callers are "shown" only its first part. The payment for a move is stored as a booking record too, and is never a result.
 
 // copiedAtOnce is how many bookings or events are copied under one lock, which takes about 50 µs.
 const copiedAtOnce = 512
@@ -24,6 +28,7 @@ const copiedAtOnce = 512
 // results.
 type source struct{ rank }
 
+// sourceOf returns the source for an event none of whose bookings has a sort time after newest.
 func sourceOf(group int, event uint32, newest int64) *source {
 	return &source{rank{at: newest, location: location{group, event, math.MaxUint32}}}
 }
@@ -42,15 +47,50 @@ func (h *sources) Pop() any {
 	return last
 }
 
+// highest returns the highest ranks that are lower than below, at most want of them. below must not rise from one call to the next. A
+// shorter result means that there are no more.
+func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, error) {
+	found := &topRanks{want: want}
+	for _, r := range s.exact {
+		if r.compare(below) < 0 {
+			found.ranks = append(found.ranks, r)
+		}
+	}
+	found.trim()
+
+	// Scan the events with the highest bounds, until no other event can improve the results. Events with more results go back on the
+	// heap afterwards.
+	var unfinished []*source
+	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
+		src := heap.Pop(&s.sources).(*source)
+		bound, err := s.scan(ctx, src, below, found)
+
+		// A halted group is skipped, unless it has the only event of the search.
+		if s.onlyEvent != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
+			return nil, err
+		}
+		if bound != (rank{}) {
+			unfinished = append(unfinished, src)
+			src.rank = bound
+		}
+	}
+	for _, src := range unfinished {
+		heap.Push(&s.sources, src)
+	}
+	return found.ranks, nil
+}
+
 // addSources adds the events of a group that can have results.
 func (s *searcher) addSources(group int) error {
 	g := s.catalog.Replicas.Reader(group)
 	var archived []*source // archived events whose indexes must be tested first
+
+	// Read the events in batches, and release the group's lock in between.
 	for no, more := uint32(0), true; more; {
 		if err := g.View(func(state *shard.State) {
 			for end := min(no+copiedAtOnce, uint32(state.Events())); no < end; no++ {
 				switch facts := state.Facts(no); {
-				case facts.Deleted || !s.Scope.Reaches(facts.ID):
+				case facts.Deleted || !s.Scope.Reaches(facts.ID): // the caller cannot see it
 				case state.Archived(no) && state.HolderIndex(no) == nil: // it has no bookings
 				case state.Archived(no) && (s.Text != "" || s.HolderID != ""):
 					archived = append(archived, sourceOf(group, no, maxSortTime(facts)))
@@ -58,7 +98,8 @@ func (s *searcher) addSources(group int) error {
 					s.sources = append(s.sources, sourceOf(group, no, maxSortTime(facts)))
 				case state.Event(no).Bookings() > 0:
 					ev := state.Event(no)
-					s.sources = append(s.sources, sourceOf(group, no, sortTime(facts, ev.Booking(ev.Bookings()).BookedAt)))
+					newest := ev.Booking(ev.Bookings())
+					s.sources = append(s.sources, sourceOf(group, no, sortTime(facts, newest.BookedAt)))
 				}
 			}
 			more = int(no) < state.Events()
@@ -78,9 +119,9 @@ func (s *searcher) addMatching(g *raftfsm.Group, candidates []*source) error {
 		if err := g.ViewOffice(func(o *boxoffice.Office) {
 			for left := copiedAtOnce; left > 0 && len(candidates) > 0; left-- {
 				switch sieve.TestIndexes(o, candidates[0].event) {
-				case boxoffice.Wait:
+				case boxoffice.Wait: // the sieve must load an index, which it does without the lock
 					return
-				case boxoffice.Visit:
+				case boxoffice.Visit: // the event may have a match
 					s.sources = append(s.sources, candidates[0])
 				}
 				candidates = candidates[1:]
@@ -90,37 +131,6 @@ func (s *searcher) addMatching(g *raftfsm.Group, candidates []*source) error {
 		}
 	}
 	return nil
-}
-
-// highest returns the want highest results that rank lower than below. below must not rise from one call to the next. Fewer than
-// want results mean that there are no more.
-func (s *searcher) highest(ctx context.Context, below rank, want int) ([]rank, error) {
-	found := &topRanks{want: want}
-	for _, r := range s.exact {
-		if r.compare(below) < 0 {
-			found.ranks = append(found.ranks, r)
-		}
-	}
-	found.trim()
-
-	// Scan the events with the highest bounds, until no other event can improve the results. Events with more results go back on the
-	// heap afterwards.
-	var unfinished []*source
-	for len(s.sources) > 0 && !found.excludes(s.sources[0].rank) {
-		src := heap.Pop(&s.sources).(*source)
-		first, err := s.scan(ctx, src, below, found)
-		if s.onlyEvent != nil && err != nil || replicas.SkipHalted(err, &s.partial) != nil {
-			return nil, err
-		}
-		if first != (rank{}) {
-			unfinished = append(unfinished, src)
-			src.rank = first
-		}
-	}
-	for _, src := range unfinished {
-		heap.Push(&s.sources, src)
-	}
-	return found.ranks, nil
 }
 
 // searchCandidate is a booking that has passed the filters, and has yet to be compared with the text.
@@ -134,18 +144,19 @@ type searchCandidate struct {
 // have, or the zero rank if there is none.
 func (s *searcher) scan(ctx context.Context, src *source, below rank, found *topRanks) (first rank, _ error) {
 	defer s.catalog.Replicas.Reader(src.group).Pin(src.event)()
-	var excluded rank
+	var excluded rank // the rank at which the scan stopped, because found had enough higher ranks
 	const notStarted = -1
 	for next := notStarted; next != 0; { // next is a booking number, which counts down
 		// Under the lock, copy a batch of the bookings that pass the filters.
 		batch := s.buf[:0]
-		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0), s.catalog.Replicas.Reader(src.group).ViewOffice(func(o *boxoffice.Office) {
+		copyBatch := func(o *boxoffice.Office) {
 			facts := o.Seats().Facts(src.event)
 			ev := o.Seats().Event(src.event)
 			rankOf := func(n int) rank {
 				return rank{at: sortTime(facts, ev.Booking(uint32(n)).BookedAt), location: location{src.group, src.event, uint32(n)}}
 			}
 			if next == notStarted || next > int(ev.Bookings()) { // the state may have been replaced between two locks
+				// Begin at the newest booking that ranks lower than below. Bookings are numbered from 1.
 				next = sort.Search(int(ev.Bookings()), func(i int) bool { return rankOf(i+1).compare(below) >= 0 })
 			}
 			for end := max(next-copiedAtOnce, 0); next > end; next-- {
@@ -159,7 +170,9 @@ func (s *searcher) scan(ctx context.Context, src *source, below rank, found *top
 					batch = append(batch, c)
 				}
 			}
-		})); err != nil {
+		}
+		const keptBytes = 0 // replicas.Use only lets a long scan wait for its turn
+		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, keptBytes), s.catalog.Replicas.Reader(src.group).ViewOffice(copyBatch)); err != nil {
 			return first, err
 		}
 		s.buf = batch
@@ -187,6 +200,9 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 	if !s.hasHolderAndState(ev, c.number) {
 		return false
 	}
+
+	// A later part stands for its booking only in a search of one event. The payment for a move, for which PaidFor is not 0, never
+	// does.
 	c.isPart = !o.Seats().BookingIsShown(c.event, c.number)
 	if c.isPart && (s.onlyEvent == nil || o.PaidFor(c.event, c.number) != 0) {
 		return false
@@ -200,6 +216,7 @@ func (s *searcher) matchesFilters(o *boxoffice.Office, ev *inventory.Event, c *s
 	return true
 }
 
+// hasHolderAndState reports whether a booking has the holder and the state that the query asks for, if it asks for any.
 func (s *searcher) hasHolderAndState(ev *inventory.Event, booking uint32) bool {
 	return (s.State == 0 || ev.Booking(booking).State == s.State) && (s.HolderID == "" || string(ev.BookingHolder(booking)) == s.HolderID)
 }
@@ -207,13 +224,13 @@ func (s *searcher) hasHolderAndState(ev *inventory.Event, booking uint32) bool {
 // mayOwe reports whether a booking could owe a refund. Most bookings have never had a refund, and this saves building their ledgers.
 func mayOwe(o *boxoffice.Office, ev *inventory.Event, booking uint32) bool {
 	for range o.Journal(ev.No(), booking) {
-		return true
+		return true // the booking's journal of money is not empty
 	}
 	b := ev.Booking(booking)
 	return b.State != inventory.BookingBooked || b.Refunded > 0 || len(o.PaymentsOf(ev.No(), booking)) > 0
 }
 
-// matches reports whether a booking's order has the text, unless it is an exact match, which is listed elsewhere.
+// matches reports whether a booking's order contains the text. It returns false for an exact match, which highest has already ranked.
 func (s *searcher) matches(ctx context.Context, c *searchCandidate) (bool, error) {
 	if s.Text == "" {
 		return true, nil

@@ -52,12 +52,12 @@ func (s *Service) serveOtherNodes() {
 }
 
 // askLeader sends a request to the node that leads the group, which may be this one.
-func (s *Service) askLeader(ctx context.Context, group int, q leaderRequest) (a leaderResponse, err error) {
+func (s *Service) askLeader(ctx context.Context, group int, request leaderRequest) (response leaderResponse, err error) {
 	if s.Replicas.Leader(group) != nil {
-		return s.workers[group].respond(q), nil
+		return s.workers[group].respond(request), nil
 	}
-	err = s.Replicas.Node().AskLeader(ctx, raftfsm.TopicCheckouts, group, q, &a)
-	return a, err
+	err = s.Replicas.Node().AskLeader(ctx, raftfsm.TopicCheckouts, group, request, &response)
+	return response, err
 }
 
 // ClaimLatency returns what the leader of a group has measured of its claims; 0 if it has measured nothing.
@@ -72,30 +72,36 @@ func (s *Service) CountStuckRefunds(ctx context.Context, group int, event uint32
 	return a.Failed, err
 }
 
-func (w *worker) respond(q leaderRequest) leaderResponse {
-	if q.Latency {
+// respond returns the response to a request, from the memory of this node's worker. A request with Look or Cancel also wakes the
+// checkout's driver.
+func (w *worker) respond(request leaderRequest) leaderResponse {
+	if request.Latency {
 		if g := w.s.Replicas.Leader(w.group); g != nil {
 			return leaderResponse{Latency: g.ClaimLatency()}
 		}
 		return leaderResponse{}
 	}
-	if q.Refunds {
-		return leaderResponse{Driven: true, Failed: w.countStuckRefunds(q.Event)}
+	if request.Refunds {
+		return leaderResponse{Driven: true, Failed: w.countStuckRefunds(request.Event)}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d := w.drivers[q.Checkout]
+	d := w.drivers[request.Checkout]
 	if d == nil {
 		return leaderResponse{}
 	}
-	if q.Look || q.Cancel && !d.cancelled { // only once, so that a buyer cannot use up the provider's rate limit
-		d.cancelled = d.cancelled || q.Cancel
-		w.noteUpdate(d, q.PaymentID)
+
+	// Only the first cancellation causes a lookup, so that a buyer cannot use up the provider's rate limit.
+	isFirstCancel := request.Cancel && !d.cancelled
+	if request.Look || isFirstCancel {
+		d.cancelled = d.cancelled || request.Cancel
+		w.noteUpdate(d, request.PaymentID)
 	}
 	return leaderResponse{Driven: true, Buyer: d.buyer}
 }
 
-// countStuckRefunds returns how many refunds of an event have a problem.
+// countStuckRefunds counts the checkouts of an event that have raised an alarm and still owe a refund. Refunds that are in flight or
+// held back by an open dispute do not count.
 func (w *worker) countStuckRefunds(event uint32) (n int) {
 	var troubled []uint32
 	w.mu.Lock()

@@ -15,32 +15,34 @@ import (
 // the payment provider, to void the payment. Voiding it from here could hit an authorization that the driver has just booked. The
 // request is not in the log, so a new leader does not know of it.
 func (s *Service) Cancel(ctx context.Context, ref *catalog.Event, hold uint32) error {
-	// The log rejects this entry if the caller's key was revoked, even if this node does not know that yet.
+	// Commit a command that changes nothing, only to authorize the call. The log rejects it if the caller's API key was revoked, even
+	// if this node does not know that yet.
 	if _, err := s.Replicas.Commit(ctx, ref.Group, &group.Filler{}); err != nil {
 		return err
 	}
 
-	// Read the checkout's current state. There is nothing to do if the payment is already decided.
+	// Read the checkout's current state. There is nothing to do if the payment is already decided. It is undecided
+	// while the checkout is paying, and also after the hold has expired without a response (CheckoutLapsed).
 	if err := s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err != nil {
 		return err
 	}
-	var c shard.CheckoutInfo
+	var checkout shard.CheckoutInfo
 	var found bool
 	switch err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		_, found = st.Event(ref.No).HoldInfo(hold)
-		c, _ = st.CheckoutOf(ref.No, hold)
+		checkout, _ = st.CheckoutOf(ref.No, hold)
 	}); {
 	case err != nil:
 		return err
 	case !found:
 		return inventory.ErrUnknownHold
-	case c.State != shard.CheckoutPaying && c.State != shard.CheckoutLapsed:
+	case checkout.State != shard.CheckoutPaying && checkout.State != shard.CheckoutLapsed:
 		return nil
 	}
 
 	// Tell the driver.
-	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Cancel: true}); err != nil || !reply.Driven {
-		return replicas.MaybeApplied(outcome.ErrNoQuorum) // a leader is taking over, or the payment has just ended: a retry tells
+	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: checkout.Number, Cancel: true}); err != nil || !reply.Driven {
+		return replicas.MaybeApplied(outcome.ErrNoQuorum) // a leader is taking over, or the payment has just ended, so the caller must retry
 	}
 	return nil
 }

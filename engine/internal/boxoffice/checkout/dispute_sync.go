@@ -22,6 +22,9 @@ import (
 
 // This file copies chargebacks from the providers into the log: after a webhook, when a provider's response mentions one, and once
 // an hour.
+//
+// A chargeback is called a "dispute". A "charge" is Usher's key for one attempt, or "try", to pay a hold. Providers are identified by
+// their payment method. The leader of group 1, the first Raft group with events, polls for the whole cluster.
 
 const (
 	// disputesEvery is how often the leader of group 1 asks the providers for disputes. A webhook reports one at once.
@@ -32,13 +35,14 @@ const (
 
 // WatchDisputes starts the job that finds the disputes whose webhooks were lost.
 func (s *Service) WatchDisputes(r *jobs.Runner) {
+	const allPayments, unknownCharge = "", ""
 	r.Go(func() {
 		for ctx := r.Context(); r.Sleep(ctx, disputesEvery); {
 			if s.Replicas.Leader(1) == nil || s.Catalog.Ready() != nil {
 				continue
 			}
 			for _, method := range input.SortedKeys(s.Providers) {
-				if _, err := s.syncDisputes(ctx, method, "", ""); err != nil && ctx.Err() == nil {
+				if _, err := s.syncDisputes(ctx, method, allPayments, unknownCharge); err != nil && ctx.Err() == nil {
 					s.Logger.Warn("usher: checkout: a payment provider's disputes could not be recorded", "method", method, "err", err)
 				}
 			}
@@ -67,6 +71,7 @@ func (s *Service) syncDisputes(ctx context.Context, method, paymentID, charge st
 	return known, err
 }
 
+// askForDisputes asks a provider for disputes, within its rate limits. It returns none if the provider cannot list them.
 func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) ([]payment.Dispute, error) {
 	lister, ok := s.Providers[method].(payment.DisputeLister)
 	if !ok {
@@ -88,21 +93,21 @@ func (s *Service) askForDisputes(ctx context.Context, method, paymentID string) 
 
 // syncDispute records a provider's dispute, unless the log already holds it unchanged. ours reports whether it is about a payment of
 // this shop.
-func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dispute) (ours bool, err error) {
+func (s *Service) syncDispute(ctx context.Context, method string, reported *payment.Dispute) (ours bool, err error) {
 	// The name of the charge identifies the event, the hold and the payment attempt.
-	ref, hold, try, err := s.holdOfCharge(ctx, d.Charge)
+	ref, hold, try, err := s.holdOfCharge(ctx, reported.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
 		return false, nil
 	} else if err != nil {
 		return false, err
 	}
 	report := dispute.Report{
-		ID: d.ID, Status: disputeStatuses[d.Status], Amount: d.Amount.Amount, Method: method, PaymentID: d.PaymentID,
-		Reason: strings.ToValidUTF8(d.Reason[:min(len(d.Reason), dispute.MaxText)], ""),
+		ID: reported.ID, Status: disputeStatuses[reported.Status], Amount: reported.Amount.Amount, Method: method, PaymentID: reported.PaymentID,
+		Reason: strings.ToValidUTF8(reported.Reason[:min(len(reported.Reason), dispute.MaxText)], ""),
 	}
-	copy(report.Currency[:], d.Amount.Currency)
-	if !d.RespondBy.IsZero() {
-		report.RespondBy = d.RespondBy.UnixMilli()
+	copy(report.Currency[:], reported.Amount.Currency)
+	if !reported.RespondBy.IsZero() {
+		report.RespondBy = reported.RespondBy.UnixMilli()
 	}
 
 	// Compare the report with what is recorded. A reason that was erased as personal data stays erased.
@@ -123,7 +128,7 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 
 	// Find the booking of a new dispute, and commit the report.
 	if report.Payment == (dispute.Payment{}) {
-		report.Payment, err = s.findPayment(ctx, ref, method+":"+d.PaymentID, hold, try)
+		report.Payment, err = s.findPayment(ctx, ref, method+":"+reported.PaymentID, hold, try)
 		if err != nil {
 			return true, err
 		}
@@ -144,24 +149,26 @@ func (s *Service) syncDispute(ctx context.Context, method string, d *payment.Dis
 
 // findPayment finds a payment by scanning an event's bookings. Disputes come months after the sale, when neither the hold nor the
 // checkout is remembered. If no booking has the payment, the result identifies it by hold and try.
-func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (p dispute.Payment, err error) {
-	p.Event = ref.No
+func (s *Service) findPayment(ctx context.Context, ref *catalog.Event, methodAndID string, hold, try uint32) (found dispute.Payment, err error) {
+	found.Event = ref.No
 	err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
-	for n, more := uint32(0), true; more && p.Booking == 0 && err == nil; {
+
+	// Scan in batches, and release the group's lock in between. Bookings are numbered from 1, so 0 means that none was found.
+	for booking, more := uint32(0), true; more && found.Booking == 0 && err == nil; {
 		err = s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-			e := st.Event(ref.No)
-			for end := min(n+bookingsAtOnce, e.Bookings()); n < end && p.Booking == 0; {
-				n++
-				if string(e.BookingPayment(n)) == methodAndID {
-					p.Booking = n
+			event := st.Event(ref.No)
+			for end := min(booking+bookingsAtOnce, event.Bookings()); booking < end && found.Booking == 0; {
+				booking++
+				if string(event.BookingPayment(booking)) == methodAndID {
+					found.Booking = booking
 				}
 			}
-			more = n < e.Bookings()
+			more = booking < event.Bookings()
 		})
 	}
-	if p.Booking == 0 {
-		p.Hold = hold
-		p.Try = try
+	if found.Booking == 0 {
+		found.Hold = hold
+		found.Try = try
 	}
-	return p, err
+	return found, err
 }

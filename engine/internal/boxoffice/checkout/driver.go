@@ -13,7 +13,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/usherhq/usher/engine/guard"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/engine/saga"
 	"github.com/usherhq/usher/engine/turns"
@@ -23,22 +22,26 @@ import (
 // This file runs one checkout, which is the sequence of calls to a payment provider that turns a hold into a paid booking, or refunds
 // it. A driver repeats three steps: it reads the checkout from the replicated state, makes the call that package saga chooses, and has
 // the response written to the log. An "alarm" tells operators that money and seats may disagree.
+//
+// Each Raft group has a worker, which owns the group's drivers. A provider has a limited number of "slots" for running drivers and, if
+// it has rate limits, each call also needs a "turn". A checkout is "paying" while its buyer waits for the result, and has "lapsed" if
+// its hold expired first. run is the driver's loop, and step makes one call.
 
 // driver makes the provider calls for one checkout. It has no goroutine, and is always in exactly one of four states: queued for one
 // of its provider's slots, running on a runner goroutine, with the recorder while its response is written to the log, or resting in
 // its worker's heap until its next call is due.
 type driver struct {
 	w      *worker
-	number uint32
-	event  uint32
-	method string
-	began  int64
+	number uint32 // the checkout's number in its group
+	event  uint32 // the event's number in the group
+	method string // the payment method, which selects the provider
+	began  int64  // when the checkout began, in unix ms of the log's time
 
 	// The runner or the recorder that has the driver owns these fields. The worker's mu guards them
 	// while it rests.
 	mem    saga.Memory     // what the driver has learnt beyond the log, and when its next call is due
-	report *report         // reused for each call; nil while the driver rests, as very many may
-	names  names           // empty until findNames has succeeded
+	report *report         // the response to record, reused for each call; nil while the driver rests, to save memory
+	names  names           // the public ids of the event and the hold; empty until findNames has succeeded
 	alarms map[string]bool // texts that alarm has already reported
 	paying bool            // a buyer waits for the seats; constant while the driver is queued, because it sorts the queue
 
@@ -52,11 +55,11 @@ type driver struct {
 	updated   bool   // the provider has reported an update that no lookup has seen yet
 	watched   string // the driver's key in pendingPayments; empty if it is not listed there
 
-	// forBuyer is false if the driver's slot counts in providerQueue.background. It changes only under the service's mu:
+	// forBuyer says which kind of slot the driver has: one for a waiting buyer, or one for background work. It changes only under the service's mu:
 	// while the driver is queued, or on the runner that has it.
 	forBuyer bool
 
-	// Guarded by the worker's mu.
+	// Other goroutines communicate with the driver through the remaining fields, which the worker's mu guards.
 	heapIndex int                 // index in the worker's resting heap; -1 while the driver works or is queued
 	changed   bool                // the checkout has changed since it was read
 	uncertain bool                // this process lost leadership and regained it
@@ -78,7 +81,7 @@ func (d *driver) run() {
 	if d.report != nil {
 		d.afterRecord()
 	}
-	for stopped := false; !stopped; {
+	for stopped := false; !stopped; { // end and rest refuse to stop a driver whose checkout has just changed
 		if d.disputed != nil {
 			d.w.runners.mayBlock(d.syncDisputes)
 		}
@@ -89,7 +92,7 @@ func (d *driver) run() {
 		// Read the checkout, and stop if it needs no more calls.
 		if !d.read(&d.report.before) {
 			d.endTurn()
-			d.watch(nil)
+			d.watch(nil) // leave the list of pending payments
 			stopped = d.end()
 			continue
 		}
@@ -135,7 +138,7 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 	d.changed = false
 	if d.uncertain {
 		d.uncertain = false
-		d.mem.Doubt = true
+		d.mem.Doubt = true // another leader may have called the provider, with an unknown outcome
 	}
 	d.mem.Cancelled = d.mem.Cancelled || d.cancelled
 	if d.update != nil {
@@ -145,6 +148,8 @@ func (d *driver) read(info *shard.CheckoutInfo) (busy bool) {
 		d.updated = true
 	}
 	w.mu.Unlock()
+
+	// Read the checkout, unless another process now drives it.
 	if !d.mayWork() {
 		return false
 	}
@@ -256,6 +261,7 @@ func (d *driver) syncDisputes() {
 	d.synced = true
 }
 
+// now returns the clocks that package saga needs, and a random number for the jitter of its backoffs.
 func (d *driver) now() saga.Times {
 	s := d.w.s
 	return saga.Times{Log: s.Replicas.Reader(d.w.group).Now(), Run: s.Jobs.Now(), Jitter: rand.Float64()}
@@ -287,7 +293,7 @@ func (d *driver) ask(info *shard.CheckoutInfo, step saga.Step) (a saga.Answer, a
 	defer ctx.cancel()
 	d.noteCall(info.State, ctx.cancel)
 	a.Payment, a.Err = s.callProvider(d.withCause(ctx, info), info.Method, p, step)
-	d.noteCall(0, nil)
+	d.noteCall(0, nil)                                       // no call is in progress any more
 	if crash, ok := errors.AsType[*guard.Panic](a.Err); ok { // the guard has already raised the alarm
 		d.w.noteProblem(info.Number, crash.Error(), nil)
 	} else if a.Err != nil && !errors.Is(ctx.Err(), context.Canceled) {
@@ -305,8 +311,8 @@ func (s *Service) logFailedCall(method, call string, err error) {
 	s.Logger.Warn("usher: checkout: a call to a payment provider failed; retrying", "method", method, "call", call, "err", err)
 }
 
-// noteCall stores cancel, so that the worker can end the call when the checkout leaves the state
-// asked.
+// noteCall stores the function that cancels the call in progress, and the checkout's state when the call began. The worker cancels the
+// call if the checkout leaves that state.
 func (d *driver) noteCall(asked shard.CheckoutState, cancel context.CancelFunc) {
 	d.w.mu.Lock()
 	defer d.w.mu.Unlock()
@@ -338,84 +344,9 @@ func (s *Service) callProvider(ctx context.Context, method string, p payment.Pro
 	return got, fmt.Errorf("usher: payment providers have no call %q", step.Ask)
 }
 
-// reserveIfLate handles a late payment: if the checkout has expired, Config.ReserveAgain tries to get its seats back. It returns
-// false if the response cannot be recorded yet. The provider is then asked again.
-func (d *driver) reserveIfLate(info *shard.CheckoutInfo, settle *shard.Settle) bool {
-	if info.State != shard.CheckoutLapsed {
-		return true
-	}
-	s := d.w.s
-	ctx, cancel := s.writeContext()
-	defer cancel()
-	ref, err := s.Catalog.ByNumber(ctx, d.w.group, info.Event)
-	if err == nil {
-		err = s.ReserveAgain(ctx, ref, info, settle)
-	}
-	if err != nil {
-		s.Logger.Debug("usher: checkout: late payment; the availability of its seats is not known yet", logAttrs(d.names, info, err)...)
-	}
-	return err == nil
-}
-
-// writeContext returns the context for a write that follows from a provider's response. Closing the engine does not cancel it.
-func (s *Service) writeContext() (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.WithoutCancel(s.ctx), replicas.ElectionWait)
-}
-
-// afterRecord handles the log's result for the report.
-func (d *driver) afterRecord() {
-	r := d.report
-	r.due = false
-	switch {
-	case r.err != nil:
-		d.report = nil // the proposer may still read it
-	case errors.Is(r.res.Err, shard.ErrOtherPayment):
-		d.alarm(&r.before, otherPaymentAlarm, fmt.Errorf("it reports %q", r.settle.Payment))
-	case r.res.Err != nil:
-		d.alarm(&r.before, "the log rejected the provider's response", r.res.Err)
-	case r.res.Checkout != r.before.State:
-		d.afterStep(&r.before, &r.settle, &r.res)
-	}
-}
-
-// afterStep counts and logs a checkout's new state. For a multi-event hold, it tells the groups of the other events.
-func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *shard.Result) {
-	s := d.w.s
-	s.countStep(res.Checkout)
-	switch res.Checkout {
-	case shard.CheckoutUncollected:
-		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
-	case shard.CheckoutFailed:
-		wasDeclined := saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)})
-		if !d.mem.Cancelled && !wasDeclined { // a cancelled or declined payment is no fault
-			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
-		}
-	}
-	if len(info.Parts) == 0 || s.ctx.Err() != nil {
-		return
-	}
-	d.w.runners.mayBlock(func() {
-		ctx, cancel := s.writeContext()
-		defer cancel()
-		if res.Number != 0 { // a booking; a late payment may have booked another hold than the one that was paid
-			s.Bundles.TellOfBooking(ctx, d.w.group, info.Event, res.Number)
-		} else {
-			s.Bundles.TellOfHold(ctx, d.w.group, info.Event, info.Hold)
-		}
-	})
-}
-
-// whyRefused returns why the provider refused the last call. The text is technical, and only for
-// operators.
-func (d *driver) whyRefused() error {
-	if d.mem.Refused == "" {
-		return nil
-	}
-	return errors.New(d.mem.Refused)
-}
-
-// publish copies the provider's response to the fields that others may read. If the provider wants something from the
-// buyer, the worker tells the waiters. It reads the checkout again for that, because the response may be out of date.
+// publish copies what the driver has learnt from the provider to the fields that other goroutines may read. If the provider wants
+// something from the buyer, it asks the worker to tell the waiting API calls. The worker reads the checkout again first, because the
+// provider's response may be out of date.
 func (d *driver) publish() {
 	w := d.w
 	w.mu.Lock()
@@ -427,20 +358,4 @@ func (d *driver) publish() {
 		w.toInform = append(w.toInform, d.number)
 		w.sleep.Wake()
 	}
-}
-
-// otherPaymentAlarm is the alarm for a provider that names another payment for a checkout than the log
-// does.
-const otherPaymentAlarm = "the provider reports a different payment than before"
-
-// alarm raises an alarm for the checkout, unless the driver has already raised one with this text.
-func (d *driver) alarm(info *shard.CheckoutInfo, what string, err error) {
-	if d.alarms[what] {
-		return
-	}
-	if d.alarms == nil {
-		d.alarms = make(map[string]bool)
-	}
-	d.alarms[what] = true
-	d.w.s.alarm(d.w.group, d.names, info, what, err)
 }

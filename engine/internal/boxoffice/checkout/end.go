@@ -20,63 +20,66 @@ type EndRequest struct{ CheckoutID, By, Reason string }
 
 // End lets an operator resolve a stuck payment without its provider. It ends the open checkout, and marks a refund that failed
 // after the provider had accepted it as handled. If the checkout's record is gone, the result's State is empty.
-func (s *Service) End(ctx context.Context, r EndRequest) (Payment, error) {
-	if err := cmp.Or(input.CheckText("by", r.By), input.CheckReason(r.Reason, inventory.MaxReasonLen)); err != nil {
+func (s *Service) End(ctx context.Context, request EndRequest) (Payment, error) {
+	if err := cmp.Or(input.CheckText("by", request.By), input.CheckReason(request.Reason, inventory.MaxReasonLen)); err != nil {
 		return Payment{}, err
 	}
-	charge, step, ok := parseCheckoutID(r.CheckoutID)
+	charge, step, ok := parseCheckoutID(request.CheckoutID)
 	if !ok {
 		return Payment{}, inventory.ErrUnknownHold
 	}
 
 	// The id may name an open checkout, a failed refund, or both, so try to end each.
-	p, err := s.endOpen(ctx, &r, charge, step)
+	ended, err := s.endOpen(ctx, &request, charge, step)
 	if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
-		return p, err
+		return ended, err
 	}
-	switch refund, refundErr := s.Refunds.end(ctx, &r); {
+	switch refund, refundErr := s.Refunds.end(ctx, &request); {
 	case refundErr != nil && err == nil: // endOpen may already have changed the log
-		return p, replicas.MaybeApplied(refundErr)
+		return ended, replicas.MaybeApplied(refundErr)
 	case refundErr != nil:
-		return p, refundErr
+		return ended, refundErr
 	case refund != nil && err != nil: // the hold's record is gone, but its failed refund is known
 		return *refund, nil
 	}
-	return p, err
+	return ended, err
 }
 
 // endOpen ends the payment's checkout, if the log still has it open.
 func (s *Service) endOpen(ctx context.Context, r *EndRequest, charge string, step int64) (Payment, error) {
-	ref, c, err := s.findCharge(ctx, charge)
-	if err == nil && c.Number == 0 { // completed long ago, or not on this replica yet
+	// Find the checkout. Its Number is 0 if this replica has no record of it.
+	ref, checkout, err := s.findCharge(ctx, charge)
+	if err == nil && checkout.Number == 0 { // completed long ago, or not on this replica yet
 		if err = s.Replicas.CatchUp(ctx, ref.Group, replicas.Linearizable); err == nil {
-			ref, c, err = s.findCharge(ctx, charge)
+			ref, checkout, err = s.findCharge(ctx, charge)
 		}
 	}
 	if err != nil {
 		return Payment{}, err
 	}
-	p := Describe(ref, c)
-	p.CheckoutID = r.CheckoutID
-	if c.Number == 0 {
-		p.State = ""
-		return p, nil
+	ended := Describe(ref, checkout)
+	ended.CheckoutID = r.CheckoutID
+	if checkout.Number == 0 {
+		ended.State = ""
+		return ended, nil
 	}
-	res, err := s.Replicas.Commit(ctx, ref.Group, &shard.EndPayment{Checkout: c.Number, Step: step, By: []byte(r.By), Reason: []byte(r.Reason)})
+
+	// Ask the log to end the checkout. It refuses with ErrMoneyWanted while the payment is still needed, or is disputed.
+	res, err := s.Replicas.Commit(ctx, ref.Group, &shard.EndPayment{Checkout: checkout.Number, Step: step, By: []byte(r.By), Reason: []byte(r.Reason)})
 	switch {
 	case errors.Is(err, shard.ErrUnknownCheckout):
-		return p, nil // the checkout was completed, and its record has just been removed
+		return ended, nil // the checkout was completed, and its record has just been removed
 	case errors.Is(err, shard.ErrMoneyWanted):
 		return Payment{}, fmt.Errorf("%w: %s", shard.ErrMoneyWanted, cmp.Or(remedyByState[res.Checkout], Withheld))
 	case err != nil:
 		return Payment{}, err
 	}
-	p.State = stateNames[res.Checkout]
+	ended.State = stateNames[res.Checkout]
 	if res.Changed() > 0 {
 		s.Logger.Warn("usher: checkout: an operator resolved a payment without its provider", "event", ref.ID, "checkout", r.CheckoutID,
-			"method", c.Method, "payment", c.Payment, "state", p.State, "by", r.By, "reason", r.Reason)
+			"method", checkout.Method, "payment", checkout.Payment, "state", ended.State, "by", r.By, "reason", r.Reason)
 	}
-	return p, replicas.Applied(s.Replicas.AwaitWrites(ctx, ref.Group))
+	return ended, replicas.Applied(s.Replicas.AwaitWrites(ctx, ref.Group))
 }
 
 // remedyByState says what must happen before a payment in this state can be ended.

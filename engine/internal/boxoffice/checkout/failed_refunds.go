@@ -20,6 +20,9 @@ import (
 // A refund can fail days after the payment provider accepted it. By then the checkout is complete, and its record may be gone, so only
 // the provider remembers such a refund. This file asks the providers for these refunds, raises an alarm for each, and lets an operator
 // mark it as handled. The leader of group 1 polls for the whole cluster.
+//
+// A "charge" is Usher's key for one attempt to pay a hold. Providers are identified by their payment method, and a call waits for a
+// "turn" to stay within the provider's rate limits.
 
 const (
 	// failedEvery is how often the leader of group 1 asks the providers for refunds that failed late. A
@@ -49,11 +52,11 @@ type FailedRefunds struct {
 
 	queryLock chan struct{} // a lock with a timeout: full while a call asks the providers, which can take long
 
-	mu         sync.Mutex    // not held while a provider is asked, since metrics need it
-	freshUntil time.Duration // when the providers' last response expires, by the jobs' clock
-	outdated   bool          // something has changed since the last response: ask again
-	found      []FailedRefund
-	err        error
+	mu         sync.Mutex      // not held while a provider is asked, since metrics need it
+	freshUntil time.Duration   // when the providers' last response expires, by the jobs' clock
+	outdated   bool            // something has changed since the last response: ask again
+	found      []FailedRefund  // the refunds in the last response
+	err        error           // the errors of the providers that did not respond to it
 	alarmed    map[string]bool // refunds that have raised an alarm here, by id
 	lastCount  int             // for metrics: how many refunds this node found last time
 }
@@ -87,6 +90,7 @@ func (f *FailedRefunds) Poll(ctx context.Context) {
 	f.count(len(found))
 }
 
+// count stores the number of failed refunds for the metric.
 func (f *FailedRefunds) count(n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -137,7 +141,8 @@ func (f *FailedRefunds) list(ctx context.Context) ([]FailedRefund, error) {
 	return found, err
 }
 
-// cached returns the providers' last response. If fresh is false, the caller must ask them now.
+// cached returns the providers' last response. If fresh is false, the caller must ask them now. It clears outdated, so that an
+// invalidation during the caller's query is not lost.
 func (f *FailedRefunds) cached() (found []FailedRefund, err error, fresh bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -179,7 +184,7 @@ func (f *FailedRefunds) ofProvider(ctx context.Context, method string) (found []
 // convert converts a provider's failed refund. late is false if the payment is not of this shop, or if its
 // checkout is still open and retries the refund itself.
 func (f *FailedRefunds) convert(ctx context.Context, method string, reported *payment.FailedRefund) (out FailedRefund, late bool, err error) {
-	ref, n, _, err := f.s.holdOfCharge(ctx, reported.Charge)
+	ref, hold, _, err := f.s.holdOfCharge(ctx, reported.Charge)
 	if errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, nil
 	} else if err != nil {
@@ -187,19 +192,20 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	}
 
 	// Look for the payment's checkout.
-	c := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: n, Method: method} // used if the checkout's record is gone
+	checkout := &shard.CheckoutInfo{State: shard.CheckoutRefunded, Hold: hold, Method: method} // used if the checkout's record is gone
 	if _, known, err := f.s.findCharge(ctx, reported.Charge); err == nil {
-		c = known
+		checkout = known
 	} else if !errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, err
 	}
-	if c.Busy() {
+	if checkout.Busy() {
 		return out, false, nil
 	}
 
 	// Describe the refund. If the payment is disputed, warn staff not to refund it another way.
-	out = FailedRefund{Payment: Describe(ref, c), RefundID: reported.Refund, Amount: &reported.Amount, Reason: reported.Reason, FailedAt: reported.At}
-	out.CheckoutID, out.PaymentID = reported.Charge, reported.PaymentID
+	out = FailedRefund{Payment: Describe(ref, checkout), RefundID: reported.Refund, Amount: &reported.Amount, Reason: reported.Reason, FailedAt: reported.At}
+	out.CheckoutID = reported.Charge
+	out.PaymentID = reported.PaymentID
 	if err := f.s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
 		for _, d := range st.Disputes().All() {
 			if d.Event == ref.No && d.PaymentID == reported.PaymentID && d.Status != dispute.Won {
@@ -209,8 +215,11 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	}); err != nil {
 		return out, false, err
 	}
+
+	// Each partial refund has an id of its own, which ends with the amount that was refunded before it.
 	if step, ok := saga.ParseRefundKey(reported.Call); ok {
-		out.CheckoutID = checkoutID(reported.Charge, 0, step)
+		const tryInCharge = 0 // the charge already names the attempt
+		out.CheckoutID = checkoutID(reported.Charge, tryInCharge, step)
 	}
 	return out, true, nil
 }

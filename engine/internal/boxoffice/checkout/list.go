@@ -55,9 +55,9 @@ func (c *Open) Cursor() shard.Cursor { return shard.Cursor{At: c.Since, Number: 
 // LongestWaiting returns up to limit of a group's open checkouts after a position; those that have waited longest come first. It
 // scans all open checkouts, and releases the group's lock after every atOnce of them.
 func LongestWaiting(g *raftfsm.Group, after shard.Cursor, limit, atOnce int) (found []Open, err error) {
-	last := uint32(0)
+	last := uint32(0) // the number of the last checkout that was scanned
 	scanned := atOnce
-	for scanned == atOnce && err == nil {
+	for scanned == atOnce && err == nil { // a shorter batch is the last one
 		scanned = 0
 		err = g.View(func(st *shard.State) {
 			for info := range st.OpenCheckouts(last) {
@@ -89,8 +89,9 @@ func (p *PaymentEntry[T]) compare(q *PaymentEntry[T]) int {
 	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.group, q.group), cmp.Compare(p.Number, q.Number))
 }
 
-// page merges the entries of all running groups after a position. read returns one page from a group, and locate returns an
-// entry's event and its position in the group.
+// page returns one page of a list over all Raft groups, and the cursor of the next page. list names the list in its cursors. read
+// returns the entries of one group after a position, and locate returns an entry's event number and its position in the group.
+// incomplete is true if a halted group was left out.
 func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	read func(*raftfsm.Group, shard.Cursor, int) ([]T, error), locate func(*T) (uint32, shard.Cursor),
 ) (found []PaymentEntry[T], next string, incomplete bool, err error) {
@@ -98,7 +99,7 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 	var after PaymentEntry[T]
 	if q.After != "" {
 		b, ok := publicid.OpenPosition(q.After, list)
-		if !ok || len(b) != 13 {
+		if !ok || len(b) != 1+8+4 {
 			return nil, "", false, input.ErrCursor
 		}
 		after.group = int(b[0])
@@ -110,9 +111,9 @@ func page[T any](ctx context.Context, s *Service, q PaymentQuery, list string,
 		from := after.Cursor
 		switch { // entries with the cursor's time are ordered by group
 		case group < after.group:
-			from.Number = ^uint32(0)
+			from.Number = ^uint32(0) // earlier pages had all of this group's entries with that time
 		case group > after.group:
-			from.Number = 0
+			from.Number = 0 // earlier pages had none of them
 		}
 		got, err := read(s.Replicas.Reader(group), from, q.Limit+1)
 		for i := range got {

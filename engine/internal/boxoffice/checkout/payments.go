@@ -21,6 +21,9 @@ import (
 // This file validates a payment before its checkout begins, and converts between checkouts and their public ids. A "prepaid" payment
 // only records money that the shop has collected itself, such as cash. A "charge" is the key that names a hold and one attempt to pay
 // it.
+//
+// A provider of prepaid payments implements payment.Believer, since it believes what the caller says. Only callers with the permission
+// access.Run, which is to run sales, may use it.
 
 // Payment identifies a checkout for operators. It has the same fields as engine.Payment.
 type Payment struct{ CheckoutID, EventID, HoldID, BookingID, State, Method, PaymentID string }
@@ -72,6 +75,7 @@ func (s *Service) Receipt(caller *access.Identity, method string, options json.R
 	return readReceipt(method, options)
 }
 
+// readReceipt decodes a receipt from a payment's options. It returns the zero receipt if they are not valid JSON.
 func readReceipt(method string, options json.RawMessage) Receipt {
 	r := Receipt{method: method}
 	if json.Unmarshal(options, &r) != nil {
@@ -172,7 +176,7 @@ func (s *Service) holdOfCharge(ctx context.Context, charge string) (ref *catalog
 // findCharge returns the checkout of a charge, or ErrUnknownHold. If the checkout's record is gone, the
 // result comes from the booking and has Number 0.
 func (s *Service) findCharge(ctx context.Context, charge string) (*catalog.Event, *shard.CheckoutInfo, error) {
-	ref, n, try, err := s.holdOfCharge(ctx, charge)
+	ref, hold, try, err := s.holdOfCharge(ctx, charge)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -180,11 +184,11 @@ func (s *Service) findCharge(ctx context.Context, charge string) (*catalog.Event
 	read := func() error {
 		found := false
 		if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-			info, found = st.CheckoutTry(ref.No, n, try)
+			info, found = st.CheckoutTry(ref.No, hold, try)
 			if found {
 				return
 			}
-			if h, _ := st.Event(ref.No).HoldInfo(n); h.State == inventory.HoldBooked {
+			if h, _ := st.Event(ref.No).HoldInfo(hold); h.State == inventory.HoldBooked {
 				info = st.CheckoutOfBooking(ref.No, h.Booking) // the checkout's record is gone
 				found = true
 			}

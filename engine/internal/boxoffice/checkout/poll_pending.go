@@ -16,6 +16,9 @@ import (
 // This file finds out when buyers complete their payments, even if the provider's webhooks do not arrive. Looking up each pending
 // payment would exceed the provider's rate limit. Instead, one request lists the provider's recent webhooks, called "notices", and
 // each notice wakes the driver of the checkout that it is about.
+//
+// A driver makes the provider calls of one checkout. A "charge" is Usher's key for one attempt to pay a hold. Below, a "list" is one
+// request for the recent notices.
 
 const (
 	// A provider's list of recent webhooks (notices) is polled every listMin at first. The interval grows with the age of the newest
@@ -42,6 +45,7 @@ type pendingPayments struct {
 	since    time.Time     // where the next list begins; zero until a payment is added
 }
 
+// pendingPayment is a payment that waits for its buyer.
 type pendingPayment struct {
 	d    *driver
 	seen []string // the ids of its notices, since lists overlap
@@ -49,16 +53,17 @@ type pendingPayment struct {
 
 // watch keeps the driver among its provider's pending payments while the outcome of its payment is open. A nil info removes it.
 func (d *driver) watch(info *shard.CheckoutInfo) {
-	open := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt
-	if open == (d.watched != "") {
+	open := info != nil && info.State == shard.CheckoutPaying && d.mem.Doubt // Doubt: the outcome of the last call is unknown
+	isListed := d.watched != ""
+	if open == isListed {
 		return
 	}
 	switch p := d.w.s.pending[d.method]; {
-	case p == nil:
+	case p == nil: // the provider has no rate limits, or cannot list its notices
 	case open:
 		d.watched = saga.ChargeKey(d.names.Hold, info.Try)
 		var unseen time.Duration
-		if d.inherited {
+		if d.inherited { // the payment began under another leader
 			unseen = time.Duration(d.now().Log-info.Began) * time.Millisecond
 		}
 		p.add(d, unseen)
@@ -125,7 +130,8 @@ func (p *pendingPayments) interval(now time.Duration) (d time.Duration, more boo
 	if !p.running {
 		p.since = time.Time{}
 	}
-	return min((now-p.newest)/60, listMax), p.running
+	const ageToInterval = 60 // the interval grows by a second for each minute of the newest payment's age
+	return min((now-p.newest)/ageToInterval, listMax), p.running
 }
 
 // list passes the provider's new notices to their drivers.
@@ -136,12 +142,15 @@ func (p *pendingPayments) list() error {
 	if err != nil {
 		return err
 	}
+
+	// Ask for the notices since the previous list. After a failure, the next list must cover the same period again.
 	p.mu.Lock()
 	now := p.s.Wall()
 	since := p.since
 	p.since = now
 	p.mu.Unlock()
-	notices, err := p.lister.RecentNotices(ctx, now.Add(-min(now.Sub(since), listBack)-listOverlap))
+	lookBack := min(now.Sub(since), listBack) + listOverlap
+	notices, err := p.lister.RecentNotices(ctx, now.Add(-lookBack))
 	turn.End()
 	if err != nil {
 		p.mu.Lock()
@@ -149,6 +158,8 @@ func (p *pendingPayments) list() error {
 		p.reachBack(since)
 		return err
 	}
+
+	// Tell each driver to look its payment up.
 	for i := range notices {
 		if d := p.driverFor(&notices[i]); d != nil {
 			d.w.respond(leaderRequest{Checkout: d.number, Look: true, PaymentID: notices[i].Payment.ID})

@@ -11,6 +11,9 @@ import (
 // This file measures how long buyers wait for their payment provider, for the automatic pace of waiting rooms. A wait begins with
 // the payment, and again when the provider reports that the buyer has acted. It ends with the provider's next clear response. So it
 // includes queues, rate limits and retries, but not the buyer's time at the bank.
+//
+// The pace of a waiting room is the rate at which it admits buyers. Each Raft group has a worker, which keeps the waits by checkout
+// number, and a "driver" for each unfinished checkout.
 
 // providerWait is a wait that has not ended.
 type providerWait struct {

@@ -12,6 +12,39 @@ import (
 // This file keeps the calls to a payment provider below its rate limits. Before each call, the driver of a checkout waits for a
 // "turn", which is the permission for one call. Package turns hands out the turns by priority, so that waiting buyers go before
 // background work.
+//
+// A call is for a payment that is known to have changed (turns.Paid) or for a waiting buyer (turns.Buyer), is background work, or is
+// the retry of a refused refund (turns.Idle). A driver is "paying" while its buyer waits.
+
+// takeTurn waits for the driver's turn, and returns true if the driver may call the provider now. It returns false if it had to wait,
+// or if the checkout has changed: the caller must then read the checkout again. A turn that was granted after a wait is kept for the
+// next attempt at the same call.
+func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
+	s := d.w.s
+	if !s.hasLimits(d.method) {
+		return true
+	}
+	call := s.callName(d.method, step)
+	if d.turnFor == call { // an earlier attempt has waited for this turn
+		return true
+	}
+	d.endTurn()
+
+	// Wait for a new turn, in a way that the worker can interrupt.
+	priority := d.priority(info, step.Ask)
+	ctx, cancel := context.WithCancel(s.ctx)
+	defer cancel()
+	if !d.noteWait(info.State, cancel, priority) {
+		return false
+	}
+	defer d.noteCall(0, nil) // afterwards there is no wait left to interrupt
+	var err error
+	d.turn, err = s.turns[d.method].Take(ctx, call, priority)
+	if err == nil {
+		d.turnFor = call
+	}
+	return !d.turn.Waited
+}
 
 // hasLimits reports whether calls to a provider must wait for their turn.
 func (s *Service) hasLimits(method string) bool { return s.turns[method] != nil }
@@ -20,55 +53,27 @@ func (s *Service) hasLimits(method string) bool { return s.turns[method] != nil 
 // checkouts plus one, because one event may have all the buyers, and the share is the weight of the groups that this process leads.
 // Every node sees the same numbers, so the shares of all nodes add up to 1.
 func (s *Service) share() float64 {
-	here := 0
-	all := 0
+	ledWeight := 0
+	totalWeight := 0
 	for group := 1; group < s.Replicas.Groups(); group++ {
 		weight := 1
 		_ = s.Replicas.Reader(group).View(func(st *shard.State) { weight += st.CountOpenCheckouts() }) // an error: the replica has halted, so another node leads the group
-		all += weight
+		totalWeight += weight
 		if s.Replicas.Leader(group) != nil {
-			here += weight
+			ledWeight += weight
 		}
 	}
-	return float64(here) / float64(all)
+	return float64(ledWeight) / float64(totalWeight)
 }
 
-// callName returns the name under which a provider's limits list a step.
+// callName returns the name under which a provider's limits list a call. A call that has no payment id finds the payment "by key",
+// which may have a limit of its own.
 func (s *Service) callName(method string, step *saga.Step) string {
 	name := step.Ask.String()
 	if step.Charge.PaymentID == "" && step.Call.PaymentID == "" && s.turns[method].Lists(name+" by key") {
 		return name + " by key"
 	}
 	return name
-}
-
-// takeTurn reports whether the driver may call the provider now. If not, it returns after the driver's turn has come, the
-// checkout has changed or the provider has reported an update, and the caller must read the checkout again.
-func (d *driver) takeTurn(info *shard.CheckoutInfo, step *saga.Step) bool {
-	s := d.w.s
-	if !s.hasLimits(d.method) {
-		return true
-	}
-	call := s.callName(d.method, step)
-	if d.turnFor == call {
-		return true
-	}
-	d.endTurn()
-
-	// Wait for a new turn, in a way that the worker can interrupt.
-	p := d.priority(info, step.Ask)
-	ctx, cancel := context.WithCancel(s.ctx)
-	defer cancel()
-	if !d.noteWait(info.State, cancel, p) {
-		return false
-	}
-	defer d.noteCall(0, nil)
-	var err error
-	d.turn, err = s.turns[d.method].Take(ctx, call, p)
-	if err == nil {
-		d.turnFor = call
-	}
-	return !d.turn.Waited
 }
 
 // priority returns the priority of the driver's next call. Most polls find that the buyer is still at the bank, so they
@@ -107,6 +112,7 @@ func (d *driver) noteWait(asked shard.CheckoutState, cancel context.CancelFunc, 
 	return true
 }
 
+// endTurn gives the driver's turn back, if it has one.
 func (d *driver) endTurn() {
 	d.turn.End()
 	d.turnFor = ""

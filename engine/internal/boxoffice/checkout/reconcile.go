@@ -71,6 +71,8 @@ func (s *Service) Reconcile(ctx context.Context, q ledger.MismatchQuery) (ledger
 	return page, nil
 }
 
+// listPayments returns one page of a provider's payments, and the provider's cursor for the next. The error is errors.ErrUnsupported
+// if the provider cannot list payments.
 func (s *Service) listPayments(ctx context.Context, method string, q *ledger.MismatchQuery, after string) ([]payment.Listed, string, error) {
 	lister, ok := s.Providers[method].(payment.Lister)
 	if !ok {
@@ -88,42 +90,45 @@ func (s *Service) listPayments(ctx context.Context, method string, q *ledger.Mis
 
 // compare returns nil if Usher's record explains a payment. The record is read after the provider's, so a sale or a refund
 // that is made meanwhile is no mismatch.
-func (s *Service) compare(ctx context.Context, method string, p *payment.Listed) (*ledger.Mismatch, error) {
-	if p.Status != payment.Authorized && p.Status != payment.Captured && p.Status != payment.Refunded {
+func (s *Service) compare(ctx context.Context, method string, listed *payment.Listed) (*ledger.Mismatch, error) {
+	if listed.Status != payment.Authorized && listed.Status != payment.Captured && listed.Status != payment.Refunded {
 		return nil, nil
 	}
 
 	// Assume that the money has no booking, until a checkout says otherwise.
-	m := &ledger.Mismatch{
-		Kind: ledger.NoBooking, Method: method, PaymentID: p.ID, Status: p.Status, Amount: p.Amount, Disputed: p.Disputed, CreatedAt: p.CreatedAt,
-		Difference: payment.Money{Amount: p.Amount.Amount - p.Refunded, Currency: p.Amount.Currency},
+	mismatch := &ledger.Mismatch{
+		Kind: ledger.NoBooking, Method: method, PaymentID: listed.ID, Status: listed.Status, Amount: listed.Amount, Disputed: listed.Disputed, CreatedAt: listed.CreatedAt,
+		Difference: payment.Money{Amount: listed.Amount.Amount - listed.Refunded, Currency: listed.Amount.Currency},
 	}
-	m.HoldID, _, _ = saga.ParseChargeKey(p.Charge)
-	ref, c, err := s.checkoutOf(ctx, method, p.Charge)
+	mismatch.HoldID, _, _ = saga.ParseChargeKey(listed.Charge)
+	ref, checkout, err := s.checkoutOf(ctx, method, listed.Charge)
 	if err != nil {
 		return nil, err
 	}
-	samePayment := ref != nil && (c.Payment == p.ID || c.Payment == "")
+	// ref is the checkout's event, and is nil if Usher knows no checkout for the payment.
+	samePayment := ref != nil && (checkout.Payment == listed.ID || checkout.Payment == "")
 	switch {
-	case samePayment && c.Busy() && c.State != shard.CheckoutRefunding:
+	case samePayment && checkout.Busy() && checkout.State != shard.CheckoutRefunding:
 		return nil, nil // the checkout is still in progress
-	case samePayment && c.State == shard.CheckoutRefunded:
+	case samePayment && checkout.State == shard.CheckoutRefunded:
 		return nil, nil // nothing is left to refund
-	case samePayment && (c.State == shard.CheckoutCaptured || c.State == shard.CheckoutRefunding):
-		m.Kind = ledger.UnknownRefund
-		m.Difference.Amount = p.Refunded - c.Returned - c.Refunding
-		m.BookingID = Describe(ref, c).BookingID
-	case ref == nil && m.HoldID != "": // the hold may be older than the backup, and only its payment newer
-		ref, _, err = catalog.HoldID(m.HoldID)(ctx, s.Catalog)
+	case samePayment && (checkout.State == shard.CheckoutCaptured || checkout.State == shard.CheckoutRefunding):
+		// The payment has a booking. Compare the provider's refunds with the refunds that Usher has made or is making.
+		mismatch.Kind = ledger.UnknownRefund
+		mismatch.Difference.Amount = listed.Refunded - checkout.Returned - checkout.Refunding
+		mismatch.BookingID = Describe(ref, checkout).BookingID
+	case ref == nil && mismatch.HoldID != "":
+		// The backup may have the hold although it lacks the payment. The hold then tells the event.
+		ref, _, err = catalog.HoldID(mismatch.HoldID)(ctx, s.Catalog)
 		if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 			return nil, err
 		}
 	}
-	if m.Difference.Amount <= 0 {
+	if mismatch.Difference.Amount <= 0 {
 		return nil, nil
 	}
 	if ref != nil {
-		m.EventID = ref.ID
+		mismatch.EventID = ref.ID
 	}
-	return m, nil
+	return mismatch, nil
 }

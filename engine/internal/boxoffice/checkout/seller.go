@@ -11,9 +11,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Seller returns the name to record for the person who takes a payment or pays out a refund. That is stated, which only staff may set,
-// or else the name of the caller's API key. For a buyer, it is the key that signed the buyer's token. field names the request's field
-// in errors.
+// This file has two rules for money that staff handle themselves: who is recorded as the seller, and which payment methods the shop
+// collects and refunds without a provider. A provider for such a method implements payment.Believer.
+
+// Seller returns the name to record for the person who takes a payment or pays out a refund. It is the name that the request has
+// stated, which only staff may do, or else the name of the caller's API key. For a buyer, that is the key that signed the buyer's
+// token. field names the request's field in errors.
 func (s *Service) Seller(caller *access.Identity, field, stated string) (string, error) {
 	stated = input.NFC(strings.TrimSpace(stated))
 	switch {

@@ -63,30 +63,37 @@ type Service struct {
 	Refunds *FailedRefunds
 
 	ctx     context.Context             // ends when the engine is closed
-	turns   map[string]*turns.Turns     // by method; only providers with limits
-	pending map[string]*pendingPayments // by method; only providers with limits that can list their webhooks
+	turns   map[string]*turns.Turns     // the rate limiter of each provider that has limits, by method
+	pending map[string]*pendingPayments // the payments that wait for buyers, for such providers that can list their webhooks
 	metrics metrics
 	causes  causes // for tracing: see traces.go
 
 	mu        sync.Mutex
-	workers   []*worker // by group; nil for group 0, the directory
-	maxActive int       // how many checkouts of one provider may be worked on at the same time
-	providers map[string]*providerQueue
+	workers   []*worker                 // by group; nil for group 0, the directory
+	maxActive int                       // how many checkouts of one provider may be worked on at the same time
+	providers map[string]*providerQueue // by payment method
 }
 
 // providerQueue holds the drivers of one provider. A provider that does not respond therefore delays only its own
 // checkouts.
 type providerQueue struct {
-	active     int // drivers that have a slot: at most Service.maxActive
-	background int // active drivers for which no buyer waits: at most half of the slots
-	queue      queuedDrivers
+	active     int           // drivers that have a slot: at most Service.maxActive
+	background int           // active drivers for which no buyer waits: at most half of the slots
+	queue      queuedDrivers // drivers that wait for a slot
 	quietUntil time.Duration // until then, log no further failed call
 }
 
 // New returns a service that does nothing before Open.
 func New(cfg Config) *Service {
-	s := &Service{Config: cfg, ctx: cfg.Jobs.Context(), maxActive: defaultMaxActive, providers: make(map[string]*providerQueue), turns: make(map[string]*turns.Turns), pending: make(map[string]*pendingPayments)}
+	s := &Service{
+		Config: cfg, ctx: cfg.Jobs.Context(), maxActive: defaultMaxActive,
+		providers: make(map[string]*providerQueue),
+		turns:     make(map[string]*turns.Turns),
+		pending:   make(map[string]*pendingPayments),
+	}
 	s.Refunds = &FailedRefunds{s: s, watchers: make(map[string]payment.RefundWatcher), queryLock: make(chan struct{}, 1)}
+
+	// Find out which optional interfaces each provider implements.
 	for method, p := range cfg.Providers {
 		if watcher, ok := p.(payment.RefundWatcher); ok {
 			s.Refunds.watchers[method] = watcher
@@ -114,8 +121,9 @@ func (s *Service) Open() {
 	for _, w := range workers[1:] {
 		s.Jobs.Go(w.run)
 	}
-	// Workers run on followers too, for the waiters. A call to a provider is not cancelled with the term: its response is
-	// forwarded to the next leader.
+
+	// Wake a worker whenever this node gains or loses the leadership of its group. The worker itself outlives the term, because API
+	// calls wait for checkouts on followers too. Calls to providers also continue, and their responses are forwarded to the next leader.
 	s.Replicas.WhileLeading(s.Jobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		w := workers[g.No()]
 		w.sleep.Wake()
@@ -201,7 +209,7 @@ func (s *Service) admitBackground(q *providerQueue) bool {
 	return true
 }
 
-// alarm tells operators that money and seats may not agree. It writes to the log and counts in a
+// alarm tells operators that money and seats may not agree. It logs an error and increments a
 // metric. On the node that leads the group it also appears in the list of open payments.
 func (s *Service) alarm(group int, ids names, c *shard.CheckoutInfo, what string, err error) {
 	s.Alarms.Inc()

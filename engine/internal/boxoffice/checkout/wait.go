@@ -16,6 +16,9 @@ import (
 
 // This file lets an API call wait for a payment or a refund. The calls to the payment provider are made in the background, by the
 // leader of the event's group. The waiting call may be on any node: the group's worker sends it an Update when the checkout changes.
+//
+// A checkout is identified by its number in the event's Raft group. A provider may want the buyer to act first, for example to confirm
+// the payment at a bank. Only the leader learns that, so calls on other nodes poll for it.
 
 const (
 	// waitTimeout is how long a call waits for the provider. The checkout continues after that.
@@ -31,53 +34,54 @@ type Pending struct {
 	Cause error           // the call or the engine has ended
 }
 
-// Await waits for the outcome of a checkout, and returns its state. If done is not nil, the outcome is when done returns
-// true, and the state may be zero.
-func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (u Update, p *Pending) {
+// Await waits for the outcome of a checkout, and returns its last update. pending is nil if the outcome is known, and otherwise says
+// why the wait has ended early. If done is not nil, it decides instead of the checkout's state: it is called at first and after each
+// update or poll, and the returned update may be zero.
+func (s *Service) Await(ctx context.Context, ref *catalog.Event, number uint32, done func() bool) (latest Update, pending *Pending) {
 	ctx, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)
-	w := s.workers[ref.Group].wait(number)
-	defer w.leave()
+	waiting := s.workers[ref.Group].wait(number)
+	defer waiting.leave()
 	began := time.Now()
-	poll := w.after(firstPoll)
+	poll := waiting.after(firstPoll)
 	for done == nil || !done() {
 		select {
-		case u = <-w.updates:
-			if len(u.Buyer) > 0 {
-				return u, &Pending{Next: u.Buyer}
+		case latest = <-waiting.updates:
+			if len(latest.Buyer) > 0 {
+				return latest, &Pending{Next: latest.Buyer}
 			}
 			if done == nil {
-				return u, nil
+				return latest, nil
 			}
 		case <-poll:
 			if time.Since(began) >= waitTimeout {
-				return u, &Pending{}
+				return latest, &Pending{}
 			}
 			if next := s.buyerAction(ctx, ref, number); next != nil {
-				return u, &Pending{Next: next}
+				return latest, &Pending{Next: next}
 			}
 			waited := time.Since(began)
-			poll = w.after(min(waited, waitTimeout-waited))
+			poll = waiting.after(min(waited, waitTimeout-waited)) // double the time waited, up to waitTimeout
 		case <-ctx.Done():
-			return u, &Pending{Cause: ctx.Err()}
+			return latest, &Pending{Cause: ctx.Err()}
 		case <-s.Engine.Done():
-			return u, &Pending{Cause: s.Engine.Err()}
+			return latest, &Pending{Cause: s.Engine.Err()}
 		}
 	}
-	return u, nil
+	return latest, nil
 }
 
 // buyerAction returns what the provider wants the buyer to do, if another node executes the checkout. It asks
 // that node or, if that is unreachable, the provider.
 func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number uint32) json.RawMessage {
-	// Leader is not nil only if this process leads the group.
+	// On the leader, the worker sends the buyer's action as an update.
 	if s.Replicas.Leader(ref.Group) != nil {
 		return nil
 	}
-	var c shard.CheckoutInfo
+	var checkout shard.CheckoutInfo
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-		c, _ = st.Checkout(number)
-	}); err != nil || c.State != shard.CheckoutPaying {
+		checkout, _ = st.Checkout(number)
+	}); err != nil || checkout.State != shard.CheckoutPaying {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, firstPoll)
@@ -87,13 +91,13 @@ func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number ui
 	if reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: number}); err == nil && reply.Driven {
 		return reply.Buyer
 	}
-	lookup := saga.Look(ref.HoldID(c.Hold), &c)
-	turn, err := s.turns[c.Method].Take(ctx, s.callName(c.Method, &lookup), turns.Buyer)
+	lookup := saga.Look(ref.HoldID(checkout.Hold), &checkout)
+	turn, err := s.turns[checkout.Method].Take(ctx, s.callName(checkout.Method, &lookup), turns.Buyer)
 	if err != nil {
 		return nil
 	}
 	defer turn.End()
-	p, err := s.callProvider(ctx, c.Method, s.Providers[c.Method], lookup)
+	p, err := s.callProvider(ctx, checkout.Method, s.Providers[checkout.Method], lookup)
 	if err != nil || p.Status != payment.Pending || len(p.Next) == 0 {
 		return nil
 	}
@@ -101,12 +105,12 @@ func (s *Service) buyerAction(ctx context.Context, ref *catalog.Event, number ui
 }
 
 // AwaitRefund waits until the provider has refunded a booking, with the payments for its moves. A slow provider is not an error.
-func (s *Service) AwaitRefund(ctx context.Context, ref *catalog.Event, n uint32) error {
+func (s *Service) AwaitRefund(ctx context.Context, ref *catalog.Event, booking uint32) error {
 	var extra []uint32
-	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) { extra = st.ExtraPayments(ref.No, n) }); err != nil {
+	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) { extra = st.ExtraPayments(ref.No, booking) }); err != nil {
 		return err
 	}
-	for _, record := range append(extra, n) {
+	for _, record := range append(extra, booking) {
 		if err := s.awaitRefundOf(ctx, ref, record); err != nil {
 			return err
 		}
@@ -116,27 +120,29 @@ func (s *Service) AwaitRefund(ctx context.Context, ref *catalog.Event, n uint32)
 
 // awaitRefundOf waits until the provider has refunded one booking record, at most for waitTimeout. A slow
 // provider is not an error.
-func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, n uint32) error {
+func (s *Service) awaitRefundOf(ctx context.Context, ref *catalog.Event, booking uint32) error {
 	var info inventory.BookingInfo
-	var c shard.CheckoutInfo
+	var checkout shard.CheckoutInfo
 	if err := s.Replicas.Reader(ref.Group).View(func(st *shard.State) {
-		info, _ = st.Event(ref.No).BookingInfo(n)
-		c, _ = st.Checkout(info.Checkout)
+		info, _ = st.Event(ref.No).BookingInfo(booking)
+		checkout, _ = st.Checkout(info.Checkout)
 	}); err != nil {
 		return err
 	}
 	awaitsProvider := info.Money == inventory.MoneyReturning || info.Money == inventory.MoneyReserved
-	if info.Checkout == 0 || c.Disputes.Open || !awaitsProvider {
+	if info.Checkout == 0 || checkout.Disputes.Open || !awaitsProvider {
 		return nil
 	}
+
+	// Wait until the checkout needs no more calls, or a dispute holds the refund back.
 	_, wait := s.Replicas.BeginWait(ctx, timing.Payment, ref.Group)
 	defer wait.End(nil)
-	w := s.workers[ref.Group].wait(info.Checkout)
-	defer w.leave()
-	timeout := w.after(waitTimeout)
+	waiting := s.workers[ref.Group].wait(info.Checkout)
+	defer waiting.leave()
+	timeout := waiting.after(waitTimeout)
 	for {
 		select {
-		case u := <-w.updates:
+		case u := <-waiting.updates:
 			if u.Gone || !u.Info.Busy() || u.Info.Disputes.Open {
 				return nil
 			}

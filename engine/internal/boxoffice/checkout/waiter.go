@@ -22,6 +22,7 @@ type waiter struct {
 	timer   *time.Timer // reused by each call of after
 }
 
+// waiters is a pool, so that a wait need not allocate a channel and a timer.
 var waiters = reuse.Pool{Pool: sync.Pool{New: func() any {
 	a := &waiter{updates: make(chan Update, 1), timer: time.NewTimer(time.Hour)}
 	a.timer.Stop()
@@ -33,6 +34,29 @@ type Update struct {
 	Info  shard.CheckoutInfo
 	Gone  bool            // the checkout is done, and its record was deleted
 	Buyer json.RawMessage // while the checkout is paying: what the provider wants from the buyer
+}
+
+// wait starts waiting for a checkout. If the checkout already has a result, or wants something from the buyer, an update comes
+// at once. End the wait with leave.
+func (w *worker) wait(number uint32) *waiter {
+	a := waiters.Get().(*waiter)
+	a.w = w
+	a.number = number
+	w.mu.Lock()
+	w.waiting[number] = append(w.waiting[number], a)
+	w.toInform = append(w.toInform, number)
+	w.mu.Unlock()
+	w.sleep.Wake()
+	return a
+}
+
+// leave ends the wait. The waiter must not be used afterwards.
+func (a *waiter) leave() {
+	a.w.remove(a)
+	a.timer.Stop()
+	a.put(Update{}) // only discards an unread update
+	a.w = nil
+	waiters.Put(a)
 }
 
 // after returns a channel that fires after d. It reuses the waiter's timer, and so cancels the previous call.
@@ -56,33 +80,10 @@ func (a *waiter) put(u Update) {
 // endsWait reports whether a waiting call can return with this update.
 func (u *Update) endsWait() bool {
 	switch u.Info.State {
-	case 0, shard.CheckoutPaying, shard.CheckoutLapsed:
+	case 0, shard.CheckoutPaying, shard.CheckoutLapsed: // the update has no checkout, or the payment is undecided
 		return u.Gone || len(u.Buyer) > 0
 	}
 	return true
-}
-
-// wait starts waiting for a checkout. If the checkout already has a result, or wants something from the buyer, an update comes
-// at once. End the wait with leave.
-func (w *worker) wait(number uint32) *waiter {
-	a := waiters.Get().(*waiter)
-	a.w = w
-	a.number = number
-	w.mu.Lock()
-	w.waiting[number] = append(w.waiting[number], a)
-	w.toInform = append(w.toInform, number)
-	w.mu.Unlock()
-	w.sleep.Wake()
-	return a
-}
-
-// leave ends the wait. The waiter must not be used afterwards.
-func (a *waiter) leave() {
-	a.w.remove(a)
-	a.timer.Stop()
-	a.put(Update{})
-	a.w = nil
-	waiters.Put(a)
 }
 
 func (w *worker) remove(a *waiter) {
@@ -96,6 +97,7 @@ func (w *worker) remove(a *waiter) {
 	}
 }
 
+// takeToInform returns the checkouts whose waiters need the present state, and empties that list.
 func (w *worker) takeToInform() (numbers []uint32) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -135,6 +137,7 @@ func (w *worker) sendGone(gone []uint32) {
 	}
 }
 
+// updateOf returns the update for a checkout, with what its provider wants from the buyer. The caller holds mu.
 func (w *worker) updateOf(info *shard.CheckoutInfo) Update {
 	u := Update{Info: *info}
 	if d := w.drivers[info.Number]; d != nil && info.State == shard.CheckoutPaying {

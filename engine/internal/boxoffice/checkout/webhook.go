@@ -20,65 +20,74 @@ import (
 // This file handles the webhooks, or "notices", in which a payment provider reports that a payment has changed. A webhook is only a
 // hint: its payment is looked up at the provider, and that result is written to the log. A "charge" is Usher's key for one attempt to
 // pay a hold. A checkout's "driver" makes its calls on the group's leader, and a "turn" is the rate limiter's permission for one call.
+//
+// checkoutOf returns a checkout with its event, ref. A checkout whose Number is 0 is complete, and has been reconstructed from its
+// booking.
 
 // WebhookResult says whether a webhook was about a known payment, and whether it had been handled before.
 type WebhookResult struct{ Known, Repeated bool }
 
 // HandleWebhook verifies a provider's webhook, asks the provider for the payment's state, and records that in the log.
-func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Header, body []byte) (WebhookResult, error) {
-	p, ok := s.Providers[method].(payment.Notifier)
+func (s *Service) HandleWebhook(ctx context.Context, method string, header http.Header, body []byte) (WebhookResult, error) {
+	provider, ok := s.Providers[method].(payment.Notifier)
 	if !ok {
 		return WebhookResult{}, input.Invalid("provider", "%q is not a payment provider that sends webhooks", method)
 	}
-	n, err := p.ReadNotice(h, body, s.Wall())
+	notice, err := provider.ReadNotice(header, body, s.Wall())
 	if err != nil {
 		return WebhookResult{}, err
 	}
 
 	// Disputes and failed refunds are handled separately.
-	if n.Payment.Disputed && n.Payment.Status == "" {
-		known, err := s.syncDisputes(ctx, method, n.Payment.ID, n.Charge)
+	if notice.Payment.Disputed && notice.Payment.Status == "" {
+		known, err := s.syncDisputes(ctx, method, notice.Payment.ID, notice.Charge)
 		return WebhookResult{Known: known}, err
 	}
-	if n.RefundFailed != nil {
-		return s.handleRefundFailure(ctx, method, p, &n)
+	if notice.RefundFailed != nil {
+		return s.handleRefundFailure(ctx, method, provider, &notice)
 	}
 
+	return s.handlePaymentChange(ctx, method, provider, notice)
+}
+
+// handlePaymentChange handles a verified webhook about the state of a payment. It looks the payment up and records the result, unless
+// the webhook tells nothing new or the checkout's driver does that.
+func (s *Service) handlePaymentChange(ctx context.Context, method string, provider payment.Provider, notice payment.Notice) (WebhookResult, error) {
 	// The loop starts again after each wait, because the checkout may have changed meanwhile.
-	key := webhookKey(method, &n)
+	key := webhookKey(method, &notice)
 	var turn turns.Turn
 	defer turn.End()
 	for first := true; ; first = false {
 		// Find the checkout, and stop if the webhook tells nothing new.
-		ref, c, err := s.checkoutOf(ctx, method, n.Charge)
+		ref, checkout, err := s.checkoutOf(ctx, method, notice.Charge)
 		switch {
 		case err != nil:
 			return WebhookResult{}, err
 		case ref == nil:
-			s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", method, "notice", n.ID, "charge", n.Charge)
+			s.Logger.Debug("usher: ignored a webhook about a payment that this shop does not have", "method", method, "notice", notice.ID, "charge", notice.Charge)
 			return WebhookResult{}, nil
 		}
 		if seen, err := s.isHandled(ctx, ref, key); err != nil || seen {
 			return WebhookResult{Known: true, Repeated: seen}, err
 		}
 		if first {
-			s.alarmIfSumsDiffer(ref, c, &n.Payment)
+			s.alarmIfSumsDiffer(ref, checkout, &notice.Payment)
 		}
-		if s.isExpected(ctx, ref, c, &n.Payment) {
+		if s.isExpected(ctx, ref, checkout, &notice.Payment) {
 			return WebhookResult{Known: true}, nil
 		}
 
 		// Leave the lookup to the driver if possible. Otherwise wait for a turn to make it here.
 		if first {
-			if delegated, err := s.leaveToDriver(ctx, ref, c, &n.Payment); err != nil {
+			if delegated, err := s.leaveToDriver(ctx, ref, checkout, &notice.Payment); err != nil {
 				return WebhookResult{Known: true}, err
 			} else if delegated {
 				continue // the driver may have seen an older state of the payment
 			}
 		}
-		if !turn.Waited {
+		if !turn.Waited { // otherwise the previous iteration has waited for a turn, and still has it
 			priority := turns.Background
-			if c.State == shard.CheckoutPaying {
+			if checkout.State == shard.CheckoutPaying {
 				priority = turns.Paid
 			}
 			turn, err = s.awaitTurn(ctx, method, saga.Lookup.String(), priority)
@@ -91,12 +100,12 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 		}
 
 		// Look the payment up, and record the result.
-		report, err := s.lookUpPayment(ctx, p, ref, c, &n.Payment)
+		report, err := s.lookUpPayment(ctx, provider, ref, checkout, &notice.Payment)
 		turn.End()
 		if err != nil || report == nil {
 			return WebhookResult{Known: true}, err
 		}
-		if refused := saga.RefusedFirst(c, report); refused != nil {
+		if refused := saga.RefusedFirst(checkout, report); refused != nil {
 			if _, err := s.Record(ctx, ref.Group, refused); err != nil {
 				return WebhookResult{Known: true}, err
 			}
@@ -104,42 +113,42 @@ func (s *Service) HandleWebhook(ctx context.Context, method string, h http.Heade
 		report.Key = key
 		res, err := s.Record(ctx, ref.Group, report)
 		if err == nil && errors.Is(res.Err, shard.ErrUnknownCheckout) { // the checkout was completed in the meantime
-			if _, now, err := s.findCharge(ctx, n.Charge); err == nil {
-				c = now
+			if _, now, err := s.findCharge(ctx, notice.Charge); err == nil {
+				checkout = now
 			}
 		}
-		return s.webhookResult(ref, c, report, &res, err)
+		return s.webhookResult(ref, checkout, report, &res, err)
 	}
 }
 
 // handleRefundFailure handles a webhook that a refund has failed.
-func (s *Service) handleRefundFailure(ctx context.Context, method string, p payment.Provider, n *payment.Notice) (WebhookResult, error) {
-	charge := n.Charge
+func (s *Service) handleRefundFailure(ctx context.Context, method string, p payment.Provider, notice *payment.Notice) (WebhookResult, error) {
+	charge := notice.Charge
 	if charge == "" { // an operator made this refund at the provider, perhaps to replace a failed one
 		var err error
-		charge, err = s.chargeOf(ctx, method, p, n.Payment.ID)
+		charge, err = s.chargeOf(ctx, method, p, notice.Payment.ID)
 		if err != nil {
 			return WebhookResult{}, err
 		}
 	}
-	failed := payment.FailedRefund{RefundFailedError: *n.RefundFailed, PaymentID: n.Payment.ID, Charge: charge, At: s.Wall()}
-	f, late, err := s.Refunds.convert(ctx, method, &failed)
+	failed := payment.FailedRefund{RefundFailedError: *notice.RefundFailed, PaymentID: notice.Payment.ID, Charge: charge, At: s.Wall()}
+	refund, late, err := s.Refunds.convert(ctx, method, &failed)
 	switch {
 	case err != nil:
 		return WebhookResult{}, err
 	case late:
-		s.Refunds.alarm(&f)
+		s.Refunds.alarm(&refund)
 		s.Refunds.invalidate()
 		return WebhookResult{Known: true}, nil
 	}
-	ref, c, err := s.checkoutOf(ctx, method, charge)
+	ref, checkout, err := s.checkoutOf(ctx, method, charge)
 	if err != nil || ref == nil {
 		return WebhookResult{}, err
 	}
 	// Without this request, the leader would look the payment up only in two hours.
-	reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: c.Number, Look: true})
-	if (err != nil || !reply.Driven) && s.Refunds.isFirstAlarm(n.RefundFailed.Refund) {
-		s.raiseAlarm(ref, c, saga.RefundFailed, n.RefundFailed)
+	reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: checkout.Number, Look: true})
+	if (err != nil || !reply.Driven) && s.Refunds.isFirstAlarm(notice.RefundFailed.Refund) {
+		s.raiseAlarm(ref, checkout, saga.RefundFailed, notice.RefundFailed)
 	}
 	return WebhookResult{Known: true}, nil
 }
@@ -199,8 +208,9 @@ func (s *Service) leaveToDriver(ctx context.Context, ref *catalog.Event, c *shar
 	}
 }
 
-// isExpected reports whether a webhook reports nothing new: providers send several for each sale and refund. If the
-// log does not have its content yet, the leader that executes the checkout looks the payment up.
+// isExpected reports whether a webhook needs no lookup here. Providers send several webhooks for each sale and refund, and most repeat
+// what the log has. If a webhook only confirms a capture or a refund that is in progress, isExpected asks the checkout's driver to
+// look the payment up, and returns true if there is a driver.
 func (s *Service) isExpected(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) bool {
 	if s.hasLimits(c.Method) && isRedundant(c, reported) {
 		return true
@@ -235,7 +245,7 @@ func isRedundant(c *shard.CheckoutInfo, reported *payment.Payment) bool {
 	return false
 }
 
-// webhookKey returns the key under which the log remembers a webhook.
+// webhookKey returns the idempotency key under which the log remembers that it has handled a webhook.
 func webhookKey(method string, n *payment.Notice) (k inventory.Key) {
 	k.Print = input.Fingerprint("payment notice", method, n.ID) // wording:keep, since it is hashed into the log
 	copy(k.Hash[:], k.Print[:])
@@ -261,9 +271,9 @@ func (s *Service) isHandled(ctx context.Context, ref *catalog.Event, key invento
 	return seen, err
 }
 
-// lookUpPayment asks the provider for a payment's state, and returns what to record, or nil. The webhook may
-// be the first to name the payment, or may name another one than the log has. In these cases the webhook's
-// amount counts.
+// lookUpPayment asks the provider for a payment's state, and returns the command that records it, or nil if there is nothing to
+// record. reported is the payment as the webhook describes it. If the log has no payment id for the checkout yet, or has a different
+// id, the webhook's payment is looked up, and the webhook's amount is recorded.
 func (s *Service) lookUpPayment(ctx context.Context, p payment.Provider, ref *catalog.Event, c *shard.CheckoutInfo, reported *payment.Payment) (*shard.Settle, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -16,6 +16,8 @@ import (
 // This file follows the checkouts of one Raft group. A checkout is the sequence of calls to a payment provider for one hold, and is
 // "busy" while it needs another call. Whenever the group's state changes, the worker polls for the checkouts that changed. It informs
 // the API calls that wait for them ("waiters") and, on the leader, starts or wakes their "drivers", which make the calls.
+//
+// A driver "rests" in the worker's heap until its next call is due. A checkout is "paying" while its buyer waits for the result.
 
 const (
 	// scanEvery is how often a worker reads all open checkouts. This is a safety net: polls normally find every change.
@@ -33,8 +35,8 @@ type worker struct {
 	group int
 	sleep *jobs.Waiter // woken for a new waiter, a resting driver, or a change of leadership
 
-	runners  runners
-	recorder recorder
+	runners  runners  // the goroutines that run the drivers
+	recorder recorder // writes the providers' responses to the log
 
 	mu       sync.Mutex
 	drivers  map[uint32]*driver   // by checkout number
@@ -42,23 +44,25 @@ type worker struct {
 	waiting  map[uint32][]*waiter // by checkout
 	toInform []uint32             // checkouts whose waiters need the present state
 
+	// These fields measure how long buyers wait for their providers.
 	waits      map[uint32]providerWait // by checkout
 	waitCounts map[uint32]pace.Counts  // by event, since TakeWaits
 
-	oldest int64 // oldest is since when the oldest busy checkout has waited, in unix ms, as of the last scan. It is 0 if there is none.
+	// oldest is when the longest wait for a provider began, in unix ms, as of the last scan. It is 0 if no checkout waits.
+	oldest int64
 
 	last pollState // used only by the worker's goroutine
 }
 
 // pollState is what a worker remembers between polls.
 type pollState struct {
-	leads   bool
-	term    uint64
+	leads   bool                      // this process leads the group
+	term    uint64                    // the Raft term in which it last led; 0 if it never has
 	first   bool                      // term is the first in which this process leads
 	since   int64                     // log time when this process began to lead
 	seen    map[*raftfsm.Group]uint64 // by replica: shard.State.ChangeCount at the last poll
-	scanned time.Duration
-	open    []shard.CheckoutInfo // scan's buffer of busy checkouts
+	scanned time.Duration             // when the last scan ended, on the clock of Service.Jobs
+	open    []shard.CheckoutInfo      // scan's buffer of busy checkouts
 	found
 }
 
@@ -128,7 +132,8 @@ func (w *worker) poll() {
 	w.sendUpdates(state.waited)
 	w.sendGone(state.gone)
 	if state.leads {
-		w.drive(state.changed, true)
+		const haveChanged = true
+		w.drive(state.changed, haveChanged)
 		if gained || state.missed || w.s.Jobs.Now()-state.scanned >= scanEvery {
 			w.scan(g)
 		}
@@ -161,6 +166,9 @@ func (w *worker) checkLeadership() (gained bool) {
 // read collects the changes since the last poll, and the states that waiters need.
 func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
 	state := &w.last
+
+	// Ask the state which checkouts have changed. On the first poll of a replica, or if the state cannot tell, changes have been
+	// missed.
 	since, known := state.seen[g]
 	count := s.ChangeCount()
 	state.numbers = state.numbers[:0]
@@ -169,6 +177,8 @@ func (w *worker) read(g *raftfsm.Group, s *shard.State, toInform []uint32) {
 	}
 	state.seen[g] = count
 	state.missed = !known
+
+	// Copy the checkouts that a driver or a waiter needs. After missed changes, all waiters need the present state.
 	for _, n := range state.numbers {
 		if state.leads || w.hasWaiters(n) {
 			state.changed = w.collect(s, n, state.changed)
@@ -241,9 +251,9 @@ func (w *worker) atBank() map[uint32]bool {
 	return all
 }
 
-// inherited returns the number of the last checkout whose provider may have been called before this process led the group. That is
-// known only if no other process can lead, and only in this process's first term; otherwise it returns MaxUint32. Call it after
-// the checkouts were read: all that began here then have higher numbers.
+// inherited returns the highest checkout number for which another leader may have called the provider. All checkouts that began under
+// this process have higher numbers, provided that they were read before this call. The number is known only in this process's first
+// term, and only if no other process can lead. Otherwise inherited returns MaxUint32.
 func (w *worker) inherited() uint32 {
 	if w.last.first && w.s.Replicas.Alone() {
 		if g := w.s.Replicas.Leader(w.group); g != nil && g.Term() == w.last.term {
@@ -272,7 +282,10 @@ func (w *worker) drive(infos []shard.CheckoutInfo, changed bool) {
 		case d != nil && changed:
 			w.notifyDriver(d, info)
 		case d == nil && info.Busy():
-			d = &driver{w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began, heapIndex: -1, mem: saga.New(), paying: info.State == shard.CheckoutPaying}
+			d = &driver{
+				w: w, number: info.Number, event: info.Event, method: info.Method, began: info.Began,
+				heapIndex: notResting, mem: saga.New(), paying: info.State == shard.CheckoutPaying,
+			}
 			beganHere := info.Number > inherited || info.Began > w.last.since
 			if info.State == shard.CheckoutPaying && beganHere {
 				d.mem = saga.Fresh()
@@ -294,7 +307,7 @@ func (w *worker) notifyDriver(d *driver, info *shard.CheckoutInfo) {
 	if info.State != shard.CheckoutPaying {
 		delete(w.waits, d.number)
 	}
-	if d.heapIndex >= 0 {
+	if d.heapIndex != notResting {
 		d.mem.Wake()
 		d.paying = info.State == shard.CheckoutPaying
 		w.resume(d)
@@ -317,7 +330,7 @@ func (w *worker) noteUpdate(d *driver, paymentID string) {
 		w.beginWait(d)
 	}
 	switch {
-	case d.heapIndex >= 0:
+	case d.heapIndex != notResting:
 		w.resume(d)
 	case d.polls:
 		d.cancel() // it queues for a turn again, with a higher priority
@@ -370,13 +383,16 @@ func (w *worker) markUncertain() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, d := range w.drivers {
-		if d.heapIndex >= 0 {
-			d.mem.Doubt = true
+		if d.heapIndex != notResting {
+			d.mem.Doubt = true // the outcome of the last call is unknown
 		} else {
-			d.uncertain = true
+			d.uncertain = true // a working driver owns its mem, and sets Doubt itself
 		}
 	}
 }
+
+// notResting is the heapIndex of a driver that works or is queued.
+const notResting = -1
 
 // restingDrivers is a heap, by the time of the next call.
 type restingDrivers []*driver
@@ -402,7 +418,7 @@ func (h *restingDrivers) Pop() any {
 	old := *h
 	d := old[len(old)-1]
 	old[len(old)-1] = nil
-	d.heapIndex = -1
+	d.heapIndex = notResting
 	*h = old[:len(old)-1]
 	return d
 }

@@ -1,0 +1,95 @@
+package bookings
+
+import (
+	"cmp"
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/publicid"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file defines the order of the results of a search for bookings: exact matches first, and then the newest. A booking's "rank" is
+// its sort key, and a page's cursor is the encoded rank of its last item. Times are in unix ms.
+
+// location is where a booking is stored.
+type location struct {
+	group         int
+	event, number uint32
+}
+
+func locationOf(r records.Ref) location { return location{r.Event.Group, r.Event.No, r.Number} }
+
+// rank is the position of a booking in the results, which are in descending order.
+type rank struct {
+	exact uint8 // 1 if the text names the booking exactly, and otherwise 0
+	at    int64 // the time of the booking; see sortTime
+	location
+}
+
+// aboveAll is the rank at which the first page starts. No booking reaches it, because exact is 0 or 1.
+var aboveAll = rank{exact: 2}
+
+func (a rank) compare(b rank) int {
+	return cmp.Or(cmp.Compare(a.exact, b.exact), cmp.Compare(a.at, b.at), cmp.Compare(a.group, b.group), cmp.Compare(a.event, b.event), cmp.Compare(a.number, b.number))
+}
+
+// cursorLen is the length of an encoded rank, whose fields are exact, group, at, event and number, in that order.
+const cursorLen = 1 + 1 + 8 + 4 + 4
+
+// cursor encodes the rank as an opaque cursor. list identifies the query, so that the cursor is valid for no other query.
+func (a rank) cursor(list []string) string {
+	b := binary.BigEndian.AppendUint64([]byte{a.exact, byte(a.group)}, uint64(a.at))
+	return publicid.SealPosition(binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(b, a.event), a.number), list...)
+}
+
+// parseCursor decodes a cursor to its rank. The empty cursor means the first page.
+func parseCursor(text string, list []string) (rank, error) {
+	if text == "" {
+		return aboveAll, nil
+	}
+	b, valid := publicid.OpenPosition(text, list...)
+	if !valid || len(b) != cursorLen {
+		return aboveAll, input.ErrCursor
+	}
+	return rank{
+		exact:    b[0],
+		at:       int64(binary.BigEndian.Uint64(b[2:])),
+		location: location{group: int(b[1]), event: binary.BigEndian.Uint32(b[10:]), number: binary.BigEndian.Uint32(b[14:])},
+	}, nil
+}
+
+// lateSales is how long after the end of its sale an event's bookings still sort by their own times, in milliseconds.
+const lateSales = 24 * 60 * 60 * 1000
+
+// maxSortTime returns the highest sortTime in an event. It is known without reading an archived event, so a list of the newest
+// bookings can pass over those of the past.
+func maxSortTime(event shard.EventFacts) int64 {
+	if event.OffsaleAt == 0 {
+		return math.MaxInt64
+	}
+	return event.OffsaleAt + lateSales
+}
+
+// sortTime returns the time by which a booking is sorted. Within an event it grows with the booking's number.
+func sortTime(event shard.EventFacts, bookedAt int64) int64 { return min(bookedAt, maxSortTime(event)) }
+
+// topRanks collects the highest ranks that it is given.
+type topRanks struct {
+	want  int
+	ranks []rank // descending, after trim
+}
+
+// trim sorts the ranks, highest first, and drops all but the wanted number.
+func (b *topRanks) trim() {
+	slices.SortFunc(b.ranks, func(x, y rank) int { return y.compare(x) })
+	b.ranks = b.ranks[:min(len(b.ranks), b.want)]
+}
+
+// excludes reports whether enough higher ranks have been collected that r cannot be among the results. Call trim first.
+func (b *topRanks) excludes(r rank) bool {
+	return len(b.ranks) >= b.want && r.compare(b.ranks[b.want-1]) < 0
+}
