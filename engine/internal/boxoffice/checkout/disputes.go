@@ -57,7 +57,7 @@ func (s *Service) DisputeCommand(ctx context.Context, ref *catalog.Event, report
 	}
 	parts, err := records.Parts(ctx, ref, &bundle)
 
-	// Decide whether to cancel. CancelOnDispute is the status at which an event cancels: open means at once, and lost means only then.
+	// Decide whether to cancel. An event cancels for any dispute if its CancelOnDispute is "open", and for a lost dispute if it is "lost".
 	hasBegun := func(p records.Part) bool { return !s.Wall().Before(p.Event.Settings.StartsAt) }
 	cancels := func(p records.Part) bool {
 		when := p.Event.Settings.CancelOnDispute

@@ -14,6 +14,9 @@ import (
 // An erasure removes one person's data. This file handles a person who is only an attendee in somebody else's imported order, whose
 // metadata (Order.Free) lists the attendees' e-mail addresses. The order loses only what may be about that person. The commands only
 // remove fields, so that two erasures cannot bring back each other's data.
+//
+// The "subject" recognizes the person by a hash of their address. "findings" collect the person's records in one event, f.at. An
+// erasure stores "notes" of the records that it finds, so that it can find them again in a restored backup.
 
 // AttendeeKey begins the keys of the metadata fields that list an imported order's attendees, as "Name <address>".
 const AttendeeKey = "imported attendee "
@@ -61,52 +64,54 @@ type mention struct {
 	attends bool // otherwise the person has only sold or organized it
 }
 
-// visitMentions looks for the person in the order of booking n, which belongs to somebody else, and notes the change that removes
+// visitMentions looks for the person in the order of booking booking, which belongs to somebody else, and notes the change that removes
 // them. Only imported orders and their copies are searched.
-func (f *findings) visitMentions(o *boxoffice.Office, n uint32) {
+func (f *findings) visitMentions(o *boxoffice.Office, booking uint32) {
 	if f.Kind != directory.OfEmail {
 		return
 	}
-	order := o.Order(f.at.event, n)
-	if !order.Imported && !slices.ContainsFunc(order.Free, mayBeCopied) ||
-		!f.predatesErasure(o.Seats().Event(f.at.event).Booking(n).BookedAt) || !o.Seats().BookingIsShown(f.at.event, n) {
+	order := o.Order(f.at.event, booking)
+	mayBeImported := order.Imported || slices.ContainsFunc(order.Free, mayBeCopied)
+	if !mayBeImported || !f.predatesErasure(o.Seats().Event(f.at.event).Booking(booking).BookedAt) || !o.Seats().BookingIsShown(f.at.event, booking) {
 		return
 	}
 
-	// Find the fields that contain the address. A field with only its key is removed.
-	m := mention{ChangeOrder: boxoffice.ChangeOrder{Event: f.at.event, Booking: n}}
-	m.attends = slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return f.isIn(t.Name) })
-	for _, d := range order.Free {
-		if f.isIn(d.Value) {
-			m.attends = m.attends || !aboutStaff.MatchString(d.Key)
-			m.Change.Order.Free = append(m.Change.Order.Free, boxoffice.OrderField{Key: d.Key})
+	// Find the fields that contain the address. In a change, a field with a key and no value means its removal.
+	found := mention{ChangeOrder: boxoffice.ChangeOrder{Event: f.at.event, Booking: booking}}
+	found.attends = slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return f.isIn(t.Name) })
+	for _, field := range order.Free {
+		if f.isIn(field.Value) {
+			found.attends = found.attends || !aboutStaff.MatchString(field.Key)
+			found.Change.Order.Free = append(found.Change.Order.Free, boxoffice.OrderField{Key: field.Key})
 		}
 	}
 
 	// An attendee loses more than those fields.
 	switch {
-	case m.attends:
-		m.Change = f.withoutAttendee(&order.Order)
-	case !f.canNote() && !f.erased[record{f.at, true, n}] && f.isNoted(o, ofAttendee, n):
-		// In this restored state the person has another address, and can be any of the attendees.
-		m.attends = true
-		m.Change = boxoffice.OrderChange{NoNames: true, NoFree: true}
-	case len(m.Change.Order.Free) == 0:
+	case found.attends:
+		found.Change = f.withoutAttendee(&order.Order)
+	case !f.canNote() && !f.erased[f.at.bookingRecord(booking)] && f.isNoted(o, ofAttendee, booking):
+		// This run repeats the erasure after a restore, and a note says that the person attends. In the restored state the person has
+		// another address, and can be any of the attendees.
+		found.attends = true
+		found.Change = boxoffice.OrderChange{NoNames: true, NoFree: true}
+	case len(found.Change.Order.Free) == 0:
 		return
 	}
-	f.mentions = append(f.mentions, m)
+	f.mentions = append(f.mentions, found)
 }
 
-// withoutAttendee removes the person's names, and all metadata that is not known to be about somebody else. If the names are not
-// known, or no longer on the tickets, it removes all but those of the other listed attendees.
-func (s *subject) withoutAttendee(order *boxoffice.Order) (c boxoffice.OrderChange) {
+// withoutAttendee returns the change that removes the person's names from the tickets, and all metadata that is not known to be about
+// somebody else. If the person's names are unknown, or are no longer on the tickets, the change removes every name except those of the
+// other listed attendees.
+func (s *subject) withoutAttendee(order *boxoffice.Order) (change boxoffice.OrderChange) {
 	// Collect the person's own names from the fields that contain their address.
 	var ownNames, removedNames, otherNames []string
-	isBuyer := false // under a second address
-	for _, d := range order.Free {
-		if s.isIn(d.Value) {
-			ownNames = append(ownNames, namesIn(d)...)
-			isBuyer = isBuyer || aboutBuyer.MatchString(d.Key)
+	isBuyer := false // the person is also the order's buyer, under a second address
+	for _, field := range order.Free {
+		if s.isIn(field.Value) {
+			ownNames = append(ownNames, namesIn(field)...)
+			isBuyer = isBuyer || aboutBuyer.MatchString(field.Key)
 		}
 	}
 	isOwn := func(name string) bool {
@@ -114,30 +119,32 @@ func (s *subject) withoutAttendee(order *boxoffice.Order) (c boxoffice.OrderChan
 	}
 
 	// Keep only the fields that are clearly about other attendees, or about the buyer.
-	for _, d := range order.Free {
-		names := namesIn(d)
-		mentionsPerson := s.isIn(d.Value) || isOwn(d.Value) || slices.ContainsFunc(names, isOwn)
-		isAboutOthers := listsAttendees(d) || !isBuyer && aboutBuyer.MatchString(d.Key)
+	for _, field := range order.Free {
+		names := namesIn(field)
+		mentionsPerson := s.isIn(field.Value) || isOwn(field.Value) || slices.ContainsFunc(names, isOwn)
+		isAboutOthers := listsAttendees(field) || !isBuyer && aboutBuyer.MatchString(field.Key)
 		if !mentionsPerson && isAboutOthers {
 			otherNames = append(otherNames, names...)
 		} else { // remove its names from the tickets too: without the field, no later erasure could find them
 			removedNames = append(removedNames, names...)
-			c.Order.Free = append(c.Order.Free, boxoffice.OrderField{Key: d.Key})
+			change.Order.Free = append(change.Order.Free, boxoffice.OrderField{Key: field.Key})
 		}
 	}
 
 	// Remove names from the tickets. If the person's ticket cannot be identified, only the names of other attendees stay.
 	unsure := len(ownNames) == 0 || slices.ContainsFunc(ownNames, func(name string) bool {
-		return !slices.ContainsFunc(order.Names, func(t boxoffice.SeatName) bool { return t.Name == name })
+		return !slices.ContainsFunc(order.Names, func(ticket boxoffice.SeatName) bool { return ticket.Name == name })
 	})
-	for _, t := range order.Names {
-		if isOwn(t.Name) || slices.Contains(removedNames, t.Name) || s.isIn(t.Name) || unsure && !slices.Contains(otherNames, t.Name) {
-			c.Order.Names = append(c.Order.Names, boxoffice.SeatName{Part: t.Part, Seat: t.Seat})
+	for _, ticket := range order.Names {
+		if isOwn(ticket.Name) || slices.Contains(removedNames, ticket.Name) || s.isIn(ticket.Name) || unsure && !slices.Contains(otherNames, ticket.Name) {
+			change.Order.Names = append(change.Order.Names, boxoffice.SeatName{Part: ticket.Part, Seat: ticket.Seat})
 		}
 	}
-	return c
+	return change
 }
 
+// eraseMentions commits the changes that visitMentions has collected. It notes an attendee's booking first, because the address is
+// gone afterwards.
 func (f *findings) eraseMentions(ctx context.Context) error {
 	for i := range f.mentions {
 		m := &f.mentions[i]
@@ -151,7 +158,7 @@ func (f *findings) eraseMentions(ctx context.Context) error {
 		}
 		f.progress.Found.Bookings++
 		if m.attends {
-			f.erased[record{f.at, true, m.Booking}] = true // reasons in the audit log may name the person
+			f.erased[f.at.bookingRecord(m.Booking)] = true // reasons in the audit log may name the person
 		}
 	}
 	return nil

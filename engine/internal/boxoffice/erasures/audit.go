@@ -17,42 +17,52 @@ import (
 // This file is the last step of an erasure, which removes the data of one person, or of all buyers of one event. The audit log records
 // API calls, and its entries can contain a holder id, a free-text reason, or an e-mail address in the path. A "run" is one attempt to
 // apply the erasure, and remembers the holds and bookings that it has erased.
+//
+// An entry's Action and Result are each a directory.AuditRecord in JSON. The record's own Action is the method and path of the call.
+// r.is and r.isMentioned test whether a text is the person's holder id or address, or contains the address.
 
 // redactAtOnce is how many redactions are in flight, so that they share log entries.
 const redactAtOnce = 16
 
 // redactAudit removes the person from the audit log. The entries stay, with their key, action and status.
 func (r *run) redactAudit(ctx context.Context) error {
-	if err := r.catchUp(ctx, 0); err != nil {
+	if err := r.catchUp(ctx, directoryGroup); err != nil {
 		return err
 	}
-	s, err := r.searchAudit()
+	search, err := r.searchAudit()
 	if err != nil {
 		return err
 	}
+
+	// Decode each candidate, and commit a redaction if it has the person's data.
 	var commits errgroup.Group
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
-	for e := range s.found.Newest() { // also yields entries that selects rejects, so they are filtered again
+	for entry := range search.found.Newest() { // also yields entries that selects rejects, so they are filtered again
 		var original, result directory.AuditRecord
-		if !s.selects(e) || json.Unmarshal([]byte(e.Action), &original) != nil {
+		if !search.selects(entry) || json.Unmarshal([]byte(entry.Action), &original) != nil {
 			continue
 		}
 
-		// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
+		// Only a holder, a reason, or an entry-mail address in the request's path ("@", or escaped with "%") needs redacting.
 		mayBePersonal := original.Holder != "" || original.Reason != "" || strings.ContainsAny(original.Action, "@%")
 		if !mayBePersonal {
 			continue
 		}
 
-		_ = json.Unmarshal([]byte(e.Result), &result) // there may be none
+		// Find out what the call was about, from the ids in its path and the id of what it has created (Made).
+		_ = json.Unmarshal([]byte(entry.Result), &result) // an entry may have no result
 		searched, erased, err := r.refersTo(original.Action + "/" + result.Made)
 		if err != nil {
 			return errors.Join(err, commits.Wait())
 		}
-		isOwn := s.ownKeys[original.KeyID] || original.Venues != "" && r.coversVenues(strings.Split(original.Venues, ","))
-		// An entry that names nothing in scope is skipped if an event is erased, or if its caller is not of the erasure's venues.
-		if !searched && !erased && (r.Kind == directory.OfEvent || len(r.Venues) > 0 && !isOwn) {
+		isOwnCaller := search.ownKeys[original.KeyID] || original.Venues != "" && r.coversVenues(strings.Split(original.Venues, ","))
+
+		// An entry that names nothing in scope can matter only to the erasure of a person, and only if its caller is of the erasure's
+		// venues.
+		namesNothingInScope := !searched && !erased
+		isForeignCaller := len(r.Venues) > 0 && !isOwnCaller
+		if namesNothingInScope && (r.Kind == directory.OfEvent || isForeignCaller) {
 			continue
 		}
 
@@ -60,7 +70,9 @@ func (r *run) redactAudit(ctx context.Context) error {
 		if next := r.redacted(original, isAboutPerson); next != original {
 			text, _ := json.Marshal(next) // strings and numbers can always be encoded
 			count++
-			commits.Go(func() error { return r.commit(ctx, 0, &directory.RedactAudit{Number: e.Number, Action: string(text)}) })
+			commits.Go(func() error {
+				return r.commit(ctx, directoryGroup, &directory.RedactAudit{Number: entry.Number, Action: string(text)})
+			})
 		}
 	}
 	if err := commits.Wait(); err != nil {
@@ -70,6 +82,7 @@ func (r *run) redactAudit(ctx context.Context) error {
 	return nil
 }
 
+// kindsInPaths lists the kinds of public ids that can link an API call to a person.
 var kindsInPaths = []publicid.Kind{publicid.Hold, publicid.Booking, publicid.Party}
 
 // refersTo examines the ids in a request's path. searched reports whether one belongs to an event that the erasure searches, and
@@ -100,17 +113,17 @@ func (r *run) refersTo(path string) (searched, erased bool, err error) {
 	return searched, erased, nil
 }
 
-// isErasedCheckin reports whether a check-in is of a booking that this run has erased. One that was undone may be forgotten after
-// inventory.Retention. It can then be of any booking of its event.
+// isErasedCheckin reports whether a check-in belongs to a booking that this run has erased. A check-in that was undone may be
+// forgotten after inventory.Retention. It could then belong to any booking of its event, and so counts if any of them was erased.
 func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 	var scan boxoffice.Checkin
 	var known bool
 	at := eventRef{id.Group, id.Event}
 	if err := r.viewOffice(id.Group, func(o *boxoffice.Office) { scan, known = o.Checkin(id.Event, id.Number) }); err != nil || known {
-		return r.erased[record{at, true, scan.Ticket.Booking}], err
+		return r.erased[at.bookingRecord(scan.Ticket.Booking)], err
 	}
-	for one := range r.erased {
-		if one.eventRef == at && one.booking {
+	for erased := range r.erased {
+		if erased.eventRef == at && erased.booking {
 			return true, nil
 		}
 	}
@@ -119,24 +132,24 @@ func (r *run) isErasedCheckin(id publicid.CheckinID) (bool, error) {
 
 // redacted returns a record without the person's data. isAbout says that the call is already known to be about the person. No text
 // gets longer. A reason is free text, so it is removed entirely.
-func (r *run) redacted(e directory.AuditRecord, isAbout bool) directory.AuditRecord {
+func (r *run) redacted(call directory.AuditRecord, isAbout bool) directory.AuditRecord {
 	mentions := func(segment string) bool {
 		plain, err := url.PathUnescape(segment)
 		return r.isMentioned([]byte(segment)) || err == nil && r.isMentioned([]byte(plain))
 	}
-	path, query, _ := strings.Cut(e.Action, "?")
-	isAbout = isAbout || r.is([]byte(e.Holder))
+	path, query, _ := strings.Cut(call.Action, "?")
+	isAbout = isAbout || r.is([]byte(call.Holder))
 	if isAbout || mentions(query) {
-		e.Action = path
-		e.Holder = ""
+		call.Action = path
+		call.Holder = ""
 	}
-	if isAbout || r.isMentioned([]byte(e.Reason)) || r.is([]byte(e.Reason)) {
-		e.Reason = ""
+	if isAbout || r.isMentioned([]byte(call.Reason)) || r.is([]byte(call.Reason)) {
+		call.Reason = ""
 	}
 	for segment := range strings.SplitSeq(path, "/") {
 		if mentions(segment) {
-			e.Action = strings.Replace(e.Action, segment, "-", 1)
+			call.Action = strings.Replace(call.Action, segment, "-", 1)
 		}
 	}
-	return e
+	return call
 }

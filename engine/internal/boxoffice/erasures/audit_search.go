@@ -13,6 +13,9 @@ import (
 // This file finds the entries of the audit log that an erasure of personal data may have to redact. Decoding an entry is expensive, so
 // the search skips other organizers' partitions ("shares") of the log, and prefilters the rest by their JSON text, without allocating.
 // In that text, "v" is the caller's venues, "k" the API key's id, "h" the holder and "r" the reason.
+//
+// A "run" is one attempt to apply the erasure. An entry's Action is the JSON text of the call, and its Result the JSON text of the
+// outcome.
 
 // auditSearch finds and holds the entries that an erasure must decode.
 type auditSearch struct {
@@ -21,6 +24,7 @@ type auditSearch struct {
 	found   directory.AuditLog
 }
 
+// searchAudit collects the API keys of the erasure's venues, and then the entries that the erasure must decode.
 func (r *run) searchAudit() (s *auditSearch, err error) {
 	s = &auditSearch{run: r, ownKeys: make(map[string]bool)}
 	if err := r.viewDirectory(func(d *directory.Directory) {
@@ -61,7 +65,7 @@ func (s *auditSearch) isForeign(d *directory.Directory, e *directory.AuditEntry)
 // selects reports whether an entry may have personal data, and its caller or its path may be of the erasure's venues.
 func (s *auditSearch) selects(e *directory.AuditEntry) bool {
 	text := e.Action
-	if e.At > s.Until[0] { // the entry is newer than the erasure
+	if e.At > s.Until[directoryGroup] { // the entry is newer than the erasure
 		return false
 	}
 	mayBePersonal := strings.Contains(text, `"h":"`) || strings.Contains(text, `"r":"`) || strings.ContainsAny(text, "@%")
@@ -104,6 +108,7 @@ func (s *auditSearch) mayReferTo(text string) bool {
 	return false
 }
 
+// knows reports whether an event is at one of the erasure's venues.
 func (r *run) knows(at eventRef) bool {
 	_, ok := r.events[at]
 	return ok

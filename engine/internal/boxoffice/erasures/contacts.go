@@ -17,22 +17,26 @@ import (
 // People in a waiting room with a ballot can leave a "contact", an e-mail address at which they are told of their turn. This file
 // removes contacts in two cases: for an erasure of personal data, and when the events that they wait for have ended. A "line" is one
 // queue of a waiting room, and a "family" is all lines of one room.
+//
+// Each line is stored as a waitroom.Room with a number of its own, and a contact has the number of its queue ticket. A "run" is one
+// attempt to apply an erasure. It stores "notes" of what it finds in the directory, each with a "tag" that tells the queue ticket from
+// another with the same number after a restore.
 
 // line is a waiting room's line that has contacts.
 type line struct {
-	eventRef // any of its events
-	room     uint32
-	index    int // the line's index in its family
-	events   []uint32
+	eventRef          // any of its events
+	room     uint32   // the line's number among the group's rooms
+	index    int      // the line's index in its family
+	events   []uint32 // the numbers of the events that it admits to
 }
 
-// appendLine appends room no, if it has contacts.
+// appendLine appends the line with the room number no in group g, if it has contacts.
 func appendLine(lines []line, rs *waitroom.Rooms, g int, no uint32) []line {
 	if _, archived := rs.Archived(no); archived || rs.Room(no).LastContact() == 0 { // a room with contacts is not evicted
 		return lines
 	}
 	events := rs.Room(no).Info(0).Events
-	return append(lines, line{eventRef{g, events[0]}, no, slices.Index(rs.Family(events[0]), no), events})
+	return append(lines, line{eventRef: eventRef{g, events[0]}, room: no, index: slices.Index(rs.Family(events[0]), no), events: events})
 }
 
 // find returns the items that erase the matching contacts.
@@ -89,10 +93,10 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 	var notes []directory.ErasedRecord
 	items, err := l.find(ctx, r, func(room *waitroom.Room, n uint32) bool {
 		ticket, _ := room.Admission(n)
-		c := room.Contact(n)
+		contact := room.Contact(n)
 		tag := binary.LittleEndian.Uint64(ticket.Entrant[:])
-		note := eventRef{l.group, l.room}.record(group.EraseContact, n) // by its room, whose events can change
-		if !r.owns([]byte(c.Holder), c.Email) && !slices.Contains(r.noted[note], tag) {
+		note := eventRef{l.group, l.room}.record(group.EraseContact, n) // a note names the room, because a room's events can change
+		if !r.owns([]byte(contact.Holder), contact.Email) && !slices.Contains(r.noted[note], tag) {
 			return false
 		}
 		wanted := room.WantedEvents(n)
@@ -107,7 +111,7 @@ func (r *run) eraseInLine(ctx context.Context, l *line) error {
 	// Note them in the directory before erasing them, so that the erasure can be repeated after a restore.
 	for some := range slices.Chunk(notes, directory.MaxErasedRecords) {
 		if err == nil && r.takesNotes() {
-			err = r.commit(ctx, 0, &directory.NoteErased{ID: r.ID, Records: some})
+			err = r.commit(ctx, directoryGroup, &directory.NoteErased{ID: r.ID, Records: some})
 		}
 	}
 	if err != nil {
@@ -144,6 +148,7 @@ func (s *Service) ExpireContacts(term *jobs.Runner, g int) {
 	})
 }
 
+// endedEvents returns the events of a line that are archived, deleted, cancelled or over.
 func (s *Service) endedEvents(l *line) (ended []uint32) {
 	_ = s.viewOffice(l.group, func(o *boxoffice.Office) { // a halted replica has none
 		for _, no := range l.events {
@@ -155,6 +160,7 @@ func (s *Service) endedEvents(l *line) (ended []uint32) {
 	return ended
 }
 
+// expireInLine erases the contacts of the people in a line whose wanted events are all among ended.
 func (s *Service) expireInLine(ctx context.Context, l *line, ended []uint32) error {
 	items, err := l.find(ctx, s, func(room *waitroom.Room, n uint32) bool {
 		return !slices.ContainsFunc(room.WantedEvents(n), func(event uint32) bool { return !slices.Contains(ended, event) })

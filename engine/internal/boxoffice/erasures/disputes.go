@@ -14,7 +14,7 @@ import (
 // is one attempt to apply the erasure, and its "findings" are the person's records in one event.
 
 // eraseReasonsOfBookings erases the reasons of the chargebacks of the bookings that were found. It runs before the bookings are
-// erased, so that each one's last entry in the feed is booking.changed.
+// erased, so that each booking's last entry in the feed is its own change, booking.changed.
 func (f *findings) eraseReasonsOfBookings(ctx context.Context) error {
 	if len(f.bookings)+len(f.mentions) == 0 {
 		return nil
@@ -51,8 +51,9 @@ func (r *run) eraseReasons(ctx context.Context, g int, events func(eventRef) boo
 	for len(withReason) > 0 && err == nil {
 		var cmd *shard.RecordDispute
 		release := r.pin(eventRef{g, withReason[0].Event})
-		err = r.viewOffice(g, func(o *boxoffice.Office) { // one at a time, since selected may read the archive
-			if n, d := o.Seats().Disputes().Find(withReason[0].Payment, withReason[0].ID); n != 0 && d.Reason != dispute.ErasedReason && selected(o.Seats(), &d) {
+		err = r.viewOffice(g, func(o *boxoffice.Office) { // one dispute per lock, since selected may have to load an evicted event
+			number, d := o.Seats().Disputes().Find(withReason[0].Payment, withReason[0].ID) // number is 0 if the dispute is gone
+			if number != 0 && d.Reason != dispute.ErasedReason && selected(o.Seats(), &d) {
 				d.Reason = dispute.ErasedReason
 				cmd = &shard.RecordDispute{Report: d.Report}
 			}
@@ -60,7 +61,8 @@ func (r *run) eraseReasons(ctx context.Context, g int, events func(eventRef) boo
 		release()
 		if cmd == nil {
 			withReason = withReason[1:]
-		} else { // it is read again: the log ignores the command if the dispute was closed meanwhile
+		} else {
+			// The candidate stays in the list and is read again, because the log ignores the command if the dispute was closed meanwhile.
 			err = r.commit(ctx, g, cmd)
 		}
 	}

@@ -23,13 +23,14 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/mail"
 	"github.com/usherhq/usher/raftfsm"
-	"github.com/usherhq/usher/raftfsm/command"
 	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
 )
+
+// This file is the API of erasures: it records a request in the directory, which is Raft group 0, and reports its progress. An erasure
+// is "open" until it is finished, and Erased is set once the replicated state holds nothing more of the person. The "key" is the
+// cluster's secret for hashing the person's holder id or address. An "organizer" is identified by the venues of the caller's API key.
 
 // ErrUnknown means that there is no erasure with an id.
 var ErrUnknown = errors.New("usher: no such erasure")
@@ -44,7 +45,7 @@ type Service struct {
 	Within   time.Duration // from the request to the deadline
 	Logger   *slog.Logger
 
-	adding sync.Map // by organizer: see lock
+	adding sync.Map // a lock for each organizer, so that this process adds one of its erasures at a time
 }
 
 // Request is a valid request for an erasure.
@@ -75,7 +76,7 @@ func (s *Service) Begin(ctx context.Context, r Request) (Progress, error) {
 	}
 	id, err := s.add(ctx, k, &r)
 	if errors.Is(err, inventory.ErrIdempotencyMismatch) { // another organizer may have just taken the same id: see idOf
-		if err = s.catchUp(ctx, 0); err == nil {
+		if err = s.catchUp(ctx, directoryGroup); err == nil {
 			id, err = s.add(ctx, k, &r)
 		}
 	}
@@ -98,9 +99,9 @@ func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exi
 	err = s.viewDirectory(func(d *directory.Directory) {
 		id = [16]byte(scoped[:])
 		switch old := d.Erasure([16]byte(unscoped[:])); {
-		case d.Erasure(id) != nil:
+		case d.Erasure(id) != nil: // a retry with the scoped id
 			exists = true
-		case old != nil && slices.Equal(old.Venues, r.Venues):
+		case old != nil && slices.Equal(old.Venues, r.Venues): // a retry with the unscoped id
 			id = old.ID
 			exists = true
 		case old == nil && version < shard.LineageVersion:
@@ -110,7 +111,8 @@ func (s *Service) idOf(ctx context.Context, k key, r *Request) (id [16]byte, exi
 	return id, exists, err
 }
 
-// add stores an erasure in the directory, and waits until this node shows it. A retry skips the organizer's limit (checkShare).
+// add stores an erasure in the directory, and waits until this node shows it. A new erasure must fit into the organizer's share of the
+// open erasures, but a retry is not checked.
 func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err error) {
 	unlock, err := s.lock(ctx, r.Organizer)
 	if err != nil {
@@ -127,7 +129,7 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 	}
 
 	// Describe the person only by keyed hashes.
-	now := s.Replicas.Reader(0).Now()
+	now := s.Replicas.Reader(directoryGroup).Now()
 	spec := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
 	if r.Kind == directory.OfEvent {
 		spec.EventID = r.Subject
@@ -146,20 +148,22 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 	for g := range s.Replicas.Groups() {
 		spec.Until = append(spec.Until, max(now, s.Replicas.Reader(g).Now())+Wait.Milliseconds())
 	}
-	if _, err := s.Replicas.Commit(ctx, 0, (*directory.PutErasure)(spec)); errors.Is(err, directory.ErrConflict) {
+	if _, err := s.Replicas.Commit(ctx, directoryGroup, (*directory.PutErasure)(spec)); errors.Is(err, directory.ErrConflict) {
 		return id, overloaded("%d erasures are in progress", directory.MaxOpenErasures)
 	} else if err != nil {
 		return id, err
 	}
-	return id, replicas.Applied(s.Replicas.AwaitWrites(ctx, 0))
+	return id, replicas.Applied(s.Replicas.AwaitWrites(ctx, directoryGroup))
 }
 
 // await returns an erasure once this node's reads show nothing of the person, or after Wait.
 func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error) {
 	wait, cancel := context.WithTimeout(ctx, Wait)
 	defer cancel()
+
+	// Read the progress after each entry that the directory applies, and once more after the timeout.
 	for timedOut := false; ; {
-		dir := s.Replicas.Reader(0)
+		dir := s.Replicas.Reader(directoryGroup)
 		seen := dir.Applied()
 		p, err = s.progress(id)
 		if err != nil || timedOut && !p.Erased {
@@ -170,6 +174,8 @@ func (s *Service) await(ctx context.Context, id [16]byte) (p Progress, err error
 		}
 		timedOut = dir.WaitApplied(wait, seen+1) != nil
 	}
+
+	// Bring this node's other replicas up to date, so that the caller's next read shows the erasure.
 	for g := 1; g < s.Replicas.Groups() && err == nil; g++ {
 		err = s.catchUp(ctx, g)
 	}
@@ -186,7 +192,7 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 		k = d.ErasureKey()
 		events = d.Events()
 	}
-	if err := s.catchUp(ctx, 0); err != nil {
+	if err := s.catchUp(ctx, directoryGroup); err != nil {
 		return k, err
 	}
 	if err := s.viewDirectory(read); err != nil || k != (key{}) {
@@ -203,7 +209,7 @@ func (s *Service) key(ctx context.Context) (k key, err error) {
 		}
 		k = keyOfEvent(oldest)
 	}
-	if err := s.commit(ctx, 0, &directory.SetErasureKey{Key: k}); err != nil {
+	if err := s.commit(ctx, directoryGroup, &directory.SetErasureKey{Key: k}); err != nil {
 		return k, err
 	}
 	err = s.viewDirectory(read) // another call may have been first
@@ -218,14 +224,14 @@ func (s *Service) Get(ctx context.Context, publicID string) (Progress, error) {
 	if err != nil || PublicID(id) != publicID {
 		return Progress{}, ErrUnknown
 	}
-	if err := s.Replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := s.Replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return Progress{}, err
 	}
 	p, err := s.progress(id)
 	if !s.Replicas.MayBeBehind(ctx, err) {
 		return p, err
 	}
-	if err := s.Replicas.CatchUpToReject(ctx, 0); err != nil {
+	if err := s.Replicas.CatchUpToReject(ctx, directoryGroup); err != nil {
 		return p, err
 	}
 	return s.progress(id)
@@ -255,6 +261,7 @@ func (s *Service) open() (k key, open []*directory.Erasure) {
 		all := d.Erasures()
 		k = d.ErasureKey()
 		open = make([]*directory.Erasure, d.OpenErasures())
+		// Search from the newest erasure, and fill the result from its end, until all open erasures are found.
 		for i, left := len(all)-1, len(open); left > 0; i-- {
 			if all[i].Sequence == 0 { // it is not finished
 				left--
@@ -263,35 +270,4 @@ func (s *Service) open() (k key, open []*directory.Erasure) {
 		}
 	})
 	return k, open
-}
-
-func (s *Service) viewDirectory(f func(*directory.Directory)) error {
-	return s.Replicas.Reader(0).ViewDirectory(f)
-}
-
-func (s *Service) viewOffice(group int, f func(*boxoffice.Office)) error {
-	return s.Replicas.Reader(group).ViewOffice(f)
-}
-
-func (s *Service) viewRooms(group int, f func(*waitroom.Rooms)) error {
-	return s.Replicas.Reader(group).ViewRooms(f)
-}
-
-func (s *Service) canNote() bool { return s.Replicas.Supports(shard.LineageVersion) }
-
-func (s *Service) catchUp(ctx context.Context, group int) error {
-	return s.Replicas.CatchUp(ctx, group, replicas.Linearizable)
-}
-
-func (s *Service) commit(ctx context.Context, group int, c command.Command) error {
-	if _, err := s.Replicas.Commit(ctx, group, c); err != nil {
-		return err
-	}
-	return s.Replicas.AwaitWrites(ctx, group)
-}
-
-func (s *Service) pin(at eventRef) func() { return s.Replicas.Reader(at.group).Pin(at.event) }
-
-func (s *Service) pinRoom(group int, room uint32) func() {
-	return s.Replicas.Reader(group).PinRoom(room)
 }

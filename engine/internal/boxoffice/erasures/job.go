@@ -21,15 +21,15 @@ const (
 // job applies erasures during one term of the directory's leader.
 type job struct {
 	*Service
-	failedAt map[[16]byte]time.Time
-	rotation rotation
+	failedAt map[[16]byte]time.Time // when the last attempt failed, by erasure id
+	rotation rotation               // chooses the organizer whose turn it is
 }
 
 // Start starts the job that applies erasures while this process leads the directory. Only one process may: a second one could
 // still be searching when the caller has got its response, and erase what is created then.
 func (s *Service) Start(r *jobs.Runner) {
 	for _, n := range s.Replicas.Nodes() {
-		r.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) {
+		r.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) {
 			j := &job{Service: s, failedAt: make(map[[16]byte]time.Time)}
 			term.Poll(pollInterval, func() time.Duration { return j.applyOpen(term.Context()) })
 		})
@@ -42,19 +42,22 @@ func (j *job) applyOpen(ctx context.Context) time.Duration {
 		j.rotation = rotation{}
 		return jobs.Never
 	}
-	if j.Replicas.CatchUp(ctx, 0, replicas.Leader) != nil { // a new leader may not have applied its predecessor's progress yet
+	if j.Replicas.CatchUp(ctx, directoryGroup, replicas.Leader) != nil { // a new leader may not have applied its predecessor's progress yet
 		return jobs.Never
 	}
+
+	// Make one attempt for each open erasure. If e has erased the state, it only waits for the person's unfinished payments, and is
+	// continued directly. Otherwise the rotation chooses which erasure gets the attempt, which need not be e.
 	k, open := j.open()
 	for _, e := range open {
-		if e.Erased { // it only waits for payments
+		if e.Erased {
 			j.attempt(ctx, k, e)
 		} else if waiting := j.waiting(); len(waiting) > 0 { // reread the list, so that a new erasure need not wait for all others
 			j.attempt(ctx, k, j.rotation.next(waiting))
 		}
 	}
 	if _, left := j.open(); !slices.Equal(left, open) {
-		return 0 // the purge may be due already
+		return 0 // there was progress, so the next step may be due already
 	}
 	return jobs.Never
 }
@@ -73,12 +76,13 @@ func (j *job) isBackingOff(e *directory.Erasure) bool {
 	return failed && time.Since(at) < retryBackoff
 }
 
+// attempt applies an erasure once, unless it is backing off. k is the cluster's secret key for erasures.
 func (j *job) attempt(ctx context.Context, k key, e *directory.Erasure) {
 	if j.isBackingOff(e) || ctx.Err() != nil {
 		return
 	}
 	delete(j.failedAt, e.ID)
-	if err := apply(ctx, j.Service, k, e, j.Replicas.Reader(0).Now()); err != nil && ctx.Err() == nil {
+	if err := apply(ctx, j.Service, k, e, j.Replicas.Reader(directoryGroup).Now()); err != nil && ctx.Err() == nil {
 		j.failedAt[e.ID] = time.Now()
 		j.Logger.Warn("usher: could not complete an erasure; retrying", "erasure_id", PublicID(e.ID), "err", err)
 	}

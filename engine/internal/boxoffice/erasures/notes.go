@@ -18,29 +18,30 @@ import (
 // A restore can reuse record numbers, so each note also has a "tag" that identifies the original record. "findings" are the person's
 // records in one event.
 
+// record returns the note for a record of the event, without its tag.
 func (at eventRef) record(kind group.EraseKind, n uint32) directory.ErasedRecord {
 	return directory.ErasedRecord{Group: uint8(at.group), Kind: uint8(kind), Event: at.event, Number: n}
 }
 
 // tagOf returns a value that tells a record from another one that got the same number after a restore. A hold's tag does not
 // depend on the hold itself, which is forgotten a day after it ends.
-func tagOf(o *boxoffice.Office, r directory.ErasedRecord) uint64 {
-	kind := group.EraseKind(r.Kind)
-	e := o.Seats().Event(r.Event)
+func tagOf(o *boxoffice.Office, note directory.ErasedRecord) uint64 {
+	kind := group.EraseKind(note.Kind)
+	event := o.Seats().Event(note.Event)
 	if kind == group.EraseParty {
-		p, _ := o.Party(r.Event, r.Number)
+		p, _ := o.Party(note.Event, note.Number)
 		return uint64(p.JoinedAt)
 	}
 
 	// Each restore begins a new era with a new salt. Hash the salt of the era in which the record was made.
-	secret := e.Secret()
+	secret := event.Secret()
 	salt := [16]byte{}
-	for _, era := range e.Eras() {
+	for _, era := range event.Eras() {
 		firstOfEra := era.Booking
 		if kind == group.EraseHold {
 			firstOfEra = era.Hold
 		}
-		if uint64(r.Number) >= firstOfEra {
+		if uint64(note.Number) >= firstOfEra {
 			salt = era.Salt
 		}
 	}
@@ -67,6 +68,7 @@ func (f *findings) isNoted(o *boxoffice.Office, kind group.EraseKind, n uint32) 
 	return f.noted[r] != nil && slices.Contains(f.noted[r], tagOf(o, r))
 }
 
+// takesNotes reports whether this attempt stores notes. Only an erasure by address does, and not during a restore or an upgrade.
 func (r *run) takesNotes() bool { return r.Kind == directory.OfEmail && r.canNote() }
 
 // note stores the findings in the directory. It includes each booking's holds, since a restored state may be from before the
@@ -75,29 +77,29 @@ func (f *findings) note(ctx context.Context) error {
 	if !f.takesNotes() {
 		return nil
 	}
-	const recordsPerItem = 3
+	const recordsPerItem = 3 // a booking, its present hold, and the hold that it was sold with
 	for items := range slices.Chunk(slices.Concat(f.parties, f.holds, f.bookings), directory.MaxErasedRecords/recordsPerItem) {
-		c := &directory.NoteErased{ID: f.ID}
+		cmd := &directory.NoteErased{ID: f.ID}
 		add := func(o *boxoffice.Office, kind group.EraseKind, n uint32) {
 			r := f.at.record(kind, n)
 			r.Tag = tagOf(o, r)
-			if n != 0 && !slices.Contains(c.Records, r) {
-				c.Records = append(c.Records, r)
+			if n != 0 && !slices.Contains(cmd.Records, r) {
+				cmd.Records = append(cmd.Records, r)
 			}
 		}
 		err := f.viewOffice(f.at.group, func(o *boxoffice.Office) {
-			for _, it := range items {
-				if e := o.Seats().Event(f.at.event); it.Kind == group.EraseParty || it.Kind == group.EraseHold {
-					add(o, it.Kind, it.Number)
-				} else if it.Number <= e.Bookings() { // else the event has just been deleted
-					add(o, group.EraseBooking, it.Number)
-					add(o, group.EraseHold, e.Booking(it.Number).Hold)
-					add(o, group.EraseHold, o.Tickets(f.at.event, it.Number).SoldAs)
+			for _, item := range items {
+				if e := o.Seats().Event(f.at.event); item.Kind == group.EraseParty || item.Kind == group.EraseHold {
+					add(o, item.Kind, item.Number)
+				} else if item.Number <= e.Bookings() { // else the event has just been deleted
+					add(o, group.EraseBooking, item.Number)
+					add(o, group.EraseHold, e.Booking(item.Number).Hold)
+					add(o, group.EraseHold, o.Tickets(f.at.event, item.Number).SoldAs)
 				}
 			}
 		})
 		if err == nil {
-			err = f.commit(ctx, 0, c)
+			err = f.commit(ctx, directoryGroup, cmd)
 		}
 		if err != nil {
 			return err
@@ -115,5 +117,5 @@ func (f *findings) noteAttendee(ctx context.Context, booking uint32) error {
 	if err := f.viewOffice(f.at.group, func(o *boxoffice.Office) { r.Tag = tagOf(o, r) }); err != nil {
 		return err
 	}
-	return f.commit(ctx, 0, &directory.NoteErased{ID: f.ID, Records: []directory.ErasedRecord{r}})
+	return f.commit(ctx, directoryGroup, &directory.NoteErased{ID: f.ID, Records: []directory.ErasedRecord{r}})
 }

@@ -24,6 +24,9 @@ import (
 // A restore from a backup would bring back erased personal data, revoked API keys and removed staff. So the continuous backup stores
 // each such change as a separate "record" (Records), and a restore applies the records to the restored state machines before any node
 // starts (Reapply).
+//
+// An erasure stores only a keyed hash of the person, and "notes" that list the records that it has found. The directory, Raft group 0,
+// holds erasures, API keys and staff.
 
 // Records returns the erasures, revocations of keys and removals of staff that a continuous backup has not stored yet, so that
 // Reapply can repeat them after a restore. Each is an encoded command, and never changes.
@@ -88,7 +91,7 @@ func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 			r.revoke(c)
 		case *directory.RemoveStaff:
 			if slices.ContainsFunc(r.dir.Staff(), func(p *directory.Staff) bool { return p.ID == c.ID }) { // an older state has no list
-				r.apply(0, c)
+				r.apply(directoryGroup, c)
 			}
 		default:
 			return r.done, fmt.Errorf("%w: an erasure or a revocation is in an unknown format", fields.ErrCorrupt)
@@ -107,7 +110,8 @@ func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 	return r.done, nil
 }
 
-// decodeRecord returns nil for data that is no command.
+// decodeRecord decodes a record, which is the number of an operation followed by the command's fields. It returns nil if the data is
+// not a command.
 func decodeRecord(data []byte) command.Command {
 	if len(data) == 0 || opcode.Find(data[0], false) == nil {
 		return nil
@@ -122,7 +126,7 @@ func decodeRecord(data []byte) command.Command {
 // revoke revokes a key, if the state has it, and says so in the audit log. The other groups need no entry: no node of the new
 // cluster has ever accepted the key.
 func (r *restored) revoke(c *directory.RevokeKey) {
-	if r.apply(0, c).Count == 0 {
+	if r.apply(directoryGroup, c).Count == 0 { // nothing has changed
 		return
 	}
 	r.done.Keys = append(r.done.Keys, c.ID)
@@ -134,7 +138,8 @@ func (r *restored) audit(call, reason string) {
 	// Strings and numbers can always be encoded.
 	action, _ := json.Marshal(directory.AuditRecord{Name: "restore", Action: call, Reason: reason})
 	result, _ := json.Marshal(directory.AuditRecord{Status: http.StatusOK})
-	r.apply(0, &directory.EndAudit{Number: r.apply(0, &directory.BeginAudit{Action: string(action)}).Number, Result: string(result)})
+	begun := r.apply(directoryGroup, &directory.BeginAudit{Action: string(action)})
+	r.apply(directoryGroup, &directory.EndAudit{Number: begun.Number, Result: string(result)})
 }
 
 // erase stores an erasure and its notes in the restored directory, and applies it to all groups.
@@ -151,7 +156,7 @@ func (r *restored) erase(c *directory.PutErasure, notes []command.Command) error
 		return nil
 	}
 	for _, step := range append([]command.Command{&directory.SetErasureKey{Key: k}, c}, notes...) {
-		if err := r.apply(0, step).Err; err != nil {
+		if err := r.apply(directoryGroup, step).Err; err != nil {
 			return err
 		}
 	}
@@ -177,7 +182,8 @@ func findKey(d *directory.Directory, id [8]byte) (key, bool) {
 	return key{}, false
 }
 
-// restored is a cluster of state machines that no log drives. Their time stands still.
+// restored is a cluster of state machines that no log drives. Their time stands still. Its methods implement the interface cluster, on
+// which an erasure works.
 type restored struct {
 	machines []machine.Machine
 	dir      *directory.Directory
@@ -186,7 +192,7 @@ type restored struct {
 }
 
 func newRestored(machines []machine.Machine) *restored {
-	return &restored{machines: machines, dir: machines[0].(*machine.Directory).Dir}
+	return &restored{machines: machines, dir: machines[directoryGroup].(*machine.Directory).Dir}
 }
 
 func (r *restored) viewDirectory(f func(*directory.Directory)) error {
@@ -217,6 +223,7 @@ func (r *restored) commit(_ context.Context, group int, c command.Command) error
 	return r.apply(group, c).Err
 }
 
+// apply applies a command directly to a group's state machine, at that machine's present time.
 func (r *restored) apply(group int, c command.Command) (out command.Result) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

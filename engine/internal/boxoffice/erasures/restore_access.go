@@ -18,6 +18,9 @@ import (
 // Unlike the revocation of an API key, such a change has no record of its own in the backup. Records are never pruned, so they would
 // keep addresses and secrets beyond the retention time. Instead, the changes are found by comparing the directory's first and last
 // state in the backup. That works whichever release has made them.
+//
+// Below, "own" is a record as the restored state has it. The "other cluster" is the one that wrote the backup after the restored
+// moment, which is called the "cut". A record's revision rises with each change.
 
 // AccessHistory is what one backup location knows about the time after the restored cut. Before is its first state in that time,
 // and After its last.
@@ -99,6 +102,8 @@ func (m *accessMerge) putWebhook(own *directory.Webhook) {
 	}
 }
 
+// putOrigins removes the web origins of a venue that were removed after the cut. Origins have no revisions, so all count as revision
+// 0.
 func (m *accessMerge) putOrigins(own *directory.SetOrigins) {
 	kept := slices.DeleteFunc(slices.Clone(own.Origins), func(origin string) bool {
 		l := label{name: "origin " + origin + " of " + own.Venue, removal: "PUT /v1/venues/" + own.Venue + "/origins"}
@@ -124,6 +129,7 @@ func latest[T any](m *accessMerge, l label, own *T, ownRevision uint32, find fun
 		m.noteRepeated(l.name+" was removed", l.removal)
 		return nil
 	case revision > min(ownRevision, revisionBefore):
+		// The other cluster has changed the record. Repeat only the fields that differ from the version that it began with.
 		base := own
 		if before != nil && revisionBefore <= ownRevision {
 			base = before // the other cluster may lack a decision that the restored state has
@@ -158,7 +164,7 @@ func (m *accessMerge) noteRepeated(what, call string) {
 
 // put stores a record. That fails only if two clusters have given one address or URL to different records.
 func (m *accessMerge) put(l label, c command.Command) {
-	if err := m.apply(0, c).Err; err != nil {
+	if err := m.apply(directoryGroup, c).Err; err != nil {
 		m.unknown = append(m.unknown, fmt.Sprintf("%s is left out, because the backups contradict each other (%v)", l.name, err))
 	}
 }

@@ -18,6 +18,10 @@ import (
 // This file applies one erasure, which removes the data of a person, or of all buyers of an event. apply searches every Raft group and
 // the audit log, and then waits for the person's unfinished payments. search.go finds and erases the records of one event. Group 0 is
 // the directory, which stores the erasure's progress.
+//
+// The "subject" recognizes the person, and also holds the erasure's specification: its Kind, its Venues, and in Until the time of each
+// group after which new records are spared. An erasure by e-mail address stores "notes" of the records that it finds, so that it can
+// be repeated after a restore.
 
 // cluster is what an erasure is applied to: the replicas of a running engine, or the state machines of a restore.
 type cluster interface {
@@ -45,12 +49,15 @@ type eventRef struct {
 type run struct {
 	cluster
 	*subject
-	progress directory.AdvanceErasure
+	progress directory.AdvanceErasure // what saveProgress writes to the directory
 
 	events map[eventRef]string                 // the ids of the events in the erasure's venues
 	erased map[record]bool                     // the holds and bookings that this run has erased
 	noted  map[directory.ErasedRecord][]uint64 // the records that earlier attempts have found, with their tags
 }
+
+// directoryGroup is the number of the Raft group that stores erasures and the audit log.
+const directoryGroup = 0
 
 // record is a hold or a booking.
 type record struct {
@@ -59,25 +66,33 @@ type record struct {
 	number  uint32
 }
 
+func (at eventRef) holdRecord(number uint32) record { return record{eventRef: at, number: number} }
+
+func (at eventRef) bookingRecord(number uint32) record {
+	return record{eventRef: at, booking: true, number: number}
+}
+
 // apply takes an erasure as far as it can go. now is the directory's time, in unix ms.
-func apply(ctx context.Context, c cluster, k key, e *directory.Erasure, now int64) error {
-	r := &run{cluster: c, subject: newSubject(k, &e.ErasureSpec), events: make(map[eventRef]string), erased: make(map[record]bool), noted: notedTags(e)}
-	r.progress = directory.AdvanceErasure{ID: e.ID, Erased: e.Erased, Found: e.Found, Payments: slices.Clone(e.Payments)}
+func apply(ctx context.Context, target cluster, k key, erasure *directory.Erasure, now int64) error {
+	r := &run{cluster: target, subject: newSubject(k, &erasure.ErasureSpec), events: make(map[eventRef]string), erased: make(map[record]bool), noted: notedTags(erasure)}
+	r.progress = directory.AdvanceErasure{ID: erasure.ID, Erased: erasure.Erased, Found: erasure.Found, Payments: slices.Clone(erasure.Payments)}
 
 	// Erase the state, unless an earlier attempt has completed that.
 	var err error
-	if !e.Erased {
+	if !erasure.Erased {
 		if err = r.eraseState(ctx); err == nil && r.takesNotes() && len(r.erased) == 0 {
-			err = r.commit(ctx, 0, &directory.NoteErased{ID: e.ID})
+			// An empty note tells a later restore that this erasure took notes, and found nothing.
+			err = r.commit(ctx, directoryGroup, &directory.NoteErased{ID: erasure.ID})
 		}
 		r.progress.Erased = err == nil
 	}
 	if err == nil {
-		err = r.endPayments(ctx, now >= e.PurgeAt())
+		mustPurge := now >= erasure.PurgeAt()
+		err = r.endPayments(ctx, mustPurge)
 	}
 
 	// Save any progress, even after an error.
-	if p := &r.progress; p.Erased == e.Erased && p.Found == e.Found && slices.Equal(p.Payments, e.Payments) {
+	if p := &r.progress; p.Erased == erasure.Erased && p.Found == erasure.Found && slices.Equal(p.Payments, erasure.Payments) {
 		return err // nothing new
 	}
 	return errors.Join(err, r.saveProgress(ctx))
@@ -86,7 +101,7 @@ func apply(ctx context.Context, c cluster, k key, e *directory.Erasure, now int6
 func (r *run) saveProgress(ctx context.Context) error {
 	saved := r.progress
 	saved.Payments = slices.Clone(saved.Payments)
-	return r.commit(ctx, 0, &saved)
+	return r.commit(ctx, directoryGroup, &saved)
 }
 
 // eraseState erases in all groups. An error in one group does not stop the others. r.Until has one element for each group.
@@ -96,6 +111,8 @@ func (r *run) eraseState(ctx context.Context) error {
 	for g := 1; g < len(r.Until); g++ { // list all groups' events before erasing any, because a booking can span groups
 		events[g], errs[g] = r.listEvents(ctx, g)
 	}
+
+	// A guest has another holder id at each venue, so the subject must know all venues.
 	for _, id := range r.events {
 		r.addVenue(access.VenueOf(id))
 	}
@@ -107,7 +124,7 @@ func (r *run) eraseState(ctx context.Context) error {
 			errs[g] = fmt.Errorf("group %d: %w", g, errs[g])
 		}
 	}
-	errs[0] = r.redactAudit(ctx)
+	errs[directoryGroup] = r.redactAudit(ctx)
 	return errors.Join(errs...)
 }
 
@@ -129,6 +146,7 @@ func (r *run) listEvents(ctx context.Context, g int) (search []eventRef, err err
 	return search, err
 }
 
+// hasVenueOf reports whether an event is at one of the erasure's venues. An erasure without venues covers all of them.
 func (r *run) hasVenueOf(eventID string) bool {
 	return len(r.Venues) == 0 || slices.Contains(r.Venues, access.VenueOf(eventID))
 }
@@ -195,13 +213,15 @@ func (r *run) erase(ctx context.Context, at eventRef, items []group.EraseItem) e
 	return nil
 }
 
+// count adds an erased item to the progress, and remembers erased holds and bookings for the search of the audit log. Bookings are
+// counted by findings.commitAll, since not every booking record is visible to callers.
 func (r *run) count(at eventRef, it group.EraseItem) {
 	switch found := &r.progress.Found; it.Kind {
 	case group.EraseHold:
-		r.erased[record{at, false, it.Number}] = true
+		r.erased[at.holdRecord(it.Number)] = true
 		found.Holds++
 	case group.EraseBooking, group.EraseReference:
-		r.erased[record{at, true, it.Number}] = true
+		r.erased[at.bookingRecord(it.Number)] = true
 	case group.EraseParty, group.EraseContact:
 		found.Parties++
 	case group.EraseInvitation, group.EraseInvitationCode:

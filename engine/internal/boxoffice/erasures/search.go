@@ -10,52 +10,33 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/group"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/waitroom"
 )
 
-// This file finds a person's bookings, holds, waiting-list parties, checkouts and invitations in a Raft group, and erases them.
-// eraseEvent is the main step. There is no index by person, so each kind of record is scanned, a few at a time, and a visit method
-// decides about each record.
+// This file finds a person's bookings, holds and waiting-list parties in one event, and erases them. eraseEvent is the entry point.
+// There is no index by person, so each kind of record is scanned, a few at a time, and a visit method decides about each record by its
+// number.
 //
-// Erasing replaces the holder id with a pseudonym, and removes names and addresses. A "bundle" is a hold or booking over several
-// events, with one "part" in each. A record is "noted" if an earlier attempt of this erasure has found it.
-
-// searchAtOnce is how many records are compared under one lock of a group. That takes about a millisecond.
-const searchAtOnce = 1024
-
-// walk calls visit for the numbers from 1 to last. It releases the group's lock, which view takes, after every searchAtOnce numbers,
-// and evaluates last again.
-func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last func(S) uint32, visit func(S, uint32)) error {
-	for n, done := uint32(0), false; !done; {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		if err := view(g, func(state S) {
-			end := last(state)
-			for i := 0; i < searchAtOnce && n < end; i++ {
-				n++
-				visit(state, n)
-			}
-			done = n >= end
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
+// Erasing replaces the holder id with a pseudonym, and removes names and addresses. A "run" is one attempt to apply an erasure. Its
+// method owns tests whether a holder id or an address is covered, and is tests whether a text is the one to erase. A record is "noted"
+// if an earlier attempt has found it.
+//
+// A "bundle" is a hold or booking over several events, with one "part" in each; bundle number 0 means none. The payment for a move is
+// a booking record of its own, which callers do not see.
 
 // findings is what a search has found in one event.
 type findings struct {
 	*run
-	at eventRef
+	at eventRef // the event
 
+	// These fields list what is to be erased.
 	parties, holds, bookings []group.EraseItem
-	shown                    uint32   // how many of bookings are visible to callers: not payments for moves, nor later parts
-	bundles                  []uint32 // multi-event holds and bookings, whose parts in other events must be erased too
-	mentions                 []mention
-	parts                    []shard.Part // of the bundles that were found in another event
+	shown                    uint32       // how many of bookings are visible to callers: not payments for moves, nor later parts
+	bundles                  []uint32     // multi-event holds and bookings, whose parts in other events must be erased too
+	mentions                 []mention    // other people's orders that name the person
+	parts                    []shard.Part // this event's parts of the bundles that were found in another event
 
-	// The holds and bookings that belong to something of the person, whatever their own holder and time.
+	// These sets hold the numbers of the holds and bookings that belong to a record of the person, such as the hold of a booking. They
+	// are erased whatever their own holder and time.
 	linkedHolds, linkedBookings map[uint32]bool
 }
 
@@ -83,6 +64,31 @@ func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	return nil
 }
 
+// searchAtOnce is how many records are compared under one lock of a group. That takes about a millisecond.
+const searchAtOnce = 1024
+
+// walk calls visit for the numbers from 1 to last. It releases the group's lock, which view takes, after every searchAtOnce numbers,
+// and evaluates last again.
+func walk[S any](ctx context.Context, g int, view func(int, func(S)) error, last func(S) uint32, visit func(S, uint32)) error {
+	for n, done := uint32(0), false; !done; {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := view(g, func(state S) {
+			end := last(state)
+			for i := 0; i < searchAtOnce && n < end; i++ {
+				n++
+				visit(state, n)
+			}
+			done = n >= end
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// search scans the event's bookings, parties and holds, in that order, because a booking links parties and holds to the person.
 func (f *findings) search(ctx context.Context) error {
 	g, no := f.at.group, f.at.event
 	if err := walk(ctx, g, f.viewOffice, func(o *boxoffice.Office) uint32 { return o.Seats().Event(no).Bookings() }, f.visitBooking); err != nil {
@@ -130,12 +136,20 @@ func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 	case f.Kind == directory.OfHolder && !f.is(e.BookingHolder(n)):
 		return false // another holder's reference can be any number
 	}
+
+	// A newer booking is covered too if its payment began before the erasure.
 	c, ok := o.Seats().Checkout(b.Checkout)
 	return f.predatesErasure(b.BookedAt) || ok && c.Booking == n && f.predatesErasure(c.Began)
 }
 
+// visitBooking adds booking n and the payments for its moves to the findings, if the booking is the person's. It spares a season
+// ticket that still has a night on sale.
 func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
-	if f.linkedBookings[n] || f.inRunningSeason(o, o.Seats().Event(f.at.event).Booking(cmp.Or(o.PaidFor(f.at.event, n), n)).Bundle) {
+	if f.linkedBookings[n] {
+		return // it has been added already
+	}
+	paidBooking := cmp.Or(o.PaidFor(f.at.event, n), n) // n itself, unless n is the payment for a move
+	if f.inRunningSeason(o, o.Seats().Event(f.at.event).Booking(paidBooking).Bundle) {
 		return
 	}
 	if !f.ownsBooking(o, n) {
@@ -146,7 +160,7 @@ func (f *findings) visitBooking(o *boxoffice.Office, n uint32) {
 	for _, extra := range o.PaymentsOf(f.at.event, n) {
 		f.addBooking(o, extra)
 	}
-	if f.addBooking(o, n) && b.Bundle != 0 && f.Kind != directory.OfHolder { // all parts have one holder
+	if f.addBooking(o, n) && b.Bundle != 0 && f.Kind != directory.OfHolder { // an erasure by holder id finds the other parts by itself
 		f.bundles = append(f.bundles, b.Bundle)
 	}
 }
@@ -179,6 +193,7 @@ func (f *findings) isPersonal(order *boxoffice.Order, holder []byte) bool {
 	return f.is(reference) || isAddress(reference) && (f.hash(reference) == f.hash([]byte(order.Email)) || f.hash(reference) == f.hash(holder))
 }
 
+// visitParty adds party n of the waiting list to the findings, if it is the person's.
 func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	p, ok := o.Party(f.at.event, n)
 	holder := []byte(p.Holder)
@@ -192,16 +207,28 @@ func (f *findings) visitParty(o *boxoffice.Office, n uint32) {
 	}
 }
 
+// visitHold adds hold n to the findings if it is the person's, or belongs to a record that was found before.
 func (f *findings) visitHold(o *boxoffice.Office, n uint32) {
 	h, ok := o.Seats().Event(f.at.event).Hold(n)
-	if ok && (f.isNoted(o, group.EraseHold, n) || f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "") && !f.inRunningSeason(o, h.Bundle())) {
-		f.addHold(h, n)
-		if f.Kind == directory.OfEvent && h.State() != inventory.HoldBooked && h.Bundle() != 0 && o.PriceTerms(f.at.event, n).Package != nil {
-			f.bundles = append(f.bundles, h.Bundle()) // the erasures of its earlier nights may have spared it
-		}
-	} else {
+	if !ok || !f.ownsHold(o, h, n) {
 		f.visitLinkedHold(o, n)
+		return
 	}
+	f.addHold(h, n)
+
+	// The erasures of a package's earlier nights may have spared an unpaid hold, so erase its other parts too.
+	isUnpaidBundle := h.State() != inventory.HoldBooked && h.Bundle() != 0
+	if f.Kind == directory.OfEvent && isUnpaidBundle && o.PriceTerms(f.at.event, n).Package != nil {
+		f.bundles = append(f.bundles, h.Bundle())
+	}
+}
+
+// ownsHold reports whether the erasure covers hold h, whose number is n.
+func (f *findings) ownsHold(o *boxoffice.Office, h inventory.Hold, n uint32) bool {
+	if f.isNoted(o, group.EraseHold, n) {
+		return true
+	}
+	return f.predatesErasure(h.HeldAt()) && f.owns(h.Holder(), "") && !f.inRunningSeason(o, h.Bundle())
 }
 
 // visitLinkedHold adds hold n if it belongs to a booking or a party that was found before. Each move gives a booking another hold.
@@ -217,244 +244,4 @@ func (f *findings) addHold(h inventory.Hold, n uint32) {
 	if !isErased(h.Holder()) && !h.Pending() {
 		f.holds = append(f.holds, group.EraseItem{Kind: group.EraseHold, Number: n, Holder: f.pseudonym(h.Holder())})
 	}
-}
-
-// eraseOtherParts erases what the bundles that were found have in the other events of the erasure's venues.
-func (f *findings) eraseOtherParts(ctx context.Context) error {
-	var others []*findings
-	in := func(at eventRef) *findings {
-		i := slices.IndexFunc(others, func(other *findings) bool { return other.at == at })
-		if i < 0 {
-			i = len(others)
-			others = append(others, f.newFindings(at))
-		}
-		return others[i]
-	}
-	for _, n := range f.bundles {
-		if err := f.findOtherParts(n, in); err != nil {
-			return err
-		}
-	}
-	for _, other := range others {
-		if err := other.eraseParts(ctx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// eraseParts erases f.parts, with their holds and payments.
-func (f *findings) eraseParts(ctx context.Context) error {
-	defer f.pin(f.at)()
-	count := func(*boxoffice.Office) uint32 { return uint32(len(f.parts)) }
-	if err := walk(ctx, f.at.group, f.viewOffice, count, func(o *boxoffice.Office, i uint32) { f.addPart(o, f.parts[i-1]) }); err != nil {
-		return err
-	}
-	if err := f.searchHolds(ctx, f.visitLinkedHold); err != nil {
-		return err
-	}
-	return f.commitAll(ctx)
-}
-
-// findOtherParts adds the parts of bundle n of this group to the findings of their events.
-func (f *findings) findOtherParts(n uint32, in func(eventRef) *findings) error {
-	var b shard.BundleInfo
-	if err := f.viewOffice(f.at.group, func(o *boxoffice.Office) { b, _ = o.Seats().Bundle(n) }); err != nil {
-		return err
-	}
-	home := shard.Txn{Home: uint16(f.at.group), Bundle: n}
-	if b.Home != 0 {
-		home = shard.Txn{Home: b.Home, Bundle: b.At}
-	}
-	groups := []int{int(home.Home)} // the home group coordinates the bundle, and knows its other groups
-	for i := 0; i < len(groups); i++ {
-		g := groups[i]
-		if err := f.viewOffice(g, func(o *boxoffice.Office) {
-			b, _ = o.Seats().JoinedBundle(home)
-			if i == 0 {
-				b, _ = o.Seats().Bundle(home.Bundle)
-			}
-			for _, p := range b.Parts {
-				if at := (eventRef{g, p.Event}); p.Group == 0 && at != f.at && f.events[at] != "" { // Group 0 means g itself
-					other := in(at)
-					other.parts = append(other.parts, p)
-				} else if p.Group != 0 && !slices.Contains(groups, int(p.Group)) {
-					groups = append(groups, int(p.Group))
-				}
-			}
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (f *findings) addPart(o *boxoffice.Office, p shard.Part) {
-	f.linkedHolds[p.Hold] = true
-	if p.Booking != 0 {
-		for _, n := range append(slices.Clip(o.PaymentsOf(p.Event, p.Booking)), p.Booking) {
-			f.addBooking(o, n)
-		}
-	}
-}
-
-// eraseCheckouts erases the orders of payments that have made no booking, with their holds. Options stay while their payment is in
-// progress, because providers need them for retries: see endPayments.
-func (r *run) eraseCheckouts(ctx context.Context, g int) error {
-	// List the checkouts that still have an order or provider options.
-	var numbers []uint32
-	if err := r.viewOffice(g, func(o *boxoffice.Office) {
-		searched := func(event uint32) bool { return r.searches(eventRef{g, event}) }
-		numbers = o.UnpaidCheckoutsOf(searched)
-		for c := range o.Seats().OpenCheckouts(0) {
-			if len(c.Options) > 0 && searched(c.Event) && o.UnpaidOrder(c.Number) == nil {
-				numbers = append(numbers, c.Number)
-			}
-		}
-	}); err != nil {
-		return err
-	}
-
-	// Find the person's among them, and erase those.
-	var items []group.EraseItem
-	var holds []*findings
-	known := len(r.progress.Payments)
-	if err := walk(ctx, g, r.viewOffice, func(*boxoffice.Office) uint32 { return uint32(len(numbers)) }, func(o *boxoffice.Office, i uint32) {
-		var hold *findings
-		items, hold = r.visitCheckout(o, g, numbers[i-1], items)
-		if hold != nil {
-			holds = append(holds, hold)
-		}
-	}); err != nil {
-		return err
-	}
-	if len(r.progress.Payments) > known { // save first, because they cannot be found again once their holds are erased
-		if err := r.saveProgress(ctx); err != nil {
-			return err
-		}
-	}
-	for _, f := range holds {
-		if err := f.commitAll(ctx); err != nil {
-			return err
-		}
-	}
-	return r.erase(ctx, eventRef{group: g}, items)
-}
-
-// visitCheckout appends the items that erase checkout n, if it is the person's. It also returns findings with the checkout's hold, if
-// the search of the event would miss that hold.
-func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.EraseItem) (_ []group.EraseItem, hold *findings) {
-	c, known := o.Seats().Checkout(n)
-	order := o.UnpaidOrder(n)
-	if !known { // nothing tells whose order it is, and it can no longer become that of a booking
-		return append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n}), nil
-	}
-	f := &findings{run: r, at: eventRef{g, c.Event}}
-	if !r.searches(f.at) || !f.predatesErasure(c.Began) {
-		return items, nil
-	}
-
-	// If the holder is not the person, the order or the provider options may still identify them.
-	var holder []byte
-	h, held := o.Seats().Event(c.Event).Hold(c.Hold)
-	if held {
-		holder = h.Holder()
-	}
-	if owned := r.owns(holder, ""); !owned && held {
-		if !r.isMentioned(c.Options) && (order == nil || !r.owns(nil, order.Email)) && !f.isNoted(o, group.EraseHold, c.Hold) {
-			return items, nil
-		}
-		f.addHold(h, c.Hold)
-		if h.Bundle() != 0 {
-			f.bundles = append(f.bundles, h.Bundle())
-		}
-		hold = f
-	}
-
-	// Erase the order, or only its personal details.
-	switch {
-	case order == nil:
-	case !held || f.isPersonal(order, holder): // without its hold it can no longer be booked
-		items = append(items, group.EraseItem{Kind: group.EraseUnpaidOrder, Number: n})
-	default:
-		items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
-	}
-
-	// The provider needs the options until the payment ends, so track the checkout for later. If too many are tracked, erase the
-	// options now.
-	switch at := (directory.CheckoutAt{Group: uint16(g), Number: n}); {
-	case len(c.Options) == 0 || slices.Contains(r.progress.Payments, at):
-	case !held && r.Kind != directory.OfEvent && !r.isMentioned(c.Options): // it may be anybody's
-	case len(r.progress.Payments) < directory.MaxErasurePayments:
-		r.progress.Payments = append(r.progress.Payments, at)
-	default:
-		items = append(items, group.EraseItem{Kind: group.EraseOptions, Number: n})
-	}
-	return items, hold
-}
-
-// eraseInvitations erases in the waiting rooms of some events of a group.
-func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) error {
-	seen := make(map[uint32]bool)
-	for _, at := range events {
-		var room uint32
-		var roomEvents []uint32
-		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
-			no, ok := rs.ForEvent(at.event)
-			if left, archived := rs.Archived(no); ok && !seen[no] && (!archived || left.Invitations > 0) {
-				room = no
-				roomEvents = slices.Clone(rs.EventsWith(at.event))
-				seen[no] = true
-			}
-		}); err != nil {
-			return err
-		}
-		if covered, err := r.coversRoom(g, roomEvents); err != nil {
-			return err
-		} else if !covered {
-			continue
-		}
-		if err := r.eraseInRoom(ctx, at, room); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// eraseInRoom erases invitations in the waiting room of an event.
-func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
-	defer r.pinRoom(at.group, room)()
-	var items []group.EraseItem
-	if err := walk(ctx, at.group, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
-		v, ok := rs.Room(room).InvitationAt(n)
-		switch code, holder := []byte(v.Code), []byte(v.Holder); {
-		case !ok:
-		case r.is(code) || r.Kind == directory.OfEvent && isAddress(code):
-			items = append(items, group.EraseItem{Kind: group.EraseInvitationCode, Number: n})
-		case len(holder) > 0 && !isErased(holder) && r.owns(holder, ""):
-			items = append(items, group.EraseItem{Kind: group.EraseInvitation, Number: n, Holder: r.pseudonym(holder)})
-		}
-	}); err != nil {
-		return err
-	}
-	return r.erase(ctx, at, items)
-}
-
-// coversRoom reports whether the invitations for these events may be erased. Those of a series are needed until the sales of all its
-// events that the erasure does not search have ended.
-func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
-	if len(events) == 0 {
-		return false, nil
-	}
-	err = r.viewOffice(g, func(o *boxoffice.Office) {
-		covered = !slices.ContainsFunc(events, func(no uint32) bool {
-			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && r.isOnSale(o, eventRef{g, no})
-		})
-	})
-	return covered, err
-}
-
-func (r *run) isOnSale(o *boxoffice.Office, at eventRef) bool {
-	end := o.Seats().Facts(at.event).OffsaleAt
-	return end == 0 || end > max(o.Seats().Now(), r.Until[at.group])
 }

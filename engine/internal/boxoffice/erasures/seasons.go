@@ -15,6 +15,9 @@ import (
 // This file handles season tickets in an erasure of personal data. A season ticket is a "bundle": one booking over several events
 // ("nights"), usually sold as a package. A "renewal" holds the same seats for its subscriber in the next season, and may be in any
 // Raft group. "findings" are the person's records in one event.
+//
+// f.linkedBookings holds the numbers of the person's bookings in that event, and f.events lists the events at the erasure's venues. A
+// "campaign" is the stored request to renew one package.
 
 // inRunningSeason reports whether the erasure of an event must spare a bundle, because another of its nights is still on sale. That
 // applies to packages, and to bookings whose nights have changed independently. Their buyers are erased with their last night.
@@ -30,6 +33,8 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 	if !slices.ContainsFunc(b.Parts, isOtherOnSale) { // first, because the first night may be evicted
 		return false
 	}
+
+	// The terms of the hold with which the first night was sold tell whether it is a package.
 	first := b.Parts[0]
 	if first.Booking != 0 {
 		first.Hold = o.SoldAs(first.Event, first.Booking)
@@ -43,7 +48,10 @@ func (f *findings) inRunningSeason(o *boxoffice.Office, bundle uint32) bool {
 // The order of the steps leaves no gap for a payment. Once a hold is erased, no new order gets those details (see
 // boxoffice.PayOrder.CopiedFrom). An earlier order then waits for its payment, or else it has become a booking.
 func (f *findings) eraseRenewals(ctx context.Context) error {
-	for g := 1; f.Kind != directory.OfEvent && len(f.linkedBookings) > 0 && g < len(f.Until); g++ {
+	if f.Kind == directory.OfEvent || len(f.linkedBookings) == 0 {
+		return nil
+	}
+	for g := 1; g < len(f.Until); g++ { // Until has one element for each group, and group 0 has no events
 		found, err := f.eraseRenewalsIn(ctx, g)
 		if err != nil {
 			return err
@@ -54,6 +62,7 @@ func (f *findings) eraseRenewals(ctx context.Context) error {
 		if err := f.eraseOrdersOfRenewals(ctx, g); err != nil {
 			return err
 		}
+		// An order may have become a booking meanwhile, so search once more.
 		if _, err := f.eraseRenewalsIn(ctx, g); err != nil {
 			return err
 		}
@@ -63,20 +72,20 @@ func (f *findings) eraseRenewals(ctx context.Context) error {
 
 // eraseRenewalsIn erases the holds and bookings of the renewals in one group, and reports whether it has any.
 func (f *findings) eraseRenewalsIn(ctx context.Context, g int) (found bool, _ error) {
-	var holds []*findings
+	var toErase []*findings
 	_ = f.viewOffice(g, func(o *boxoffice.Office) { // a halted group fails its own search, so the erasure is retried
 		for campaign := range o.Campaigns() {
 			for _, n := range slices.Sorted(maps.Keys(f.linkedBookings)) {
-				holds = f.appendRenewal(holds, o, g, o.RenewalFor(campaign, f.subscription(n)))
+				toErase = f.appendRenewal(toErase, o, g, o.RenewalFor(campaign, f.subscription(n)))
 			}
 		}
 	})
-	for _, h := range holds {
+	for _, h := range toErase {
 		if err := h.commitAll(ctx); err != nil {
 			return true, err
 		}
 	}
-	return len(holds) > 0, nil
+	return len(toErase) > 0, nil
 }
 
 // eraseOrdersOfRenewals erases the orders that wait for the payment of a renewal in one group.
@@ -89,7 +98,7 @@ func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 			if !known || f.events[eventRef{g, c.Event}] == "" || !f.ownsRenewed(o.UnpaidOrder(n).Email) {
 				continue
 			}
-			if of := o.RenewalOfHold(c.Event, c.Hold); of != nil && f.linkedBookings[of.From.Booking] && of.From == f.subscription(of.From.Booking) {
+			if renewal := o.RenewalOfHold(c.Event, c.Hold); renewal != nil && f.linkedBookings[renewal.From.Booking] && renewal.From == f.subscription(renewal.From.Booking) {
 				items = append(items, group.EraseItem{Kind: group.EraseUnpaidDetails, Number: n})
 			}
 		}
@@ -99,6 +108,7 @@ func (f *findings) eraseOrdersOfRenewals(ctx context.Context, g int) error {
 	return f.erase(ctx, eventRef{group: g}, items)
 }
 
+// subscription returns the reference by which a renewal names one of this event's bookings.
 func (f *findings) subscription(booking uint32) boxoffice.Subscription {
 	return boxoffice.Subscription{Group: uint32(f.at.group), Event: f.at.event, Booking: booking}
 }
@@ -108,10 +118,11 @@ func (r *run) ownsRenewed(email string) bool {
 	return r.Kind == directory.OfHolder || email == "" || r.is([]byte(email))
 }
 
-// appendRenewal appends findings for a renewal's booking and holds to holds. renewal may be nil.
-func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, renewal *boxoffice.Renewal) []*findings {
+// appendRenewal appends the findings for a renewal in group g to toErase: its booking, if that is the subscriber's, and its holds.
+// renewal may be nil.
+func (r *run) appendRenewal(toErase []*findings, o *boxoffice.Office, g int, renewal *boxoffice.Renewal) []*findings {
 	if renewal == nil {
-		return holds
+		return toErase
 	}
 	ownsBooking := renewal.Booking != 0 && r.ownsRenewed(o.Order(renewal.Event, renewal.Booking).Email)
 	if at := (eventRef{g, renewal.Event}); ownsBooking && r.events[at] != "" {
@@ -120,7 +131,7 @@ func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, renew
 		if b := o.Seats().BundleOf(renewal.Event, renewal.Booking); b.Number != 0 {
 			f.bundles = append(f.bundles, b.Number)
 		}
-		holds = append(holds, f)
+		toErase = append(toErase, f)
 	}
 	for event, n := range o.HoldsOfRenewal(renewal) {
 		if h, ok := o.Seats().Event(event).Hold(n); ok && (ownsBooking || h.State() != inventory.HoldBooked) && r.events[eventRef{g, event}] != "" {
@@ -129,8 +140,8 @@ func (r *run) appendRenewal(holds []*findings, o *boxoffice.Office, g int, renew
 			if h.Bundle() != 0 {
 				f.bundles = append(f.bundles, h.Bundle())
 			}
-			holds = append(holds, f)
+			toErase = append(toErase, f)
 		}
 	}
-	return holds
+	return toErase
 }

@@ -66,7 +66,7 @@ func (s *Service) lock(ctx context.Context, organizer []string) (unlock func(), 
 // rotation schedules erasures round-robin: by their first venue, and then by their whole list of venues. So an organizer gets
 // no more turns than it has venues, however many keys it has. The zero value is ready to use.
 type rotation struct {
-	turns         int
+	turns         int            // how many turns have been given
 	venues, lists map[string]int // the number of the last turn, by first venue and by list of venues
 }
 
@@ -77,6 +77,8 @@ func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
 		r.venues = make(map[string]int)
 		r.lists = make(map[string]int)
 	}
+
+	// Choose the erasure whose first venue has waited longest for a turn and, after that, whose list of venues has.
 	venue := func(e *directory.Erasure) string { return cmp.Or(e.Venues...) }
 	list := func(e *directory.Erasure) string { return strings.Join(e.Venues, ",") }
 	e := slices.MinFunc(waiting, func(a, b *directory.Erasure) int {
@@ -85,6 +87,7 @@ func (r *rotation) next(waiting []*directory.Erasure) *directory.Erasure {
 		}
 		return r.lists[list(a)] - r.lists[list(b)]
 	})
-	r.venues[venue(e)], r.lists[list(e)] = r.turns, r.turns
+	r.venues[venue(e)] = r.turns
+	r.lists[list(e)] = r.turns
 	return e
 }

@@ -15,16 +15,21 @@ import (
 // This file recognizes the person whom an erasure is about, its "subject". The erasure must not itself store the holder id or e-mail
 // address that it removes, so it stores a keyed hash, and each candidate text is hashed for comparison. An erased holder id is
 // replaced with a pseudonym.
+//
+// An erasure is of one of three kinds: by holder id, by e-mail address, or of all buyers of an event. A "guest" is a buyer without an
+// account, whose holder id at each venue is derived from their confirmed address.
 
 // key is the cluster's secret for everything that an erasure stores about a person.
 type key [32]byte
 
+// sum returns the HMAC of some texts. purpose keeps the hashes of different uses apart.
 func (k key) sum(purpose string, pieces ...string) [32]byte {
 	h := hmac.New(sha256.New, k[:])
 	h.Write([]byte(strings.Join(append([]string{purpose}, pieces...), "\x00")))
 	return [32]byte(h.Sum(nil))
 }
 
+// id identifies the key without revealing it.
 func (k key) id() [8]byte {
 	sum := k.sum("id")
 	return [8]byte(sum[:])
@@ -37,8 +42,8 @@ func keyOfEvent(p *directory.Placement) key { return key(p.Create.Secret).sum("e
 // subject recognizes the person of one erasure, by a keyed hash. Use it from one goroutine.
 type subject struct {
 	*directory.ErasureSpec
-	hashes, pseudonyms hash.Hash // keyed for this erasure alone, so that two erasures of one person look unrelated
-	buf                [32]byte
+	hashes, pseudonyms hash.Hash       // keyed for this erasure alone, so that two erasures of one person look unrelated
+	buf                [32]byte        // reused for the result of digest
 	guestIDs           map[string]bool // the holder ids that confirming the address gives, at the venues in scope
 }
 

@@ -22,6 +22,10 @@ import (
 
 // This file turns a change of an event's settings into one command for its group's log, and collects warnings for the caller. Settings
 // count against the venue's quota, which is reserved before the command is committed.
+//
+// ref is this node's copy of the event before the change, and "next" is its settings afterwards. "Meta" is the encoded settings. A
+// command is "Priced" if it changes prices. A "channel" keeps seats for buyers who know its key. Vouchers are stored either in the
+// settings or in a separate list of the event.
 
 // Change is a change of an event's settings.
 type Change struct {
@@ -34,19 +38,20 @@ type Change struct {
 // PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
 // The caller sets the command's key.
 func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change Change) (*boxoffice.ChangeEvent, []chart.Problem, error) {
-	p, err := m.plan(ctx, ref, change)
+	planned, err := m.plan(ctx, ref, change)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := m.reserveRoom(ctx, &p.room); err != nil {
+	if err := m.reserveRoom(ctx, &planned.room); err != nil {
 		return nil, nil, err
 	}
-	if err := m.storeRoomRules(ctx, &p.room); err != nil {
+	if err := m.storeRoomRules(ctx, &planned.room); err != nil {
 		return nil, nil, err
 	}
-	return p.cmd, p.warnings, m.reserve(ctx, ref, p.cmd.Meta, p.cmd.Priced, directory.Footprint{})
+	return planned.cmd, planned.warnings, m.reserve(ctx, ref, planned.cmd.Meta, planned.cmd.Priced, directory.Footprint{})
 }
 
+// plannedChange is a change that has passed its checks, but has reserved no quota yet.
 type plannedChange struct {
 	cmd      *boxoffice.ChangeEvent
 	next     *settings.Settings // with the vouchers as the change has left them, wherever they are stored
@@ -57,13 +62,13 @@ type plannedChange struct {
 // plan validates a change, and builds its command and its warnings. It reserves no quota, so previews use it too.
 func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
 	// Apply the change to a copy of the settings.
-	edit, shown, err := vouchers.Begin(ctx, ref, change.Vouchers)
+	voucherEdit, editableVouchers, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {
 		return nil, err
 	}
 	cmd := &boxoffice.ChangeEvent{Event: ref.No, IfVersion: ref.Version, Override: change.Override && ref.Settings.Guarantees()}
 	next, err := m.changed(ctx, ref, func(spec *eventspec.Spec) error {
-		spec.Vouchers = shown
+		spec.Vouchers = editableVouchers
 		return change.Apply(spec)
 	}, &cmd.Channels)
 	if err != nil {
@@ -91,11 +96,11 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if err != nil {
 		return nil, err
 	}
-	taken, err := channelWarnings(ctx, ref, cmd.Channels)
+	seatWarnings, err := channelWarnings(ctx, ref, cmd.Channels)
 	if err != nil {
 		return nil, err
 	}
-	if err := edit.Finish(ctx, next, cmd); err != nil {
+	if err := voucherEdit.Finish(ctx, next, cmd); err != nil {
 		return nil, err
 	}
 	if len(fields.Append(nil, cmd)) > boxoffice.MaxCommand {
@@ -116,7 +121,7 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	if !maps.Equal(next.Prices, ref.Settings.Prices) {
 		warnings = append(warnings, next.PriceWarnings(ref.Chart.Shown().Chart())...)
 	}
-	return &plannedChange{cmd, next, slices.Concat(warnings, taken, edit.Warnings(next)), room}, nil
+	return &plannedChange{cmd: cmd, next: next, warnings: slices.Concat(warnings, seatWarnings, voucherEdit.Warnings(next)), room: room}, nil
 }
 
 // SpecOf returns a copy of an event's settings for a change. It lists every channel, but only with its presale, not its seats or its
@@ -185,6 +190,8 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 			return err
 		}
 	}
+
+	// EventID derives an id from the settings' venue, date and time. If it differs, the event moves, and its new time must be free.
 	if next.EventID() == was.EventID() {
 		return nil
 	}

@@ -23,6 +23,9 @@ import (
 // This file plans the move of an event to another chart, or seat map, while it may be on sale. Seats that stay keep their internal
 // numbers, so holds and bookings remain valid. A chart's "plan" is the form in which the state machine searches it for the best seats.
 // Charts and plans are identified by their SHA-256 "sums".
+//
+// ref is this node's copy of the event before the move. The event's chart "grows": its index still has the seats that were removed,
+// and Shown returns the chart as buyers see it.
 
 // Move says which chart an event moves to. Renamed and RenamedCategories map old seat ids and category names to new ones. The fields
 // are documented at engine.ChartChange.
@@ -59,8 +62,12 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 	newChart := move.index
 	next := move.next
 	cmd.Chart = move.sum
-	cmd.Priced = !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart)
-	cmd.Priced = cmd.Priced || len(to.Renamed) > 0 && ref.Settings.Series != "" // season passes go by the seat ids of their sale
+
+	// Priced tells the state machine that existing sales need the present settings and chart. That also applies to renamed seats in a
+	// series, because season passes go by the seat ids of their sale.
+	changesPrices := !ref.Settings.SamePrices(next) || !sameCategories(ref.Chart, newChart)
+	renamesSeatsInSeries := len(to.Renamed) > 0 && ref.Settings.Series != ""
+	cmd.Priced = changesPrices || renamesSeatsInSeries
 	cmd.Meta, err = next.Encode()
 	if err != nil {
 		return nil, nil, err
@@ -91,10 +98,10 @@ func (m *Manager) PlanChart(ctx context.Context, ref *catalog.Event, to Move) (_
 
 // chartMove is what an event would have after its move to another chart.
 type chartMove struct {
-	sum    [32]byte // zero for an upload
-	plan   *shard.Chart
-	index  *chart.Index // of the new chart, in which existing seats keep their numbers: see chart.Grown
-	next   *settings.Settings
+	sum    [32]byte           // zero for an upload
+	plan   *shard.Chart       // the encoded seating plan
+	index  *chart.Index       // of the new chart, in which existing seats keep their numbers: see chart.Grown
+	next   *settings.Settings // the event's settings on the new chart
 	merged []boxoffice.MergedCategory
 }
 
@@ -139,7 +146,7 @@ func (m *Manager) checkChart(ctx context.Context, ref *catalog.Event, to Move) (
 	if err := checkCurrency(ctx, ref, next.Pricing().Currency()); err != nil {
 		return nil, err
 	}
-	return &chartMove{sum, plan, grown, next, merged}, nil
+	return &chartMove{sum: sum, plan: plan, index: grown, next: next, merged: merged}, nil
 }
 
 // mergedCategories lists the categories that were renamed to an existing name, and so got its number. Numbers count from 1.
@@ -173,7 +180,8 @@ func sameLabel(old, next *chart.Index, seat uint32) bool {
 	return old.Seat(seat).Number == next.Seat(seat).Number && old.Row(seat) == next.Row(seat) && old.Section(seat) == next.Section(seat)
 }
 
-// renamedPlaces lists the seats and areas whose ids, labels or categories differ between the two charts.
+// renamedPlaces lists the seats and areas whose ids, labels or categories differ between the two charts. A seat's code is its number,
+// and an area's code packs its number with the quantity 1.
 func renamedPlaces(old, next *chart.Index) (codes []uint32) {
 	for seat := range uint32(old.Len()) {
 		if old.ID(seat) != next.ID(seat) || old.Category(seat) != next.Category(seat) || !sameLabel(old, next, seat) {

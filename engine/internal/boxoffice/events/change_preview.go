@@ -63,19 +63,19 @@ func differences(path []string, from, to json.RawMessage) (found []preview.Diffe
 	if slices.Equal(from, to) {
 		return nil
 	}
-	var a, b map[string]json.RawMessage
-	_, _ = json.Unmarshal(from, &a), json.Unmarshal(to, &b) // a map stays nil if its value is not an object
-	isAmount := len(a) == 2 && a["amount"] != nil && a["currency"] != nil
-	neitherIsObject := a == nil && b == nil
+	var fromFields, toFields map[string]json.RawMessage
+	_, _ = json.Unmarshal(from, &fromFields), json.Unmarshal(to, &toFields) // a map stays nil if its value is not an object
+	isAmount := len(fromFields) == 2 && fromFields["amount"] != nil && fromFields["currency"] != nil
+	neitherIsObject := fromFields == nil && toFields == nil
 	isAddedOrRemovedEntry := len(path) > 1 && (from == nil || to == nil)
 	if isAmount || neitherIsObject || isAddedOrRemovedEntry {
 		return []preview.Difference{{Path: path, From: from, To: to}}
 	}
 	names := map[string]json.RawMessage{}
-	maps.Copy(names, a)
-	maps.Copy(names, b)
+	maps.Copy(names, fromFields)
+	maps.Copy(names, toFields)
 	for _, name := range input.SortedKeys(names) {
-		found = append(found, differences(append(slices.Clip(path), name), a[name], b[name])...)
+		found = append(found, differences(append(slices.Clip(path), name), fromFields[name], toFields[name])...)
 	}
 	return found
 }
@@ -90,7 +90,7 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 		if c.End {
 			found = append(found, preview.Difference{Path: []string{"channels", c.Name}, From: json.RawMessage("{}")})
 		} else if c.Hash != [16]byte{} && c.Hash != ev.KeyOf(c.Name) {
-			note("key", "true")
+			note("key", "true") // the channel gets a new key, which is not shown
 		}
 
 		// List the seats that the change gives the channel: the named seats, and the optional seats that it can get.
@@ -102,7 +102,7 @@ func channelDifferences(ev *inventory.Event, changes inventory.ChannelChanges) (
 			}
 		}
 
-		// Compare them with the seats that the channel has now.
+		// Compare them with the seats that the channel has now. The number removed follows from had + added - removed = after.
 		had := counts[c.Name]
 		after := len(seats)
 		added := len(slices.DeleteFunc(seats, func(seat uint32) bool { return ev.KeptFor(seat) == c.Name }))

@@ -17,6 +17,9 @@ import (
 
 // This file deletes events and charts. The directory, which is Raft group 0, lists all events and charts. An event's "placement" there
 // says which other group holds its seats and bookings.
+//
+// A placement's "nonce" tells it from earlier events that had the same id. replicas.Applied marks an error that occurs after the
+// deletion has taken effect.
 
 // Delete deletes an event in two steps. First its group, which has the bookings, accepts or rejects the deletion. Then the
 // directory (group 0) removes the event. If the second step fails, it is completed by a retry, by the creation of an event with
@@ -25,7 +28,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
 		return err
 	}
-	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}
 
@@ -33,7 +36,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	cmd := &boxoffice.DeleteEvent{ID: id, Key: key.OfSubject(id)}
 	var placement *directory.Placement
 	done := false
-	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		placement = d.Placement(id)
 		done = d.HasDeleted(d.Now(), cmd.Key)
 	}); err != nil || done {
@@ -54,7 +57,7 @@ func (m *Manager) Delete(ctx context.Context, id string, key txn.Key) error {
 	} else if err != nil {
 		return err
 	}
-	if _, err := m.Replicas.Commit(replicas.WithoutCaller(ctx), 0, (*directory.RemoveEvent)(cmd)); err != nil {
+	if _, err := m.Replicas.Commit(replicas.WithoutCaller(ctx), directoryGroup, (*directory.RemoveEvent)(cmd)); err != nil {
 		return replicas.Applied(err)
 	}
 	return replicas.Applied(m.forget(ctx, id, int(placement.Group)))
@@ -66,7 +69,7 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 		return err
 	}
 	// The directory must know which charts the events are on, also those that moved before the cluster was upgraded.
-	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}
 	for group := 1; group < m.Replicas.Groups(); group++ {
@@ -84,20 +87,21 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	}
 	cmd := &directory.DeleteChart{ChartID: chartID, By: m.Venues(ctx), OldVersions: oldVersions}
 	cmd.Key = key.OrRandom(chartID + " " + strconv.FormatBool(oldVersions))
-	if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
+	if _, err := m.Replicas.Commit(ctx, directoryGroup, cmd); err != nil {
 		if i := m.Catalog.Identity(ctx); i != nil && len(i.Venues) < len(cmd.By) && errors.Is(err, directory.ErrChartInUse) {
 			return directory.ErrChartInUse // omit the event's id, which may be of a venue that the caller's web origin may not access
 		}
 		return err
 	}
-	return replicas.Applied(m.forget(ctx, "", 0))
+	const noEvent = ""
+	return replicas.Applied(m.forget(ctx, noEvent, directoryGroup))
 }
 
 // checkDraftOwner rejects a caller who may not delete the draft of a chart id, if there is one. The state machine checks only the
 // venues that share the caller's quotas, and a web origin or an event scope can limit the caller to fewer.
 func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
 	var draft *directory.Draft
-	err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })
+	err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { draft, _ = d.Draft(chartID, nil) })
 	if err != nil || draft == nil {
 		return err
 	}
@@ -107,7 +111,7 @@ func (m *Manager) checkDraftOwner(ctx context.Context, chartID string) error {
 // forget frees what this process has cached of an event that has changed in a group, and of deleted charts. Other nodes do that
 // at their next poll.
 func (m *Manager) forget(ctx context.Context, id string, group int) error {
-	if err := cmp.Or(m.Replicas.AwaitWrites(ctx, group), m.Replicas.AwaitWrites(ctx, 0)); err != nil {
+	if err := cmp.Or(m.Replicas.AwaitWrites(ctx, group), m.Replicas.AwaitWrites(ctx, directoryGroup)); err != nil {
 		return err
 	}
 	if ref := m.Catalog.Cached(id); ref != nil {
@@ -119,21 +123,21 @@ func (m *Manager) forget(ctx context.Context, id string, group int) error {
 
 // finishDeletion removes an event from the directory if its group has deleted it, and reports whether the id is free.
 func (m *Manager) finishDeletion(ctx context.Context, id string) (free bool, err error) {
-	if err := m.Replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return false, err
 	}
-	var l *directory.Listed
-	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { l = d.Listed(id) })
-	if err != nil || l == nil {
+	var listed *directory.Listed
+	err = m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { listed = d.Listed(id) })
+	if err != nil || listed == nil {
 		return err == nil, err
 	}
-	if err := m.Replicas.CatchUp(ctx, int(l.Group), replicas.Linearizable); err != nil {
+	if err := m.Replicas.CatchUp(ctx, int(listed.Group), replicas.Linearizable); err != nil {
 		return false, err
 	}
 	var cmd boxoffice.DeleteEvent
-	if err := m.Replicas.Reader(int(l.Group)).ViewOffice(func(o *boxoffice.Office) { cmd, free = o.Deletion(id, l.Nonce) }); err != nil || !free {
+	if err := m.Replicas.Reader(int(listed.Group)).ViewOffice(func(o *boxoffice.Office) { cmd, free = o.Deletion(id, listed.Nonce) }); err != nil || !free {
 		return false, err
 	}
-	_, err = m.Replicas.Commit(ctx, 0, (*directory.RemoveEvent)(&cmd))
+	_, err = m.Replicas.Commit(ctx, directoryGroup, (*directory.RemoveEvent)(&cmd))
 	return err == nil, err
 }

@@ -3,10 +3,8 @@ package events
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"time"
 
-	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
 	"github.com/usherhq/usher/raftfsm"
@@ -66,7 +64,7 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 				continue
 			}
 			ev := o.Seats().Event(no)
-			over = append(over, event{no, version, ev.Meta(), ev.OffsaleAt()})
+			over = append(over, event{no: no, version: version, meta: ev.Meta(), offsale: ev.OffsaleAt()})
 			if len(over) == boxoffice.MaxEnded {
 				break // the next poll finds the others
 			}
@@ -79,7 +77,7 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 		var s settings.Settings
 		switch err := json.Unmarshal(ev.meta, &s); {
 		case err != nil:
-			starts[ev.no] = cachedStart{version: ev.version}
+			starts[ev.no] = cachedStart{version: ev.version} // the zero time is never due, so this version is not decoded again
 		case !isTimeToNotify(s.StartsAt, now):
 			starts[ev.no] = cachedStart{s.StartsAt, ev.version}
 		case settings.HasEnded(s.StartsAt, ev.offsale, now):
@@ -94,6 +92,8 @@ func (m *Manager) endEvents(ctx context.Context, group int, starts map[uint32]ca
 	}
 }
 
+// isTimeToNotify reports whether an event counts as ended, which it does settings.EndsAfter after its start, and has not been over for
+// longer than notifyWithin.
 func isTimeToNotify(startsAt, now time.Time) bool {
 	since := now.Sub(startsAt)
 	return settings.EndsAfter <= since && since <= settings.EndsAfter+notifyWithin
@@ -106,7 +106,7 @@ func (m *Manager) cancelElsewhere(ctx context.Context, group int) {
 		for event, n := range o.CancelElsewhere() {
 			b := o.Seats().Event(event).Booking(n)
 			if r, ok := o.Seats().Bundle(b.Bundle); ok && b.State == inventory.BookingBooked {
-				found = append(found, bundleAt{int(r.Home), r.At})
+				found = append(found, bundleAt{home: int(r.Home), number: r.At})
 			}
 		}
 	})
@@ -135,34 +135,4 @@ func (m *Manager) cancelBundle(ctx context.Context, home int, bundle uint32) err
 		m.Bundles.TellOfBooking(ctx, home, first.Event, first.Booking)
 	}
 	return err
-}
-
-// SeriesOf returns the numbers of the events in ref's series, for the command that cancels ref. They tell the state machine which
-// bookings lose only one night. The result is empty until all nodes can cancel single nights.
-func SeriesOf(ctx context.Context, ref *catalog.Event) (events []uint32, _ error) {
-	if ref.Settings.Series == "" {
-		return nil, nil
-	}
-	if version, err := ref.Replicas.Version(ctx, shard.SeasonsVersion); err != nil || version < shard.SeasonsVersion {
-		return nil, err
-	}
-	// A night that is missing here would make a whole season ticket end.
-	for _, group := range [...]int{0, ref.Group} {
-		if err := ref.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
-			return nil, err
-		}
-	}
-	listings, err := ref.SeriesListings(ctx)
-	if err != nil {
-		return nil, err
-	}
-	err = ref.Replicas.Reader(ref.Group).View(func(s *shard.State) {
-		for _, l := range listings[max(len(listings)-boxoffice.MaxSeries, 0):] {
-			if no, ok := s.Find(l.ID); ok {
-				events = append(events, no)
-			}
-		}
-	})
-	slices.Sort(events)
-	return events, err
 }

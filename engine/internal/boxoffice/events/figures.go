@@ -25,32 +25,33 @@ const (
 	leaderWait = 500 * time.Millisecond
 )
 
-// ReadFigures returns the figures that this replica has now, without places and categories. latency asks the leader of a group.
+// ReadFigures returns the live metrics of an event's sale as this replica has them, without places and categories. latency asks the
+// leader of a Raft group for the 99th percentile of its claims' latency.
 func ReadFigures(ctx context.Context, ref *catalog.Event, latency func(ctx context.Context, group int) (time.Duration, error)) (onsale.Figures, error) {
-	claimed := false
-	f, err := txn.Get(ctx, ref, func(v txn.View) (onsale.Figures, error) {
+	hasRecentClaim := false
+	figures, err := txn.Get(ctx, ref, func(v txn.View) (onsale.Figures, error) {
 		ev := v.Inventory()
 		now := time.UnixMilli(max(v.Now, v.Seats().Now())).UTC()
 		newest, ok := ev.Hold(ev.LastHold())
-		claimed = ok && now.Sub(time.UnixMilli(newest.HeldAt())) < latencyWindow
+		hasRecentClaim = ok && now.Sub(time.UnixMilli(newest.HeldAt())) < latencyWindow
 		return onsale.Figures{
 			EventID: v.ID, ServerTime: now, Bookings: int(ev.Bookings()), BookingsLastMinute: bookedSince(ev, now.Add(-time.Minute)),
 			Recent: countCheckouts(v, now.Add(-recentWindow)), LastDay: countCheckouts(v, now.Add(-day)),
 		}, nil
 	})
 	// Latency is measured per group. For an event without recent claims, it would only reveal another organizer's sale.
-	if err != nil || !claimed {
-		return f, err
+	if err != nil || !hasRecentClaim {
+		return figures, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
 	if p99, err := latency(ctx, ref.Group); err == nil && p99 > 0 {
-		f.Latency = &onsale.Latency{P99MS: float64(p99.Microseconds()) / 1000, WindowSeconds: int(latencyWindow / time.Second)}
+		figures.Latency = &onsale.Latency{P99MS: float64(p99.Microseconds()) / 1000, WindowSeconds: int(latencyWindow / time.Second)}
 	}
-	return f, nil
+	return figures, nil
 }
 
-// countCheckouts counts from the first whole minute after from.
+// countCheckouts counts the payments that were booked, declined or failed since the first whole minute after from.
 func countCheckouts(v txn.View, from time.Time) onsale.Checkouts {
 	since := from.Truncate(time.Minute).Add(time.Minute)
 	failures := v.Seats().FailuresSince(v.No, since.UnixMilli())
@@ -77,6 +78,8 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 		}
 		return &list[i]
 	}
+
+	// List the categories in the chart's order, and count the seats.
 	for _, c := range x.Chart().Categories {
 		category(c.Name)
 	}
@@ -97,6 +100,8 @@ func FiguresByCategory(x *chart.Index, packed []byte, areas []onsale.Places) (al
 			c.Blocked++
 		}
 	}
+
+	// Add the standing areas, and sum up all categories.
 	for i, places := range areas {
 		c := category(x.Areas()[i].Category)
 		addPlaces(&c.Places, places)

@@ -46,6 +46,8 @@ func (c saleSeries) span(now int64, minutes int) (first, last int64, begun bool)
 	if minutes > 0 {
 		first = max(first, now-60*int64(minutes))
 	}
+
+	// Extend the plot to the present, unless the sale has been quiet for an hour.
 	if minutes > 0 || now-last < hour {
 		last = now
 	}
@@ -70,6 +72,8 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 		return []onsale.Point{}, int(step)
 	}
 	first -= first % step
+
+	// pointAfter returns the index of the first point after a second. Point 0 also collects everything before the period shown.
 	pointAfter := func(second int64) int { return int(max(min(second, last)-first+step, 0) / step) }
 
 	// Add each movement to the first point after it.
@@ -92,14 +96,14 @@ func (c saleSeries) history(now int64, minutes int) (_ []onsale.Point, stepSecon
 	}
 
 	// A sample of the waiting room holds until the next sample. Each point shows the peak of the samples in its step.
-	for i, s := range c.line {
+	for i, sample := range c.line {
 		until := last
 		if i+1 < len(c.line) {
-			until = max(s.At, c.line[i+1].At-1)
+			until = max(sample.At, c.line[i+1].At-1)
 		}
-		for n := pointAfter(s.At); until >= first-step && n <= pointAfter(until); n++ {
-			peak := cmp.Or(points[n].Line, &s.Line)
-			points[n].Line = &onsale.Line{Waiting: max(peak.Waiting, s.Waiting), Inside: max(peak.Inside, s.Inside), AdmittedMinute: max(peak.AdmittedMinute, s.AdmittedMinute)}
+		for n := pointAfter(sample.At); until >= first-step && n <= pointAfter(until); n++ {
+			peak := cmp.Or(points[n].Line, &sample.Line)
+			points[n].Line = &onsale.Line{Waiting: max(peak.Waiting, sample.Waiting), Inside: max(peak.Inside, sample.Inside), AdmittedMinute: max(peak.AdmittedMinute, sample.AdmittedMinute)}
 		}
 	}
 	return points, int(step)

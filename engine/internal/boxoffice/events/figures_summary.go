@@ -14,6 +14,9 @@ import (
 
 // This file summarizes a running sale for the console: revenue, tickets sold, the demand in the waiting room, and when the event will
 // sell out.
+//
+// A "movement" is a change of the tickets sold and the revenue at one second. A "request" names the seats that a buyer wants while in
+// the waiting room.
 
 // SummarizedSale is what a summary is read from.
 type SummarizedSale struct {
@@ -35,14 +38,14 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 	if err != nil {
 		return onsale.Summary{}, err
 	}
-	s := onsale.Summary{Revenue: revenueOf(&totals)}
-	c := saleSeries{movements: movements, currency: totals.Total.Net.Currency}
-	for m := range movements {
-		s.Tickets += int(m.Tickets)
-		s.Bookings += int(m.Bookings)
-		if m.At > now-60 {
-			s.TicketsLastMinute += int(m.Tickets)
-			s.BookingsLastMinute += int(m.Bookings)
+	summary := onsale.Summary{Revenue: revenueOf(&totals)}
+	series := saleSeries{movements: movements, currency: totals.Total.Net.Currency}
+	for movement := range movements {
+		summary.Tickets += int(movement.Tickets)
+		summary.Bookings += int(movement.Bookings)
+		if movement.At > now-60 {
+			summary.TicketsLastMinute += int(movement.Tickets)
+			summary.BookingsLastMinute += int(movement.Bookings)
 		}
 	}
 	if sale.Room != nil {
@@ -50,14 +53,15 @@ func (sale SummarizedSale) Summary(ctx context.Context, minutes int) (onsale.Sum
 		if err != nil {
 			return onsale.Summary{}, err
 		}
-		c.line = sale.Room.Samples(&info, at)
-		s.Demand = demandOf(&info, &sale.Requests, &s, sale.LeftInRoom)
+		series.line = sale.Room.Samples(&info, at)
+		summary.Demand = demandOf(&info, &sale.Requests, &summary, sale.LeftInRoom)
 	}
-	s.SellOutSeconds = sellOut(&s, sale.Left)
-	s.History, s.StepSeconds = c.history(now, minutes)
-	return s, nil
+	summary.SellOutSeconds = sellOut(&summary, sale.Left)
+	summary.History, summary.StepSeconds = series.history(now, minutes)
+	return summary, nil
 }
 
+// revenueOf returns the net revenue in each currency of a report.
 func revenueOf(r *report.Report) []payment.Money {
 	all := []payment.Money{}
 	for _, sales := range append([]report.Sales{r.Sales}, r.OtherCurrencies...) {
@@ -74,7 +78,7 @@ func demandOf(info *waitroom.RoomInfo, asked *onsale.Requests, s *onsale.Summary
 	people := int(info.InLobby + info.Waiting + info.Admitted + info.InShop)
 	d := &onsale.Demand{People: people, Tickets: max(people-asked.Requests, 0), PlacesLeft: left, Wait: queue.LongestWait(info)}
 	if s.Bookings > 0 {
-		d.Tickets = (d.Tickets*s.Tickets + s.Bookings/2) / s.Bookings
+		d.Tickets = (d.Tickets*s.Tickets + s.Bookings/2) / s.Bookings // times the average booking, rounded
 	}
 	d.Tickets += asked.Tickets
 	return d
@@ -92,7 +96,7 @@ func sellOut(s *onsale.Summary, left int) int {
 	if s.BookingsLastMinute < minBookingsForForecast {
 		return 0
 	}
-	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute
+	seconds := (60*left + s.TicketsLastMinute - 1) / s.TicketsLastMinute // rounded up
 	demand := s.Demand
 	isSoonWithoutQueue := demand == nil && seconds <= maxForecastWithoutQueue
 	queueWillBuyAll := demand != nil && demand.Wait != nil && demand.Tickets >= demand.PlacesLeft

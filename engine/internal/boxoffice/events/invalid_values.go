@@ -21,10 +21,10 @@ func LogInvalidValues(term *jobs.Runner, log *slog.Logger, set *replicas.Set, gr
 		for _, id := range endlessSales(set.Reader(group)) {
 			log.Warn("usher: the sale of an event ends after the year 9999: change its event_date or offsale_at", "event", id)
 		}
-		if group != 1 || set.CatchUp(term.Context(), 0, replicas.Leader) != nil {
+		if group != 1 || set.CatchUp(term.Context(), directoryGroup, replicas.Leader) != nil {
 			return
 		}
-		for _, id := range endlessKeys(set.Reader(0)) {
+		for _, id := range endlessKeys(set.Reader(directoryGroup)) {
 			log.Warn("usher: a key expires after the year 9999: replace it with one that has no expiry", "key", id)
 		}
 	})

@@ -28,14 +28,17 @@ import (
 // A package is a set of events of one series, its "nights", that are sold together at one price, such as a season ticket. It is stored
 // in the settings of each night, and those do not fit into one command. So all nights are checked first, and then written one by one.
 // A night never goes back to an older revision of a package, which makes concurrent changes converge.
+//
+// A catalog.Season holds the series: its Listings are its events by date, and Packages its present packages. A package without events
+// stands for its deletion.
 
 // PutPackage creates or replaces a package of a series.
-func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string, spec eventspec.Package) (err error) {
-	spec.EventIDs, err = nightsByDate(s, spec.EventIDs, s.Packages[name].EventIDs)
+func (m *Manager) PutPackage(ctx context.Context, season *catalog.Season, name string, spec eventspec.Package) (err error) {
+	spec.EventIDs, err = nightsByDate(season, spec.EventIDs, season.Packages[name].EventIDs)
 	if err != nil {
 		return err
 	}
-	if err := m.checkPackage(ctx, s, &spec); err != nil {
+	if err := m.checkPackage(ctx, season, &spec); err != nil {
 		return err
 	}
 	if err := m.Replicas.AwaitVersion(ctx, shard.SeasonsVersion, "packages"); err != nil {
@@ -48,29 +51,29 @@ func (m *Manager) PutPackage(ctx context.Context, s *catalog.Season, name string
 	// The high 32 bits of a revision are a counter, and the low 32 bits a hash that tells concurrent definitions apart. A retry has
 	// the same hash, and so keeps the revision.
 	sum := sha256.Sum256(text)
-	revision := s.Packages[name].Revision
+	revision := season.Packages[name].Revision
 	if hash := binary.LittleEndian.Uint32(sum[:]); revision == 0 || uint32(revision) != hash {
 		revision = (revision>>32+1)<<32 | uint64(hash)
 	}
-	return m.writePackage(ctx, s, name, settings.Package{Package: spec, Revision: revision})
+	return m.writePackage(ctx, season, name, settings.Package{Package: spec, Revision: revision})
 }
 
 // DeletePackage removes a package from all its nights.
-func (m *Manager) DeletePackage(ctx context.Context, s *catalog.Season, name string) error {
-	return m.writePackage(ctx, s, name, settings.Package{Revision: s.Packages[name].Revision})
+func (m *Manager) DeletePackage(ctx context.Context, season *catalog.Season, name string) error {
+	return m.writePackage(ctx, season, name, settings.Package{Revision: season.Packages[name].Revision})
 }
 
 // nightsByDate checks the ids of a package's nights, and sorts them by date. before lists the package's previous nights. They are
 // accepted even if they have been deleted since, and then come last.
-func nightsByDate(s *catalog.Season, ids, before []string) ([]string, error) {
-	if len(s.Listings) == 0 {
+func nightsByDate(season *catalog.Season, ids, before []string) ([]string, error) {
+	if len(season.Listings) == 0 {
 		return nil, input.Invalid("event_ids", "must be of one series, and this event has none")
 	} else if len(ids) < 2 || len(ids) > settings.MaxPackageNights {
 		return nil, input.Invalid("event_ids", "must have 2 to %d events, not %d", settings.MaxPackageNights, len(ids))
 	}
 	rank := make(map[string]uint, len(ids))
 	for i, id := range ids {
-		at := slices.IndexFunc(s.Listings, func(l *catalog.Listing) bool { return l.ID == id })
+		at := slices.IndexFunc(season.Listings, func(l *catalog.Listing) bool { return l.ID == id })
 		if _, twice := rank[id]; twice {
 			return nil, input.Invalid(fmt.Sprintf("event_ids[%d]", i), "%s is listed twice", id)
 		} else if at < 0 && !slices.Contains(before, id) {
@@ -82,14 +85,14 @@ func nightsByDate(s *catalog.Season, ids, before []string) ([]string, error) {
 }
 
 // checkPackage rejects a package whose prices do not fit its nights to come.
-func (m *Manager) checkPackage(ctx context.Context, s *catalog.Season, spec *eventspec.Package) error {
-	nights, err := s.ToCome(ctx, spec.EventIDs)
+func (m *Manager) checkPackage(ctx context.Context, season *catalog.Season, spec *eventspec.Package) error {
+	nights, err := season.ToCome(ctx, spec.EventIDs)
 	if len(nights) == 0 {
 		return cmp.Or[error](err, input.Invalid("event_ids", "has no event that is still to come"))
 	}
 	var categories []string
 	for _, ref := range nights {
-		if err := s.CheckScope(ctx, ref.ID); err != nil {
+		if err := season.CheckScope(ctx, ref.ID); err != nil {
 			return err
 		}
 		for _, c := range ref.Chart.Shown().Chart().Categories {
@@ -115,36 +118,38 @@ func (m *Manager) checkPackage(ctx context.Context, s *catalog.Season, spec *eve
 }
 
 // writePackage gives a package to its nights, and takes it from all other events of the series.
-func (m *Manager) writePackage(ctx context.Context, s *catalog.Season, name string, p settings.Package) error {
-	events, err := m.eventsToWrite(ctx, s, name, p.EventIDs)
+func (m *Manager) writePackage(ctx context.Context, season *catalog.Season, name string, pkg settings.Package) error {
+	events, err := m.eventsToWrite(ctx, season, name, pkg.EventIDs)
 	if err != nil {
 		return err
 	}
 
 	// Plan every change before making any, so that an invalid package changes nothing.
 	for _, ref := range events {
-		if _, err := m.planPackage(ctx, ref, name, p); err != nil && err != errUnchanged {
+		if _, err := m.planPackage(ctx, ref, name, pkg); err != nil && err != errUnchanged {
 			return err
 		}
 	}
+
+	// Write the events one by one. An event that is up to date, cancelled or deleted is skipped.
 	for done, ref := range events {
 		_, err := txn.Commit(ctx, txn.Op[struct{}]{
 			Event: ref, Optimistic: true, Idempotent: true,
 			Command: func(ref *catalog.Event, _ inventory.Key) (command.Command, error) {
-				return m.planPackage(ctx, ref, name, p)
+				return m.planPackage(ctx, ref, name, pkg)
 			},
 		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
 		if err != nil && err != errUnchanged && err != boxoffice.ErrEventCancelled && !errors.Is(err, shard.ErrUnknownEvent) {
 			return replicas.AfterSteps(done, fmt.Errorf("%w (%s)", err, ref.ID))
 		}
 	}
-	return replicas.Applied(m.Replicas.AwaitWrites(ctx, s.Group))
+	return replicas.Applied(m.Replicas.AwaitWrites(ctx, season.Group))
 }
 
-// eventsToWrite returns the events that are to have a package, or that have it, the latest first. Those that have ended may be
-// evicted, and keep their outdated copies until the package is deleted.
-func (m *Manager) eventsToWrite(ctx context.Context, s *catalog.Season, name string, ids []string) (events []*catalog.Event, _ error) {
-	for _, l := range slices.Backward(s.Listings) {
+// eventsToWrite returns the events that are among ids or that have the package now, the latest first. It skips cancelled events. It
+// also skips events that have ended, since they may be evicted from memory, unless ids is empty because the package is being deleted.
+func (m *Manager) eventsToWrite(ctx context.Context, season *catalog.Season, name string, ids []string) (events []*catalog.Event, _ error) {
+	for _, l := range slices.Backward(season.Listings) {
 		summary, err := m.Catalog.Summary(l)
 		if err != nil {
 			return nil, err
@@ -152,7 +157,7 @@ func (m *Manager) eventsToWrite(ctx context.Context, s *catalog.Season, name str
 		if _, has := summary.Packages[name]; !has && !slices.Contains(ids, l.ID) {
 			continue
 		}
-		if err := s.CheckScope(ctx, l.ID); err != nil {
+		if err := season.CheckScope(ctx, l.ID); err != nil {
 			return nil, err
 		}
 		if l.Cancelled || len(ids) > 0 && settings.HasEnded(summary.StartsAt, l.Offsale, m.Wall()) {
@@ -170,26 +175,28 @@ func (m *Manager) eventsToWrite(ctx context.Context, s *catalog.Season, name str
 var errUnchanged = errors.New("usher: the event already has this package, or a newer one")
 
 // planPackage returns the command that gives an event its copy of a package, or removes that if the event is not one of the nights.
-func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name string, p settings.Package) (_ *boxoffice.ChangeEvent, err error) {
+func (m *Manager) planPackage(ctx context.Context, ref *catalog.Event, name string, pkg settings.Package) (_ *boxoffice.ChangeEvent, err error) {
+	// Copy the settings, and replace the package in the copy.
 	next := ref.Settings
 	next.FirstChannels = nil
 	next.Packages = make(map[string]settings.Package)
 	maps.Copy(next.Packages, ref.Settings.Packages)
 	delete(next.Packages, name)
-	p.Night = slices.Index(p.EventIDs, ref.ID)
-	if p.Night >= 0 {
-		currency := (&pricing.Settings{Prices: p.Prices}).Currency()
+	pkg.Night = slices.Index(pkg.EventIDs, ref.ID)
+	if pkg.Night >= 0 {
+		currency := (&pricing.Settings{Prices: pkg.Prices}).Currency()
 		if own := next.Pricing().Currency(); own != "" && own != currency {
 			return nil, input.Invalid("prices", "are in %s, but those of %s are in %s", currency, ref.ID, own)
 		}
-		next.Packages[name] = p
+		next.Packages[name] = pkg
 		if len(next.Packages) > settings.MaxPackages {
 			return nil, input.Invalid("event_ids", "%s is already in %d packages, which is the maximum", ref.ID, settings.MaxPackages)
 		}
 	}
 
+	// Build a command only if the event lacks this revision, and has no newer one.
 	storedRevision := ref.Settings.Packages[name].Revision
-	hasNewer := storedRevision > p.Revision
+	hasNewer := storedRevision > pkg.Revision
 	if hasNewer || next.SamePrices(&ref.Settings) && next.Packages[name].Revision == storedRevision {
 		return nil, errUnchanged
 	}

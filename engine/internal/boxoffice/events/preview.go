@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/boxoffice/account"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -16,11 +15,11 @@ import (
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file has two dry runs: cancelling an event, and changing its chart. A booking over several events is a "bundle". Cancelling one
-// of its events either ends only that "night", or cancels the whole booking, whose money is recorded in its "home" group.
+// This file previews the cancellation of an event: how many bookings and tickets would end, and what would be refunded. A booking over
+// several events is a "bundle", with a "part" in each. Cancelling one of its events either ends only that "night", or cancels the
+// whole booking, whose money is recorded in its "home" Raft group.
 
 // previewedAtOnce is how many bookings are read under one lock of their group. Each needs its ledger.
 const previewedAtOnce = 128
@@ -44,7 +43,7 @@ type cancellation struct {
 func PreviewCancellation(ctx context.Context, ref *catalog.Event) (preview.Cancellation, error) {
 	ctx = replicas.OneRead(ctx)
 	series, err := SeriesOf(ctx, ref)
-	c := cancellation{preview.Cancellation{Refunds: []preview.Refunds{}}, make(map[bundleAt]int), series}
+	c := cancellation{Cancellation: preview.Cancellation{Refunds: []preview.Refunds{}}, bundles: make(map[bundleAt]int), series: series}
 	err = cmp.Or(err, ref.Replicas.AwaitFreshness(ctx, ref.Group))
 
 	// Read the bookings in batches, releasing the group's lock in between.
@@ -78,13 +77,14 @@ func (c *cancellation) addRecord(v txn.View, n uint32) error {
 	tickets := int(inventory.People(v.Inventory().BookingSeats(n)))
 	if bundle, ok := v.Seats().Bundle(record.Bundle); ok && !boxoffice.KeepsOtherNights(c.series, &bundle) {
 		home := bundleAt{v.Group, bundle.Number}
-		if bundle.Home != 0 {
+		if bundle.Home != 0 { // another group is the home
 			home = bundleAt{int(bundle.Home), bundle.At}
 		}
 		c.bundles[home] += tickets
 		return nil
 	}
 
+	// The booking loses only this night, which may be its only one. Skip a night that has already ended.
 	b, err := billing.LoadMoney(v, n)
 	if err != nil {
 		return err
@@ -152,6 +152,7 @@ func partsInScope(ctx context.Context, first *catalog.Event, bundle *shard.Bundl
 	return inScope, nil
 }
 
+// add counts one booking with its tickets, and adds its refunds to the sums of their currency.
 func (c *cancellation) add(tickets int, left account.Refunds) {
 	c.Bookings++
 	c.Tickets += tickets
@@ -168,68 +169,4 @@ func (c *cancellation) add(tickets int, left account.Refunds) {
 	r.ByProvider += left.ByProvider
 	r.ByStaff += left.ByHand
 	r.Amount = r.ByProvider + r.ByStaff
-}
-
-// PreviewChart checks a move as PlanChart and the log would, and writes nothing. res.Err is the log's reason to reject it. Quotas
-// are not checked, because only a reservation does that.
-func (m *Manager) PreviewChart(ctx context.Context, ref *catalog.Event, to Move) (p preview.ChartChange, res shard.Result, err error) {
-	done, err := m.lockPlanning(ctx)
-	if err != nil {
-		return p, res, err
-	}
-	defer done()
-	move, err := m.checkChart(ctx, ref, to)
-	if err != nil {
-		return p, res, err
-	}
-	plan, err := seating.DecodePlan(move.plan.Data)
-	if err != nil {
-		return p, res, err
-	}
-	p.Warnings, err = moveWarnings(ctx, ref, move, to.RenamedCategories)
-	if err != nil {
-		return p, res, err
-	}
-
-	// Count the seats that the new chart has, adds and removes.
-	shown := move.index.Shown()
-	p.Seats = shown.Len()
-	p.Warnings = append(p.Warnings, m.chargeWarnings(move.next)...)
-	for _, a := range shown.Areas() {
-		p.Standing += a.Capacity
-	}
-	var relabeled []uint32
-	for seat := range uint32(ref.Chart.Len()) {
-		switch {
-		case ref.Chart.Place(seat) == chart.NoSeat:
-		case !plan.Has(seat):
-			p.RemovedSeats++
-		case !sameLabel(ref.Chart, move.index, seat):
-			relabeled = append(relabeled, seat)
-		}
-	}
-	p.AddedSeats = p.Seats - ref.Chart.Shown().Len() + p.RemovedSeats
-
-	// Check the move against the event's sales, and list the taken seats whose labels change.
-	err = txn.Read(ctx, ref, func(v txn.View) error {
-		res = shard.Result{}
-		if v.Version != ref.Version {
-			res.Err = boxoffice.ErrSettingsChanged // the plan was built from ref's chart, which may be outdated
-			return nil
-		}
-		res.Err = v.Office.RefuseChart(v.No, plan, &res)
-		if ev := v.Inventory(); res.Err == nil && ev.Guarantees(v.Now) && !to.Override {
-			res.Err = ev.RefusePromised(v.Now, nil, ev.GeneralLostToChart(plan), &res.Outcome)
-		}
-		res.Version = v.Inventory().Version()
-		forResale := v.Office.ForResale(v.No) // their tickets can be taken back
-		for _, seat := range relabeled {
-			_, listed := slices.BinarySearch(forResale, seat)
-			if status := v.Inventory().Status(seat); listed || status == inventory.Held || status == inventory.Booked {
-				p.Relabeled = append(p.Relabeled, ref.Chart.ID(seat))
-			}
-		}
-		return nil
-	})
-	return p, res, err
 }

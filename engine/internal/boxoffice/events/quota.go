@@ -22,6 +22,10 @@ import (
 
 // This file keeps each event's footprint up to date in the directory: the seats, charts and bytes of settings that count
 // against its venue's quota. A change reserves quota first, and the group's leader reports the actual use afterwards.
+//
+// The directory is Raft group 0, and a directory.Listed is its entry for an event. "Meta" is an event's encoded settings. An event
+// keeps its "past settings" for the sales that were made at earlier prices. A chart and its seating plan are identified by their
+// SHA-256 "sums". An "archived" event has been evicted from memory.
 
 // Scope returns the venues of a request's caller, for use in a command. It returns none while older nodes could not decode them.
 func (m *Manager) Scope(ctx context.Context) (directory.Scope, error) {
@@ -57,7 +61,7 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 
 	// Commit a reservation only if the change uses a chart, or outgrows the present footprint of an event with a quota.
 	needed := len(want.Charts) > 0 // a chart must not be deleted under the event, whatever the quotas are
-	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		l := d.Listed(ref.ID)
 		needed = needed || l != nil && d.Limited(l.Venue(), by) && !l.Covers(&want)
 	}); err != nil || !needed {
@@ -66,7 +70,7 @@ func (m *Manager) reserve(ctx context.Context, ref *catalog.Event, meta []byte, 
 	if ok, err := m.clusterSupports(ctx, raftfsm.Version16); err != nil || !ok {
 		return err
 	}
-	err = catalog.ExplainQuota(m.Replicas.Commit(ctx, 0, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
+	err = catalog.ExplainQuota(m.Replicas.Commit(ctx, directoryGroup, &directory.Reserve{EventFootprint: directory.EventFootprint{ID: ref.ID, Placement: ref.Nonce, Footprint: want}, By: by}))
 	if errors.Is(err, directory.ErrConflict) {
 		return fmt.Errorf("%w: too many changes of the event's chart have failed in the last minute", outcome.ErrOverload)
 	}
@@ -82,7 +86,8 @@ func (m *Manager) ReserveVouchers(ctx context.Context, ref *catalog.Event, n int
 	if err != nil {
 		return err
 	}
-	return m.reserve(ctx, ref, meta, false, directory.Footprint{Settings: uint32(n) * voucherBytes})
+	const changesPrices = false
+	return m.reserve(ctx, ref, meta, changesPrices, directory.Footprint{Settings: uint32(n) * voucherBytes})
 }
 
 // extraBytes returns what counts as an event's settings besides the present ones: the past ones, and the voucher list.
@@ -101,7 +106,7 @@ func (m *Manager) LeaveChart(ctx context.Context, was *catalog.Event) {
 	}
 	ctx = replicas.WithoutCaller(context.WithoutCancel(ctx)) // each step has a timeout of its own
 	_, err := m.Replicas.Commit(ctx, was.Group, &boxoffice.DropCharts{Sums: shard.Sums{was.ChartSum, was.PlanSum}})
-	if err = cmp.Or(err, m.Replicas.AwaitWrites(ctx, 0), m.Reconcile(ctx, was.Group)); err != nil {
+	if err = cmp.Or(err, m.Replicas.AwaitWrites(ctx, directoryGroup), m.Reconcile(ctx, was.Group)); err != nil {
 		m.Logger.Debug("usher: an event's previous chart could not be freed; retrying", "event_id", was.ID, "err", err)
 	}
 	m.Catalog.Prune()
@@ -132,11 +137,12 @@ func (m *Manager) KeepReconciled(term *jobs.Runner, group int) {
 	})
 }
 
+// dropFromDirectory deletes the directory's charts that have been unused for two polls.
 func (m *Manager) dropFromDirectory(ctx context.Context, left *leftovers) (err error) {
 	var drop directory.DropCharts
-	err = m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { drop.Sums = left.idle(d.UnusedCharts(), d.Document) })
+	err = m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { drop.Sums = left.idle(d.UnusedCharts(), d.Document) })
 	if len(drop.Sums) > 0 {
-		_, err = m.Replicas.Commit(ctx, 0, &drop)
+		_, err = m.Replicas.Commit(ctx, directoryGroup, &drop)
 	}
 	return err
 }
@@ -170,14 +176,14 @@ func (m *Manager) Reconcile(ctx context.Context, group int) error {
 	if err := m.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
 		return err
 	}
-	now := m.Replicas.Reader(0).Now()
+	now := m.Replicas.Reader(directoryGroup).Now()
 	for some := range slices.Chunk(all, directory.MaxMeasured) { // so that the group's lock is held briefly
 		var cmds []command.Command
 		if err := m.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) { cmds = corrections(o, group, some, now) }); err != nil {
 			return err
 		}
 		for _, cmd := range cmds {
-			if _, err := m.Replicas.Commit(ctx, 0, cmd); err != nil {
+			if _, err := m.Replicas.Commit(ctx, directoryGroup, cmd); err != nil {
 				return err
 			}
 		}
@@ -188,57 +194,60 @@ func (m *Manager) Reconcile(ctx context.Context, group int) error {
 // corrections returns the commands that bring the directory's entries of a group's events up to date.
 func corrections(o *boxoffice.Office, group int, events []*directory.Listed, now int64) (cmds []command.Command) {
 	var batch *directory.Measure
-	charts := 0 // in batch, whose size it bounds
-	for _, l := range events {
-		if int(l.Group) != group {
+	charts := 0 // how many charts batch has, which limits its size
+	for _, listed := range events {
+		if int(listed.Group) != group {
 			continue
 		}
-		if deletion, deleted := o.Deletion(l.ID, l.Nonce); deleted {
+		if deletion, deleted := o.Deletion(listed.ID, listed.Nonce); deleted {
 			cmds = append(cmds, new(directory.RemoveEvent(deletion))) // a copy, so that the other events allocate nothing
 			continue
 		}
-		p, differs := measure(o, l, now)
+		footprint, differs := measure(o, listed, now)
 		if !differs {
 			continue
 		}
-		charts += len(p.Charts)
+		charts += len(footprint.Charts)
 		if batch == nil || charts > directory.MaxMeasured {
 			batch = new(directory.Measure)
-			charts = len(p.Charts)
+			charts = len(footprint.Charts)
 			cmds = append(cmds, batch)
 		}
-		batch.Events = append(batch.Events, directory.EventFootprint{ID: l.ID, Placement: l.Nonce, Footprint: p})
+		batch.Events = append(batch.Events, directory.EventFootprint{ID: listed.ID, Placement: listed.Nonce, Footprint: footprint})
 	}
 	return cmds
 }
 
 // measure returns an event's actual footprint, and whether the directory has a different one and would accept the correction.
-func measure(o *boxoffice.Office, l *directory.Listed, now int64) (p directory.Footprint, differs bool) {
-	no, found := o.Seats().Find(l.ID)
-	if !found || !l.Active || !l.Accepts(now, o.SettingsVersion(no)) {
-		return p, false
+func measure(o *boxoffice.Office, listed *directory.Listed, now int64) (footprint directory.Footprint, differs bool) {
+	no, found := o.Seats().Find(listed.ID)
+	if !found || !listed.Active || !listed.Accepts(now, o.SettingsVersion(no)) {
+		return footprint, false
 	}
-	p = l.Footprint
-	p.Version = o.SettingsVersion(no)
-	p.Archived = o.Seats().Archived(no)
+	footprint = listed.Footprint
+	footprint.Version = o.SettingsVersion(no)
+	footprint.Archived = o.Seats().Archived(no)
 	// If the settings are unchanged, only the archiving can be news. Their size is compared too, because the voucher list changes
 	// without a new version.
-	if p.Version == l.Version && l.ReservedAt == 0 && (p.Archived || uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == l.Settings) {
-		return p, p.Archived != l.Archived
+	isSettled := footprint.Version == listed.Version && listed.ReservedAt == 0 // no change since, and no open reservation
+	if isSettled && (footprint.Archived || uint32(len(o.Seats().Meta(no)))+extraBytes(o, no) == listed.Settings) {
+		return footprint, footprint.Archived != listed.Archived
 	}
+
+	// Measure the seats and the settings, and list the charts that the present and the past settings use.
 	ev := o.Seats().Event(no)
-	placed, err := l.Placement()
+	placed, err := listed.Placement()
 	if err != nil {
-		return p, false
+		return footprint, false
 	}
-	set, _ := settings.Read(l.ID, ev.Meta()) // an event whose settings are corrupt keeps its chart without the id
-	p.Seats = ev.Seats()
-	p.Settings = uint32(len(ev.Meta())) + extraBytes(o, no)
-	p.Charts = []directory.ChartUse{{ChartID: set.ChartID, Sum: ev.Chart(), Plan: ev.PlanSum(), Changed: ev.ChartHasChanged()}}
+	set, _ := settings.Read(listed.ID, ev.Meta()) // an event whose settings are corrupt keeps its chart without the id
+	footprint.Seats = ev.Seats()
+	footprint.Settings = uint32(len(ev.Meta())) + extraBytes(o, no)
+	footprint.Charts = []directory.ChartUse{{ChartID: set.ChartID, Sum: ev.Chart(), Plan: ev.PlanSum(), Changed: ev.ChartHasChanged()}}
 	for _, past := range o.PastSettings(no) {
-		if !slices.ContainsFunc(p.Charts, func(u directory.ChartUse) bool { return u.Sum == past.Chart && u.Plan == past.Plan }) {
-			p.Charts = append(p.Charts, directory.ChartUse{Sum: past.Chart, Plan: past.Plan, Changed: past.Plan != placed.Create.Plan})
+		if !slices.ContainsFunc(footprint.Charts, func(u directory.ChartUse) bool { return u.Sum == past.Chart && u.Plan == past.Plan }) {
+			footprint.Charts = append(footprint.Charts, directory.ChartUse{Sum: past.Chart, Plan: past.Plan, Changed: past.Plan != placed.Create.Plan})
 		}
 	}
-	return p, true
+	return footprint, true
 }

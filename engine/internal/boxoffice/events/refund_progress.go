@@ -17,6 +17,9 @@ import (
 // This file counts how many refunds of a cancelled event are done, have failed or are still owed. A refund is "owed" if staff or the
 // shop must pay it out by hand. A booking over several events is a "bundle", whose money is recorded in its "home" group. In a "split"
 // bundle, each event, or night, is refunded separately.
+//
+// The payment for a move is a booking record of its own. A record's Money says where its payment stands: reserved but not captured,
+// returning to the buyer, uncollected, or taken elsewhere, as for an imported booking.
 
 // Refunds counts the refunds of a cancelled event. Total is the refunds that providers or a shop's backend make. Done includes
 // WithShop, the refunds handed to the shop. Failed is the refunds that providers keep rejecting. Owed is counted separately from
@@ -58,7 +61,7 @@ const leaderTimeout = time.Second
 
 // refundStatus describes the refund of a booking for which no provider has anything left to do.
 type refundStatus struct {
-	ofEvent bool             // Usher has recorded its payment, and it was not cancelled before the event
+	ofEvent bool             // the event's cancellation refunds it: Usher took its payment, and it was not cancelled earlier
 	owedBy  billing.Refunder // who must still pay the refund out; ByProvider means that nothing is owed
 }
 
@@ -71,78 +74,82 @@ type bundleRefund struct {
 
 // add counts booking n together with the payments for its moves. If only the booking's home group knows its state, it appends the
 // booking to bundles instead.
-func (c *Refunds) add(v txn.View, n uint32, at int64, bundles []bundleRefund) []bundleRefund {
-	s := v.Seats()
+func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleRefund) []bundleRefund {
+	state := v.Seats()
 	ev := v.Inventory()
-	if s.PaidFor(v.No, n) != 0 {
+	if state.PaidFor(v.No, n) != 0 {
 		return bundles // the payment for a move, which is counted with its booking
 	}
 	if bundle := v.Bundle(n); bundle.IsSplit() {
-		c.addNight(v, n, at)
+		c.addNight(v, n, cancelledAt)
 		return bundles
 	}
 
 	// Combine the states of the booking's payments.
-	b := ev.Booking(n)
-	cancelled := b.State == inventory.BookingCancelled
-	r := refundStatus{}
+	booking := ev.Booking(n)
+	cancelled := booking.State == inventory.BookingCancelled
+	status := refundStatus{}
 	settled := true
-	for _, record := range append(s.ExtraPayments(v.No, n), n) {
-		if p := ev.Booking(record); p.Amount > 0 && p.Money != inventory.MoneyUncollected {
-			endsWithEvent := !cancelled || b.CancelledAt >= at
-			r.ofEvent = r.ofEvent || p.Money != inventory.MoneyElsewhere && endsWithEvent
-			settled = settled && p.Money != inventory.MoneyReturning && p.Money != inventory.MoneyReserved
-			if by := billing.RefunderOf(v, record); cancelled && by > r.owedBy && (b.Bundle != 0 || billing.Owes(v, record)) {
-				r.owedBy = by
+	for _, record := range append(state.ExtraPayments(v.No, n), n) {
+		if paid := ev.Booking(record); paid.Amount > 0 && paid.Money != inventory.MoneyUncollected {
+			endsWithEvent := !cancelled || booking.CancelledAt >= cancelledAt
+			status.ofEvent = status.ofEvent || paid.Money != inventory.MoneyElsewhere && endsWithEvent
+			settled = settled && paid.Money != inventory.MoneyReturning && paid.Money != inventory.MoneyReserved
+
+			// Refunders are ordered by the work that they leave to staff, and the highest counts.
+			if by := billing.RefunderOf(v, record); cancelled && by > status.owedBy && (booking.Bundle != 0 || billing.Owes(v, record)) {
+				status.owedBy = by
 			}
 		}
 	}
 
-	bundle, _ := s.Bundle(b.Bundle)
+	// Count the booking, unless it is a bundle that may still be owed, which only its home group can tell.
+	bundle, _ := state.Bundle(booking.Bundle)
 	isRefundingHere := !settled && bundle.Home == 0 // Home is 0 if this group makes the refund
 	switch {
-	case r.ofEvent && (!cancelled || isRefundingHere): // not done yet
+	case status.ofEvent && (!cancelled || isRefundingHere): // not done yet
 		c.Total++
-	case r.owedBy == billing.ByProvider || b.Bundle == 0:
-		c.count(r)
+	case status.owedBy == billing.ByProvider || booking.Bundle == 0:
+		c.count(status)
 	case bundle.Home != 0:
-		return append(bundles, bundleRefund{r, int(bundle.Home), bundle.At})
+		return append(bundles, bundleRefund{refundStatus: status, group: int(bundle.Home), number: bundle.At})
 	default:
-		return append(bundles, bundleRefund{r, v.Group, b.Bundle})
+		return append(bundles, bundleRefund{refundStatus: status, group: v.Group, number: booking.Bundle})
 	}
 	return bundles
 }
 
 // addNight counts a night of a split booking, by its share of the ledger.
-func (c *Refunds) addNight(v txn.View, n uint32, at int64) {
-	b, err := billing.LoadMoney(v, n)
-	if err != nil || b.Currency() == "" {
+func (c *Refunds) addNight(v txn.View, n uint32, cancelledAt int64) {
+	booking, err := billing.LoadMoney(v, n)
+	if err != nil || booking.Currency() == "" {
 		return // a read of the booking reports the damage
 	}
-	night := b.NightOf(v.No)
-	imported := b.Imported()
-	l := b.LedgerOf(night)
-	open := !b.Sale().Cancelled && b.Nights[night].End == 0
-	r := refundStatus{ofEvent: open && l.Net > l.Kept && !imported}
+	night := booking.NightOf(v.No)
+	imported := booking.Imported()
+	share := booking.LedgerOf(night)
+	open := !booking.Sale().Cancelled && booking.Nights[night].End == 0
+	status := refundStatus{ofEvent: open && share.Net > share.Kept && !imported}
 	pending := open
-	for _, e := range l.Entries {
-		if e.Type == ledger.Refund && e.Reason == ledger.Cancellation && e.At.UnixMilli() >= at && !imported {
-			r.ofEvent = true
-			pending = pending || e.State == ledger.Pending
+	for _, entry := range share.Entries {
+		if entry.Type == ledger.Refund && entry.Reason == ledger.Cancellation && entry.At.UnixMilli() >= cancelledAt && !imported {
+			status.ofEvent = true
+			pending = pending || entry.State == ledger.Pending
 		}
 	}
-	if l.Owed > 0 && !open {
-		for _, payment := range b.Payments {
-			r.owedBy = max(r.owedBy, billing.RefunderOf(v.At(b.Nights[0].Event), payment.Number))
+	if share.Owed > 0 && !open {
+		for _, payment := range booking.Payments {
+			status.owedBy = max(status.owedBy, billing.RefunderOf(v.At(booking.Nights[0].Event), payment.Number))
 		}
 	}
-	if r.ofEvent && pending {
+	if status.ofEvent && pending {
 		c.Total++
 	} else {
-		c.count(r)
+		c.count(status)
 	}
 }
 
+// count counts a refund for which no provider has anything left to do: as handed to the shop, as owed, or as done.
 func (c *Refunds) count(r refundStatus) {
 	switch {
 	case r.ofEvent && r.owedBy == billing.ByShop:

@@ -19,6 +19,9 @@ import (
 
 // This file opens the waiting room of an event. A room belongs to one event, or is shared by the events of a series, which must then
 // agree on its settings. It lives in the same Raft group as its events.
+//
+// ref is this node's copy of an event, and caches its room. The directory, Raft group 0, lists the events of each series. A series'
+// number tells apart the series of different organizers that have the same name.
 
 // ErrNoWaitingRoom means that an event has no waiting room.
 var ErrNoWaitingRoom = errors.New("usher: the event has no waiting room")
@@ -102,11 +105,11 @@ func (m *Manager) checkRoom(ctx context.Context, set *settings.Settings, by dire
 	if set.WaitingRoom.Scope != eventspec.ScopeSeries {
 		return nil
 	}
-	if err := m.Replicas.AwaitWrites(ctx, 0); err != nil {
+	if err := m.Replicas.AwaitWrites(ctx, directoryGroup); err != nil {
 		return err
 	}
 	var series []*directory.Listed
-	if err := m.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
+	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { series, _ = d.Series(set.Series, set.VenueID, by) }); err != nil {
 		return err
 	}
 	if len(series) == 0 {

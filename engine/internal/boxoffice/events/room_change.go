@@ -26,8 +26,8 @@ import (
 // plannedRoom is what a change of an event does to its waiting room, and to the room's other events.
 type plannedRoom struct {
 	cmd    *boxoffice.RoomChange // nil if the room stays as it is
-	others []*catalog.Event
-	metas  [][]byte // the new encoded settings of each event in others
+	others []*catalog.Event      // the other events that have the room, or get it now
+	metas  [][]byte              // the new encoded settings of each event in others
 	// joining lists the events among others that join an existing room, in which buyers may already wait.
 	joining []*catalog.Event
 }
@@ -83,6 +83,8 @@ func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *ev
 	if err != nil {
 		return fmt.Errorf("%w (at %s)", err, ref.ID)
 	}
+
+	// The command does not carry the whole settings. It replaces the bytes from edit.From to edit.To with the room's new text.
 	edit := boxoffice.RoomEvent{Event: ref.No, IfVersion: ref.Version, PerHolder: next.Rules().PerHolder}
 	edit.From, edit.To, err = settings.FindRoomText(present)
 	if err != nil {
@@ -99,16 +101,18 @@ func (p *plannedRoom) addEvent(ctx context.Context, ref *catalog.Event, room *ev
 
 // reserveRoom takes the new settings of a room's other events from their venues' quotas.
 func (m *Manager) reserveRoom(ctx context.Context, p *plannedRoom) error {
+	const changesPrices = false
 	for i, other := range p.others {
-		if err := m.reserve(ctx, other, p.metas[i], false, directory.Footprint{}); err != nil {
+		if err := m.reserve(ctx, other, p.metas[i], changesPrices, directory.Footprint{}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// storeRoomRules stores the rules for requests and for guests with the events that are about to join a room. The command has no space
-// for these rules, and those who wait in the room may be admitted to the events at once. Without a room the rules have no effect.
+// storeRoomRules stores two sets of rules with the events that are about to join a room: the rules for guests, and those for
+// "requests", in which waiting buyers name the seats that they want. The room's command has no space for these rules, and people who
+// wait in the room may be admitted to the events at once. Without a room the rules have no effect.
 func (m *Manager) storeRoomRules(ctx context.Context, p *plannedRoom) error {
 	for _, ref := range p.joining {
 		cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: m.holdLimits(&ref.Settings)}

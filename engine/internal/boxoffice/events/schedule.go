@@ -19,12 +19,15 @@ import (
 
 // This file checks an event's date and sale times: it warns about changes, and rejects two events at one venue and time. Unique
 // ids do not ensure that, because a postponed event keeps the id with its original date.
+//
+// "Offsale" is the end of an event's sale, in unix ms, or 0 if it has none. A "slot" is a venue, date and time, in the form in which
+// it begins an event's id. ref is this node's copy of the event before a change, and next is its settings afterwards.
 
 // saleEndAfter returns when the event's sale ends once it has the settings next, in unix ms, or 0 for never. If the settings name no
 // end, it is the end that the event would have had if it had been created with them.
 func saleEndAfter(ref *catalog.Event, next *settings.Settings) (int64, error) {
 	if end, chosen := next.ChosenOffsale(); chosen {
-		return max(end.UnixMilli(), 1), nil
+		return max(end.UnixMilli(), 1), nil // at least 1, because 0 would mean never
 	}
 	was := &ref.Settings
 	_, wasChosen := was.ChosenOffsale()
@@ -137,7 +140,7 @@ func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, e
 	idPrefix := s.Slot()
 	byGroup := make([][]*directory.Listed, c.Replicas.Groups())
 	isLarge := false
-	if err := c.Replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	if err := c.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		isLarge = len(d.EventsAt(s.VenueID)) > scannedAtMost
 		if isLarge {
 			return
@@ -163,7 +166,7 @@ func eventsPossiblyAt(c *catalog.Catalog, s *settings.Settings) (ids []string, e
 		}
 		if err := c.Replicas.Reader(group).ViewOffice(func(o *boxoffice.Office) {
 			for _, p := range placed {
-				if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 {
+				if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) && o.SettingsVersion(no) > 1 { // 1 is the version at creation
 					ids = append(ids, p.ID)
 				}
 			}

@@ -17,9 +17,9 @@ type Sales struct {
 	Opened  <-chan struct{} // closed once all nodes are open
 
 	mu     sync.Mutex
-	at     time.Time // when groups was cached
-	groups map[int]bool
-	starts map[[16]byte]cachedStart // of events whose sale has no end, by their nonces
+	at     time.Time                // when groups was cached
+	groups map[int]bool             // the cached result of Groups
+	starts map[[16]byte]cachedStart // the start times of events whose sale has no end, by the unique nonce of each event
 }
 
 // cachedStart is an event's start time, with the version of the settings that it was read from.
@@ -59,9 +59,9 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 		return nil, err
 	}
 	groups := make(map[int]bool)
-	for _, p := range all {
-		if g := int(p.Group); !groups[g] && !s.Catalog.Replicas.Halted(g) {
-			groups[g], err = s.sells(p, now)
+	for _, listed := range all {
+		if g := int(listed.Group); !groups[g] && !s.Catalog.Replicas.Halted(g) {
+			groups[g], err = s.sells(listed, now)
 			if err != nil {
 				return nil, err
 			}
@@ -71,11 +71,11 @@ func (s *Sales) Groups(now time.Time) (map[int]bool, error) {
 }
 
 // sells reports whether an event is on sale. It reads the times of the sale from the event's group, because they can change.
-func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err error) {
+func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, err error) {
 	var meta []byte
 	var version uint32 // of the settings, if the sale has no end
-	if err := s.Catalog.Replicas.Reader(int(p.Group)).ViewOffice(func(o *boxoffice.Office) {
-		if no, ok := o.Seats().Find(p.ID); ok && !o.Seats().Archived(no) {
+	if err := s.Catalog.Replicas.Reader(int(listed.Group)).ViewOffice(func(o *boxoffice.Office) {
+		if no, ok := o.Seats().Find(listed.ID); ok && !o.Seats().Archived(no) {
 			ev := o.Seats().Event(no)
 			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
 			for _, presale := range ev.Presales() {
@@ -91,17 +91,17 @@ func (s *Sales) sells(p *directory.Listed, now time.Time) (selling bool, err err
 	}
 
 	// A sale without an end lasts until the event starts. Decode the settings only when they have changed.
-	if s.starts[p.Nonce].version != version {
-		set, err := settings.Read(p.ID, meta)
+	if s.starts[listed.Nonce].version != version {
+		set, err := settings.Read(listed.ID, meta)
 		if err != nil {
 			return false, err
 		}
 		if s.starts == nil {
 			s.starts = make(map[[16]byte]cachedStart)
 		}
-		s.starts[p.Nonce] = cachedStart{set.StartsAt, version}
+		s.starts[listed.Nonce] = cachedStart{set.StartsAt, version}
 	}
-	return now.Before(s.starts[p.Nonce].at), nil
+	return now.Before(s.starts[listed.Nonce].at), nil
 }
 
 // hasSeatsLeft reports whether an event has seats or places that are neither booked nor blocked.

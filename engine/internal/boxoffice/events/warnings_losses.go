@@ -21,6 +21,9 @@ import (
 // This file warns about what an event loses when it moves to another chart, or when its channels change: blocked seats, seats of
 // channels, special prices, and the categories that people on the waiting list want. A "channel" keeps seats for buyers who know its
 // key.
+//
+// A "block" keeps seats off sale. The type blocks groups seats by their block or channel, and writes a warning for each group. ref is
+// this node's copy of the event, with its old chart. A chart's Place returns chart.NoSeat for a seat that it lacks.
 
 // moveWarnings lists what an event loses on another chart, and the categories without a price. renamed maps old category names to new
 // ones.
@@ -73,14 +76,14 @@ func moveWarnings(ctx context.Context, ref *catalog.Event, move *chartMove, rena
 func lostPlaces(v txn.View, next *chart.Index) []blocks {
 	ev := v.Inventory()
 	lost := make([]blocks, ev.Areas())
-	room := make([]int, ev.Areas())
-	for i := range room {
-		room[i] = max(next.Areas()[i].Capacity-int(ev.Area(i).Held+ev.Area(i).Booked), 0)
+	capacityLeft := make([]int, ev.Areas())
+	for i := range capacityLeft {
+		capacityLeft[i] = max(next.Areas()[i].Capacity-int(ev.Area(i).Held+ev.Area(i).Booked), 0)
 	}
 	for _, lot := range ev.Lots() {
 		if inForce(lot.Label, v.Now) {
-			stay := min(int(lot.Free), room[lot.Area])
-			room[lot.Area] -= stay
+			stay := min(int(lot.Free), capacityLeft[lot.Area])
+			capacityLeft[lot.Area] -= stay
 			if stay < int(lot.Free) {
 				lost[lot.Area].of(lot.Label).places += int(lot.Free) - stay
 			}

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/txn"
 )
 
+// This file warns about what does not move with an event that gets another date or time. A "block" keeps seats off sale, and a
+// "channel" keeps them for buyers who know its key. Either can have an end, in unix ms. A "lot" is the places of one block or channel
+// in a standing area.
+
 // postponementWarnings lists what stays as it is when an event gets another start time: the expiry times of blocks, channels and
 // vouchers, and check-ins. Expiry times do not move, because only staff know whether one depends on the show, as for house seats, or
 // on the calendar, as for a presale.
@@ -62,8 +66,8 @@ func timedBlocks(v txn.View) (timed blocks) {
 	return timed
 }
 
-// timedVouchers counts the vouchers that have yet to expire, except those whose expiry the settings next change. first is the earliest
-// expiry, in unix ms.
+// timedVouchers counts the vouchers that have yet to expire. It leaves out a voucher whose expiry differs in the new settings, next,
+// because staff have already seen to it. first is the earliest expiry, in unix ms.
 func timedVouchers(v txn.View, next *settings.Settings) (count int, first int64) {
 	note := func(code string, end int64) {
 		if end <= v.Now {

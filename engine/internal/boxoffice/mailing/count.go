@@ -33,12 +33,15 @@ func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) 
 	return s.count(ctx, guests.NetworkID(secret, from), to, rand.Text())
 }
 
+// smtpTryLater is the SMTP reply code with which Usher itself defers a message, so that it is retried.
+const smtpTryLater = 450
+
 // sendCounted sends a message that the guest with a mark has caused. Past a limit the message is deferred, so a real buyer gets it late
 // and does not lose it.
 func (s *Service) sendCounted(ctx context.Context, m *mail.Message, by network.Mark) error {
 	err := s.count(ctx, by.Network(), m.To, m.ID)
 	if errors.Is(err, network.ErrMail) {
-		return &mail.RejectedError{Code: 450, Reason: "Usher defers it, because its buyer's network has caused too much mail today"}
+		return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its buyer's network has caused too much mail today"}
 	}
 	if err != nil {
 		return err
@@ -58,7 +61,7 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 		return ctx.Err()
 	}
 	recipient := guests.Person(secret, mail.Mailbox(to))
-	group := 1 + int(id)%(set.Groups()-1)
+	group := 1 + int(id)%(set.Groups()-1) // one Raft group counts all mail of a network; group 0, the directory, counts none
 	_, err = set.Commit(ctx, group, &boxoffice.CountMail{
 		Network: id, Recipient: binary.LittleEndian.Uint64(recipient[:]), Message: hash(messageID),
 		PerRecipient: uint32(cmp.Or(s.Limits.PerRecipient, guest.DefaultMailPerRecipient)),
@@ -73,7 +76,7 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 // causedBy returns the mark of the guest against whose network a booking's message counts. It returns 0 if the message is not counted,
 // because the booking was paid for, or because the organizer caused the message.
 func (b *booking) causedBy(kind mail.Kind) network.Mark {
-	told, _ := b.log.Told()
+	told, _ := b.log.Told()                                         // what the buyer's last message said
 	paidLater := b.order.Amount != nil && b.order.Amount.Amount > 0 // for a move to better seats
 	eventChanged := kind == mail.EventCancelled || kind == mail.EventPostponed || b.onlyZoneChanged()
 	staffResent := b.content.Resends > told.Resends

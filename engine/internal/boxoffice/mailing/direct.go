@@ -25,9 +25,9 @@ const (
 	maxDirect = 10_000 // messages that wait on one node
 	// Beyond maxDirect, there is as much room again for the venues that have fewer than directReserve messages.
 	directReserve = 100
-	directSenders = 8
-	directTries   = 3
-	directBackoff = 2 * time.Second
+	directSenders = 8               // goroutines that send at once
+	directTries   = 3               // attempts for each message
+	directBackoff = 2 * time.Second // between two attempts
 	directLife    = 5 * time.Minute // after which the person has given up, or has asked again
 )
 
@@ -91,6 +91,7 @@ func (s *Service) sendWaiting() {
 	}
 }
 
+// sendDirect composes a message and sends it, with a few retries unless the mail server rejects it permanently.
 func (s *Service) sendDirect(ctx context.Context, d directMessage) error {
 	if s.Jobs.Now() > d.deadline {
 		return errors.New("it has waited too long for the mail server")
@@ -122,7 +123,7 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 	m := &mail.Message{Kind: mail.OrderLinks, Language: q.Language}
 	ctx = replicas.OneRead(ctx)
 	for _, ref := range found {
-		b, err := s.read(ctx, ref, false)
+		b, err := s.read(ctx, ref, withoutQRCodes)
 		if err != nil {
 			return nil, err
 		}

@@ -24,6 +24,9 @@ import (
 // This file decides whether the buyer of a booking must be sent a message, and of which kind. A booking's "mail log" stores hashes of
 // what the buyer was last told: the address, the tickets and the dates. A message is due while the booking's present hashes, its
 // "content", differ from those. "Resends" counts how often staff have asked to send the tickets again.
+//
+// A booking over several events has a "part" in each. If the events are in one series, they are its "nights", and each night is also
+// compared by itself.
 
 // baseline is the kind of a log entry without a message. The buyer of an imported booking has heard of it from the earlier system,
 // and gets mail only about later changes.
@@ -44,9 +47,9 @@ func kindOf(number uint8) mail.Kind {
 // booking is a booking whose buyer gets mail.
 type booking struct {
 	records.Ref
-	stored  boxoffice.OrderInfo
-	log     boxoffice.MailLog
-	order   mail.Order
+	stored  boxoffice.OrderInfo     // the buyer's name, address and language, as the shop has stored them
+	log     boxoffice.MailLog       // the messages so far
+	order   mail.Order              // the booking as a message shows it
 	content boxoffice.MailContent   // the hashes of a message that would be written now
 	over    bool                    // all its events have ended
 	first   mail.Kind               // the kind of its first message, if it has valid tickets then
@@ -56,6 +59,8 @@ type booking struct {
 	reissues uint32 // how often the tickets had been reissued when the order was read
 }
 
+// linkSubject returns what the link to the order depends on, so that an old link stops working when the address changes or the tickets
+// are reissued.
 func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
 // isFollowed reports whether the buyer of booking n gets mail. Besides the buyers whom the event's settings select, that includes
@@ -72,6 +77,12 @@ func isFollowed(v txn.View, n uint32) bool {
 	expectsMail := !log.IsZero() || v.Office.RenewalOfBooking(v.No, n) != nil
 	return expectsMail && v.Settings.MailTo != eventspec.MailToNobody || getsMail(v.Event, string(v.Inventory().BookingHolder(n)))
 }
+
+// These are the values for the parameter signed of read.
+const (
+	withQRCodes    = true
+	withoutQRCodes = false
+)
 
 // read loads a booking for its mail, or returns nil if its buyer gets none. With signed, the tickets get their QR codes.
 func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *booking, err error) {
@@ -192,7 +203,7 @@ func hash(texts ...string) uint64 {
 // isDue reports whether the buyer has yet to be told something. After the event, only a cancellation is news.
 func (b *booking) isDue() bool {
 	told, _ := b.log.Told()
-	if b.news != nil && *b.news == (nightNews{}) {
+	if b.news != nil && *b.news == (nightNews{}) { // the nights were compared, and none has news
 		return false
 	}
 	staffResent := b.content.Resends > told.Resends
@@ -210,7 +221,8 @@ func (b *booking) wasRejected() bool {
 // order without end by returning a ticket and taking it back, and may have typed a stranger's address. now is log time.
 func (b *booking) floods(now int64) bool {
 	told, _ := b.log.Told()
-	return len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds() && told.Resends == b.content.Resends
+	isFilledToday := len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds()
+	return isFilledToday && told.Resends == b.content.Resends
 }
 
 // kind returns the kind of the message that is due. After a correction of the time zone, the tickets are sent again for their
@@ -232,26 +244,26 @@ func (b *booking) onlyZoneChanged() bool {
 
 // kindOfChange returns the kind that follows from the hashes of the tickets and of the instants at which the events start.
 func (b *booking) kindOfChange() mail.Kind {
-	now := b.content
+	current := b.content
 	told, wasToldBefore := b.log.Told()
 	cancelled := slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return ev.Cancelled })
 	if b.news != nil {
-		return b.news.kind(now.Tickets != 0)
+		return b.news.kind(current.Tickets != 0)
 	}
 	switch {
-	case now.Tickets == 0 && cancelled:
+	case current.Tickets == 0 && cancelled:
 		return mail.EventCancelled
-	case now.Tickets == 0:
+	case current.Tickets == 0:
 		return mail.OrderCancelled
-	case !wasToldBefore && now.Resends == 0:
+	case !wasToldBefore && current.Resends == 0:
 		return b.first
-	case now.Address != told.Address:
+	case current.Address != told.Address:
 		return mail.Tickets
-	case now.Tickets != told.Tickets && now.Dates != told.Dates && cancelled:
+	case current.Tickets != told.Tickets && current.Dates != told.Dates && cancelled:
 		return mail.EventCancelled
-	case now.Tickets != told.Tickets:
+	case current.Tickets != told.Tickets:
 		return mail.OrderChanged
-	case now.Dates != told.Dates:
+	case current.Dates != told.Dates:
 		return mail.EventPostponed
 	}
 	return mail.Tickets

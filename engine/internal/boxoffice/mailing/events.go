@@ -25,6 +25,9 @@ import (
 // This file writes the mail that follows from news of an event in the feed: an offer from the waiting list, a turn in a ballot, or a
 // renewal of a season ticket. Other news, such as a postponement, can concern every booking, so queueAffected puts those bookings back
 // into the feed. A "mark" identifies a guest's network, against which unpaid mail is counted.
+//
+// The "feed" lists each change of a booking or an event in order, and an entry's About is the number of what it concerns. A "bundle"
+// is a booking over several events.
 
 // DescribeEvent returns an event in the form in which messages show it, without tickets.
 func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err error) {
@@ -53,29 +56,29 @@ func AboutEvent(ctx context.Context, ref *catalog.Event, kind mail.Kind) (*mail.
 }
 
 // offer returns the message for a party of a waiting list, or nil if its offer has ended or it gets no mail.
-func (s *Service) offer(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
-	var p boxoffice.Party
+func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks.Entry) (*webhooks.Message, error) {
+	var party boxoffice.Party
 	open := false
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		p, open = v.Office.Party(v.No, f.About)
-		open = open && p.Status == boxoffice.PartyOffered && p.Contact.Email != "" && getsMail(v.Event, p.Holder)
+		party, open = v.Office.Party(v.No, entry.About)
+		open = open && party.Status == boxoffice.PartyOffered && party.Contact.Email != "" && getsMail(v.Event, party.Holder)
 		return nil
 	}); err != nil || !open {
 		return nil, err
 	}
 	m, err := AboutEvent(ctx, ref, mail.WaitlistOffer)
-	m.To, m.Language = p.Contact.Email, p.Contact.Language
-	m.ExpiresAt = time.UnixMilli(p.Expires).In(m.Event.StartsAt.Location())
-	m.Quantity = int(p.Wish.Quantity)
-	m.TypesDropped = p.TypesLost
-	if err == nil && guests.IsHolder(p.Holder) { // a shop's buyer signs in at the shop
-		ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
-		m.Link, err = s.Link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), m.To)
+	m.To, m.Language = party.Contact.Email, party.Contact.Language
+	m.ExpiresAt = time.UnixMilli(party.Expires).In(m.Event.StartsAt.Location())
+	m.Quantity = int(party.Wish.Quantity)
+	m.TypesDropped = party.TypesLost
+	if err == nil && guests.IsHolder(party.Holder) { // a shop's buyer signs in at the shop
+		ciphers := ref.Ciphers.At(party.FirstHold, party.Salt)
+		m.Link, err = s.Link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, party.Number), m.To)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return s.unlogged(f, m, p.Mark), nil
+	return s.unlogged(entry, m, party.Mark), nil
 }
 
 // Turn is the admission of a queue ticket with a contact.
@@ -86,33 +89,35 @@ type Turn struct {
 }
 
 // turn returns the message for an entrant of a ballot, or nil if the admission has ended or the entrant gets no mail.
-func (s *Service) turn(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
-	t, err := s.Turn(ctx, ref, f.About)
-	if err != nil || t == nil {
+func (s *Service) turn(ctx context.Context, ref *catalog.Event, entry *webhooks.Entry) (*webhooks.Message, error) {
+	admission, err := s.Turn(ctx, ref, entry.About)
+	if err != nil || admission == nil {
 		return nil, err
 	}
 	due := false
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
-		due = getsMail(v.Event, t.Holder) && !v.Inventory().SaleOver(v.Now)
+		due = getsMail(v.Event, admission.Holder) && !v.Inventory().SaleOver(v.Now)
 		return nil
 	}); err != nil || !due {
 		return nil, err
 	}
-	if guests.IsHolder(t.Holder) {
-		t.Message.Link, err = s.Link(ctx, guests.TurnID(t.Ticket, t.Holder, t.Message.To), t.Message.To)
+	if guests.IsHolder(admission.Holder) {
+		admission.Message.Link, err = s.Link(ctx, guests.TurnID(admission.Ticket, admission.Holder, admission.Message.To), admission.Message.To)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return s.unlogged(f, t.Message, t.Mark), nil
+	return s.unlogged(entry, admission.Message, admission.Mark), nil
 }
 
+// renewal returns the message about a renewal, or nil if none is due. The feed adds RenewalSubject to a renewal's number.
 func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.Entry) (*webhooks.Message, error) {
 	m, err := s.Renewal(ctx, ref, f.About-boxoffice.RenewalSubject)
 	if m == nil || err != nil {
 		return nil, err
 	}
-	return s.unlogged(f, m, 0), nil
+	const noGuest = 0 // staff cause renewals, so the message counts against no network
+	return s.unlogged(f, m, noGuest), nil
 }
 
 // unlogged prepares a message that belongs to no booking's mail log. by is the mark of the guest who has asked for it, or 0.
@@ -143,6 +148,8 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 		}); err != nil {
 			return err
 		}
+
+		// Skip the bookings whose last message already had the event as it is now.
 		candidates = slices.DeleteFunc(candidates, func(n uint32) bool { return knowsNight(ctx, ref, n) })
 		if err := s.queueIfDue(ctx, ref, candidates); errors.Is(err, outcome.ErrHalted) {
 			failed = err
@@ -161,7 +168,7 @@ func (s *Service) queueIfDue(ctx context.Context, ref *catalog.Event, numbers []
 		whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: n})
 		var b *booking
 		if err == nil {
-			b, err = s.read(ctx, whole, false)
+			b, err = s.read(ctx, whole, withoutQRCodes)
 		}
 		if errors.Is(err, outcome.ErrHalted) {
 			halted = err

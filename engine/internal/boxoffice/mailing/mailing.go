@@ -30,6 +30,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file turns entries of the feed into mail. The feed lists each change of a booking, and each piece of "news" about an event,
+// such as a postponement or an offer from the waiting list. A booking over several events has a "part" in each, and its order is
+// stored with the first. The kind "baseline" records a booking's state in its mail log without sending a message.
+
 const (
 	sendTimeout = 10 * time.Minute   // with the wait for a connection: a message that is cut off may arrive twice
 	noteTimeout = 2 * time.Second    // for one attempt to log that a message was sent
@@ -52,37 +56,37 @@ type Service struct {
 	// Renewal returns the message for renewal n, without ID, or nil if none is due.
 	Renewal func(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error)
 
-	direct directQueue
-	runs   webhooks.RejectionRuns
+	direct directQueue            // the codes and links that wait to be sent
+	runs   webhooks.RejectionRuns // detects that the mail server rejects many messages in a row
 }
 
 // Message returns the mail that is due for an entry of the feed, or nil if there is none. The outbox of package webhooks calls it for
 // each entry.
-func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Message, error) {
+func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks.Message, error) {
 	// Most entries need no mail. Rule them out under one lock, without waiting for the leader.
 	relevant := false
 	laterPart := false
-	defer s.Catalog.Replicas.Reader(f.Group).Pin(f.Event)()
-	if err := s.Catalog.Replicas.Reader(f.Group).ViewOffice(func(o *boxoffice.Office) {
+	defer s.Catalog.Replicas.Reader(entry.Group).Pin(entry.Event)()
+	if err := s.Catalog.Replicas.Reader(entry.Group).ViewOffice(func(o *boxoffice.Office) {
 		switch seats := o.Seats(); {
-		case f.Kind == inventory.NewsEventDeleted || seats.NewestPosition(&f.FeedEntry) != f.Seq:
+		case entry.Kind == inventory.NewsEventDeleted || seats.NewestPosition(&entry.FeedEntry) != entry.Seq:
 			// The event is gone, or a newer entry has replaced this one.
-		case f.Kind.IsNews():
+		case entry.Kind.IsNews():
 			relevant = true
-		case seats.BookingIsShown(f.Event, f.Booking):
-			relevant = o.Order(f.Event, f.Booking).Email != ""
+		case seats.BookingIsShown(entry.Event, entry.Booking):
+			relevant = o.Order(entry.Event, entry.Booking).Email != ""
 		// A later part of a multi-event booking. Its first record is in the feed too, unless another group has reissued or checked in
 		// its tickets.
 		default:
-			laterPart = seats.Event(f.Event).Booking(f.Booking).Bundle != 0
-			relevant = laterPart && (f.Kind == inventory.ChangeDetails || f.Kind == inventory.ChangeCheckedIn)
+			laterPart = seats.Event(entry.Event).Booking(entry.Booking).Bundle != 0
+			relevant = laterPart && (entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn)
 		}
 	}); err != nil || !relevant {
 		return nil, err
 	}
 
 	// Write the message that belongs to the entry's kind.
-	ref, err := s.Catalog.ByNumber(ctx, f.Group, f.Event)
+	ref, err := s.Catalog.ByNumber(ctx, entry.Group, entry.Event)
 	// A replica that is behind, or a leader that was deposed, would send old news or send them twice.
 	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
 	switch {
@@ -90,18 +94,18 @@ func (s *Service) Message(ctx context.Context, f *webhooks.Entry) (*webhooks.Mes
 		return nil, nil
 	case err != nil:
 		return nil, err
-	case f.Kind == inventory.NewsOffered:
-		return s.offer(ctx, ref, f)
-	case f.Kind == inventory.NewsAdmitted:
-		return s.turn(ctx, ref, f)
-	case f.Kind == inventory.NewsRenewal:
-		return s.renewal(ctx, ref, f)
-	case f.Kind.IsNews():
-		return nil, s.queueAffected(ctx, ref, f.Seq)
+	case entry.Kind == inventory.NewsOffered:
+		return s.offer(ctx, ref, entry)
+	case entry.Kind == inventory.NewsAdmitted:
+		return s.turn(ctx, ref, entry)
+	case entry.Kind == inventory.NewsRenewal:
+		return s.renewal(ctx, ref, entry)
+	case entry.Kind.IsNews():
+		return nil, s.queueAffected(ctx, ref, entry.Seq)
 	case laterPart:
-		return nil, s.queueIfDue(ctx, ref, []uint32{f.Booking})
+		return nil, s.queueIfDue(ctx, ref, []uint32{entry.Booking})
 	}
-	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: f.Booking}, f)
+	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: entry.Booking}, entry)
 }
 
 // getsMail reports whether an event's settings give a holder mail.
@@ -111,17 +115,17 @@ func getsMail(ref *catalog.Event, holder string) bool {
 }
 
 // aboutBooking returns the message that is due for a booking, or nil. Sending the message also records it in the booking's mail log.
-func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks.Entry) (*webhooks.Message, error) {
-	b, err := s.read(ctx, ref, true)
+func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webhooks.Entry) (*webhooks.Message, error) {
+	b, err := s.read(ctx, ref, withQRCodes)
 	if b == nil || !b.isDue() {
 		return nil, err
 	}
-	if giveUp := b.over && b.wasRejected() && s.Wall().Sub(time.UnixMilli(f.At)) > giveUpAfter; giveUp {
+	if giveUp := b.over && b.wasRejected() && s.Wall().Sub(time.UnixMilli(entry.At)) > giveUpAfter; giveUp {
 		return nil, err
 	}
 	kind := b.kind()
 	if kind == baseline {
-		return nil, s.note(ctx, b, kind, 0)
+		return nil, s.note(ctx, b, kind, accepted)
 	}
 	m := &mail.Message{ID: b.messageID(), Kind: kind, To: b.stored.Email, Name: b.stored.BuyerName, Language: b.stored.Language, Orders: []mail.Order{b.order}}
 	m.ZoneCorrected = b.onlyZoneChanged()
@@ -133,15 +137,17 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, f *webhooks
 	if err != nil {
 		return nil, err
 	}
-	return &webhooks.Message{ID: f.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
-		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(f.Group).Now()) {
-			return &mail.RejectedError{Code: 450, Reason: "Usher defers it, because its booking has changed too often today"}
+
+	// The outbox calls SendMail, which records the server's acceptance or rejection in the mail log.
+	return &webhooks.Message{ID: entry.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
+		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(entry.Group).Now()) {
+			return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its booking has changed too often today"}
 		}
 		err := s.sendCounted(ctx, m, b.causedBy(kind))
 		if rejected, ok := errors.AsType[*mail.RejectedError](err); ok {
 			_ = s.note(ctx, b, kind, max(rejected.Code, 1)) // the dead letter records the rejection too
 		} else if err == nil {
-			return s.note(ctx, b, kind, 0)
+			return s.note(ctx, b, kind, accepted)
 		}
 		return err
 	}}, nil
@@ -156,6 +162,9 @@ func (s *Service) send(ctx context.Context, m *mail.Message) error {
 	}
 	return err
 }
+
+// accepted is the reply that a mail log stores for a message that was not rejected.
+const accepted = 0
 
 // note adds a message to a booking's mail log. reply is the SMTP code of a rejection, or 0 if the message was accepted. It retries
 // until ctx ends, and tries once even then, because the message would otherwise be sent again.
@@ -205,7 +214,7 @@ func (s *Service) Log(ctx context.Context, ref records.Ref) (mail.Log, error) {
 	}); err != nil {
 		return mail.Log{}, err
 	}
-	b, err := s.read(ctx, ref, false)
+	b, err := s.read(ctx, ref, withoutQRCodes)
 	if b != nil {
 		// A message may have been sent between the two reads.
 		log = b.log

@@ -21,13 +21,14 @@ import (
 
 // part is what a booking has in one event, besides its tickets.
 type part struct {
-	forResale       int  // how many tickets are listed for resale
-	resold          bool // a listed ticket has been sold
-	exchanged       bool // the night was exchanged for another
-	endsAll         bool // the event's cancellation cancels the whole booking
-	inSeries        bool // the event is in the series of the booking's first event
-	stamp, reissues uint32
-	change          uint64 // the position of its last change in the feed
+	forResale int    // how many tickets are listed for resale
+	resold    bool   // a listed ticket has been sold
+	exchanged bool   // the night was exchanged for another
+	endsAll   bool   // the event's cancellation cancels the whole booking
+	inSeries  bool   // the event is in the series of the booking's first event
+	stamp     uint32 // a hash of the event's chart, start and cancellation
+	reissues  uint32 // how often the tickets were reissued
+	change    uint64 // the position of its last change in the feed
 }
 
 // readParts returns the parts of a booking by event id.
@@ -58,7 +59,8 @@ func stampOf(v txn.View) uint32 {
 }
 
 // knowsNight reports whether an event is unchanged since the last message about its booking record n. That avoids reading each season
-// ticket with all its nights whenever a price changes.
+// ticket with all its nights whenever a price changes. The mail log is stored with the booking's first record, which at locates, and
+// at.Index is the index of this night.
 func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	at, err := txn.Get(ctx, ref, func(v txn.View) (shard.Night, error) { return v.Seats().NightOf(v.No, n), nil })
 	if err != nil {
@@ -72,7 +74,8 @@ func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	return knows
 }
 
-// addParts completes the order, and sets b.nights and b.reissues.
+// addParts completes the order with the resales and exchanges of each part. It also sums up b.reissues and, if all events are in one
+// series, computes the hashes in b.nights. The hash of the passes, the codes that admit on all nights, is stored with the first night.
 func (b *booking) addParts(parts map[string]part) {
 	endsAll := false
 	inSeries := true
@@ -105,7 +108,7 @@ func (b *booking) addParts(parts map[string]part) {
 	}
 }
 
-// nightNews says what has changed in some night.
+// nightNews says what has changed in at least one night: its event was cancelled, its tickets differ, or its date has moved.
 type nightNews struct{ calledOff, tickets, date bool }
 
 func (n *nightNews) kind(hasTickets bool) mail.Kind {

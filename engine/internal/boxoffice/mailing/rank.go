@@ -6,30 +6,34 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file orders the mail that waits to be sent. The feed lists each change of a booking, and each piece of "news" about an event,
+// such as a postponement. A "resend" is a request by staff to send the tickets again.
+
 // Rank returns how urgent the mail for an entry of the feed is: expiring offers go first, then the tickets of paid orders, then other
 // mail about an order, and bulk mail last.
 //
 // The kind of an entry does not tell who waits for its message. A later change replaces the sale in the feed, and news of an event
 // appears there as a change of each booking's details. So Rank consults the booking's mail log, which records what the buyer was last
 // told.
-func (s *Service) Rank(o *boxoffice.Office, f *inventory.FeedEntry) webhooks.MailRank {
+func (s *Service) Rank(o *boxoffice.Office, entry *inventory.FeedEntry) webhooks.MailRank {
 	switch {
-	case f.Kind == inventory.NewsOffered:
+	case entry.Kind == inventory.NewsOffered:
 		return webhooks.RankExpiring
-	case f.Kind.IsNews() || f.Kind == inventory.ChangeImported || o.Seats().Archived(f.Event) || o.IsCancelled(f.Event):
+	case entry.Kind.IsNews() || entry.Kind == inventory.ChangeImported || o.Seats().Archived(entry.Event) || o.IsCancelled(entry.Event):
 		return webhooks.RankBulk
 	}
-	b := o.Seats().Event(f.Event).Booking(f.Booking)
-	log := o.MailLog(f.Event, f.Booking)
-	order := o.Order(f.Event, f.Booking)
+	record := o.Seats().Event(entry.Event).Booking(entry.Booking)
+	log := o.MailLog(entry.Event, entry.Booking)
+	order := o.Order(entry.Event, entry.Booking)
 	told, wasToldBefore := log.Told()
-	wasRequested := log.Resends > told.Resends || wasToldBefore && f.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, f, told.Address)
+	staffResent := log.Resends > told.Resends
+	wasRequested := staffResent || wasToldBefore && entry.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, entry, told.Address)
 	needsFirstMail := !wasToldBefore && !order.Imported
-	lacksTickets := order.Email != "" && b.State == inventory.BookingBooked && (needsFirstMail || wasRequested)
+	lacksTickets := order.Email != "" && record.State == inventory.BookingBooked && (needsFirstMail || wasRequested)
 	switch {
-	case lacksTickets && b.Amount > 0:
+	case lacksTickets && record.Amount > 0:
 		return webhooks.RankPaid
-	case lacksTickets || f.Kind != inventory.ChangeDetails:
+	case lacksTickets || entry.Kind != inventory.ChangeDetails:
 		return webhooks.RankOrder
 	}
 	return webhooks.RankBulk

@@ -20,6 +20,9 @@ import (
 // This file holds last season's seats for its subscribers, in the background. A "campaign" is the stored request to do so for one
 // package, which is a set of events ("nights") sold together. Each time that staff start it is a "round". The group's leader holds
 // seats for a few subscribers per command, until the log shows every subscriber as settled.
+//
+// A subscriber is "settled" once a round has nothing more to do for them. A place's "code" is its number in one night's chart, or a
+// standing area's number packed with a quantity.
 
 const (
 	pollInterval = 250 * time.Millisecond
@@ -49,14 +52,14 @@ func Start(term *jobs.Runner, c *catalog.Catalog, g int) {
 		_ = c.Replicas.Reader(g).ViewOffice(func(o *boxoffice.Office) { // a halted replica has none
 			for n, campaign := range o.Campaigns() {
 				if campaign.Status == boxoffice.CampaignRunning && term.Now() >= retryAt[n] {
-					open = append(open, round{*campaign, c, g, n})
+					open = append(open, round{Campaign: *campaign, catalog: c, group: g, number: n})
 				}
 			}
 		})
 		next = jobs.Never
 		for _, r := range open {
 			if err := r.run(term.Context()); err == nil || errors.Is(err, boxoffice.ErrSettingsChanged) {
-				next = 0
+				next = 0 // the state has changed, so another poll may find work
 			} else if term.Context().Err() == nil {
 				retryAt[r.number] = term.Now() + retryBackoff
 				c.Logger.Warn("usher: could not complete renewals; retrying", "group", g, "package", r.Package, "err", err)
@@ -108,6 +111,8 @@ func (r *round) holdAll(ctx context.Context) error {
 	return err
 }
 
+// findPackage returns the new season's package, which it looks up through the first night that still exists. The error is errStopped
+// if no night is left, or if the deadline has passed.
 func (r *round) findPackage(ctx context.Context) (*catalog.Package, error) {
 	for _, no := range r.Nights {
 		ref, err := r.catalog.ByNumber(ctx, r.group, no)
@@ -128,7 +133,7 @@ func (r *round) findPackage(ctx context.Context) (*catalog.Package, error) {
 func (r *round) now() int64 { return r.catalog.Replicas.Reader(r.group).Now() }
 
 // step commits one command for the first subscribers, and returns the others. Other sales get their turn between two steps.
-func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber) ([]*Subscriber, error) {
+func (r *round) step(ctx context.Context, pkg *catalog.Package, left []*Subscriber) ([]*Subscriber, error) {
 	cmd := new(boxoffice.Renew)
 	var seats, bytes int
 	hasRoom := func() bool {
@@ -143,70 +148,72 @@ func (r *round) step(ctx context.Context, p *catalog.Package, left []*Subscriber
 		} else if settled {
 			continue
 		}
-		s, err := r.plan(ctx, p, left[0])
+		planned, err := r.plan(ctx, pkg, left[0])
 		if err != nil {
 			return nil, err
 		}
-		cmd.Subscribers = append(cmd.Subscribers, s)
-		seats += len(s.Places) * len(p.Nights)
-		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{s}}))
+		cmd.Subscribers = append(cmd.Subscribers, planned)
+		seats += len(planned.Places) * len(pkg.Nights)
+		bytes += len(fields.Append(nil, &boxoffice.Renew{Subscribers: []boxoffice.Subscriber{planned}}))
 	}
-	for i, ref := range p.Nights {
-		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Package: p.Share(i)}})
+
+	// The terms give each night its share of the package, and the version of the settings that the command was planned for.
+	for i, ref := range pkg.Nights {
+		cmd.Terms.Events = append(cmd.Terms.Events, boxoffice.EventTerms{Event: ref.No, Settings: ref.Version, HoldTerms: boxoffice.HoldTerms{Package: pkg.Share(i)}})
 	}
 	return left, r.commit(ctx, cmd)
 }
 
 // plan lists the places to hold for one subscriber. A place that the settings or the charts rule out gets a Reason. The state machine
 // later checks which seats are free.
-func (r *round) plan(ctx context.Context, p *catalog.Package, sub *Subscriber) (boxoffice.Subscriber, error) {
+func (r *round) plan(ctx context.Context, pkg *catalog.Package, sub *Subscriber) (boxoffice.Subscriber, error) {
 	person, err := PersonOf(ctx, r.catalog, sub.from)
-	s := boxoffice.Subscriber{From: sub.from, Holder: []byte(person.Holder)}
+	planned := boxoffice.Subscriber{From: sub.from, Holder: []byte(person.Holder)}
 	for i, had := range sub.places {
-		wanted := resolve(p, had.place)
+		wanted := resolve(pkg, had.place)
 		switch {
 		case person.Erased:
 			wanted.Reason = boxoffice.MissErased
 		case had.lost:
 			wanted.Reason = boxoffice.MissTaken
-			wanted.Event = p.Nights[0].No
-		case (i+1)*len(p.Nights) > seating.MaxSeatsPerHold:
+			wanted.Event = pkg.Nights[0].No
+		case (i+1)*len(pkg.Nights) > seating.MaxSeatsPerHold:
 			wanted.Reason = boxoffice.MissTooMany
 		}
 		if wanted.Reason != 0 {
 			wanted.Codes = nil
-		} else if had.ticketType == "" || offersType(p, had.ticketType, r.now()) {
+		} else if had.ticketType == "" || offersType(pkg, had.ticketType, r.now()) {
 			wanted.Type = had.ticketType
 		} else {
-			s.TypesDropped = true
+			planned.TypesDropped = true
 		}
-		s.Places = append(s.Places, wanted)
+		planned.Places = append(planned.Places, wanted)
 	}
-	return s, err
+	return planned, err
 }
 
 // resolve looks one of last season's places up in the chart of each night. It sets a Reason if a night lacks the place, or if the
 // package does not sell it.
-func resolve(p *catalog.Package, had place) (w boxoffice.WantedPlace) {
-	w.ID, w.InArea = had.id, had.inArea
-	for _, ref := range p.Nights {
+func resolve(pkg *catalog.Package, had place) (wanted boxoffice.WantedPlace) {
+	wanted.ID, wanted.InArea = had.id, had.inArea
+	for _, ref := range pkg.Nights {
 		code, found := ref.Chart.Find(had.id)
 		if had.inArea {
 			area, ok := ref.Chart.FindArea(had.id)
 			code = inventory.AreaCode(uint32(area), 1)
 			found = ok
 		}
-		w.Codes = append(w.Codes, code)
+		wanted.Codes = append(wanted.Codes, code)
 		if !found {
-			w.Reason = boxoffice.MissNotInChart
-			w.Event = ref.No
-			return w
+			wanted.Reason = boxoffice.MissNotInChart
+			wanted.Event = ref.No
+			return wanted
 		}
 	}
-	if !p.Sells(idsOf(&w.MissedPlace)) {
-		w.Reason = boxoffice.MissUnpriced
+	if !pkg.Sells(idsOf(&wanted.MissedPlace)) {
+		wanted.Reason = boxoffice.MissUnpriced
 	}
-	return w
+	return wanted
 }
 
 func idsOf(m *boxoffice.MissedPlace) (seatID, areaID string) {

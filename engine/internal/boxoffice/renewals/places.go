@@ -9,6 +9,33 @@ import (
 // season, so it prefers the place that it had on most nights (events). If two subscribers prefer one seat, the one who had it later
 // wins. assignPlaces is the entry point.
 
+// assignPlaces sets each subscriber's places. A seat that several subscribers want goes to the last one who had it.
+func assignPlaces(all []*Subscriber) {
+	var candidates []*candidate
+	owners := make(seatOwners)
+	for i, s := range all {
+		for _, stays := range s.tickets {
+			if len(stays) > 0 {
+				c := newCandidate(i, stays)
+				candidates = append(candidates, c)
+				owners.add(c)
+			}
+		}
+	}
+
+	// Each candidate gets its first remaining choice. A candidate without one is reported as having lost its favorite seat.
+	for _, c := range candidates {
+		s := all[c.subscriber]
+		lost := placeToHold{place: c.favorite, lost: true}
+		switch {
+		case len(c.choices) > 0:
+			s.places = append(s.places, placeToHold{place: c.choices[0].place})
+		case owners[lost.id].subscriber != c.subscriber && !slices.Contains(s.places, lost): // a subscriber has each seat once
+			s.places = append(s.places, lost)
+		}
+	}
+}
+
 // place is a seat or a place in an area, by id, since the new season may have another chart.
 type place struct {
 	id, ticketType string
@@ -19,7 +46,8 @@ type place struct {
 type stay struct {
 	place
 	nights, last int // how many nights, and the last of them; both include nights offered for resale
-	// until is the last moment at which the subscriber is known to have had the place: 2n+1 is during night n, and 2n is before it.
+	// until is the last moment at which the subscriber is known to have had the place. It counts half nights, so that moments can
+	// be compared: 2n is just before night n, and 2n+1 is during it.
 	// A subscriber who has resold every night still had the place before the first of them.
 	until int
 }
@@ -59,7 +87,7 @@ type candidate struct {
 func newCandidate(subscriber int, stays []stay) *candidate {
 	most := slices.MaxFunc(stays, func(a, b stay) int { return cmp.Or(a.nights-b.nights, a.last-b.last) })
 	latest := slices.MaxFunc(stays, func(a, b stay) int { return a.last - b.last })
-	return &candidate{subscriber, most.place, slices.Compact([]stay{most, latest})}
+	return &candidate{subscriber: subscriber, favorite: most.place, choices: slices.Compact([]stay{most, latest})}
 }
 
 // hadItAfter reports whether the candidate had its preferred seat later than another candidate that prefers the same seat.
@@ -85,32 +113,5 @@ func (owners seatOwners) add(c *candidate) {
 	if loser != nil {
 		loser.choices = loser.choices[1:]
 		owners.add(loser)
-	}
-}
-
-// assignPlaces sets each subscriber's places. A seat that several subscribers want goes to the last one who had it.
-func assignPlaces(all []*Subscriber) {
-	var candidates []*candidate
-	owners := make(seatOwners)
-	for i, s := range all {
-		for _, stays := range s.tickets {
-			if len(stays) > 0 {
-				c := newCandidate(i, stays)
-				candidates = append(candidates, c)
-				owners.add(c)
-			}
-		}
-	}
-
-	// Each candidate gets its first remaining choice. A candidate without one is reported as having lost its favorite seat.
-	for _, c := range candidates {
-		s := all[c.subscriber]
-		lost := placeToHold{place: c.favorite, lost: true}
-		switch {
-		case len(c.choices) > 0:
-			s.places = append(s.places, placeToHold{place: c.choices[0].place})
-		case owners[lost.id].subscriber != c.subscriber && !slices.Contains(s.places, lost): // a subscriber has each seat once
-			s.places = append(s.places, lost)
-		}
 	}
 }

@@ -1,7 +1,6 @@
 package renewals
 
 import (
-	"cmp"
 	"context"
 	"encoding/binary"
 	"time"
@@ -33,6 +32,7 @@ var reasons = [...]renewal.Reason{
 // Read returns the report on the campaign for a package with these nights. The report has its counts, but no items yet: page holds the
 // stored renewals from which the caller makes them.
 func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Query) (out renewal.Report, page []boxoffice.Renewal, err error) {
+	// The cursor is the index at which the page starts, as four bytes, and is valid only for this query.
 	list := []string{"renewals", q.EventID, q.Package, string(q.Status)}
 	start := 0
 	if at, ok := publicid.OpenPosition(q.After, list...); ok && len(at) == 4 {
@@ -46,20 +46,22 @@ func Read(ctx context.Context, ref *catalog.Event, nights []uint32, q *renewal.Q
 	var campaign boxoffice.Campaign
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		number, found := v.Office.FindCampaign(q.Package, nights)
-		campaign = *cmp.Or(found, &campaign)
+		if found != nil {
+			campaign = *found
+		}
 		for i, n := range v.Office.RenewalsOf(number) {
 			r := v.Office.Renewal(n)
 			count(&out.Counts, r)
 			switch {
-			case i < start || !selects(q.Status, r):
+			case i < start || !selects(q.Status, r): // it is not for this page
 			case len(page) < q.Limit:
 				page = append(page, *r)
-			case out.Next == "" && q.Limit > 0:
+			case out.Next == "" && q.Limit > 0: // it begins the next page
 				out.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, uint32(i)), list...)
 			}
 		}
 		return nil
-	}); err != nil || campaign.Round == 0 {
+	}); err != nil || campaign.Round == 0 { // rounds count from 1, so there is no campaign
 		return out, nil, err
 	}
 	out.Status = progress[campaign.Status]
@@ -91,7 +93,8 @@ func Missed(ctx context.Context, c *catalog.Catalog, g int, r *boxoffice.Renewal
 	for _, m := range r.Missed {
 		out := renewal.Missed{Reason: reasons[m.Reason]}
 		out.SeatID, out.AreaID = idsOf(&m)
-		if m.Reason != boxoffice.MissUnpriced && m.Reason != boxoffice.MissErased && m.Reason != boxoffice.MissTooMany {
+		isAboutOneNight := m.Reason != boxoffice.MissUnpriced && m.Reason != boxoffice.MissErased && m.Reason != boxoffice.MissTooMany
+		if isAboutOneNight {
 			out.EventID, _, err = c.IDOf(ctx, g, m.Event)
 			if err != nil {
 				return nil, err

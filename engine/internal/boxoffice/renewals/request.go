@@ -53,30 +53,32 @@ func checkScope(caller *access.Identity, eventID string) error {
 }
 
 // Check validates a request for ref's series, and converts it to its form in the log.
-func Check(ctx context.Context, ref *catalog.Event, r *renewal.Request, caller *access.Identity) (c boxoffice.Campaign, _ *Season, _ error) {
-	nights, err := Nights(ctx, ref, r.Package, caller)
+func Check(ctx context.Context, ref *catalog.Event, request *renewal.Request, caller *access.Identity) (campaign boxoffice.Campaign, _ *Season, _ error) {
+	nights, err := Nights(ctx, ref, request.Package, caller)
 	if err != nil {
-		return c, nil, err
+		return campaign, nil, err
 	}
-	p, err := ref.Catalog.Package(ctx, ref.ID, r.Package)
+	pkg, err := ref.Catalog.Package(ctx, ref.ID, request.Package)
 	if err != nil {
-		return c, nil, err
+		return campaign, nil, err
 	}
-	last, err := lastSeason(ctx, ref, r, caller)
+	last, err := lastSeason(ctx, ref, request, caller)
 	if err != nil {
-		return c, nil, err
+		return campaign, nil, err
 	}
 	if last.From.Group == ref.Group && slices.Contains(nights, last.From.No) {
-		return c, nil, input.Invalid("from_event_id", "is a night of the new package: name one of last season")
+		return campaign, nil, input.Invalid("from_event_id", "is a night of the new package: name one of last season")
 	}
-	c = boxoffice.Campaign{Package: r.Package, Nights: nights, FromGroup: uint32(last.From.Group), FromEvent: last.From.No, FromPackage: last.Package, Channel: r.Channel}
-	c.Deadline, err = ref.Settings.ParseEnd("deadline", r.Deadline)
+	campaign = boxoffice.Campaign{Package: request.Package, Nights: nights, FromGroup: uint32(last.From.Group), FromEvent: last.From.No, FromPackage: last.Package, Channel: request.Channel}
+	campaign.Deadline, err = ref.Settings.ParseEnd("deadline", request.Deadline)
 	if err != nil {
-		return c, nil, err
+		return campaign, nil, err
 	}
-	return c, last, txn.Local(ctx, ref, func(v txn.View) error { return checkCampaign(v, &c, p) })
+	return campaign, last, txn.Local(ctx, ref, func(v txn.View) error { return checkCampaign(v, &campaign, pkg) })
 }
 
+// checkCampaign checks a campaign against the present state: its deadline, the package's nights, its channel, and any campaign that is
+// still running for the package.
 func checkCampaign(v txn.View, c *boxoffice.Campaign, p *catalog.Package) error {
 	_, old := v.Office.FindCampaign(c.Package, c.Nights)
 	hasChannel := func(ref *catalog.Event) bool { return v.Seats().Event(ref.No).KeyOf(c.Channel) != [16]byte{} }
@@ -95,27 +97,27 @@ func checkCampaign(v txn.View, c *boxoffice.Campaign, p *catalog.Package) error 
 
 // lastSeason returns the season that the request renews. If the request names no old package, a package with the new one's name is
 // assumed, provided that it is in another series.
-func lastSeason(ctx context.Context, ref *catalog.Event, r *renewal.Request, caller *access.Identity) (*Season, error) {
-	if err := checkScope(caller, r.FromEventID); err != nil {
+func lastSeason(ctx context.Context, ref *catalog.Event, request *renewal.Request, caller *access.Identity) (*Season, error) {
+	if err := checkScope(caller, request.FromEventID); err != nil {
 		return nil, err
 	}
-	from, err := ref.Catalog.Event(ctx, r.FromEventID)
+	from, err := ref.Catalog.Event(ctx, request.FromEventID)
 	if err != nil {
 		return nil, err
 	}
-	s, err := SeasonOf(ctx, from, r.FromPackage)
-	for _, night := range s.Nights {
+	season, err := SeasonOf(ctx, from, request.FromPackage)
+	for _, night := range season.Nights {
 		err = cmp.Or(err, checkScope(caller, night.ID))
 	}
 	switch {
 	case err != nil:
 		return nil, err
-	case s.Package == "" && s.Offers(r.Package) && !from.SameSeries(ref):
-		s.Package = r.Package
-	case s.Package != "" && !s.Offers(s.Package):
+	case season.Package == "" && season.Offers(request.Package) && !from.SameSeries(ref):
+		season.Package = request.Package
+	case season.Package != "" && !season.Offers(season.Package):
 		return nil, input.Invalid("from_package", "is not a package of the series of %s", from.ID)
-	case s.Package == r.Package && from.SameSeries(ref):
+	case season.Package == request.Package && from.SameSeries(ref):
 		return nil, input.Invalid("from_package", "is the new package itself")
 	}
-	return s, nil
+	return season, nil
 }

@@ -19,13 +19,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file finds last season's subscribers, and the places that they had on each night. A "night" is one event of the season. A
+// booking over several events is a "bundle", with a record, or "part", in each. Its "home" is the Raft group that coordinates it. A
+// Home or a Group of 0 means the group that is being read.
+
 // scanAtOnce is how many of last season's bookings are read under one lock. That takes about a millisecond.
 const scanAtOnce = 256
 
 // Subscriber is one of last season's bookings.
 type Subscriber struct {
 	from    boxoffice.Subscription
-	tickets [][]stay      // by their index, which is the same on all nights
+	tickets [][]stay      // the places that each ticket has had, by the ticket's index, which is the same on all nights
 	places  []placeToHold // set by assignPlaces
 }
 
@@ -66,7 +70,9 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 	}
 	for night, ref := range s.Nights {
 		for n, more := uint32(1), true; more; {
-			runtime.Gosched() // otherwise each step of a sale can wait a time slice for this loop, while the collector has the other core
+			// Yield between batches. While the garbage collector uses another core, each step of a sale could otherwise wait a whole
+			// time slice for this loop.
+			runtime.Gosched()
 			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
 				last := v.Inventory().Bookings()
 				for end := min(n+scanAtOnce-1, last); err == nil && n <= end; n++ {
@@ -90,17 +96,19 @@ func (s *Season) visit(v txn.View, night int, n uint32, subscriberOf func(boxoff
 	}
 	tickets, err := billing.Tickets(v, n)
 	for i, t := range tickets.List {
+		// Skip tickets that came from another night in an exchange, and tickets that have ended other than by resale.
 		if t.Arrived() || t.Ended && !isResale(v.Office.Resales(v.No, n), i, t.Seat) {
 			continue
 		}
 		subscriber := subscriberOf(boxoffice.Subscription{Group: uint32(v.Group), Event: first.Event, Booking: first.Booking})
-		subscriber.note(i, night, place{v.PlaceID(t.Seat), t.Type, t.InArea()}, !t.Ended)
+		kept := !t.Ended
+		subscriber.note(i, night, place{id: v.PlaceID(t.Seat), ticketType: t.Type, inArea: t.InArea()}, kept)
 	}
 	return err
 }
 
-// isResale reports whether the ticket with an index and a place is on resale, or was resold. The listings of early releases name
-// only the place.
+// isResale reports whether the ticket with an index and a place is on resale, or was resold. A listing's Ticket is the index plus 1.
+// It is 0 in the listings of early releases, which name only the place.
 func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 	return slices.ContainsFunc(listings, func(l boxoffice.Listing) bool {
 		ofTicket := int(l.Ticket) == index+1 || l.Ticket == 0 && boxoffice.TicketPlace(l.Seat) == place

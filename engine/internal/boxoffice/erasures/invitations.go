@@ -1,0 +1,84 @@
+package erasures
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/group"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// This file erases a person's data from the invitations of waiting rooms. An invitation has a code, which may be an e-mail address,
+// and may have a holder id. A "run" is one attempt to apply an erasure, which is about one person or, with the kind OfEvent, about all
+// buyers of one event.
+
+// eraseInvitations erases the person's invitations in the waiting rooms of the given events of group g. Events can share a room, which
+// is searched only once.
+func (r *run) eraseInvitations(ctx context.Context, g int, events []eventRef) error {
+	seen := make(map[uint32]bool)
+	for _, at := range events {
+		// Find the event's room. roomEvents stays empty if the room was seen before, or is archived without invitations.
+		var room uint32
+		var roomEvents []uint32
+		if err := r.viewRooms(g, func(rs *waitroom.Rooms) {
+			no, ok := rs.ForEvent(at.event)
+			if left, archived := rs.Archived(no); ok && !seen[no] && (!archived || left.Invitations > 0) {
+				room = no
+				roomEvents = slices.Clone(rs.EventsWith(at.event))
+				seen[no] = true
+			}
+		}); err != nil {
+			return err
+		}
+		if covered, err := r.coversRoom(g, roomEvents); err != nil {
+			return err
+		} else if !covered {
+			continue
+		}
+		if err := r.eraseInRoom(ctx, at, room); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// eraseInRoom erases invitations in the waiting room of an event.
+func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
+	defer r.pinRoom(at.group, room)()
+	var items []group.EraseItem
+	if err := walk(ctx, at.group, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
+		invitation, ok := rs.Room(room).InvitationAt(n)
+		switch code, holder := []byte(invitation.Code), []byte(invitation.Holder); {
+		case !ok:
+		case r.is(code) || r.Kind == directory.OfEvent && isAddress(code):
+			items = append(items, group.EraseItem{Kind: group.EraseInvitationCode, Number: n})
+		case len(holder) > 0 && !isErased(holder) && r.owns(holder, ""):
+			items = append(items, group.EraseItem{Kind: group.EraseInvitation, Number: n, Holder: r.pseudonym(holder)})
+		}
+	}); err != nil {
+		return err
+	}
+	return r.erase(ctx, at, items)
+}
+
+// coversRoom reports whether the invitations of a waiting room with these events may be erased. All events must be at the erasure's
+// venues, and the sale of each event that the erasure does not search must have ended, because the invitations are needed until then.
+func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
+	if len(events) == 0 {
+		return false, nil
+	}
+	err = r.viewOffice(g, func(o *boxoffice.Office) {
+		covered = !slices.ContainsFunc(events, func(no uint32) bool {
+			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && r.isOnSale(o, eventRef{g, no})
+		})
+	})
+	return covered, err
+}
+
+// isOnSale reports whether an event's sale has no end, or ends after both the present time and the erasure's cutoff.
+func (r *run) isOnSale(o *boxoffice.Office, at eventRef) bool {
+	end := o.Seats().Facts(at.event).OffsaleAt
+	return end == 0 || end > max(o.Seats().Now(), r.Until[at.group])
+}

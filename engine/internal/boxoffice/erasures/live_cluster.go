@@ -1,0 +1,48 @@
+package erasures
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/waitroom"
+)
+
+// An erasure works on a cluster, an interface that hides whether the state is live or is being restored. This file implements that
+// interface for a running engine, with the node's replicas of the Raft groups. A view runs its function under the group's read lock. A
+// pin keeps an event or a waiting room in memory until the returned function is called.
+
+func (s *Service) viewDirectory(f func(*directory.Directory)) error {
+	return s.Replicas.Reader(directoryGroup).ViewDirectory(f)
+}
+
+func (s *Service) viewOffice(group int, f func(*boxoffice.Office)) error {
+	return s.Replicas.Reader(group).ViewOffice(f)
+}
+
+func (s *Service) viewRooms(group int, f func(*waitroom.Rooms)) error {
+	return s.Replicas.Reader(group).ViewRooms(f)
+}
+
+// canNote reports whether all nodes understand the command with which an erasure lists the records that it has found.
+func (s *Service) canNote() bool { return s.Replicas.Supports(shard.LineageVersion) }
+
+func (s *Service) catchUp(ctx context.Context, group int) error {
+	return s.Replicas.CatchUp(ctx, group, replicas.Linearizable)
+}
+
+func (s *Service) commit(ctx context.Context, group int, c command.Command) error {
+	if _, err := s.Replicas.Commit(ctx, group, c); err != nil {
+		return err
+	}
+	return s.Replicas.AwaitWrites(ctx, group)
+}
+
+func (s *Service) pin(at eventRef) func() { return s.Replicas.Reader(at.group).Pin(at.event) }
+
+func (s *Service) pinRoom(group int, room uint32) func() {
+	return s.Replicas.Reader(group).PinRoom(room)
+}

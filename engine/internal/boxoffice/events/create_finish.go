@@ -1,0 +1,115 @@
+package events
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/directory"
+	"github.com/usherhq/usher/raftfsm/disk"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/fields"
+)
+
+// This file is the second half of an event's creation. The directory, Raft group 0, already has the event's "placement", which
+// reserves its id and names its group. Finish creates the event in that group. Any node may do so, and several may try at once.
+//
+// "Meta" is the event's encoded settings. A chart's "plan" is the form in which the state machine searches for the best seats.
+// Limits.Offers holds the rules by which a waiting room holds seats for the "requests" that buyers make while they wait.
+
+// Finish creates a placed event in its group, opens its waiting room, and marks it active in the directory.
+func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
+	var create shard.CreateEvent
+	if err := m.Replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { create = d.CreationOf(p) }); err != nil {
+		return err
+	}
+	group := int(p.Group)
+	if err := m.Replicas.Upgrade(ctx, group); err != nil {
+		return err
+	}
+	set, err := settings.Read(create.ID, create.Meta)
+	if err != nil {
+		return err
+	}
+
+	// Complete the command that creates the event.
+	create.Limits = m.holdLimits(&set)
+	if set.WaitingRoom == nil {
+		create.Limits.Guests.NoGuests = false // no guest can be waiting for the event yet, and most events then store no limits
+	} else {
+		x, err := m.Charts.Index(create.Chart)
+		if err != nil {
+			return err
+		}
+		create.Limits.Offers = m.offerRules(&set, x)
+		if len(create.Meta)+len(set.FirstChannels)+len(fields.Append(nil, &create.Limits)) > boxoffice.MaxCommand {
+			create.Limits.Offers = nil // the first request stores them with a command of their own
+		}
+	}
+	activate := &directory.ActivateEvent{EventID: create.ID}
+	if m.Replicas.Supports(raftfsm.Version16) { // from then on, an id can be used again
+		create.Epoch = directory.UniqueEpoch(&create)
+		activate.Placement = p.Nonce()
+	}
+	create.Channels, err = set.InitialChannels()
+	if err != nil {
+		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
+	}
+
+	// Send the chart to the group, and create the event there.
+	var res shard.Result
+	err = m.Charts.RetryIfDropped(ctx, group, func() (err error) {
+		if err = m.sendCharts(ctx, group, &create); err == nil {
+			res, err = m.Replicas.Commit(ctx, group, &create)
+		}
+		return err
+	})
+	// Another node may have finished the event, and it may have been changed since. It has its room then.
+	changed := errors.Is(err, shard.ErrEventExists) && m.exists(ctx, group, &create)
+	if err != nil && !changed {
+		return fmt.Errorf("usher: cannot create event %s in group %d: %w", create.ID, group, err)
+	}
+
+	// Open the waiting room, and then activate the event.
+	if set.WaitingRoom != nil && !changed {
+		// While the cluster has nodes without waiting rooms, the room is left for Room to open.
+		if err := m.openRoom(ctx, group, res.Event, create.ID, p.SeriesNo, &set); err != nil && !errors.Is(err, ErrNoWaitingRoom) {
+			return err
+		}
+	}
+	if _, err = m.Replicas.Commit(ctx, directoryGroup, activate); err != nil {
+		return err
+	}
+	return m.Replicas.AwaitWrites(ctx, group) // the replica may still have an earlier event with the id
+}
+
+// exists reports whether a group has the event that the command creates, rather than another one with its id.
+func (m *Manager) exists(ctx context.Context, group int, create *shard.CreateEvent) (same bool) {
+	err := cmp.Or(m.Replicas.CatchUp(ctx, group, replicas.Linearizable), m.Replicas.Reader(group).View(func(s *shard.State) {
+		no, found := s.Find(create.ID)
+		same = found && s.Event(no).Secret() == create.Secret
+	}))
+	return err == nil && same
+}
+
+// sendCharts copies a new event's chart and plan to its group.
+func (m *Manager) sendCharts(ctx context.Context, group int, create *shard.CreateEvent) error {
+	if err := m.Charts.Copy(ctx, group, create.Chart); err != nil {
+		return err
+	}
+	err := m.Charts.Copy(ctx, group, create.Plan)
+	if !errors.Is(err, directory.ErrUnknownChart) {
+		return err
+	}
+	// The directory has dropped the plan as unused, just before the event was placed.
+	x, err := m.Charts.Index(create.Chart)
+	if err == nil {
+		_, err = m.Charts.PutPlan(ctx, x)
+	}
+	return cmp.Or(err, m.Replicas.AwaitWrites(ctx, directoryGroup), m.Charts.Copy(ctx, group, create.Plan))
+}

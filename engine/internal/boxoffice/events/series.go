@@ -1,0 +1,44 @@
+package events
+
+import (
+	"context"
+	"slices"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// The events of a series are its "nights", and are all in one Raft group. When one night is cancelled, a booking over several nights
+// of the series, such as a season ticket, keeps its other nights.
+
+// SeriesOf returns the numbers of the events in ref's series, for the command that cancels ref. They tell the state machine which
+// bookings lose only one night. The result is empty until all nodes can cancel single nights.
+func SeriesOf(ctx context.Context, ref *catalog.Event) (events []uint32, _ error) {
+	if ref.Settings.Series == "" {
+		return nil, nil
+	}
+	if version, err := ref.Replicas.Version(ctx, shard.SeasonsVersion); err != nil || version < shard.SeasonsVersion {
+		return nil, err
+	}
+	// A night that is missing here would make a whole season ticket end.
+	for _, group := range [...]int{directoryGroup, ref.Group} {
+		if err := ref.Replicas.CatchUp(ctx, group, replicas.Linearizable); err != nil {
+			return nil, err
+		}
+	}
+	listings, err := ref.SeriesListings(ctx)
+	if err != nil {
+		return nil, err
+	}
+	err = ref.Replicas.Reader(ref.Group).View(func(s *shard.State) {
+		for _, l := range listings[max(len(listings)-boxoffice.MaxSeries, 0):] {
+			if no, ok := s.Find(l.ID); ok {
+				events = append(events, no)
+			}
+		}
+	})
+	slices.Sort(events)
+	return events, err
+}
