@@ -12,6 +12,9 @@ import (
 	"unicode"
 )
 
+// The tables are in layouts.go. alphabet lists the characters that a ticket can contain: a to z, then A to Z, then the digits and
+// three punctuation marks. A layout is a string that lists what arrives for each character of alphabet.
+
 // header is how each signed ticket begins: {"alg":"EdDSA","kid":" in base64url.
 const header = "eyJhbGciOiJFZERTQSIsImtpZCI6I"
 
@@ -48,14 +51,15 @@ func Recover(text string) (string, Fault) {
 	return text, ""
 }
 
-// hasKeysOfHeader reports whether a text begins with the same pattern of repeated keys as the header. No layout changes that.
+// hasKeysOfHeader reports whether a text may be a ticket in an unknown layout. Wherever the header repeats a character, the scanner
+// presses the same key, so the text must repeat a character there too, whatever the layout.
 func hasKeysOfHeader(text string) bool {
-	typed := make(map[rune]rune, len(header)) // by the character of the header
-	keys := make(map[rune]bool, len(header))
+	typed := make(map[rune]rune, len(header)) // what has arrived for each character of the header
+	keys := make(map[rune]bool, len(header))  // the distinct characters that have arrived
 	at := 0
 	for _, r := range text {
 		if at == len(header) {
-			return len(keys) > len(header)/2
+			return len(keys) > len(header)/2 // a text such as "aaaa…" fits any pattern, and is no ticket
 		}
 		r := unicode.ToLower(r)
 		want := rune(header[at])
@@ -75,6 +79,7 @@ type mapping struct {
 	fault   Fault
 }
 
+// newMapping returns the mapping for a layout in which typed[i] arrives for alphabet[i].
 func newMapping(typed []rune, fault Fault) mapping {
 	m := mapping{make(map[rune]byte, len(typed)), fault}
 	for i, r := range typed {
@@ -91,7 +96,8 @@ func (m mapping) undo(text string) (string, bool) {
 		if !ok { // Caps Lock makes É of the French é, which is on the key of a digit
 			c, ok = m.scanned[unicode.ToLower(r)]
 		}
-		if !ok || len(original) < len(header) && c != header[len(original)] {
+		contradictsHeader := len(original) < len(header) && c != header[len(original)]
+		if !ok || contradictsHeader {
 			return "", false
 		}
 		original = append(original, c)
@@ -111,7 +117,7 @@ var mappings = sync.OnceValue(func() []mapping {
 	return all
 })
 
-// withCapsLock returns a layout with the two levels swapped on each key that has a letter on both.
+// withCapsLock returns what a layout types with Caps Lock on: a key that has a letter both with and without Shift swaps the two.
 func withCapsLock(layout string) []rune {
 	typed := []rune(layout)
 	swap := func(plain, shifted int) {
@@ -119,7 +125,7 @@ func withCapsLock(layout string) []rune {
 			typed[plain], typed[shifted] = typed[shifted], typed[plain]
 		}
 	}
-	for i := range 26 {
+	for i := range 26 { // the keys a to z, whose shifted characters follow 26 positions later
 		swap(i, 26+i)
 	}
 	swap(strings.IndexByte(alphabet, '-'), strings.IndexByte(alphabet, '_'))

@@ -7,8 +7,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Dispute is a chargeback. While it is open, its payment's refunds wait. If it is won they are sent, and if it is lost its
-// amount replaces them.
+// Dispute is a chargeback: the buyer's bank takes a payment back. While the dispute is open, the payment's refunds wait. If the
+// organizer wins, the refunds are sent. If the organizer loses, the buyer already has the disputed amount, which counts in place of
+// the refunds.
 type Dispute struct {
 	DisputeID     string                `json:"dispute_id"` // the provider's id; unique for the payment
 	EventID       string                `json:"event_id"`
@@ -28,10 +29,12 @@ type Dispute struct {
 type DisputeRequest struct {
 	BookingID, DisputeID string // DisputeID is 1–128 printable ASCII characters; use the provider's id
 	Status               payment.DisputeStatus
-	PaymentID            string         // for the payment of a move; empty: that of the sale, or of the dispute if it is known
-	Amount               *payment.Money // nil: as recorded before, or else the whole payment
-	Reason               string         // up to 255 bytes; empty: as recorded before
-	IdempotencyKey       string
+	// PaymentID names the extra payment for a move to other seats. Empty means the payment that the dispute was recorded for
+	// before, or else the sale's payment.
+	PaymentID      string
+	Amount         *payment.Money // nil: as recorded before, or else the whole payment
+	Reason         string         // up to 255 bytes; empty: as recorded before
+	IdempotencyKey string
 }
 
 // DisputeQuery selects disputes.

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// A booking may cover several events, and each entry belongs to one of them. An event's entries are its share of the ledger. A move
+// changes a booking's seats or ticket types, and an exchange is a move to another event, or night, of the same series.
+
 // Ledger lists the money of one booking. Its totals follow from its entries, and are in minor units of Currency.
 type Ledger struct {
 	Currency    string  `json:"currency"`
@@ -22,13 +25,13 @@ type Ledger struct {
 	ForResale   int64   `json:"for_resale,omitempty"` // the part of Net that is refunded once tickets are resold
 	Entries     []Entry `json:"entries"`              // the oldest first
 
-	// Refunds divides the part of Refunded that is not Owed.
+	// Refunds breaks down the refunds that are not Owed by how far they have come.
 	Refunds Refunds `json:"refunds,omitzero"`
 
 	// Transferred is what exchanges have moved to an event's share, less what they have moved away. It is 0 for a whole booking.
 	Transferred int64 `json:"transferred,omitempty"`
 
-	// ForResaleByEvent divides ForResale, for OfEvent. It is nil for a booking of one event.
+	// ForResaleByEvent breaks ForResale down by event id, for OfEvent. It is nil for a booking of one event.
 	ForResaleByEvent map[string]int64 `json:"-"`
 	// Tax is the tax in Net; nil if no entry has any.
 	Tax *tax.Breakdown `json:"tax,omitempty"`
@@ -36,10 +39,10 @@ type Ledger struct {
 	Terms []Terms `json:"-"`
 }
 
-// Terms is what the entries do not tell about one event's share of a booking.
+// Terms holds the facts about one event's share of a booking that its entries do not show.
 type Terms struct {
 	EventID     string
-	Voucher     string // that the event's tickets were sold with, even if on another night
+	Voucher     string // the code that the tickets were sold with, even if they were exchanged from another night
 	BookingFees int64  // the money that belongs to no ticket, and is neither refunded nor kept
 }
 
@@ -55,7 +58,7 @@ func (l *Ledger) TermsOf(eventID string) Terms {
 	return sum
 }
 
-// Entry is one line of a ledger. A booking over several events has entries for each event's share.
+// Entry is one movement of money in a ledger. A booking over several events has entries for each event's share.
 type Entry struct {
 	Type      Type      `json:"type"`
 	Reason    Reason    `json:"reason,omitempty"` // empty if it was not recorded
@@ -125,7 +128,7 @@ func New(currency string, entries []Entry) *Ledger {
 		l.add(&entries[i])
 	}
 	if l.Tax != nil {
-		l.Tax.AddUntaxed(l.Net - l.Tax.Gross)
+		l.Tax.AddUntaxed(l.Net - l.Tax.Gross) // the money of the entries without tax, so that the breakdown adds up to Net
 	}
 	return l
 }
@@ -141,6 +144,7 @@ func (e *Entry) Sign() int64 {
 	return 1
 }
 
+// add includes an entry in the ledger's totals.
 func (l *Ledger) add(e *Entry) {
 	if e.Tax != nil {
 		if l.Tax == nil {

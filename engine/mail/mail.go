@@ -57,7 +57,8 @@ const (
 	StaffSignIn    Kind = "staff_sign_in"   // has Name, Link and ExpiresAt, and no Venue
 )
 
-// Message is one message to one person. Its texts come from buyers and organizers, so a Sender must escape them.
+// Message is one message to one person. Its texts come from buyers and organizers, so a Sender must escape them. Which fields are
+// set depends on its Kind.
 type Message struct {
 	// ID is made of letters and digits. A message that is sent again after a failure has the same one.
 	ID   string
@@ -69,13 +70,16 @@ type Message struct {
 	Venue    venue.Profile
 	Logo     venue.Logo
 
+	// Orders is set in the messages about bookings.
 	Orders []Order
 	// ZoneCorrected means that Tickets are sent again because an event's time zone was corrected. Its local date and time are as before.
 	ZoneCorrected bool
 
+	// The remaining fields are for the other messages: an offer of seats from the waiting list, an admission by a waiting room, a
+	// renewal (seats held for last season's subscriber), and a code or link to sign in.
 	Event    *Event // of the offer, the admission or the code
 	Quantity int    // tickets in the offer
-	Code     string
+	Code     string // what a guest types to confirm their address
 	// Link is the token that opens the offer or the admission, or that signs in. A shop's buyer gets none.
 	Link      string
 	ExpiresAt time.Time
@@ -83,7 +87,7 @@ type Message struct {
 	TypesDropped bool
 	// Amount is the price of what an admission holds; nil: it holds nothing, or the event has no prices.
 	Amount *payment.Money
-	// NoHoldReason is the engine.NoHoldReason of an admission for whose request nothing fitted.
+	// NoHoldReason says why an admission holds no seats although the buyer has requested some. It is an engine.NoHoldReason.
 	NoHoldReason string
 	Guaranteed   int     // how many places the waiting room keeps for an admitted buyer, without a hold
 	Package      Package // of a renewal
@@ -106,7 +110,9 @@ type Order struct {
 	// Sequence counts the earlier messages about the order, so that calendars can replace their entries.
 	Sequence int
 	Package  Package
-	Passes   []Ticket // the passes of a package or a span, with their ids in TicketID
+	// Passes lists the passes of a package or a span, with their ids in TicketID. A pass is one code for the same seat on every
+	// event, or night, of the order.
+	Passes []Ticket
 	// IsSpan means that the order was sold as consecutive events, such as a stay or a journey. After a change, Events also has the
 	// nights that have ended, and is not sorted by date.
 	IsSpan bool

@@ -13,7 +13,7 @@ import (
 // ErrNotFound is wrapped by the error of [Store.Get] for an object that does not exist.
 var ErrNotFound = fs.ErrNotExist
 
-// Store is a place for named objects, such as a directory or a prefix in an S3 bucket. One place has the backup of one
+// Store holds named objects, for example in a directory or under a prefix in an S3 bucket. A store holds the backup of one
 // cluster.
 //
 // A name consists of letters, digits, '-', '.' and '/', and is a valid path by [fs.ValidPath]. No name is a directory
@@ -39,7 +39,8 @@ type Store interface {
 // Scanner is a Store that can continue a list, and knows when its objects were written. With it, a long list survives an error, and the
 // engine finds an object that was overwritten without reading all others.
 type Scanner interface {
-	// Scan is List for the names that sort after the text after, which may be empty. It ends when visit returns false.
+	// Scan visits the objects below dir in the order of List, but only those whose names sort after the text after, which may be
+	// empty. It ends when visit returns false.
 	Scan(ctx context.Context, dir, after string, visit func(name string, modified time.Time) bool) error
 }
 

@@ -29,9 +29,9 @@ type Figures struct {
 type Places struct {
 	Total   int `json:"total"`
 	Free    int `json:"free"` // on general sale
-	Held    int `json:"held"` // and not paid for yet
+	Held    int `json:"held"` // held, and not paid for yet
 	Booked  int `json:"booked"`
-	Blocked int `json:"blocked"` // including the unsold seats of channels
+	Blocked int `json:"blocked"` // including the unsold seats that are reserved for a channel, such as a presale
 }
 
 // Category counts the places of a price category.

@@ -72,6 +72,8 @@ func (m Money) String() string {
 	if digits == 0 {
 		return sign + text + " " + m.Currency
 	}
+
+	// Pad with zeros so that a digit precedes the decimal point, and insert the point.
 	text = fmt.Sprintf("%0*s", digits+1, text)
 	at := len(text) - digits
 	return sign + text[:at] + "." + text[at:] + " " + m.Currency

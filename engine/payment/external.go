@@ -61,6 +61,7 @@ type confirmation struct {
 	amount    *Money // the amount that the shop collected; nil if not given
 }
 
+// parseConfirmation reads the payment object of a request. At a counter, the object and its reference are optional.
 func (x *External) parseConfirmation(raw json.RawMessage) (c confirmation, err error) {
 	if x.counter != "" && len(raw) == 0 {
 		return c, nil
@@ -200,6 +201,7 @@ func (x *External) ReadNotice(h http.Header, body []byte, now time.Time) (Notice
 	return n, nil
 }
 
+// externalField reads one field of a shop's webhook into the notice.
 func (n *Notice) externalField(name string, value json.RawMessage) (err error) {
 	switch name {
 	case "type":

@@ -25,7 +25,7 @@ const (
 
 // noticeSecrets are a provider's webhook secrets. They can be replaced at any time.
 type noticeSecrets struct {
-	now atomic.Pointer[[]signed.Secret]
+	current atomic.Pointer[[]signed.Secret]
 }
 
 func (s *noticeSecrets) replace(secrets []signed.Secret) error {
@@ -33,12 +33,13 @@ func (s *noticeSecrets) replace(secrets []signed.Secret) error {
 		return err
 	}
 	secrets = slices.Clone(secrets)
-	s.now.Store(&secrets)
+	s.current.Store(&secrets)
 	return nil
 }
 
+// present returns the secrets that are valid now. It returns nil if none were ever set.
 func (s *noticeSecrets) present() []signed.Secret {
-	if all := s.now.Load(); all != nil {
+	if all := s.current.Load(); all != nil {
 		return *all
 	}
 	return nil

@@ -32,7 +32,7 @@ var ErrSandboxFull = errors.New("payment: the sandbox is full of open authorizat
 //
 // All methods return ErrUnknownPayment for ids of any other form.
 type Sandbox struct {
-	max     int
+	max     int // how many payments it stores
 	notices noticeSecrets
 
 	mu sync.Mutex
@@ -68,6 +68,8 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	if err != nil {
 		return Payment{}, err
 	}
+
+	// Simulate what happens before the payment is made.
 	id := sandboxID(c.Key)
 	switch options.Outcome {
 	case OutcomeTimeout:
@@ -84,6 +86,8 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 			return Payment{}, err
 		}
 	}
+
+	// Make the payment, and delay the response if the outcome asks for that.
 	p, respondAt, err := s.process(id, c.Amount, options)
 	if err == nil && options.Outcome == OutcomeTwice {
 		p, respondAt, err = s.process(id, c.Amount, options)
@@ -94,8 +98,8 @@ func (s *Sandbox) Authorize(ctx context.Context, c Charge) (Payment, error) {
 	return p, sleep(ctx, time.Until(respondAt))
 }
 
-// process makes the payment of a charge, or finds the one made under the same key. It also returns when Authorize may
-// return.
+// process makes the payment of a charge, or finds the one made under the same key. It also returns the time until which
+// Authorize must delay its response.
 func (s *Sandbox) process(id string, amount Money, options Options) (Payment, time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,8 +13,8 @@ import (
 
 const (
 	sandboxPrefix = "sandbox_"
-	// openFor is the minimum time that an open authorization is kept. After it another node's sandbox may have captured
-	// the payment, so that it never gets settled here.
+	// openFor is the minimum time that an open authorization is kept. It cannot be kept until it is settled, because another node's
+	// sandbox may have captured the payment, and this one would never learn of that.
 	openFor = time.Hour
 	// maxRefunds bounds the refunds of one payment, because the sandbox stores the key of each.
 	maxRefunds = 1024
@@ -106,7 +106,8 @@ func (s *Sandbox) makeRoom(now time.Time) error {
 			return ErrSandboxFull
 		}
 	}
-	delete(s.byID, from.Remove(oldest).(*record).payment.ID)
+	evicted := from.Remove(oldest).(*record)
+	delete(s.byID, evicted.payment.ID)
 	return nil
 }
 
@@ -124,10 +125,14 @@ func (s *Sandbox) settle(r *record, to Status) {
 
 // sandboxID derives a payment's id from its charge's key, so that it is the same after a restart.
 func sandboxID(key string) string {
-	sum := sha256.Sum256(append(append(make([]byte, 0, 64), "usher sandbox payment\x00"...), key...))
-	return string(hex.AppendEncode(append(make([]byte, 0, 64), sandboxPrefix...), sum[:16]))
+	// The buffers have a constant capacity, so that they stay on the stack.
+	text := append(make([]byte, 0, 64), "usher sandbox payment\x00"...)
+	sum := sha256.Sum256(append(text, key...))
+	id := append(make([]byte, 0, 64), sandboxPrefix...)
+	return string(hex.AppendEncode(id, sum[:16]))
 }
 
+// isSandboxID reports whether an id has the form that sandboxID returns.
 func isSandboxID(id string) bool {
 	sum, ok := strings.CutPrefix(id, sandboxPrefix)
 	return ok && len(sum) == 32 && strings.Trim(sum, "0123456789abcdefABCDEF") == ""

@@ -65,6 +65,7 @@ func (s *Sandbox) ReadNotice(h http.Header, body []byte, now time.Time) (Notice,
 	return n, nil
 }
 
+// sandboxField reads one field of a sandbox webhook into the notice.
 func (n *Notice) sandboxField(name string, value json.RawMessage) (err error) {
 	switch name {
 	case "type":
@@ -92,6 +93,7 @@ func (n *Notice) sandboxField(name string, value json.RawMessage) (err error) {
 	return err
 }
 
+// parseNoticeType reads a webhook's type, such as "payment.captured", and returns the status in it.
 func parseNoticeType(value json.RawMessage) (Status, error) {
 	text, err := noticeText("type", value, maxReference)
 	if err != nil {

@@ -65,7 +65,7 @@ func (s *Sandbox) Refund(ctx context.Context, c Call) (Payment, error) {
 		if r.payment.Status != Captured && r.payment.Status != Refunded {
 			return Payment{}, wrongState(r, "refunded")
 		}
-		if given, ok := r.refunds[c.Key]; ok {
+		if given, isRetry := r.refunds[c.Key]; isRetry {
 			if given != c.Amount.Amount {
 				return Payment{}, fmt.Errorf("%w: %v before, now %v", ErrKeyReused, Money{given, c.Amount.Currency}, c.Amount)
 			}
@@ -79,6 +79,7 @@ func (s *Sandbox) Refund(ctx context.Context, c Call) (Payment, error) {
 	})
 }
 
+// refundable returns why the amount m cannot be refunded, or nil if it can.
 func (r *record) refundable(m Money) error {
 	left := r.payment.Amount.Amount - r.payment.Refunded
 	switch {
@@ -92,6 +93,7 @@ func (r *record) refundable(m Money) error {
 	return nil
 }
 
+// refund records a refund that refundable has accepted. Callers hold mu.
 func (s *Sandbox) refund(r *record, c Call) {
 	if c.Amount.Amount > 0 {
 		if r.refunds == nil {

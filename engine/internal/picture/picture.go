@@ -1,7 +1,7 @@
-// Package picture reads the size of an embedded picture from its header. A file of a few kilobytes can take gigabytes in the browser
-// that decodes it.
+// Package picture reads the size of an embedded picture from its header, so that callers can reject huge pictures: a file of a few
+// kilobytes can take gigabytes in the browser that decodes it.
 //
-// Package image cannot do that: it lacks WebP, and rejects files that browsers show.
+// The standard package image is not enough, because it lacks WebP, and rejects files that browsers show.
 package picture
 
 import (
@@ -53,6 +53,7 @@ func (f File) Type() string {
 
 // Pixels returns the width times the height of a PNG, JPEG or WebP file, at most 2^60. It is 0 if the file states no size.
 func (f File) Pixels() int64 {
+	// Each parser gets the file without the signature that Type has matched.
 	var width, height uint32
 	switch f.Type() {
 	case "image/png":
@@ -81,10 +82,15 @@ func pngSize(f File) (width, height uint32) {
 // jpegSize finds the first start of a frame. Like libjpeg, it skips stray bytes between segments.
 func jpegSize(f File) (width, height uint32) {
 	for len(f) >= 9 {
-		switch marker := f[1]; {
-		case f[0] != 0xff, marker == 0xff, marker <= 0x01, marker >= 0xd0 && marker <= 0xd9: // no segment begins here
+		// A segment begins with 0xff, a marker and a length of two bytes. Padding and some markers have no length. The markers 0xc0
+		// to 0xcf start a frame, except for three that have other uses.
+		marker := f[1]
+		hasNoLength := marker == 0xff || marker <= 0x01 || marker >= 0xd0 && marker <= 0xd9
+		startsFrame := marker&0xf0 == 0xc0 && marker != 0xc4 && marker != 0xc8 && marker != 0xcc
+		switch {
+		case f[0] != 0xff, hasNoLength:
 			f = f[1:]
-		case marker&0xf0 == 0xc0 && marker != 0xc4 && marker != 0xc8 && marker != 0xcc: // a start of frame: the height, then the width
+		case startsFrame: // the height is at offset 5, and the width at 7
 			return uint32(binary.BigEndian.Uint16(f[7:])), uint32(binary.BigEndian.Uint16(f[5:]))
 		default: // skip the segment, whose length follows the marker
 			f = f[min(2+int(binary.BigEndian.Uint16(f[2:])), len(f)):]

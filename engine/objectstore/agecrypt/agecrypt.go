@@ -29,7 +29,7 @@ func Encrypter(publicKeys ...string) (func(plain []byte) ([]byte, error), error)
 		recipients = append(recipients, parsed...)
 	}
 	encrypt := func(plain []byte) ([]byte, error) {
-		sealed := bytes.NewBuffer(make([]byte, 0, len(plain)+len(plain)/4096+512))
+		sealed := bytes.NewBuffer(make([]byte, 0, len(plain)+len(plain)/4096+512)) // with room for age's header and its tags
 		w, err := age.Encrypt(sealed, recipients...)
 		if err != nil {
 			return nil, err

@@ -66,6 +66,8 @@ func (s *Store) Delete(ctx context.Context, name string) error {
 		if err := disk.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return none, err
 		}
+
+		// Remove the parent directories, from the innermost. os.Remove fails at the first one that is not empty.
 		for dir := path.Dir(name); dir != "." && os.Remove(s.file(dir)) == nil; {
 			dir = path.Dir(dir)
 		}
@@ -109,10 +111,14 @@ func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, 
 		}
 	}
 	slices.Sort(names)
+
+	// Visit the files and descend into the directories that come after the cursor.
 	for _, name := range names {
 		var info fs.FileInfo
-		switch isDir := strings.HasSuffix(name, "/"); {
-		case name <= after && !(isDir && strings.HasPrefix(after, name)): // before the cursor, and not a directory that contains it
+		isDir := strings.HasSuffix(name, "/")
+		containsCursor := isDir && strings.HasPrefix(after, name)
+		switch {
+		case name <= after && !containsCursor: // skipped
 		case isDir:
 			err = s.walk(ctx, name, after, visit)
 		default:
@@ -121,7 +127,7 @@ func (s *Store) walk(ctx context.Context, dir, after string, visit func(string, 
 				return fs.SkipAll
 			}
 		}
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // else it has just been deleted
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // a missing entry has just been deleted
 			return err
 		}
 	}

@@ -26,8 +26,10 @@ func (s *Store) write(ctx context.Context, file string, data []byte) error {
 	if err != nil {
 		return err
 	}
-	// A Delete removes the directory if it finds it empty, so it may have to be made again.
-	for range 100 {
+
+	// Rename the file into its directory. A concurrent Delete removes that directory if it is empty, so it may have to be made again.
+	const maxAttempts = 100
+	for range maxAttempts {
 		// The caller may have given up and written newer content, which this must not replace.
 		if err = ctx.Err(); err == nil {
 			err = s.makeDir(filepath.Dir(file))
@@ -64,6 +66,7 @@ func (s *Store) writeTemp(data []byte) (string, error) {
 	return f.Name(), nil
 }
 
+// makeDir creates a directory durably. The lock keeps another Put from relying on the directory before it is synced.
 func (s *Store) makeDir(dir string) error {
 	s.mkdir.Lock()
 	defer s.mkdir.Unlock()

@@ -74,6 +74,7 @@ func New(ctx context.Context, c Config) (*Store, error) {
 
 func (c *Config) validate() error {
 	u, err := url.Parse(c.Endpoint)
+	isPlainURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && u.User == nil
 	prefix := strings.Trim(c.Prefix, "/")
 	switch {
 	case c.Bucket == "" || strings.ContainsAny(c.Bucket, "/: "):
@@ -82,7 +83,7 @@ func (c *Config) validate() error {
 		return errors.New("a directory bucket does not list its objects in order: use a general purpose bucket")
 	case prefix != "" && (prefix == "." || !fs.ValidPath(prefix)):
 		return fmt.Errorf("the prefix %q has a part that is empty or only dots", c.Prefix)
-	case c.Endpoint != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil):
+	case c.Endpoint != "" && !isPlainURL:
 		return errors.New("the endpoint must be a URL without credentials, such as https://s3.example.com")
 	case (c.AccessKeyID == "") != (c.SecretAccessKey == ""):
 		return errors.New("an access key needs both its id and its secret")
@@ -92,11 +93,14 @@ func (c *Config) validate() error {
 	return nil
 }
 
+// atAmazon reports whether the store is at Amazon itself, including its regions in China.
 func (c *Config) atAmazon() bool {
 	u, err := url.Parse(c.Endpoint)
 	return c.Endpoint == "" || err == nil && strings.HasSuffix(strings.TrimSuffix(strings.ToLower(u.Hostname()), ".cn"), ".amazonaws.com")
 }
 
+// loadOptions returns the SDK's options for the HTTP client, the region and the credentials. Connecting and waiting for a response
+// each get a fraction of Timeout, so that several attempts fit into one call.
 func (c *Config) loadOptions() []func(*config.LoadOptions) error {
 	client := awshttp.NewBuildableClient().
 		WithDialerOptions(func(d *net.Dialer) { d.Timeout = c.Timeout / 12 }).
@@ -113,6 +117,7 @@ func (c *Config) loadOptions() []func(*config.LoadOptions) error {
 	return options
 }
 
+// clientOptions sets the endpoint, and adapts the SDK's requests and retries.
 func (c *Config) clientOptions(o *s3.Options) {
 	if c.Endpoint != "" {
 		o.BaseEndpoint = &c.Endpoint

@@ -113,7 +113,9 @@ func parseS3(u *url.URL) (Location, error) {
 			return Location{}, fmt.Errorf("the parameter %s is given twice", name)
 		}
 		// Other tools spell these names in several ways.
-		switch value := query.Get(name); strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name)) {
+		plainName := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(name))
+		value := query.Get(name)
+		switch plainName {
 		case "endpoint":
 			c.Endpoint = value
 		case "region":

@@ -10,6 +10,9 @@ import (
 )
 
 // This file holds the conformance tests of a payment provider's Check and Authorize. Run calls each with a new provider, s.p.
+//
+// The helper step builds a Call from a charge, the payment's id, a name for its idempotency key, and an amount. The last argument
+// of checkPayment and checkLookup is the amount that must have been refunded.
 
 // options checks that good options are accepted, and that broken options are rejected before anything is charged.
 func (s *suite) options() {
@@ -108,6 +111,7 @@ func (s *suite) callerLeaves() {
 	s.authorize(c)
 }
 
+// paymentsAreSeparate checks that two attempts to pay for one hold get payments that do not affect each other.
 func (s *suite) paymentsAreSeparate() {
 	a, b := s.charge("hold_1"), s.charge("hold_1.1")
 	first, second := s.authorize(a), s.authorize(b)

@@ -31,9 +31,9 @@ type Charges struct {
 const testTimeout = 20 * time.Second
 
 var (
-	price = payment.Money{Amount: 4500, Currency: "EUR"}
-	share = payment.Money{Amount: 1500, Currency: "EUR"}
-	rest  = payment.Money{Amount: 3000, Currency: "EUR"}
+	price = payment.Money{Amount: 4500, Currency: "EUR"} // of every charge
+	share = payment.Money{Amount: 1500, Currency: "EUR"} // a partial refund
+	rest  = payment.Money{Amount: 3000, Currency: "EUR"} // price less share
 )
 
 // Run tests a provider. For each test it calls open, which must return a new provider without
@@ -80,11 +80,13 @@ func begin(t testing.TB, p payment.Provider, c Charges) *suite {
 	return &suite{t, p, c, ctx}
 }
 
+// charge returns a charge that the provider must authorize.
 func (s *suite) charge(key string) payment.Charge {
 	return payment.Charge{Key: key, Reference: "hold_1", Amount: price, Options: s.charges.Good}
 }
 
-// step returns a Call about the payment of charge c.
+// step returns a Call about the payment of the charge c. id is the payment's id, or empty if the caller does not know it. name
+// makes the call's idempotency key, so the same name means a retry.
 func step(c payment.Charge, id, name string, m payment.Money) payment.Call {
 	return payment.Call{Key: c.Key + ":" + name, Charge: c.Key, PaymentID: id, Amount: m}
 }

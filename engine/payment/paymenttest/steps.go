@@ -8,6 +8,9 @@ import (
 
 // This file holds the conformance tests of a payment provider's Capture, Void and Refund. Run calls each with a new provider, s.p. The
 // helper step builds a call whose idempotency key is derived from a name, so the same name means a retry.
+//
+// An empty payment id in a step means that the caller knows only the charge. The last argument of checkPayment and checkLookup is
+// the amount that must have been refunded. The amounts share and rest add up to price, the amount of every charge.
 
 // capture checks that capturing is idempotent, and that a captured payment cannot be voided.
 func (s *suite) capture() {
@@ -27,6 +30,7 @@ func (s *suite) capture() {
 	s.checkPayment("authorize again", p, err, payment.Captured, 0)
 }
 
+// void checks that voiding is idempotent, under the same key and under another.
 func (s *suite) void() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -37,6 +41,7 @@ func (s *suite) void() {
 	s.staysVoided(c, id)
 }
 
+// voidWithoutID checks that a payment can be voided by its charge alone.
 func (s *suite) voidWithoutID() {
 	c := s.charge("hold_1")
 	id := s.authorize(c)
@@ -52,13 +57,15 @@ func (s *suite) voidWithoutID() {
 func (s *suite) voidBefore() {
 	c := s.charge("hold_1")
 	void := step(c, "", "void", c.Amount)
-	promised := false
+	promised := false // whether a Void has succeeded, and so has promised that no payment will be made
 	for range 2 {
 		if p, err := s.p.Void(s.ctx, void); promised || !errors.Is(err, payment.ErrUnknownPayment) {
 			s.checkPayment("void", p, err, payment.Voided, 0)
 			promised = true
 		}
 	}
+
+	// The late charge is either refused, or authorized and then voided, or voided from the start.
 	p, err := s.p.Authorize(s.ctx, c)
 	switch {
 	case errors.Is(err, payment.ErrRejected) || err == nil && p.Status == payment.Declined:
@@ -115,6 +122,7 @@ func (s *suite) refundInSteps() {
 	s.checkLookup(c, id, payment.Refunded, price.Amount)
 }
 
+// refundAll checks that a full refund is idempotent, and that a refunded payment cannot be voided.
 func (s *suite) refundAll() {
 	c := s.charge("hold_1")
 	id := s.authorizeAndCapture(c)

@@ -10,6 +10,8 @@ import (
 	"github.com/stripe/stripe-go/v84/form"
 )
 
+// This file sends requests to Stripe's API. An "intent" is Stripe's PaymentIntent, its record of one payment.
+
 // api sends requests through stripe-go's Backend, as the SDK's own services do. It avoids stripego.Client, which refers to
 // every service of Stripe: in a program that calls methods by reflection, as text/template does, the linker keeps them all.
 type api struct {

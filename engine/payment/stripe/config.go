@@ -12,9 +12,9 @@ import (
 
 const (
 	defaultTimeout = 10 * time.Second
-	maxSecrets     = 2
+	maxSecrets     = 2 // webhook secrets
 	redacted       = "stripe.Config{[redacted]}"
-	maxRate        = 10_000
+	maxRate        = 10_000 // requests a second
 )
 
 // Config describes the Stripe account. Only APIKey is required. A Config never prints its secrets.

@@ -24,6 +24,8 @@ var _ payment.DisputeLister = (*Provider)(nil)
 func (p *Provider) Disputes(ctx context.Context, paymentID string) (all []payment.Dispute, err error) {
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
+
+	// Filter by intent or by age. Stripe includes each dispute's intent, whose metadata holds the key of Usher's charge.
 	field := "payment_intent"
 	value := paymentID
 	if paymentID == "" {
@@ -62,10 +64,11 @@ func disputeStatus(d *stripego.Dispute) payment.DisputeStatus {
 	case stripego.DisputeStatusLost:
 		return payment.DisputeLost
 	case stripego.DisputeStatusPrevented:
+		// The status does not say who has the money, but the number of its movements does.
 		switch len(d.BalanceTransactions) {
-		case 1: // withdrawn
+		case 1: // the money was withdrawn
 			return payment.DisputeLost
-		case 2: // and reinstated
+		case 2: // the money was withdrawn, and then reinstated
 			return payment.DisputeWon
 		}
 	}

@@ -23,23 +23,26 @@ import (
 var errState = fmt.Errorf("stripe: unexpected state (%w)", payment.ErrWrongState)
 
 // asError turns an error of Stripe into one of package payment. It does not use the error's own
-// text, which contains the whole intent with its client_secret.
+// text, which contains the whole intent with its client_secret. what names the request, for the message.
 func asError(what string, err error) error {
 	var e *stripego.Error
 	if !errors.As(err, &e) {
-		err = fmt.Errorf("stripe: %s: %w", what, censored{err}) // stripe-go quotes a response that it cannot parse
+		// There is no usable response. censored hides secrets, since stripe-go quotes a response that it cannot parse.
+		err = fmt.Errorf("stripe: %s: %w", what, censored{err})
 		if dial := (*net.OpError)(nil); errors.As(err, &dial) && dial.Op == "dial" {
-			return &payment.NotDoneError{Err: err} // safe to retry: the idempotency key makes both one call
+			return &payment.NotDoneError{Err: err} // no connection was made, and a retry has the same idempotency key
 		}
 		return err
 	}
+
+	// Stripe has responded. The error is final, or the request had no effect, or its outcome is unknown.
 	kind := classify(e)
 	text := withoutSecrets(fmt.Sprintf("stripe: %s: %s %d %s %s (request %s)", what, e.Type, e.HTTPStatusCode, e.Code, e.Msg, e.RequestID))
 	switch {
 	case kind != nil:
 		err := fmt.Errorf("%s: %w", text, kind)
 		if words := buyerText(e); words != "" {
-			err = &refusal{err, words}
+			err = &refusal{err, words} // adds an explanation that the buyer can act on
 		}
 		return err
 	case hadNoEffect(e):

@@ -15,6 +15,10 @@ import (
 
 // A refund can fail days after Stripe has accepted it, for example if the buyer's bank returns it. This file lists such refunds for
 // staff, and lets staff mark them as resolved. An "intent" is Stripe's record of one payment.
+//
+// Usher keeps its notes in a refund's metadata at Stripe. The field metaCall holds the key of the call that made the refund, so a
+// refund without it was made by hand or by another application. The field metaSeenTo holds the note of the staff who have resolved
+// a failure.
 
 const (
 	// maxFailed bounds the payments in the response of FailedRefunds, newest first, because each one
@@ -73,7 +77,8 @@ func (p *Provider) failures(ctx context.Context) (map[string]map[string]time.Tim
 	return failedAt, nil
 }
 
-// unresolvedRefunds returns an intent's failed refunds that staff still have to deal with.
+// unresolvedRefunds returns an intent's failed refunds that staff still have to deal with. failed maps the ids of
+// refunds to the times of their failures. A refund that Stripe withdrew because of a dispute (wasOvertaken) needs no action.
 func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, failed map[string]time.Time) (all []payment.FailedRefund) {
 	firstFailure := time.Now()
 	for _, r := range refunds {
@@ -103,7 +108,8 @@ func unresolvedRefunds(current *payment.Payment, refunds []*stripego.Refund, fai
 
 // SeeTo marks a failed refund as resolved, by storing the note how in its metadata at Stripe, as usher_seen_to.
 func (p *Provider) SeeTo(ctx context.Context, refund, how string) error {
-	if !strings.HasPrefix(refund, "re_") && !strings.HasPrefix(refund, "pyr_") || !isID(refund) {
+	hasRefundPrefix := strings.HasPrefix(refund, "re_") || strings.HasPrefix(refund, "pyr_")
+	if !hasRefundPrefix || !isID(refund) {
 		return payment.ErrUnknownPayment
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)

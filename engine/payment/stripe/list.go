@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file lists Usher's payments as Stripe has them, so that they can be compared with the bookings. An "intent" is Stripe's
+// record of one payment. The intents that Usher makes have the key of their charge in the metadata field metaCharge.
+
 var _ payment.Lister = (*Provider)(nil)
 
 // Payments lists the intents that were created since a time, and then the older ones that have been refunded since. Each page
@@ -42,7 +45,7 @@ func (p *Provider) Payments(ctx context.Context, since time.Time, after string) 
 		}
 		current, err := asPayment(pi)
 		if errors.Is(err, payment.ErrUnknownPayment) {
-			continue
+			continue // created, but never confirmed
 		} else if err != nil {
 			return nil, "", err
 		}

@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file lists the payment methods that buyers can use besides cards. Seats are held for only minutes, so methods that take days
+// to confirm a payment are refused.
+
 const card = "card"
 
 // redirectMethod is a payment method with which the buyer pays on another site, and whose result is known within minutes.
@@ -44,7 +47,7 @@ func ParseMethods(names []string) (types []string, err error) {
 	for name := range strings.FieldsFuncSeq(strings.ToLower(strings.Join(names, ",")), isSeparator) {
 		name = strings.ReplaceAll(name, "-", "_")
 		switch _, known := redirectMethods[name]; {
-		case name == card, slices.Contains(types, name):
+		case name == card, slices.Contains(types, name): // ignored
 		case known:
 			types = append(types, name)
 		case slices.Contains(slowMethods, name):

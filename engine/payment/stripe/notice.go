@@ -16,7 +16,8 @@ import (
 )
 
 // This file verifies Stripe's webhooks, and converts their events into a payment.Notice, which makes checkout look a payment up at
-// once. An "intent" is Stripe's record of one payment. Usher recognizes its own intents by their metadata.
+// once. An "intent" is Stripe's record of one payment. Usher recognizes its own intents by their metadata, in which the field
+// metaCharge holds the key of Usher's payment.Charge. Stripe's own Charge is something else: one attempt to pay an intent.
 
 const (
 	signatureHeader = "Stripe-Signature"
@@ -26,15 +27,17 @@ const (
 	maxNotice = 1 << 20 // bytes
 )
 
-// ReadNotice verifies and reads an event of Stripe's webhook. The Stripe-Signature must be made
-// with one of the present webhook secrets, within 300 s of now. The error wraps payment.ErrBadNotice.
-// Notices report payment_intent.amount_capturable_updated, .succeeded, .payment_failed, .canceled and .requires_action,
-// charge.refunded, refund.updated and refund.failed, for intents that Usher made. Endpoints with an API version before 2024-10-28
-// get charge.refund.updated instead of the last two. For charge.dispute.*, Payment is Disputed. For all other events Charge is
-// empty.
+// ReadNotice verifies and reads an event of Stripe's webhook. The Stripe-Signature must be made with one of the current webhook
+// secrets, within 300 s of now. The error wraps payment.ErrBadNotice.
 //
-// A notice about an intent does not include refunds, and one about a charge does not tell which
-// refunds have arrived.
+// For intents that Usher made, a notice reports these events:
+//
+//   - payment_intent.amount_capturable_updated, .succeeded, .payment_failed, .canceled and .requires_action. Such a notice does not
+//     include refunds.
+//   - charge.refunded. Such a notice does not tell which refunds have arrived.
+//   - refund.updated and refund.failed, or charge.refund.updated for endpoints with an API version before 2024-10-28.
+//
+// For charge.dispute.*, the notice's Payment is Disputed. For all other events its Charge is empty.
 func (p *Provider) ReadNotice(h http.Header, body []byte, now time.Time) (payment.Notice, error) {
 	if err := p.verify(h, body, now); err != nil {
 		return payment.Notice{}, fmt.Errorf("%w: %w", payment.ErrBadNotice, err)
@@ -148,6 +151,7 @@ func read(e *stripego.Event) (payment.Notice, error) {
 	return payment.Notice{}, nil
 }
 
+// readIntent reads an event about an intent. It returns the zero Notice for an intent that is not Usher's.
 func readIntent(raw json.RawMessage) (payment.Notice, error) {
 	var pi stripego.PaymentIntent
 	if err := json.Unmarshal(raw, &pi); err != nil || pi.ID == "" {
@@ -164,6 +168,7 @@ func readIntent(raw json.RawMessage) (payment.Notice, error) {
 	return payment.Notice{Charge: key, Payment: current}, err
 }
 
+// readCharge reads the event that one of Stripe's charges was refunded, in whole or in part.
 func readCharge(raw json.RawMessage) (payment.Notice, error) {
 	var c stripego.Charge
 	if err := json.Unmarshal(raw, &c); err != nil || c.ID == "" {
@@ -195,9 +200,9 @@ func readRefund(raw json.RawMessage) (payment.Notice, error) {
 	}
 	n := payment.Notice{Charge: r.Metadata[metaCharge]}
 	if n.Charge == "" {
-		n.Charge, _, _ = strings.Cut(r.Metadata[metaCall], ":") // for refunds made before metaCharge existed
+		n.Charge, _, _ = strings.Cut(r.Metadata[metaCall], ":") // an older refund has only its call's key, which begins with the charge's
 	}
-	if hasFailed(&r) && !wasOvertaken(&r) {
+	if hasFailed(&r) && !wasOvertaken(&r) { // a refund that was withdrawn because of a dispute is no failure
 		n.RefundFailed = failure(&r)
 		n.ID = r.ID + " failed"
 	}

@@ -26,6 +26,7 @@ type options struct {
 	returnURL         string // where the bank sends the buyer afterwards; empty: the page handles that with Stripe.js
 }
 
+// parseOptions reads the payment object that a buyer's page sends. It rejects unknown fields with a *payment.OptionError.
 func parseOptions(raw json.RawMessage) (o options, err error) {
 	members, err := fields.Members(raw)
 	if err != nil {
@@ -63,6 +64,8 @@ func parseOptions(raw json.RawMessage) (o options, err error) {
 			return o, badOption(name, "is not a field of a stripe payment")
 		}
 	}
+
+	// Check the fields that depend on each other.
 	if o.paymentMethod == "" && o.confirmationToken == "" {
 		return o, badOption("payment_method", "is needed, or confirmation_token")
 	}

@@ -73,12 +73,14 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	if err != nil {
 		return payment.Payment{}, err
 	}
-	if c.Amount.Amount == 0 {
+	if c.Amount.Amount == 0 { // Stripe refuses a charge of 0, so such a free payment never reaches it
 		return freePayment(freeID(c.Key), payment.Captured), ctx.Err()
 	}
 	if err := o.checkCurrency(c.Amount.Currency); err != nil {
 		return refused(err)
 	}
+
+	// Create the intent, which moves no money yet.
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
 	made, err := p.createIntent(ctx, c.Key, c.Amount)
@@ -100,6 +102,8 @@ func (p *Provider) Authorize(ctx context.Context, c payment.Charge) (payment.Pay
 	case err == nil, isDecline, errors.Is(classifyAny(err), errState):
 		return p.retrieve(ctx, made.ID) // the present state; the response may be old
 	}
+
+	// The confirmation has failed. The advice to use another card does not fit a method with which the buyer pays on another site.
 	out, err := refused(asError("confirm", err))
 	if o.redirect != "" && out.Reason == unusableCard {
 		out.Reason = o.redirect + " cannot be used for this payment"
@@ -125,8 +129,9 @@ func (p *Provider) Lookup(ctx context.Context, c payment.Charge) (payment.Paymen
 	return p.retrieve(ctx, id)
 }
 
-// find returns id if it is valid. Without an id it returns the id of the intent that was created
-// under key.
+// find returns the id of a payment's intent. If the caller has an id, find only checks its form. Otherwise it finds the intent from
+// the charge's key and amount m, by repeating the creation. began is when the charge was first sent: if Stripe may have forgotten
+// the key since then, find first searches the intents' metadata.
 func (p *Provider) find(ctx context.Context, id, key string, m payment.Money, began time.Time) (string, error) {
 	if id != "" {
 		if !strings.HasPrefix(id, "pi_") || !isID(id) {

@@ -22,7 +22,7 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	if c.Amount.Amount < 0 {
 		return payment.Payment{}, fmt.Errorf("stripe: refund: %w: the amount cannot be negative: %v", payment.ErrRejected, c.Amount)
 	}
-	if isFree(c.PaymentID) {
+	if isFree(c.PaymentID) { // a charge of 0, which Stripe has never seen
 		if c.Amount.Amount != 0 {
 			return payment.Payment{}, fmt.Errorf("stripe: refund: %w: nothing was paid", payment.ErrRejected)
 		}
@@ -30,7 +30,8 @@ func (p *Provider) Refund(ctx context.Context, c payment.Call) (payment.Payment,
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.Timeout)
 	defer cancel()
-	id, err := p.find(ctx, c.PaymentID, "", payment.Money{}, c.Began)
+	const noChargeKey = "" // a refund needs the payment's id, so find only checks that id
+	id, err := p.find(ctx, c.PaymentID, noChargeKey, payment.Money{}, c.Began)
 	if err != nil {
 		return payment.Payment{}, err
 	}
@@ -76,6 +77,52 @@ func (p *Provider) refundable(ctx context.Context, id string, m payment.Money) (
 	return current, refunds, nil
 }
 
+// makeRefund makes the refund of a call. before lists the refunds that the intent already had.
+//
+// Stripe replays the response to an idempotency key for a day, even a failure. To get past such a response, makeRefund tries up to
+// maxKeys keys that are derived from the call's key.
+func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, before []*stripego.Refund) (*stripego.Refund, error) {
+	amount, err := toStripe(c.Amount)
+	if err != nil {
+		return nil, err
+	}
+	for n := 1; ; n++ {
+		made, err := p.api().refund(ctx, "/v1/refunds", &stripego.RefundCreateParams{
+			Params:        params(nthKey(c.Key, n)),
+			PaymentIntent: &id,
+			Amount:        &amount,
+			Metadata:      map[string]string{metaCall: c.Key, metaCharge: c.Charge},
+		})
+
+		// A success counts, unless it is the replay of a refund that a dispute has withdrawn since.
+		overtaken := func(r *stripego.Refund) bool { return r.ID == made.ID && wasOvertaken(r) }
+		switch {
+		case err == nil && !slices.ContainsFunc(before, overtaken):
+			return made, nil
+		case err == nil && n == maxKeys:
+			return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
+		case err == nil:
+			continue // with the next key
+		}
+
+		// Another key can help if Stripe has replayed a refusal. It can also help if the key was used for another amount, since
+		// a chargeback may have lowered the amount after the key was refused.
+		nextKeyMayHelp := isStoredRefusal(err) || errors.Is(classifyAny(err), payment.ErrKeyReused)
+		if n == maxKeys || !nextKeyMayHelp {
+			return nil, cmp.Or(laterIfTemporary("refund", n, err), asError("refund", err))
+		}
+
+		// Another key would refund twice if the failed request has made the refund after all, so check that first.
+		all, readErr := p.listRefunds(ctx, id)
+		if readErr != nil {
+			return nil, readErr
+		}
+		if made := refundOfCall(all, c.Key); made != nil {
+			return made, nil
+		}
+	}
+}
+
 // refundError returns an error if a refund has failed or was made for another amount.
 func refundError(made *stripego.Refund, c payment.Call) error {
 	amount := fromStripe(made.Amount, made.Currency)
@@ -107,7 +154,7 @@ func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
 		switch amount := fromStripe(r.Amount, r.Currency).Amount; {
 		case r.Status == stripego.RefundStatusSucceeded:
 			current.Refunded += amount
-		case hasFailed(r):
+		case hasFailed(r): // counts as neither
 		default:
 			current.Returning += amount
 			if r.PendingReason == stripego.RefundPendingReasonInsufficientFunds {
@@ -117,42 +164,6 @@ func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
 	}
 	if current.Refunded >= current.Amount.Amount {
 		current.Status = payment.Refunded
-	}
-}
-
-// makeRefund makes the refund of a call. If Stripe replays a stored failure, it tries again under another key, after checking that the
-// refund was not made. before lists the refunds that the intent already had.
-func (p *Provider) makeRefund(ctx context.Context, id string, c payment.Call, before []*stripego.Refund) (*stripego.Refund, error) {
-	amount, err := toStripe(c.Amount)
-	if err != nil {
-		return nil, err
-	}
-	for n := 1; ; n++ {
-		made, err := p.api().refund(ctx, "/v1/refunds", &stripego.RefundCreateParams{
-			Params:        params(nthKey(c.Key, n)),
-			PaymentIntent: &id,
-			Amount:        &amount,
-			Metadata:      map[string]string{metaCall: c.Key, metaCharge: c.Charge},
-		})
-		switch overtaken := func(r *stripego.Refund) bool { return r.ID == made.ID && wasOvertaken(r) }; {
-		case err == nil && !slices.ContainsFunc(before, overtaken):
-			return made, nil
-		case err == nil && n == maxKeys:
-			return nil, fmt.Errorf("stripe: refund %s: %w", made.ID, payment.ErrDisputed)
-		case err == nil:
-			continue // the key replays a refund that a dispute withdrew, so use the next key
-		}
-		// A chargeback may have lowered the amount since the key was refused.
-		if n == maxKeys || !isStoredRefusal(err) && !errors.Is(classifyAny(err), payment.ErrKeyReused) {
-			return nil, cmp.Or(laterIfTemporary("refund", n, err), asError("refund", err))
-		}
-		all, readErr := p.listRefunds(ctx, id)
-		if readErr != nil {
-			return nil, readErr
-		}
-		if made := refundOfCall(all, c.Key); made != nil {
-			return made, nil
-		}
 	}
 }
 

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file explains to buyers why Stripe has refused a request to charge them, for example because the amount is too small. A card
+// that the bank declines is not an error, and is handled in decline.go.
+
 const unusableCard = "this card cannot be used: enter it again, or use another card"
 
 // refusal is an error with an explanation for buyers.

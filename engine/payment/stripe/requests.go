@@ -45,6 +45,7 @@ func withKeysWhile[T any](isStored func(error) bool, key string, request func(ke
 	}
 }
 
+// nthKey returns the n-th idempotency key of a step, counted from 1.
 func nthKey(key string, n int) string {
 	if n == 1 {
 		return key
@@ -67,7 +68,7 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 	if err != nil {
 		return nil, err
 	}
-	hold, _, _ := strings.Cut(key, ".")
+	hold, _, _ := strings.Cut(key, ".") // a charge's key is the hold's id, with ".1", ".2" … for later attempts
 	pi, err := withFreshKeys(key, func(attemptKey string) (*stripego.PaymentIntent, error) {
 		return p.api().intent(ctx, http.MethodPost, "/v1/payment_intents", &stripego.PaymentIntentCreateParams{
 			Params:             params(attemptKey),
@@ -84,6 +85,8 @@ func (p *Provider) createIntent(ctx context.Context, key string, m payment.Money
 	return pi, nil
 }
 
+// confirm confirms an intent with the buyer's payment method, which asks the bank for the money. key is the charge's key. The error
+// is Stripe's own, because the caller needs the intent that a decline contains.
 func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*stripego.PaymentIntent, error) {
 	return withFreshKeys(key+":confirm", func(key string) (*stripego.PaymentIntent, error) {
 		c := &stripego.PaymentIntentConfirmParams{Params: params(key), Expand: withCharge}
@@ -92,7 +95,7 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 		} else {
 			c.PaymentMethod = &o.paymentMethod
 		}
-		if o.redirect != "" {
+		if o.redirect != "" { // the buyer pays on another site, but every intent is created for a card
 			c.PaymentMethodTypes = []*string{&o.redirect}
 			c.CaptureMethod = stripego.String(redirectMethods[o.redirect].capture)
 		}
@@ -105,6 +108,7 @@ func (p *Provider) confirm(ctx context.Context, id, key string, o options) (*str
 	})
 }
 
+// retrieve returns the present state of an intent.
 func (p *Provider) retrieve(ctx context.Context, id string) (payment.Payment, error) {
 	current, _, err := p.retrieveWhole(ctx, id)
 	return current, err

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file finds the intent, Stripe's record of a payment, for an old charge whose payment id is unknown. A recent charge's intent
+// is found by repeating its creation under the same idempotency key, but Stripe forgets these keys.
+
 // keysTrustedFor is how long a charge's idempotency key is relied on to find its intent. Stripe keeps keys for at least 24 hours
 // (https://docs.stripe.com/api/idempotent_requests). The rest is a margin for clocks that differ.
 const keysTrustedFor = 20 * time.Hour
@@ -29,9 +32,11 @@ func (p *Provider) searchIntent(ctx context.Context, key string) (id string, _ e
 		}
 		return "", err
 	}
+
+	// Prefer an intent that has money or is pending. A declined intent is only the fallback.
 	for _, pi := range intents {
 		switch found, err := asPayment(pi); {
-		case errors.Is(err, payment.ErrUnknownPayment), found.Status == payment.Voided:
+		case errors.Is(err, payment.ErrUnknownPayment), found.Status == payment.Voided: // never confirmed, or cancelled
 		case found.Status == payment.Declined: // the buyer's page can still try another card
 			id = pi.ID
 		default:

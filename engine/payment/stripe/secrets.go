@@ -9,6 +9,9 @@ import (
 	"sync/atomic"
 )
 
+// This file holds the provider's API key and webhook secrets, which can be rotated while it runs, and keeps secrets out of error
+// messages.
+
 // secrets are what a Provider needs to talk to the account. They can be replaced at any time.
 type secrets struct {
 	client    atomic.Pointer[api]      // has the API key
@@ -72,6 +75,7 @@ func checkWebhookSecrets(all []string) error {
 // in a URL. A misbehaving server, such as a proxy, may echo what it was sent.
 var secretText = regexp.MustCompile(`(_secret_|\b[sr]k_(?:live_|test_)?|\bwhsec_)[\w+/=]+|(://)[^/\s"]*@`)
 
+// withoutSecrets replaces each secret in a text by its prefix and "[redacted]".
 func withoutSecrets(text string) string {
 	return secretText.ReplaceAllString(text, "${1}${2}[redacted]")
 }

@@ -26,10 +26,12 @@ func (p *Provider) Capture(ctx context.Context, c payment.Call) (payment.Payment
 	if err != nil {
 		return payment.Payment{}, err
 	}
-	pi, n, err := withKeysWhile(isStoredRefusal, c.Key, func(key string) (*stripego.PaymentIntent, error) {
+
+	// Capture the intent. After a temporary decline, checkout is told to retry later, with a backoff that grows with the keys used.
+	pi, keysUsed, err := withKeysWhile(isStoredRefusal, c.Key, func(key string) (*stripego.PaymentIntent, error) {
 		return p.api().intent(ctx, http.MethodPost, intentPath(id, "/capture"), &stripego.PaymentIntentCaptureParams{Params: params(key), Expand: withCharge})
 	})
-	if later := laterIfTemporary("capture", n, err); later != nil {
+	if later := laterIfTemporary("capture", keysUsed, err); later != nil {
 		return payment.Payment{}, later
 	}
 	return p.outcome(ctx, "capture", id, pi, err, payment.Captured, payment.Refunded)
@@ -55,9 +57,9 @@ func (p *Provider) Void(ctx context.Context, c payment.Call) (payment.Payment, e
 	return p.outcome(ctx, "cancel", id, pi, err, payment.Voided)
 }
 
-// outcome returns the result of a step that must end in one of the states want. If Stripe refused
-// the step because of the intent's state, or replayed a stored response, outcome retrieves the
-// intent.
+// outcome returns the result of a step that must end in one of the states want. what names the step for errors, id is the intent's
+// id, and pi and err are Stripe's response. If Stripe refused the step because of the intent's state, or replayed a stored
+// response, outcome retrieves the intent: an earlier attempt may already have brought it to a wanted state.
 func (p *Provider) outcome(ctx context.Context, what, id string, pi *stripego.PaymentIntent, err error, want ...payment.Status) (payment.Payment, error) {
 	switch {
 	case err == nil && !replayed(pi.LastResponse):

@@ -14,6 +14,10 @@ import (
 // This file verifies admissions and begins their sessions. An admission is a buyer's permission from a waiting room to make claims.
 // The buyer shows it as a signed token that names their queue ticket. The signature proves only that the ticket was admitted once,
 // so the ticket's present state is always read as well.
+//
+// A session is the time that the buyer has for shopping, and begins when the admission is first used. The holder is the buyer's id
+// in the shop. The room knows only a hash of that id, the entrant. A room numbers its signing keys, and can replace the current key
+// by the next.
 
 // ErrInvalid says that an admission token is malformed, forged, or signed with a key that was
 // replaced.
@@ -55,30 +59,33 @@ var errBehind = fmt.Errorf("%w: an admission is missing", replicas.ErrNotHere)
 // ReadLocal verifies a token against this replica, without waiting. It returns replicas.ErrNotHere if the replica may be behind,
 // and otherwise has the errors of Read.
 func (r *Room) ReadLocal(event, holder, token string) (Admission, error) {
-	t, err := r.verify(event, token)
+	signed, err := r.verify(event, token)
 	if err != nil {
 		return Admission{}, err
 	}
-	a, err := r.AdmissionOf(t.ticket.Number)
+	admission, err := r.AdmissionOf(signed.ticket.Number)
+
+	// Only an admitted ticket gets a token. So if the ticket still waits here, the token is newer than this replica's state.
+	stillWaits := admission.State < waitroom.Admitted || admission.State == waitroom.Deferred
 	switch {
 	case err != nil:
-	case t.key > a.KeyNo || a.State < waitroom.Admitted || a.State == waitroom.Deferred: // the token is newer than this replica's state
+	case signed.key > admission.KeyNo || stillWaits:
 		err = errBehind
-	case t.key+1 < a.KeyNo: // only the current key and the previous one are valid
-		err = fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, t.key)
-	case t.entrant != a.Entrant:
+	case signed.key+1 < admission.KeyNo: // only the current key and the previous one are valid
+		err = fmt.Errorf("%w: its key %d has been replaced", ErrInvalid, signed.key)
+	case signed.entrant != admission.Entrant:
 		err = errForged
-	case holder != "" && r.EntrantID(holder) != a.Entrant:
+	case holder != "" && r.EntrantID(holder) != admission.Entrant:
 		err = fmt.Errorf("%w: it belongs to another holder", waitroom.ErrOtherEvent)
-	case a.State == waitroom.Lapsed:
+	case admission.State == waitroom.Lapsed:
 		err = waitroom.ErrLapsed
-	case a.State > waitroom.InShop:
+	case admission.State > waitroom.InShop: // the states after InShop are the ways in which an admission ends
 		err = waitroom.ErrSessionOver
 	}
-	return a, err
+	return admission, err
 }
 
-// verify returns what a token says, if the room has signed it.
+// verify returns the contents of a token, provided that this room has signed it. event is the event's name, for errors.
 func (r *Room) verify(event, text string) (token, error) {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
@@ -86,8 +93,9 @@ func (r *Room) verify(event, text string) (token, error) {
 	switch {
 	case !ok:
 		return t, fmt.Errorf("%w: it is malformed", ErrInvalid)
-	case t.ticket.Group != r.Group || t.ticket.Event != r.No:
-		// Check only rooms that are known here: a forged token must not cost a request to a leader.
+	case t.ticket.Group != r.Group || t.ticket.Event != r.No: // in the id of a queue ticket, Event holds the number of the room
+		// The token names another room. If that room has signed it, say so. Only cached rooms are checked, because a forged token
+		// must not cost a request to a leader.
 		if other := r.q.cachedRoom(t.ticket.Group, t.ticket.Event); other != nil && c.signedBy(other, &t) {
 			return t, fmt.Errorf("%w: it is for %s, not for %s", waitroom.ErrOtherEvent, other.ID, event)
 		}
@@ -97,7 +105,7 @@ func (r *Room) verify(event, text string) (token, error) {
 	return t, errForged
 }
 
-// AdmissionOf returns the admission of a queue ticket. That of an unknown ticket is empty.
+// AdmissionOf returns the admission of a queue ticket. The admission of an unknown ticket is empty.
 func (r *Room) AdmissionOf(ticket uint32) (Admission, error) {
 	a := Admission{Ticket: ticket}
 	err := r.View(func(room *waitroom.Room, now int64) {
@@ -119,8 +127,8 @@ func (r *Room) Enter(ctx context.Context, ticket, event uint32) (until int64, er
 	return res.Expires, AdmissionError(err)
 }
 
-// AdmissionError turns some refusals of a waiting room into an ErrInvalid. It returns all others
-// unchanged.
+// AdmissionError wraps err in ErrInvalid if it says that the room or the ticket is unknown, or that the ticket is not admitted. It
+// returns any other error unchanged.
 func AdmissionError(err error) error {
 	for _, refusal := range []error{waitroom.ErrNotAdmitted, waitroom.ErrUnknownTicket, waitroom.ErrUnknownRoom} {
 		if errors.Is(err, refusal) {
@@ -130,24 +138,26 @@ func AdmissionError(err error) error {
 	return err
 }
 
-// Visit starts or continues a session for a shop that names its visitor's browser (session), or gives an idle timeout in
-// milliseconds: see waitroom.Visit. It returns the session's end, and the latest end that it can get. A call that would change
+// Visit starts or continues a session, with two options. If session is not empty, it identifies the visitor's browser, and the
+// admission is bound to that browser. If idle is not 0, it is an idle timeout in milliseconds.
+//
+// Visit returns the session's current end and the latest end that the session can get, both in unix ms. A call that would change
 // nothing stays out of the log.
 func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session string, idle int64) (until, lastEnd int64, err error) {
 	cmd := &waitroom.Visit{TicketRef: r.TicketRef(a.Ticket), Event: event, Idle: idle}
 	if session != "" {
 		hash := r.derive("session " + session)
-		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // 0 would mean none
+		cmd.Session = binary.LittleEndian.Uint64(hash[:]) | 1 // the low bit is set because 0 means no browser
 	}
 
 	// If the admission is already bound to a browser, this replica can reject another one, or accept the same one.
-	var bound uint64
-	readSession := func(room *waitroom.Room, _ int64) { bound, lastEnd = room.Session(a.Ticket) }
+	var boundBrowser uint64
+	readSession := func(room *waitroom.Room, _ int64) { boundBrowser, lastEnd = room.Session(a.Ticket) }
 	if err := r.View(readSession); err != nil {
 		return 0, 0, err
 	}
-	if a.InSession() && bound != 0 && session != "" {
-		if bound != cmd.Session {
+	if a.InSession() && boundBrowser != 0 && session != "" {
+		if boundBrowser != cmd.Session {
 			return 0, 0, waitroom.ErrInUse
 		}
 		if idle == 0 {
@@ -155,7 +165,7 @@ func (r *Room) Visit(ctx context.Context, a *Admission, event uint32, session st
 		}
 	}
 
-	// Otherwise the log decides.
+	// Otherwise the log decides. Once this replica has applied the command, read lastEnd again.
 	if err := r.q.Replicas.AwaitVersion(ctx, waitroom.OptionsVersion, "admissions with session or idle_seconds"); err != nil {
 		return 0, 0, err
 	}

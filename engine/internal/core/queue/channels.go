@@ -50,16 +50,16 @@ func (r *Room) OpenChannel(ctx context.Context, event uint32, channel string) (*
 func (r *Room) IsInside(event uint32, channel, holder string) (inside bool) {
 	_ = r.q.Replicas.Reader(r.Group).ViewRooms(func(rs *waitroom.Rooms) { // a halted replica fails the next call
 		if no, ok := rs.ForChannel(event, channel); ok {
-			n, _ := rs.Room(no).Find(r.EntrantID(holder))
-			state, _, _ := rs.Room(no).State(n)
+			ticket, _ := rs.Room(no).Find(r.EntrantID(holder))
+			state, _, _ := rs.Room(no).State(ticket)
 			inside = state == waitroom.Admitted || state == waitroom.InShop
 		}
 	})
 	return inside
 }
 
-// ChannelOfToken returns the number of the channel's room that has issued a token. ok is false unless that is another room of r's
-// family. The caller must still Read the token in that room.
+// ChannelOfToken returns the number of the channel's room that has issued an admission token. ok is true only if the token names a
+// room other than r, and is signed with a key of r's family. The caller must still verify the token with that room's Read method.
 func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
@@ -68,14 +68,14 @@ func (r *Room) ChannelOfToken(text string) (no uint32, ok bool) {
 	return t.ticket.Event, isOfOtherRoom && hmac.Equal(c.sign(r, t.key), c.mac)
 }
 
-// Issuer returns the room of r's family in which to Read a token.
+// Issuer returns the room that must verify an admission token: the channel's room that has issued the token, or else r.
 func (r *Room) Issuer(ctx context.Context, token string) (*Room, error) {
 	no, ok := r.ChannelOfToken(token)
 	if !ok {
 		return r, nil
 	}
 	room, err := r.q.RoomByNumber(ctx, r.Group, no)
-	if err == nil && room.General != r.No { // a restore has given the number to another room
+	if err == nil && room.General != r.No { // after a restore from a backup, the number belongs to a room of another family
 		return r, nil
 	}
 	return room, AdmissionError(err)

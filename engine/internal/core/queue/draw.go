@@ -14,8 +14,9 @@ import (
 // This file publishes the result of a waiting room's draw, the random order of the buyers who came before the opening. The result
 // is cut into chunks, in which a buyer's page looks up its own position.
 
-// DrawID names the result of a room's draw; "" until there is one. It is the same on all replicas. The epoch is new for each room and
-// after each restore, and the rest tells apart the draws of two copies of a data directory.
+// DrawID returns an id for the result of a room's draw, or "" until the draw is done. The id is the same on all replicas. It covers
+// the epoch, which is new for each room and after each restore from a backup. It also covers the digest and the time of the draw,
+// which tell apart the draws that two copies of a data directory make.
 func DrawID(room *waitroom.Room, epoch [16]byte) string {
 	d := room.Draw()
 	if !d.Done {

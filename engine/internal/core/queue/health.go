@@ -17,11 +17,45 @@ import (
 // This file takes a shop's health reports, which count its requests and the slow ones, to the leader of the waiting room's group.
 // Reports do not go through the log. The leader keeps them in memory until its pacer, the job that sets the rate of admissions,
 // takes them.
+//
+// A waiting room has a general line, and may have further lines for channels. Reports are stored under the number of the general
+// line.
+
+// ReportHealth sends a shop's report to the leader. It does not retry, because a late or doubled report would distort the shop's
+// request rate.
+func (r *Room) ReportHealth(ctx context.Context, counts pace.Counts) error {
+	report := healthReport{Room: r.General, Key: r.q.Replicas.APIKey(ctx), Counts: counts}
+	if leader := r.q.Replicas.Leader(r.Group); leader != nil {
+		return r.q.health.add(leader, report).err()
+	}
+
+	// Another node leads the group, so forward the report.
+	ctx, cancel := context.WithTimeout(ctx, paceWait)
+	defer cancel()
+	var receipt healthReceipt
+	if err := r.q.Replicas.Node().AskLeader(ctx, raftfsm.TopicShopHealth, r.Group, report, &receipt); err != nil {
+		return &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the leader has not confirmed the report: %v", outcome.ErrNoQuorum, err)}
+	}
+	return receipt.err()
+}
+
+// ReceiveHealth installs the handler for the reports that other nodes forward. Call it after the engine's nodes are opened.
+func (q *Queues) ReceiveHealth() {
+	for _, n := range q.Replicas.Nodes() {
+		n.AnswerAsLeader(raftfsm.TopicShopHealth, func(_ context.Context, group int, raw []byte) (any, error) {
+			var report healthReport
+			if err := json.Unmarshal(raw, &report); err != nil {
+				return nil, err
+			}
+			return q.health.add(n.Group(group), report), nil
+		})
+	}
+}
 
 // healthReport is a report on its way to the leader.
 type healthReport struct {
 	Room uint32    `json:"room"`
-	Key  apikey.ID `json:"key"` // the reporter's; 0: none
+	Key  apikey.ID `json:"key"` // the reporter's API key, or 0 if it has none
 	pace.Counts
 }
 
@@ -49,7 +83,8 @@ type healthInbox struct {
 	groups map[int]map[uint32]reported // by group and general room
 }
 
-// add stores a report unless its key is revoked. The log checks that for other writes, because the reporter's node may lag.
+// add stores a report unless its API key is revoked. The leader checks the key, as the log does for other writes, because the
+// reporter's node may not know of the revocation yet.
 func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) healthReceipt {
 	if leader.HasRevocation(&apikey.Revoke{Key: r.Key}) {
 		return healthReceipt{Revoked: true}
@@ -62,7 +97,8 @@ func (b *healthInbox) add(leader *raftfsm.Group, r healthReport) healthReceipt {
 		rooms = make(map[uint32]reported)
 		b.groups[leader.No()] = rooms
 	}
-	rooms[r.Room] = reported{rooms[r.Room].counts.Plus(r.Counts), now}
+	sum := rooms[r.Room].counts.Plus(r.Counts)
+	rooms[r.Room] = reported{counts: sum, at: now}
 	return healthReceipt{}
 }
 
@@ -73,33 +109,4 @@ func (b *healthInbox) take(group int) map[uint32]reported {
 	rooms := b.groups[group]
 	delete(b.groups, group)
 	return rooms
-}
-
-// ReceiveHealth installs the handler for the reports that other nodes forward. The engine's nodes must exist.
-func (q *Queues) ReceiveHealth() {
-	for _, n := range q.Replicas.Nodes() {
-		n.AnswerAsLeader(raftfsm.TopicShopHealth, func(_ context.Context, group int, raw []byte) (any, error) {
-			var report healthReport
-			if err := json.Unmarshal(raw, &report); err != nil {
-				return nil, err
-			}
-			return q.health.add(n.Group(group), report), nil
-		})
-	}
-}
-
-// ReportHealth sends a shop's report to the leader. It does not retry, because a late or doubled report would distort the shop's
-// request rate.
-func (r *Room) ReportHealth(ctx context.Context, counts pace.Counts) error {
-	report := healthReport{Room: r.General, Key: r.q.Replicas.APIKey(ctx), Counts: counts}
-	if leader := r.q.Replicas.Leader(r.Group); leader != nil {
-		return r.q.health.add(leader, report).err()
-	}
-	ctx, cancel := context.WithTimeout(ctx, paceWait)
-	defer cancel()
-	var receipt healthReceipt
-	if err := r.q.Replicas.Node().AskLeader(ctx, raftfsm.TopicShopHealth, r.Group, report, &receipt); err != nil {
-		return &outcome.Error{Outcome: outcome.Unknown, Err: fmt.Errorf("%w: the leader has not confirmed the report: %v", outcome.ErrNoQuorum, err)}
-	}
-	return receipt.err()
 }

@@ -26,27 +26,31 @@ const minCode = 4
 // kinds of keyboards, so Cyrillic letters count as the Latin ones that look the same. If the text is not a valid code, problem says
 // why.
 func CleanCode(text string) (code, problem string) {
+	// Normalizing may shorten the text, so only a text that is far too long is rejected before that work.
 	if len(text) > 10*waitroom.MaxCode {
 		return "", fmt.Sprintf("is longer than %d characters", waitroom.MaxCode)
 	}
-	bad := rune(0) // the first character that is not allowed
+
+	// Replace each character by its plain ASCII form, and drop the characters that have none.
+	const drop = -1 // makes strings.Map leave a character out
+	bad := rune(0)  // the first character that is not allowed
 	code = strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
 			return ' '
-		case unicode.Is(unicode.Pd, r) || r == '\u2212':
+		case unicode.Is(unicode.Pd, r) || r == '\u2212': // any dash, or the minus sign
 			return '-'
 		case unicode.Is(unicode.Cf, r): // invisible, such as a byte order mark
-			return -1
+			return drop
 		}
 		if i := strings.IndexRune(cyrillic, unicode.ToUpper(r)); i >= 0 {
-			r = rune(latin[i/2]) // each of cyrillic has two bytes
+			r = rune(latin[i/2]) // i is a byte offset, and each Cyrillic letter takes two bytes
 		}
 		if 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("._/", r) {
 			return r
 		}
 		bad = cmp.Or(bad, r)
-		return -1
+		return drop
 	}, norm.NFKC.String(text))
 	code = strings.Trim(code, " -")
 	switch {
@@ -71,17 +75,17 @@ func (r *Room) MakeCodes(seed string, n int) []string {
 	return publicid.GenerateCodes(r.derive("invitations"), seed, n)
 }
 
-// Invite adds invitations, or changes the seats of those that the room has. It is idempotent. It returns how many are
-// new. Errors: waitroom.ErrTooManyInvitations, and consensus errors.
+// Invite adds invitations. For a code that the room already has, it changes the number of seats instead. It is idempotent, and
+// returns how many codes are new. Its errors are waitroom.ErrTooManyInvitations and consensus errors.
 func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added int, err error) {
 	if err := r.checkCapacity(ctx, list); err != nil {
 		return 0, err
 	}
-	for done := 0; len(list) > 0; done++ {
+	for committed := 0; len(list) > 0; committed++ {
 		n := min(len(list), waitroom.MaxInvite)
 		res, err := r.q.Replicas.Commit(ctx, r.Group, &waitroom.Invite{Room: r.No, List: list[:n:n]})
 		if err != nil {
-			return added, replicas.AfterSteps(done, err)
+			return added, replicas.AfterSteps(committed, err)
 		}
 		added += res.Changed()
 		list = list[n:]
@@ -89,7 +93,8 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
 }
 
-// checkCapacity refuses a list that is too long before any part of it is added.
+// checkCapacity refuses a list that would give the room too many invitations. A long list takes several commands, so this check
+// comes before the first of them.
 func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) error {
 	if err := r.q.Replicas.AwaitWrites(ctx, r.Group); err != nil {
 		return err
@@ -114,12 +119,13 @@ func (r *Room) checkCapacity(ctx context.Context, list []waitroom.Invitation) er
 	return nil
 }
 
-// Withdraw removes an invitation, and ends the position of its holder. Errors: waitroom.ErrUnknownInvitation, and those of
-// consensus.
+// Withdraw removes an invitation, and the buyer who has used it loses their position. Its errors are waitroom.ErrUnknownInvitation
+// and consensus errors.
 func (r *Room) Withdraw(ctx context.Context, code string) error {
 	req := propose.NewRequest()
 	req.Cmd = &waitroom.Withdraw{Room: r.No, Code: code}
-	res, err := r.q.Replicas.Propose(ctx, r.Group, req, false) // a retry would return ErrUnknownInvitation
+	const retryable = false // a retry would return ErrUnknownInvitation
+	res, err := r.q.Replicas.Propose(ctx, r.Group, req, retryable)
 	return cmp.Or(err, res.Err)
 }
 
@@ -132,16 +138,17 @@ func (r *Room) CheckInvitation(ctx context.Context, code, holder string) error {
 	})
 }
 
-// JoinInvitees sends invitees in as many commands as are needed. The result is in their order.
+// JoinInvitees commits the joins of invitees, who are buyers with their codes, in as many commands as are needed. The results are
+// in the order of the invitees.
 func (r *Room) JoinInvitees(ctx context.Context, invitees []waitroom.Invitee) ([]waitroom.Joined, error) {
 	all := make([]waitroom.Joined, 0, len(invitees))
 	for len(invitees) > 0 {
 		// Take as many invitees as fit into one command, and note which optional fields any of them uses.
 		n := 0
 		size := 0
-		requests := false
-		wide := false
-		marked := false
+		requests := false // some invitee asks for seats to be held at the admission
+		wide := false     // some invitee wants an event beyond the room's first waitroom.NarrowNights
+		marked := false   // some invitee is a guest, and carries the mark that identifies their network
 		for n < min(len(invitees), waitroom.MaxInvitees) {
 			size += waitroom.JoinBytes(&invitees[n]) + waitroom.MaxOptionalBytes
 			if size > waitroom.MaxJoinBytes {

@@ -18,8 +18,11 @@ import (
 )
 
 // This file batches the joins of a waiting room, so that concurrent callers share log entries. A caller queues a joiner and sleeps.
-// A sender, a goroutine that lives as long as joiners wait, takes them from the queue, commits them as one command, and wakes their
-// callers. An invitee is the log's form of a buyer who joins, with an invitation code if the room needs one.
+// A sender, a goroutine that lives as long as joiners wait, takes the joiners from the queue, commits them as one command, and
+// wakes their callers.
+//
+// In the log, a buyer who joins is an entrant. An invitee is an entrant together with an invitation code, which only some rooms
+// need.
 
 // maxSenders is how many of a room's join commands may be in progress at the same time. Joins that
 // arrive meanwhile wait for the next command. The more people arrive, the more of them share a log
@@ -27,85 +30,6 @@ import (
 const maxSenders = 2
 
 var errJoinResult = fmt.Errorf("%w: the result of a batch of joins has the wrong length", disk.ErrDamaged)
-
-// joiner is one join that waits for its result.
-type joiner struct {
-	invitee waitroom.Invitee
-	key     apikey.ID // the caller's
-	got     waitroom.Joined
-	err     error
-	state   joinState // guarded by joinQueue.mu
-	done    chan struct{}
-}
-
-type joinState uint8
-
-const (
-	joinWaits     joinState = iota
-	joinTaken               // it may be in the log
-	joinAbandoned           // its caller gave up before it was taken
-	joinDone                // it has its result
-)
-
-var joiners = reuse.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
-
-// joinQueue holds the joins of one room that are not in progress yet, in order of arrival.
-type joinQueue struct {
-	mu      sync.Mutex
-	waiting []*joiner
-	senders int // goroutines: 0…maxSenders
-}
-
-// add queues as many of the joiners as fit below limit, and returns how many that were. start reports that the caller must start
-// another sender.
-func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	n = min(len(all), max(0, limit-len(q.waiting)))
-	q.waiting = append(q.waiting, all[:n]...)
-	if n == 0 || q.senders == maxSenders {
-		return n, false
-	}
-	q.senders++
-	return n, true
-}
-
-// take returns the joiners for the next command. A command carries one API key, so they all have the key of the first joiner in the
-// queue. If take returns nil, the sender must end.
-func (q *joinQueue) take() []*joiner {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool { return j.state == joinAbandoned })
-	if len(q.waiting) == 0 {
-		q.senders--
-		return nil
-	}
-	batch := make([]*joiner, 0, min(len(q.waiting), waitroom.MaxJoin))
-	key := q.waiting[0].key
-	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool {
-		if j.key == key && len(batch) < waitroom.MaxJoin {
-			batch = append(batch, j)
-			j.state = joinTaken
-		}
-		return j.state == joinTaken
-	})
-	return batch
-}
-
-// giveUp handles a caller that stops waiting. The error tells whether the join may still happen.
-func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	switch j.state {
-	case joinWaits:
-		j.state = joinAbandoned
-		return waitroom.Joined{}, replicas.NotApplied(cause)
-	case joinDone:
-		return j.got, j.err
-	default:
-		return waitroom.Joined{}, replicas.MaybeApplied(cause)
-	}
-}
 
 // Join gives an invitee a position, or returns the position that it already has. The invitee's code matters only in an invitation-only room.
 // Joins of many callers share a command.
@@ -135,6 +59,104 @@ func (r *Room) Join(ctx context.Context, invitee waitroom.Invitee) (waitroom.Joi
 		return got, err
 	case <-ctx.Done():
 		return r.joins.giveUp(j, ctx.Err())
+	}
+}
+
+// joiner is one join that waits for its result.
+type joiner struct {
+	invitee waitroom.Invitee
+	key     apikey.ID       // the caller's API key
+	got     waitroom.Joined // the result, once state is joinDone
+	err     error
+	state   joinState     // guarded by joinQueue.mu
+	done    chan struct{} // receives one value when the result is set
+}
+
+type joinState uint8
+
+const (
+	joinWaits     joinState = iota // it is in the queue
+	joinTaken                      // it may be in the log
+	joinAbandoned                  // its caller gave up before it was taken
+	joinDone                       // it has its result
+)
+
+// joiners recycles the joiners of Room.Join.
+var joiners = reuse.Pool{Pool: sync.Pool{New: func() any { return &joiner{done: make(chan struct{}, 1)} }}}
+
+// joinQueue holds the joins of one room that are not in progress yet, in order of arrival.
+type joinQueue struct {
+	mu      sync.Mutex
+	waiting []*joiner
+	senders int // goroutines: 0…maxSenders
+}
+
+// add appends joiners until the queue has limit elements, and returns how many it has appended. If start is true, the caller must
+// start another sender, which add has already counted.
+func (q *joinQueue) add(limit int, all ...*joiner) (n int, start bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	n = min(len(all), max(0, limit-len(q.waiting)))
+	q.waiting = append(q.waiting, all[:n]...)
+	if n == 0 || q.senders == maxSenders {
+		return n, false
+	}
+	q.senders++
+	return n, true
+}
+
+// take returns the joiners for the next command. A command carries one API key, so they all have the key of the first joiner in the
+// queue. If take returns nil, the sender must end.
+func (q *joinQueue) take() []*joiner {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool { return j.state == joinAbandoned })
+	if len(q.waiting) == 0 {
+		q.senders--
+		return nil
+	}
+
+	// Move the joiners with the first joiner's key from the queue to the batch, until the batch is full.
+	batch := make([]*joiner, 0, min(len(q.waiting), waitroom.MaxJoin))
+	key := q.waiting[0].key
+	q.waiting = slices.DeleteFunc(q.waiting, func(j *joiner) bool {
+		if j.key == key && len(batch) < waitroom.MaxJoin {
+			batch = append(batch, j)
+			j.state = joinTaken
+		}
+		return j.state == joinTaken
+	})
+	return batch
+}
+
+// deliver gives each joiner of a batch its result, or err, and wakes its caller.
+func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error) {
+	q.mu.Lock()
+	for i, j := range batch {
+		j.state = joinDone
+		j.err = err
+		if err == nil {
+			j.got = joined[i]
+		}
+	}
+	q.mu.Unlock()
+	for _, j := range batch {
+		j.done <- struct{}{}
+	}
+}
+
+// giveUp handles a caller that stops waiting. The error tells whether the join may still happen.
+func (q *joinQueue) giveUp(j *joiner, cause error) (waitroom.Joined, error) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	switch j.state {
+	case joinWaits:
+		j.state = joinAbandoned
+		return waitroom.Joined{}, replicas.NotApplied(cause)
+	case joinDone:
+		return j.got, j.err
+	default:
+		return waitroom.Joined{}, replicas.MaybeApplied(cause)
 	}
 }
 
@@ -171,20 +193,21 @@ func (b *Joins) Send(ctx context.Context, each func(i int, got waitroom.Joined, 
 	}
 
 	// Wait until all have their results, or ctx ends.
-	left := added
-	for left > 0 && ctx.Err() == nil {
+	unfinished := added
+	for unfinished > 0 && ctx.Err() == nil {
 		select {
 		case <-done:
-			left--
+			unfinished--
 		case <-ctx.Done():
 		}
 	}
 
+	// Report each join: it did not fit into the queue, or ctx has ended the wait, or it has its result.
 	for i, j := range list {
 		switch {
 		case i >= added:
 			each(i, waitroom.Joined{}, replicas.NotApplied(outcome.ErrOverload))
-		case left > 0:
+		case unfinished > 0:
 			got, err := r.joins.giveUp(j, ctx.Err())
 			each(i, got, err)
 		default:
@@ -215,6 +238,15 @@ func (s *joinSenders) start(r *Room) {
 	}
 }
 
+// close prevents new goroutines and waits for the running ones. The context of the Queues must have
+// ended.
+func (s *joinSenders) close() {
+	s.mu.Lock()
+	s.closed = true
+	s.mu.Unlock()
+	s.wg.Wait()
+}
+
 // sendWaiting is a sender. It commits batch after batch until no joiner waits.
 func (r *Room) sendWaiting() {
 	for batch := r.joins.take(); batch != nil; batch = r.joins.take() {
@@ -240,35 +272,13 @@ func (r *Room) sendBatch(batch []*joiner) ([]waitroom.Joined, error) {
 	return r.JoinAll(ctx, entrants)
 }
 
-// deliver gives each joiner of a batch its result, or err, and wakes its caller.
-func (q *joinQueue) deliver(batch []*joiner, joined []waitroom.Joined, err error) {
-	q.mu.Lock()
-	for i, j := range batch {
-		j.state = joinDone
-		j.err = err
-		if err == nil {
-			j.got = joined[i]
-		}
-	}
-	q.mu.Unlock()
-	for _, j := range batch {
-		j.done <- struct{}{}
-	}
-}
-
-// close prevents new goroutines and waits for the running ones. The context of the Queues must have
-// ended.
-func (s *joinSenders) close() {
-	s.mu.Lock()
-	s.closed = true
-	s.mu.Unlock()
-	s.wg.Wait()
-}
-
-// JoinAll sends up to waitroom.MaxJoin entrants, in one command unless their requests, nights or marks need two. After an error the log may
-// still use the slice, so the caller must not change it.
+// JoinAll commits the joins of up to waitroom.MaxJoin entrants, and returns their results in the same order. It uses one command,
+// unless optional fields make the entrants too large for that. After an error the log may still use the slice, so the caller must
+// not change it.
 func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]waitroom.Joined, error) {
-	// Note which optional fields any entrant uses. They make each entrant larger, so that fewer fit into the command.
+	// Note which optional fields any entrant uses: a request for seats, an event beyond the room's first
+	// waitroom.NarrowNights, or the mark that identifies a guest's network. These fields make each entrant larger, so that fewer
+	// fit into the command.
 	c := &waitroom.Join{Room: r.No, Entrants: entrants}
 	for i := range entrants {
 		c.Requests = c.Requests || entrants[i].Request.Quantity() > 0
@@ -279,13 +289,14 @@ func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]wait
 		return r.proposeJoin(ctx, c, len(entrants))
 	}
 
+	// The entrants do not fit, so send as many as do, and then the rest.
 	first, err := r.JoinAll(ctx, entrants[:c.MaxEntrants()])
 	if err != nil {
 		return nil, err
 	}
 	rest, err := r.JoinAll(ctx, entrants[c.MaxEntrants():])
 	if err != nil {
-		return nil, replicas.AfterSteps(1, err)
+		return nil, replicas.AfterSteps(1, err) // the first command has taken effect
 	}
 	return append(first, rest...), nil
 }
@@ -294,7 +305,8 @@ func (r *Room) JoinAll(ctx context.Context, entrants []waitroom.Entrant) ([]wait
 func (r *Room) proposeJoin(ctx context.Context, cmd command.Command, n int) ([]waitroom.Joined, error) {
 	req := propose.NewRequest()
 	req.Cmd = cmd
-	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, true) // idempotent: an entrant with a position keeps it
+	const retryable = true // an entrant who already has a position keeps it
+	res, err := r.q.Replicas.ProposeFull(ctx, r.Group, req, retryable)
 	err = cmp.Or(err, res.Err)
 	if err == nil && len(res.Joined) != n {
 		err = replicas.Applied(errJoinResult)

@@ -3,13 +3,14 @@ package queue
 import "github.com/usherhq/usher/waitroom"
 
 // This file says what holds a line back, in the words of the API. A line is one queue of a waiting room. It may be held back by its
-// pace, the admissions in a minute, or by a lack of space in the shop.
+// pace, the admissions in a minute, or by a lack of space in the shop, which is the set of admitted buyers.
 
+// bottleneckNames names the reasons why an automatic pace is below its limit. If nothing is slow, the pace is still ramping up.
 var bottleneckNames = [...]string{
 	waitroom.NothingSlow: "ramp_up", waitroom.SlowClaims: "usher", waitroom.SlowPayments: "payments", waitroom.SlowShop: "shop",
 }
 
-// ReportsNames maps each waitroom.Reports to its name in the API.
+// ReportsNames maps the state of a shop's health reports to its name in the API.
 var ReportsNames = [...]string{waitroom.NoReports: "", waitroom.ReportsArriving: "arriving", waitroom.ReportsStopped: "stopped"}
 
 // LimitedBy returns what limits a line's admissions, or "". Whatever has lowered an automatic pace is named even if nobody waits.
@@ -21,8 +22,12 @@ func LimitedBy(info *waitroom.RoomInfo) string {
 	if reason := lackOfSpace(info); waiting && reason != "" {
 		return reason
 	}
+
+	// There is space, so the pace is the limit: either a lowered automatic pace, or the configured one.
+	belowLimit := info.Pace < info.Config.NewPerMinute
+	somethingIsSlow := info.Pacing.Bottleneck != waitroom.NothingSlow
 	switch {
-	case info.Pace < info.Config.NewPerMinute && (waiting || info.Pacing.Bottleneck != waitroom.NothingSlow):
+	case belowLimit && (waiting || somethingIsSlow):
 		return bottleneckNames[info.Pacing.Bottleneck]
 	case waiting:
 		return "new_per_minute"
@@ -35,7 +40,7 @@ func lackOfSpace(info *waitroom.RoomInfo) string {
 	if info.Admitted+info.InShop >= info.Config.MaxActive {
 		return "max_active"
 	}
-	if info.HeldByGuarantee {
+	if info.HeldByGuarantee { // the free places are promised to the buyers who are already admitted
 		return "guarantee"
 	}
 	return ""
@@ -48,9 +53,12 @@ func waitsForPace(info *waitroom.RoomInfo) bool {
 
 // anybodyWaits reports whether somebody waits who could be admitted. It leaves out the buyers who wait only for seats to come back.
 func anybodyWaits(info *waitroom.RoomInfo) bool {
+	// Possible counts the waiting tickets that want an event with seats left. Deferred tickets are kept out of the queue because
+	// their network has too many in it, and Left is the set of events with seats left.
 	return info.Possible > 0 || info.Deferred > 0 && info.Left != 0
 }
 
+// isAdmitting reports whether a line has opened and is not paused.
 func isAdmitting(info *waitroom.RoomInfo) bool {
 	return info.Phase != waitroom.Before && !IsPaused(info)
 }

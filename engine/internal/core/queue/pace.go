@@ -13,6 +13,10 @@ import (
 // This file runs the automatic pace of waiting rooms: how many buyers each line admits in a minute. Once a second, the leader of a
 // group gives its measurements to a controller of package pace for each line, and writes the decisions that have changed to the
 // log.
+//
+// A line is one queue of a waiting room: the general one, or that of a channel, which is a set of reserved seats. In package
+// waitroom each line is a room with a number of its own. The measurements are the latency of claims, the waits for payment
+// providers, and the health reports in which the shop counts its slow requests.
 
 // paceWait bounds the time for one room, so that it does not delay the others.
 const paceWait = 2 * time.Second
@@ -20,10 +24,18 @@ const paceWait = 2 * time.Second
 // PaymentWaits returns, by event, the waits for payment providers in a group since the last call.
 type PaymentWaits func(group int) map[uint32]pace.Counts
 
+// StartPacing starts the job that adjusts the pace of the rooms with waitroom.Config.Auto, in a group that this process
+// leads.
+func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments PaymentWaits) {
+	q.health.take(g.No()) // drops the reports of an earlier term
+	p := &pacer{q: q, g: g, payments: payments, lastRun: g.Now()}
+	term.Every(pace.Interval, func() { p.run(term.Context()) })
+}
+
 // pacer adjusts the automatic paces of a group during one term of its leader.
 type pacer struct {
 	q        *Queues
-	g        *raftfsm.Group
+	g        *raftfsm.Group // the replica that leads
 	payments PaymentWaits
 	lines    map[uint32]*pacedLine // by room number
 	lastRun  int64                 // log time, unix ms
@@ -40,15 +52,7 @@ type pacedLine struct {
 // lineState is what the pacer reads of a line.
 type lineState struct {
 	waitroom.RoomInfo
-	newlyAdmitted uint32
-}
-
-// StartPacing starts the job that adjusts the pace of the rooms with waitroom.Config.Auto, in a group that this process
-// leads.
-func (q *Queues) StartPacing(term *jobs.Runner, g *raftfsm.Group, payments PaymentWaits) {
-	q.health.take(g.No()) // drops the reports of an earlier term
-	p := &pacer{q: q, g: g, payments: payments, lastRun: g.Now()}
-	term.Every(pace.Interval, func() { p.run(term.Context()) })
+	newlyAdmitted uint32 // admissions since the pacer's last run
 }
 
 // run takes one step for every line.
@@ -64,22 +68,25 @@ func (p *pacer) run(ctx context.Context) {
 	// Step each line's controller. Lines that are gone are dropped with the old map.
 	lines := make(map[uint32]*pacedLine, len(states))
 	for i := range states {
-		s := &states[i]
+		state := &states[i]
 		in := pace.Input{
-			Now: time.UnixMilli(now), Limit: s.Config.NewPerMinute, Admitted: s.newlyAdmitted,
-			Admitting: isAdmitting(&s.RoomInfo), Binding: waitsForPace(&s.RoomInfo),
-			Shop: reports[s.General].counts, ReportedAt: reports[s.General].at,
+			Now: time.UnixMilli(now), Limit: state.Config.NewPerMinute, Admitted: state.newlyAdmitted,
+			Admitting: isAdmitting(&state.RoomInfo), Binding: waitsForPace(&state.RoomInfo),
+			Shop: reports[state.General].counts, ReportedAt: reports[state.General].at,
 		}
-		if s.AdmittedMinute+s.Admitted+s.InShop > 0 { // latency is measured per group, and an idle room adds nothing to it
+
+		// Latency is measured for the whole group. An idle line has not caused it, and is not slowed down by it.
+		isBusy := state.AdmittedMinute+state.Admitted+state.InShop > 0
+		if isBusy {
 			in.ClaimLatency = latency
 		}
-		for _, event := range s.Events {
+		for _, event := range state.Events {
 			in.Payments = in.Payments.Plus(payments[event])
 		}
-		line := p.lineOf(s, in.Now)
+		line := p.lineOf(state, in.Now)
 		line.decided = line.controller.Step(in)
-		p.write(ctx, s, line)
-		lines[s.No] = line
+		p.write(ctx, state, line)
+		lines[state.No] = line
 	}
 	p.lines = lines
 }
@@ -103,7 +110,8 @@ func (p *pacer) readLines(now int64) (states []lineState) {
 func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
 	stored := pace.Decision{Pace: s.Pace, Pacing: s.Pacing}
 	line := p.lines[s.No]
-	if line == nil || stored != line.read && stored != line.decided {
+	changedByOperator := line != nil && stored != line.read && stored != line.decided
+	if line == nil || changedByOperator {
 		line = &pacedLine{controller: pace.New(now, stored)}
 	}
 	line.read = stored
@@ -112,7 +120,7 @@ func (p *pacer) lineOf(s *lineState, now time.Time) *pacedLine {
 
 // write commits a line's decision, if it changes anything.
 func (p *pacer) write(ctx context.Context, s *lineState, line *pacedLine) {
-	// An older cluster can store only the pace, without its explanation.
+	// A decision consists of the pace and of Pacing, which explains it. A cluster with older nodes can store only the pace.
 	adjust := &waitroom.AdjustPace{Room: s.No, From: s.Pace, To: line.decided.Pace, Pacing: line.decided.Pacing}
 	var command waitroom.Command = adjust
 	if !p.q.Replicas.Supports(waitroom.OptionsVersion) {

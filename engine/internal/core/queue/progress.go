@@ -13,9 +13,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file builds a waiting room's progress document, from which waiting buyers compute their own positions: see package progress.
-// A night is one of the room's events, and a lane is the queue of one tier; lane 0 is the general one. A waitroom.Outline is the
-// room's summary of who waits where, and a stock is what an event has left.
+// This file builds a waiting room's progress document. All waiting buyers fetch the same document, and compute their own positions
+// from it with package progress. The file uses these terms:
+//
+//   - A night is one of the room's events, and its stock is what it has left to sell.
+//   - A lane is one of the room's queues. Lane 0 is the general one, and each tier of priority buyers has another.
+//   - A lane's front for a night is the first position that still waits for that night.
+//   - A waitroom.Outline is the room's summary of who waits in which lane.
 
 const (
 	// positionsPerSecond is the target rate at which buyers fetch their positions after the draw: see Document.SpreadSeconds.
@@ -32,7 +36,7 @@ type Report struct {
 	Document *progress.Document
 	Basis    string // a hash that changes when cached positions must be read again: see engine.LineUpdate
 
-	outline waitroom.Outline
+	outline waitroom.Outline // kept so that the next report can build on it
 }
 
 // latestReport is the last report of a room. The first caller that needs a newer one makes it while the others wait.
@@ -42,8 +46,9 @@ type latestReport struct {
 	Report
 }
 
-// Progress returns a report that is less than maxAge old. describe returns an event's id, or "" if the document must not list it,
-// and its stock at a time.
+// Progress returns a report that is less than maxAge old. It calls describe for each of the room's events, with a time in unix ms.
+// describe returns the event's id and its stock at that time. An empty id keeps the event out of the document, as for an
+// unpublished event.
 func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int64) (string, *progress.Stock, error)) (Report, error) {
 	latest := &r.report
 	latest.mu.Lock()
@@ -52,7 +57,8 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 		return latest.Report, nil
 	}
 
-	// Describe the room's events, without holding its lock. Before the opening, the stock is that at the opening.
+	// List the room's events, and then describe them outside the group's lock. Before the opening, buyers see the stock as it will
+	// be at the opening.
 	var events []uint32
 	var at int64
 	err := r.View(func(room *waitroom.Room, now int64) {
@@ -90,81 +96,95 @@ func (r *Room) Progress(maxAge time.Duration, describe func(event uint32, at int
 func (r Report) next(room *waitroom.Room, now int64, ids map[uint32]string) Report {
 	info := room.Info(now)
 	outline := room.Outline(now, r.outline)
-	d := newDocument(&info, now)
-	d.Clock = int64(outline.Clock)
-	d.DrawID = DrawID(room, info.Epoch)
-	d.Requested = requestedAhead(room, &info)
+	doc := newDocument(&info, now)
+	doc.Clock = int64(outline.Clock)
+	doc.DrawID = DrawID(room, info.Epoch)
+	doc.Requested = requestedAhead(room, &info)
 
-	// List the nights. The basis hashes what the document does not show of them, and is keyed because it covers unpublished nights.
+	// List the nights. basis collects the input of Report.Basis: the ids of the listed nights, and the state of the unlisted
+	// nights, which the document does not show. It begins with the room's secret, so that the hash reveals nothing about
+	// unpublished nights.
 	basis := append([]byte("usher progress"), info.Secret[:]...)
 	var listed []int // the indexes of the listed nights among the room's events
 	for i, event := range info.Events {
-		night := progress.Night{EventID: ids[event], NothingLeft: outline.WithSeats>>i&1 == 0, SaleOver: outline.Selling>>i&1 == 0}
+		night := progress.Night{EventID: ids[event], NothingLeft: !hasNight(outline.WithSeats, i), SaleOver: !hasNight(outline.Selling, i)}
 		if night.EventID == "" {
 			basis = fmt.Appendln(basis, night)
 			continue
 		}
 		basis = fmt.Appendln(basis, night.EventID)
 		listed = append(listed, i)
-		d.Nights = append(d.Nights, night)
+		doc.Nights = append(doc.Nights, night)
 	}
 
-	// List the lanes, with the ratio in which each tier is admitted.
+	// List the lanes. A tier gets Share admissions for each Every general admissions. Base and Served say how far its turns have
+	// come.
 	for i, from := range outline.Lanes {
-		l := newLane(from, listed)
+		lane := newLane(from, listed)
 		if i > 0 {
-			t := info.Config.Tiers[i-1]
-			l.Tier = t.Name
-			l.Every = int64(t.General)
-			l.Share = int64(t.Lane)
-			l.Base = int64(from.Base)
-			l.Served = int64(from.Served)
+			tier := info.Config.Tiers[i-1]
+			lane.Tier = tier.Name
+			lane.Every = int64(tier.General)
+			lane.Share = int64(tier.Lane)
+			lane.Base = int64(from.Base)
+			lane.Served = int64(from.Served)
 		}
-		d.Lanes = append(d.Lanes, l)
+		doc.Lanes = append(doc.Lanes, lane)
 	}
 
-	// A holder who was admitted for an unpublished event cannot see that in the document. CheckUpTo makes such holders ask.
-	if len(info.Events) > len(listed) {
-		room.EachUnusedAdmission(func(lane uint8, position uint32, n waitroom.Nights) {
-			shows := func(i int) bool {
-				return (n.Set() == 0 || n.Set()>>i&1 == 1) && position < outline.Lanes[lane].Fronts[i]
-			}
-			if l := &d.Lanes[lane]; !slices.ContainsFunc(listed, shows) {
-				l.CheckUpTo = max(l.CheckUpTo, int(position))
-			}
-		})
+	if hasUnlisted := len(info.Events) > len(listed); hasUnlisted {
+		flagHiddenAdmissions(doc, room, outline.Lanes, listed)
 	}
 
 	sum := sha256.Sum256(basis)
-	return Report{d, hex.EncodeToString(sum[:8]), outline}
+	return Report{doc, hex.EncodeToString(sum[:8]), outline}
 }
+
+// flagHiddenAdmissions sets CheckUpTo in the document's lanes. A buyer normally learns of an admission by seeing that a wanted
+// night's front has passed their position. A buyer who was admitted for an unlisted night cannot see that, so CheckUpTo tells the
+// buyers up to that position to ask the server. listed holds the indexes of the nights that the document lists.
+func flagHiddenAdmissions(d *progress.Document, room *waitroom.Room, lanes []waitroom.LaneOutline, listed []int) {
+	room.EachUnusedAdmission(func(lane uint8, position uint32, wanted waitroom.Nights) {
+		showsAdmission := func(night int) bool {
+			isWanted := wanted.Set() == 0 || hasNight(wanted.Set(), night) // the empty set means any night
+			return isWanted && position < lanes[lane].Fronts[night]
+		}
+		if l := &d.Lanes[lane]; !slices.ContainsFunc(listed, showsAdmission) {
+			l.CheckUpTo = max(l.CheckUpTo, int(position))
+		}
+	})
+}
+
+// hasNight reports whether a bit set of nights contains the night with an index.
+func hasNight(set uint64, night int) bool { return set>>night&1 == 1 }
 
 // newDocument returns a document without nights and lanes. Its polling intervals are short enough that a holder learns of an
 // admission with at least half of the time to use it left.
 func newDocument(info *waitroom.RoomInfo, now int64) *progress.Document {
-	f := inputOf(info)
-	firstUse := int(info.Config.FirstUse / 1000)
+	estimate := inputOf(info)
+	firstUse := int(info.Config.FirstUse / 1000) // the seconds that a buyer has to begin using an admission
 	rate := PerMinute(info)
-	d := &progress.Document{
+	doc := &progress.Document{
 		Epoch: hex.EncodeToString(info.Epoch[:]), Version: info.Version, ServerTime: time.UnixMilli(now).UTC(),
 		Phase: PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
-		InLobby: int(info.InLobby), Waiting: int(info.Waiting), RatePerMinute: rate, Pace: f.pace(), Nights: []progress.Night{},
+		InLobby: int(info.InLobby), Waiting: int(info.Waiting), RatePerMinute: rate, Pace: estimate.pace(), Nights: []progress.Night{},
 		Message:         info.Message,
 		FirstUseSeconds: firstUse,
 		PollSeconds:     max(min(firstUse/4, maxPollSeconds), 1),
 		SpreadSeconds:   max(min(int(info.InLobby+info.Waiting)/positionsPerSecond, firstUse/2), 1),
-		Near:            max(min(int(info.Pace), f.Free+rate), minNear),
+		Near:            max(min(int(info.Pace), estimate.Free+rate), minNear),
 	}
-	d.HeldByGuarantee = info.HeldByGuarantee
+	doc.HeldByGuarantee = info.HeldByGuarantee
 	if IsPaused(info) {
-		d.Paused = true
-		d.PausedReason = info.Reason
+		doc.Paused = true
+		doc.PausedReason = info.Reason
 	}
-	return d
+	return doc
 }
 
-// requestedAhead returns Document.Requested: pairs of a position in the line, and of how many tickets are requested up to there.
-// The positions grow by a quarter each, so ten million buyers need 70 pairs.
+// requestedAhead returns Document.Requested, a flat list of pairs. Each pair is a position in the line, and the number of seats
+// that the buyers up to that position have requested. Each position is a quarter higher than the one before, so ten million buyers
+// need 70 pairs.
 func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) {
 	if info.Requests == 0 || info.Phase == waitroom.Drawing {
 		return nil
@@ -176,7 +196,8 @@ func requestedAhead(room *waitroom.Room, info *waitroom.RoomInfo) (pairs []int) 
 	return pairs
 }
 
-// newLane converts a lane's outline. listed holds the indexes of the nights that the document lists.
+// newLane converts a lane's outline. listed holds the indexes of the nights that the document lists. A run is a
+// stretch of the lane, and is written as two numbers: its length, and how many tickets wait in it.
 func newLane(from waitroom.LaneOutline, listed []int) progress.Lane {
 	l := progress.Lane{Waiting: int(from.Waiting), Runs: make([]int, 0, 2*len(from.Runs)), Fronts: make([]int, len(listed))}
 	for _, run := range from.Runs {

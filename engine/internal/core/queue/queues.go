@@ -16,11 +16,14 @@ import (
 
 // This file finds waiting rooms, by event, by queue ticket or by number, and caches them. Each room belongs to a group, a set of
 // events with one Raft log, and has a number there.
+//
+// A queue ticket's id names the group, the room and the ticket's number, and is authenticated with a key of the room. In a parsed
+// id, the field Event holds the room's number. A room that was evicted from memory is called archived.
 
 // defaultWaiting is the default of Config.MaxWaiting.
 const defaultWaiting = 65_536
 
-// Config holds what Queues needs.
+// Config holds the dependencies and the settings of Queues.
 type Config struct {
 	Replicas   *replicas.Set
 	Ready      func() error // returns nil once the engine is ready
@@ -33,8 +36,8 @@ type Queues struct {
 	Config
 	ctx    context.Context // ends when the engine is closed
 	rooms  sync.Map        // roomKey → *Room
-	joins  joinSenders
-	health healthInbox
+	joins  joinSenders     // the goroutines that commit joins
+	health healthInbox     // the shops' health reports, until the pace is next adjusted
 }
 
 type roomKey struct {
@@ -66,8 +69,8 @@ func (q *Queues) ForgetArchived() {
 	}
 }
 
-// RoomOfEvent returns an event's room, and the event's index among the room's events. It returns replicas.ErrNotHere if the event
-// has no room yet.
+// RoomOfEvent returns an event's room. Several events may share a room, and night is this event's index among them. It returns
+// replicas.ErrNotHere if the event has no room yet.
 func (q *Queues) RoomOfEvent(ctx context.Context, group int, event uint32) (room *Room, night int, err error) {
 	var info waitroom.RoomInfo
 	err = q.Replicas.RetryAfterCatchUp(ctx, group, func() error {

@@ -15,27 +15,38 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file defines Room, through which the engine reads a waiting room. A queue ticket stands for one buyer's position. The room
+// knows tickets by number, and buyers know them by an id that is made from the number with a key of the room.
+
 // Room is the handle of one line of a waiting room: the general line, or that of a channel, which is a set of reserved seats. It
 // holds what never changes while the process runs. Everything else is read from the state of the room's group.
 type Room struct {
-	ID          string // event/…, series/… or channel/…
-	Group       int
-	No          uint32   // in its group
-	Tiers       []string // each tier waits in its own lane: Tiers[i] in lane i+1, and everybody else in lane 0
-	Invited     bool     // as in waitroom.Config
-	Channel     string   // empty for the general line
-	General     uint32   // the number of the room's general line
-	LineID      string   // with a Channel: a secret of those who wait in it, which keeps its prices and its name from others
-	q           *Queues
-	tokenFields string              // the fields of a token's payload between the key and the ticket
+	ID      string   // event/…, series/… or channel/…
+	Group   int      // the group whose Raft log holds the room
+	No      uint32   // the room's number in its group
+	Tiers   []string // the classes of priority buyers: Tiers[i] waits in lane i+1, and everybody else in lane 0
+	Invited bool     // only buyers with an invitation code may join
+
+	// These fields relate the line to the other lines of its waiting room.
+	Channel string // the channel's name; empty for the general line
+	General uint32 // the number of the general line
+	LineID  string // a secret id of a channel's line, which hides its name and prices from buyers who do not wait in it
+
+	q *Queues
+
+	// These fields make and check tokens and ids.
+	tokenFields string              // the JSON text that all of the room's admission tokens have between the key and the ticket
 	secret      [32]byte            // all the room's keys are derived from it
 	tickets     publicid.Ciphers    // for the ids of queue tickets
 	entrants    waitroom.EntrantKey // for the hashes of holders
-	joins       joinQueue
-	report      latestReport
-	samples     samples
+
+	// These fields are this process's own working state, and each has its own lock.
+	joins   joinQueue    // the joins that wait to be committed
+	report  latestReport // the cached progress document
+	samples samples      // the history of the room's counts
 }
 
+// newRoom makes the handle of the room that info describes.
 func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 	r := &Room{q: q, ID: info.ID, Group: group, No: info.No, Invited: info.Config.Invited, secret: info.Secret}
 	id, _ := json.Marshal(r.ID) // it cannot fail for a string
@@ -44,7 +55,9 @@ func newRoom(q *Queues, group int, info *waitroom.RoomInfo) (*Room, error) {
 		r.Tiers = append(r.Tiers, t.Name)
 	}
 
-	// Derive the keys. An era is the time between two restores, and has a cipher of its own.
+	// Derive the keys. An era is the time between two restores from a backup. Each era has its own cipher, so that a ticket number
+	// that is given out again after a restore gets a new id. inventory.Era is made for holds, so its field Hold takes the era's
+	// first ticket.
 	eras := make([]inventory.Era, len(info.Eras))
 	for i, era := range info.Eras {
 		eras[i] = inventory.Era{Hold: uint64(era.First), Salt: era.Salt}
@@ -96,7 +109,7 @@ func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	return err
 }
 
-// Info returns the present state of the room, as new as the context asks for.
+// Info returns the state of the room, at the consistency level of ctx, and the group's log time in unix ms.
 func (r *Room) Info(ctx context.Context) (info waitroom.RoomInfo, now int64, err error) {
 	if err := r.q.Replicas.AwaitFreshness(ctx, r.Group); err != nil {
 		return info, 0, err
@@ -124,25 +137,25 @@ type TicketView struct {
 
 // ReadTicket returns the state of a queue ticket. A replica that does not have the ticket first catches
 // up with the leader.
-func (r *Room) ReadTicket(ctx context.Context, n uint32) (s TicketView, err error) {
+func (r *Room) ReadTicket(ctx context.Context, n uint32) (view TicketView, err error) {
 	err = r.q.Replicas.RetryAfterCatchUp(ctx, r.Group, func() error {
 		found := false
 		if err := r.View(func(room *waitroom.Room, now int64) {
-			s.Ticket, found = room.Ticket(n, now)
-			s.Room = room.Info(now)
-			s.Now = now
+			view.Ticket, found = room.Ticket(n, now)
+			view.Room = room.Info(now)
+			view.Now = now
 		}); err != nil || found {
 			return err
 		}
 		return waitroom.ErrUnknownTicket
 	})
-	return s, err
+	return view, err
 }
 
 // Shared reports whether the room belongs to a series.
 func (r *Room) Shared() bool { return strings.HasPrefix(r.ID, "series/") }
 
-// Tier returns the name of a lane, or "".
+// Tier returns the name of the tier that waits in a lane. It returns "" for the general lane and for an unknown one.
 func (r *Room) Tier(lane uint8) string {
 	if lane == 0 || int(lane) > len(r.Tiers) {
 		return ""
@@ -164,7 +177,7 @@ func (r *Room) PutTicketID(text *[publicid.Len]byte, n uint32) {
 // TicketNumber reverses TicketID. ok is false for a forged queue ticket, or one of another room.
 func (r *Room) TicketNumber(ticket string) (n uint32, ok bool) {
 	id, ok := publicid.Parse(publicid.QueueTicket, ticket)
-	if !ok || id.Group != r.Group || id.Event != r.No {
+	if !ok || id.Group != r.Group || id.Event != r.No { // in the id of a queue ticket, Event holds the number of the room
 		return 0, false
 	}
 	return id.Number, id.MadeWith(&r.tickets)

@@ -16,7 +16,7 @@ import (
 const (
 	// SampleEvery is the interval at which to call Queues.Sample.
 	SampleEvery = 5 * time.Second
-	// A room keeps maxSamples, of 32 bytes each. The newest are never dropped.
+	// A room keeps up to maxSamples samples, of 32 bytes each. The last newestSamples of them are never dropped.
 	maxSamples, newestSamples = 400, 140
 )
 
@@ -37,7 +37,7 @@ func (q *Queues) Sample() {
 	if q.Ready() != nil {
 		return
 	}
-	for group := 1; q.Replicas.Has(group); group++ {
+	for group := 1; q.Replicas.Has(group); group++ { // group 0 is the cluster's directory, and has no rooms
 		g := q.Replicas.Reader(group)
 		var used []waitroom.RoomInfo
 		var now int64
@@ -67,8 +67,14 @@ func (r *Room) Samples(info *waitroom.RoomInfo, now int64) []Sample {
 	return withSample(slices.Clone(r.samples.list), sampleOf(info, now))
 }
 
+// sampleOf returns a room's counts at the time now, in unix ms.
 func sampleOf(info *waitroom.RoomInfo, now int64) Sample {
-	return Sample{now / 1000, onsale.Line{Waiting: int(info.InLobby + info.Waiting + info.Deferred), Inside: int(info.Admitted + info.InShop), AdmittedMinute: int(info.AdmittedMinute)}}
+	counts := onsale.Line{
+		Waiting:        int(info.InLobby + info.Waiting + info.Deferred),
+		Inside:         int(info.Admitted + info.InShop),
+		AdmittedMinute: int(info.AdmittedMinute),
+	}
+	return Sample{At: now / 1000, Line: counts}
 }
 
 // withSample appends a sample, unless nothing has changed.
@@ -93,7 +99,8 @@ func (s *samples) add(next Sample) {
 		return
 	}
 
-	// Without a sample, the one before it would stand for its time too. The error is its duration times its difference.
+	// If a sample is dropped, the graph shows the previous sample's counts for its duration. The area that changes is that duration
+	// times the difference between the two samples.
 	drop := 0
 	least := int64(math.MaxInt64)
 	diff := func(a, b int) int64 { return int64(max(a-b, b-a)) }

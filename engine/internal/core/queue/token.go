@@ -14,6 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/publicid"
 )
 
+// This file writes and parses admission tokens, with which buyers prove that a waiting room has admitted their queue ticket.
+//
 // An admission token is "ua1.", its payload and its HMAC-SHA256, as docs/reference/waiting-room.md describes. The payload is JSON that
 // is always spelled the same way, so that it can be read without a JSON decoder:
 //
@@ -21,6 +23,7 @@ import (
 //
 // The entrant is a hash of the holder, so requests must name the holder too. exp is for shops that verify tokens themselves:
 // Usher asks the waiting room.
+
 const (
 	tokenPrefix = "ua1."
 	maxTokenLen = 1024 // characters
@@ -29,21 +32,28 @@ const (
 // tokenEncoding accepts only one spelling of the same bytes.
 var tokenEncoding = base64.RawURLEncoding.Strict()
 
-// Token returns the admission token of a queue ticket, valid until a time in unix ms. Tokens do not
-// name an algorithm; it is always HMAC-SHA256.
+// Token returns the admission token of the queue ticket with number n, signed with the room's key keyNo, and valid until a time in
+// unix ms. Tokens do not name an algorithm; it is always HMAC-SHA256.
 func (r *Room) Token(keyNo, n uint32, entrant [16]byte, until int64) string {
 	c := codecs.Get().(*codec)
 	defer codecs.Put(c)
 
-	// Write the payload, encode it after the prefix, and append the signature.
-	p := append(r.beginPayload(c.payload[:0], keyNo), r.TicketID(n)...)
-	p = hex.AppendEncode(append(p, `","e":"`...), entrant[:])
-	c.payload = append(strconv.AppendInt(append(p, `","exp":`...), until/1000, 10), '}')
+	// Write the payload.
+	p := r.beginPayload(c.payload[:0], keyNo)
+	p = append(p, r.TicketID(n)...)
+	p = append(p, `","e":"`...)
+	p = hex.AppendEncode(p, entrant[:])
+	p = append(p, `","exp":`...)
+	p = strconv.AppendInt(p, until/1000, 10)
+	c.payload = append(p, '}')
+
+	// Encode the payload after the prefix, and append the signature of both.
 	c.signed = tokenEncoding.AppendEncode(append(c.signed[:0], tokenPrefix...), c.payload)
 	return string(c.signed) + "." + tokenEncoding.EncodeToString(c.sign(r, keyNo))
 }
 
-// beginPayload appends what all of the room's payloads with a key begin with.
+// beginPayload appends the start of a payload, up to the ticket's id. That text is the same in all tokens that the room signs with
+// one key.
 func (r *Room) beginPayload(p []byte, keyNo uint32) []byte {
 	return append(strconv.AppendUint(append(p, `{"v":1,"k":`...), uint64(keyNo), 10), r.tokenFields...)
 }
@@ -77,17 +87,19 @@ var codecs = sync.Pool{New: func() any { return new(codec) }}
 
 // sign returns the HMAC of c.signed. It is valid until the next call.
 func (c *codec) sign(r *Room, keyNo uint32) []byte {
-	s := &c.signers[(uint32(r.secret[0])+keyNo)%uint32(len(c.signers))]
-	if *s == nil || (*s).key != keyNo || (*s).secret != r.secret {
-		*s = newSigner(r, keyNo)
+	// The cache has one slot for each room and key, which other rooms and keys may share.
+	slot := (uint32(r.secret[0]) + keyNo) % uint32(len(c.signers))
+	if cached := c.signers[slot]; cached == nil || cached.key != keyNo || cached.secret != r.secret {
+		c.signers[slot] = newSigner(r, keyNo)
 	}
-	c.last = *s
+	c.last = c.signers[slot]
 	return c.last.sign(c.signed)
 }
 
 // parse reads a token without verifying it. ok is false if it is malformed.
 func (c *codec) parse(text string) (t token, ok bool) {
-	// Check the outer form. The decoder would ignore line breaks. In the payload they change what is signed; after it, the length.
+	// Check the outer form. The base64 decoder ignores line breaks, but they cannot slip through: a break in the payload changes
+	// the signed text, and a break in the signature changes its length.
 	dot := strings.LastIndexByte(text, '.')
 	hasPayload := strings.HasPrefix(text, tokenPrefix) && dot >= len(tokenPrefix)
 	macFits := len(text)-dot-1 == tokenEncoding.EncodedLen(sha256.Size)
@@ -116,25 +128,28 @@ func (c *codec) parse(text string) (t token, ok bool) {
 		return t, false
 	}
 
-	// Find the fields. The key comes first, and the ticket and the entrant have fixed lengths before the last comma.
+	// Find the offsets of the fields. The key ends at the first comma. The last comma is the one before "exp", and the entrant and
+	// the ticket, whose lengths are fixed, are found by counting back from there.
 	rest, ok := bytes.CutPrefix(c.payload, []byte(`{"v":1,"k":`))
 	keyEnd := bytes.IndexByte(rest, ',')
-	entrantEnd := bytes.LastIndexByte(rest, ',') - 1
-	entrant := entrantEnd - hex.EncodedLen(len(t.entrant))
-	ticket := entrant - len(`","e":"`) - publicid.Len
-	if !ok || keyEnd < 0 || ticket < keyEnd {
+	entrantEnd := bytes.LastIndexByte(rest, ',') - len(`"`)
+	entrantStart := entrantEnd - hex.EncodedLen(len(t.entrant))
+	ticketStart := entrantStart - len(`","e":"`) - publicid.Len
+	if !ok || keyEnd < 0 || ticketStart < keyEnd {
 		return t, false
 	}
 
+	// Decode the fields.
 	key, keyErr := strconv.ParseUint(string(rest[:keyEnd]), 10, 32)
-	_, err = hex.Decode(t.entrant[:], rest[entrant:entrantEnd])
+	_, err = hex.Decode(t.entrant[:], rest[entrantStart:entrantEnd])
 	t.key = uint32(key)
-	c.room = rest[keyEnd:ticket]
-	t.ticket, ok = publicid.Parse(publicid.QueueTicket, string(rest[ticket:][:publicid.Len]))
+	c.room = rest[keyEnd:ticketStart]
+	t.ticket, ok = publicid.Parse(publicid.QueueTicket, string(rest[ticketStart:][:publicid.Len]))
 	return t, ok && keyErr == nil && err == nil
 }
 
-// signedBy reports whether one of the room's keys has signed the token that parse has just returned.
+// signedBy reports whether one of the room's keys has signed the token that parse has just returned. The token must also
+// name this room, both in its fields and in the id of its ticket, where Event holds the room's number.
 func (c *codec) signedBy(r *Room, t *token) bool {
 	return hmac.Equal(c.sign(r, t.key), c.mac) && string(c.room) == r.tokenFields &&
 		t.ticket.Group == r.Group && t.ticket.Event == r.No && t.ticket.MadeWith(&r.tickets)

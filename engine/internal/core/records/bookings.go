@@ -19,30 +19,26 @@ import (
 // This file lists bookings page by page. It walks the groups and their events in order, and scans a bounded number of records under
 // each lock; walk.go has that loop. An order is what a shop has stored with a booking, such as names and an order number. A booking
 // over several events has one part in each.
+//
+// An event that was evicted from memory must be loaded before its bookings can be read. A sieve avoids most such loads: it tells
+// from an evicted event's index whether the event can have a match.
 
 // BookingQuery is an engine.BookingQuery after validation.
 type BookingQuery struct {
+	// These fields are filters. A zero value matches every booking.
 	EventID, HolderID string
-	State             inventory.BookingState // 0: any
-	Order             boxoffice.OrderQuery   // zero: any
-	Code              *publicid.Code         // nil: any
-	SeatID            string                 // empty: any; it requires EventID, and excludes Order and Code
-	After             string
-	Limit             int
-	Scope             *access.Identity
+	State             inventory.BookingState
+	Order             boxoffice.OrderQuery
+	Code              *publicid.Code // the short code that buyers read out
+	SeatID            string         // requires EventID, and excludes Order and Code
+
+	After string           // the cursor at which to continue; empty for the first page
+	Limit int              // the size of the page
+	Scope *access.Identity // the caller, who sees only the events that it may reach
+
 	// List returns the strings that a cursor's checksum covers: the query, and the epoch of the event that the cursor points into.
 	// A restore changes the epoch, and so invalidates cursors.
 	List func(epoch string) []string
-}
-
-// bookingWalk scans for bookings.
-type bookingWalk struct {
-	walk
-	BookingQuery
-	sieve  *boxoffice.Sieve // decides which evicted events can have a match, and loads them
-	found  []position       // the matches of the last scan
-	want   int              // how many a scan should find
-	orders int              // how many orders the last scan was allowed to check
 }
 
 // Bookings returns one page of bookings. It calls read for each record that it finds, which may be one event's part of a
@@ -52,7 +48,8 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	// Decide which events to walk, and where to resume.
 	w := bookingWalk{BookingQuery: q}
 	w.walk, err = newWalk(ctx, c, q.Scope, q.EventID)
-	if err == nil && (!q.Order.IsZero() || q.Code != nil) {
+	isSearch := !q.Order.IsZero() || q.Code != nil
+	if err == nil && isSearch { // a search walks all events, once the query's event has proved to be visible
 		w.walk, err = newWalk(ctx, c, q.Scope, "")
 	}
 	if err == nil && q.After != "" {
@@ -67,30 +64,41 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	w.sieve = boxoffice.NewSieve(q.HolderID, &w.Order)
 	defer w.sieve.Close()
 	p := page[T]{read: read, limit: q.Limit, items: []T{}}
-	if err := w.run(ctx, func(g *raftfsm.Group) (bool, error) {
+	fillPage := func(g *raftfsm.Group) (more bool, _ error) {
 		if err := w.scan(ctx, g, q.Limit+1-len(p.items)); err != nil {
 			return false, err
 		}
 		for _, at := range w.found {
-			ref, err := c.ByNumber(ctx, at.group, at.event)
+			event, err := c.ByNumber(ctx, at.group, at.event)
 			if err == nil {
-				err = p.offer(at, Ref{ref, at.number})
+				err = p.offer(at, Ref{event, at.number})
 			}
 			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
 				return false, err
 			}
 		}
 		return true, nil
-	}); err != nil || !p.more {
-		return Page[T]{p.items, "", w.partial}, err
+	}
+	if err := w.run(ctx, fillPage); err != nil || !p.more {
+		return Page[T]{Items: p.items, Incomplete: w.partial}, err
 	}
 
 	// The cursor names the page's last booking.
-	ref, err := c.ByNumber(ctx, p.last.group, p.last.event)
+	event, err := c.ByNumber(ctx, p.last.group, p.last.event)
 	if err != nil {
 		return out, err
 	}
-	return Page[T]{p.items, p.last.cursor(q.List(ref.Epoch)), w.partial}, nil
+	return Page[T]{Items: p.items, Next: p.last.cursor(q.List(event.Epoch)), Incomplete: w.partial}, nil
+}
+
+// bookingWalk scans for bookings.
+type bookingWalk struct {
+	walk
+	BookingQuery
+	sieve  *boxoffice.Sieve // decides which evicted events can have a match, and loads them
+	found  []position       // the matches of the last scan
+	want   int              // how many a scan should find
+	orders int              // how many orders the last scan was allowed to check
 }
 
 // scan sets found to the next bookings of a group, and advances past them.
@@ -109,7 +117,8 @@ func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) erro
 	return g.ViewOffice(w.scanOrders)
 }
 
-// scanBookings scans up to ScanAtOnce bookings. Each event counts as one more, since most may have no matching booking.
+// scanBookings scans up to ScanAtOnce bookings. Visiting an event also uses one unit of that budget, since most events may have no
+// matching booking.
 func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 	s := o.Seats()
 	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want && !w.leaveGroup(s); budget-- {
@@ -117,9 +126,9 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 			continue
 		}
 		switch w.sieve.Test(o, w.at.event) {
-		case boxoffice.Wait:
+		case boxoffice.Wait: // the event must be loaded outside the lock, which the next scan does first
 			return
-		case boxoffice.Skip:
+		case boxoffice.Skip: // the event has no match
 			w.at.event++
 			w.at.number = 0
 			continue
@@ -143,7 +152,8 @@ func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 	}
 }
 
-// scanOrders scans up to ScanAtOnce orders. It starts small and doubles, because matches beyond the page are wasted work.
+// scanOrders scans up to ScanAtOnce orders. Its budget starts small and doubles with each call, because matches beyond the page are
+// wasted work.
 func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	w.orders = min(max(2*w.orders, w.want), ScanAtOnce)
 	w.Order.After = boxoffice.OrderAt{Event: w.at.event, Booking: w.at.number}
@@ -160,7 +170,8 @@ func (w *bookingWalk) scanOrders(o *boxoffice.Office) {
 	}
 }
 
-// selects reports whether a booking that a search has found has the query's state and holder, and can be of its event.
+// selects reports whether a booking that a search has found has the query's state and holder, and may belong to the query's event.
+// A booking over several events (a bundle) always may, since another of its parts can be in that event.
 func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
 	ev := o.Seats().Event(at.Event)
 	if w.State != 0 && ev.Booking(at.Booking).State != w.State {
@@ -176,19 +187,20 @@ func (w *bookingWalk) selects(o *boxoffice.Office, at boxoffice.OrderAt) bool {
 func (w *bookingWalk) resume(ctx context.Context) (position, error) {
 	// The checksum includes the event's epoch, so the event must be found before the cursor can be checked.
 	at, _ := parseCursor(w.After, nil)
-	ref, err := w.catalog.Owner(ctx, at.group, at.event, at.group != 0, input.ErrCursor)
+	isWellFormed := at.group != 0 // groups of events are numbered from 1
+	event, err := w.catalog.Owner(ctx, at.group, at.event, isWellFormed, input.ErrCursor)
 	if err != nil {
 		return at, err
 	}
-	if _, valid := parseCursor(w.After, w.List(ref.Epoch)); !valid || w.onlyEvent != nil && ref.ID != w.onlyEvent.ID {
+	if _, valid := parseCursor(w.After, w.List(event.Epoch)); !valid || w.onlyEvent != nil && event.ID != w.onlyEvent.ID {
 		return at, input.ErrCursor
 	}
-	if !w.Scope.Reaches(ref.ID) {
-		return at, nil // earlier releases gave out such cursors
+	if !w.Scope.Reaches(event.ID) {
+		return at, nil // earlier releases gave out cursors into events that the caller may not see
 	}
 
 	// The cursor's booking must exist.
-	err = txn.Read(ctx, ref, func(v txn.View) error {
+	err = txn.Read(ctx, event, func(v txn.View) error {
 		if _, known := v.Inventory().BookingInfo(at.number); !known {
 			return inventory.ErrUnknownBooking
 		}

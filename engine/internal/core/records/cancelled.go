@@ -20,16 +20,17 @@ import (
 // CancelledElsewhere reports whether a booking is part of a multi-event booking that is cancelled, or that is bound to be because
 // one of its events was cancelled with refunds. The part's own record learns that only later, in the background. The groups of
 // all parts are read at the consistency level of ctx. A booking of one event costs one local read.
-func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) {
-	// Find the booking's bundle. A split bundle is one whose nights change alone, so it is never cancelled elsewhere.
-	ref := b.Event
-	set := b.Event.Replicas
+func CancelledElsewhere(ctx context.Context, booking Ref) (cancelled bool, err error) {
+	// Find the booking's bundle. In a split bundle each event's part is changed or cancelled by itself, so it is never cancelled
+	// elsewhere.
+	event := booking.Event
+	set := booking.Event.Replicas
 	var info inventory.BookingInfo
 	var bundle shard.BundleInfo // links the parts of a multi-event booking
-	err = set.RetryAfterCatchUp(ctx, ref.Group, func() error {
+	err = set.RetryAfterCatchUp(ctx, event.Group, func() error {
 		found := false
-		if err := txn.Event(set, ref.Group, ref.No, func(s *shard.State) {
-			info, found = s.Event(ref.No).BookingInfo(b.Number)
+		if err := txn.Event(set, event.Group, event.No, func(s *shard.State) {
+			info, found = s.Event(event.No).BookingInfo(booking.Number)
 			bundle, _ = s.Bundle(info.Bundle)
 		}); err != nil || found {
 			return err
@@ -41,6 +42,8 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 	} else if err != nil || bundle.Number == 0 || bundle.IsSplit() {
 		return false, err
 	}
+
+	// view reads a group at the consistency level of ctx. With OneRead, it waits only once for each group.
 	ctx = replicas.OneRead(ctx)
 	view := func(group int, fn func(*boxoffice.Office)) error {
 		if err := set.AwaitFreshness(ctx, group); err != nil {
@@ -48,18 +51,19 @@ func CancelledElsewhere(ctx context.Context, b Ref) (cancelled bool, err error) 
 		}
 		return set.Reader(group).ViewOffice(fn)
 	}
-	// Read the whole bundle from its home. at is the bundle's number there.
-	home := ref.Group
-	at := bundle.Number
+
+	// Read the whole bundle from its home, where the bundle has a number of its own.
+	home := event.Group
+	numberAtHome := bundle.Number
 	if bundle.Home != 0 { // here and in Part.Group, 0 means the group that stores the record
 		home = int(bundle.Home)
-		at = bundle.At
+		numberAtHome = bundle.At
 	}
-	err = view(home, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(at) })
+	err = view(home, func(o *boxoffice.Office) { bundle, _ = o.Seats().Bundle(numberAtHome) })
 	isPart := func(p shard.Part) bool {
-		return cmp.Or(int(p.Group), home) == ref.Group && p.Event == ref.No && p.Hold == info.Hold
+		return cmp.Or(int(p.Group), home) == event.Group && p.Event == event.No && p.Hold == info.Hold
 	}
-	if err != nil || !slices.ContainsFunc(bundle.Parts, isPart) { // after a recovery, another booking may have this number
+	if err != nil || !slices.ContainsFunc(bundle.Parts, isPart) { // if the home has lost data, another bundle may have got this number
 		return false, err
 	}
 

@@ -14,10 +14,13 @@ import (
 )
 
 // This file finds bookings by their short codes, and reads the code and the buyer of a booking from one of its parts. A part is one
-// event's record of a booking over several events. A code is the booking's encrypted number together with a tag of its event, so a
-// search decrypts it for each event with that tag.
+// event's record of a booking over several events.
+//
+// A code holds the booking's number, encrypted with a key of its event, and a tag. There are only publicid.CodeTags tags, which the
+// events of a group take in turn. So a code does not identify its event, and a search decrypts it for each event with that tag.
 
-// scanCode tries the next event of a group that can have the query's code. Few can, so it reads hardly any archived event.
+// scanCode is one step of a search by code. It advances the walk's position, w.at, past the group's next event with the code's tag,
+// and appends that event's matches to w.found. Few events can have the code, so the search loads hardly any evicted event.
 func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	// Skip to the next event with the code's tag. Only every CodeTags-th event has it.
 	at := w.at
@@ -26,6 +29,7 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 		at.number = 0
 	}
 
+	// Find out, without loading the event, whether it is to be searched and how many bookings it has.
 	exists := false
 	wanted := false
 	bookings := uint32(0)
@@ -51,13 +55,13 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	}
 
 	// Decrypt the code to the booking numbers that it can stand for. Most are beyond the event's bookings.
-	ref, err := w.catalog.ByNumber(ctx, at.group, at.event)
+	event, err := w.catalog.ByNumber(ctx, at.group, at.event)
 	if errors.Is(err, shard.ErrUnknownEvent) {
 		return nil // it was deleted meanwhile
 	} else if err != nil {
 		return err
 	}
-	numbers := ref.Ciphers.Bookings(*w.Code, nil)
+	numbers := event.Ciphers.Bookings(*w.Code, nil)
 	slices.Sort(numbers)
 	if len(numbers) == 0 || numbers[0] > bookings {
 		return nil
@@ -68,15 +72,16 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 	return g.ViewOffice(func(o *boxoffice.Office) {
 		for _, n := range numbers {
 			found := boxoffice.OrderAt{Event: at.event, Booking: n}
-			if n > at.number && o.Seats().BookingIsShown(at.event, n) && w.selects(o, found) && o.OrderMatches(&w.Order, found) {
+			isAfterCursor := n > at.number
+			if isAfterCursor && o.Seats().BookingIsShown(at.event, n) && w.selects(o, found) && o.OrderMatches(&w.Order, found) {
 				w.found = append(w.found, position{at.group, at.event, n})
 			}
 		}
 	})
 }
 
-// Code returns the code of the booking that contains one event's booking. It is empty if the group of the first event has lost
-// that booking, or does not know it yet.
+// Code returns the code of the whole booking of which b is a part. It is empty if the group of the first event has lost that
+// booking, or does not know it yet.
 func Code(ctx context.Context, b Ref) (string, error) {
 	whole, err := WholeBooking(ctx, b)
 	if errors.Is(err, inventory.ErrUnknownBooking) {

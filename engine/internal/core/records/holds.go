@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file lists a holder's holds page by page. A walk goes through the groups and their events in order, in steps that each lock
+// a group only briefly. Its position, w.at, is a group, an event and the number of the last hold that was scanned.
+
 // HoldQuery holds the fields of engine.HoldQuery, after validation.
 type HoldQuery struct {
 	HolderID, EventID, After string
@@ -42,7 +45,8 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 		if err := g.View(func(s *shard.State) { at.event = w.scanHolds(s, q.HolderID, g.Now()) }); err != nil {
 			return false, err
 		}
-		for _, at.number = range w.buf { // the numbers of the holds that scanHolds has found
+		for _, hold := range w.buf {
+			at.number = hold
 			whole, ok, err := w.listedHold(ctx, at)
 			if ok {
 				err = p.offer(at, whole)
@@ -69,11 +73,12 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 // its first part. In a scan of all events, ok is false for the other parts, so that the hold appears only once.
 func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err error) {
 	whole, ok, err := wholeHold(w.catalog.Replicas, at)
-	if err != nil || !ok || w.onlyEvent == nil && whole != at {
+	isListedElsewhere := w.onlyEvent == nil && whole != at
+	if err != nil || !ok || isListedElsewhere {
 		return r, false, err
 	}
-	ref, err := w.catalog.ByNumber(ctx, whole.group, whole.event)
-	return Ref{ref, whole.number}, err == nil, err
+	event, err := w.catalog.ByNumber(ctx, whole.group, whole.event)
+	return Ref{event, whole.number}, err == nil, err
 }
 
 // scanHolds scans up to ScanAtOnce holds, and stops at the first event in which the holder has any. It returns that event,
@@ -85,11 +90,11 @@ func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32
 			continue // out of the caller's scope
 		}
 		event = w.at.event
-		if !s.Archived(event) { // an archived event has no holds
+		if !s.Archived(event) { // an event that was evicted from memory has no holds
 			ev := s.Event(event)
 			w.buf, w.at.number, budget = ev.HoldsOf(holder, now, w.at.number, budget, w.buf)
 			if w.at.number < ev.LastHold() {
-				continue
+				continue // the budget has run out within this event
 			}
 		}
 		w.at.event = event + 1

@@ -18,25 +18,28 @@ import (
 // This file leads from a bundle to its parts, and from a part to the whole. A part is one event's hold or booking record. The
 // events of a bundle may be in different groups, each with its own log. The group of the first event is the bundle's home, and the
 // first part stands for the whole.
+//
+// Each of these groups stores a record of the bundle. The home's record lists all parts, and another group's record lists only the
+// parts in that group. In such a record, a shard.Part.Group or a BundleInfo.Home of 0 means the group that stores the record.
+// BundleInfo.At is the bundle's number in its home, and a shard.Txn names a bundle by its home and that number.
 
 // Part is one event's part of a bundle.
 type Part struct {
 	Event          *catalog.Event // has no settings and no chart if it was deleted; Booking is then 0
 	Hold           uint32
-	Booking        uint32   // 0: none
+	Booking        uint32   // 0 if the part has no booking
 	Seats          []uint32 // empty if the part's records are gone
 	Token, Version uint64   // the hold's fencing token, and the event's version
 }
 
-// Parts reads the parts of a bundle whose first event is home. In Part.Group and BundleInfo.Home of package shard, 0 means the
-// group that stores the record. The first event's group lists all parts, and the other groups only their own. A caller that
-// needs the parts' bookings uses BookedParts.
+// Parts reads the parts of the bundle b, whose first event is home. b must be the home's record. A caller that needs the parts'
+// bookings uses BookedParts, which waits for them.
 func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	ctx = replicas.OneRead(ctx)
 	parts := make([]Part, len(b.Parts))
 	for i, p := range b.Parts {
 		// Find the part's event, which may have been deleted.
-		ref, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
+		event, err := home.Catalog.ByNumber(ctx, cmp.Or(int(p.Group), home.Group), p.Event)
 		if errors.Is(err, shard.ErrUnknownEvent) && b.State == shard.BundleCancelled {
 			parts[i], err = deletedPart(ctx, home, p)
 			if err == nil {
@@ -44,14 +47,14 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 			}
 		}
 		if errors.Is(err, shard.ErrUnknownEvent) {
-			err = inventory.ErrUnknownHold // an ended hold goes with the first of its events that is deleted
+			err = inventory.ErrUnknownHold // an ended hold counts as unknown as soon as any of its events is deleted
 		}
 		if err != nil {
 			return nil, err
 		}
 
 		// Read the part. If its records are gone it stays without seats, unless this replica may just be behind.
-		err = txn.Read(ctx, ref, func(v txn.View) error {
+		err = txn.Read(ctx, event, func(v txn.View) error {
 			parts[i] = Part{Event: v.Event, Hold: p.Hold, Token: v.Inventory().Token(p.Hold), Version: v.Inventory().Version()}
 			parts[i].Seats, parts[i].Booking = partSeats(v.Seats(), shard.Txn{Home: uint16(home.Group), Bundle: b.Number}, p)
 			if len(parts[i].Seats) == 0 && parts[i].Booking == 0 {
@@ -62,11 +65,17 @@ func Parts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Par
 		if err != nil && !errors.Is(err, inventory.ErrUnknownHold) {
 			return nil, err
 		}
-		if err != nil && b.State != shard.BundleEnded && !home.Replicas.Alone() && replicas.LevelOf(ctx) == replicas.Local && !isForgotten(home, b, p) {
-			return nil, errPartBehind // at this level, txn.Read has not caught up
+		if err != nil && mayStillArrive(ctx, home, b, p) {
+			return nil, errPartBehind
 		}
 	}
 	return parts, nil
+}
+
+// mayStillArrive reports whether a part's records may be missing only because this replica lags. That is possible only at the
+// consistency level Local, since at the other levels txn.Read has caught up with the leader.
+func mayStillArrive(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p shard.Part) bool {
+	return b.State != shard.BundleEnded && !home.Replicas.Alone() && replicas.LevelOf(ctx) == replicas.Local && !isForgotten(home, b, p)
 }
 
 // deletedPart returns the part of a cancelled booking in an event that was deleted, which is possible if the part was never booked.
@@ -77,7 +86,7 @@ func deletedPart(ctx context.Context, home *catalog.Event, p shard.Part) (Part, 
 
 // partSeats returns the seats of a part's hold or, once the hold's record is gone, of its booking. booking
 // is the booking's number, 0 if there is none.
-func partSeats(s *shard.State, t shard.Txn, p shard.Part) (seats []uint32, booking uint32) {
+func partSeats(s *shard.State, bundle shard.Txn, p shard.Part) (seats []uint32, booking uint32) {
 	ev := s.Event(p.Event)
 	if info, ok := ev.HoldInfo(p.Hold); ok {
 		return info.Seats, info.Booking
@@ -85,10 +94,10 @@ func partSeats(s *shard.State, t shard.Txn, p shard.Part) (seats []uint32, booki
 
 	// For a part in another group, only that group's own record of the bundle has the booking's number.
 	if p.Group != 0 {
-		joined, _ := s.JoinedBundle(t)
-		for _, q := range joined.Parts {
-			if q.Event == p.Event && q.Hold == p.Hold {
-				p = q
+		joined, _ := s.JoinedBundle(bundle)
+		for _, own := range joined.Parts {
+			if own.Event == p.Event && own.Hold == p.Hold {
+				p = own
 			}
 		}
 	}
@@ -105,28 +114,30 @@ type Ref struct {
 // WholeBooking returns the booking that contains one event's booking: the first part of its bundle, or else b itself. The
 // error is ErrUnknownBooking if the group of the first event does not know the bundle, or not yet.
 func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
-	ref := b.Event
+	event := b.Event
 	set := b.Event.Replicas
 	var info inventory.BookingInfo
 	var bundle shard.BundleInfo
-	if err := txn.Event(set, ref.Group, ref.No, func(s *shard.State) {
-		info, _ = s.Event(ref.No).BookingInfo(b.Number)
+	if err := txn.Event(set, event.Group, event.No, func(s *shard.State) {
+		info, _ = s.Event(event.No).BookingInfo(b.Number)
 		bundle, _ = s.Bundle(info.Bundle)
 	}); err != nil || bundle.Number == 0 {
 		return b, err
 	}
 
 	// If another group is the home, read the list of parts there.
-	home := ref.Group
-	at := bundle.At
+	home := event.Group
+	numberAtHome := bundle.At
 	if bundle.Home != 0 {
 		home = int(bundle.Home)
 		if err := set.RetryAfterCatchUp(ctx, home, func() error {
-			if err := txn.Group(set, home, func(s *shard.State) { bundle, _ = s.Bundle(at) }); err != nil {
+			if err := txn.Group(set, home, func(s *shard.State) { bundle, _ = s.Bundle(numberAtHome) }); err != nil {
 				return err
 			}
-			// After a recovery, another booking may have this number.
-			isPart := func(p shard.Part) bool { return int(p.Group) == ref.Group && p.Event == ref.No && p.Hold == info.Hold }
+			// If the home has lost data, another bundle may have got this number.
+			isPart := func(p shard.Part) bool {
+				return int(p.Group) == event.Group && p.Event == event.No && p.Hold == info.Hold
+			}
 			if !slices.ContainsFunc(bundle.Parts, isPart) || bundle.Parts[0].Booking == 0 {
 				return inventory.ErrUnknownBooking
 			}
@@ -135,7 +146,7 @@ func WholeBooking(ctx context.Context, b Ref) (Ref, error) {
 			return Ref{}, err
 		}
 	}
-	first, err := ref.Catalog.ByNumber(ctx, home, bundle.Parts[0].Event)
+	first, err := event.Catalog.ByNumber(ctx, home, bundle.Parts[0].Event)
 	return Ref{first, bundle.Parts[0].Booking}, err
 }
 

@@ -14,14 +14,19 @@ import (
 // This file makes a read of a booking over several events wait until their groups agree. Such a booking is a bundle, with one part
 // in each event. It is booked or cancelled in its home, the group of its first event, and in its other groups a moment later. A
 // node's replicas of these groups also lag by different times.
+//
+// Each of these groups stores its own record of the bundle, whose state goes from open and held to booked, and perhaps on to
+// cancelled. In the functions below, home is the first event, b is the home's record, and p is one of the parts that b lists.
 
 // errPartBehind is an ErrNoQuorum, so that callers retry.
 var errPartBehind = fmt.Errorf("%w: the group of one of the reservation's events is behind the others", outcome.ErrNoQuorum)
 
 // BookedParts reads the parts of a bundle that is booked or cancelled. It waits until this node has every part's booking, or
-// returns a retryable error. A part then lacks its booking only if a recovery has lost it, or an earlier release has cancelled the
-// bundle before it had booked the part. If another group shows that b was cancelled since it was read, BookedParts also waits until
-// the home's replica shows that.
+// returns a retryable error. A part then lacks its booking in only two cases: its group has lost data, or an earlier release
+// cancelled the bundle before the part was booked.
+//
+// If another group shows that the bundle was cancelled after b was read, BookedParts also waits until the home's replica shows
+// that.
 func BookedParts(ctx context.Context, home *catalog.Event, b *shard.BundleInfo) ([]Part, error) {
 	for _, p := range b.Parts {
 		if p.Group == 0 { // the part is in the home itself
@@ -42,10 +47,10 @@ func awaitGroup(ctx context.Context, home *catalog.Event, b *shard.BundleInfo, p
 	if err != nil || state == b.State {
 		return err
 	}
-	if state == 0 && isForgotten(home, b, p) {
+	if isUnknown := state == 0; isUnknown && isForgotten(home, b, p) {
 		return nil
 	}
-	if !set.Alone() && replicas.LevelOf(ctx) == replicas.Local {
+	if !set.Alone() && replicas.LevelOf(ctx) == replicas.Local { // a read at this level must not wait for other nodes
 		return errPartBehind
 	}
 
@@ -88,7 +93,12 @@ func isForgotten(home *catalog.Event, b *shard.BundleInfo, p shard.Part) (forgot
 	}
 	_ = txn.Group(home.Replicas, int(p.Group), func(s *shard.State) { // the caller's next read reports a halted replica
 		_, known := s.JoinedBundle(shard.Txn{Home: uint16(home.Group), Bundle: b.Number})
-		forgotten = !known && int(p.Event) < s.Events() && (s.Deleted(p.Event) || s.Head(p.Event).LastHold() >= p.Hold)
+		if known || int(p.Event) >= s.Events() {
+			return
+		}
+
+		// Holds are numbered in order, so an event that has reached the part's number has once had the part.
+		forgotten = s.Deleted(p.Event) || s.Head(p.Event).LastHold() >= p.Hold
 	})
 	return forgotten
 }
@@ -105,7 +115,8 @@ func stateIn(home *catalog.Event, b *shard.BundleInfo, group int) (state shard.B
 	return state, err
 }
 
-// isBehind reports whether one group's state of a sold bundle has yet to follow its state in another group.
+// isBehind compares two groups' states of a bundle that was sold. It reports whether state is the outdated one: it is not booked
+// yet, or it is booked while other is already cancelled.
 func isBehind(state, other shard.BundleState) bool {
 	return state == shard.BundleOpen || state == shard.BundleHeld || state == shard.BundleBooked && other == shard.BundleCancelled
 }

@@ -7,21 +7,22 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file limits a buyer who has opened the link of a renewal, a subscriber's hold for the next season, to that renewal's hold
-// and booking.
+// This file restricts what a renewal's link can show. A renewal is a hold that keeps a subscriber's seats for the next season. The
+// subscriber gets a link with a token, which opens only that renewal's hold and booking.
 
-// HidesHold reports whether the caller has the token of a renewal's link, and hold n is not of that renewal. Comparing holders is not
-// enough, since sales at the counter may share one.
+// HidesHold reports whether the caller has the token of a renewal's link, and hold n does not belong to that renewal. Comparing
+// holders is not enough, since sales at the counter may share a holder.
 func HidesHold(caller *access.Identity, v txn.View, n uint32) bool {
 	return caller.IsRenewalLink() && !opens(caller, v, v.Office.RenewalOfHold(v.No, n))
 }
 
-// HidesBooking reports whether the caller has the token of a renewal's link, and booking n is not of that renewal.
+// HidesBooking reports whether the caller has the token of a renewal's link, and booking n does not belong to that renewal.
 func HidesBooking(caller *access.Identity, v txn.View, n uint32) bool {
 	return caller.IsRenewalLink() && !opens(caller, v, v.Office.RenewalOfBooking(v.No, n))
 }
 
-// opens reports whether a link's token is for the renewal r, which may be nil. The token names the renewal's first hold.
+// opens reports whether a link's token is for the renewal r, which may be nil. Despite its name, the token's field Booking holds
+// the id of the renewal's first hold.
 func opens(link *access.Identity, v txn.View, r *boxoffice.Renewal) bool {
 	id, _ := publicid.Parse(publicid.Hold, link.Booking)
 	return r != nil && id.Group == v.Group && id.Event == r.FirstEvent && id.Number == r.FirstHold

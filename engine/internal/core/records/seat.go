@@ -9,24 +9,31 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// scanSeat finds the booking that has the query's seat, and ends the walk.
+// This file serves a query for the booking that has a certain seat. The state leads from a seat only to the hold that has taken it,
+// so the booking is found through that hold. Holds and bookings are numbered from 1 in each event.
+
+// scanSeat appends the booking that has the query's seat to w.found, unless the booking is before the cursor or fails the query's
+// other filters. A seat has at most one booking, so this is the walk's only step.
 func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	at := w.at
-	w.at = position{group: at.group + 1}
+	w.at = position{group: at.group + 1} // beyond the walk's only group, which ends the walk
 	return txn.Read(ctx, w.onlyEvent, func(v txn.View) error {
 		seats, err := v.Resolve([]string{w.SeatID}, 1)
 		if err != nil {
 			return err
 		}
-		n := bookingWith(v.Inventory(), seats[0])
-		if n == 0 {
+		booking := bookingWith(v.Inventory(), seats[0])
+		if booking == 0 {
 			return nil
 		}
-		if moved := v.Office.PaidFor(v.No, n); moved != 0 { // n only records the extra payment for moving another booking
-			n = moved // the seat's surcharge is paid, and the booking is about to get the seat
+
+		// The record may be just the surcharge that was paid to move another booking to this seat. That booking is about to get
+		// the seat, so it is the result.
+		if moved := v.Office.PaidFor(v.No, booking); moved != 0 {
+			booking = moved
 		}
-		if n > at.number && w.selects(v.Office, boxoffice.OrderAt{Event: v.No, Booking: n}) {
-			w.found = append(w.found, position{at.group, v.No, n})
+		if booking > at.number && w.selects(v.Office, boxoffice.OrderAt{Event: v.No, Booking: booking}) {
+			w.found = append(w.found, position{at.group, v.No, booking})
 		}
 		return nil
 	})
@@ -41,8 +48,10 @@ func bookingWith(e *inventory.Event, seat uint32) uint32 {
 	if h, known := e.Hold(hold); known {
 		return h.Booking()
 	}
+
 	// The hold's record is dropped a day after the sale, so search for the booking that refers to it. Bookings are nearly in the
-	// order of their holds, except those that were moved, so the search starts where the hold would be in that order.
+	// order of their holds, except those that were moved, so the search starts where the hold would be in that order, and
+	// widens in both directions.
 	count := int(e.Bookings())
 	guess := 1 + sort.Search(count, func(i int) bool { return e.Booking(uint32(i+1)).Hold >= hold })
 	for distance := range count + 1 {

@@ -31,14 +31,16 @@ type position struct {
 
 // cursor encodes a position. list identifies the query, and the cursor is valid only for that query.
 func (p position) cursor(list []string) string {
-	b := binary.BigEndian.AppendUint32([]byte{byte(p.group)}, p.event)
-	return publicid.SealPosition(binary.BigEndian.AppendUint32(b, p.number), list...)
+	b := []byte{byte(p.group)}
+	b = binary.BigEndian.AppendUint32(b, p.event)
+	b = binary.BigEndian.AppendUint32(b, p.number)
+	return publicid.SealPosition(b, list...)
 }
 
 // parseCursor decodes a position. valid says whether the cursor is for the query that list identifies.
 func parseCursor(text string, list []string) (p position, valid bool) {
 	b, valid := publicid.OpenPosition(text, list...)
-	if len(b) != 9 {
+	if len(b) != 1+4+4 { // the group, the event and the number
 		return p, false
 	}
 	return position{int(b[0]), binary.BigEndian.Uint32(b[1:]), binary.BigEndian.Uint32(b[5:])}, valid
@@ -52,10 +54,11 @@ type walk struct {
 	at        position         // the last position that was scanned
 	last      int              // the last group to scan
 	buf       []uint32         // the record numbers that the last scan has found
-	partial   bool             // a halted group was left out
+	partial   bool             // a group was left out, because its replica has halted after a fault
 }
 
-// newWalk begins before the first record of an event, or of all events if eventID is empty.
+// newWalk begins before the first record of an event, or of all events if eventID is empty. Group 0 is the
+// cluster's directory and has no events, so a walk over all events begins with group 1.
 func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, eventID string) (w walk, err error) {
 	w = walk{catalog: c, scope: scope, at: position{group: 1}, last: c.Replicas.Groups() - 1}
 	if eventID != "" {
@@ -76,6 +79,7 @@ func newWalk(ctx context.Context, c *catalog.Catalog, scope *access.Identity, ev
 func (w *walk) run(ctx context.Context, step func(*raftfsm.Group) (more bool, err error)) error {
 	set := w.catalog.Replicas
 	for freshGroup := 0; w.at.group <= w.last; { // freshGroup is the last group for which the walk has waited
+		// Let other calls have their turn, and on entering a group wait until it is as fresh as ctx demands. Then take one step.
 		more := false
 		err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0))
 		if err == nil && freshGroup != w.at.group {
@@ -131,10 +135,11 @@ type page[T any] struct {
 	limit int
 	items []T
 	last  position // of the last item
-	more  bool
+	more  bool     // an item was found after the page was full
 }
 
-// offer reads the record r that the scan has found at a position.
+// offer reads the record r that the scan has found at a position, and adds it to the page if it belongs in the list. If the page is
+// already full, offer sets more instead.
 func (p *page[T]) offer(at position, r Ref) error {
 	item, ok, err := p.read(r)
 	switch {

@@ -16,14 +16,15 @@ import (
 // CallerKey is the context key of the caller. Its value is a [Caller], unless the engine acts by itself.
 type CallerKey struct{}
 
-// Caller is on whose behalf commands are proposed.
+// Caller is the client on whose behalf commands are proposed.
 type Caller interface {
 	// APIKey returns the key by which the caller was authenticated, or 0 if there is none.
 	APIKey() apikey.ID
 }
 
-// APIKey returns the key that the commands proposed with a context carry, so that the log can reject them if it is revoked.
-// It is 0 for a caller without a key, and until all nodes can read such commands.
+// APIKey returns the key that commands must carry if they are proposed with ctx, so that the log can reject them if it is revoked.
+// It returns 0 for a caller without a key. It also returns 0 while the cluster has nodes before version 16, which cannot read
+// commands with keys.
 func (s *Set) APIKey(ctx context.Context) apikey.ID {
 	caller, ok := ctx.Value(CallerKey{}).(Caller)
 	if !ok {
@@ -44,11 +45,12 @@ func WithAPIKey(ctx context.Context, key apikey.ID) context.Context {
 // caller's key is revoked meanwhile.
 func WithoutCaller(ctx context.Context) context.Context { return WithAPIKey(ctx, 0) }
 
+// onlyKey is a Caller of which nothing but the API key is known.
 type onlyKey apikey.ID
 
 func (k onlyKey) APIKey() apikey.ID { return apikey.ID(k) }
 
-// RevokeInGroups logs a key's revocation in every shard group. It does nothing while the cluster has nodes that cannot read that.
+// RevokeInGroups logs a key's revocation in every group of events. It does nothing while the cluster has nodes that cannot read that.
 func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
 	if version, err := s.Version(ctx, raftfsm.Version16); err != nil || version < raftfsm.Version16 {
 		return err
@@ -56,12 +58,12 @@ func (s *Set) RevokeInGroups(ctx context.Context, key apikey.ID) error {
 	return s.CommitInGroups(ctx, &apikey.Revoke{Key: key})
 }
 
-// CommitInGroups logs a revocation in every shard group that does not have it yet.
+// CommitInGroups logs a revocation in every group of events that does not have it yet.
 func (s *Set) CommitInGroups(ctx context.Context, revocation command.Command) error {
 	ctx = WithoutCaller(ctx) // a key may revoke itself
 	errs := make([]error, s.Groups())
 	var all sync.WaitGroup
-	for group := 1; group < s.Groups(); group++ {
+	for group := 1; group < s.Groups(); group++ { // group 0 is the cluster's directory
 		if !s.Reader(group).HasRevocation(revocation) {
 			all.Go(func() { _, errs[group] = s.Commit(ctx, group, revocation) })
 		}

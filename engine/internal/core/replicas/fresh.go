@@ -16,24 +16,27 @@ import (
 // This file makes reads as current as their callers need. A read is served by Reader, this process's most current replica of a
 // group, which may lag behind the group's leader. The context's Level says how much lag is acceptable. A rejection that was decided
 // on a lagging replica is confirmed before the caller gets it.
+//
+// A server may limit how many calls run at once. Pause gives up a call's turn before a wait, and Resume takes the turn again.
+// Use(ctx, 0) lets the server interrupt a read that has not had to wait. All three do nothing unless the context has a Pauser.
 
 // StaleWait is how long a read of level Stale waits for this process's own writes to arrive.
 const StaleWait = 500 * time.Millisecond
 
-// ErrNotHere means that the local replica of a group is behind the directory's: it does not have an
-// event or a room yet that the directory lists.
+// ErrNotHere means that the local replica of a group does not have an event or a waiting room yet, although the cluster's directory
+// already lists it.
 var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcome.ErrStarting)
 
 // AwaitFreshness waits until Reader's state of a group is as new as the context asks for. It may also wait for the context's
 // Pauser, so the caller must hold no lock but one from Acquire. With a context from OneRead, it waits only once for each group.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
-	l, r := readOf(ctx)
-	if r != nil && r.fresh[group].Load() {
+	level, sharedRead := readOf(ctx)
+	if sharedRead != nil && sharedRead.fresh[group].Load() {
 		return Use(ctx, 0)
 	}
-	err := s.awaitLevel(ctx, group, l)
-	if r != nil && err == nil {
-		r.fresh[group].Store(true)
+	err := s.awaitLevel(ctx, group, level)
+	if sharedRead != nil && err == nil {
+		sharedRead.fresh[group].Store(true)
 	}
 	return err
 }
@@ -41,9 +44,9 @@ func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 // awaitLevel waits as the level l demands: for the leader's state, briefly for this process's own writes, or not at all.
 func (s *Set) awaitLevel(ctx context.Context, group int, l Level) error {
 	switch {
-	case l != Local && l != Stale:
+	case l != Local && l != Stale: // Leader or Linearizable
 		return s.CatchUp(ctx, group, l)
-	case l == Stale && s.awaitWritesBriefly(ctx, group):
+	case l == Stale && s.awaitWritesBriefly(ctx, group): // it has waited, and so has given up the call's turn
 		return Resume(ctx)
 	}
 	return Use(ctx, 0)
@@ -121,6 +124,7 @@ func (s *Set) catchUp(ctx context.Context, group int, l Level) (err error) {
 	return s.awaitApplied(ctx, group, max(index, s.newestWrite(group)))
 }
 
+// awaitApplied waits until Reader has applied the entry with an index. If ctx ends first, the error is an ErrNoQuorum.
 func (s *Set) awaitApplied(ctx context.Context, group int, index uint64) error {
 	err := s.Reader(group).WaitApplied(ctx, index)
 	if err != nil && ctx.Err() != nil {
@@ -139,7 +143,8 @@ func (s *Set) readIndex(ctx context.Context, group int, linearizable bool) (uint
 		if ctx.Err() != nil {
 			return 0, fmt.Errorf("%w: the leader of group %d does not respond: %w", outcome.ErrNoQuorum, group, err)
 		}
-		if !mayRetry(err, true) {
+		const retryable = true // asking changes nothing
+		if !mayRetry(err, retryable) {
 			return 0, err
 		}
 		if !s.backOff(ctx) {
@@ -177,8 +182,8 @@ func (s *Set) CatchUpToReject(ctx context.Context, group int) error {
 	return s.CatchUp(ctx, group, Linearizable)
 }
 
-// IsRejection reports whether err is a verdict on the request. All errors are, except those that say nothing about it because
-// the cluster, the node or the caller's credentials have failed. So a new error needs no entry here.
+// IsRejection reports whether err is a verdict on the request itself, such as an unknown seat. Every error counts as one, except
+// failures of the cluster, of the node or of the caller's credentials. So a new kind of rejection needs no entry here.
 func IsRejection(err error) bool {
 	if errors.Is(err, ErrNotHere) {
 		return true

@@ -10,7 +10,8 @@ import (
 )
 
 // This file deals with halted groups. A replica halts when it cannot continue, for example after a command has panicked. The other
-// groups keep running, so calls that cover all groups go on without it.
+// groups keep running, so calls that cover all groups go on without the halted one. Groups of events are numbered from 1, since group 0 is
+// the cluster's directory.
 
 // Halted reports whether this process cannot read a group because its replica has halted. Calls that cover all groups skip such a
 // group, and mark their result as incomplete.
@@ -51,7 +52,8 @@ func (s *Set) EachRunningGroup(ctx context.Context, fn func(group int) error) (i
 func (s *Set) Skip(ctx context.Context, r raftfsm.SkipRequest) (*raftfsm.Skipped, error) {
 	for end := time.Now().Add(ElectionWait); ; {
 		done, err := s.leaderNode(r.Group).Skip(ctx, r)
-		if !mayRetry(err, false) || time.Now().After(end) || !s.backOff(ctx) {
+		const retryable = false // a skip whose outcome is unknown is not sent again
+		if !mayRetry(err, retryable) || time.Now().After(end) || !s.backOff(ctx) {
 			return done, asNoQuorum(err)
 		}
 	}

@@ -34,7 +34,7 @@ const (
 // Identity holds what was fixed when the data directory was first used.
 type Identity struct {
 	NodeIDs  []string   `json:"node_ids"` // one for each replica
-	Groups   int        `json:"groups"`
+	Groups   int        `json:"groups"`   // how many groups of events there are, each with its own Raft log
 	LogStore store.Kind `json:"log_store"`
 	// RenameTo is the new name of the directory's only node while it is being renamed; see rename.
 	RenameTo string `json:"rename_to,omitempty"`
@@ -59,24 +59,44 @@ type DirSettings struct {
 
 // loadIdentity reads the directory's identity and compares it with the configuration, or creates one. It
 // returns an *invalid.FieldError, disk.ErrDamaged or an error of the file system.
-func loadIdentity(w *DirSettings) (*Identity, error) {
-	id, err := readIdentity(w.Dir)
+func loadIdentity(want *DirSettings) (*Identity, error) {
+	id, err := readIdentity(want.Dir)
 	if err != nil {
 		return nil, err
 	}
 	if id == nil {
-		return makeIdentity(w)
+		return makeIdentity(want)
 	}
-	replicas := max(w.Replicas, 1)
+	replicas := max(want.Replicas, 1)
 	switch {
-	case w.Replicas != 0 && replicas != len(id.NodeIDs):
-		return nil, input.Invalid("Replicas", "must be %d, not %d: %s was created with that number", len(id.NodeIDs), replicas, w.Dir)
-	case w.Groups != 0 && w.Groups != id.Groups:
-		return nil, input.Invalid("Groups", "must be %d, not %d: %s was created with that number", id.Groups, w.Groups, w.Dir)
-	case w.LogStore != "" && w.LogStore != id.LogStore:
-		return nil, input.Invalid("LogStore", "must be %q, not %q: %s was created with that log store", id.LogStore, w.LogStore, w.Dir)
+	case want.Replicas != 0 && replicas != len(id.NodeIDs):
+		return nil, input.Invalid("Replicas", "must be %d, not %d: %s was created with that number", len(id.NodeIDs), replicas, want.Dir)
+	case want.Groups != 0 && want.Groups != id.Groups:
+		return nil, input.Invalid("Groups", "must be %d, not %d: %s was created with that number", id.Groups, want.Groups, want.Dir)
+	case want.LogStore != "" && want.LogStore != id.LogStore:
+		return nil, input.Invalid("LogStore", "must be %q, not %q: %s was created with that log store", id.LogStore, want.LogStore, want.Dir)
 	}
 	return id, nil
+}
+
+// makeIdentity creates and saves the identity of a new data directory.
+func makeIdentity(want *DirSettings) (*Identity, error) {
+	if err := want.Check(); err != nil {
+		return nil, err
+	}
+	id := &Identity{Groups: cmp.Or(want.Groups, defaultGroups), LogStore: cmp.Or(want.LogStore, store.WAL)}
+	if want.Replicas > 1 {
+		name := replicaID
+		if want.Name != nil {
+			name = want.Name
+		}
+		for i := range want.Replicas {
+			id.NodeIDs = append(id.NodeIDs, name(i))
+		}
+	} else {
+		id.NodeIDs = []string{FreshNodeID()}
+	}
+	return id, id.Save(want.Dir)
 }
 
 // readIdentity returns the directory's identity, or nil if the directory is new.
@@ -117,8 +137,10 @@ func readIdentityFile(dir string) (*Identity, error) {
 	return &id, nil
 }
 
-// addChecksum rewrites the identity of an earlier release, unless it would leave out a group that the directory has.
+// addChecksum rewrites the identity file of an earlier release, which has no checksum. The number of groups in such a file could be
+// corrupt, so addChecksum first checks that the directory has no log of a further group.
 func (id *Identity) addChecksum(dir string) error {
+	// A single node keeps its logs in dir itself, and several replicas keep theirs in subdirectories.
 	for _, replica := range []string{dir, filepath.Join(dir, replicaID(0))} {
 		if surplus, _ := store.HasState(store.GroupDir(replica, id.Groups+1)); surplus {
 			return disk.Damaged(filepath.Join(dir, identityFile), fmt.Errorf("it has %d groups, but the directory has more", id.Groups))
@@ -127,8 +149,9 @@ func (id *Identity) addChecksum(dir string) error {
 	return id.Save(dir)
 }
 
-// rename gives a single node another name. It saves the new name first, so that the next start
-// after a crash finishes the rename. A group whose only voter has another name never gets a leader.
+// rename gives a single node another name. The name is both in the identity and in each group's Raft configuration, and a
+// group never gets a leader if the two differ. So rename first saves the new name as RenameTo, and the next start after a crash
+// finishes the work.
 func (id *Identity) rename(dir, to string) error {
 	id.RenameTo = to
 	if err := id.Save(dir); err != nil {
@@ -153,6 +176,7 @@ func hasData(dir string) bool {
 	return false
 }
 
+// replicaID returns the default name of the i-th of several replicas in one process, which also names its subdirectory.
 func replicaID(i int) string { return fmt.Sprintf("replica-%d", i) }
 
 func (id *Identity) isValid() bool {
@@ -174,35 +198,15 @@ func FreshNodeID() string {
 	return "node-" + hex.EncodeToString(b[:])
 }
 
-// makeIdentity creates and saves the identity of a new data directory.
-func makeIdentity(w *DirSettings) (*Identity, error) {
-	if err := w.Check(); err != nil {
-		return nil, err
-	}
-	id := &Identity{Groups: cmp.Or(w.Groups, defaultGroups), LogStore: cmp.Or(w.LogStore, store.WAL)}
-	if w.Replicas > 1 {
-		name := replicaID
-		if w.Name != nil {
-			name = w.Name
-		}
-		for i := range w.Replicas {
-			id.NodeIDs = append(id.NodeIDs, name(i))
-		}
-	} else {
-		id.NodeIDs = []string{FreshNodeID()}
-	}
-	return id, id.Save(w.Dir)
-}
-
 // Check returns an *invalid.FieldError for a value that no data directory can have.
-func (w *DirSettings) Check() error {
+func (want *DirSettings) Check() error {
 	switch {
-	case w.Groups < 0 || w.Groups > MaxGroups:
-		return input.Invalid("Groups", "must be 1 to 64, not %d", w.Groups)
-	case w.LogStore != "" && w.LogStore != store.WAL && w.LogStore != store.Bolt:
-		return input.Invalid("LogStore", "must be %q or %q, not %q", store.WAL, store.Bolt, w.LogStore)
-	case w.Replicas != 0 && w.Replicas != 1 && w.Replicas != 3 && w.Replicas != 5:
-		return input.Invalid("Replicas", "must be 1, 3 or 5, not %d", w.Replicas)
+	case want.Groups < 0 || want.Groups > MaxGroups:
+		return input.Invalid("Groups", "must be 1 to 64, not %d", want.Groups)
+	case want.LogStore != "" && want.LogStore != store.WAL && want.LogStore != store.Bolt:
+		return input.Invalid("LogStore", "must be %q or %q, not %q", store.WAL, store.Bolt, want.LogStore)
+	case want.Replicas != 0 && want.Replicas != 1 && want.Replicas != 3 && want.Replicas != 5:
+		return input.Invalid("Replicas", "must be 1, 3 or 5, not %d", want.Replicas)
 	}
 	return nil
 }

@@ -19,9 +19,9 @@ import (
 
 // Membership holds the fields of the identity that concern the cluster.
 type Membership struct {
-	Cluster     directory.ID128    `json:"cluster"`
-	Incarnation directory.ID128    `json:"incarnation"` // random; tells this data directory from others with the node's name
-	Voters      int                `json:"voters"`
+	Cluster     directory.ID128    `json:"cluster"`            // zero until the node has joined or bootstrapped a cluster
+	Incarnation directory.ID128    `json:"incarnation"`        // random; tells this data directory from others with the node's name
+	Voters      int                `json:"voters"`             // how many replicas of each group vote
 	Founders    []directory.Member `json:"founders,omitempty"` // the nodes that bootstrapped the cluster
 	// Used means that the groups have been opened. A group that is missing later was lost.
 	Used bool `json:"used"`
@@ -34,19 +34,20 @@ func (id *Identity) Joined() bootstrap.Joined {
 }
 
 // loadMember reads or creates the identity of a node of a cluster. The directory of a single node becomes that of a new cluster's
-// first node, under the name in w. If the directory has data, settings that apply only to new directories are ignored, so that
+// first node, under the name in want. If the directory has data, settings that apply only to new directories are ignored, so that
 // every node can always be started with the same configuration.
-func loadMember(w *DirSettings) (*Identity, error) {
-	id, err := readIdentity(w.Dir)
+func loadMember(want *DirSettings) (*Identity, error) {
+	id, err := readIdentity(want.Dir)
 	if err != nil {
 		return nil, err
 	}
 
 	// A directory that is in use keeps its settings. Any other is checked or created like that of a single node.
-	if id != nil && (hasData(w.Dir) || id.Member != nil && !id.Member.Cluster.IsZero()) {
-		w.logIgnored(id)
+	inUse := id != nil && (hasData(want.Dir) || id.Member != nil && !id.Member.Cluster.IsZero())
+	if inUse {
+		want.logIgnored(id)
 	} else {
-		alone := *w
+		alone := *want
 		alone.Replicas = 0
 		id, err = loadIdentity(&alone)
 		if err != nil {
@@ -54,59 +55,63 @@ func loadMember(w *DirSettings) (*Identity, error) {
 		}
 	}
 	if len(id.NodeIDs) > 1 {
-		return nil, input.Invalid("Cluster", "%s cannot join a cluster: it has %d replicas for one process", w.Dir, len(id.NodeIDs))
+		return nil, input.Invalid("Cluster", "%s cannot join a cluster: it has %d replicas for one process", want.Dir, len(id.NodeIDs))
 	}
 
-	voters := cmp.Or(w.Voters, 3)
-	wantsOtherName := w.NodeID != "" && w.NodeID != id.NodeIDs[0]
+	// Decide what the node is from now on.
+	const defaultVoters = 3
+	voters := cmp.Or(want.Voters, defaultVoters)
+	wantsOtherName := want.NodeID != "" && want.NodeID != id.NodeIDs[0]
 	switch {
 	case id.Member != nil && id.Member.Cluster.IsZero() && (wantsOtherName || id.Member.Voters != voters):
 		// The node has never been admitted to a cluster, so no other node knows its old name.
-		return id, id.becomeNewMember(w, voters)
+		return id, id.becomeNewMember(want, voters)
 	case id.Member != nil:
-		// A member keeps its name, which may be that of a replacement of the wanted one, such as n1.2 for n1.
-		if wantsOtherName && peertls.ReplacementNumber(id.NodeIDs[0], w.NodeID) == 0 {
-			return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", w.Dir, id.NodeIDs[0], w.NodeID)
+		// A member keeps its name. That name may differ from the configured one only if the node has replaced a lost node: the
+		// replacement of n1 is called n1.2, for example.
+		if wantsOtherName && peertls.ReplacementNumber(id.NodeIDs[0], want.NodeID) == 0 {
+			return nil, input.Invalid("Cluster.NodeID", "%s belongs to node %q, not %q", want.Dir, id.NodeIDs[0], want.NodeID)
 		}
 		return id, nil
-	case hasData(w.Dir):
-		return id, id.bootstrapCluster(w, voters)
+	case hasData(want.Dir):
+		// The directory has the logs of a single node.
+		return id, id.bootstrapCluster(want, voters)
 	}
-	return id, id.becomeNewMember(w, voters)
+	return id, id.becomeNewMember(want, voters)
 }
 
 // logIgnored logs the settings that are ignored because the directory has other values.
-func (w *DirSettings) logIgnored(id *Identity) {
+func (want *DirSettings) logIgnored(id *Identity) {
 	var differ []any
-	if w.Groups != 0 && w.Groups != id.Groups {
-		differ = append(differ, "groups", id.Groups, "groups_asked", w.Groups)
+	if want.Groups != 0 && want.Groups != id.Groups {
+		differ = append(differ, "groups", id.Groups, "groups_asked", want.Groups)
 	}
-	if w.LogStore != "" && w.LogStore != id.LogStore {
-		differ = append(differ, "log_store", id.LogStore, "log_store_asked", w.LogStore)
+	if want.LogStore != "" && want.LogStore != id.LogStore {
+		differ = append(differ, "log_store", id.LogStore, "log_store_asked", want.LogStore)
 	}
-	if m := id.Member; m != nil && w.Voters != 0 && w.Voters != m.Voters {
-		differ = append(differ, "voters", m.Voters, "voters_asked", w.Voters)
+	if m := id.Member; m != nil && want.Voters != 0 && want.Voters != m.Voters {
+		differ = append(differ, "voters", m.Voters, "voters_asked", want.Voters)
 	}
 	if len(differ) > 0 {
-		w.Logger.Warn("usher: some settings are ignored: they apply only to new data directories", differ...)
+		want.Logger.Warn("usher: some settings are ignored: they apply only to new data directories", differ...)
 	}
 }
 
 // becomeNewMember makes this the identity of a node that does not belong to a cluster yet.
-func (id *Identity) becomeNewMember(w *DirSettings, voters int) error {
-	if w.NodeID != "" {
-		id.NodeIDs = []string{w.NodeID}
+func (id *Identity) becomeNewMember(want *DirSettings, voters int) error {
+	if want.NodeID != "" {
+		id.NodeIDs = []string{want.NodeID}
 	}
 	id.Member = &Membership{Voters: voters}
 	rand.Read(id.Member.Incarnation[:])
-	return id.Save(w.Dir)
+	return id.Save(want.Dir)
 }
 
 // bootstrapCluster makes a single node the first node of a new cluster.
-func (id *Identity) bootstrapCluster(w *DirSettings, voters int) error {
-	if w.NodeID != "" && w.NodeID != id.NodeIDs[0] {
-		w.Logger.Info("usher: a single node starts a cluster and gets a new name", "was", id.NodeIDs[0], "node", w.NodeID)
-		if err := id.rename(w.Dir, w.NodeID); err != nil {
+func (id *Identity) bootstrapCluster(want *DirSettings, voters int) error {
+	if want.NodeID != "" && want.NodeID != id.NodeIDs[0] {
+		want.Logger.Info("usher: a single node starts a cluster and gets a new name", "was", id.NodeIDs[0], "node", want.NodeID)
+		if err := id.rename(want.Dir, want.NodeID); err != nil {
 			return err
 		}
 	}
@@ -115,16 +120,17 @@ func (id *Identity) bootstrapCluster(w *DirSettings, voters int) error {
 	rand.Read(m.Cluster[:])
 	m.Founders = []directory.Member{{NodeID: id.NodeIDs[0], Incarnation: m.Incarnation, Version: raftfsm.ClusterVersion, State: directory.MemberActive}}
 	id.Member = m
-	return id.Save(w.Dir)
+	return id.Save(want.Dir)
 }
 
-// markUsed creates the groups' directories, before the groups are opened for the first time. A group whose directory is missing later
-// was lost, and must not be created again. A group that a crash kept from being created still has its directory.
+// markUsed creates the groups' directories before the groups are opened for the first time, and records that it has done so. A
+// later start can then tell two cases apart: an empty directory means that a crash came before the group was created, whereas a
+// missing directory means that the group was lost, and must not be created again.
 func (id *Identity) markUsed(dir string) error {
 	if id.Member.Used {
 		return nil
 	}
-	for g := range id.Groups + 1 {
+	for g := range id.Groups + 1 { // the groups of events, and group 0
 		if err := disk.MakeDir(filepath.Join(dir, "groups", fmt.Sprintf("%02d", g))); err != nil {
 			return fmt.Errorf("usher: data directory: %w", err)
 		}

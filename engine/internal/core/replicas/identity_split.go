@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
+// This file converts a data directory with several replicas for one process into the directories of separate nodes. An identity is
+// the file that names a directory's nodes and its fixed settings. The founders are the nodes that bootstrap a cluster, and an
+// incarnation is a random id of one node's data directory.
+
 // Split makes each replica of a data directory a node of one cluster, by giving its subdirectory an identity of its own. The logs
 // stay as they are, since their Raft configurations already name these nodes. It returns the ids of the nodes.
 func Split(dir string, nodes int) (ids []string, err error) {
@@ -27,8 +31,8 @@ func Split(dir string, nodes int) (ids []string, err error) {
 
 	// A crash may have interrupted an earlier call. The remaining nodes then join the cluster that it has begun.
 	cluster := newMembership(whole.NodeIDs)
-	var remaining []int
-	used := false
+	var remaining []int // the indexes of the nodes that are not members yet
+	used := false       // whether any replica has logs
 	for i, id := range whole.NodeIDs {
 		nodeDir := filepath.Join(dir, id)
 		used = used || hasData(nodeDir)

@@ -7,16 +7,18 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// Level is how new the result of a read must be. engine.Consistency has the same values and
-// documents them.
+// This file carries the consistency level of reads in a context. A read is served by a local replica, which may lag behind its
+// group's leader. Set.AwaitFreshness waits until the replica has reached the level.
+
+// Level says how current the result of a read must be. engine.Consistency has the same values.
 type Level int
 
 // The levels of a read.
 const (
-	Local        Level = -1
-	Stale        Level = 0
-	Leader       Level = 1
-	Linearizable Level = 2
+	Local        Level = -1 // whatever the replica has, without waiting
+	Stale        Level = 0  // the default: waits briefly for this process's own writes
+	Leader       Level = 1  // all that the leader has, even if it was just deposed and does not know it
+	Linearizable Level = 2  // every write that was committed before the read began
 )
 
 // levelKey is the context key of the consistency level. Its value is a Level or a *read.

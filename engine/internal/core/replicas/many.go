@@ -21,27 +21,27 @@ type Many struct {
 
 // ProposeMany proposes commands in a group, and does not wait for their results: the caller must call Wait with the
 // same context. If another node leads, they travel there together.
-func (s *Set) ProposeMany(ctx context.Context, group int, rs []*propose.Request) *Many {
+func (s *Set) ProposeMany(ctx context.Context, group int, requests []*propose.Request) *Many {
 	key := s.APIKey(ctx)
-	for _, r := range rs {
+	for _, r := range requests {
 		r.APIKey = key
 	}
-	return s.ProposeWithKeys(ctx, group, rs)
+	return s.ProposeWithKeys(ctx, group, requests)
 }
 
 // ProposeWithKeys proposes commands that already carry the API keys of their callers. The caller must call Wait with the same
 // context.
-func (s *Set) ProposeWithKeys(ctx context.Context, group int, rs []*propose.Request) *Many {
+func (s *Set) ProposeWithKeys(ctx context.Context, group int, requests []*propose.Request) *Many {
 	m := &Many{set: s, group: group}
-	m.propose(ctx, rs)
+	m.propose(ctx, requests)
 	return m
 }
 
 // propose hands the requests to the group's leader: directly if it is in this process, and otherwise through the node.
-func (m *Many) propose(ctx context.Context, rs []*propose.Request) {
-	m.batch = propose.NewBatch(rs)
+func (m *Many) propose(ctx context.Context, requests []*propose.Request) {
+	m.batch = propose.NewBatch(requests)
 	if err := ctx.Err(); err != nil {
-		m.batch.Refuse(rs, err)
+		m.batch.Refuse(requests, err)
 	} else if g := m.set.Leader(m.group); g != nil {
 		g.ProposeMany(m.batch)
 	} else {
@@ -49,16 +49,18 @@ func (m *Many) propose(ctx context.Context, rs []*propose.Request) {
 	}
 }
 
-// ProposeHolds proposes holds in a group, and does not wait for their results: the caller must call Await with the same
-// context. It returns false, and has done nothing, if they can only be proposed one by one, by ProposeMany.
+// ProposeHolds proposes a batch of holds in a group, and does not wait for their results: the caller must call h.Await with the
+// same context. It returns false, and has done nothing, if the batch cannot be proposed as a whole, for example because another
+// node leads. The caller then gives the holds to ProposeMany as separate requests.
 func (s *Set) ProposeHolds(ctx context.Context, group int, h *propose.Holds) bool {
 	g := s.Leader(group)
 	return g != nil && ctx.Err() == nil && g.ProposeHolds(h)
 }
 
-// FailedHolds returns a Many for holds whose shared entry has failed with err. Its Wait retries those that are safe to retry.
-func (s *Set) FailedHolds(group int, rs []*propose.Request, err error) *Many {
-	m := &Many{set: s, group: group, batch: propose.NewBatch(rs)}
+// FailedHolds takes over after the log entry of a ProposeHolds has failed with err. requests lists its holds. The Wait
+// method of the result retries the requests that are safe to retry.
+func (s *Set) FailedHolds(group int, requests []*propose.Request, err error) *Many {
+	m := &Many{set: s, group: group, batch: propose.NewBatch(requests)}
 	s.nodes[0].Group(group).FailHolds(m.batch, err)
 	return m
 }
@@ -100,13 +102,17 @@ func (m *Many) Err(r *propose.Request) error {
 	if err == nil {
 		return nil
 	}
-	if ended := m.set.owner.Err(); ended != nil && mayRetry(err, false) {
-		return NotApplied(ended) // as in proposeOnce
+
+	// If the command has reached no leader and the engine has ended, the end of the engine is the error to report.
+	const retryable = false // so that mayRetry accepts only a command that was certainly not applied
+	if ended := m.set.owner.Err(); ended != nil && mayRetry(err, retryable) {
+		return NotApplied(ended)
 	}
 	return asNoQuorum(err)
 }
 
-// committedAtOnce is how many commands of a CommitMany are in flight, and so the most in one log entry. Each may admit others.
+// committedAtOnce is how many commands of a CommitMany are in flight, and so the most in one log entry. It is small because
+// applying one command can cause more work, such as admitting other buyers.
 const committedAtOnce = 128
 
 // CommitMany commits a list of commands that are safe to retry, in shared log entries. It returns how many were accepted; a

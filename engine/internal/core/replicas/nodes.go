@@ -17,14 +17,17 @@ import (
 
 // This file opens the replicas of a process: one in memory, one or several in a data directory, or one that is a member
 // of a cluster.
+//
+// A node has one replica of every Raft group. The identity of a data directory is a file that names its nodes and its fixed
+// settings.
 
 // NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
 type NodeConfig struct {
 	// Node holds the settings that all replicas share. Groups and LogStore are zero if the caller has not chosen them.
 	Node       raftfsm.Config
-	Replicas   int
-	Cluster    *Cluster
-	Assembling func(string)
+	Replicas   int          // how many nodes this process runs; 0 accepts what the directory has
+	Cluster    *Cluster     // nil unless the process is a member of a cluster
+	Assembling func(string) // is told why a new member has no cluster yet; may be nil
 }
 
 // opener is the state of one call of OpenNodes.
@@ -52,6 +55,7 @@ func (o *opener) open(ctx context.Context) (err error) {
 		cfg.LogStore = ""
 		return o.add(cfg)
 	}
+
 	// The lock comes first: without it, two engines could create an identity at the same moment, and one
 	// would then use a log that belongs to the other.
 	o.lock, err = disk.LockDir(o.Node.Dir)
@@ -78,7 +82,7 @@ func (o *opener) open(ctx context.Context) (err error) {
 	// A single node is the only voter of its groups, and takes over the lock.
 	cfg := o.nodeConfig(id, 0)
 	cfg.Voters = id.NodeIDs
-	cfg.Resolve = func(string) (string, error) { return "", nil }
+	cfg.Resolve = func(string) (string, error) { return "", nil } // there are no peers whose addresses it could need
 	cfg.Lock = o.lock
 	o.lock = nil
 	return o.add(cfg)
@@ -117,6 +121,8 @@ func (o *opener) openSeveral(id *Identity) error {
 	if err != nil {
 		return err
 	}
+
+	// Open all nodes concurrently.
 	nodes := make([]*raftfsm.Node, len(id.NodeIDs))
 	errs := make([]error, len(nodes))
 	var wg sync.WaitGroup

@@ -20,13 +20,19 @@ import (
 
 // Cluster holds the fields of engine.Cluster, and the engine's callbacks.
 type Cluster struct {
+	// The node's name, the address on which it listens for other nodes, the address under which they reach it, the address of its
+	// API, and its availability zone. A Listener that is not nil is used instead of Listen.
 	NodeID, Listen, Advertise, API, Zone string
 	Listener                             net.Listener
-	Join                                 []string
-	BootstrapExpect, Voters              int
-	ReadReplica, Insecure, ReplaceLost   bool
-	TLS                                  peertls.Files
-	ReplaceAfter                         time.Duration
+
+	Join            []string // the addresses of other nodes
+	BootstrapExpect int      // how many nodes bootstrap a new cluster together
+	Voters          int      // how many replicas of each group vote
+	ReadReplica     bool     // the node never votes
+	Insecure        bool     // nodes talk in plaintext, which is allowed only on loopback
+	ReplaceLost     bool     // a node that has lost its data may join again under a new name
+	TLS             peertls.Files
+	ReplaceAfter    time.Duration // how long a voter may be unreachable before another node takes over its vote
 
 	Selling    func(group int) bool // as in raftfsm.ClusterConfig
 	BeforeLogs func()               // called once the port is open, before the logs are; may be nil
@@ -45,6 +51,7 @@ func (o *opener) openMember(ctx context.Context) error {
 		return err
 	}
 
+	// Join or bootstrap a cluster, and create the groups' directories if this is the first start.
 	port, err := o.openPort(c, id)
 	if err != nil {
 		return err
@@ -127,27 +134,27 @@ func (o *opener) assemble(ctx context.Context, port *bootstrap.Port, id *Identit
 	if expect == 0 && len(c.Join) == 0 && !c.ReadReplica {
 		expect = 1 // no other nodes to wait for: bootstrap a cluster of one node
 	}
-	j, err := port.Assemble(ctx, bootstrap.Config{Join: c.Join, Expect: expect, ReplaceLost: c.ReplaceLost, Report: report})
+	joined, err := port.Assemble(ctx, bootstrap.Config{Join: c.Join, Expect: expect, ReplaceLost: c.ReplaceLost, Report: report})
 	if err != nil {
 		return err
 	}
 
 	// Adopt what the cluster has decided, and save it before other nodes are told.
-	if o.Node.Groups != 0 && o.Node.Groups != j.Groups {
-		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number applies", "groups", j.Groups, "groups_asked", o.Node.Groups)
+	if o.Node.Groups != 0 && o.Node.Groups != joined.Groups {
+		o.Node.Logger.Warn("usher: the cluster has a different number of groups than this node asked for; the cluster's number applies", "groups", joined.Groups, "groups_asked", o.Node.Groups)
 	}
-	if j.NodeID != "" {
-		o.Node.Logger.Info("usher: this node has lost its data, so it joins the cluster under a new name", "was", id.NodeIDs[0], "node", j.NodeID)
-		id.NodeIDs = []string{j.NodeID}
+	if joined.NodeID != "" {
+		o.Node.Logger.Info("usher: this node has lost its data, so it joins the cluster under a new name", "was", id.NodeIDs[0], "node", joined.NodeID)
+		id.NodeIDs = []string{joined.NodeID}
 	}
-	id.Groups = j.Groups
-	id.Member.Cluster = j.Cluster
-	id.Member.Founders = j.Founders
-	id.Member.Voters = j.Voters
-	o.Node.Logger.Info("usher: this node belongs to a cluster", "cluster", j.Cluster, "founded_it", len(j.Founders) > 0, "groups", j.Groups)
+	id.Groups = joined.Groups
+	id.Member.Cluster = joined.Cluster
+	id.Member.Founders = joined.Founders
+	id.Member.Voters = joined.Voters
+	o.Node.Logger.Info("usher: this node belongs to a cluster", "cluster", joined.Cluster, "founded_it", len(joined.Founders) > 0, "groups", joined.Groups)
 	if err := id.Save(o.Node.Dir); err != nil {
 		return err
 	}
-	port.SetCluster(j)
+	port.SetCluster(joined)
 	return nil
 }

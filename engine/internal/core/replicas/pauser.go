@@ -5,7 +5,7 @@ import "context"
 // A server may limit how many calls run at once. A call gives up its turn while it waits for replication, and takes it again
 // afterwards. The functions here report that to the Pauser in the context, and do nothing without one.
 
-// Pauser is told when a call waits. engine.Pauser documents it.
+// Pauser is told when a call begins to wait, and when it wants to go on. Resume may block, and its error ends the call.
 type Pauser interface {
 	Pause()
 	Resume(context.Context) error
@@ -38,8 +38,8 @@ func Resume(ctx context.Context) error {
 	return nil
 }
 
-// Acquire takes a lock, a channel with room for one element. If the call must wait, it gives up its turn meanwhile, since the
-// lock's holder may be waiting for that. After an error the lock is not held.
+// Acquire takes a lock, which is a channel with a buffer of one element. If the call must wait for the lock, it gives up its turn
+// meanwhile, since the lock's holder may be waiting for a turn. After an error the lock is not held.
 func Acquire(ctx context.Context, lock chan struct{}) error {
 	select {
 	case lock <- struct{}{}:

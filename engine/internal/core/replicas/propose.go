@@ -30,15 +30,27 @@ func (s *Set) Propose(ctx context.Context, group int, r *propose.Request, retrya
 	return res.Result, err
 }
 
-// ProposeFull runs a command as Propose does, and returns the whole result, which for commands such as joins has more than
-// shard.Result.
+// Commit proposes a command that is safe to retry, and returns a rejection as the error.
+func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error) {
+	r := propose.NewRequest()
+	r.Cmd = cmd
+	const retryable = true
+	res, err := s.Propose(ctx, group, r, retryable)
+	return res, cmp.Or(err, res.Err)
+}
+
+// ProposeFull runs a command in a group, with the retries of Propose, and returns the whole result. For some commands, such as the
+// joins of a waiting room, that is more than a shard.Result.
 func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, retryable bool) (command.Result, error) {
-	if minVersion := r.Since(); minVersion > 1 { // a node halts at a command that it does not know
+	// A node halts at a command that it does not know. So a command that is newer than the first cluster version waits until all
+	// nodes support it.
+	if minVersion := r.Since(); minVersion > 1 {
 		if err := s.AwaitVersion(ctx, minVersion, "requests of this kind"); err != nil {
 			return command.Result{}, err
 		}
 	}
-	Pause(ctx)
+
+	Pause(ctx) // other calls may run while this one waits for the log
 	r, err := s.Decide(ctx, group, r, retryable)
 	if err != nil {
 		return command.Result{}, err
@@ -88,7 +100,8 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 		err = attempt(r)
 	}
 
-	// An earlier attempt of an extension may have been applied already, which changes how its result must be read.
+	// An earlier attempt to extend a hold may have reached the hold's limit, so that the last attempt was rejected. Repeated turns
+	// that rejection into a success.
 	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}
@@ -102,16 +115,18 @@ var errOffering = NotApplied(fmt.Errorf("%w: %w", outcome.ErrOverload, boxoffice
 // proposeOnce sends the command to this process's replica if it leads the group, and otherwise to
 // the node that does.
 func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (err error) {
+	const retryable = false // so that mayRetry accepts only a command that was certainly not applied
 	if g := s.Leader(group); g != nil {
 		err = g.Propose(ctx, r)
-	} else if err = s.nodes[0].Propose(ctx, group, r); err != nil && mayRetry(err, false) && s.owner.Err() != nil {
-		// The command reached no node. This check comes last, because a checkout may still get a
-		// result while the engine is being closed.
+	} else if err = s.nodes[0].Propose(ctx, group, r); err != nil && mayRetry(err, retryable) && s.owner.Err() != nil {
+		// The command has reached no node, and the engine has ended. The engine's end is checked only after the attempt, because a
+		// checkout may still get a result while the engine is being closed.
 		return NotApplied(s.owner.Err())
 	}
 
+	// Two rejections by the log are returned as errors, since they do not decide the request.
 	if err == nil && r.Result.Err == apikey.ErrRevoked {
-		return NotApplied(apikey.ErrRevoked) // not a result, since it says nothing of an earlier attempt
+		return NotApplied(apikey.ErrRevoked) // an earlier attempt may have succeeded before the key was revoked
 	}
 	if err == nil && r.Result.Err == boxoffice.ErrOffering {
 		return errOffering
@@ -133,47 +148,4 @@ func asNoQuorum(err error) error {
 		return &outcome.Error{Outcome: outcome.Of(err), Err: fmt.Errorf("%w: no leader", outcome.ErrNoQuorum)}
 	}
 	return err
-}
-
-// Applied marks an error that occurred after the write had taken effect.
-func Applied(err error) error {
-	if err == nil {
-		return nil
-	}
-	return &outcome.Error{Outcome: outcome.Applied, Err: err}
-}
-
-// NotApplied marks an error of a write that had no effect and will have none.
-func NotApplied(err error) error {
-	return &outcome.Error{Outcome: outcome.NotApplied, Err: err}
-}
-
-// MaybeApplied marks an error of a write that may have taken effect.
-func MaybeApplied(err error) error {
-	return &outcome.Error{Outcome: outcome.Unknown, Err: err}
-}
-
-// AsClosed converts the error of work that ran with the engine's context, for a caller whose own context has not ended.
-func AsClosed(err error) error {
-	if !errors.Is(err, context.Canceled) {
-		return err
-	}
-	return &outcome.Error{Outcome: outcome.Of(err), Err: outcome.ErrClosed}
-}
-
-// AfterSteps marks the error of an operation with several writes. done counts those that have taken effect. Once one has, the
-// operation's outcome is unknown, whatever that of the failed step is.
-func AfterSteps(done int, err error) error {
-	if err == nil || done == 0 {
-		return err
-	}
-	return MaybeApplied(err)
-}
-
-// Commit proposes a command that is safe to retry, and returns a rejection as the error.
-func (s *Set) Commit(ctx context.Context, group int, cmd command.Command) (shard.Result, error) {
-	r := propose.NewRequest()
-	r.Cmd = cmd
-	res, err := s.Propose(ctx, group, r, true)
-	return res, cmp.Or(err, res.Err)
 }

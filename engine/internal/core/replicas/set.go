@@ -40,13 +40,14 @@ type Set struct {
 	Tracer *telemetry.Tracer
 
 	owner Owner
-	alone bool
-	nodes []*raftfsm.Node
+	alone bool            // all replicas of the cluster are in this process
+	nodes []*raftfsm.Node // the first one also talks to other processes
 
-	// gaveUpAt holds, by group, the index of the entry for which Stale reads no longer wait.
+	// A read at the level Stale waits briefly for this process's own writes. gaveUpAt holds, by group, the index of the last entry
+	// for which such a wait has timed out, so that later reads do not wait for it again.
 	gaveUpAt [MaxGroups + 1]atomic.Uint64
 
-	version atomic.Uint32 // a version that all nodes support; it never falls
+	version atomic.Uint32 // caches a cluster version that all nodes support; it never falls
 }
 
 // New returns a set without nodes. alone says that all replicas will be in this process, so none of
@@ -109,7 +110,8 @@ func (s *Set) leaderNode(group int) *raftfsm.Node {
 	return s.nodes[0]
 }
 
-// Preload parses an evicted event on this process's replicas and at the group's leader: see raftfsm.Group.Preload.
+// Preload loads an event that was evicted from memory and is about to be needed, both on this process's replicas and at the group's
+// leader.
 func (s *Set) Preload(ctx context.Context, group int, event uint32) {
 	for _, n := range s.nodes {
 		n.Group(group).Preload(event)
@@ -135,7 +137,7 @@ func (s *Set) StaleFor(group int) time.Duration {
 	return time.Since(last)
 }
 
-// WhileLeading calls start whenever a replica of this process begins to lead a shard group: see jobs.Runner.WhileLeading.
+// WhileLeading calls start whenever a replica of this process begins to lead a group of events: see jobs.Runner.WhileLeading.
 func (s *Set) WhileLeading(r *jobs.Runner, start func(term *jobs.Runner, g *raftfsm.Group)) {
 	for _, n := range s.nodes {
 		for group := 1; group < n.Groups(); group++ {
@@ -159,12 +161,13 @@ func (s *Set) backOff(ctx context.Context) bool {
 	return false
 }
 
-// Placement returns an event's placement, which it may read from the directory's archive without a lock. A corrupt archive halts
-// the replica, as in any other read, so that callers retry elsewhere and a restart rebuilds the archive.
+// Placement returns the directory's record of where an event is. That record may have been evicted to the directory's archive on
+// disk, and is then read without a lock. A corrupt archive halts the replica, as in any other read, so that callers retry elsewhere
+// and a restart rebuilds the archive.
 func (s *Set) Placement(l *directory.Listed) (*directory.Placement, error) {
 	p, corrupt := l.Placement()
 	if corrupt != nil {
-		// A view reports a frame.ArchiveError by panicking with it.
+		// The panic does not escape. A view recovers from a frame.ArchiveError, halts the replica, and returns an error.
 		return nil, s.Reader(0).ViewDirectory(func(*directory.Directory) { panic(corrupt) })
 	}
 	return p, nil

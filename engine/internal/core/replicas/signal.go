@@ -2,8 +2,8 @@ package replicas
 
 import "sync/atomic"
 
-// Signal wakes callers that wait for a group's checkouts or feed to change. The zero value is ready
-// to use. While nobody waits, Raise costs two atomic loads, regardless of the number of groups.
+// Signal wakes callers that wait for a change in a group's checkouts, or in its feed, the list of changed bookings. The zero value
+// is ready to use. While nobody waits, Raise costs two atomic loads, regardless of the number of groups.
 type Signal struct {
 	groups   [MaxGroups + 1]Latch
 	anyGroup Latch
@@ -22,7 +22,8 @@ func (s *Signal) Group(group int) <-chan struct{} { return s.groups[group].Wait(
 // AnyGroup returns a channel that the next Raise of any group closes.
 func (s *Signal) AnyGroup() <-chan struct{} { return s.anyGroup.Wait() }
 
-// Latch is a channel that all waiters share. The first waiter creates it. The zero value is ready to use.
+// Latch wakes any number of waiters by closing a channel that they share. The first waiter creates the channel, so Open is cheap
+// while nobody waits. The zero value is ready to use.
 type Latch struct{ armed atomic.Pointer[chan struct{}] }
 
 // Open wakes all who wait.

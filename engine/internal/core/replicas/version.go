@@ -18,48 +18,6 @@ import (
 // records the highest that all nodes support. A feature is used only once that version includes it, because an older node could not
 // apply its commands.
 
-// KnowFormerKeys reports whether all nodes accept a command's FormerKey: its idempotency key as hashed for a caller without an API
-// key. It does not wait for an upgrade: API keys need the same version, so until then no request has two hashes.
-func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
-	version, err := s.Version(ctx, raftfsm.KeysVersion)
-	return err == nil && version >= raftfsm.KeysVersion, err
-}
-
-// AwaitVersion waits up to ElectionWait until all nodes of the cluster support the version want. A cluster that was just
-// bootstrapped, or is being upgraded, needs a moment. If the wait fails, the error is an ErrStarting that names the feature.
-func (s *Set) AwaitVersion(ctx context.Context, want uint32, feature string) error {
-	if want > raftfsm.FloorsVersion { // the versions between these two were never released
-		want = max(want, raftfsm.Version16)
-	}
-	for end := time.Now().Add(ElectionWait); ; {
-		version, err := s.Version(ctx, want)
-		if err != nil || version >= want {
-			return err
-		}
-		Pause(ctx)
-		if time.Now().After(end) || !s.backOff(ctx) {
-			return &versionError{feature, want, version}
-		}
-	}
-}
-
-// versionError is an ErrStarting, so that callers retry. It does not have that error's text, because no node need be starting.
-type versionError struct {
-	feature    string
-	want, have uint32
-}
-
-func (e *versionError) Error() string {
-	return fmt.Sprintf("usher: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", e.feature, e.want, e.have)
-}
-
-func (*versionError) Unwrap() error { return outcome.ErrStarting }
-
-func (*versionError) Is(target error) bool { return target == ErrOldNodes }
-
-// ErrOldNodes matches the error of AwaitVersion for a cluster whose version is too low.
-var ErrOldNodes = errors.New("usher: some nodes are not upgraded")
-
 // Version returns a version that all nodes support. Before it returns one below want, it catches up with the directory's leader,
 // since this replica may have an old value. If all replicas are in this process, it returns want.
 func (s *Set) Version(ctx context.Context, want uint32) (version uint32, err error) {
@@ -84,6 +42,43 @@ func (s *Set) Version(ctx context.Context, want uint32) (version uint32, err err
 	return version, nil
 }
 
+// AwaitVersion waits up to ElectionWait until all nodes of the cluster support the version want. A cluster that was just
+// bootstrapped, or is being upgraded, needs a moment. If the wait fails, the error is an ErrStarting that names the feature.
+func (s *Set) AwaitVersion(ctx context.Context, want uint32, feature string) error {
+	// No release has a version between FloorsVersion and Version16, so a feature from that range needs Version16.
+	if want > raftfsm.FloorsVersion {
+		want = max(want, raftfsm.Version16)
+	}
+	for end := time.Now().Add(ElectionWait); ; {
+		version, err := s.Version(ctx, want)
+		if err != nil || version >= want {
+			return err
+		}
+		Pause(ctx)
+		if time.Now().After(end) || !s.backOff(ctx) {
+			return &versionError{feature, want, version}
+		}
+	}
+}
+
+// versionError wraps ErrStarting, so that callers retry. It has a text of its own, because the cause is an old node, and not one
+// that is starting.
+type versionError struct {
+	feature    string
+	want, have uint32
+}
+
+func (e *versionError) Error() string {
+	return fmt.Sprintf("usher: %s need cluster version %d, and the cluster has %d: some nodes are not upgraded, or have not reported their version yet", e.feature, e.want, e.have)
+}
+
+func (*versionError) Unwrap() error { return outcome.ErrStarting }
+
+func (*versionError) Is(target error) bool { return target == ErrOldNodes }
+
+// ErrOldNodes matches the error of AwaitVersion for a cluster whose version is too low.
+var ErrOldNodes = errors.New("usher: some nodes are not upgraded")
+
 // Supports reports whether this process knows that all nodes support the version want. It asks no other node, so it suits
 // the claim path, and requests that follow the old rules until an upgrade is complete.
 func (s *Set) Supports(want uint32) bool {
@@ -99,8 +94,18 @@ func (s *Set) Supports(want uint32) bool {
 	return true
 }
 
-// Upgrade makes a shard group follow the newest rules that all nodes support: see [shard.Upgrade]. During a rolling upgrade those
-// are the old release's, which a group lacks if it had no events until then. Nodes before raftfsm.Version16 log no rules.
+// KnowFormerKeys reports whether all nodes accept a command's FormerKey: its idempotency key as hashed for a caller without an API
+// key. It does not wait for an upgrade: API keys need the same version, so until then no request has two hashes.
+func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
+	version, err := s.Version(ctx, raftfsm.KeysVersion)
+	return err == nil && version >= raftfsm.KeysVersion, err
+}
+
+// Upgrade switches a group of events to the newest rules that all nodes support. Each group records in its own log which version's
+// rules it applies, so that all replicas switch at the same entry.
+//
+// During a rolling upgrade, the newest common rules are the old release's. A group can lack even these, if it had no events until
+// then. Versions before raftfsm.Version16 are not recorded.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
 	var current uint32
 	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil || current >= raftfsm.ClusterVersion {
@@ -111,9 +116,11 @@ func (s *Set) Upgrade(ctx context.Context, group int) error {
 	if err != nil || want <= current || want < raftfsm.Version16 {
 		return err
 	}
+
+	// Give the group's feed of bookings a secret first, so that every upgraded group has one.
 	var key shard.KeyFeed
 	rand.Read(key.Secret[:])
-	if _, err := s.Commit(ctx, group, &key); err != nil { // first, so that every upgraded group has its feed's secret
+	if _, err := s.Commit(ctx, group, &key); err != nil {
 		return err
 	}
 	_, err = s.Commit(ctx, group, &shard.Upgrade{Version: want})
@@ -133,6 +140,6 @@ func (s *Set) KeepUpgraded(term *jobs.Runner, g *raftfsm.Group) {
 		}
 		return jobs.Never
 	}
-	term.Go(func() { upgrade() })
+	term.Go(func() { upgrade() }) // try at once, and then at every interval
 	term.Poll(upgradeInterval, upgrade)
 }

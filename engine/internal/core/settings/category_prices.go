@@ -12,12 +12,12 @@ import (
 // ticket type, with the channel (a set of reserved seats, whose buyers wait in a line of their own), and for seats with a price of
 // their own.
 
-// CategoryPrices finds out what the tickets of an event's categories cost those who wait in one of its lines.
+// CategoryPrices computes what the tickets of an event's categories cost the buyers in one line of its waiting room.
 type CategoryPrices struct {
 	settings *Settings
 	list     *pricing.List
 	ownPrice map[string][]numberedSeat // by category: its seats that have a price of their own
-	plain    map[string]bool           // the categories that have other seats, or an area
+	plain    map[string]bool           // the categories with a seat or a standing area at the category's price
 }
 
 type numberedSeat struct {
@@ -27,9 +27,9 @@ type numberedSeat struct {
 
 // CategoryPrices scans the chart x, which is indexed by the log's seat numbers, and returns the prices of its categories.
 func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
-	c := &CategoryPrices{s, s.Pricing().List(), map[string][]numberedSeat{}, map[string]bool{}}
-	shown := x.Shown()
-	last := "" // the category of the previous plain seat, which spares most writes to the map
+	c := &CategoryPrices{settings: s, list: s.Pricing().List(), ownPrice: map[string][]numberedSeat{}, plain: map[string]bool{}}
+	shown := x.Shown() // the current chart, indexed by position; x.Number converts a position to the seat's number
+	last := ""         // the category of the previous plain seat, which spares most writes to the map
 	for i := range uint32(shown.Len()) {
 		seat := shown.Seat(i)
 		if _, own := s.SeatPrices[seat.SeatID]; own {
@@ -60,14 +60,15 @@ type FreePlaces struct {
 // PriceRange holds the lowest and the highest price of some places, each with all fees of an order of only that place.
 type PriceRange struct {
 	Low, High int64
-	PlusTax   bool
+	PlusTax   bool // tax is added to some of these prices
 }
 
 // Range returns the prices of a ticket type in a category that has seats or places, for the line of a channel. An empty channel
 // means the general line.
 //
-// Low is the price of the cheapest of the free places, or of all places if none is free. High is always that of all places, because
-// the log compares a request's maximum price with it.
+// free lists the free places that the line's buyers can get. Low is the price of the cheapest free place, or of the cheapest place
+// if none is free. High is always the price of the most expensive place, free or not, because the log compares a request's maximum
+// price with it.
 func (c *CategoryPrices) Range(category, channel, ticketType string, free ...FreePlaces) PriceRange {
 	r := PriceRange{Low: math.MaxInt64}
 	lowestFree := int64(math.MaxInt64)
@@ -75,10 +76,11 @@ func (c *CategoryPrices) Range(category, channel, ticketType string, free ...Fre
 	// add includes one place's price in the range, and returns it. An empty seatID means the price of the category.
 	add := func(seatID, channel string) int64 {
 		price, plusTax := c.list.FirstPrice(pricing.Place{SeatID: seatID, Category: category, Channel: channel, Type: ticketType})
-		r = PriceRange{min(r.Low, price), max(r.High, price), r.PlusTax || plusTax}
+		r = PriceRange{Low: min(r.Low, price), High: max(r.High, price), PlusTax: r.PlusTax || plusTax}
 		return price
 	}
-	// The free places that remain after the seats with a price of their own have the price of the category.
+
+	// Add the seats with a price of their own, and count how many of them each element of free contains.
 	withOwnPrice := make([]uint32, len(free))
 	for _, seat := range c.ownPrice[category] {
 		price := add(seat.id, "")
@@ -89,6 +91,8 @@ func (c *CategoryPrices) Range(category, channel, ticketType string, free ...Fre
 			}
 		}
 	}
+
+	// Any further free places have the price of the category.
 	for i := range free {
 		if free[i].Count > withOwnPrice[i] {
 			lowestFree = min(lowestFree, add("", free[i].Channel))
@@ -98,7 +102,7 @@ func (c *CategoryPrices) Range(category, channel, ticketType string, free ...Fre
 	// Include the category's own price even if none of these places is free.
 	if c.plain[category] {
 		add("", channel)
-		if c.settings.Presales[channel].AllSeats {
+		if c.settings.Presales[channel].AllSeats { // the channel's buyers can also get the seats of the general sale
 			add("", "")
 		}
 	}

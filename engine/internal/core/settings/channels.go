@@ -12,10 +12,39 @@ import (
 )
 
 // This file converts the channels that an event is to have to changes for the log. A channel is a set of seats that is reserved for
-// buyers who know its key. Channels are not stored in an event's settings: the log keeps them with the seats, where Block changes
-// them too. A change of settings therefore carries only the difference.
+// buyers who know its key. Channels are not stored in an event's settings: the log keeps them with the seats, where blocking
+// seats changes them too. A change of settings therefore carries only the difference.
 
-// channelEditor converts the channels that an event is to have to changes for the log.
+// ChannelChanges returns the changes that give an event the wanted channels and no others. existing are the names of its current
+// channels, in order.
+func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
+	editor := channelEditor{eventID: eventID, chart: x, existing: existing, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
+	if len(want) > inventory.MaxChannels {
+		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
+	}
+
+	// End the channels that are no longer wanted, and then add or change the others.
+	for _, name := range editor.existing {
+		if _, stays := want[name]; !stays {
+			changes = append(changes, inventory.ChannelChange{Name: name, End: true})
+		}
+	}
+	for _, name := range input.SortedKeys(want) {
+		if !chart.IsID(name) {
+			return nil, input.Invalid("channels", "the name %q is not 1–64 of A-Z a-z 0-9 . _ -", name)
+		}
+		change, err := editor.change(name, want[name])
+		if err != nil {
+			return nil, input.WithPath("channels."+name+".", err)
+		}
+		if setsKey := change.Hash != [16]byte{}; change.SetSeats || setsKey {
+			changes = append(changes, change)
+		}
+	}
+	return changes, nil
+}
+
+// channelEditor holds the state of one call of ChannelChanges. It finds the keys and seats that two channels list.
 type channelEditor struct {
 	eventID  string
 	chart    *chart.Index // indexed by the log's seat numbers
@@ -26,40 +55,12 @@ type channelEditor struct {
 	seats          map[uint32]string
 }
 
-// ChannelChanges returns the changes that give an event the wanted channels and no others. existing are the names of its current
-// channels, in order.
-func ChannelChanges(eventID string, x *chart.Index, existing []string, want map[string]eventspec.Channel) (changes inventory.ChannelChanges, err error) {
-	d := channelEditor{eventID: eventID, chart: x, existing: existing, keys: map[string]string{}, sections: map[string]string{}, seats: map[uint32]string{}}
-	if len(want) > inventory.MaxChannels {
-		return nil, input.Invalid("channels", "%d channels, at most %d are allowed", len(want), inventory.MaxChannels)
-	}
-
-	// End the channels that are no longer wanted, and then add or change the others.
-	for _, name := range d.existing {
-		if _, stays := want[name]; !stays {
-			changes = append(changes, inventory.ChannelChange{Name: name, End: true})
-		}
-	}
-	for _, name := range input.SortedKeys(want) {
-		if !chart.IsID(name) {
-			return nil, input.Invalid("channels", "the name %q is not 1–64 of A-Z a-z 0-9 . _ -", name)
-		}
-		c, err := d.change(name, want[name])
-		if err != nil {
-			return nil, input.WithPath("channels."+name+".", err)
-		}
-		if c.SetSeats || c.Hash != [16]byte{} {
-			changes = append(changes, c)
-		}
-	}
-	return changes, nil
-}
-
 // change returns the change for one wanted channel. A key or seats that want leaves out stay as they are.
 func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory.ChannelChange, err error) {
 	c = inventory.ChannelChange{Name: name, SetSeats: want.SeatIDs != nil || want.Sections != nil}
 
-	// A new channel needs a key and seats. With a presale of all seats it may have none of its own.
+	// A new channel needs a key and seats. It may lack seats only if it has a presale that opens all seats of the general sale to
+	// it.
 	if !slices.Contains(d.existing, name) {
 		switch {
 		case want.Key == "":
@@ -82,6 +83,7 @@ func (d *channelEditor) change(name string, want eventspec.Channel) (c inventory
 		d.keys[want.Key] = name
 	}
 
+	// The channel must get the seats that it lists by id. Of a section, it gets only the seats that are available.
 	c.Seats, err = d.namedSeats(name, want.SeatIDs)
 	if err != nil {
 		return c, err
@@ -149,7 +151,7 @@ func (s *Settings) SetInitialChannels(want map[string]eventspec.Channel, x *char
 		return err
 	}
 	s.FirstChannels = fields.Append(nil, &changes)
-	if len(s.FirstChannels) > inventory.MaxMetaLen/2 {
+	if len(s.FirstChannels) > inventory.MaxMetaLen/2 { // the channels may take half of the space for an event's settings
 		return ErrChannelsTooLarge
 	}
 	return nil

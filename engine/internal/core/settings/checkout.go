@@ -25,10 +25,10 @@ func (s *Settings) fillCheckout() error {
 	c := *s.Checkout // a copy, so that the caller's struct is not modified
 	s.Checkout = &c
 	c.TermsURL = strings.TrimSpace(c.TermsURL)
-	ask := func(field string, v eventspec.Ask) error {
+	checkQuestion := func(field string, v eventspec.Ask) error {
 		return input.OneOf("checkout."+field, v, eventspec.Optional, eventspec.Required)
 	}
-	err := cmp.Or(ask("email", c.Email), ask("name", c.Name), ask("ticket_names", c.TicketNames))
+	err := cmp.Or(checkQuestion("email", c.Email), checkQuestion("name", c.Name), checkQuestion("ticket_names", c.TicketNames))
 	if err == nil && c.TermsURL != "" {
 		err = input.CheckTermsURL("checkout.terms_url", c.TermsURL)
 	}
@@ -39,7 +39,7 @@ func (s *Settings) fillCheckout() error {
 func (s *Settings) checkDisplayNames() error {
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
 		field := "ticket_type_info." + name
-		if err := s.Pricing().CheckType(field, name); err != nil && name != "" { // every event has the base type
+		if err := s.Pricing().CheckType(field, name); err != nil && name != "" { // the empty name is the standard ticket, which every event has
 			return err
 		}
 		if err := checkDisplayName(field, s.TicketTypeInfo[name].DisplayName); err != nil {

@@ -14,7 +14,8 @@ import (
 // This file decides which prices and ticket types a caller sees. A channel is a group of buyers with seats, and perhaps prices, of
 // its own. A ticket type may be reserved for staff and for some channels, and is hidden from all other buyers.
 
-// hides returns a function that reports whether a ticket type is reserved for others than the buyers of these channels.
+// hides returns a predicate for the ticket types that are hidden from a buyer who belongs to these channels. A type is hidden if it
+// is reserved, and not for any of the channels.
 func (s *Settings) hides(channels []string) func(ticketType string) bool {
 	return func(ticketType string) bool {
 		r, reserved := s.ReservedTypes[ticketType]
@@ -22,8 +23,9 @@ func (s *Settings) hides(channels []string) func(ticketType string) bool {
 	}
 }
 
-// TypesFor returns only the ticket types that a buyer who belongs to these channels may have, and their rules. The rules name
-// no other types, so they are for showing and not for checking.
+// TypesFor returns the ticket types that a buyer who belongs to these channels may have, and their rules. A rule says which other
+// types a ticket needs in the same order. Hidden types are removed from the rules too, so the result is only for display, and must
+// not be used to check an order.
 func (s *Settings) TypesFor(channels []string) *pricing.Settings {
 	hidden := s.hides(channels)
 	p := &pricing.Settings{TicketTypes: without(s.TicketTypes, hidden), TicketRules: without(s.TicketRules, hidden)}

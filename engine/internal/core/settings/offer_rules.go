@@ -13,49 +13,55 @@ import (
 // This file condenses an event's settings for the log's offers. A buyer in a waiting room can request seats, and the log then holds
 // seats for the request by itself, as an offer. The log cannot read the settings, so it gets the limits, names and highest prices
 // that it needs as inventory.OfferRules.
+//
+// A channel is a group of buyers with seats, and perhaps prices and ticket types, of its own. The empty channel is the general
+// sale, and the empty ticket type is the base type, the standard ticket. A ticket rule may demand company: a child's ticket, say,
+// may need an adult's ticket in the same order.
 
-// OfferRules returns what the log needs to serve requests. The chart is indexed by the log's numbers.
+// OfferRules returns what the log needs to serve requests. x is the event's chart.
 func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
-	r := &inventory.OfferRules{HoldSeconds: uint32(s.HoldSeconds), Hidden: s.Unpublished, Paired: s.PairCompanions}
+	rules := &inventory.OfferRules{HoldSeconds: uint32(s.HoldSeconds), Hidden: s.Unpublished, Paired: s.PairCompanions}
 	if s.Limits != nil {
-		r.Min, r.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
+		rules.Min, rules.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
 	}
 
-	// List the first categories, by the hashes of their names and their numbers from 1.
+	// List the categories that have places, up to the limit. The log knows a category by the hash of its name, and by its position
+	// in the chart, counted from 1.
 	prices := s.CategoryPrices(x)
 	categories := x.Chart().Categories
 	categories = categories[:min(len(categories), inventory.MaxOfferCategories)]
 	for i, c := range categories {
 		if prices.Has(c.Name) {
-			r.Categories = append(r.Categories, inventory.NamedCategory{Name: inventory.NameHash(c.Name), Number: uint32(i + 1)})
+			rules.Categories = append(rules.Categories, inventory.NamedCategory{Name: inventory.NameHash(c.Name), Number: uint32(i + 1)})
 		}
 	}
 
 	// List the ticket types that some buyer may have, with the rules on which types need the company of others.
 	channels := s.channelsWithOwnOffers()
-	r.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
-	r.Types = r.Types[:min(len(r.Types), inventory.MaxOfferTypes)]
-	types := append([]string{""}, r.Types...) // with the base type first
-	for i := 0; i < len(r.Types) && len(s.TicketRules) > 0; i++ {
-		r.Company = append(r.Company, s.companyOf(r.Types[i], types))
+	rules.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
+	rules.Types = rules.Types[:min(len(rules.Types), inventory.MaxOfferTypes)]
+	types := append([]string{""}, rules.Types...) // with the base type first
+	for i := 0; i < len(rules.Types) && len(s.TicketRules) > 0; i++ {
+		rules.Company = append(rules.Company, s.companyOf(rules.Types[i], types))
 	}
 
-	// Add a price list for the general sale and for each channel, as far as there is room for prices.
-	room := inventory.MaxOfferPrices
+	// Add a list for the general sale and for each channel. A list has a bit for each ticket type that is hidden from its buyers.
+	// The number of prices is limited, so the last lists may get none.
+	pricesLeft := inventory.MaxOfferPrices
 	for _, channel := range append([]string{""}, channels...) {
-		l := inventory.OfferList{Channel: inventory.NameHash(channel)}
-		for i, name := range r.Types {
+		list := inventory.OfferList{Channel: inventory.NameHash(channel)}
+		for i, name := range rules.Types {
 			if s.hides([]string{channel})(name) {
-				l.Hidden |= 1 << i
+				list.Hidden |= 1 << i
 			}
 		}
-		room -= len(categories) * len(types)
-		if room >= 0 {
-			l.Prices = prices.highest(categories, channel, types)
+		pricesLeft -= len(categories) * len(types)
+		if pricesLeft >= 0 {
+			list.Prices = prices.highest(categories, channel, types)
 		}
-		r.Lists = append(r.Lists, l)
+		rules.Lists = append(rules.Lists, list)
 	}
-	return r
+	return rules
 }
 
 // companyOf converts the ticket rule of the type name. The result has one bit for each of types whose tickets count as its company.
@@ -75,12 +81,13 @@ func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany 
 // highest returns the highest price of each category with each type, as in inventory.OfferList.Prices. A category without seats
 // gets a price that nobody can afford.
 func (c *CategoryPrices) highest(categories []chart.Category, channel string, types []string) (prices []int64) {
+	const unaffordable = 4 * pricing.MaxAmount
 	for _, category := range categories {
 		for _, name := range types {
 			if c.Has(category.Name) {
 				prices = append(prices, c.Range(category.Name, channel, name).High)
 			} else {
-				prices = append(prices, 4*pricing.MaxAmount)
+				prices = append(prices, unaffordable)
 			}
 		}
 	}
@@ -88,6 +95,7 @@ func (c *CategoryPrices) highest(categories []chart.Category, channel string, ty
 }
 
 // channelsWithOwnOffers returns the channels that have prices or ticket types of their own, those with a presale first.
+// The number of the other channels is capped, so that the total stays within inventory.MaxChannels.
 func (s *Settings) channelsWithOwnOffers() []string {
 	var presales, others []string
 	all := input.SortedKeys(s.ChannelPrices)

@@ -19,7 +19,8 @@ const (
 	MaxPackageNights = 60 // below shard.MaxItems, since fees per booking and exchanged nights also count among a booking's items
 )
 
-// Package is one night's copy of a package. Each night has the whole definition, so its past settings price its bookings.
+// Package is one night's copy of a package. Each night stores the whole definition in its settings, so that a booking can be priced
+// from the settings that the night had at the time of the sale.
 type Package struct {
 	eventspec.Package
 	Night int `json:"night"` // this event's index in EventIDs
@@ -47,12 +48,15 @@ func (s *Settings) packagePrices() map[string]pricing.Package {
 // HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package.
 func (s *Settings) HasBegun(now int64) bool { return now >= s.missedAt().UnixMilli() }
 
-// CheckPackage rejects what is wrong with a package whatever its nights' settings are. categories are those of their charts.
+// CheckPackage makes the checks of a package that do not depend on the settings of its nights. categories lists the categories of
+// the nights' charts.
 func CheckPackage(p *eventspec.Package, categories []string) error {
 	prices := pricing.Settings{Prices: p.Prices, TicketTypes: p.TicketTypes}
 	if bad, ok := errors.AsType[*pricing.Problem](prices.Check(&pricing.Venue{Categories: categories})); ok {
 		return input.Invalid(bad.Field, "%s", bad.What)
 	}
+
+	// A price is divided into a share for each night, and cards are charged only in multiples of the currency's step.
 	for m, field := range prices.ForPlaces() {
 		if step := payment.Step(m.Currency); m.Amount%step != 0 {
 			return input.Invalid(field+".amount", "%d is not a multiple of %d, so its shares could not be refunded to a card", m.Amount, step)

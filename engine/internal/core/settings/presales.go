@@ -45,7 +45,7 @@ func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Sett
 // normalizePresale checks a presale's times, and gives them their stored form.
 func (s *Settings) normalizePresale(p *eventspec.Presale) error {
 	typed := *p
-	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", false), s.normalizeTime(&p.Until, "until", true))
+	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", startOfPeriod), s.normalizeTime(&p.Until, "until", endOfPeriod))
 	if err == nil && p.Until != "" && storedTime(p.Until) <= storedTime(p.From) {
 		return input.Invalid("until", "%s is not after from, %s", typed.Until, typed.From)
 	}
@@ -83,12 +83,13 @@ func (s *Settings) NextPresale(channels []string, now int64) string {
 	return ""
 }
 
-// PresalePriceWarnings warns of each presale of all seats whose channel has prices, because a price follows the channel of the seat,
-// not that of the buyer. old, if not nil, has the settings before a change: only what the change affects is then listed.
+// PresalePriceWarnings warns of a channel that has prices of its own and a presale of all seats. The channel's prices apply only to
+// its own seats, so its buyers pay the general prices for the other seats, which the organizer may not expect. If old is not nil,
+// it holds the settings before a change, and warnings that applied before are left out.
 func (s *Settings) PresalePriceWarnings(old *Settings, now time.Time) (all []chart.Problem) {
 	for _, channel := range input.SortedKeys(s.Presales) {
-		known := old != nil && old.skipsChannelPrices(channel, now) && reflect.DeepEqual(old.ChannelPrices[channel], s.ChannelPrices[channel])
-		if s.skipsChannelPrices(channel, now) && !known {
+		warnedBefore := old != nil && old.skipsChannelPrices(channel, now) && reflect.DeepEqual(old.ChannelPrices[channel], s.ChannelPrices[channel])
+		if s.skipsChannelPrices(channel, now) && !warnedBefore {
 			all = append(all, chart.Problem{
 				Where: "channel_prices." + channel,
 				Problem: "the presale of " + channel + " sells the seats of the general sale at the general prices, since the channel's prices are only " +

@@ -24,7 +24,8 @@ const (
 	defaultSessionSeconds  = 600
 	defaultFirstUseSeconds = 120
 	maxFirstUseSeconds     = 7 * 24 * 3600
-	// maxLiveFirstUse is the longest first_use_seconds of a room whose buyers watch the line, and of cluster versions before 17.
+	// first_use_seconds is how long an admitted buyer has to begin shopping. Up to maxLiveFirstUse, buyers are expected to watch
+	// the line. Cluster versions before 17 allow no more than that.
 	maxLiveFirstUse = 300
 )
 
@@ -47,6 +48,7 @@ func (s *Settings) fillRoom() error {
 	}
 	w.Scope = cmp.Or(w.Scope, eventspec.ScopeEvent)
 
+	// Check the values. per_holder is optional, so 0 is checked as if it were 1.
 	return input.WithPath("waiting_room.", cmp.Or(
 		input.InRange("max_active", w.MaxActive, 1, MaxRoomLimit),
 		input.InRange("new_per_minute", w.NewPerMinute, 1, MaxRoomLimit),
@@ -60,6 +62,7 @@ func (s *Settings) fillRoom() error {
 	))
 }
 
+// checkScope checks whether the room serves one event, or is shared by all events of a series.
 func (w *room) checkScope(series string) error {
 	if w.Scope == eventspec.ScopeSeries && series == "" {
 		return input.Invalid("scope", "is series, but the event has no series")
@@ -94,18 +97,19 @@ func (w *room) checkTiers() error {
 	return nil
 }
 
-// parseRatio parses "3:1": three general admissions for each one of the tier.
+// parseRatio parses a tier's ratio. "3:1" means three general admissions for each admission from the tier's own lane.
 func parseRatio(s string) (general, lane uint16, ok bool) {
-	a, b, ok := strings.Cut(s, ":")
-	var n [2]uint16
-	for i, text := range []string{a, b} {
+	generalText, laneText, hasColon := strings.Cut(s, ":")
+	var terms [2]uint16
+	for i, text := range []string{generalText, laneText} {
 		v, err := strconv.Atoi(text)
-		if !ok || err != nil || v < 1 || v > waitroom.MaxRatio || text != strconv.Itoa(v) {
+		isPlainNumber := err == nil && text == strconv.Itoa(v) // without a sign or leading zeros
+		if !hasColon || !isPlainNumber || v < 1 || v > waitroom.MaxRatio {
 			return 0, 0, false
 		}
-		n[i] = uint16(v)
+		terms[i] = uint16(v)
 	}
-	return n[0], n[1], true
+	return terms[0], terms[1], true
 }
 
 // RoomConfig converts the waiting room to its form in the log. Tiers are ordered by name.

@@ -20,6 +20,8 @@ func checkRoomChange(was, next *eventspec.WaitingRoom) error {
 	if next == nil {
 		return input.Invalid("waiting_room", "cannot be removed: raise its limits, and it admits everybody at once")
 	}
+
+	// Copy the fields that may change. Any difference that remains is forbidden.
 	allowed := *was
 	allowed.Pace = next.Pace
 	allowed.SessionSeconds = next.SessionSeconds
@@ -46,8 +48,9 @@ func RoomText(room *eventspec.WaitingRoom) []byte {
 	return append([]byte(`,"`+roomMember+`":`), value...)
 }
 
-// FindRoomText returns the bytes of encoded settings that a RoomText must replace. If they have no waiting room, that is the empty range
-// after their last member. The room is never the first member.
+// FindRoomText returns the range meta[from:to] of encoded settings that the result of RoomText must replace. If the settings have
+// no waiting room, that is the empty range after their last member. The room is never the first member, so the range begins with a
+// comma.
 func FindRoomText(meta []byte) (from, to uint32, _ error) {
 	d := json.NewDecoder(bytes.NewReader(meta))
 	if _, err := d.Token(); err != nil {

@@ -30,6 +30,9 @@ func ModeNames() []string {
 	return names
 }
 
+// CheckMode rejects an unknown mode.
+func CheckMode(field string, m eventspec.Mode) error { return input.OneOf(field, m, modes[:]...) }
+
 // OrphanPolicies maps each policy to its form in the log.
 var OrphanPolicies = map[eventspec.Orphans]seating.Orphans{
 	"": seating.OrphansAllow, eventspec.OrphansAllow: seating.OrphansAllow, eventspec.OrphansAvoid: seating.OrphansAvoid, eventspec.OrphansForbid: seating.OrphansForbid,
@@ -49,7 +52,7 @@ func (s *Settings) Rules() inventory.Rules {
 	if s.Limits != nil && s.Limits.PerHolder > 0 {
 		r.PerHolder = uint32(s.Limits.PerHolder)
 	} else if s.WaitingRoom != nil && (s.WaitingRoom.InvitedOnly || s.WaitingRoom.PerHolder != 0) {
-		r.PerHolder = inventory.CountHolders // the room or its invitations limit the seats of holders
+		r.PerHolder = inventory.CountHolders // no limit here, but the room's limit or its invitations need each holder's count
 	}
 	return r
 }
@@ -62,8 +65,8 @@ func (s *Settings) HoldLife() inventory.Life {
 	return inventory.LifeOf(uint32(s.Limits.MaxHoldSeconds))
 }
 
-// HoldLimits returns the event's limits on holds in the log's form. If the event allows claims above a buyer's default limit of
-// held seats, that limit is raised to match.
+// HoldLimits returns the event's limits on holds in the log's form. By default a buyer may hold inventory.DefaultBuyerSeats at
+// once. If the event's limits per claim, or its waiting room's limit per holder, are higher, BuyerSeats is raised to match.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	if n := s.tourLimit(); n > inventory.DefaultBuyerSeats {
 		l.BuyerSeats = uint32(n)
@@ -78,8 +81,9 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	return l
 }
 
-// LimitsToStore returns HoldLimits together with the limits of ticket types and the presales, which are too costly to compute for
-// each claim. It leaves out the OfferRules.
+// LimitsToStore returns the limits that are written to the log when the settings change. They are HoldLimits together with the
+// limits of ticket types and the presales, which are too costly to compute for each claim. The result leaves out the OfferRules,
+// which depend on the chart.
 func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	l := s.HoldLimits()
 	if types := s.TypeLimits(); len(types) > 0 {
@@ -91,7 +95,8 @@ func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	return l
 }
 
-// GuestRules returns what the log must know to bound the networks of guests, and to make no offers to guests who may not buy.
+// GuestRules returns the rules for guests in the log's form. They say what percentage of the event the guests of one IP network may
+// take, and which guests may not buy, so that the log holds no seats for them.
 func (s *Settings) GuestRules() network.Rules {
 	rules := network.Rules{NoAnonymous: s.ConfirmEmail, NoGuests: !s.GuestCheckout}
 	if s.Limits != nil {
@@ -138,10 +143,17 @@ func checkLimits(l *eventspec.Limits) error {
 	if err := input.InRange("limits.network_percent", cmp.Or(l.NetworkPercent, network.DefaultPercent), 1, 100); err != nil {
 		return err
 	}
-	for _, f := range []struct {
+
+	// Each limit on the number of seats is optional. If it is set, it must allow the smallest claim.
+	seatLimits := []struct {
 		name     string
 		v, limit int
-	}{{"per_holder", l.PerHolder, maxPerHolder}, {"min_per_claim", l.MinPerClaim, seating.MaxSeatsPerHold}, {"max_per_claim", l.MaxPerClaim, seating.MaxSeatsPerHold}} {
+	}{
+		{"per_holder", l.PerHolder, maxPerHolder},
+		{"min_per_claim", l.MinPerClaim, seating.MaxSeatsPerHold},
+		{"max_per_claim", l.MaxPerClaim, seating.MaxSeatsPerHold},
+	}
+	for _, f := range seatLimits {
 		if f.v < 0 || f.v > f.limit {
 			return input.Invalid("limits."+f.name, "%d is not between 1 and %d", f.v, f.limit)
 		}
@@ -151,6 +163,3 @@ func checkLimits(l *eventspec.Limits) error {
 	}
 	return nil
 }
-
-// CheckMode rejects an unknown mode.
-func CheckMode(field string, m eventspec.Mode) error { return input.OneOf(field, m, modes[:]...) }

@@ -26,7 +26,7 @@ func (s *Settings) MovedFrom(old *Settings) bool {
 	return s.When() != old.When() || !s.StartsAt.Equal(old.StartsAt)
 }
 
-// Title returns the event's name and its present date, which its id does not tell.
+// Title returns the event's name and its present date, which differs from the date in its id after a postponement.
 func (s *Settings) Title() string { return strings.TrimPrefix(s.Name+", "+s.When(), ", ") }
 
 // starts returns the times at which the event may start, in the venue's zone: two if clocks go back over its show time. It rejects
@@ -54,8 +54,9 @@ func (s *Settings) starts() ([]time.Time, error) {
 	return found, nil
 }
 
-// setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event. What stays as it was is not
-// checked again, because earlier releases accepted more time zones, and took either of two equal show times.
+// setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event. An unchanged time zone is not
+// checked again, because earlier releases accepted more zones. An unchanged start is not computed again, because they took either
+// occurrence of a show time that daylight saving repeats.
 func (s *Settings) setStart(old *Settings) error {
 	if old == nil || old.Timezone != s.Timezone {
 		if err := localtime.CheckZone(s.Timezone); err != nil {
@@ -85,10 +86,12 @@ func (s *Settings) correctStart() {
 
 // checkSale checks when the sale begins and ends, and rounds these times to milliseconds.
 func (s *Settings) checkSale() error {
-	for _, f := range []struct {
+	// Each field gets a new pointer, because the caller's spec shares the old one.
+	bounds := []struct {
 		name string
 		at   **time.Time
-	}{{"onsale_at", &s.OnsaleAt}, {"offsale_at", &s.OffsaleAt}} {
+	}{{"onsale_at", &s.OnsaleAt}, {"offsale_at", &s.OffsaleAt}}
+	for _, f := range bounds {
 		if *f.at == nil {
 			continue
 		}
@@ -113,7 +116,7 @@ func (s *Settings) EndOfDay() time.Time {
 // DefaultOffsale returns the end of the sale for an event that sets none, in unix ms: the end of the event's day. It returns 0,
 // for never, if that day is over when the event is created or when its sale begins.
 func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
-	if s.IsStandalone() {
+	if s.IsStandalone() { // the event is only a waiting room, and its date means nothing
 		return 0, nil
 	}
 	end := s.EndOfDay()
@@ -126,8 +129,8 @@ func (s *Settings) DefaultOffsale(created time.Time) (int64, error) {
 	return end.UnixMilli(), nil
 }
 
-// missedAt returns from when a seat is of no use any more: the show time, or else the end of the event's day. A later end of sale
-// that is relative to the start counts instead, because it says that late arrivals are expected.
+// missedAt returns the time from which a seat is of no use any more: the show time, or else the end of the event's day. If
+// OffsaleBeforeSeconds ends the sale even later, that end counts instead, because it says that late arrivals are expected.
 func (s *Settings) missedAt() time.Time {
 	missed := s.StartsAt
 	if s.ShowTime == "" {

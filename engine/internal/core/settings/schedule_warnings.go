@@ -10,6 +10,9 @@ import (
 
 // This file warns an organizer about dates that are valid but probably not meant, such as an event in the past, or a sale that ends
 // weeks before it. Each function for one field returns the text of its warning, or "" if there is none.
+//
+// Onsale and offsale are the beginning and the end of the sale. missedAt is the time from which a seat is of no use any more, which
+// is usually the show time.
 
 // An end of sale is probably mistyped outside of these bounds.
 const (
@@ -29,7 +32,7 @@ func (s Schedule) saleOver(now time.Time) bool { return s.Offsale != 0 && s.Offs
 // Only what the change affects is listed.
 func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	if s.IsStandalone() {
-		return nil // its date only names it
+		return nil // the event is only a waiting room, and its date only serves as a name
 	}
 	warn := func(field, problem string) {
 		if problem != "" {
@@ -46,7 +49,7 @@ func (s Schedule) Warnings(old Schedule, now time.Time) (all []chart.Problem) {
 	}
 	for _, p := range s.StoredPresales() {
 		changed := old.Settings == nil || s.Onsale() != old.Onsale() || s.Presales[p.Channel] != old.Presales[p.Channel]
-		if p.From >= s.Onsale() && changed {
+		if tooLate := p.From >= s.Onsale(); tooLate && changed {
 			warn("channels."+p.Channel+".presale", fmt.Sprintf("begins %s, which is not before the general sale: for a presale, set a later onsale_at", s.Format(time.UnixMilli(p.From))))
 		}
 	}
@@ -117,10 +120,13 @@ func (s Schedule) offsaleWarning(old Schedule, now time.Time) string {
 	ends := "the sale " + verb + " " + s.Relative(end)
 	switch {
 	case s.OffsaleAt == nil && s.saleOver(now) && now.Before(s.missedAt()):
+		// A relative end has already closed the sale, although the seats are still of use.
 		return ends
-	case s.OffsaleAt == nil: // a distance is not mistyped as easily as a date, and a warning would be repeated for each event
+	case s.OffsaleAt == nil:
+		// A relative end is not mistyped as easily as a date, and a warning would be repeated for each event that uses it.
 		return ""
 	case changed && s.Offsale == old.Offsale:
+		// The event has moved, and its fixed end has not.
 		return ends + ": an end that was set does not move with the event"
 	case end.Before(s.StartsAt.Add(-earliestOffsale)), end.After(s.EndOfDay().Add(latestOffsale)):
 		return ends

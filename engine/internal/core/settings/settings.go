@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -14,9 +13,11 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/payment"
 	"github.com/usherhq/usher/raftfsm/disk"
-	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
 )
+
+// This file makes Settings from a spec, the description of an event that an organizer sends, and encodes them for the log. The
+// encoded form is called meta.
 
 // Settings are an event's settings as the log stores them, with the defaults filled in.
 type Settings struct {
@@ -27,9 +28,10 @@ type Settings struct {
 	FirstChannels []byte `json:"first_channels,omitempty"`
 	// Rounded means that fees and discounts are rounded to payment.Step. It is set only in the currencies where that matters.
 	Rounded bool `json:"rounded,omitempty"`
-	// Presales are those of Spec.Channels, by channel.
+	// Presales maps the name of a channel, a set of seats for buyers who know a key, to its sale before the general one.
 	Presales map[string]eventspec.Presale `json:"presales,omitempty"`
-	// Packages are those that the event is a night of, by name. They are not in Spec, so a change keeps them, and a copy has none.
+	// Packages maps names to the packages, such as season tickets, that include this event. They are not in Spec, so they survive a
+	// change of the spec, and a copy of the event has none.
 	Packages map[string]Package `json:"packages,omitempty"`
 }
 
@@ -68,7 +70,7 @@ func fromSpec(spec *eventspec.Spec, old *Settings) (*Settings, error) {
 	}
 	return s, cmp.Or(
 		input.InRange("hold_seconds", s.HoldSeconds, 1, 3600),
-		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99),
+		input.InRange("id_suffix", cmp.Or(s.IDSuffix, 2), 2, 99), // 0 means no suffix
 		CheckMode("strategy", s.Strategy),
 		input.CheckPrintable("name", s.Name, MaxName),
 		input.CheckOptionalText("Idempotency-Key", s.IdempotencyKey),
@@ -136,7 +138,7 @@ func (s *Settings) EventID() string {
 	return fmt.Sprint(s.Slot(), "_", s.IDSuffix)
 }
 
-// Slot returns venue_id:event_date[:show_time]. Only one event can take place in it.
+// Slot returns venue_id:event_date[:show_time], which names a venue at a time. Only one event can take place in a slot.
 func (s *Settings) Slot() string {
 	id := s.VenueID + ":" + s.EventDate
 	if s.ShowTime != "" {
@@ -145,7 +147,8 @@ func (s *Settings) Slot() string {
 	return id
 }
 
-// DeepCopy returns a copy that shares no memory with the settings, which claims read meanwhile.
+// DeepCopy returns a copy of the spec that shares no memory with the settings. The caller may change the copy while concurrent
+// claims read the original.
 func (s *Settings) DeepCopy() (spec eventspec.Spec, err error) {
 	text, err := json.Marshal(&s.Spec)
 	if err == nil {
@@ -168,96 +171,4 @@ func (s *Settings) CheckImmutable(next *Settings) error {
 		}
 	}
 	return checkRoomChange(s.WaitingRoom, next.WaitingRoom)
-}
-
-// NeedsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore. It returns "" if there is none.
-func (s *Settings) NeedsBoxOffice() string {
-	switch {
-	case !s.onlyByCategory():
-		return "ticket types, fees and vouchers"
-	case s.FirstChannels != nil:
-		return "events with channels in their settings"
-	case limitsClaims(s.Limits):
-		return "events with min_per_claim or max_per_claim"
-	case s.KeepAfterDecline:
-		return "events with keep_after_decline"
-	}
-	return ""
-}
-
-// NeedsVersion16 names a setting that nodes before raftfsm.Version16 would ignore, and lose in a change. It returns "" if there is
-// none.
-func (s *Settings) NeedsVersion16() string {
-	for _, v := range s.Vouchers {
-		if VoucherLimits(&v) != (boxoffice.VoucherLimits{}) {
-			return LimitedVouchers
-		}
-	}
-	switch {
-	case s.Checkout != nil:
-		return "events with checkout settings"
-	case len(s.TicketTypeInfo) > 0 || !maps.Equal(s.Fees, withoutDisplayNames(s.Fees)):
-		return "display names of ticket types and fees"
-	case s.CancelOnDispute != "":
-		return "events with cancel_on_dispute"
-	case s.HoldLimits().Life != 0:
-		return "events with max_hold_seconds"
-	case s.Unpublished:
-		return "unpublished events"
-	case len(s.ReservedTypes) > 0:
-		return "reserved ticket types"
-	}
-	return ""
-}
-
-// NeedsVersion17 names a setting that nodes before cluster version 17 do not know, or returns "". It leaves out the settings for
-// guests.
-func (s *Settings) NeedsVersion17() string {
-	for name, t := range s.TicketTypeInfo {
-		if t != (eventspec.TicketTypeInfo{DisplayName: t.DisplayName}) {
-			return "ticket types with taxes, dates, a cap or preselect"
-		} else if name == "" { // an older node would reject every later change of the event
-			return "names for the base ticket type"
-		}
-	}
-	for _, v := range s.Vouchers {
-		if v.Scope == eventspec.ScopeSeries {
-			return "vouchers of a series"
-		}
-	}
-	for _, fee := range s.Fees {
-		if fee.Only != "" || fee.SkipFree || fee.Taxes != nil {
-			return "fees with only, skip_free or taxes"
-		}
-	}
-	switch {
-	case len(s.Packages) > 0:
-		return "packages"
-	case s.IDSuffix != 0:
-		return "events with id_suffix"
-	case len(s.Presales) > 0:
-		return "presales"
-	case s.PairCompanions:
-		return "events with pair_companions"
-	case s.IsBallot():
-		return "waiting rooms with first_use_seconds above 300"
-	case len(s.Taxes) > 0:
-		return "taxes"
-	}
-	return ""
-}
-
-// NeedsVersion18 names a setting that nodes before cluster version 18 do not know, or returns "".
-func (s *Settings) NeedsVersion18() string {
-	switch {
-	case s.GuestRules().Percent != 0:
-		return "events with network_percent"
-	case s.OffsaleBeforeSeconds != nil:
-		return "events with offsale_before_seconds"
-	case s.Resale != "" && s.Resale != eventspec.ResaleAlways:
-		return "events that restrict resale"
-	case s.WaitingRoom != nil && (s.WaitingRoom.Standalone || s.WaitingRoom.PerHolder != 0 || s.WaitingRoom.Guarantee):
-		return "waiting rooms with standalone, per_holder or guarantee"
-	}
-	return ""
 }

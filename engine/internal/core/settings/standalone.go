@@ -48,7 +48,7 @@ func (s *Settings) fillStandalone(old *Settings) error {
 	room.NewPerMinute = cmp.Or(room.NewPerMinute, standaloneNewPerMinute)
 	s.WaitingRoom = &room
 	if old == nil {
-		s.GuestCheckout = true // a shop that signs its own tokens can turn it off again
+		s.GuestCheckout = true // visitors need no account; a shop that signs its own tokens can turn this off later
 	}
 	return nil
 }

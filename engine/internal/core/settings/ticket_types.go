@@ -26,22 +26,22 @@ func isLimited(t *eventspec.TicketTypeInfo) bool {
 func (s *Settings) fillTypeLimits() error {
 	s.TicketTypeInfo = maps.Clone(s.TicketTypeInfo)
 	for _, name := range input.SortedKeys(s.TicketTypeInfo) {
-		t := s.TicketTypeInfo[name]
+		info := s.TicketTypeInfo[name]
 		field := "ticket_type_info." + name
-		if name == "" && (isLimited(&t) || t.Preselect) {
+		if name == "" && (isLimited(&info) || info.Preselect) {
 			return input.Invalid(field, "is the base type, which is on sale whenever the event is: it cannot have from, until, tickets or preselect")
 		}
 		if err := cmp.Or(
-			s.normalizeTime(&t.From, field+".from", false), s.normalizeTime(&t.Until, field+".until", true),
-			input.InRange(field+".tickets", cmp.Or(t.Tickets, 1), 1, MaxTypeTickets),
+			s.normalizeTime(&info.From, field+".from", startOfPeriod), s.normalizeTime(&info.Until, field+".until", endOfPeriod),
+			input.InRange(field+".tickets", cmp.Or(info.Tickets, 1), 1, MaxTypeTickets),
 		); err != nil {
 			return err
 		}
-		if t.Until != "" && storedTime(t.Until) <= storedTime(t.From) {
+		if info.Until != "" && storedTime(info.Until) <= storedTime(info.From) {
 			typed := s.TicketTypeInfo[name]
 			return input.Invalid(field+".until", "%s is not after from, %s", typed.Until, typed.From)
 		}
-		s.TicketTypeInfo[name] = t
+		s.TicketTypeInfo[name] = info
 	}
 	if n := len(s.TypeLimits()); n > inventory.MaxLimitedTypes {
 		return input.Invalid("ticket_type_info", "%d types have dates or a cap, but the maximum is %d", n, inventory.MaxLimitedTypes)
@@ -61,7 +61,7 @@ func (s *Settings) TypeLimits() (limits inventory.TypeLimits) {
 	return limits
 }
 
-// isNeeded reports whether a ticket rule names a type as the company of another.
+// isNeeded reports whether a ticket rule demands this type in the same order as another, as a child's ticket may need an adult's.
 func (s *Settings) isNeeded(name string) bool {
 	for _, rule := range s.TicketRules {
 		if slices.Contains(rule.Needs, name) {

@@ -21,12 +21,18 @@ func (s *Settings) NormalizeVoucher(v *pricing.Voucher, path string) error {
 	case err != nil:
 		return err
 	case v.Scope != eventspec.ScopeSeries:
-		v.Scope = ""
+		v.Scope = "" // the default, a voucher for this event alone, is stored as empty
 	case s.Series == "":
 		return input.Invalid(path+"scope", "is series, but the event has no series")
 	}
-	return s.normalizeTime(&v.ValidUntil, path+"valid_until", true)
+	return s.normalizeTime(&v.ValidUntil, path+"valid_until", endOfPeriod)
 }
+
+// The values of normalizeTime's parameter isEnd.
+const (
+	startOfPeriod = false
+	endOfPeriod   = true
+)
 
 // normalizeTime replaces the start or the end of a period, as it was typed, by its stored form. A date includes that day.
 func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
@@ -38,7 +44,7 @@ func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
 	at, err := time.Parse(time.DateOnly, strings.TrimSpace(*text))
 	if err == nil {
 		if !isEnd {
-			at = at.AddDate(0, 0, -1)
+			at = at.AddDate(0, 0, -1) // so that NextDay finds the beginning of the day itself
 		}
 		at = localtime.NextDay(at, localtime.Zone(s.Timezone))
 	} else {
@@ -50,7 +56,7 @@ func (s *Settings) normalizeTime(text *string, field string, isEnd bool) error {
 	if year := s.Local(at).Year(); year < 2000 || year > 9999 {
 		return input.Invalid(field, "%q is not between the years 2000 and 9999. For no limit, leave it out", *text)
 	}
-	*text = s.VoucherEnd(at.UnixMilli())
+	*text = s.VoucherEnd(at.UnixMilli()) // a start has the same stored form as an end
 	return nil
 }
 

@@ -18,6 +18,9 @@ import (
 //   - the hash of the key and its scope, under which the log stores the request's result;
 //   - the fingerprint, a hash of the request's fields, which tells a retry from another request that reuses the key;
 //   - the buyer, if there is one, so that no buyer can fill the table of results alone.
+//
+// The table of results is the idempotency table, and each buyer may fill only a share of it. In the functions below, event is this
+// node's copy of the event that the request writes to.
 
 // Key is a request's idempotency key, with its scope.
 type Key struct {
@@ -34,23 +37,24 @@ type Key struct {
 
 // Hash returns the hash under which the log stores the key. The key must not be empty.
 //
-// If MayRetryAnonymous is set, former is the hash that an earlier attempt without an API key would have had. Otherwise, and while
-// the cluster does not support former keys, it is nil.
-func (k *Key) Hash(ctx context.Context, ref *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
+// A client may send its first attempt without an API key, and a retry with one. The two hashes then differ, because they cover the
+// caller's name. So if MayRetryAnonymous is set, former is the hash that the anonymous attempt would have had. Otherwise, and while
+// the cluster does not support former keys, former is nil.
+func (k *Key) Hash(ctx context.Context, event *catalog.Event) (hash [16]byte, former *[16]byte, err error) {
 	if err := input.CheckOptionalText("Idempotency-Key", k.Value); err != nil {
 		return hash, nil, err
 	}
 	if k.MayRetryAnonymous && k.Caller != "" {
-		supported, err := ref.Replicas.KnowFormerKeys(ctx)
+		supported, err := event.Replicas.KnowFormerKeys(ctx)
 		if err != nil {
 			return hash, nil, err
 		}
 		if supported {
 			const anonymous = ""
-			former = new(input.HalfFingerprint(anonymous, k.Operation, ref.ID, k.Value))
+			former = new(input.HalfFingerprint(anonymous, k.Operation, event.ID, k.Value))
 		}
 	}
-	return input.HalfFingerprint(k.Caller, k.Operation, ref.ID, k.Value), former, nil
+	return input.HalfFingerprint(k.Caller, k.Operation, event.ID, k.Value), former, nil
 }
 
 // OfSubject returns the key's hash for a command of the cluster's directory. Such a command belongs to no event, so subject, the
@@ -73,23 +77,23 @@ func (k Key) OrRandom(subject string) (hash [16]byte) {
 }
 
 // For returns the key as commands carry it, with the fingerprint of the request's fields. An empty key gives the zero Key.
-func (k *Key) For(ctx context.Context, ref *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
+func (k *Key) For(ctx context.Context, event *catalog.Event, fields ...string) (key inventory.Key, former *[16]byte, err error) {
 	if k.Value == "" {
 		return key, nil, nil
 	}
 	key.Print = input.Fingerprint(fields...)
-	k.NameBuyer(ref, &key)
-	key.Hash, former, err = k.Hash(ctx, ref)
+	k.NameBuyer(event, &key)
+	key.Hash, former, err = k.Hash(ctx, event)
 	return key, former, err
 }
 
 // Request returns a request with the key's hash. The caller must then add the fingerprint, with SetFields or SetNumberedFields. An
 // empty key gives the zero inventory.Key, and a request that is not prepaid.
-func (k *Key) Request(ctx context.Context, ref *catalog.Event, prepaid bool) (r Request, err error) {
-	r.Event = ref
+func (k *Key) Request(ctx context.Context, event *catalog.Event, prepaid bool) (r Request, err error) {
+	r.Event = event
 	if k.Value != "" {
 		r.Prepaid = prepaid
-		r.Key.Hash, r.Former, err = k.Hash(ctx, ref)
+		r.Key.Hash, r.Former, err = k.Hash(ctx, event)
 	}
 	return r, err
 }
@@ -120,15 +124,15 @@ func (k *Key) SetNumberedFields(r *Request, asSent, numbered []string, resolved 
 
 // NameBuyer writes the buyer, if there is one, into a key whose fingerprint is set. It leaves the key as it is while the cluster
 // has nodes that do not limit each buyer's share of the idempotency table.
-func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
-	if k.Buyer == "" || !ref.Replicas.Supports(raftfsm.Version16) {
+func (k *Key) NameBuyer(event *catalog.Event, key *inventory.Key) {
+	if k.Buyer == "" || !event.Replicas.Supports(raftfsm.Version16) {
 		return
 	}
 	hash := input.HalfFingerprint(k.Buyer)
 	buyerID := binary.LittleEndian.Uint64(hash[:])
 
-	// A guest, who buys without an account, is named together with the mark of their network.
-	if networkMark := guests.Mark(ref.Replicas, k.Buyer, k.From); networkMark != 0 {
+	// A guest, who buys without an account, is named together with the mark, an id of their IP network.
+	if networkMark := guests.Mark(event.Replicas, k.Buyer, k.From); networkMark != 0 {
 		key.SetGuest(buyerID, networkMark)
 		return
 	}
@@ -138,8 +142,8 @@ func (k *Key) NameBuyer(ref *catalog.Event, key *inventory.Key) {
 }
 
 // Random returns a key for a request that has none, so that its command can be proposed again if the result is lost.
-func (k *Key) Random(ref *catalog.Event) (key inventory.Key) {
+func (k *Key) Random(event *catalog.Event) (key inventory.Key) {
 	_, _ = rand.Read(key.Hash[:]) // it never fails
-	k.NameBuyer(ref, &key)
+	k.NameBuyer(event, &key)
 	return key
 }

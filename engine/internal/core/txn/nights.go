@@ -9,21 +9,24 @@ import (
 
 // A booking can cover several events, its nights, and then has one record in each. These records together are a bundle. This file
 // lets a reader see all the nights of a booking at one moment, if they are in one group.
+//
+// A View is an event together with its group's state, under the group's lock. An event counts as loaded if its state is in memory,
+// and the view has its current settings and chart. Events are identified by their numbers in the group, such as View.No.
 
 // WithNights calls fn with a view of this replica's state in which all events of a booking are loaded, provided that they are all
-// in the group of ref. If also is not nil, that event of the group is loaded too. fn reaches the other events through View.At.
-func WithNights(ctx context.Context, ref *catalog.Event, booking uint32, also *catalog.Event, fn func(View) error) error {
+// in the given event's group. If also is not nil, that event is loaded too. fn reaches the other events through View.At.
+func WithNights(ctx context.Context, event *catalog.Event, booking uint32, also *catalog.Event, fn func(View) error) error {
 	if also == nil {
-		return WithNightsAnd(ctx, ref, booking, nil, fn)
+		return WithNightsAnd(ctx, event, booking, nil, fn)
 	}
-	return WithNightsAnd(ctx, ref, booking, []*catalog.Event{also}, fn)
+	return WithNightsAnd(ctx, event, booking, []*catalog.Event{also}, fn)
 }
 
 // WithNightsAnd calls fn with a view in which all events of a booking are loaded, and any number of further events of the group.
 //
 // Which events are needed is known only under the group's lock, but loading an event takes that lock itself. So the function
 // alternates between looking and loading, until it finds nothing missing.
-func WithNightsAnd(ctx context.Context, ref *catalog.Event, booking uint32, also []*catalog.Event, fn func(View) error) error {
+func WithNightsAnd(ctx context.Context, event *catalog.Event, booking uint32, also []*catalog.Event, fn func(View) error) error {
 	loaded := make(map[uint32]*catalog.Event)
 
 	// Each loaded event is pinned in memory until fn has returned.
@@ -37,7 +40,7 @@ func WithNightsAnd(ctx context.Context, ref *catalog.Event, booking uint32, also
 	for {
 		// Look under the lock, and call fn if nothing is missing.
 		var missing []uint32
-		err := Local(ctx, ref, func(v View) error {
+		err := Local(ctx, event, func(v View) error {
 			v.others = loaded
 			loaded[v.No] = v.Event
 			missing = v.missingNights(booking, also)
@@ -51,12 +54,12 @@ func WithNightsAnd(ctx context.Context, ref *catalog.Event, booking uint32, also
 		}
 
 		// Load the new events, and refresh the events whose settings have changed.
-		for _, event := range missing {
-			if outdated := loaded[event]; outdated != nil {
-				loaded[event], err = ref.Catalog.Local(ctx, outdated)
+		for _, no := range missing {
+			if outdated := loaded[no]; outdated != nil {
+				loaded[no], err = event.Catalog.Local(ctx, outdated)
 			} else {
-				unpins = append(unpins, ref.Replicas.Reader(ref.Group).Pin(event))
-				loaded[event], err = ref.Catalog.ByNumber(ctx, ref.Group, event)
+				unpins = append(unpins, event.Replicas.Reader(event.Group).Pin(no))
+				loaded[no], err = event.Catalog.ByNumber(ctx, event.Group, no)
 			}
 			if err != nil {
 				return err

@@ -10,6 +10,9 @@ import (
 )
 
 // This file has the description of a write that a caller gives to Commit, and two helpers for filling it in.
+//
+// Commit calls Op.Command to check the request and build a command, proposes that command to the event's Raft log, and builds the
+// response with Op.Result or Op.ReadBack. A *catalog.Event is this node's immutable copy of an event's settings and chart.
 
 // Op is one write to an event, with a response of type T. Only Event and Command are required.
 type Op[T any] struct {
@@ -18,12 +21,13 @@ type Op[T any] struct {
 	// Key is the caller's idempotency key. If the caller sent none, Command gets a random key, unless Idempotent is set.
 	Key Key
 	// Fields lists the values of the request. Their hash, the fingerprint, tells a retry from another request with the same key.
-	// It stays in the log for 24 hours, so what an operation lists here never changes: add a new field only if it is set.
+	// It stays in the log for 24 hours, across upgrades, so the list for an existing request must never change. A field that a
+	// later release adds is listed only if the request sets it.
 	Fields []string
 	// NumberedFields is for operations whose fingerprint in earlier releases has seat numbers instead of seat ids, and returns
 	// the fields in that form. Fields then holds the request as it was sent, which still identifies a retry after seats were
 	// renamed or removed.
-	NumberedFields func(ref *catalog.Event) ([]string, error)
+	NumberedFields func(event *catalog.Event) ([]string, error)
 	// Prepaid means that the caller has taken money for the request, and will refund it after a rejection. The rejection is
 	// then stored under the key, so that no other attempt can succeed later.
 	Prepaid bool
@@ -34,7 +38,7 @@ type Op[T any] struct {
 
 	// Command builds the command. Every check that reads the chart, the settings or the state belongs here, and not before Commit:
 	// only then does a retry get its first response, and a lagging node catch up before it rejects. It may be called several times.
-	Command func(ref *catalog.Event, key inventory.Key) (command.Command, error)
+	Command func(event *catalog.Event, key inventory.Key) (command.Command, error)
 	// Optimistic means that Command reads state, and that the log rejects the command if this state has changed since.
 	// Command then sees what the leader has, and is called again after each conflict. It is not called for a retry whose
 	// result the log already has.
@@ -46,12 +50,12 @@ type Op[T any] struct {
 
 	// Rejected may return a more specific error for a command that the log has rejected, or nil. It is optional. If it
 	// needs the state that caused the rejection, it reads that state with Cause.
-	Rejected func(ref *catalog.Event, res *shard.Result) error
+	Rejected func(event *catalog.Event, res *shard.Result) error
 	// Result builds the response from the command's result alone. It is optional.
 	Result func(res *shard.Result) T
 	// ReadBack builds the response from the state, instead of Result. It runs once this replica has applied the command. Its
 	// errors are marked with outcome.Applied, because the write has taken effect.
-	ReadBack func(ref *catalog.Event, res *shard.Result) (T, error)
+	ReadBack func(event *catalog.Event, res *shard.Result) (T, error)
 }
 
 // setFingerprint completes the request's key with the hash of the operation's fields. It returns the error of NumberedFields, but
@@ -73,9 +77,9 @@ func Fixed(cmd command.Command) func(*catalog.Event, inventory.Key) (command.Com
 }
 
 // Cause reads the state that made the log reject a command, for Op.Rejected. It first waits until this replica has that state.
-func Cause[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error)) (none T, _ error) {
-	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+func Cause[T any](ctx context.Context, event *catalog.Event, fn func(View) (T, error)) (none T, _ error) {
+	if err := event.Replicas.AwaitWrites(ctx, event.Group); err != nil {
 		return none, err
 	}
-	return Get(ctx, ref, fn)
+	return Get(ctx, event, fn)
 }

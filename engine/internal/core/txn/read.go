@@ -17,20 +17,20 @@ import (
 
 // Read calls fn with a view that is as fresh as the consistency level in ctx demands. If fn rejects the request, the replica catches
 // up with the leader, and fn is called again.
-func Read(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
-	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
+func Read(ctx context.Context, event *catalog.Event, fn func(View) error) error {
+	if err := event.Replicas.AwaitFreshness(ctx, event.Group); err != nil {
 		return err
 	}
-	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return Local(ctx, ref, fn) })
+	return event.Replicas.RetryAfterCatchUp(ctx, event.Group, func() error { return Local(ctx, event, fn) })
 }
 
 // View is an event and the state of its group at one moment. It is valid only while the function that gets it runs. That
 // function holds the group's read lock, so it must be quick, and must not read again or propose.
 type View struct {
 	*catalog.Event                           // with the settings and the chart that the state has
-	Office         *boxoffice.Office         // of the event's group
+	Office         *boxoffice.Office         // the state of the event's group: its seats, orders and payments
 	Now            int64                     // log time, in unix ms
-	others         map[uint32]*catalog.Event // by number: see WithNights
+	others         map[uint32]*catalog.Event // further events of the group that WithNights has loaded, by number
 }
 
 // Seats returns the seats, holds and checkouts of all events in the group.
@@ -39,44 +39,44 @@ func (v View) Seats() *shard.State { return v.Office.Seats() }
 // Inventory returns the seats, holds and bookings of the event.
 func (v View) Inventory() *inventory.Event { return v.Office.Seats().Event(v.No) }
 
-// Head returns the settings and totals of the event.
+// Head returns the settings and totals of the event, which stay in memory even if the event is evicted.
 func (v View) Head() inventory.Head { return v.Office.Seats().Head(v.No) }
 
 // Confirm calls fn, which checks a request against an event's chart, settings or state. If fn rejects the request, the replica
 // catches up with the leader, and fn is called again with the event as it is then.
-func Confirm(ctx context.Context, ref *catalog.Event, fn func(*catalog.Event) error) error {
+func Confirm(ctx context.Context, event *catalog.Event, fn func(*catalog.Event) error) error {
 	hasCaughtUp := false
-	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() (err error) {
+	return event.Replicas.RetryAfterCatchUp(ctx, event.Group, func() (err error) {
 		if hasCaughtUp {
-			ref, err = ref.Catalog.Local(ctx, ref)
+			event, err = event.Catalog.Local(ctx, event)
 			if err != nil {
 				return err
 			}
 		}
 		hasCaughtUp = true // by the time of the next call
-		return fn(ref)
+		return fn(event)
 	})
 }
 
 // Local calls fn once with what this replica has now, without waiting for the leader. It is for the later steps of a read or a
 // commit. If the event was evicted from memory, Local loads it first.
-func Local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
-	unpin := ref.Replicas.Reader(ref.Group).Pin(ref.No)
+func Local(ctx context.Context, event *catalog.Event, fn func(View) error) error {
+	unpin := event.Replicas.Reader(event.Group).Pin(event.No)
 	defer unpin()
-	return local(ctx, ref, fn)
+	return local(ctx, event, fn)
 }
 
 // local calls fn once under the group's read lock, with settings that match the state. It does not load an evicted event.
-func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+func local(ctx context.Context, event *catalog.Event, fn func(View) error) error {
 	for {
-		// Call fn, unless the event's settings have changed since ref was made.
+		// Call fn, unless the settings have changed since this copy of the event was made.
 		var err error
 		stale := false
-		group := ref.Replicas.Reader(ref.Group)
+		group := event.Replicas.Reader(event.Group)
 		viewErr := group.ViewOffice(func(office *boxoffice.Office) {
-			stale = office.SettingsVersion(ref.No) != ref.Version
+			stale = office.SettingsVersion(event.No) != event.Version
 			if !stale {
-				err = fn(View{Event: ref, Office: office, Now: group.Now()})
+				err = fn(View{Event: event, Office: office, Now: group.Now()})
 			}
 		})
 		if !stale {
@@ -84,7 +84,7 @@ func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 		}
 
 		// Get the current settings, outside the lock, and try again.
-		ref, err = ref.Catalog.Reload(ctx, ref)
+		event, err = event.Catalog.Reload(ctx, event)
 		if err != nil {
 			return err
 		}
@@ -92,8 +92,8 @@ func local(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
 }
 
 // Get returns the value that fn computes from what this replica has now. Like Local, it does not wait for the leader.
-func Get[T any](ctx context.Context, ref *catalog.Event, fn func(View) (T, error)) (out T, err error) {
-	err = Local(ctx, ref, func(v View) (err error) {
+func Get[T any](ctx context.Context, event *catalog.Event, fn func(View) (T, error)) (out T, err error) {
+	err = Local(ctx, event, func(v View) (err error) {
 		out, err = fn(v)
 		return err
 	})
@@ -111,23 +111,23 @@ const (
 )
 
 // View calls fn with a view of the event: through Read if r is Fresh, and otherwise through Local.
-func (r Reader) View(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+func (r Reader) View(ctx context.Context, event *catalog.Event, fn func(View) error) error {
 	if r == Fresh {
-		return Read(ctx, ref, fn)
+		return Read(ctx, event, fn)
 	}
-	return Local(ctx, ref, fn)
+	return Local(ctx, event, fn)
 }
 
 // ViewHead calls fn with a view that is as fresh as r demands, but does not load an evicted event. So fn may read only View.Head,
 // and what the box office knows without the archive.
-func (r Reader) ViewHead(ctx context.Context, ref *catalog.Event, fn func(View) error) error {
+func (r Reader) ViewHead(ctx context.Context, event *catalog.Event, fn func(View) error) error {
 	if r == AsIs {
-		return local(ctx, ref, fn)
+		return local(ctx, event, fn)
 	}
-	if err := ref.Replicas.AwaitFreshness(ctx, ref.Group); err != nil {
+	if err := event.Replicas.AwaitFreshness(ctx, event.Group); err != nil {
 		return err
 	}
-	return ref.Replicas.RetryAfterCatchUp(ctx, ref.Group, func() error { return local(ctx, ref, fn) })
+	return event.Replicas.RetryAfterCatchUp(ctx, event.Group, func() error { return local(ctx, event, fn) })
 }
 
 // Event calls fn with a group's seats as this replica has them now, so that fn can read the holds or bookings of one event. If that

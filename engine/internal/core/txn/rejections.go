@@ -50,7 +50,8 @@ func decodeRejection(data []byte) error {
 		return rejection
 	}
 
-	// If this release knows neither the error's type nor its sentinel, report an invalid payment field, so that clients do not retry.
+	// If this release knows neither the error's type nor its sentinel, report an invalid field, so that clients do not retry. The
+	// field is the payment, since rejections are stored only for requests that were paid in advance.
 	knowsSentinel := err == nil && outcome.Number(plain) != 0
 	if !knowsSentinel {
 		problem := strings.TrimPrefix(rejection.text, "usher: ")

@@ -68,8 +68,9 @@ func (r *Request) Reject(ctx context.Context, cause error) (result shard.Result,
 		// The log has a stored rejection, which is fetched below.
 		result.Err = inventory.ErrRemembered
 	case r.Recall(&result):
-		// Another attempt has a result, which prevails. But a mismatch proves nothing if the request's seats no longer resolve:
-		// it may be the retry of a request from before cluster version 16, whose fingerprint cannot be computed any more.
+		// Another attempt has a result, which prevails. The exception is a mismatch of the fingerprints, the hashes of the
+		// requests' fields, if this request names a seat that the chart now lacks. Before cluster version 16 a fingerprint covered
+		// seat numbers, so it cannot be computed any more, and the request may well be a retry.
 		if result.Err == inventory.ErrIdempotencyMismatch && r.unresolved {
 			return result, cause
 		}
@@ -102,16 +103,16 @@ func (r *Request) Reject(ctx context.Context, cause error) (result shard.Result,
 
 // remembered returns the rejection that the log has stored for the request. It first waits until this replica has that entry.
 func (r *Request) remembered(ctx context.Context) error {
-	ref := r.Event
-	if err := ref.Replicas.AwaitWrites(ctx, ref.Group); err != nil {
+	target := r.Event
+	if err := target.Replicas.AwaitWrites(ctx, target.Group); err != nil {
 		return err
 	}
 
 	var reason []byte
-	group := ref.Replicas.Reader(ref.Group)
+	group := target.Replicas.Reader(target.Group)
 	err := group.View(func(state *shard.State) {
-		event := state.Event(ref.No)
-		key := state.KnownKey(group.Now(), ref.No, r.Key, r.Former)
+		event := state.Event(target.No)
+		key := state.KnownKey(group.Now(), target.No, r.Key, r.Former)
 		reason = event.Rejection(key.Hash)
 	})
 	if err != nil {

@@ -19,11 +19,14 @@ import (
 //   - the active holds of followed holders, and their entries if the waiting list has changed.
 //
 // A holder who has nothing costs nothing. No step holds the group's lock for more than records.ScanAtOnce records.
+//
+// A party is an entry of the waiting list. The feed lists a group's bookings in the order of their last change. A stamp is a hash
+// of a record's state, and an event's epoch changes when it is restored from a backup.
 
 // MaxHoldings is how many holds and how many bookings of a holder are tracked: the newest ones.
 const MaxHoldings = 100
 
-// Holding is a hold, a booking or an entry.
+// Holding is a hold, a booking or an entry of the waiting list. Its Revision changes whenever the record does.
 type Holding struct{ ID, Revision string }
 
 // Holdings is what one holder has.
@@ -40,8 +43,8 @@ func (h *Holdings) equal(o *Holdings) bool {
 // follower is a followed holder.
 type follower struct {
 	holder          string
-	holds, bookings []uint32 // ascending
-	truncated       bool
+	holds, bookings []uint32  // the numbers of the holder's records, ascending
+	truncated       bool      // older records were dropped, to stay within MaxHoldings
 	holdStamp       uint64    // a hash of the holds' state when they were last read
 	partyStamp      uint64    // a hash of the waiting list entry when it was last read
 	reported        *Holdings // the last report; if it is nil, the next poll reports the holder in any case
@@ -53,9 +56,10 @@ type set map[*follower]struct{}
 type Tracker struct {
 	followers map[string]*follower
 	newcomers map[string]*follower // the followers whose older records have not been searched yet
-	owners    map[uint32]*follower // by booking, because an erasure changes a booking's holder
+	owners    map[uint32]*follower // by booking number, since a booking no longer names its holder once their data is erased
+
 	// These sets of followers tell a poll what to read.
-	dirty   set // to be described by the next poll
+	dirty   set // those whose holdings the next poll reads again
 	holding set // with an active hold
 	waiting set // with an entry of the waiting list
 	bundled set // with a record over several events, whose changes this event does not show
@@ -68,7 +72,7 @@ type Tracker struct {
 	pending []uint32 // ascending: the scanned holds that get their holder only when they are accepted
 }
 
-// Follow makes the next poll report a holder, and later ones report changes. holder must be canonical.
+// Follow makes the next poll report a holder, and later ones report changes. holder must be spelled as the state stores it.
 func (t *Tracker) Follow(holder string) {
 	if t.followers == nil {
 		t.reset("")
@@ -99,6 +103,7 @@ func (t *Tracker) Unfollow(holder string) {
 	}
 }
 
+// disown removes a booking from owners, unless it has passed to another follower.
 func (t *Tracker) disown(f *follower, booking uint32) {
 	if t.owners[booking] == f {
 		delete(t.owners, booking)
@@ -117,9 +122,9 @@ func (t *Tracker) reset(epoch string) {
 	}
 }
 
-// Poll returns the holdings that have changed on this replica. They are valid even with an error, after which the next poll
-// reports the others.
-func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdings, err error) {
+// Poll returns the holdings that have changed on this replica. After an error, the holdings that it returns are still valid, and
+// the next poll reports the remaining changes.
+func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Holdings, err error) {
 	if len(t.followers) == 0 {
 		*t = Tracker{} // or the next poll would read all that has happened meanwhile
 		return nil, nil
@@ -130,7 +135,7 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 		t.begin, t.scanForNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
 	}
 	for _, step := range steps {
-		if err := step(ctx, ref); err != nil {
+		if err := step(ctx, event); err != nil {
 			return nil, err
 		}
 	}
@@ -138,7 +143,7 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 
 	// Describe these followers, and report those that differ from their last report.
 	for f := range t.dirty {
-		current, err := t.describe(ctx, ref, f)
+		current, err := t.describe(ctx, event, f)
 		if err != nil {
 			return changed, err
 		}
@@ -148,6 +153,6 @@ func (t *Tracker) Poll(ctx context.Context, ref *catalog.Event) (changed []Holdi
 			changed = append(changed, *current)
 		}
 	}
-	t.dirty = set{} // iterating over a map takes as long as when it was largest
+	t.dirty = set{} // a new map, because an emptied one is as slow to iterate as when it was largest
 	return changed, nil
 }

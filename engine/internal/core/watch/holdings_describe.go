@@ -19,7 +19,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file builds the Holdings of a follower (a followed holder). A stamp is a hash of a record's state, which shows changes.
+// This file builds the Holdings of a follower, which is a holder whose records a Tracker follows. Each hold, booking and party (an
+// entry of the waiting list) is reported with its id and a revision. The revision is made from a stamp, a hash of the record's
+// state, and so changes whenever the record does.
 
 // With up to exactAhead parties ahead, every change of a party's position is reported. Further back, only a change of the position's
 // three highest bits is: otherwise each party that leaves would notify everybody behind it.
@@ -32,48 +34,54 @@ type part struct {
 }
 
 // describe reads what a follower has now, and forgets the records that are no longer theirs.
-func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower) (*Holdings, error) {
-	h := &Holdings{Holder: f.holder, Truncated: f.truncated}
+func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *follower) (*Holdings, error) {
+	holdings := &Holdings{Holder: f.holder, Truncated: f.truncated}
 
 	// Read the follower's holds, bookings and entry in this event. Parts of multi-event records are only noted, since their ids
 	// belong to other events.
-	var holds, bookings []part
+	var holdParts, bookingParts []part
 	var secret [32]byte
-	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		ev := v.Inventory()
-		secret = ev.Secret()
+	if err := txn.Local(ctx, event, func(v txn.View) error {
+		seats := v.Inventory()
+		secret = seats.Secret()
+
+		// Drop the holds that have ended or changed hands, and list the others.
 		f.holds = slices.DeleteFunc(f.holds, func(n uint32) bool {
-			hold, ok := ev.Hold(n)
+			hold, ok := seats.Hold(n)
 			return !ok || hold.State() != inventory.HoldHeld || string(hold.Holder()) != f.holder
 		})
 		for _, n := range f.holds {
-			if hold, _ := ev.Hold(n); hold.Bundle() != 0 {
-				holds = append(holds, part{n, holdsStamp(v, []uint32{n})})
+			if hold, _ := seats.Hold(n); hold.Bundle() != 0 {
+				holdParts = append(holdParts, part{n, holdsStamp(v, []uint32{n})})
 			} else {
-				h.Holds = append(h.Holds, Holding{v.HoldID(n), revision(&secret, holdsStamp(v, []uint32{n}))})
+				holdings.Holds = append(holdings.Holds, Holding{v.HoldID(n), revision(&secret, holdsStamp(v, []uint32{n}))})
 			}
 		}
 
+		// Do the same for the bookings.
 		f.bookings = slices.DeleteFunc(f.bookings, func(n uint32) bool {
-			gone := string(ev.BookingHolder(n)) != f.holder
+			gone := string(seats.BookingHolder(n)) != f.holder
 			if gone {
 				t.disown(f, n)
 			}
 			return gone
 		})
 		for _, n := range f.bookings {
-			if b := ev.Booking(n); b.Bundle != 0 {
-				bookings = append(bookings, part{n, bookingStamp(b)})
+			if b := seats.Booking(n); b.Bundle != 0 {
+				bookingParts = append(bookingParts, part{n, bookingStamp(b)})
 			} else {
-				h.Bookings = append(h.Bookings, Holding{v.BookingID(n), revision(&secret, bookingStamp(b))})
+				holdings.Bookings = append(holdings.Bookings, Holding{v.BookingID(n), revision(&secret, bookingStamp(b))})
 			}
 		}
 
+		// Keep the stamps for later polls to compare, and list the entry of the waiting list, if there is one.
 		f.holdStamp = holdsStamp(v, f.holds)
 		f.partyStamp = partyStamp(v, f.holder)
 		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
 			ciphers := v.Ciphers.At(p.FirstHold, p.Salt)
-			h.Entries = []Holding{{ciphers.ID(publicid.Party, v.Group, v.No, p.Number), revision(&secret, frame.Mix(f.partyStamp, uint64(p.Expires)))}}
+			id := ciphers.ID(publicid.Party, v.Group, v.No, p.Number)
+			stamp := frame.Mix(f.partyStamp, uint64(p.Expires))
+			holdings.Entries = []Holding{{id, revision(&secret, stamp)}}
 		}
 		return nil
 	}); err != nil {
@@ -82,38 +90,56 @@ func (t *Tracker) describe(ctx context.Context, ref *catalog.Event, f *follower)
 
 	// Note what later polls must check for this follower.
 	t.holding.put(f, len(f.holds) > 0)
-	t.waiting.put(f, len(h.Entries) > 0)
-	t.bundled.put(f, len(holds)+len(bookings) > 0)
+	t.waiting.put(f, len(holdings.Entries) > 0)
+	t.bundled.put(f, len(holdParts)+len(bookingParts) > 0)
 
-	// Report each part under the id of the whole, with a revision that covers both.
-	for _, p := range holds {
-		whole, err := records.WholeHold(ctx, records.Ref{Event: ref, Number: p.number})
+	if err := holdings.addHoldParts(ctx, event, holdParts, &secret); err != nil {
+		return nil, err
+	}
+	if err := holdings.addBookingParts(ctx, event, bookingParts, &secret); err != nil {
+		return nil, err
+	}
+	return holdings, nil
+}
+
+// addHoldParts lists an event's parts of multi-event holds. Each gets the id of the whole hold, and a revision that covers both
+// the part and the whole.
+func (h *Holdings) addHoldParts(ctx context.Context, event *catalog.Event, parts []part, secret *[32]byte) error {
+	for _, p := range parts {
+		whole, err := records.WholeHold(ctx, records.Ref{Event: event, Number: p.number})
 		if err == nil {
 			err = txn.Local(ctx, whole.Event, func(v txn.View) error {
-				h.Holds = append(h.Holds, Holding{v.HoldID(whole.Number), revision(&secret, frame.Mix(p.stamp, holdsStamp(v, []uint32{whole.Number})))})
+				stamp := frame.Mix(p.stamp, holdsStamp(v, []uint32{whole.Number}))
+				h.Holds = append(h.Holds, Holding{v.HoldID(whole.Number), revision(secret, stamp)})
 				return nil
 			})
 		}
 		if err != nil && !isMissing(err) {
-			return nil, err
+			return err
 		}
 	}
-	for _, p := range bookings {
-		whole, err := records.WholeBooking(ctx, records.Ref{Event: ref, Number: p.number})
+	return nil
+}
+
+// addBookingParts lists an event's parts of multi-event bookings. Each gets the id of the whole booking, and a revision that
+// covers both the part and the whole.
+func (h *Holdings) addBookingParts(ctx context.Context, event *catalog.Event, parts []part, secret *[32]byte) error {
+	for _, p := range parts {
+		whole, err := records.WholeBooking(ctx, records.Ref{Event: event, Number: p.number})
 		if err == nil {
 			err = txn.Local(ctx, whole.Event, func(v txn.View) error {
 				if whole.Number > 0 && whole.Number <= v.Inventory().Bookings() {
 					stamp := frame.Mix(p.stamp, bookingStamp(v.Inventory().Booking(whole.Number)))
-					h.Bookings = append(h.Bookings, Holding{v.BookingID(whole.Number), revision(&secret, stamp)})
+					h.Bookings = append(h.Bookings, Holding{v.BookingID(whole.Number), revision(secret, stamp)})
 				}
 				return nil
 			})
 		}
 		if err != nil && !isMissing(err) {
-			return nil, err
+			return err
 		}
 	}
-	return h, nil
+	return nil
 }
 
 // isMissing reports whether err means that a part's first event cannot be read now. A later poll tries again.
@@ -135,7 +161,7 @@ func (s set) put(f *follower, member bool) {
 func holdsStamp(v txn.View, holds []uint32) (stamp uint64) {
 	for _, n := range holds {
 		if h, ok := v.Inventory().Hold(n); ok {
-			state := uint64(h.State()) << 1
+			state := uint64(h.State()) << 1 // the low bit says whether a payment is in flight
 			if h.Paying() {
 				state++
 			}
@@ -153,7 +179,7 @@ func partyStamp(v txn.View, holder string) uint64 {
 	stamp, ahead := v.Office.PartyStamp(v.No, v.Office.PartyOf(v.No, holder), v.Now)
 	if ahead > exactAhead {
 		shift := bits.Len(uint(ahead)) - 3
-		ahead = ahead >> shift << shift
+		ahead = ahead >> shift << shift // keeps the three highest bits
 	}
 	return frame.Mix(stamp, uint64(ahead))
 }

@@ -14,7 +14,8 @@ import (
 
 // This file has the steps of Tracker.Poll. They find the followers (followed holders) whose records have changed, and mark them
 // dirty. A party is an entry of the waiting list. A pending hold is one that a waiting room has offered, and that has no holder
-// until it is accepted. A stamp is a hash of a record's state.
+// until it is accepted. A stamp is a hash of a record's state. The feed lists a group's bookings in the order of their last
+// change. Records are known by their numbers, which rise from 1 in each event.
 
 // comparedAtOnce is how many followers are compared under one lock. Each takes several cache misses.
 const comparedAtOnce = records.ScanAtOnce / 8
@@ -23,45 +24,46 @@ const comparedAtOnce = records.ScanAtOnce / 8
 type position struct{ hold, booking, party uint32 }
 
 // inSteps calls step, with the lock released in between, until it returns false.
-func inSteps(ctx context.Context, ref *catalog.Event, step func(txn.View) (more bool)) error {
+func inSteps(ctx context.Context, event *catalog.Event, step func(txn.View) (more bool)) error {
 	for more := true; more; {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := txn.Local(ctx, ref, func(v txn.View) error { more = step(v); return nil }); err != nil {
+		if err := txn.Local(ctx, event, func(v txn.View) error { more = step(v); return nil }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// begin starts at the present, on the first poll and after a restore.
-func (t *Tracker) begin(ctx context.Context, ref *catalog.Event) error {
-	if t.epoch == ref.Epoch {
+// begin resets the tracker on the first poll, and after a restore from a backup, which gives the event a new epoch. Scans for new
+// records and for changes then start at the present.
+func (t *Tracker) begin(ctx context.Context, event *catalog.Event) error {
+	if t.epoch == event.Epoch {
 		return nil
 	}
 	var at position
 	var seq uint64
-	if err := inSteps(ctx, ref, func(v txn.View) bool {
+	if err := inSteps(ctx, event, func(v txn.View) bool {
 		at = position{v.Inventory().LastHold(), v.Inventory().Bookings(), v.Office.LastParty(v.No)}
 		seq = v.Seats().FeedEnd()
 		return false
 	}); err != nil {
 		return err
 	}
-	t.reset(ref.Epoch)
+	t.reset(event.Epoch)
 	t.at = at
 	t.seq = seq
 	return nil
 }
 
 // scanForNewcomers scans the event's holds and bookings from the beginning, for the holders that are new since the last poll.
-func (t *Tracker) scanForNewcomers(ctx context.Context, ref *catalog.Event) error {
+func (t *Tracker) scanForNewcomers(ctx context.Context, event *catalog.Event) error {
 	if len(t.newcomers) == 0 {
 		return nil
 	}
-	at := position{party: t.at.party} // describe finds an entry by its holder
-	if err := inSteps(ctx, ref, func(v txn.View) bool { return t.scan(v, t.newcomers, &at) }); err != nil {
+	at := position{party: t.at.party} // old parties need no scan, because the waiting list can be searched by holder
+	if err := inSteps(ctx, event, func(v txn.View) bool { return t.scan(v, t.newcomers, &at) }); err != nil {
 		return err
 	}
 	t.newcomers = map[string]*follower{}
@@ -69,15 +71,17 @@ func (t *Tracker) scanForNewcomers(ctx context.Context, ref *catalog.Event) erro
 }
 
 // scanNewRecords scans the records that are new since the last poll, for all followers.
-func (t *Tracker) scanNewRecords(ctx context.Context, ref *catalog.Event) error {
-	return inSteps(ctx, ref, func(v txn.View) bool { return t.scan(v, t.followers, &t.at) })
+func (t *Tracker) scanNewRecords(ctx context.Context, event *catalog.Event) error {
+	return inSteps(ctx, event, func(v txn.View) bool { return t.scan(v, t.followers, &t.at) })
 }
 
-// scan gives the records after at to those of their holders that are in among, and advances at. It returns true if there may be
-// more.
+// scan reads up to ScanAtOnce of the records after the position at, and advances at. If a record's holder is in the map among, scan
+// notes the record for that follower. It returns true if there may be more records.
 func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) bool {
 	ev := v.Inventory()
 	budget := records.ScanAtOnce
+
+	// Scan the active holds. NextHeld returns 0 after the last one. A pending hold is kept for findAccepted.
 	for ; at.hold < ev.LastHold() && budget > 0; budget-- {
 		at.hold = ev.NextHeld(at.hold)
 		if at.hold == 0 {
@@ -90,11 +94,14 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 			t.pending = slices.Insert(t.pending, i, at.hold)
 		}
 	}
+
+	// Scan the bookings, and then the parties.
 	for ; at.booking < ev.Bookings() && budget > 0; budget-- {
 		at.booking++
 		t.noteBooking(v, among, at.booking)
 	}
-	for ; at.party < v.Office.LastParty(v.No) && budget > 0; budget -= 8 { // a party counts as 8 records
+	const partyCost = 8 // a party counts as this many records
+	for ; at.party < v.Office.LastParty(v.No) && budget > 0; budget -= partyCost {
 		at.party++
 		if p, _ := v.Office.Party(v.No, at.party); among[p.Holder] != nil {
 			t.dirty[among[p.Holder]] = struct{}{}
@@ -112,17 +119,19 @@ func (t *Tracker) noteHold(f *follower, n uint32) {
 }
 
 // findAccepted gives the holds that are no longer pending to their holders.
-func (t *Tracker) findAccepted(ctx context.Context, ref *catalog.Event) error {
+func (t *Tracker) findAccepted(ctx context.Context, event *catalog.Event) error {
 	if len(t.pending) == 0 {
 		return nil
 	}
+
+	// Filter t.pending in place, in steps. After an error, the holds that were not checked stay in the list.
 	kept := t.pending[:0]
 	left := t.pending
-	err := inSteps(ctx, ref, func(v txn.View) bool {
+	err := inSteps(ctx, event, func(v txn.View) bool {
 		step := min(len(left), records.ScanAtOnce)
 		for _, n := range left[:step] {
 			switch h, ok := v.Inventory().Hold(n); {
-			case !ok || h.State() != inventory.HoldHeld:
+			case !ok || h.State() != inventory.HoldHeld: // the offer has ended
 			case h.Pending():
 				kept = append(kept, n)
 			default:
@@ -136,7 +145,8 @@ func (t *Tracker) findAccepted(ctx context.Context, ref *catalog.Event) error {
 	return err
 }
 
-// noteBooking gives a booking to its holder, if that is among the followers. The record of an extra payment is no booking.
+// noteBooking adds a booking to its holder's list, if the holder is in among. It ignores a record that only stores an extra payment
+// for another booking.
 func (t *Tracker) noteBooking(v txn.View, among map[string]*follower, n uint32) {
 	f := among[string(v.Inventory().BookingHolder(n))]
 	if f == nil || v.Seats().PaidFor(v.No, n) != 0 {
@@ -164,10 +174,10 @@ func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 }
 
 // readFeed marks the followers whose bookings the feed has listed as changed since the last poll.
-func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
+func (t *Tracker) readFeed(ctx context.Context, event *catalog.Event) error {
 	var onlyEvent shard.EventSet
 	var changes []inventory.FeedEntry
-	return inSteps(ctx, ref, func(v txn.View) bool {
+	return inSteps(ctx, event, func(v txn.View) bool {
 		if v.Seats().FeedEnd() == t.seq {
 			return false
 		}
@@ -193,26 +203,27 @@ func (t *Tracker) readFeed(ctx context.Context, ref *catalog.Event) error {
 }
 
 // compareHolds marks the followers whose active holds have changed.
-func (t *Tracker) compareHolds(ctx context.Context, ref *catalog.Event) error {
-	return t.compare(ctx, ref, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
+func (t *Tracker) compareHolds(ctx context.Context, event *catalog.Event) error {
+	return t.compare(ctx, event, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
 }
 
-// compareEntries checks the waiting list entries if the list's stamp has changed. compareHolds detects offers that end.
-func (t *Tracker) compareEntries(ctx context.Context, ref *catalog.Event) error {
-	list, err := txn.Get(ctx, ref, func(v txn.View) (uint64, error) { return v.Office.WaitlistStamp(v.No, v.Now), nil })
+// compareEntries marks the followers whose entries of the waiting list have changed. It compares the entries only if the stamp of
+// the whole list has changed. The end of an offer to a party is detected by compareHolds.
+func (t *Tracker) compareEntries(ctx context.Context, event *catalog.Event) error {
+	list, err := txn.Get(ctx, event, func(v txn.View) (uint64, error) { return v.Office.WaitlistStamp(v.No, v.Now), nil })
 	if err != nil || list == t.list {
 		return err
 	}
-	if err = t.compare(ctx, ref, t.waiting, func(v txn.View, f *follower) bool { return partyStamp(v, f.holder) != f.partyStamp }); err == nil {
+	if err = t.compare(ctx, event, t.waiting, func(v txn.View, f *follower) bool { return partyStamp(v, f.holder) != f.partyStamp }); err == nil {
 		t.list = list
 	}
 	return err
 }
 
 // compare marks the followers of a set as dirty for whom differs is true.
-func (t *Tracker) compare(ctx context.Context, ref *catalog.Event, s set, differs func(txn.View, *follower) bool) error {
+func (t *Tracker) compare(ctx context.Context, event *catalog.Event, s set, differs func(txn.View, *follower) bool) error {
 	left := slices.AppendSeq(make([]*follower, 0, len(s)), maps.Keys(s))
-	return inSteps(ctx, ref, func(v txn.View) bool {
+	return inSteps(ctx, event, func(v txn.View) bool {
 		n := min(len(left), comparedAtOnce)
 		for _, f := range left[:n] {
 			if differs(v, f) {

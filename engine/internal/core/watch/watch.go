@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 )
 
-// Event is an event's group, and its number there.
+// Event identifies an event by its group, the set of events with which it shares a Raft log, and by its number in that group.
 type Event struct {
 	Group int
 	No    uint32
@@ -21,16 +21,16 @@ type Event struct {
 // Table holds all subscriptions. The state machines call Changed for every batch, so it must cost almost nothing when
 // there are none.
 type Table struct {
-	count atomic.Int64
+	count atomic.Int64 // the number of subscriptions, which Changed reads without the lock
 	mu    sync.RWMutex
-	ones  map[Event][]*One // slices are replaced, never modified
-	alls  []*All
+	ones  map[Event][]*One // the subscriptions to each event; the slices are replaced, never modified
+	alls  []*All           // the subscriptions to all events
 }
 
 // NewTable returns an empty table.
 func NewTable() *Table { return &Table{ones: make(map[Event][]*One)} }
 
-// One follows one event.
+// One is a subscription to one event.
 type One struct {
 	Signal chan struct{} // gets one value for one or more changes
 	event  Event
@@ -62,8 +62,8 @@ func (t *Table) Drop(o *One) {
 	t.count.Add(-1)
 }
 
-// FollowAll follows the events of all groups, 1 to groups, until DropAll. At first, all count as changed. count returns
-// how many events a group has: they are numbered from 0. It must not block.
+// FollowAll subscribes to the events of the groups 1 to groups, until DropAll. At first, every event counts as changed. count must
+// return how many events a group has, without blocking. A group's events are numbered from 0.
 func (t *Table) FollowAll(groups int, count func(group int) uint32) *All {
 	a := &All{Signal: make(chan struct{}, 1), count: count, queued: make(map[Event]struct{})}
 	t.mu.Lock()
@@ -135,17 +135,17 @@ func wake(signal chan struct{}) {
 // All is the set of events that have changed and not been taken yet. Its size is bounded by the number of events,
 // however slow the reader is.
 type All struct {
-	Signal chan struct{} // gets a value when there is something to take
-	count  func(group int) uint32
+	Signal chan struct{}          // gets a value when there is something to take
+	count  func(group int) uint32 // returns how many events a group has
 
 	mu      sync.Mutex
-	changed []Event // the one that has waited longest comes first
-	queued  map[Event]struct{}
+	changed []Event            // the one that has waited longest comes first
+	queued  map[Event]struct{} // the events in changed, so that none is listed twice
 }
 
 // note adds these events of a group; nil means all of its events.
 func (a *All) note(group int, events []uint32) {
-	var all uint32
+	var all uint32 // the number of the group's events if all have changed, and otherwise 0
 	if events == nil {
 		all = a.count(group)
 	}

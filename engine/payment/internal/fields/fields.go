@@ -16,6 +16,8 @@ var errSyntax = errors.New("not valid JSON")
 // Members splits a JSON object into its members. Decoding into a struct would accept duplicate
 // fields, and names in another case.
 func Members(raw json.RawMessage) (map[string]json.RawMessage, error) {
+	// Each function of package scan takes an offset in text, and returns a later one. After a syntax error it returns
+	// scan.Malformed, which the following calls hand on, so that one check is enough.
 	text := string(raw)
 	at := scan.Space(text, 0)
 	if scan.ByteAt(text, at) != '{' {
