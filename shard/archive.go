@@ -19,154 +19,24 @@ import (
 // digest depends on what is archived, so each replica decides for itself what to evict.
 //
 // archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back.
-
-// archiveVersion is the snapshot version of the frames in an archive. A state with archived events needs at least this version,
-// because its feed has begun and some of its sales have an end time.
-const archiveVersion = 7
-
-// archivedEvent is what stays in memory of an archived event. It never changes.
-type archivedEvent struct {
-	eventSummary
-	head    frame.Stored // see inventory.Head
-	body    frame.Stored
-	holders frame.Stored // a frame.Index of its bookings' holders, see HolderHash; nil if it has no bookings
-}
-
-// eventSummary is what an archivedEvent says about its event.
-type eventSummary struct {
-	EventFacts
-	charts      unique.Handle[[2][32]byte] // the hashes of its chart and plan, interned because many events share them
-	digest      uint64
-	first, last uint64 // the lowest and highest feed position of its bookings; 0 if it has none
-	cancelled   uint32 // how many of its bookings are cancelled
-	linked      bool   // whether it has multi-event bookings; see frame.Linked
-}
-
-func summarize(e *inventory.Event) eventSummary {
-	a := eventSummary{EventFacts: factsOf(e), charts: unique.Make(chartsOf(e)), digest: e.Digest(), cancelled: countCancelled(e), linked: e.IsLinked()}
-	for n := uint32(1); n <= e.Bookings(); n++ {
-		seq := e.Booking(n).Seq
-		a.last = max(a.last, seq)
-		if a.first == 0 || seq < a.first {
-			a.first = seq
-		}
-	}
-	return a
-}
-
-func countCancelled(e *inventory.Event) (count uint32) {
-	for n := uint32(1); n <= e.Bookings(); n++ {
-		if e.Booking(n).State == inventory.BookingCancelled {
-			count++
-		}
-	}
-	return count
-}
-
-// HolderHash returns the hash of a holder in the result of HolderIndex. It is in snapshots, and never changes.
-func HolderHash(holder []byte) uint32 { return uint32(frame.MixBytes(0, holder)) }
-
-// indexHolders builds the index that finds an event's bookings by the hash of their holder.
-func indexHolders(e *inventory.Event) frame.Index {
-	hashes := make([]uint32, e.Bookings())
-	for n := range e.Bookings() {
-		hashes[n] = HolderHash(e.BookingHolder(n + 1))
-	}
-	return frame.NewIndex(hashes)
-}
-
-// HolderIndex returns the frame.Index of the holders of an archived event's bookings; nil if it has no bookings.
-func (s *State) HolderIndex(no uint32) frame.Stored { return s.archive.get(no).holders }
-
-// EventFacts are the properties of an event that stay in memory even while the event is archived.
-type EventFacts struct {
-	ID        string
-	Epoch     [16]byte
-	Version   uint64
-	OffsaleAt int64 // unix ms; 0 if its sale has no end
-	Deleted   bool
-}
-
-func factsOf(e *inventory.Event) EventFacts {
-	return EventFacts{e.ID(), e.Epoch(), e.Version(), e.OffsaleAt(), e.Deleted()}
-}
-
-func chartsOf(e *inventory.Event) [2][32]byte { return [2][32]byte{e.Chart(), e.PlanSum()} }
-
-// ChartsOf returns the sums of the chart and the plan of event no, which must exist, without reading the archive.
-func (s *State) ChartsOf(no uint32) [2][32]byte {
-	if a := s.archive.get(no); a != nil {
-		return a.charts.Value()
-	}
-	return chartsOf(s.events[no])
-}
-
-// Facts returns what is known of event no, which must exist, without reading the archive.
-func (s *State) Facts(no uint32) EventFacts {
-	if a := s.archive.get(no); a != nil {
-		return a.EventFacts
-	}
-	return factsOf(s.events[no])
-}
-
-// DigestOf returns the digest of event no, which must exist, without reading the archive.
-func (s *State) DigestOf(no uint32) uint64 {
-	if a := s.archive.get(no); a != nil {
-		return a.digest
-	}
-	return s.events[no].Digest()
-}
-
-// CancelledBookings counts the cancelled bookings of event no, which must exist, without reading the archive.
-func (s *State) CancelledBookings(no uint32) uint32 {
-	if a := s.archive.get(no); a != nil {
-		return a.cancelled
-	}
-	return countCancelled(s.events[no])
-}
-
-// Head returns the settings and totals of event no, which must exist. For an archived event, it reads about a kilobyte.
-func (s *State) Head(no uint32) inventory.Head {
-	if e := s.events[no]; e != nil {
-		return e
-	}
-	return s.loadHead(no)
-}
-
-// Meta returns the metadata of event no, which must exist. It reads only the event's head.
-func (s *State) Meta(no uint32) []byte { return s.Head(no).Meta() }
-
-// Archived reports whether event no is archived. Then its sale is over, it has no holds, and nothing is scheduled for
-// it.
-func (s *State) Archived(no uint32) bool { return s.archive.get(no) != nil }
-
-// CountArchived returns how many events are archived.
-func (s *State) CountArchived() int { return s.archive.count }
-
-// ArchivedEvents returns the numbers of all archived events.
-func (s *State) ArchivedEvents() []uint32 {
-	list := make([]uint32, 0, s.archive.count)
-	for no, a := range s.archive.events {
-		if a != nil {
-			list = append(list, uint32(no))
-		}
-	}
-	return list
-}
+//
+// Events are known by their number in the group, no. A digest is the hash by which replicas compare their states. The feed lists a
+// group's bookings in the order of their last change.
 
 // archive keeps track of a state's evicted events.
 type archive struct {
-	to     frame.Archive
+	to     frame.Archive    // stores the blocks; nil if all events stay in memory
 	events []*archivedEvent // by event number, and nil for an event in memory; it may be shorter than State.events
-	count  int
-	last   uint64 // no archived booking has a later position in the feed
+	count  int              // how many events are archived
+	last   uint64           // no archived booking has a later position in the feed
 
-	watched map[uint32]struct{} // events for which WatchFreed was called, archived or not
+	watched map[uint32]struct{} // the events that report when seats come back on sale, archived or not
 
 	changes  uint64 // counts the events that were evicted or reloaded
-	reloaded uint64 // see ReloadedBookings
+	reloaded uint64 // counts the bookings of the reloaded events
 }
 
+// get returns what stays in memory of event no, or nil if the event is not archived.
 func (a *archive) get(no uint32) *archivedEvent {
 	if int(no) < len(a.events) {
 		return a.events[no]
@@ -187,13 +57,84 @@ func (s *State) at(no uint32) *inventory.Event {
 	return s.load(no)
 }
 
-// load returns archived event no for reading.
+// load returns archived event no for reading. The event stays archived, and the result may come from a cache.
 func (s *State) load(no uint32) *inventory.Event {
 	from := s.archive.get(no)
 	return frame.Parsed(from.body, from.ID, s.parser(no, from))
 }
 
-// loadHead returns the result of inventory.ReadHead for archived event no. The caller owns it.
+// reload brings an archived event back into memory, for a command that changes it.
+func (s *State) reload(no uint32) *inventory.Event {
+	e := s.load(no)
+	s.events[no] = e
+	e.WatchHolds(s.holdEnded)
+	e.WatchBookings(s.bookingAmended)
+	if _, ok := s.archive.watched[no]; ok {
+		e.WatchFreed(&s.freed)
+	}
+
+	// Take the event out of the archive's list, which a snapshot may still read, and put its bookings back into the feed's index.
+	s.archive.events = slices.Clone(s.archive.events)
+	s.archive.events[no] = nil
+	s.archive.count--
+	s.archive.changes++
+	s.archive.reloaded += uint64(e.Bookings())
+	s.feed.insertPositions(e)
+	return e
+}
+
+// archiveVersion is the snapshot version of the frames in an archive. A state with archived events needs at least this version,
+// because its feed has begun and some of its sales have an end time.
+const archiveVersion = 7
+
+// archivedEvent is what stays in memory of an archived event. It never changes.
+type archivedEvent struct {
+	eventSummary
+	head    frame.Stored // the event's settings and totals
+	body    frame.Stored // the rest of the event
+	holders frame.Stored // a frame.Index that finds bookings by the HolderHash of their holder; nil without bookings
+}
+
+// eventSummary is what an archivedEvent says about its event.
+type eventSummary struct {
+	EventFacts
+	charts      unique.Handle[[2][32]byte] // the checksums of its chart and seating plan, interned because many events share them
+	digest      uint64                     // the event's digest, against which it is verified when it is loaded
+	first, last uint64                     // the lowest and highest feed position of its bookings; 0 if it has none
+	cancelled   uint32                     // how many of its bookings are cancelled
+	linked      bool                       // whether it has multi-event bookings
+}
+
+// summarize computes the summary of an event that is in memory.
+func summarize(e *inventory.Event) eventSummary {
+	summary := eventSummary{
+		EventFacts: factsOf(e),
+		charts:     unique.Make(chartsOf(e)),
+		digest:     e.Digest(),
+		cancelled:  countCancelled(e),
+		linked:     e.IsLinked(),
+	}
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		seq := e.Booking(n).Seq
+		summary.last = max(summary.last, seq)
+		if summary.first == 0 || seq < summary.first {
+			summary.first = seq
+		}
+	}
+	return summary
+}
+
+func countCancelled(e *inventory.Event) (count uint32) {
+	for n := uint32(1); n <= e.Bookings(); n++ {
+		if e.Booking(n).State == inventory.BookingCancelled {
+			count++
+		}
+	}
+	return count
+}
+
+// loadHead parses only the head of archived event no, and returns an event that has just its settings and totals. The caller owns
+// it. loadHead panics if the archive cannot be read.
 func (s *State) loadHead(no uint32) *inventory.Event {
 	from := s.archive.get(no)
 	f := archiveReader(bytes.NewReader(frame.Load(from.head, from.ID)))
@@ -203,16 +144,14 @@ func (s *State) loadHead(no uint32) *inventory.Event {
 	return head
 }
 
-// Loader returns the loader of event no; nil if the event is in memory. Read-only.
+// Loader returns a function that parses event no into the archive's cache, so that the caller can do this slow work without the
+// state's lock. It returns nil if the event is in memory. Read-only.
 func (s *State) Loader(no uint32) frame.Loader {
 	if from := s.archive.get(no); from != nil {
 		return frame.NewLoader(from.body, s.parser(no, from))
 	}
 	return nil
 }
-
-// IsLinked reports whether event no is archived, and has multi-event bookings.
-func (s *State) IsLinked(no uint32) bool { return s.Archived(no) && s.archive.get(no).linked }
 
 // parser returns the function that parses the body of an archived event. That function does not read the state.
 func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.Event, error) {
@@ -222,12 +161,17 @@ func (s *State) parser(no uint32, from *archivedEvent) func([]byte) (*inventory.
 		if err != nil {
 			return nil, err
 		}
+
+		// The event's frames are the first frame of the head, followed by the body.
 		f := archiveReader(io.MultiReader(bytes.NewReader(frame.First(head)), bytes.NewReader(body)))
 		if f.Read() != inventory.FrameEvent {
 			f.Fail("it does not begin with an event")
 		}
-		// Generation 0 is below that of any state, so that a command copies what it changes.
-		e, _ := inventory.Read(f, no, 0, plan)
+
+		// Readers share the parsed event. A command copies data of an older copy-on-write generation before it writes, so the event
+		// gets a generation below that of any state.
+		const oldestGeneration = 0
+		e, _ := inventory.Read(f, no, oldestGeneration, plan)
 		from.wantDigest(f, e)
 		return e, f.Err
 	}
@@ -252,28 +196,11 @@ func (a *archivedEvent) wantDigest(f *frame.Reader, e *inventory.Event) {
 	}
 }
 
-// reload brings an archived event back into memory, for a command that changes it.
-func (s *State) reload(no uint32) *inventory.Event {
-	e := s.load(no)
-	s.events[no] = e
-	e.WatchHolds(s.holdEnded)
-	e.WatchBookings(s.bookingAmended)
-	if _, ok := s.archive.watched[no]; ok {
-		e.WatchFreed(&s.freed)
-	}
-	s.archive.events = slices.Clone(s.archive.events) // a Frozen may still read them
-	s.archive.events[no] = nil
-	s.archive.count--
-	s.archive.changes++
-	s.archive.reloaded += uint64(e.Bookings())
-	s.feed.insertPositions(e)
-	return e
-}
-
 // ReloadedBookings counts the bookings that commands have brought back from the archive, on this replica.
 func (s *State) ReloadedBookings() uint64 { return s.archive.reloaded }
 
-// changeHead changes the head of archived event no. No Frozen may share s.archive.events.
+// changeHead applies change to the head of archived event no, and stores the new head; in memory, if the archive fails. The caller
+// must have copied s.archive.events, which a snapshot may be reading.
 func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
 	head := s.loadHead(no)
 	change(head)

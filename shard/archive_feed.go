@@ -11,7 +11,8 @@ import (
 )
 
 // The feed lists a group's bookings in the order of their last change, and seq is a position in that list. The feed's own index,
-// feed.order, covers only the bookings in memory. This file finds the changes of archived events, which must be parsed from disk.
+// feed.order, covers only the bookings in memory. This file finds the changes of archived events, which have been evicted
+// to disk and must be parsed.
 
 // LastArchivedChange returns the highest feed position of an archived event's bookings, without reading the archive. ok is false
 // if the event is in memory. Read-only.
@@ -26,29 +27,29 @@ func (s *State) LastArchivedChange(no uint32) (seq uint64, ok bool) {
 // group's lock: call Prepare under the lock, Load without the lock if Prepare returns false, and then Prepare again. The zero value
 // is ready.
 type PastChanges struct {
-	page    pastPage
-	sources []pastSource // for Load
-	found   []inventory.FeedEntry
-	err     *frame.ArchiveError
+	page    pastPage              // the page that the other fields are for
+	sources []pastSource          // the events that are still to be parsed
+	found   []inventory.FeedEntry // the changes that were collected, in the order of the feed
+	err     *frame.ArchiveError   // set if an event could not be read
 }
 
 // pastPage identifies a page of the feed, and the state of the archive for which the page was collected.
 type pastPage struct {
 	state   *Writes // identifies the State: a restored state has another pointer
-	changes uint64  // archive.changes
-	seq     uint64
-	limit   int
+	changes uint64  // how many events had been evicted or reloaded
+	seq     uint64  // the page begins after this position
+	limit   int     // the most changes on the page
 }
 
 // pastSource is an archived event that may have changes for the page.
 type pastSource struct {
-	*archivedEvent
-	no    uint32
-	parse func([]byte) (*inventory.Event, error)
+	*archivedEvent        // first and last are the lowest and highest position of its bookings
+	no             uint32 // the event's number
+	parse          func([]byte) (*inventory.Event, error)
 }
 
-// Prepare reports whether p holds the changes that State.FeedWith needs for these arguments. If not, it lists the events for Load to
-// parse. events must be the same set in all calls, but the set may grow.
+// Prepare reports whether p holds the archived changes for a page of the feed: up to limit changes of these events after seq. If
+// not, it lists the events for Load to parse. All calls must pass the same set of events, to which events may have been added.
 func (p *PastChanges) Prepare(s *State, events EventSet, seq uint64, limit int) (ready bool) {
 	if page := (pastPage{s.writes, s.archive.changes, seq, limit}); p.page != page {
 		*p = PastChanges{page: page, sources: s.pastSources(events, seq, limit)}
@@ -73,7 +74,8 @@ func (s *State) pastSources(events EventSet, seq uint64, limit int) (list []past
 func (p *PastChanges) Load() {
 	p.collect(func(from pastSource) (any, error) {
 		parse := func(data []byte) (any, error) { return from.parse(data) }
-		defer from.body.Pin(parse)()
+		release := from.body.Pin(parse) // parses the event, and keeps it cached for Parsed
+		defer release()
 		return from.body.Parsed(parse)
 	})
 }
@@ -87,7 +89,7 @@ func (p *PastChanges) collect(load func(pastSource) (any, error)) {
 	// Visit the events in the order of their earliest change, so that the rest can be skipped once the page is full.
 	slices.SortFunc(sources, func(x, y pastSource) int { return cmp.Compare(x.first, y.first) })
 	for _, from := range sources {
-		before := uint64(math.MaxUint64)
+		before := uint64(math.MaxUint64) // only changes before this position can still get on the page
 		if len(p.found) == limit {
 			before = p.found[limit-1].Seq
 		}
@@ -124,7 +126,7 @@ func (p *PastChanges) entries(s *State, events EventSet, seq uint64, limit int) 
 	return p.found
 }
 
-// insertPositions adds the bookings of an event that comes back from the archive to the order.
+// insertPositions adds the bookings of an event that comes back from the archive to f.order, which stays sorted.
 func (f *feed) insertPositions(e *inventory.Event) {
 	positions := make([]feedPosition, e.Bookings())
 	for n := range e.Bookings() {
@@ -132,7 +134,8 @@ func (f *feed) insertPositions(e *inventory.Event) {
 	}
 	slices.SortFunc(positions, func(x, y feedPosition) int { return cmp.Compare(x.seq, y.seq) })
 
-	// Merge from the end, so that each position moves only once.
+	// Merge from the end, so that each position moves only once. f.order[:unmoved] are the old positions that have not moved yet.
+	// Those later than the new position p move right by i+1, which leaves room for p and for the i new positions before it.
 	unmoved := len(f.order)
 	f.order = append(f.order, positions...)
 	for i, p := range slices.Backward(positions) {

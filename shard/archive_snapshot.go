@@ -12,6 +12,10 @@ import (
 // This file writes evicted events to snapshots, and reads them back. From cluster version HistoryVersion on, a snapshot holds an
 // evicted event as a summary and the compressed blocks of the archive, so writing and restoring only copy bytes. The contents of the
 // blocks are verified by State.Check.
+//
+// An evicted, or "archived", event has three blocks: a head with its settings and totals, a body with the rest, and an index of its
+// bookings by holder. A snapshot is a sequence of records called frames, and is written from a Frozen, the state at one moment. A
+// frame.Reader or frame.Writer keeps its first error in Err, and a function that returns a frame's kind returns 0 when it fails.
 
 // historyAge is how long after the end of its sale an event is written as blocks even though it is in memory, in ms. It equals the
 // default age for eviction, so a node with the default can copy the history from a node that evicts later or never.
@@ -43,10 +47,10 @@ func (z *Frozen) writeEvent(f *frame.Writer, no int) {
 		z.archived[no].writeBlocks(f)
 	case e == nil:
 		z.archived[no].writeFrames(f)
-	case z.inBlocks(e):
-		l := Eviction{was: e}
-		_ = l.Store(z.archive.InMemory()) // that archive never fails
-		l.into.writeBlocks(f)
+	case z.inBlocks(e): // an old event in memory, whose blocks are built just for the snapshot
+		eviction := Eviction{was: e}
+		_ = eviction.Store(z.archive.InMemory()) // that archive never fails
+		eviction.into.writeBlocks(f)
 	default:
 		e.Write(f)
 	}
@@ -60,6 +64,7 @@ func (a *archivedEvent) writeFrames(f *frame.Writer) {
 	frame.CopyFrames(f, a.body, a.ID)
 }
 
+// writeBlocks writes the summary of an archived event, and copies its three blocks.
 func (a *archivedEvent) writeBlocks(f *frame.Writer) {
 	f.Begin(frameEvicted)
 	f.Str(fields.Append(nil, &storedSummary{a.eventSummary, a.charts.Value()}))
@@ -72,7 +77,7 @@ func (a *archivedEvent) writeBlocks(f *frame.Writer) {
 // storedSummary is an eventSummary in a snapshot.
 type storedSummary struct {
 	eventSummary
-	sums [2][32]byte // the value of charts
+	sums [2][32]byte // the checksums of the event's chart and seating plan, which eventSummary.charts interns
 }
 
 // Fields lists the fields of the summary.
@@ -91,8 +96,8 @@ func (a *storedSummary) Fields(f *fields.Fields) {
 	f.Bool(&a.linked)
 }
 
-// readEvicted reads what writeBlocks has written, whose first frame has already been read. It returns the kind of the next frame.
-// The event is parsed only if its sale has ended after endedBefore, because this replica then keeps it in memory.
+// readEvicted restores an event that is stored as blocks. The frame with its summary is the reader's current frame. It returns the
+// kind of the next frame. If the event's sale ended after endedBefore, this replica keeps the event in memory, and so parses it.
 func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	a := &archivedEvent{eventSummary: s.readSummary(f)}
 	if f.Err != nil {
@@ -113,7 +118,8 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 		return 0
 	}
 
-	// Register the event. A deleted event must be parsed too: its tombstone is indexed by its secret, which the summary lacks.
+	// Register the event. A deleted event must be parsed even if it stays archived, because it is indexed by its secret, which the
+	// summary lacks.
 	if !staysArchived || a.Deleted {
 		e, err := s.parse(a)
 		if err != nil {
@@ -133,27 +139,31 @@ func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 
 // readSummary reads and validates the summary of an evicted event, and decodes the event's seating plan.
 func (s *State) readSummary(f *frame.Reader) eventSummary {
-	var a storedSummary
-	if err := fields.Read(f.Str(maxFrame), &a); err != nil {
+	var stored storedSummary
+	if err := fields.Read(f.Str(maxFrame), &stored); err != nil {
 		f.Fail("the summary of an evicted event: %v", err)
 	}
 	f.Done()
-	if a.ID == "" || a.OffsaleAt <= 0 || a.OffsaleAt > s.now || a.first > a.last {
-		f.Fail("the summary of an evicted event is %+v", a.eventSummary)
+	if stored.ID == "" || stored.OffsaleAt <= 0 || stored.OffsaleAt > s.now || stored.first > stored.last {
+		f.Fail("the summary of an evicted event is %+v", stored.eventSummary)
 	}
 	if s.archive.to == nil {
-		f.Fail("event %s is evicted, but there is no archive", a.ID)
+		f.Fail("event %s is evicted, but there is no archive", stored.ID)
 	}
-	if chart := s.Charts.Get(a.sums[0]); !a.Deleted && (chart == nil || !chart.Complete()) {
-		f.Fail("event %s: its chart is missing", a.ID)
+
+	// The chart, and the seating plan if the event has one, must have been restored before the event.
+	chartSum := stored.sums[0]
+	planSum := stored.sums[1]
+	if chart := s.Charts.Get(chartSum); !stored.Deleted && (chart == nil || !chart.Complete()) {
+		f.Fail("event %s: its chart is missing", stored.ID)
 	}
-	if a.sums[1] != [32]byte{} {
-		if _, err := s.plan(a.sums[1]); err != nil {
-			f.Fail("event %s: its plan: %v", a.ID, err)
+	if planSum != [32]byte{} {
+		if _, err := s.plan(planSum); err != nil {
+			f.Fail("event %s: its plan: %v", stored.ID, err)
 		}
 	}
-	a.charts = unique.Make(a.sums)
-	return a.eventSummary
+	stored.charts = unique.Make(stored.sums)
+	return stored.eventSummary
 }
 
 // parse decodes an archived event as the state's next event, bypassing the archive's cache.

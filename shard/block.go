@@ -11,6 +11,13 @@ import (
 
 // This file defines the commands that take seats off general sale. Blocked seats are sold to nobody. Allotted seats belong to a
 // channel, and are sold only to buyers who know the channel's key, as in a presale.
+//
+// A standing area has no seats, only a number of places. An area code packs an area and a number of its places into one uint32, and
+// a lot is the places of an area that are blocked or allotted together. The field Key of a command is its idempotency key, and has
+// nothing to do with a channel's key. The Fields method of a command both encodes and decodes it.
+
+// noChannel is the channel name that stands for no channel.
+const noChannel = ""
 
 // Block takes seats off sale, or with Unblock puts them back on sale: all of them or none.
 type Block struct {
@@ -53,6 +60,8 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 			return
 		}
 	}
+
+	// Change the seats, which expired holds may still occupy, and remember the result for retries.
 	e = s.own(c.Event)
 	s.endExpiredOn(e, now, c.Seats)
 	if c.Unblock {
@@ -72,7 +81,7 @@ func (s *State) refuseOffSale(now int64, e *inventory.Event, seats []uint32, out
 		return nil
 	}
 	e = s.endAllExpired(now, e)
-	return e.RefusePromised(now, nil, e.GeneralAmong(seats, ""), &out.Outcome)
+	return e.RefusePromised(now, nil, e.GeneralAmong(seats, noChannel), &out.Outcome)
 }
 
 // Allot gives seats to a channel: all of them or none. It creates the channel if there is none with this
@@ -117,6 +126,8 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 	if out.Err = s.refuseOffSale(now, e, c.Seats, out); out.Err != nil {
 		return
 	}
+
+	// Change the seats, which expired holds may still occupy, and remember the result for retries.
 	e = s.own(c.Event)
 	s.endExpiredOn(e, now, c.Seats)
 	out.Count = e.Allot(c.Seats, c.Name, c.Hash, c.Reason)
@@ -128,7 +139,7 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 type Restrict struct {
 	Event   uint32
 	Seats   []uint32 // strictly ascending, at most MaxBlockSeats
-	Places  []uint32 // area codes, ascending; there are seats or places
+	Places  []uint32 // area codes, ascending; Seats and Places must not both be empty
 	Unblock bool
 	// Label holds the channel that gets the seats and places (if any), the reason, and the end time. With Unblock, it only selects
 	// the places to release: see [inventory.Lots.Release].
@@ -193,7 +204,7 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 		out.Count = e.Unblock(c.Seats) + e.ReleasePlaces(c.Places, c.Label)
 		e.NoteFreed()
 	} else {
-		if c.Label.Channel == "" {
+		if c.Label.Channel == noChannel {
 			out.Count = e.Block(c.Seats, []byte(c.Label.Reason))
 		} else {
 			out.Count = e.Allot(c.Seats, []byte(c.Label.Channel), hash, []byte(c.Label.Reason))
@@ -207,7 +218,7 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 
 // refuse returns the reason why the command cannot be applied, or nil. hash is the hash of the key that the channel would have.
 func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Result) error {
-	allots := !c.Unblock && c.Label.Channel != ""
+	allots := !c.Unblock && c.Label.Channel != noChannel
 	isEmpty := len(c.Seats)+len(c.Places) == 0
 	endHasPassed := !c.Unblock && c.Label.Until != 0 && c.Label.Until <= now
 	switch {
@@ -233,7 +244,8 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 	if c.Unblock || c.Override {
 		return nil
 	}
-	return e.RefusePromised(now, nil, e.GeneralAmong(c.Seats, "")+e.GeneralAmong(c.Places, ""), &out.Outcome)
+	leaving := e.GeneralAmong(c.Seats, noChannel) + e.GeneralAmong(c.Places, noChannel)
+	return e.RefusePromised(now, nil, leaving, &out.Outcome)
 }
 
 // Preview sets out as applying the command would, and reports whether the command would change anything, even just a reason.
@@ -250,10 +262,14 @@ func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes 
 
 	// Count the seats that would leave general sale or return to it, and look for labels that would change.
 	for _, seat := range c.Seats {
-		if (e.Status(seat) == inventory.Blocked) == c.Unblock {
+		isBlocked := e.Status(seat) == inventory.Blocked
+		if c.Unblock && isBlocked || !c.Unblock && !isBlocked {
 			out.Count++
 		}
-		changes = changes || !c.Unblock && c.Label != inventory.Label{Channel: e.KeptFor(seat), Reason: e.Reason(seat), Until: e.Until(seat)}
+		if !changes && !c.Unblock {
+			current := inventory.Label{Channel: e.KeptFor(seat), Reason: e.Reason(seat), Until: e.Until(seat)}
+			changes = c.Label != current
+		}
 	}
 
 	// Count the places likewise. Unblocking releases no more than the free places of the channel's lots in the area.

@@ -8,8 +8,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file creates, cancels and lists bookings. A bundle is a reservation over several events, with one hold or booking record in
-// each; callers see only its first record. Sales that involve a payment provider go through Pay and Settle instead of Book.
+// This file defines the commands that turn a hold into a booking, and that cancel a booking. Sales that involve a payment provider
+// go through Pay and Settle instead of Book, and have a checkout, the record of their payment.
+//
+// A bundle is a reservation over several events, with one hold or booking record in each; callers see only its first record. The
+// feed is the list of changed bookings that webhooks read. The Fields method of a command both encodes and decodes it.
 
 // Book sells a hold's seats to its holder.
 type Book struct {
@@ -20,7 +23,7 @@ type Book struct {
 	Currency [3]byte // zero if there is no amount
 	Payment  []byte  // the payment provider's id, ≤ MaxPaymentLen bytes
 	// Parts lists the price of each hold of a bundle, in the bundle's order. The first hold always costs Amount, and a hold without
-	// an element is free. Book ignores surplus elements. Pay, the only command with which the engine sells, does not.
+	// an element is free. Book ignores surplus elements, whereas Pay, with which the engine sells, rejects them.
 	Parts []int64
 	Key   inventory.Key
 }
@@ -51,25 +54,6 @@ func (c *Book) Fields(f *fields.Fields) {
 		fields.FixedList(f, fields.Len8, &c.Parts, math.MaxUint8, fields.Fixed64)
 		f.Limit(len(c.Parts) <= MaxItems)
 	}
-	keyField(f, &c.Key)
-}
-
-// Cancel cancels a booking: its seats become available again.
-type Cancel struct {
-	Event   uint32
-	Booking uint32
-	Key     inventory.Key
-}
-
-var opCancel = opcode.Define[Cancel](opcode.Op{Number: 5, Since: 1})
-
-func (*Cancel) Op() *opcode.Op                         { return opCancel }
-func (c *Cancel) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
-func (c *Cancel) Reset()                               { *c = Cancel{} }
-
-func (c *Cancel) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Event)
-	fields.Fixed32(f, &c.Booking)
 	keyField(f, &c.Key)
 }
 
@@ -114,6 +98,7 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
+// sale returns what the booking's record stores about its payment.
 func (c *Book) sale() *inventory.Sale {
 	return &inventory.Sale{Amount: c.Amount, Currency: c.Currency, Payment: c.Payment}
 }
@@ -125,6 +110,25 @@ func (c *Book) valid() bool {
 		}
 	}
 	return len(c.Payment) <= inventory.MaxPaymentLen && c.Amount >= 0 && len(c.Parts) <= MaxAmounts
+}
+
+// Cancel cancels a booking: its seats become available again.
+type Cancel struct {
+	Event   uint32
+	Booking uint32
+	Key     inventory.Key
+}
+
+var opCancel = opcode.Define[Cancel](opcode.Op{Number: 5, Since: 1})
+
+func (*Cancel) Op() *opcode.Op                         { return opCancel }
+func (c *Cancel) RequestKey() (uint32, *inventory.Key) { return c.Event, &c.Key }
+func (c *Cancel) Reset()                               { *c = Cancel{} }
+
+func (c *Cancel) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Event)
+	fields.Fixed32(f, &c.Booking)
+	keyField(f, &c.Key)
 }
 
 // apply frees the booking's seats. It is idempotent. If the booking was paid through a checkout, the money is refunded too.
@@ -154,7 +158,8 @@ func (s *State) cancelWithBundle(now int64, e *inventory.Event, n uint32, kind i
 	s.cancelRest(now, bundle, kind)
 }
 
-// cancelBooking frees the seats of a booking, unless it is already cancelled.
+// cancelBooking cancels booking record n, unless it is already cancelled. It frees the seats, publishes the change in the feed as
+// kind, and cancels the extra payments that were made for changes of the booking.
 func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inventory.ChangeKind) {
 	if e.Booking(n).State != inventory.BookingBooked {
 		return
@@ -166,88 +171,4 @@ func (s *State) cancelBooking(now int64, e *inventory.Event, n uint32, kind inve
 	})
 	s.office.BookingChanged(e.No(), n)
 	s.cancelExtraPayments(now, e.No(), n)
-}
-
-// BookingScan is a scan of an event's bookings in the order of their numbers, in bounded steps.
-type BookingScan struct {
-	Event  uint32
-	After  uint32                 // start after this number; ScanBookings sets it to the last number it scanned
-	Holder string                 // empty for any holder
-	State  inventory.BookingState // 0 for any state
-	Parts  bool                   // also return the booking records of a bundle that callers do not otherwise see
-	Look   int                    // the largest number of bookings to scan; ScanBookings counts it down
-	Most   int                    // how many bookings to return, at most
-}
-
-// ScanBookings appends the numbers of the matching bookings. The scan is complete once After equals the
-// event's Bookings().
-func (s *State) ScanBookings(c *BookingScan, buf []uint32) []uint32 {
-	e := s.Event(c.Event)
-	if e == nil {
-		return buf
-	}
-	for found := 0; c.After < e.Bookings() && c.Look > 0 && found < c.Most; c.Look-- {
-		c.After++
-		wrongState := c.State != 0 && e.Booking(c.After).State != c.State
-		if wrongState || c.Holder != "" && string(e.BookingHolder(c.After)) != c.Holder {
-			continue
-		}
-		if c.Parts && s.PaidFor(c.Event, c.After) == 0 || s.bookingIsShown(e, c.After) {
-			buf = append(buf, c.After)
-			found++
-		}
-	}
-	return buf
-}
-
-// BookingIsShown reports whether a booking is shown to callers: it is not an extra payment, and is either outside a
-// bundle or the first of its bundle in the home group.
-func (s *State) BookingIsShown(event, n uint32) bool {
-	e := s.Event(event)
-	return e != nil && n > 0 && n <= e.Bookings() && s.bookingIsShown(e, n)
-}
-
-// Import is a booking that another system has made.
-type Import struct {
-	Seats  []uint32 // seats and area codes, ascending
-	Holder []byte   // 1…MaxHolderLen
-	Sale   inventory.Sale
-
-	Override bool // take the seats even if a waiting room has promised them to admitted buyers
-}
-
-// Valid reports whether everything but the seats is within its limits.
-func (c *Import) Valid() bool {
-	return len(c.Holder) > 0 && len(c.Holder) <= inventory.MaxHolderLen &&
-		c.Sale.Amount >= 0 && len(c.Sale.Payment) <= inventory.MaxPaymentLen
-}
-
-// Import books seats that another system has sold, and returns the booking's number. It ignores the event's rules and times of sale,
-// because the sale has already happened. If the seats are not free, the error is ErrSeatsUnavailable, and out.Conflicts lists them.
-func (s *State) Import(now int64, event uint32, c *Import, out *Result) (uint32, error) {
-	e := s.at(event)
-	if e.Guarantees(now) {
-		e = s.endAllExpired(now, e)
-	}
-	t := inventory.Terms{TTL: inventory.MinTTL, Holder: c.Holder, Channel: e.ChannelIn(c.Seats), Override: c.Override}
-	if err := e.RefuseSold(now, c.Seats, &t, &out.Outcome); err != nil {
-		return 0, err
-	}
-
-	// Every booking needs a hold, so grant a hold and sell it at once.
-	s.beginFeed()
-	e = s.own(event)
-	s.endExpiredOn(e, now, c.Seats)
-	var granted inventory.Outcome
-	e.Grant(now, c.Seats, &t, 0, &granted)
-	n := s.sell(now, e, granted.Number, &c.Sale)
-	s.noteChange(now, e, n, inventory.ChangeImported, func(b *inventory.Booking) { b.Money = inventory.MoneyElsewhere })
-	return n, nil
-}
-
-// RefuseImport returns why Import would refuse a booking, or nil. Read-only.
-func (s *State) RefuseImport(now int64, event uint32, c *Import, out *Result) error {
-	e := s.Event(event)
-	t := inventory.Terms{Holder: c.Holder, Channel: e.ChannelIn(c.Seats), Override: c.Override}
-	return e.RefuseSold(now, c.Seats, &t, &out.Outcome)
 }

@@ -12,6 +12,12 @@ import (
 //
 // Every other group with a part stores a bundle record too, which names the home. The holds there neither expire nor end until the
 // home group says so. This file defines the stored record and its indexes; bundle_decide.go has the protocol between the groups.
+//
+// In a bundle, the group number 0 always means this group. Fields marked "derived" are not in snapshots, and are rebuilt on
+// restore.
+
+// noBundle stands for a bundle's number where a hold belongs to no bundle. Bundles are numbered from 1.
+const noBundle = 0
 
 // BundleState is the state of a bundle.
 type BundleState uint8
@@ -28,8 +34,8 @@ const (
 // Part is one hold of a bundle.
 type Part struct {
 	Group   uint16   // the Raft group of the event; 0 for this group
-	End     NightEnd // why the night has ended; only in a split bundle
-	Event   uint32   // in its group
+	End     NightEnd // only in a split bundle: why the booking no longer has tickets for this event
+	Event   uint32   // the event's number in its group
 	Hold    uint32
 	Booking uint32 // set once booked, for parts of this group
 	Amount  int64  // set once booked
@@ -44,29 +50,29 @@ type BundleInfo struct {
 	Parts   []Part   // in the home group: all parts, the home's own first; elsewhere: this group's parts
 	Pending []uint16 // groups that have not yet acknowledged the bundle's state
 	Since   int64    // unix ms, while the bundle is open. In the home group: when it may be aborted. Elsewhere: when it began
-	Split   Split    // set if the bundle is booked and its nights can be changed independently
+	Split   Split    // set if the bundle is booked and its parts can be changed independently
 }
 
-// bundle is the stored record; BundleInfo explains its fields. Its slices are replaced, never changed in place.
+// bundle is the stored record of a bundle. Its slices are replaced, never changed in place, because a snapshot may be reading them.
 type bundle struct {
-	state   BundleState
-	home    uint16
-	at      uint32
-	since   int64
-	endedAt int64
-	life    inventory.Life // see Decide.Life
-	split   Split
-	key     inventory.Key // in the home group, while the bundle is open
-	parts   []Part
-	pending []uint16 // groups that have not yet acknowledged the bundle's state
+	state   BundleState    // 0 in an unused record
+	home    uint16         // the group that decides; 0 for this group
+	at      uint32         // if another group decides: the bundle's number there
+	since   int64          // unix ms, while the bundle is open. In the home group: when it may be aborted. Elsewhere: when it began
+	endedAt int64          // unix ms; set in BundleEnded
+	life    inventory.Life // the shortest maximum lifetime of holds among the events of other groups
+	split   Split          // set if the bundle is booked and its parts can be changed independently
+	key     inventory.Key  // the request's idempotency key; kept only in the home group, while the bundle is open
+	parts   []Part         // in the home group: all parts, the home's own first; elsewhere: this group's parts
+	pending []uint16       // groups that have not yet acknowledged the bundle's state
 }
 
 // bundles stores the bundles of a group. Booked bundles are kept forever, like bookings.
 type bundles struct {
 	bundleTable
-	busy  map[uint32]struct{} // numbers of the bundles for which busy is true; derived
+	busy  map[uint32]struct{} // numbers of the bundles that are open or have groups to notify; derived
 	keys  map[[16]byte]uint32 // open bundles that this group decides, by the hash of their key; derived
-	index map[Txn]uint32      // numbers of the bundles that another group decides; derived
+	index map[Txn]uint32      // numbers of the bundles that another group decides, by their identity in that group; derived
 }
 
 type bundleTable = table.Table[bundle, *bundle]
@@ -88,6 +94,7 @@ func (s *State) putBundle(n uint32, r bundle) {
 	s.bundles.reindex(n, table.Put(&s.bundles.bundleTable, n, r, s.gen))
 }
 
+// reindex brings the indexes up to date with bundle n, whose record is r.
 func (b *bundles) reindex(n uint32, r *bundle) {
 	if r.busy() {
 		if b.busy == nil {
@@ -114,7 +121,8 @@ func (b *bundles) reindex(n uint32, r *bundle) {
 // busy reports whether the bundle is undecided, or some group has not yet been notified of its state.
 func (r *bundle) busy() bool { return r.state == BundleOpen || len(r.pending) > 0 }
 
-// Sum returns the contribution of bundle n to the state's digest. An unused record contributes 0.
+// Sum returns the contribution of bundle n to the state's digest, the hash by which replicas are compared. Small fields are packed
+// into one word before they are mixed in. An unused record contributes 0.
 func (r *bundle) Sum(n uint32) uint64 {
 	if r.state == 0 {
 		return 0
@@ -147,6 +155,7 @@ func (r *bundle) KeptUntil() int64 {
 	return r.endedAt + inventory.Retention
 }
 
+// unindex removes a bundle that is being forgotten from the index of bundles that other groups decide.
 func (b *bundles) unindex(_ uint32, r *bundle) { delete(b.index, Txn{r.home, r.at}) }
 
 // Bundle returns bundle n. It returns false if the bundle does not exist or was forgotten.
@@ -158,7 +167,8 @@ func (s *State) Bundle(n uint32) (BundleInfo, bool) {
 	return BundleInfo{Number: n, State: r.state, Home: r.home, At: r.at, Parts: r.parts, Pending: r.pending, Since: r.since, Split: r.split}, true
 }
 
-// JoinedBundle returns this group's part of a bundle that another group decides.
+// JoinedBundle returns this group's record of a bundle that another group decides. t names that group, and the bundle's number
+// there.
 func (s *State) JoinedBundle(t Txn) (BundleInfo, bool) { return s.Bundle(s.bundles.index[t]) }
 
 // BusyBundles appends the bundles that must be decided or reported to other groups, in no particular order. Read-only.
@@ -171,27 +181,30 @@ func (s *State) BusyBundles(buf []BundleInfo) []BundleInfo {
 	return buf
 }
 
-// markUndecided flags the conflicts in out whose seats are held by an open bundle, because these seats may be free again in a
-// moment. c is the claim whose items the conflicts refer to. If c is nil, all conflicts are in the event out.Event.
-func (s *State) markUndecided(c *Claim, out *Result) {
+// markUndecided flags the conflicts in out (the seats that a claim could not get) whose seats are held by an open bundle, because
+// these seats may be free again in a moment. Each conflict names an item of claim, and so an event. If claim is nil, all conflicts
+// are in the event out.Event.
+func (s *State) markUndecided(claim *Claim, out *Result) {
 	if s.bundles.Last == 0 {
 		return
 	}
 	for i := range out.Conflicts {
-		f := &out.Conflicts[i]
+		conflict := &out.Conflicts[i]
 		e := s.at(out.Event)
-		if c != nil {
-			e = s.at(c.Items[f.Item].Event)
+		if claim != nil {
+			e = s.at(claim.Items[conflict.Item].Event)
 		}
-		if _, _, isArea := inventory.SplitCode(f.Seat); isArea || f.Status != inventory.Held {
+
+		// The places of a standing area are only counted, so no single hold is in the way there.
+		if _, _, isArea := inventory.SplitCode(conflict.Seat); isArea || conflict.Status != inventory.Held {
 			continue
 		}
-		h, ok := e.Hold(e.Owner(f.Seat))
+		h, ok := e.Hold(e.Owner(conflict.Seat))
 		if !ok {
 			continue
 		}
 		if r := s.bundles.Get(h.Bundle()); r != nil && r.state == BundleOpen {
-			f.Undecided = true
+			conflict.Undecided = true
 		}
 	}
 }

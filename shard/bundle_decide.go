@@ -18,6 +18,9 @@ import (
 //  4. Resolve notifies the other groups of the result, and Ack records in the home group that they know it.
 //
 // A node that finds an old undecided bundle asks the home group with Decide.
+//
+// Until the decision, a bundle is "open" and its holds do not expire. In a bundle or a Txn, the group number 0 means this group.
+// The Fields method of each command both encodes and decodes it, and its apply method runs it on every replica.
 
 // Txn identifies a bundle across groups, by its home group (0: this group) and its number there. The zero Txn means none.
 type Txn struct {
@@ -27,7 +30,7 @@ type Txn struct {
 
 // Begin opens a bundle in its home group.
 type Begin struct {
-	Event  uint32   // the home event, which remembers the key
+	Event  uint32   // the reservation's first event, which remembers the idempotency key
 	Groups []uint16 // the other groups that take part, ascending
 	Wait   int64    // milliseconds after which the bundle may be aborted, 1…MaxTTL
 	Key    inventory.Key
@@ -46,7 +49,50 @@ func (c *Begin) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// Decide commits a bundle of this group, or gives it up. An earlier decision stays.
+// apply opens a bundle and returns its number. A retry with its key returns the same bundle, or that bundle's result.
+func (c *Begin) apply(s *State, now int64, out *Result) {
+	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	if !ok {
+		return
+	}
+	key := e.FollowLink(now, c.Key) // a retry may know the request under another key; this is the original key
+	if !c.valid() {
+		out.Err = inventory.ErrBadRequest
+		return
+	}
+
+	// A retry finds the bundle that the first attempt has opened.
+	if n := s.bundles.keys[key.Hash]; n != 0 {
+		out.Number = n
+		out.Bundle = BundleOpen
+		out.Replayed = true
+		if !s.bundles.Get(n).key.SameRequest(&key) {
+			out.Err = inventory.ErrIdempotencyMismatch
+			out.Number = 0
+		}
+		return
+	}
+
+	// Open the bundle. In the home group, since is the time from which the bundle may be aborted.
+	out.Number = s.newBundle(bundle{state: BundleOpen, since: now + c.Wait, key: key, pending: slices.Clone(c.Groups)})
+	out.Bundle = BundleOpen
+
+	// The record is kept even if its seats are refused, so it counts against the number of keys that one buyer may store.
+	if key.Buyer() != 0 {
+		s.own(c.Event).Charge(now, &key)
+	}
+}
+
+func (c *Begin) valid() bool {
+	for i, g := range c.Groups {
+		if g == 0 || g > MaxGroups || i > 0 && g <= c.Groups[i-1] {
+			return false
+		}
+	}
+	return c.Wait > 0 && c.Wait <= inventory.MaxTTL
+}
+
+// Decide commits an open bundle whose home is this group, or aborts it. It never changes an earlier decision.
 type Decide struct {
 	Bundle uint32
 	Commit bool
@@ -93,157 +139,6 @@ func partFields(f *fields.Fields, p *Part) {
 	fields.Fixed64(f, &p.Amount)
 }
 
-// Resolve sends the bundle's state in the home group to a participating group.
-type Resolve struct {
-	Txn      Txn
-	State    BundleState // BundleHeld, BundleEnded, BundleBooked or BundleCancelled
-	Expired  bool        // with BundleEnded: the holds expired
-	Currency [3]byte     // with BundleBooked, like the fields below
-	Payment  []byte
-	Parts    []Part // the amount of each hold
-}
-
-var opResolve = opcode.Define[Resolve](opcode.Op{Number: 15, Since: 1})
-
-func (*Resolve) Op() *opcode.Op { return opResolve }
-
-func (c *Resolve) Fields(f *fields.Fields) {
-	fields.Fixed16(f, &c.Txn.Home)
-	fields.Fixed32(f, &c.Txn.Bundle)
-	fields.Fixed8(f, &c.State)
-	f.Flags(&c.Expired)
-	f.Array(c.Currency[:])
-	fields.Blob(f, fields.Len8, &c.Payment, inventory.MaxPaymentLen)
-	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, partFields)
-}
-
-// Ack records in the home group that another group has received the bundle's state.
-type Ack struct {
-	Bundle uint32
-	Group  uint16
-	State  BundleState // the state that it received; if this is outdated, the group must be notified again
-}
-
-var opAck = opcode.Define[Ack](opcode.Op{Number: 16, Since: 1})
-
-func (*Ack) Op() *opcode.Op { return opAck }
-
-func (c *Ack) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Bundle)
-	fields.Fixed16(f, &c.Group)
-	fields.Fixed8(f, &c.State)
-}
-
-// apply opens a bundle and returns its number. A retry with its key returns the same bundle, or that bundle's result.
-func (c *Begin) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out)
-	if !ok {
-		return
-	}
-	key := e.FollowLink(now, c.Key)
-	if !c.valid() {
-		out.Err = inventory.ErrBadRequest
-		return
-	}
-
-	// A retry finds the bundle that the first attempt has opened.
-	if n := s.bundles.keys[key.Hash]; n != 0 {
-		out.Number = n
-		out.Bundle = BundleOpen
-		out.Replayed = true
-		if !s.bundles.Get(n).key.SameRequest(&key) {
-			out.Err = inventory.ErrIdempotencyMismatch
-			out.Number = 0
-		}
-		return
-	}
-	out.Number = s.newBundle(bundle{state: BundleOpen, since: now + c.Wait, key: key, pending: slices.Clone(c.Groups)})
-	out.Bundle = BundleOpen
-	if key.Buyer() != 0 { // the bundle is kept even if its seats are refused
-		s.own(c.Event).Charge(now, &key)
-	}
-}
-
-func (c *Begin) valid() bool {
-	for i, g := range c.Groups {
-		if g == 0 || g > MaxGroups || i > 0 && g <= c.Groups[i-1] {
-			return false
-		}
-	}
-	return c.Wait > 0 && c.Wait <= inventory.MaxTTL
-}
-
-// ReplayTxn reports whether a claim that belongs to a bundle needs no work, because it was already granted or comes too late. It
-// then writes the claim's result to out.
-func (s *State) ReplayTxn(c *Claim, out *Result) bool {
-	if c.Txn == (Txn{}) {
-		return false
-	}
-
-	// Find the bundle. Outside the home group, it does not exist until its claim is granted.
-	n := c.Txn.Bundle
-	if c.Txn.Home != 0 {
-		n = s.bundles.index[c.Txn]
-	}
-	r := s.bundles.Get(n)
-	switch {
-	case r == nil && c.Txn.Home != 0:
-		return false
-	case r == nil || r.home != c.Txn.Home:
-		out.Err = ErrUnknownBundle
-		return true
-	case r.state != BundleOpen && r.state != BundleHeld:
-		out.Err = ErrBundleEnded
-		return true
-	}
-
-	// If the bundle has holds in this group, the claim was granted before: return the same holds.
-	own := r.ownParts()
-	if len(own) == 0 {
-		return false
-	}
-	for i, p := range own {
-		e := s.at(p.Event)
-		info, _ := e.HoldInfo(p.Hold)
-		g := inventory.Granted{Event: p.Event, Hold: p.Hold, Token: e.Token(p.Hold), Version: e.Version(), Seats: info.Seats}
-		if i == 0 {
-			out.Event = g.Event
-			out.Number = g.Hold
-			out.Token = g.Token
-			out.Version = g.Version
-		}
-		out.Granted = append(out.Granted, g)
-	}
-	out.Replayed = true
-	return true
-}
-
-// ownParts returns the parts of a bundle that are in this group.
-func (r *bundle) ownParts() []Part {
-	own := make([]Part, 0, len(r.parts))
-	for _, p := range r.parts {
-		if p.Group == 0 {
-			own = append(own, p)
-		}
-	}
-	return own
-}
-
-// joinTxn returns the bundle for a transaction's holds in this group. If another group decides, joinTxn
-// creates it.
-func (s *State) joinTxn(now int64, t Txn) uint32 {
-	if t.Home == 0 {
-		return t.Bundle
-	}
-	return s.newBundle(bundle{state: BundleOpen, home: t.Home, at: t.Bundle, since: now})
-}
-
-func (s *State) addParts(n uint32, parts []Part) {
-	r := *s.bundles.Get(n)
-	r.parts = append(slices.Clone(r.parts), parts...)
-	s.putBundle(n, r)
-}
-
 // apply returns the bundle's state in out.Bundle; a retried commit gets the first result again. The error is
 // ErrBundleEnded if it is too late to commit.
 func (c *Decide) apply(s *State, now int64, out *Result) {
@@ -261,25 +156,26 @@ func (c *Decide) apply(s *State, now int64, out *Result) {
 		s.giveUp(now, c.Bundle, asReleased) // an abort; r.since is the end of the bundle's Wait
 	case c.Commit && r.state == BundleEnded:
 		out.Err = ErrBundleEnded
-	case c.Commit: // a retried commit
-		p := r.parts[0]
-		out.Number = p.Hold
-		out.Token = s.at(p.Event).Token(p.Hold)
-		out.Version = s.at(p.Event).Version()
-		out.Event = p.Event
-		info, _ := s.at(p.Event).HoldInfo(p.Hold)
+	case c.Commit: // a retried commit: describe the first hold again
+		first := r.parts[0]
+		out.Number = first.Hold
+		out.Token = s.at(first.Event).Token(first.Hold)
+		out.Version = s.at(first.Event).Version()
+		out.Event = first.Event
+		info, _ := s.at(first.Event).HoldInfo(first.Hold)
 		out.Expires = info.Expires
 		out.Replayed = true
 	}
 	out.Bundle = s.bundles.Get(c.Bundle).state
 }
 
-// commit changes an open bundle to BundleHeld. Its holds in this group expire c.TTL from now, or at the end of their life.
+// commit changes the open bundle r to BundleHeld. Its holds in this group expire c.TTL from now, or at the end of their maximum
+// lifetime. If the bundle's Wait is over, commit aborts the bundle instead.
 func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	switch {
 	case c.TTL < inventory.MinTTL || c.TTL > inventory.MaxLongTTL || len(c.Parts) > MaxItems || !r.samePartsHere(c.Parts):
 		return inventory.ErrBadRequest
-	case r.since <= now:
+	case r.since <= now: // the bundle's Wait is over
 		s.giveUp(now, c.Bundle, asReleased)
 		return ErrBundleEnded
 	}
@@ -298,7 +194,7 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	r.life = c.Life
 	s.putBundle(c.Bundle, r)
 
-	// The holds had no expiry while the bundle was open, and get one now.
+	// The holds had no expiry while the bundle was open, and get one now. The maximum lifetime does not apply to long holds.
 	until := now + c.TTL
 	if !inventory.IsLong(c.TTL) {
 		until = min(until, s.ExtendableUntil(home.Event, home.Hold, notBuyer))
@@ -351,7 +247,31 @@ func (s *State) giveUp(now int64, n uint32, expired bool) {
 	s.endParts(now, &r, end)
 }
 
-// apply applies the home group's decision to this group's part of the bundle. Without such a part,
+// Resolve sends the bundle's state in the home group to a participating group.
+type Resolve struct {
+	Txn      Txn
+	State    BundleState // BundleHeld, BundleEnded, BundleBooked or BundleCancelled
+	Expired  bool        // with BundleEnded: the holds expired
+	Currency [3]byte     // with BundleBooked: the currency of the amounts
+	Payment  []byte      // with BundleBooked: the provider's ID of the payment
+	Parts    []Part      // with BundleBooked: the amount of each hold
+}
+
+var opResolve = opcode.Define[Resolve](opcode.Op{Number: 15, Since: 1})
+
+func (*Resolve) Op() *opcode.Op { return opResolve }
+
+func (c *Resolve) Fields(f *fields.Fields) {
+	fields.Fixed16(f, &c.Txn.Home)
+	fields.Fixed32(f, &c.Txn.Bundle)
+	fields.Fixed8(f, &c.State)
+	f.Flags(&c.Expired)
+	f.Array(c.Currency[:])
+	fields.Blob(f, fields.Len8, &c.Payment, inventory.MaxPaymentLen)
+	fields.FixedList(f, fields.Len8, &c.Parts, MaxItems, partFields)
+}
+
+// apply applies the home group's decision to this group's holds of the bundle. If this group has no record of the bundle,
 // out.Bundle is BundleEnded.
 func (c *Resolve) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
@@ -365,18 +285,20 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 		out.Bundle = BundleEnded
 		return
 	}
-	undecided := r.state == BundleOpen || r.state == BundleHeld
+
+	// Follow the home group's state. Any combination that is not listed is a repeated or outdated message, and changes nothing.
+	isActive := r.state == BundleOpen || r.state == BundleHeld
 	switch {
 	case c.State == BundleHeld && r.state == BundleOpen:
 		next := *r
 		next.state = BundleHeld
 		next.since = 0
 		s.putBundle(n, next)
-	case c.State == BundleEnded && undecided:
+	case c.State == BundleEnded && isActive:
 		s.giveUp(now, n, c.Expired)
-	case c.State == BundleBooked && undecided:
+	case c.State == BundleBooked && isActive:
 		s.sellParts(now, n, c)
-	case c.State == BundleCancelled && undecided:
+	case c.State == BundleCancelled && isActive:
 		// This group missed the booking. The money has been refunded, so the seats become free.
 		s.giveUp(now, n, asReleased)
 	case c.State == BundleCancelled && r.state == BundleBooked:
@@ -385,20 +307,109 @@ func (c *Resolve) apply(s *State, now int64, out *Result) {
 	out.Bundle = s.bundles.Get(n).state
 }
 
+// Ack records in the home group that another group has received the bundle's state.
+type Ack struct {
+	Bundle uint32
+	Group  uint16
+	State  BundleState // the state that it received; if this is outdated, the group must be notified again
+}
+
+var opAck = opcode.Define[Ack](opcode.Op{Number: 16, Since: 1})
+
+func (*Ack) Op() *opcode.Op { return opAck }
+
+func (c *Ack) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Bundle)
+	fields.Fixed16(f, &c.Group)
+	fields.Fixed8(f, &c.State)
+}
+
+// ReplayTxn reports whether a claim that belongs to a bundle needs no work, because it was already granted or comes too late. It
+// then writes the claim's result to out.
+func (s *State) ReplayTxn(c *Claim, out *Result) bool {
+	if c.Txn == (Txn{}) {
+		return false
+	}
+
+	// Find the bundle. Outside the home group, it does not exist until its claim is granted.
+	n := c.Txn.Bundle
+	if c.Txn.Home != 0 {
+		n = s.bundles.index[c.Txn]
+	}
+	r := s.bundles.Get(n)
+	switch {
+	case r == nil && c.Txn.Home != 0:
+		return false
+	case r == nil || r.home != c.Txn.Home:
+		out.Err = ErrUnknownBundle
+		return true
+	case r.state != BundleOpen && r.state != BundleHeld:
+		out.Err = ErrBundleEnded
+		return true
+	}
+
+	// If the bundle has holds in this group, the claim was granted before: return the same holds.
+	own := r.ownParts()
+	if len(own) == 0 {
+		return false
+	}
+	for i, part := range own {
+		e := s.at(part.Event)
+		info, _ := e.HoldInfo(part.Hold)
+		granted := inventory.Granted{Event: part.Event, Hold: part.Hold, Token: e.Token(part.Hold), Version: e.Version(), Seats: info.Seats}
+		if i == 0 {
+			out.Event = granted.Event
+			out.Number = granted.Hold
+			out.Token = granted.Token
+			out.Version = granted.Version
+		}
+		out.Granted = append(out.Granted, granted)
+	}
+	out.Replayed = true
+	return true
+}
+
+// ownParts returns the parts of a bundle that are in this group.
+func (r *bundle) ownParts() []Part {
+	own := make([]Part, 0, len(r.parts))
+	for _, p := range r.parts {
+		if p.Group == 0 {
+			own = append(own, p)
+		}
+	}
+	return own
+}
+
+// joinTxn returns the number of the bundle that a transaction's holds in this group belong to. If another group is the home,
+// joinTxn creates this group's record of the bundle.
+func (s *State) joinTxn(now int64, t Txn) uint32 {
+	if t.Home == 0 {
+		return t.Bundle
+	}
+	return s.newBundle(bundle{state: BundleOpen, home: t.Home, at: t.Bundle, since: now})
+}
+
+// addParts appends parts to bundle n.
+func (s *State) addParts(n uint32, parts []Part) {
+	r := *s.bundles.Get(n)
+	r.parts = append(slices.Clone(r.parts), parts...)
+	s.putBundle(n, r)
+}
+
 // apply removes a group from the list of groups to notify, unless the bundle is open or has another state by now.
 func (c *Ack) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
-	p := s.bundles.Get(c.Bundle)
-	if p == nil || p.home != 0 {
+	stored := s.bundles.Get(c.Bundle)
+	if stored == nil || stored.home != 0 {
 		out.Err = ErrUnknownBundle
 		return
 	}
-	out.Bundle = p.state
-	at := slices.Index(p.pending, c.Group)
-	if p.state != c.State || p.state == BundleOpen || at < 0 {
+	out.Bundle = stored.state
+	at := slices.Index(stored.pending, c.Group)
+	if stored.state != c.State || stored.state == BundleOpen || at < 0 {
 		return
 	}
-	r := *p
-	r.pending = slices.Delete(slices.Clone(r.pending), at, at+1)
-	s.putBundle(c.Bundle, r)
+	changed := *stored
+	changed.pending = slices.Delete(slices.Clone(changed.pending), at, at+1)
+	s.putBundle(c.Bundle, changed)
 }

@@ -37,7 +37,13 @@ func (s *State) bookingIsShown(e *inventory.Event, n uint32) bool {
 		return s.PaidFor(e.No(), n) == 0
 	}
 	r := s.bundles.Get(b.Bundle)
-	return r != nil && (r.isFirst(e.No(), b.Hold) || r.split.Sold > 0 && r.parts[0].Event == e.No()) // in a split bundle, whose nights change independently, a move can change the first hold
+	if r == nil {
+		return false
+	}
+
+	// In a split bundle, whose parts change independently, a move can give the first record another hold. Its event identifies it.
+	isSplit := r.split.Sold > 0
+	return r.isFirst(e.No(), b.Hold) || isSplit && r.parts[0].Event == e.No()
 }
 
 // moveExpiry sets the expiry of a hold, and of all other holds of its bundle in this group.
@@ -54,8 +60,9 @@ func (s *State) moveExpiry(e *inventory.Event, n uint32, until int64) {
 	}
 }
 
-// endDependents ends the bundles of the holds that have just ended in an event, and updates the checkouts
-// that were paying them.
+// endDependents must be called after holds have ended in an event. It updates the checkouts (payments) that were paying for these
+// holds, and ends their bundles with all the other parts. The event queues the numbers of these bundles, and TakeEndedBundle pops
+// the next.
 func (s *State) endDependents(now int64, e *inventory.Event) {
 	s.updateUnpaidCheckouts(now, e)
 	for n, ok := e.TakeEndedBundle(); ok; n, ok = e.TakeEndedBundle() {
@@ -106,59 +113,61 @@ func (s *State) endParts(now int64, r *bundle, end inventory.HoldState) {
 		e := s.own(part.Event)
 		if h, ok := e.Hold(part.Hold); ok && h.State() == inventory.HoldHeld {
 			e.EndHold(now, part.Hold, end)
-			e.TakeEndedBundle() // the ended bundle is this one
+			e.TakeEndedBundle() // EndHold has queued this bundle, which has already ended
 			s.updateUnpaidCheckouts(now, e)
 		}
 	}
 }
 
-// sellRest books the other holds of a bundle in this group after the first one.
+// sellRest books the other holds of a bundle in this group, and marks the bundle as booked. The caller has just sold the first
+// hold, c.Hold, so that hold's booking is the newest in e. It does nothing for a hold without a bundle.
 func (s *State) sellRest(now int64, e *inventory.Event, c *Book) {
 	h, _ := e.Hold(c.Hold)
-	n := h.Bundle()
-	if n == 0 {
+	number := h.Bundle()
+	if number == 0 {
 		return
 	}
-	r := *s.bundles.Get(n)
-	r.parts = slices.Clone(r.parts)
-	for k := range r.parts {
-		p := &r.parts[k]
+	booked := *s.bundles.Get(number)
+	booked.parts = slices.Clone(booked.parts)
+	for k := range booked.parts {
+		part := &booked.parts[k]
 		if k < len(c.Parts) {
-			p.Amount = c.Parts[k]
+			part.Amount = c.Parts[k]
 		}
 		switch {
 		case k == 0:
-			p.Amount = c.Amount
-			p.Booking = e.Bookings()
-		case p.Group == 0:
-			part := *c.sale()
-			part.Amount = p.Amount
-			p.Booking = s.sell(now, s.own(p.Event), p.Hold, &part)
+			part.Amount = c.Amount
+			part.Booking = e.Bookings()
+		case part.Group == 0:
+			sale := *c.sale()
+			sale.Amount = part.Amount
+			part.Booking = s.sell(now, s.own(part.Event), part.Hold, &sale)
 		}
 	}
-	r.pending = otherGroups(r.parts)
-	r.state = BundleBooked
-	s.putBundle(n, r)
+	booked.pending = otherGroups(booked.parts)
+	booked.state = BundleBooked
+	s.putBundle(number, booked)
 }
 
-// sellParts books this group's part of a bundle that the home group has booked.
+// sellParts books this group's holds of bundle n, which the home group has booked. c is the home group's message, and has the
+// prices.
 func (s *State) sellParts(now int64, n uint32, c *Resolve) {
-	r := *s.bundles.Get(n)
-	r.parts = slices.Clone(r.parts)
-	for k := range r.parts {
-		p := &r.parts[k]
-		for _, q := range c.Parts {
-			if q.Event == p.Event && q.Hold == p.Hold && q.Amount > 0 {
-				p.Amount = q.Amount
+	booked := *s.bundles.Get(n)
+	booked.parts = slices.Clone(booked.parts)
+	for k := range booked.parts {
+		part := &booked.parts[k]
+		for _, priced := range c.Parts {
+			if priced.Event == part.Event && priced.Hold == part.Hold && priced.Amount > 0 {
+				part.Amount = priced.Amount
 			}
 		}
-		e := s.own(p.Event)
-		p.Booking = s.sell(now, e, p.Hold, &inventory.Sale{Amount: p.Amount, Currency: c.Currency, Payment: c.Payment})
-		s.noteChange(now, e, p.Booking, inventory.ChangeBooked, nil)
+		e := s.own(part.Event)
+		part.Booking = s.sell(now, e, part.Hold, &inventory.Sale{Amount: part.Amount, Currency: c.Currency, Payment: c.Payment})
+		s.noteChange(now, e, part.Booking, inventory.ChangeBooked, nil)
 	}
-	r.state = BundleBooked
-	r.since = 0
-	s.putBundle(n, r)
+	booked.state = BundleBooked
+	booked.since = 0
+	s.putBundle(n, booked)
 }
 
 // cancelRest cancels the other bookings of a bundle after the first one.

@@ -12,14 +12,17 @@ import (
 // This file cancels bookings, and records what must be refunded. It calls no payment provider: a refund is added to the booking's
 // checkout (the record of its payment), and the leader then sends it. The journal records the reason for each refund, and any money
 // that the organizer keeps. A bundle is a booking over several events, or nights, with one booking record in each.
+//
+// An extra payment is a booking record that only holds the money paid for changing another booking. An area code packs a standing
+// area and a number of its places into one uint32, so that it fits in a list of seats.
 
 // CancelSeats cancels a booking, or some of its seats, and refunds some of the money.
 type CancelSeats struct {
 	Event   uint32
 	Booking uint32
 	Seats   []uint32 // ascending seats and area codes; empty cancels all remaining seats, and the whole bundle
-	Refund  int64    // minor units, at most what can still be refunded; without Seats ignored: all but Keep is refunded
-	Keep    int64    // how much of the price of these seats is not refunded, see State.Keep
+	Refund  int64    // minor units, at most what can still be refunded. If Seats is empty, it is ignored, and all but Keep is refunded
+	Keep    int64    // how much of the price of these seats the organizer keeps instead of refunding it
 	Key     inventory.Key
 	// KeepByNight divides Keep among the nights of a bundle that is cancelled as a whole. Without it, Keep is taken from the nights
 	// in their order.
@@ -76,6 +79,8 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 		out.Err = inventory.ErrUnknownBooking
 		return
 	}
+
+	// Cancel the seats, unless the booking is already cancelled.
 	left, err := s.seatsKept(e, c)
 	if err != nil {
 		out.Err = err
@@ -85,6 +90,8 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 		s.beginFeed()
 		s.cancelSeats(now, c, left)
 	}
+
+	// Describe the booking as it is now, and remember the result for retries.
 	e = s.at(c.Event)
 	e.AnswerBooking(c.Booking, &out.Outcome)
 	out.Checkout = s.checkoutStateOf(c)
@@ -97,9 +104,14 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 // stays booked even without seats, because the offered seats are refunded only when they are sold.
 func (s *State) cancelSeats(now int64, c *CancelSeats, left []uint32) {
 	e := s.own(c.Event)
-	undivided := c.Keep - s.keepByNight(now, c)
+
+	// Record the money that the organizer keeps: first what the command assigns to single nights, and then the rest.
+	keptByNight := s.keepByNight(now, c)
+	undivided := c.Keep - keptByNight
 	s.keep(now, Night{Event: c.Event, Booking: c.Booking, Index: everyNight}, undivided)
-	if len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking)) {
+
+	cancelsWhole := len(left) == 0 && (len(c.Seats) == 0 || !s.office.Resells(c.Event, c.Booking))
+	if cancelsWhole {
 		s.cancelAndRefund(now, e, c.Booking)
 		return
 	}
@@ -126,6 +138,9 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	if len(c.Seats) == 0 {
 		return nil, nil
 	}
+
+	// Only some seats are cancelled. The booking must be of one event and have these seats, and its money must cover the refund,
+	// unless another system took the money.
 	r := e.Booking(c.Booking)
 	if r.Bundle != 0 || c.Refund < 0 {
 		return nil, inventory.ErrBadRequest
@@ -143,7 +158,7 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	return left, nil
 }
 
-// trim cancels some of a booking's seats.
+// trim cancels the seats c.Seats of a booking, which keeps the seats in left, and refunds c.Refund.
 func (s *State) trim(now int64, e *inventory.Event, c *CancelSeats, left []uint32) {
 	s.Refund(now, e.No(), c.Booking, c.Refund, RefundForCancellation)
 	e.Vacate(c.Booking, c.Seats)
@@ -184,7 +199,8 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		return
 	}
 
-	// Void the payment if it is not yet captured, and otherwise refund it.
+	// Void the payment if it is not yet captured, and otherwise refund it. money and number become the state of the booking's money
+	// and the number of its checkout, which addRefund may have to create anew.
 	money := inventory.MoneyReturning
 	number := b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided
@@ -207,142 +223,4 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		})
 	}
 	s.cancelWithBundle(now, e, n, inventory.ChangeCancelled)
-}
-
-// refundable returns how much of the money of a booking record and its bundle is neither refunded nor kept.
-func (s *State) refundable(e *inventory.Event, n uint32) int64 {
-	b := e.Booking(n)
-	left := s.PaidAmount(b) - s.Refunded(b)
-	if r := s.checkouts.Get(b.Checkout); r != nil {
-		left = r.refundable()
-	} else if b.Money == inventory.MoneyElsewhere {
-		left -= s.journaled(e, n, JournalRefund)
-	}
-	return max(left-s.journaled(e, n, JournalKept)-s.covered(e, n), 0)
-}
-
-// Refunding returns how much the payment provider has yet to refund for a booking record and its bundle. Read-only.
-func (s *State) Refunding(b *inventory.Booking) int64 {
-	switch r := s.checkouts.Get(b.Checkout); {
-	case r == nil:
-		return 0
-	case r.state == CheckoutUnwinding:
-		return r.amount - r.returned
-	default:
-		return r.refunding + r.next
-	}
-}
-
-// record adds an entry to the journal, unless its amount is 0 or the cluster version has no journal. An entry for every night is
-// divided into one entry per night.
-func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
-	entry.At = now
-	switch {
-	case entry.Amount <= 0 || s.version < TicketsVersion:
-	case entry.Night == everyNight:
-		for night, share := range s.divide(e, &entry) {
-			entry.Night = uint8(night)
-			entry.Amount = share
-			s.record(now, e, entry)
-		}
-	default:
-		s.office.Record(e.No(), entry)
-	}
-}
-
-// journaled returns the sum of a booking record's entries of one kind.
-func (s *State) journaled(e *inventory.Event, n uint32, kind JournalKind) int64 {
-	return JournalSum(s.office.Journal(e.No(), n), kind)
-}
-
-// PaidAmount returns the amount of a booking's checkout, including a bundle's parts in all groups. Read-only.
-func (s *State) PaidAmount(b *inventory.Booking) int64 {
-	r := s.bundles.Get(b.Bundle)
-	if r == nil {
-		return b.Amount
-	}
-	total := int64(0)
-	for _, p := range r.parts {
-		total += p.Amount
-	}
-	return total
-}
-
-// finishWithoutRefund ends a checkout that has no money left to refund.
-func (s *State) finishWithoutRefund(now int64, n uint32) {
-	if r := s.checkouts.Get(n); r != nil {
-		next := *r
-		next.finish(now, CheckoutRefunded)
-		s.putCheckout(n, next)
-	}
-}
-
-// addRefund queues a refund of amount on the booking's checkout, behind any refund in progress, and returns the checkout's number.
-// It returns false if the amount is 0, or if another system has taken the money and so has to refund it.
-func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
-	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
-	if elsewhere && why != RefundOfKept { // the other system may have taken less than the tickets are worth here
-		amount = min(amount, s.refundable(e, n))
-	}
-	s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: night, Amount: amount})
-	if amount == 0 || elsewhere {
-		return 0, false
-	}
-
-	// Queue the refund. A captured checkout is soon forgotten, so it may have to be rebuilt first.
-	number = e.Booking(n).Checkout
-	r := s.checkouts.Get(number)
-	if r == nil {
-		number = s.newCheckout(s.checkoutFrom(now, e, n))
-		r = s.checkouts.Get(number)
-	}
-	next := *r
-	switch next.state {
-	case CheckoutCaptured:
-		next.state = CheckoutRefunding
-		next.endedAt = 0
-		next.refunding = amount
-	default: // not yet captured, or another refund is in progress
-		next.next += amount
-	}
-	s.putCheckout(number, next)
-	return number, true
-}
-
-// checkoutFrom rebuilds a captured checkout from its booking: the checkout was forgotten, or the booking is
-// older than checkouts in the log.
-func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
-	b := e.Booking(n)
-	method, payment := splitPayment(string(e.BookingPayment(n)))
-	return checkout{
-		state: CheckoutCaptured, event: e.No(), hold: b.Hold, booking: n, amount: s.PaidAmount(b), currency: b.Currency,
-		began: b.BookedAt, until: b.BookedAt, endedAt: now, returned: s.Refunded(b), method: method, payment: payment,
-	}
-}
-
-// reviveCheckout stores the forgotten checkout of a booking again, and returns its number. owed matters only for a bundle: it is
-// the amount that is neither refunded, kept by the organizer, nor covered by a chargeback.
-func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
-	r := s.checkoutFrom(now, e, n)
-	if b := e.Booking(n); b.Bundle != 0 && s.splitOf(b) == nil { // a part knows only its share of the refunds
-		r.returned = max(r.returned, r.amount-s.journaled(e, n, JournalKept)-s.covered(e, n)-owed)
-	}
-	return s.newCheckout(r)
-}
-
-// CheckoutOfBooking returns the checkout that made a booking. It is rebuilt from the booking, because captured
-// checkouts are soon forgotten. Read-only.
-func (s *State) CheckoutOfBooking(event, booking uint32) CheckoutInfo {
-	r := s.checkoutFrom(0, s.at(event), booking)
-	return r.info(0)
-}
-
-// splitPayment splits a booking's payment into the provider's name, if there is one, and its id.
-func splitPayment(text string) (method, payment string) {
-	for i := 1; i < len(text) && i <= MaxMethodLen; i++ {
-		if text[i] == ':' {
-			return text[:i], text[i+1:]
-		}
-	}
-	return "", text
 }

@@ -16,6 +16,9 @@ import (
 // chunks, and is usable once it is complete and its checksum matches.
 
 // Chart is a seat map in the log, as an opaque document. The state machine needs only its number of seats.
+//
+// A chart has two checksums, because two releases may pack the same document into different bytes: Sum identifies the chart, and
+// Blob verifies the bytes.
 type Chart struct {
 	Sum   [32]byte // identity: SHA-256 of the canonical document
 	Blob  [32]byte // SHA-256 of Data when complete
@@ -30,7 +33,7 @@ func (c *Chart) Complete() bool { return len(c.Data) == int(c.Size) }
 // Charts stores the charts of a log, in the order of their first chunks.
 type Charts struct {
 	list  []*Chart
-	bySum map[[32]byte]int
+	bySum map[[32]byte]int // the index in list
 }
 
 // ErrBadChunk means that a chunk does not continue the bytes that have arrived, or that the document has
@@ -40,10 +43,10 @@ var ErrBadChunk = errors.New("usher: the chart's bytes are out of order or do no
 // ChartChunk is one chunk of a chart's document. The first chunk (Offset 0) announces the chart. Duplicates are
 // ignored, so a sender may retry.
 type ChartChunk struct {
-	Sum, Blob [32]byte
+	Sum, Blob [32]byte // the chart's identity, and the checksum of its packed document
 	Seats     uint32
-	Size      uint32
-	Offset    uint32
+	Size      uint32 // bytes of the whole packed document
+	Offset    uint32 // where Data begins in the packed document
 	Data      []byte
 }
 
@@ -80,41 +83,42 @@ func (c *Charts) Get(sum [32]byte) *Chart {
 func (c *Charts) Len() int { return len(c.list) }
 
 // Put adds a chunk to its chart.
-func (c *Charts) Put(p *ChartChunk) error {
-	if p.Seats > seating.MaxSeats || p.Size == 0 || p.Size > MaxChartBytes || uint64(p.Offset)+uint64(len(p.Data)) > uint64(p.Size) {
+func (c *Charts) Put(chunk *ChartChunk) error {
+	if chunk.Seats > seating.MaxSeats || chunk.Size == 0 || chunk.Size > MaxChartBytes || uint64(chunk.Offset)+uint64(len(chunk.Data)) > uint64(chunk.Size) {
 		return inventory.ErrBadRequest
 	}
 
 	// Find the chart that the chunk belongs to.
-	old := c.Get(p.Sum)
+	old := c.Get(chunk.Sum)
 	if old != nil && old.Complete() {
 		return nil
 	}
-	if old == nil || old.Blob != p.Blob {
+	if old == nil || old.Blob != chunk.Blob {
 		// A new chart, or the same chart packed by another version of Usher: start over.
-		old = &Chart{Sum: p.Sum, Blob: p.Blob, Seats: p.Seats, Size: p.Size}
+		old = &Chart{Sum: chunk.Sum, Blob: chunk.Blob, Seats: chunk.Seats, Size: chunk.Size}
 	}
 
 	// Ignore a duplicate, and refuse a chunk that does not continue the document.
 	have := uint32(len(old.Data))
-	if p.Offset+uint32(len(p.Data)) <= have && have > 0 {
+	if chunk.Offset+uint32(len(chunk.Data)) <= have && have > 0 {
 		return nil
 	}
-	if p.Offset != have || p.Size != old.Size || p.Seats != old.Seats {
+	if chunk.Offset != have || chunk.Size != old.Size || chunk.Seats != old.Seats {
 		return ErrBadChunk
 	}
 
 	// Append the chunk, and verify the document if this was its last chunk.
 	next := *old
-	next.Data = append(old.Data, p.Data...) // a Frozen may be reading the bytes before these
+	next.Data = append(old.Data, chunk.Data...) // a snapshot may be reading old.Data, whose bytes an append leaves alone
 	if next.Complete() && sha256.Sum256(next.Data) != next.Blob {
-		c.Drop(p.Sum)
+		c.Drop(chunk.Sum)
 		return ErrBadChunk
 	}
 	c.set(&next)
 	return nil
 }
 
+// set replaces the chart that has the same Sum as ch, or else appends ch.
 func (c *Charts) set(ch *Chart) {
 	if i, ok := c.bySum[ch.Sum]; ok {
 		c.list[i] = ch
@@ -132,7 +136,10 @@ func (c *Charts) Drop(sums ...[32]byte) {
 	for _, sum := range sums {
 		delete(c.bySum, sum)
 	}
-	c.list = slices.DeleteFunc(c.list, func(ch *Chart) bool { _, stays := c.bySum[ch.Sum]; return !stays })
+	c.list = slices.DeleteFunc(c.list, func(ch *Chart) bool {
+		_, stays := c.bySum[ch.Sum]
+		return !stays
+	})
 	for i, ch := range c.list {
 		c.bySum[ch.Sum] = i
 	}

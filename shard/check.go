@@ -4,16 +4,18 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/usherhq/usher/shard/dispute"
 	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/table"
 )
 
-// This file verifies that the records of a state agree with each other. Two terms recur. An archived event has been evicted to disk,
-// and must be parsed to be checked. A bundle is a reservation over several events; its "parts" are its holds, one in each event.
+// This file verifies that the records of a state agree with each other. It runs the checks in order, and has those of events; the
+// checks of bundles (reservations over several events), checkouts (payments) and the feed of booking changes are in files of their
+// own.
+//
+// An archived event has been evicted to disk, and must be parsed to be checked. It is nil in State.events. A summary stays in
+// memory, and the event's head (its settings and totals) and an index of its holders are stored beside it.
 
 // Check verifies every invariant of the whole state and returns the first violation. It reads everything, so it is for tests, for
 // `usher check`, and for the verification of a backup. It parses the archived events one after the other.
@@ -29,14 +31,14 @@ func (s *State) CheckLive() error { return (&checker{State: s}).check() }
 type checker struct {
 	*State
 	deferred  map[uint32][]func() error // the checks that wait for each archived event to be parsed; nil in CheckLive
-	positions positionSet               // of the bookings and notifications that were checked
+	positions positionSet               // the feed positions that were seen so far; each may occur only once
 }
 
 // skips reports whether this run leaves an event out, which CheckLive does for archived events.
 func (c *checker) skips(event uint32) bool { return c.deferred == nil && c.Archived(event) }
 
-// about runs a check that reads an event. If the event is archived, the check waits until checkEvents has parsed it. Records of
-// different events alternate, so each of them would otherwise parse its event again.
+// about runs a check that reads an event. If the event is archived, the check waits until checkEvents has parsed the event. A table
+// mixes the records of many events, so each record would otherwise parse its event again.
 func (c *checker) about(event uint32, check func() error) error {
 	if !c.Archived(event) {
 		return check()
@@ -47,6 +49,8 @@ func (c *checker) about(event uint32, check func() error) error {
 	return nil
 }
 
+// check runs all checks. checkEvents must follow the checks that may defer work to it, and checkFeed needs the positions that
+// checkEvents collects.
 func (c *checker) check() error {
 	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed}
 	for _, step := range steps {
@@ -79,6 +83,7 @@ func (c *checker) checkIDs() error {
 	return c.scratch.Check(c.events)
 }
 
+// checkEvent verifies one event by itself: its entry in the index of IDs, its chart, its own invariants, and its seating plan.
 func (s *State) checkEvent(no uint32, e *inventory.Event) error {
 	if e.Deleted() {
 		return s.checkTombstone(e)
@@ -143,178 +148,7 @@ func (c *checker) checkArchived(no uint32, e *inventory.Event) error {
 	return nil
 }
 
+// checkDisputes verifies the chargebacks, each of which must refer to a payment that exists.
 func (c *checker) checkDisputes() error {
 	return c.disputes.Check(func(p dispute.Payment) bool { return c.skips(p.Event) || c.hasPayment(p) })
-}
-
-// checkBundles verifies that bundles (reservations over several events, see bundle.go) and their holds refer to each other.
-func (c *checker) checkBundles() error {
-	s := c.State
-	keyed := 0
-	for n, r := range s.bundles.All() {
-		if err := c.checkBundle(n, r); err != nil {
-			return fmt.Errorf("bundle %d: %w", n, err)
-		}
-		if err := c.checkParts(n, r); err != nil {
-			return err
-		}
-		if !r.key.IsZero() {
-			keyed++
-		}
-	}
-	if keyed != len(s.bundles.keys) {
-		return fmt.Errorf("bundles: %d have an idempotency key, %d are indexed", keyed, len(s.bundles.keys))
-	}
-	if err := table.Check(&s.bundles.bundleTable); err != nil {
-		return fmt.Errorf("bundles: %w", err)
-	}
-	return nil
-}
-
-// checkBundle verifies that bundle n is in the right indexes, and that its list of parts is well-formed.
-func (s *State) checkBundle(n uint32, r *bundle) error {
-	if _, busy := s.bundles.busy[n]; busy != r.busy() {
-		return fmt.Errorf("it is wrongly listed or not listed as busy (listed: %v)", busy)
-	}
-	if !r.key.IsZero() && (r.state != BundleOpen || s.bundles.keys[r.key.Hash] != n) {
-		return fmt.Errorf("it is in state %d and has an idempotency key, and the index has bundle %d", r.state, s.bundles.keys[r.key.Hash])
-	}
-	if r.home != 0 && s.bundles.index[Txn{r.home, r.at}] != n {
-		return fmt.Errorf("it is this group's part of bundle %d of group %d, but the index has another one", r.at, r.home)
-	}
-	if r.state != BundleOpen && r.state != BundleEnded && (len(r.parts) == 0 || r.parts[0].Group != 0) {
-		return fmt.Errorf("it is in state %d, but its first hold is not in this group", r.state)
-	}
-	for k, p := range r.parts {
-		if p.Group != 0 && r.home != 0 {
-			return fmt.Errorf("group %d decides it, but it lists a hold of group %d", r.home, p.Group)
-		}
-		if p.Group != 0 { // the hold is in another group
-			continue
-		}
-		for _, q := range r.parts[:k] {
-			if q.Group == 0 && q.Event == p.Event {
-				return fmt.Errorf("it has two holds of event %d", p.Event)
-			}
-		}
-	}
-	return nil
-}
-
-// checkParts verifies the holds that a bundle has in this group.
-func (c *checker) checkParts(n uint32, r *bundle) error {
-	for k, p := range r.parts {
-		if p.Group != 0 {
-			continue
-		}
-		err := c.about(p.Event, func() error {
-			if err := c.checkPart(n, r, k); err != nil {
-				return fmt.Errorf("bundle %d: hold %d of event %d: %w", n, p.Hold, p.Event, err)
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// holdStates lists, for each state of a bundle, the states that its holds may have.
-var holdStates = map[BundleState][]inventory.HoldState{
-	BundleOpen: {inventory.HoldHeld}, BundleHeld: {inventory.HoldHeld}, BundleEnded: {inventory.HoldReleased, inventory.HoldExpired},
-	BundleBooked: {inventory.HoldBooked}, BundleCancelled: {inventory.HoldBooked},
-}
-
-// checkPart verifies that part k of bundle n agrees with its booking record and its hold.
-func (s *State) checkPart(n uint32, r *bundle, k int) error {
-	part := r.parts[k]
-	if part.Event >= uint32(len(s.events)) {
-		return ErrUnknownEvent
-	}
-	e := s.at(part.Event)
-	if sold := r.state == BundleBooked || r.state == BundleCancelled; sold != (part.Booking != 0) || part.Booking > e.Bookings() {
-		return fmt.Errorf("its booking is %d of %d, but the bundle is in state %d", part.Booking, e.Bookings(), r.state)
-	}
-
-	// Check the booking. The nights of a split bundle change independently, so their original holds no longer matter.
-	if r.split.Sold > 0 {
-		b := e.Booking(part.Booking)
-		if b.Bundle != n || (b.State == inventory.BookingBooked) != (r.state == BundleBooked) || part.End != 0 && len(e.BookingSeats(part.Booking)) > 0 {
-			return fmt.Errorf("its booking %d is in state %d, of bundle %d, with the end %d", part.Booking, b.State, b.Bundle, part.End)
-		}
-		return nil
-	}
-	if n := part.Booking; n != 0 {
-		if b := e.Booking(n); b.Hold != part.Hold {
-			return fmt.Errorf("its booking %d belongs to hold %d", n, b.Hold)
-		}
-	}
-
-	// Check that the hold names the bundle, and is in a matching state.
-	h, ok := e.Hold(part.Hold)
-	if !ok {
-		if r.state == BundleOpen || r.state == BundleHeld {
-			return fmt.Errorf("the hold does not exist")
-		}
-		return nil // the hold was forgotten before the bundle
-	}
-	if h.Bundle() != n {
-		return fmt.Errorf("the hold belongs to bundle %d", h.Bundle())
-	}
-	if !slices.Contains(holdStates[r.state], h.State()) {
-		return fmt.Errorf("the hold is in state %d, but the bundle in state %d", h.State(), r.state)
-	}
-	if h.State() == inventory.HoldBooked && h.Booking() != part.Booking {
-		return fmt.Errorf("the hold became booking %d, but the bundle lists booking %d", h.Booking(), part.Booking)
-	}
-	if h.State() != inventory.HoldHeld {
-		return nil
-	}
-
-	// An active hold has no expiry while the bundle is open or another group decides it. Otherwise all holds expire together.
-	undecided := r.state == BundleOpen || r.home != 0
-	if undecided != (h.Expires() == never) {
-		return fmt.Errorf("the hold expires at %d, but the bundle is in state %d and decided by group %d", h.Expires(), r.state, r.home)
-	}
-	if first := r.parts[0]; !undecided {
-		if q, ok := s.at(first.Event).Hold(first.Hold); !ok || q.Expires() != h.Expires() {
-			return fmt.Errorf("it does not expire together with the bundle's first hold")
-		}
-	}
-	return nil
-}
-
-// checkLinks verifies that the bundles that an event's bookings name exist, and that the bundles that its holds name list these
-// holds.
-func (s *State) checkLinks(e *inventory.Event) error {
-	for n := uint32(1); n <= e.Bookings(); n++ {
-		if b := e.Booking(n).Bundle; b != 0 && s.bundles.Get(b) == nil {
-			return fmt.Errorf("event %s: booking %d names bundle %d, which does not exist", e.ID(), n, b)
-		}
-	}
-	for n, h := range e.Holds() {
-		if err := s.checkLink(e, n, h.Bundle(), h.State()); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s *State) checkLink(e *inventory.Event, hold, bundle uint32, st inventory.HoldState) error {
-	if bundle == 0 {
-		return nil
-	}
-	r := s.bundles.Get(bundle)
-	if r == nil && st != inventory.HoldHeld && bundle <= s.bundles.Last {
-		return nil // the hold has ended, and its bundle was forgotten
-	}
-	if r != nil {
-		for _, p := range r.parts {
-			if p.Group == 0 && p.Event == e.No() && p.Hold == hold {
-				return nil
-			}
-		}
-	}
-	return fmt.Errorf("event %s: hold %d names bundle %d, which does not list the hold", e.ID(), hold, bundle)
 }

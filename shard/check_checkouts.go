@@ -11,6 +11,150 @@ import (
 
 // This file verifies the invariants of checkouts and of the money of bookings. A checkout is the record of one attempt to pay for a
 // hold; it goes on to track the capture and any refunds. It is "busy" while the payment provider must still be called.
+//
+// A finished checkout is eventually forgotten, so a booking may name a checkout that no longer exists. A bundle is a booking over
+// several events, with a record in each and one checkout for all. If the bundle is "split", its events (nights) change
+// independently, and only its first record follows the payment.
+
+// checkCheckouts verifies that checkouts, holds and bookings refer to each other.
+func (c *checker) checkCheckouts() error {
+	stored := &c.checkouts
+	busy := 0
+	keyed := 0
+	newest := make(map[holdRef]uint32) // the newest checkout of each hold so far
+	var failures failureIndex
+
+	// Check each checkout and its links to the other attempts for the same hold, and recompute the indexes along the way.
+	for n, r := range stored.All() {
+		failures.count(r, 1)
+		err := c.about(r.event, func() error {
+			if err := c.checkCheckout(n, r); err != nil {
+				return fmt.Errorf("checkout %d: %w", n, err)
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+		hold := holdRef{r.event, r.hold}
+		links := stored.tries[n]
+		older := newest[hold]
+		if links.older != older || older != 0 && stored.tries[older].newer != n {
+			return fmt.Errorf("checkout %d follows checkout %d of its hold, but its links are %+v", n, older, links)
+		}
+		newest[hold] = n
+		if r.state.busy() {
+			busy++
+		}
+		if !r.usesKey() {
+			continue
+		}
+		keyed++
+		if stored.keys[r.pending.key.Hash] != n {
+			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, stored.keys[r.pending.key.Hash])
+		}
+	}
+
+	// Compare the stored indexes with the recomputed ones.
+	if err := table.Check(&stored.checkoutTable); err != nil {
+		return fmt.Errorf("checkouts: %w", err)
+	}
+	if busy != stored.busy || keyed != len(stored.keys) || len(newest) != len(stored.index) {
+		return fmt.Errorf("checkouts: %d of %d open, %d of %d keys, %d of %d holds are indexed", stored.busy, busy, len(stored.keys), keyed, len(stored.index), len(newest))
+	}
+	if !maps.Equal(failures, stored.failures) {
+		return fmt.Errorf("checkouts: the index of failures has %v, recomputed %v", stored.failures, failures)
+	}
+	for hold, n := range newest {
+		if stored.index[hold] != n || stored.tries[n].newer != 0 {
+			return fmt.Errorf("hold %d of event %d has checkout %d, but is indexed with %d, followed by %d", hold.hold, hold.event, n, stored.index[hold], stored.tries[n].newer)
+		}
+	}
+	for n, links := range stored.tries {
+		if stored.Get(n) == nil || links == (adjacentTries{}) {
+			return fmt.Errorf("checkout %d has the links %+v, but does not exist or is the only one of its hold", n, links)
+		}
+	}
+	return nil
+}
+
+// checkCheckout verifies that checkout n agrees with the hold that it pays, and with its booking.
+func (s *State) checkCheckout(n uint32, r *checkout) error {
+	if int(r.event) >= len(s.events) {
+		return ErrUnknownEvent
+	}
+	e := s.at(r.event)
+	if what := r.problem(e); what != "" {
+		return fmt.Errorf("%s", what)
+	}
+	if r.state == CheckoutPaying {
+		h, ok := e.Hold(r.hold)
+		if !ok || h.State() != inventory.HoldHeld || !h.Paying() || h.Expires() != r.until || !s.holdIsShown(e, r.hold) {
+			return fmt.Errorf("it pays hold %d until %d, but the hold says otherwise", r.hold, r.until)
+		}
+	}
+	if r.booking == 0 {
+		return nil
+	}
+
+	// The booking must name the checkout, and have the same total of refunds. A bundle that is not split does not store that total.
+	if b := e.Booking(r.booking); b.Checkout != n || (b.Bundle == 0 || s.splitOf(b) != nil) && s.Refunded(b) != r.returned {
+		return fmt.Errorf("booking %d belongs to checkout %d, with %d refunded", r.booking, b.Checkout, b.Refunded)
+	}
+	return nil
+}
+
+// problem describes what is wrong with a checkout of event e. It returns "" if all values are in range.
+func (r *checkout) problem(e *inventory.Event) string {
+	// r.pending holds what a sale needs. A declined checkout keeps the prices of a bundle there, because it may still be paid late.
+	declinedWithPrices := r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
+	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || declinedWithPrices
+	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
+
+	// The completed refunds (returned), the current refund (refunding) and the queued one (next) together stay within the amount.
+	hasNegative := r.amount < 0 || r.returned < 0 || r.refunding < 0 || r.next < 0
+	refundsTooMuch := r.returned > r.amount || r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding
+	mayQueueRefund := r.state == CheckoutRefunding || r.state == CheckoutBooked
+
+	switch {
+	case r.state < CheckoutPaying || r.state > CheckoutUncollected:
+		return fmt.Sprintf("state %d", r.state)
+	case e.Deleted() && !r.state.busy() && r.booking == 0:
+		return "" // a finished checkout may outlive its deleted event
+	case int(r.channel) > e.Channels():
+		return fmt.Sprintf("channel %d of %d", r.channel, e.Channels())
+	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
+		return fmt.Sprintf("hold %d of %d, booking %d of %d", r.hold, e.LastHold(), r.booking, e.Bookings())
+	case hasNegative || refundsTooMuch:
+		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
+	case (r.refunding > 0) != (r.state == CheckoutRefunding) || r.next > 0 && !mayQueueRefund:
+		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
+	case r.taken && r.state != CheckoutUnwinding:
+		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
+	case r.refused && r.state != CheckoutUnwinding && r.state != CheckoutRefunding:
+		return fmt.Sprintf("its refund is refused, but it is in state %d", r.state)
+	case isPending != (r.pending != nil) && !r.isKeptDecline():
+		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
+	case sold && r.booking == 0 || isPending && r.booking != 0:
+		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)
+	case r.state.busy() != (r.endedAt == 0) || r.endedAt < 0 || r.endedAt > maxStamp:
+		return fmt.Sprintf("it ended at %d, but is in state %d", r.endedAt, r.state)
+	case r.began < 0 || r.until < 0 || r.until > maxStamp+inventory.MaxLongTTL+inventory.MaxTTL:
+		return fmt.Sprintf("it lasts from %d until %d", r.began, r.until)
+	}
+	return r.pending.problem(r)
+}
+
+// problem describes what is wrong with the pending payment of checkout r, or returns "". p may be nil.
+func (p *pendingPayment) problem(r *checkout) string {
+	if p == nil {
+		return ""
+	}
+	if p.ends < 0 || p.ends > r.until || slices.ContainsFunc(p.parts, func(part int64) bool { return part < 0 || part > r.amount }) {
+		return fmt.Sprintf("its hold expires at %d without the payment and at %d with it, and its parts cost %v", p.ends, r.until, p.parts)
+	}
+	return ""
+}
 
 // moneyStates lists, for each state of a checkout, the money states that its bookings may have.
 var moneyStates = [CheckoutUncollected + 1][]inventory.MoneyState{
@@ -62,7 +206,7 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 	}
 
 	// The checkout must be for this booking, or for another booking of the same bundle.
-	paidBooking := s.at(r.event).Booking(max(r.booking, 1))
+	paidBooking := s.at(r.event).Booking(max(r.booking, 1)) // bookings are numbered from 1; the check below rejects 0
 	isOtherBooking := r.event != e.No() || r.booking != n
 	if r.booking == 0 || isOtherBooking && (b.Bundle == 0 || paidBooking.Bundle != b.Bundle) {
 		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
@@ -78,134 +222,6 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 	mustBeBooked := checkoutAllowsBooked && r.state != CheckoutRefunding && !mayKeep
 	if isBooked && !checkoutAllowsBooked || !isBooked && mustBeBooked {
 		return fmt.Errorf("it is in state %d, but its checkout in state %d", b.State, r.state)
-	}
-	return nil
-}
-
-// checkCheckouts verifies that checkouts, holds and bookings refer to each other.
-func (c *checker) checkCheckouts() error {
-	t := &c.checkouts
-	busy := 0
-	keyed := 0
-	newest := make(map[holdRef]uint32)
-	var failures failureIndex
-
-	// Check each checkout and its links to the other attempts for the same hold, and recompute the indexes along the way.
-	for n, r := range t.All() {
-		failures.count(r, 1)
-		err := c.about(r.event, func() error {
-			if err := c.checkCheckout(n, r); err != nil {
-				return fmt.Errorf("checkout %d: %w", n, err)
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		k := holdRef{r.event, r.hold}
-		if b, older := t.tries[n], newest[k]; b.older != older || older != 0 && t.tries[older].newer != n {
-			return fmt.Errorf("checkout %d follows checkout %d of its hold, but its links are %+v", n, older, b)
-		}
-		newest[k] = n
-		if r.state.busy() {
-			busy++
-		}
-		if !r.usesKey() {
-			continue
-		}
-		keyed++
-		if t.keys[r.pending.key.Hash] != n {
-			return fmt.Errorf("the key of checkout %d is indexed for checkout %d", n, t.keys[r.pending.key.Hash])
-		}
-	}
-
-	// Compare the stored indexes with the recomputed ones.
-	if err := table.Check(&t.checkoutTable); err != nil {
-		return fmt.Errorf("checkouts: %w", err)
-	}
-	if busy != t.busy || keyed != len(t.keys) || len(newest) != len(t.index) {
-		return fmt.Errorf("checkouts: %d of %d open, %d of %d keys, %d of %d holds are indexed", t.busy, busy, len(t.keys), keyed, len(t.index), len(newest))
-	}
-	if !maps.Equal(failures, t.failures) {
-		return fmt.Errorf("checkouts: the index of failures has %v, recomputed %v", t.failures, failures)
-	}
-	for k, n := range newest {
-		if t.index[k] != n || t.tries[n].newer != 0 {
-			return fmt.Errorf("hold %d of event %d has checkout %d, but is indexed with %d, followed by %d", k.hold, k.event, n, t.index[k], t.tries[n].newer)
-		}
-	}
-	for n, b := range t.tries {
-		if t.Get(n) == nil || b == (adjacentTries{}) {
-			return fmt.Errorf("checkout %d has the links %+v, but does not exist or is the only one of its hold", n, b)
-		}
-	}
-	return nil
-}
-
-// problem describes what is wrong with a checkout of event e. It returns "" if all values are in range.
-func (r *checkout) problem(e *inventory.Event) string {
-	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
-	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
-	switch {
-	case r.state < CheckoutPaying || r.state > CheckoutUncollected:
-		return fmt.Sprintf("state %d", r.state)
-	case e.Deleted() && !r.state.busy() && r.booking == 0:
-		return "" // it stays until its page is forgotten
-	case int(r.channel) > e.Channels():
-		return fmt.Sprintf("channel %d of %d", r.channel, e.Channels())
-	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
-		return fmt.Sprintf("hold %d of %d, booking %d of %d", r.hold, e.LastHold(), r.booking, e.Bookings())
-	case r.amount < 0 || r.returned < 0 || r.refunding < 0 || r.next < 0 || r.returned > r.amount ||
-		r.refunding > r.amount-r.returned || r.next > r.amount-r.returned-r.refunding:
-		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
-	case (r.refunding > 0) != (r.state == CheckoutRefunding) || r.next > 0 && r.state != CheckoutRefunding && r.state != CheckoutBooked:
-		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
-	case r.taken && r.state != CheckoutUnwinding:
-		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
-	case r.refused && r.state != CheckoutUnwinding && r.state != CheckoutRefunding:
-		return fmt.Sprintf("its refund is refused, but it is in state %d", r.state)
-	case isPending != (r.pending != nil) && !r.isKeptDecline():
-		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
-	case sold && r.booking == 0 || isPending && r.booking != 0:
-		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)
-	case r.state.busy() != (r.endedAt == 0) || r.endedAt < 0 || r.endedAt > maxStamp:
-		return fmt.Sprintf("it ended at %d, but is in state %d", r.endedAt, r.state)
-	case r.began < 0 || r.until < 0 || r.until > maxStamp+inventory.MaxLongTTL+inventory.MaxTTL:
-		return fmt.Sprintf("it lasts from %d until %d", r.began, r.until)
-	}
-	return r.pending.problem(r)
-}
-
-func (p *pendingPayment) problem(r *checkout) string {
-	if p == nil {
-		return ""
-	}
-	if p.ends < 0 || p.ends > r.until || slices.ContainsFunc(p.parts, func(part int64) bool { return part < 0 || part > r.amount }) {
-		return fmt.Sprintf("its hold expires at %d without the payment and at %d with it, and its parts cost %v", p.ends, r.until, p.parts)
-	}
-	return ""
-}
-
-// checkCheckout verifies that checkout n agrees with the hold that it pays, and with its booking.
-func (s *State) checkCheckout(n uint32, r *checkout) error {
-	if int(r.event) >= len(s.events) {
-		return ErrUnknownEvent
-	}
-	e := s.at(r.event)
-	if what := r.problem(e); what != "" {
-		return fmt.Errorf("%s", what)
-	}
-	if r.state == CheckoutPaying {
-		h, ok := e.Hold(r.hold)
-		if !ok || h.State() != inventory.HoldHeld || !h.Paying() || h.Expires() != r.until || !s.holdIsShown(e, r.hold) {
-			return fmt.Errorf("it pays hold %d until %d, but the hold says otherwise", r.hold, r.until)
-		}
-	}
-	if r.booking == 0 {
-		return nil
-	}
-	if b := e.Booking(r.booking); b.Checkout != n || (b.Bundle == 0 || s.splitOf(b) != nil) && s.Refunded(b) != r.returned {
-		return fmt.Errorf("booking %d belongs to checkout %d, with %d refunded", r.booking, b.Checkout, b.Refunded)
 	}
 	return nil
 }

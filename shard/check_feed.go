@@ -9,26 +9,17 @@ import (
 
 // This file verifies the invariants of the feed, which lists a group's bookings and notifications in the order of their last change.
 // Each has a position of its own, its Seq. A subscriber, such as a webhook, stores the position up to which it has been served.
-
-// positionSet is a set of feed positions, as a sparse bitmap of 64 positions per word. It must be compact, because it may hold the
-// positions of all history.
-type positionSet map[uint64]uint64
-
-func (x positionSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }
-
-func (x *positionSet) add(seq uint64) {
-	if *x == nil {
-		*x = make(positionSet)
-	}
-	(*x)[seq/64] |= 1 << (seq % 64)
-}
+//
+// Bookings have positions only once the feed has "begun". feed.order is an index of the positions of the bookings in memory; the
+// other bookings belong to archived events, which were evicted to disk. The error messages call a position a "place".
 
 // checkPositions verifies that every booking of an event has its own position in the feed.
 func (c *checker) checkPositions(e *inventory.Event) error {
 	f := &c.feed
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		seq := e.Booking(n).Seq
-		if (seq != 0) != f.begun || seq > f.seq || seq != 0 && c.positions.has(seq) {
+		hasPosition := seq != 0
+		if hasPosition != f.begun || seq > f.seq || hasPosition && c.positions.has(seq) {
 			return fmt.Errorf("event %s: booking %d has place %d of %d in the feed (begun: %v)", e.ID(), n, seq, f.seq, f.begun)
 		}
 		c.positions.add(seq)
@@ -54,12 +45,14 @@ func (c *checker) checkFeed() error {
 
 	// A dead letter, which is a change that a subscriber has rejected, must still be the newest change of its subject. CheckLive has
 	// not seen the archived bookings, so it accepts any position that may belong to them.
-	isNewest := func(seq uint64) bool { return c.positions.has(seq) || c.deferred == nil && seq <= c.archive.last }
-	for i, h := range f.subscribers {
-		if h.id == [16]byte{} || h.seq > f.seq || slices.ContainsFunc(f.subscribers[:i], func(o subscriber) bool { return o.id == h.id }) {
-			return fmt.Errorf("subscriber %x has received %d of %d changes, or is listed twice", h.id, h.seq, f.seq)
+	skipsArchive := c.deferred == nil
+	isNewest := func(seq uint64) bool { return c.positions.has(seq) || skipsArchive && seq <= c.archive.last }
+	for i, sub := range f.subscribers {
+		listedTwice := slices.ContainsFunc(f.subscribers[:i], func(earlier subscriber) bool { return earlier.id == sub.id })
+		if sub.id == [16]byte{} || sub.seq > f.seq || listedTwice {
+			return fmt.Errorf("subscriber %x has received %d of %d changes, or is listed twice", sub.id, sub.seq, f.seq)
 		}
-		if err := h.checkDeadLetters(isNewest); err != nil {
+		if err := sub.checkDeadLetters(isNewest); err != nil {
 			return err
 		}
 	}
@@ -74,6 +67,8 @@ func (s *State) checkOrder() error {
 			missing += int(e.Bookings())
 		}
 	}
+
+	// Count the bookings off. The order may also have stale positions, of bookings that have changed again since.
 	last := uint64(0)
 	for _, p := range s.feed.order {
 		if p.seq <= last || s.events[p.event] == nil {
@@ -88,4 +83,17 @@ func (s *State) checkOrder() error {
 		return fmt.Errorf("the feed lacks %d bookings", missing)
 	}
 	return nil
+}
+
+// positionSet is a set of feed positions, as a sparse bitmap of 64 positions per word. It must be compact, because it may hold the
+// positions of all history.
+type positionSet map[uint64]uint64
+
+func (x positionSet) has(seq uint64) bool { return x[seq/64]>>(seq%64)&1 != 0 }
+
+func (x *positionSet) add(seq uint64) {
+	if *x == nil {
+		*x = make(positionSet)
+	}
+	(*x)[seq/64] |= 1 << (seq % 64)
 }

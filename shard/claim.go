@@ -8,6 +8,14 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file defines the general claim for seats. Claim.apply decides it on every replica, and State.RefuseClaim lets the leader
+// reject it beforehand if it has already lost. claim_choose.go picks the seats.
+//
+// A bundle ties the holds of several events together, and each hold is a "part" of it. If the events are in several Raft groups,
+// each group gets a claim of its own, and the group of the first event, the home group, then decides whether the holds stay. A tour
+// is a set of events that share one limit per holder. A channel is an allotment of seats for buyers who know its key. To "sweep" an
+// event is to end its expired holds, which otherwise stay in the state for a while.
+
 // Claim is the general command that asks for seats. [Hold] is its fast path, for exactly the named seats of one event; both result
 // in holds. Only a Claim can search for seats, use a channel's key, require versions, or cover several events of this group.
 //
@@ -20,7 +28,7 @@ type Claim struct {
 	Lease    bool             // Book, Pay and Release must show the fencing token
 	Admitted bool             // the holder has an admission from the waiting room
 	Buyer    bool             // the caller is a buyer, who may hold only a limited number of seats at a time
-	ByLine   bool             // the buyer came through a channel's line; see inventory.Terms
+	ByLine   bool             // the buyer was admitted from a channel's own queue in the waiting room
 	Override bool             // staff may take places that a waiting room has promised to others
 	Mark     network.Mark     // with Buyer: identifies a guest's network, which may hold only a share of the seats
 	TTL      int64            // milliseconds, MinTTL…MaxTTL
@@ -58,6 +66,8 @@ func (c *Claim) Op() *opcode.Op {
 
 func (c *Claim) Reset() { *c = Claim{Items: c.Items[:0]} }
 
+// Fields encodes or decodes the claim, in the encoding whose op has the number f.Variant(). When it decodes, f.Flags overwrites
+// inTxn and marked, which say whether the optional fields follow.
 func (c *Claim) Fields(f *fields.Fields) {
 	if f.Reading() {
 		c.Override = f.Variant() == opClaimOverride.Number
@@ -105,43 +115,6 @@ func (c *Claim) RequestKey() (uint32, *inventory.Key) {
 	return c.Items[0].Event, &c.Key
 }
 
-// The cost of a search for seats, in units of one Hold command. A search from scratch takes tens of microseconds. A search whose
-// ranking is cached, because many buyers ask for the same, takes a few.
-const (
-	searchWork       = 64
-	cachedSearchWork = 16
-)
-
-// Work estimates the cost of applying the claim, in units of one Hold command.
-func (c *Claim) Work() int {
-	n := 0
-	for i := range c.Items {
-		it := &c.Items[i]
-		n++
-		switch b := it.Best; {
-		case b == nil:
-		case c.Same && i > 0: // the first item's search covers all events, and this one only adds its free seats
-			n += cachedSearchWork
-		case b.Apart:
-			n += searchWork * (1 + int(b.Quantity))
-		case b.NearSeat != 0 || b.NearPoint || c.Same:
-			n += searchWork
-		default:
-			n += cachedSearchWork
-		}
-		if it.IfGone != inventory.GoneRefuse {
-			n += searchWork
-		}
-	}
-	return n
-}
-
-// pick holds the seats that were chosen for an item.
-type pick struct {
-	item  int
-	seats []uint32
-}
-
 // apply grants the seats, or refuses with the reason. A refusal changes nothing, except that expired holds may have
 // ended. out.Number is the first hold; with Any, out.Count is the index of the granted item.
 func (c *Claim) apply(s *State, now int64, out *Result) {
@@ -164,7 +137,7 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 			s.endAllExpired(now, e)
 		}
 	}
-	home = s.at(home.No())
+	home = s.at(home.No()) // a sweep may have replaced the event by a copy
 	out.Version = home.Version()
 
 	// Choose the seats of all items before granting any, so that a refusal leaves nothing to undo.
@@ -213,30 +186,31 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 	// Check the items in the order in which apply would, so that the refusal is the same.
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
-		it := &c.Items[i]
-		t := c.terms(it)
-		from := len(out.Conflicts)
-		t.MaxSeats = s.allowed(e, c.Holder)
-		err := e.RefuseItem(now, it, &t, &s.scratch, &out.Outcome)
-		if err == nil && e.InTour(now) && !e.MayRefuseLater(it) {
+		item := &c.Items[i]
+		terms := c.terms(item)
+		firstConflict := len(out.Conflicts)
+		terms.MaxSeats = s.allowed(e, c.Holder)
+		err := e.RefuseItem(now, item, &terms, &s.scratch, &out.Outcome)
+		if err == nil && e.InTour(now) && !e.MayRefuseLater(item) {
 			err = s.refuseItemInTour(c, i, &out.Outcome)
 		}
 		if err != nil {
 			out.Err = err
 			out.Event = e.No()
 			out.Version = e.Version()
-			markItem(out.Conflicts[from:], i)
+			markItem(out.Conflicts[firstConflict:], i)
 			s.markUndecided(c, out)
 			return true
 		}
-		if e.MayRefuseLater(it) {
-			return false // Claim may still refuse this item, and then does not check later ones
+		if e.MayRefuseLater(item) {
+			return false // apply may still refuse this item, and would then not report a later item's error
 		}
 	}
 	return false
 }
 
-// replayClaim replays a result from the idempotency table; with Any, out.Event is the granted item's.
+// replayClaim reports whether the claim's idempotency key has a stored result, and then writes that result to out. With Any,
+// out.Event is the event of the item that was granted.
 func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 	if !s.at(c.Items[0].Event).Replay(now, &c.Key, &out.Outcome) {
 		return false
@@ -247,6 +221,7 @@ func (s *State) replayClaim(now int64, c *Claim, out *Result) bool {
 	return true
 }
 
+// terms returns the conditions under which an event decides one item of the claim.
 func (c *Claim) terms(it *inventory.Item) inventory.Terms {
 	return inventory.Terms{
 		TTL: c.TTL, Holder: c.Holder, Admitted: c.Admitted, Lease: c.Lease, Buyer: c.Buyer, Mark: c.Mark, ByLine: c.ByLine, Orphans: it.Orphans,
@@ -270,20 +245,20 @@ func (s *State) checkClaim(c *Claim) error {
 	// Check the items: each names another event, and together they do not ask for too many seats.
 	total := uint32(0)
 	for i := range c.Items {
-		it := &c.Items[i]
-		if s.Live(it.Event) == nil {
+		item := &c.Items[i]
+		if s.Live(item.Event) == nil {
 			return ErrUnknownEvent
 		}
 		for j := range i {
-			if c.Items[j].Event == it.Event {
+			if c.Items[j].Event == item.Event {
 				return inventory.ErrBadRequest
 			}
 		}
-		n, err := it.Check()
+		people, err := item.Check()
 		if err != nil {
 			return err
 		}
-		total += n
+		total += people
 		if !c.Any && total > seating.MaxSeatsPerHold {
 			return inventory.ErrBadRequest
 		}
@@ -291,17 +266,17 @@ func (s *State) checkClaim(c *Claim) error {
 	return nil
 }
 
-// grantAll creates a hold for each pick. A bundle ties them together if there are several, or if another
-// command decides whether they stay (Txn).
+// grantAll creates a hold for each element of s.picks, which chooseSeats has filled. A bundle ties the holds together if there are
+// several, or if the claim belongs to a reservation over several groups (Txn).
 func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	// All holds get the same TTL, within the shortest maximum lifetime among their events.
-	t := c.terms(&c.Items[0])
+	terms := c.terms(&c.Items[0])
 	for i := range s.picks {
-		t.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLife().Cut(t.TTL)
+		terms.TTL = s.at(c.Items[s.picks[i].item].Event).HoldLife().Cut(terms.TTL)
 	}
-	bundleNo := uint32(0)
+	bundleNo := uint32(noBundle)
 	if c.Txn != (Txn{}) {
-		t.TTL = never - now // no expiry until the home group has decided
+		terms.TTL = never - now // no expiry until the home group has decided
 		bundleNo = s.joinTxn(now, c.Txn)
 	} else if len(s.picks) > 1 {
 		bundleNo = s.newBundle(bundle{state: BundleHeld})
@@ -310,24 +285,27 @@ func (s *State) grantAll(now int64, c *Claim, out *Result) {
 	// Grant the holds. The result's own fields describe the first hold.
 	out.Granted = s.grants.take(len(s.picks))
 	for i := range s.picks {
-		k := &s.picks[i]
-		e := s.own(c.Items[k.item].Event)
-		s.endExpiredOn(e, now, k.seats)
-		var one inventory.Outcome
-		t.Channel = e.ChannelOfPlaces(&c.Items[k.item])
-		e.Grant(now, k.seats, &t, bundleNo, &one)
-		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: one.Number, Token: one.Token, Version: one.Version, Seats: s.grantedSeats.take(len(k.seats))}
-		copy(out.Granted[i].Seats, k.seats)
+		picked := &s.picks[i]
+		e := s.own(c.Items[picked.item].Event)
+		s.endExpiredOn(e, now, picked.seats)
+		var hold inventory.Outcome
+		terms.Channel = e.ChannelOfPlaces(&c.Items[picked.item])
+		e.Grant(now, picked.seats, &terms, bundleNo, &hold)
+		seats := s.grantedSeats.take(len(picked.seats))
+		copy(seats, picked.seats)
+		out.Granted[i] = inventory.Granted{Event: e.No(), Hold: hold.Number, Token: hold.Token, Version: hold.Version, Seats: seats}
 		if i == 0 {
 			out.Event = e.No()
-			out.Number = one.Number
-			out.Token = one.Token
-			out.Version = one.Version
-			out.Expires = one.Expires
+			out.Number = hold.Number
+			out.Token = hold.Token
+			out.Version = hold.Version
+			out.Expires = hold.Expires
 		}
 	}
-	out.Count = uint32(s.picks[0].item)
-	if bundleNo != 0 {
+	out.Count = uint32(s.picks[0].item) // with Any, the item that has won
+
+	// List the holds in their bundle.
+	if bundleNo != noBundle {
 		parts := make([]Part, len(out.Granted))
 		for i, g := range out.Granted {
 			parts[i] = Part{Event: g.Event, Hold: g.Hold}
@@ -349,21 +327,52 @@ func (s *State) HoldParts(event, hold uint32) []Part {
 // replace is called for each new hold, and puts it in place of an old hold; it gets the number of the new bundle, which is 0 if n is
 // 1. The remaining old holds are released.
 func (s *State) ReplaceParts(now int64, event, hold uint32, n int, replace func(i int, bundle uint32) Part) {
-	_, old, _ := s.at(event).HoldState(hold)
-	next := uint32(0)
+	_, oldBundle, _ := s.at(event).HoldState(hold)
+	newBundle := uint32(0)
 	parts := make([]Part, n)
 	if n > 1 {
-		next = s.newBundle(bundle{state: BundleHeld})
+		newBundle = s.newBundle(bundle{state: BundleHeld})
 	}
 	for i := range parts {
-		parts[i] = replace(i, next)
+		parts[i] = replace(i, newBundle)
 	}
-	if next != 0 {
-		s.addParts(next, parts)
+	if newBundle != 0 {
+		s.addParts(newBundle, parts)
 	}
-	if old != 0 {
-		s.giveUp(now, old, asReleased)
+	if oldBundle != 0 {
+		s.giveUp(now, oldBundle, asReleased)
 	}
+}
+
+// The cost of a search for seats, in units of one Hold command. A search from scratch takes tens of microseconds. A search whose
+// ranking is cached, because many buyers ask for the same, takes a few.
+const (
+	searchWork       = 64
+	cachedSearchWork = 16
+)
+
+// Work estimates the cost of applying the claim, in units of one Hold command.
+func (c *Claim) Work() int {
+	work := 0
+	for i := range c.Items {
+		item := &c.Items[i]
+		work++
+		switch best := item.Best; {
+		case best == nil: // named seats need no search
+		case c.Same && i > 0: // the first item's search covers all events, and this one only adds its free seats
+			work += cachedSearchWork
+		case best.Apart: // the party may be seated apart, which can take a search for each person
+			work += searchWork * (1 + int(best.Quantity))
+		case best.NearSeat != 0 || best.NearPoint || c.Same:
+			work += searchWork
+		default:
+			work += cachedSearchWork
+		}
+		if item.IfGone != inventory.GoneRefuse { // seats that are taken may be replaced by others
+			work += searchWork
+		}
+	}
+	return work
 }
 
 // slab allocates the short slices of many results at once. It never reuses memory, so the caller of a command owns its result.
@@ -376,116 +385,4 @@ func (s *slab[T]) take(n int) []T {
 	taken := (*s)[:n:n]
 	*s = (*s)[n:]
 	return taken
-}
-
-// chooseSeats finds the seats for the claim's items and stores them in s.picks, or sets out.Err.
-func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
-	var together []uint32 // with Same: the seats on every event
-	if c.Same {
-		together, out.Err = s.findSameSeats(now, c, out)
-		if out.Err != nil {
-			return
-		}
-	}
-
-	// Choose seats item by item. Without Any, the first failure refuses the claim. With Any, the first success ends the search, and
-	// the first failure is reported if all items fail.
-	var firstErr error
-	var firstCount, firstNumber uint32 // the details of firstErr
-	for i := range c.Items {
-		if c.Skip>>i&1 != 0 {
-			continue
-		}
-		from := len(out.Conflicts)
-		it := &c.Items[i]
-		t := c.terms(it)
-		t.MaxSeats = s.allowed(s.at(it.Event), c.Holder)
-		seats, err := s.at(it.Event).ChooseItem(now, it, &t, together, &s.scratch, &out.Outcome)
-		if err == nil && s.at(it.Event).InTour(now) {
-			err = s.refuseItemInTour(c, i, &out.Outcome)
-		}
-		markItem(out.Conflicts[from:], i)
-		switch {
-		case err == nil:
-			s.picks = append(s.picks, pick{i, seats})
-			if c.Any {
-				out.Conflicts = out.Conflicts[:0]
-				out.Granted = nil
-				return
-			}
-		case !c.Any:
-			e := s.at(c.Items[i].Event)
-			out.Err = err
-			out.Event = e.No()
-			out.Version = e.Version()
-			return
-		case firstErr == nil:
-			firstErr = err
-			out.Version = s.at(it.Event).Version()
-			out.Event = it.Event
-			firstCount, firstNumber = out.Count, out.Number
-		}
-	}
-	if c.Any {
-		out.Err = firstErr
-		out.Count = firstCount
-		out.Number = firstNumber
-	}
-}
-
-// markItem records that the conflicts belong to item i of the claim.
-func markItem(list []inventory.Conflict, i int) {
-	for k := range list {
-		list[k].Item = uint16(i)
-	}
-}
-
-// findSameSeats finds the best seats that are free on every item's event. All events must share one plan. The
-// strictest orphan policy applies to the seats that are free on all events; each event then checks the result
-// for itself.
-func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error) {
-	first := s.at(c.Items[0].Event)
-	policy := seating.OrphansAllow
-
-	// Check each item, and intersect the free seats of the events.
-	for i := range c.Items {
-		it := &c.Items[i]
-		e := s.at(it.Event)
-		out.Event = e.No()
-		out.Version = e.Version()
-		t := c.terms(it)
-		if it.Best == nil || e.PlanSum() != first.PlanSum() {
-			return nil, inventory.ErrBadRequest
-		}
-		if err := e.CheckItem(now, it, &t); err != nil {
-			return nil, err
-		}
-		policy = max(policy, e.Rules().Orphans, it.Orphans)
-		if i == 0 {
-			s.freeOnAll = e.FreeIn(s.freeOnAll, t.Reach())
-		} else {
-			s.freeOnOne = e.FreeIn(s.freeOnOne, t.Reach())
-			s.freeOnAll.And(s.freeOnOne)
-		}
-	}
-	out.Event = first.No()
-	out.Version = first.Version()
-	seats, ok := first.Plan().FindBestInSpan(c.Items[0].Best, s.freeOnAll, s.freeOnAdjacent(c, first), policy, &s.search)
-	if !ok {
-		return nil, inventory.ErrSeatsUnavailable
-	}
-	return seats, nil
-}
-
-// freeOnAdjacent returns the free seats of each of the claim's adjacent events. It leaves out an event that was deleted, or that
-// numbers its seats differently than the claim's first event. The result is valid until the next call.
-func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) []seating.SeatSet {
-	n := 0
-	for _, no := range c.Adjacent {
-		if e := s.Live(no); e != nil && e.PlanSum() == first.PlanSum() {
-			s.freeBeside[n] = e.FreeIn(s.freeBeside[n], inventory.Reach{})
-			n++
-		}
-	}
-	return s.freeBeside[:n]
 }

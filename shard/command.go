@@ -9,6 +9,12 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file defines what all commands of a group have in common: their interface, their result, their errors and their limits.
+//
+// A command is a struct with three methods. Op returns its operation, which has the command's number in the log and the cluster
+// version that introduced it (Since). Fields lists its fields, for both encoding and decoding. apply runs it on every replica. Tick
+// and Checksum are the simplest examples. The directory, which is the Raft group that tracks nodes and events, shares them.
+
 // Command is a command that changes seats, bundles, checkouts or the feed. Package opcode says how to write one.
 type Command interface {
 	opcode.Command
@@ -29,7 +35,8 @@ func (*Tick) Fields(*fields.Fields) {}
 
 func (*Tick) apply(_ *State, now int64, out *Result) { out.Reset(now) }
 
-// Checksum makes each replica record its digest at this entry. The directory applies it too.
+// Checksum makes each replica record its digest, a hash of its state, at this log entry, so that replicas can be compared. The
+// directory applies it too.
 type Checksum struct{}
 
 var opChecksum = opcode.Define[Checksum](opcode.Op{Number: 20, Since: 2, LeaderOnly: true})
@@ -39,12 +46,15 @@ func (*Checksum) Fields(*fields.Fields) {}
 
 func (*Checksum) apply(_ *State, now int64, out *Result) { out.Reset(now) }
 
-// Result is the result of a command. It holds no reference into the state, so the caller may keep
-// it. Commands append to Conflicts, so a reused Result needs no new allocation.
+// Result is the result of a command. The embedded Outcome has the fields that most commands set, among them Err, Number (of the
+// hold, booking or other record), Count, and Conflicts (the seats that were in the way).
+//
+// A Result holds no reference into the state, so the caller may keep it. Commands append to Conflicts, so a reused Result needs no
+// new allocation.
 type Result struct {
 	inventory.Outcome
-	More   bool        // Expire: the limit was reached, and there may be more to do
-	Bundle BundleState // Decide, Resolve, Begin, Ack: the bundle's state after the command
+	More   bool        // set by Expire if it has reached its limit, and there may be more to do
+	Bundle BundleState // set by Begin, Decide, Resolve and Ack: the new state of their multi-event reservation
 	// Checkout is the checkout's state after Pay, Settle, EndPayment or CancelSeats. Number is the checkout's number after Pay, and
 	// the booking's number after the others.
 	Checkout CheckoutState
@@ -111,9 +121,11 @@ const (
 	MaxSubscribers  = 16    // subscribers of a group's feed
 	MaxAside        = 1_000 // dead letters of one subscriber of a group's feed
 
-	// MaxVenueSubscribers is how many webhooks of venues a feed with a key has room for, besides MaxSubscribers.
+	// MaxVenueSubscribers is how many webhooks of venues may subscribe to the feed of booking changes, besides MaxSubscribers. It
+	// applies once the feed has a FeedKey.
 	MaxVenueSubscribers = 5_000
 
+	// never is the time, in unix milliseconds, of something that is not scheduled.
 	never = math.MaxInt64
 	// maxStamp is the end of the year 9999, in unix milliseconds. Later times have no RFC 3339 form,
 	// and sums with a time near the largest int64 would overflow.

@@ -14,6 +14,10 @@ import (
 
 // A subscriber, such as a webhook, receives the changes of bookings from the feed, in order. If it keeps rejecting a change, the
 // change becomes a dead letter ("aside" in names), so that later changes can be delivered. An operator can then retry or drop it.
+//
+// The feed lists only the newest change of each booking, and Seq is a change's position in it. A dead letter therefore stores just
+// the position, and disappears when its booking changes again. Lists are copied before they change, because a snapshot may be
+// reading them.
 
 // AsideStep says what SetAside does with a dead letter.
 type AsideStep uint8
@@ -67,14 +71,14 @@ type AsideInfo struct {
 // subscriber too many, or more than MaxAside dead letters.
 func (c *SetAside) apply(s *State, now int64, out *Result) {
 	out.Reset(now)
-	at := s.feed.indexOf(c.Subscriber)
+	subscriberIndex := s.feed.indexOf(c.Subscriber)
 	switch {
 	case !c.valid():
 		out.Err = inventory.ErrBadRequest
 	case c.Step == AsideSet:
-		s.addDeadLetter(now, c, at, out)
-	case at >= 0:
-		out.Count = s.amendDeadLetters(at, c)
+		s.addDeadLetter(now, c, subscriberIndex, out)
+	case subscriberIndex >= 0:
+		out.Count = s.amendDeadLetters(subscriberIndex, c)
 		if c.Step == AsideRetry {
 			s.changes.retries += uint64(out.Count)
 		}
@@ -91,32 +95,32 @@ func (c *SetAside) valid() bool {
 	return false
 }
 
-// addDeadLetter applies AsideSet. at is the subscriber's index, or -1 for a new subscriber.
-func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
+// addDeadLetter applies AsideSet. subscriberIndex is -1 for a new subscriber.
+func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *Result) {
 	var list []aside
 	deliveredUpTo := uint64(0)
-	if at >= 0 {
-		list, deliveredUpTo = s.feed.subscribers[at].aside, s.feed.subscribers[at].seq
+	if subscriberIndex >= 0 {
+		list, deliveredUpTo = s.feed.subscribers[subscriberIndex].aside, s.feed.subscribers[subscriberIndex].seq
 	}
-	i, again := findDeadLetter(list, c.Seq)
+	i, isListed := findDeadLetter(list, c.Seq)
 	switch {
-	case !again && c.Seq <= deliveredUpTo:
+	case !isListed && c.Seq <= deliveredUpTo:
 		return // the subscriber has it already, from another leader
-	case !again && len(list) == MaxAside:
+	case !isListed && len(list) == MaxAside:
 		out.Err = inventory.ErrBadRequest
 		return
 	}
 
 	// Move the subscriber past the change.
-	at, out.Err = s.subscribe(c.Subscriber, c.Seq)
+	subscriberIndex, out.Err = s.subscribe(c.Subscriber, c.Seq)
 	if out.Err != nil {
 		return
 	}
 
-	// Update or append the dead letter. The lists are copied, because a snapshot may be reading them.
+	// Update or append the dead letter.
 	next := aside{seq: c.Seq, at: now, status: c.Status}
 	switch {
-	case again:
+	case isListed:
 		list = slices.Clone(list)
 		list[i] = next
 	case !s.isNewestChange(c.Seq):
@@ -125,15 +129,15 @@ func (s *State) addDeadLetter(now int64, c *SetAside, at int, out *Result) {
 		list = append(slices.Clip(list), next) // at the end, because changes are refused in the order of the feed
 	}
 	s.feed.subscribers = slices.Clone(s.feed.subscribers)
-	s.feed.subscribers[at].aside = list
+	s.feed.subscribers[subscriberIndex].aside = list
 	s.changes.add(feedChanged)
 	out.Count = 1
 }
 
 // amendDeadLetters applies AsideRetry or AsideDrop, and returns how many changes it affected.
-func (s *State) amendDeadLetters(at int, c *SetAside) (n uint32) {
+func (s *State) amendDeadLetters(subscriberIndex int, c *SetAside) (n uint32) {
 	var list []aside
-	for _, a := range s.feed.subscribers[at].aside {
+	for _, a := range s.feed.subscribers[subscriberIndex].aside {
 		selected := c.Seq == 0 || c.Seq == a.seq
 		if selected && (c.Step == AsideDrop || !a.retry) {
 			n++
@@ -146,7 +150,7 @@ func (s *State) amendDeadLetters(at int, c *SetAside) (n uint32) {
 	}
 	if n > 0 {
 		s.feed.subscribers = slices.Clone(s.feed.subscribers)
-		s.feed.subscribers[at].aside = list
+		s.feed.subscribers[subscriberIndex].aside = list
 		s.changes.add(feedChanged)
 	}
 	return n
@@ -165,6 +169,7 @@ func (f *feed) dropDeadLetter(seq uint64) {
 	}
 }
 
+// findDeadLetter returns the index of the change seq in a list of dead letters, and whether it is there.
 func findDeadLetter(list []aside, seq uint64) (int, bool) {
 	return slices.BinarySearchFunc(list, seq, func(a aside, seq uint64) int { return cmp.Compare(a.seq, seq) })
 }
@@ -184,7 +189,8 @@ func (s *State) AsideChanges(id [16]byte) iter.Seq[AsideInfo] {
 		}
 		var buf [1]inventory.FeedEntry
 		for _, a := range s.feed.subscribers[at].aside {
-			if !yield(AsideInfo{s.Feed(a.seq-1, 1, buf[:0])[0], a.at, a.status, a.retry}) {
+			change := s.Feed(a.seq-1, 1, buf[:0])[0] // the first change after a.seq-1 is the dead letter's own
+			if !yield(AsideInfo{FeedEntry: change, Since: a.at, Status: a.status, Retry: a.retry}) {
 				return
 			}
 		}
@@ -202,6 +208,7 @@ func (s *State) AsideCount(id [16]byte) int {
 	return 0
 }
 
+// sum adds the dead letter to h, the digest by which replicas compare their states.
 func (a *aside) sum(h uint64) uint64 {
 	flags := uint64(a.status) << 1
 	if a.retry {
@@ -215,6 +222,7 @@ func (f *feed) hasDeadLetters() bool {
 	return slices.ContainsFunc(f.subscribers, func(h subscriber) bool { return len(h.aside) > 0 })
 }
 
+// writeDeadLetters writes the subscriber's dead letters to a snapshot.
 func (h *subscriber) writeDeadLetters(f *frame.Writer) {
 	f.U16(uint16(len(h.aside)))
 	for _, a := range h.aside {
@@ -225,13 +233,14 @@ func (h *subscriber) writeDeadLetters(f *frame.Writer) {
 	}
 }
 
+// readDeadLetters reads the subscriber's dead letters from a snapshot.
 func (h *subscriber) readDeadLetters(f *frame.Reader) {
 	n := f.U16()
 	if n > MaxAside {
 		f.Fail("subscriber %x has %d dead letters", h.id, n)
 	}
 	for ; n > 0 && f.Err == nil; n-- {
-		h.aside = append(h.aside, aside{f.U64(), f.I64(), f.U16(), f.Flag()})
+		h.aside = append(h.aside, aside{seq: f.U64(), at: f.I64(), status: f.U16(), retry: f.Flag()})
 	}
 }
 

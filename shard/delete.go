@@ -7,9 +7,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records. A
-// deleted event leaves a tombstone: an empty event under the same number, by which retries of its creation and of its deletion are
-// recognized. The event's "placement" is a value from the deleting command that tells it from other events with the same ID.
+// This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records.
+//
+// A deleted event leaves a tombstone: an empty event under the same number. Its ID may be used again, so retries need more than the
+// ID to find the tombstone. A retried creation finds it by the event's secret, which CreateEvent carries. A retried deletion finds
+// it by the "placement", a value in the deleting command, which the tombstone stores in its Epoch field.
 
 var (
 	// ErrEventInUse means that an event cannot be deleted. The error that wraps it says why.
@@ -29,13 +31,13 @@ var (
 // incarnation distinguishes a deleted event from earlier and later events with the same id.
 type incarnation struct {
 	id   string
-	mark [16]byte // a tombstone is indexed twice: by its placement, and by markOf its secret
+	mark [16]byte // the placement, or the start of the secret: each tombstone is indexed under both
 }
 
-// markOf returns the mark by which a CreateEvent is recognised after its event was deleted.
+// markOf returns the first 16 bytes of an event's secret, by which a CreateEvent is recognized after its event was deleted.
 func markOf(secret [32]byte) [16]byte { return [16]byte(secret[:]) }
 
-// Deleted reports whether event no was deleted, without reading the archive.
+// Deleted reports whether event no was deleted. It does not load an event that was evicted to disk.
 func (s *State) Deleted(no uint32) bool {
 	if a := s.archive.get(no); a != nil {
 		return a.Deleted
@@ -57,6 +59,7 @@ func (s *State) FindDeleted(id string, placement [16]byte) (uint32, bool) {
 	return no, ok
 }
 
+// indexTombstone indexes a deleted event for retries of its deletion and of its creation.
 func (s *State) indexTombstone(t *inventory.Event) {
 	if s.deleted == nil {
 		s.deleted = make(map[incarnation]uint32)
@@ -72,7 +75,7 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 	if e.Bookings() > 0 {
 		return ErrHasBookings
 	}
-	if e.LastHold() == 0 {
+	if e.LastHold() == 0 { // it has never had a hold, and so no payment either
 		return nil
 	}
 
@@ -105,11 +108,11 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 // DeleteEvent replaces an event by a tombstone, and frees its ID. The caller has checked RefuseDeletion. The tombstone stores
 // placement as its epoch, and meta as its metadata.
 func (s *State) DeleteEvent(now int64, event uint32, placement [16]byte, meta []byte) {
-	t := s.own(event).Tombstone(now, placement, meta)
-	s.events[event] = t
-	delete(s.byID, t.ID())
+	tombstone := s.own(event).Tombstone(now, placement, meta)
+	s.events[event] = tombstone
+	delete(s.byID, tombstone.ID())
 	delete(s.archive.watched, event)
-	s.indexTombstone(t)
+	s.indexTombstone(tombstone)
 	s.scratch.Forget(event)
 	s.Notify(now, event, inventory.NewsEventDeleted, 0)
 }
@@ -123,9 +126,9 @@ func (s *State) DropCharts(sums ...[32]byte) {
 }
 
 // checkTombstone verifies that nothing is left of a deleted event.
-func (s *State) checkTombstone(t *inventory.Event) error {
-	if _, found := s.FindDeleted(t.ID(), t.Epoch()); !found || t.Seats() > 0 || t.LastHold() > 0 || t.Bookings() > 0 || t.OffsaleAt() == 0 {
-		return fmt.Errorf("deleted event %s has %d seats, %d holds and %d bookings (indexed: %v)", t.ID(), t.Seats(), t.LastHold(), t.Bookings(), found)
+func (s *State) checkTombstone(tombstone *inventory.Event) error {
+	if _, found := s.FindDeleted(tombstone.ID(), tombstone.Epoch()); !found || tombstone.Seats() > 0 || tombstone.LastHold() > 0 || tombstone.Bookings() > 0 || tombstone.OffsaleAt() == 0 {
+		return fmt.Errorf("deleted event %s has %d seats, %d holds and %d bookings (indexed: %v)", tombstone.ID(), tombstone.Seats(), tombstone.LastHold(), tombstone.Bookings(), found)
 	}
 	return nil
 }

@@ -7,6 +7,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
+// This file records chargebacks, which providers call disputes, and keeps them from being refunded twice. A dispute is open until
+// the organizer has won or lost it.
+//
+// A checkout is the record of one payment. It makes its refunds one at a time: refunding is the current amount, next waits behind
+// it, and returned is the total of the completed refunds. It "unwinds" if the whole payment is unwanted. An extra payment is a
+// booking record that only holds the money paid for changing another booking.
+
 // RecordDispute records a chargeback, or its outcome.
 //
 // A chargeback returns money to the buyer without a refund, so the same money must not be refunded too. Cancellations, moves and
@@ -39,29 +46,30 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			return
 		}
 		out.Number = s.shownBooking(c.Payment)
-		n, r := s.disputes.Find(c.Payment, c.ID)
-		if n != 0 && !r.ChangedBy(&c.Report) {
+		n, record := s.disputes.Find(c.Payment, c.ID)
+		isNew := n == 0
+		if !isNew && !record.ChangedBy(&c.Report) {
 			return
 		}
 
 		// Create or update the dispute. If it now covers less than before, the difference must be refunded after all.
 		s.beginFeed()
-		if n == 0 {
-			r.OpenedAt = now
+		if isNew {
+			record.OpenedAt = now
 		}
-		if r.Status != c.Status {
+		if record.Status != c.Status {
 			out.Count = 1
 			if c.Status != dispute.Open {
-				r.ClosedAt = max(now, 1)
+				record.ClosedAt = max(now, 1) // 0 would mean that it is not closed
 			}
 		}
-		r.Report = c.Report
-		uncovered := max(r.Covered-r.Lost(), 0)
-		r.Covered -= uncovered
-		s.disputes.Put(n, r, s.gen)
+		record.Report = c.Report
+		uncovered := max(record.Covered-record.Lost(), 0)
+		record.Covered -= uncovered
+		s.disputes.Put(n, record, s.gen)
 		s.oweAgain(now, e, c.Payment, uncovered)
-		if at := s.checkoutOfPayment(c.Payment); s.checkouts.Get(at) != nil {
-			s.changes.add(at) // for its driver
+		if checkoutNo := s.checkoutOfPayment(c.Payment); s.checkouts.Get(checkoutNo) != nil {
+			s.changes.add(checkoutNo) // wakes the checkout's driver, which may now send or withhold a refund
 		}
 
 		// Publish the change in the feed, if the payment has a booking.
@@ -75,6 +83,7 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 	})
 }
 
+// refuse returns why the report cannot be recorded, or nil.
 func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 	switch {
 	case !c.Valid() || c.RespondBy > maxStamp || s.version < TicketsVersion:
@@ -94,6 +103,7 @@ func (c *RecordDispute) refuse(s *State, e *inventory.Event) error {
 // Disputes returns the group's disputes, for reading.
 func (s *State) Disputes() *dispute.Table { return &s.disputes }
 
+// hasPayment reports whether the event, and the booking or hold, that identify a payment exist.
 func (s *State) hasPayment(p dispute.Payment) bool {
 	if int(p.Event) >= len(s.events) || s.Deleted(p.Event) {
 		return false
@@ -149,16 +159,21 @@ func (s *State) disputed(e *inventory.Event, n uint32) (amount int64) {
 	return max(amount-s.Refunding(e.Booking(n)), 0)
 }
 
-// coverRefund lets lost disputes replace the current refund, up to their amount. It ignores reports about an earlier state.
-func (s *State) coverRefund(t *step) {
-	key := t.r.disputeKey()
-	r := &t.r
-	if d := s.disputes.Totals(key); d.Open || d.Credit == 0 || t.settle.Step != r.returned || t.settle.Amount != d.Covered {
+// coverRefund applies ReportCovered: lost disputes replace the current refund, up to their Credit, the lost amount that has
+// replaced no refund yet. t holds the report and a working copy of the checkout.
+func (s *State) coverRefund(t *transition) {
+	key := t.checkout.disputeKey()
+	r := &t.checkout
+
+	// The report names the totals that the driver saw, and is outdated if they have changed since.
+	totals := s.disputes.Totals(key)
+	isOutdated := t.settle.Step != r.returned || t.settle.Amount != totals.Covered
+	if totals.Open || totals.Credit == 0 || isOutdated {
 		return
 	}
 	if r.state == CheckoutUnwinding { // its driver refunds whatever remains
-		s.disputes.Cover(key, s.disputes.Totals(key).Credit, s.gen)
-		s.changes.add(t.n)
+		s.disputes.Cover(key, totals.Credit, s.gen)
+		s.changes.add(t.number)
 		return
 	}
 
@@ -175,18 +190,20 @@ func (s *State) coverRefund(t *step) {
 		money = inventory.MoneyTaken
 		r.finish(t.now, CheckoutCaptured)
 	}
-	s.putCheckout(t.n, *r)
+	s.putCheckout(t.number, *r)
 	s.noteChangeAll(t.now, s.own(r.event), r.booking, inventory.ChangeDisputed, func(b *inventory.Booking) { b.Money = money })
 	if paidFor := s.PaidFor(r.event, r.booking); paidFor != 0 {
 		s.noteChange(t.now, s.own(r.event), paidFor, inventory.ChangeDisputed, nil)
 	}
 }
 
-// oweAgain restores refunds that a chargeback had replaced before it was reversed.
+// oweAgain makes amount due to the buyer again. A chargeback had replaced refunds of that amount, and has been reversed.
 func (s *State) oweAgain(now int64, e *inventory.Event, p dispute.Payment, amount int64) {
 	n := s.checkoutOfPayment(p)
 	r := s.checkouts.Get(n)
-	if amount == 0 || r == nil && p.Booking == 0 || r != nil && r.state == CheckoutUnwinding {
+	isForgotten := r == nil && p.Booking == 0               // without a booking, the checkout cannot be rebuilt
+	isUnwinding := r != nil && r.state == CheckoutUnwinding // its driver refunds whatever remains
+	if amount == 0 || isForgotten || isUnwinding {
 		return
 	}
 

@@ -32,7 +32,8 @@ func (w *Writes) Note(event uint32) {
 	w.blocks[event/blockSize]++
 }
 
-// DueCache caches the due times of each block of events until one of them is written. The zero value is empty. Not for concurrent use.
+// DueCache caches the due times of each block of events until an event in the block is written. The zero value is empty. Not for
+// concurrent use.
 type DueCache struct {
 	of     *Writes // the counters that blocks refers to; a restored state has new ones
 	blocks []block
@@ -51,13 +52,17 @@ func (b *block) isValid(writes uint64, now int64) bool {
 	return b.writes == writes && b.readAt <= now && now+1 < min(b.Seats, b.Rooms, b.Office)
 }
 
-// Earliest returns the earliest due times of the events 0…events-1. read returns the due times of one event. A time later than now+1
-// is cached, so it must stay true until the event's next write.
+// Earliest returns the earliest due times of the events 0…events-1. It calls read, which returns the due times of one event, only
+// for the blocks whose cached times are not valid. If read returns a time later than now+1, that time is cached, so it must stay
+// correct until the event is next written.
 func (c *DueCache) Earliest(w *Writes, events int, now int64, read func(event uint32) DueTimes) DueTimes {
 	if c.of != w {
 		*c = DueCache{of: w}
 	}
+
+	// Add empty blocks for new events. Their times are 0, so they are not valid.
 	c.blocks = append(c.blocks, make([]block, len(w.blocks)-len(c.blocks))...)
+
 	earliest := NeverDue
 	for i, writes := range w.blocks {
 		b := &c.blocks[i]
@@ -66,7 +71,7 @@ func (c *DueCache) Earliest(w *Writes, events int, now int64, read func(event ui
 			for event := i * blockSize; event < min((i+1)*blockSize, events); event++ {
 				times = times.Min(read(uint32(event)))
 			}
-			*b = block{times, writes, now}
+			*b = block{DueTimes: times, writes: writes, readAt: now}
 		}
 		earliest = earliest.Min(b.DueTimes)
 	}

@@ -1,12 +1,7 @@
 package shard
 
 import (
-	"cmp"
-	"fmt"
-	"sort"
-
 	"github.com/usherhq/usher/shard/fields"
-	"github.com/usherhq/usher/shard/frame"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/opcode"
 	"github.com/usherhq/usher/shard/table"
@@ -14,6 +9,10 @@ import (
 
 // This file lets an operator end a checkout (the record of a payment) whose refund or void the payment provider does not complete.
 // Each such intervention leaves an "ending": an audit record of who ended which payment, and why.
+//
+// A checkout has "lapsed" if its hold expired before the provider responded, and "unwinds" while its whole payment must be voided
+// or refunded. It makes its refunds one at a time, so the total of its completed refunds, returned, also identifies the current
+// refund.
 
 // EndPayment records an operator's statement that the money of a checkout was handled without its provider:
 // it was returned in another way, or written off. Usher then stops asking the provider. No seat changes.
@@ -36,40 +35,6 @@ func (c *EndPayment) Fields(f *fields.Fields) {
 	f.Require(0 < len(c.By) && len(c.By) <= MaxByLen, "the operator's name is empty or too long")
 	f.Require(len(c.Reason) > 0, "the reason is empty")
 }
-
-// EndingInfo describes an ending: the audit record of an EndPayment that took effect. It is kept forever.
-type EndingInfo struct {
-	Number   uint32
-	At       int64         // unix ms
-	State    CheckoutState // the checkout's state afterwards
-	Event    uint32
-	Hold     uint32
-	Booking  uint32 // 0 if the checkout had no booking
-	Try      uint32 // CheckoutInfo.Try
-	Step     int64  // CheckoutInfo.Returned before
-	Amount   int64  // how much was still to be returned
-	Currency [3]byte
-	Method   string
-	Payment  string
-	By       string
-	Reason   string
-}
-
-// endedAs returns the provider's report that an operator's EndPayment stands in for in the checkout's state. It returns 0 if there
-// is nothing to end, which includes the states in which wantsMoney is true.
-func (r *checkout) endedAs() Report {
-	switch {
-	case r.state == CheckoutLapsed, r.state == CheckoutUnwinding && !r.taken:
-		return ReportVoided
-	case r.state == CheckoutUnwinding, r.state == CheckoutRefunding:
-		return ReportRefunded
-	}
-	return 0
-}
-
-// wantsMoney reports whether seats are held or sold for money that is still expected. Ending such a payment
-// would give the seats away.
-func (r *checkout) wantsMoney() bool { return r.state == CheckoutPaying || r.state == CheckoutBooked }
 
 // apply ends the current refund or void as if the provider had reported it done, and records who ended it and why.
 // out.Count is 1 if this ended something; it is idempotent. The error is ErrMoneyWanted while the money is still to pay
@@ -97,13 +62,16 @@ func (c *EndPayment) valid() bool {
 	return c.Step >= 0 && len(c.By) > 0 && len(c.By) <= MaxByLen && len(c.Reason) > 0 && len(c.Reason) <= inventory.MaxReasonLen
 }
 
+// endPayment ends the checkout's current refund or void. r is a copy of the checkout from before the change.
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 	// Advance the checkout as if the provider had sent the report.
 	report := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}
 	was := s.describe(c.Checkout, &r)
-	effects[r.state][report.Word](s, &step{now: now, n: c.Checkout, r: r, settle: &report})
+	applyEffect := effects[r.state][report.Word]
+	applyEffect(s, &transition{now: now, number: c.Checkout, checkout: r, settle: &report})
 
-	// Record in the booking's journal that the refund was paid out by hand, except for what the journal already shows as paid out.
+	// Record in the booking's journal that the refund was paid out by hand. A payout covers a range of the payment's total refunds,
+	// from the offset From on. Leave out the range that the journal already shows as paid out.
 	if r.booking != 0 && report.Word == ReportRefunded {
 		from := r.returned
 		for e := range s.office.Journal(r.event, r.booking) {
@@ -111,166 +79,33 @@ func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
 				from = max(from, e.From+e.Amount)
 			}
 		}
-		s.record(now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalPayout, Amount: r.returned + was.Owes() - from, From: from, By: string(c.By)})
+		upTo := r.returned + was.Owes()
+		s.record(now, s.at(r.event), JournalEntry{Payment: r.booking, Kind: JournalPayout, Amount: upTo - from, From: from, By: string(c.By)})
 	}
 
 	// Store the audit record.
-	table.Put(&s.endings, table.Add(&s.endings, s.gen), ending{
+	number := table.Add(&s.endings, s.gen)
+	table.Put(&s.endings, number, ending{
 		at: now, state: s.checkouts.Get(c.Checkout).state, event: r.event, hold: r.hold, booking: r.booking, try: r.try, step: r.returned,
 		amount: was.Owes(), currency: r.currency, method: r.method, payment: r.payment, by: string(c.By), reason: string(c.Reason),
 	}, s.gen)
 }
 
-// ending is the stored audit record. EndingInfo explains its fields.
-type ending struct {
-	at       int64
-	step     int64
-	amount   int64
-	event    uint32
-	hold     uint32
-	booking  uint32
-	try      uint32
-	state    CheckoutState
-	currency [3]byte
-	method   string
-	payment  string
-	by       string
-	reason   string
-}
-
-type endingTable = table.Table[ending, *ending]
-
-func (r *ending) Sum(n uint32) uint64 {
-	if r.state == 0 {
-		return 0
-	}
-	h := frame.Mix(uint64(n)<<32|uint64(r.event), uint64(r.state)<<24|uint64(r.currency[0])<<16|uint64(r.currency[1])<<8|uint64(r.currency[2]))
-	h = frame.Mix(frame.Mix(h, uint64(r.hold)<<32|uint64(r.booking)), uint64(r.try))
-	h = frame.Mix(frame.Mix(frame.Mix(h, uint64(r.at)), uint64(r.step)), uint64(r.amount))
-	for _, text := range [...]string{r.method, r.payment, r.by, r.reason} {
-		h = frame.MixBytes(h, []byte(text))
-	}
-	return h
-}
-
-// KeptUntil returns never: records of money are not deleted.
-func (r *ending) KeptUntil() int64 { return never }
-
-func (r *ending) Write(f *frame.Writer) {
-	f.U8(uint8(r.state))
-	f.Raw(r.currency[:])
-	for _, v := range [...]uint32{r.event, r.hold, r.booking, r.try} {
-		f.U32(v)
-	}
-	f.I64(r.at)
-	f.I64(r.step)
-	f.I64(r.amount)
-	for _, text := range [...]string{r.method, r.payment, r.by, r.reason} {
-		f.Str([]byte(text))
-	}
-}
-
-// readEndings reads the endings, whose first frame has already been read, and returns the kind of the next
-// frame.
-func (s *State) readEndings(f *frame.Reader, kind frame.Kind) frame.Kind {
-	if kind != frameEndings {
-		f.Fail("expected a frame of manually ended payments, found kind %d", kind)
-		return 0
-	}
-	s.endings.Last = f.U32()
-	f.Done()
-	return table.Read(&s.endings, f, frameEndings, s.gen, func(_ uint32, r *ending) {
-		r.read(f)
-		if s.Archived(r.event) {
-			return // left to Check
-		}
-		if what := s.endingProblem(r); f.Err == nil && what != "" {
-			f.Fail("%s", what)
-		}
-	})
-}
-
-func (r *ending) read(f *frame.Reader) {
-	r.state = CheckoutState(f.U8())
-	copy(r.currency[:], f.Take(3))
-	for _, v := range [...]*uint32{&r.event, &r.hold, &r.booking, &r.try} {
-		*v = f.U32()
-	}
-	r.at = f.I64()
-	r.step = f.I64()
-	r.amount = f.I64()
-	r.method, r.payment = string(f.Str(MaxMethodLen)), string(f.Str(inventory.MaxPaymentLen))
-	r.by, r.reason = string(f.Str(MaxByLen)), string(f.Str(inventory.MaxReasonLen))
-}
-
-// endingProblem describes what is wrong with a record; "" means that its values are in range.
-func (s *State) endingProblem(r *ending) string {
-	if int(r.event) >= len(s.events) {
-		return fmt.Sprintf("a manually ended payment refers to event %d", r.event)
-	}
-	e := s.at(r.event)
+// endedAs returns the report that the provider would send on completing the checkout's void or refund. It returns 0 if no void or
+// refund is outstanding.
+func (r *checkout) endedAs() Report {
 	switch {
-	case r.hold == 0 || r.hold > e.LastHold() || r.booking > e.Bookings():
-		return fmt.Sprintf("event %s: a manually ended payment refers to hold %d of %d, booking %d of %d", e.ID(), r.hold, e.LastHold(), r.booking, e.Bookings())
-	case r.at < 0 || r.at > maxStamp || r.step < 0 || r.amount < 0 || r.by == "" || r.reason == "":
-		return fmt.Sprintf("event %s: %q ended a payment of %d at %d for %q", e.ID(), r.by, r.amount, r.at, r.reason)
+	case r.state == CheckoutLapsed, r.state == CheckoutUnwinding && !r.taken:
+		return ReportVoided
+	case r.state == CheckoutUnwinding, r.state == CheckoutRefunding:
+		return ReportRefunded
 	}
-	switch r.state {
-	case CheckoutVoided, CheckoutRefunded, CheckoutCaptured, CheckoutRefunding:
-		return ""
-	}
-	return fmt.Sprintf("event %s: a manually ended payment has state %d", e.ID(), r.state)
+	return 0
 }
 
-func (c *checker) checkEndings() error {
-	s := c.State
-	next := uint32(1)
-	for n, r := range s.endings.All() {
-		if n != next {
-			break
-		}
-		err := c.about(r.event, func() error {
-			if what := s.endingProblem(r); what != "" {
-				return fmt.Errorf("ending %d: %s", n, what)
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-		next++
-	}
-	if next <= s.endings.Last { // none is ever forgotten
-		return fmt.Errorf("ending %d is missing", next)
-	}
-	if err := table.Check(&s.endings); err != nil {
-		return fmt.Errorf("endings: %w", err)
-	}
-	return nil
-}
-
-// Ending returns ending n.
-func (s *State) Ending(n uint32) (EndingInfo, bool) {
-	r := s.endings.Get(n)
-	if r == nil {
-		return EndingInfo{}, false
-	}
-	return EndingInfo{
-		Number: n, At: r.at, State: r.state, Event: r.event, Hold: r.hold, Booking: r.booking, Try: r.try, Step: r.step, Amount: r.amount,
-		Currency: r.currency, Method: r.method, Payment: r.payment, By: r.by, Reason: r.reason,
-	}, true
-}
-
-// Cursor is a pagination cursor for checkouts or endings. The next page begins after this time and, within it, this number.
-type Cursor struct {
-	At     int64
-	Number uint32
-}
-
-// Compare compares by time, then by number.
-func (p Cursor) Compare(q Cursor) int {
-	return cmp.Or(cmp.Compare(p.At, q.At), cmp.Compare(p.Number, q.Number))
-}
+// wantsMoney reports whether seats are held or sold for money that is still expected. Ending such a payment
+// would give the seats away.
+func (r *checkout) wantsMoney() bool { return r.state == CheckoutPaying || r.state == CheckoutBooked }
 
 // OwedSince returns since when a busy checkout has been waiting for the provider, in unix ms. That is the later of the checkout's
 // beginning and its booking's last change, because a refund may begin long after the capture.
@@ -291,18 +126,4 @@ func (c *CheckoutInfo) Owes() int64 {
 		return c.Refunding
 	}
 	return 0
-}
-
-// EndingsAfter returns up to limit endings after a cursor, the oldest first. Their times ascend with their
-// numbers, because a group's time never goes back.
-func (s *State) EndingsAfter(after Cursor, limit int) (found []EndingInfo) {
-	before := sort.Search(int(s.endings.Last), func(i int) bool {
-		n := uint32(i) + 1
-		return Cursor{s.endings.Get(n).at, n}.Compare(after) > 0
-	})
-	for n := uint32(before) + 1; n <= s.endings.Last && len(found) < limit; n++ {
-		e, _ := s.Ending(n)
-		found = append(found, e)
-	}
-	return found
 }

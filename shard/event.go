@@ -14,8 +14,14 @@ import (
 // This file creates events, and changes them as a whole: after a restore from a backup, or when they get another chart. A chart is
 // the document of a seat map, and a plan is its geometry for seat searches. Both are identified by checksums ("sums"), and must have
 // reached the group before an event can use them.
+//
+// A deleted event leaves a tombstone, an empty event under the same number. An archived event has been evicted to disk; its head,
+// which has its settings and totals, can be read and changed by itself.
 
 // CreateEvent adds an event to the group. All its settings are in the log entry, so that replicas agree.
+//
+// The command has gained fields over time, so it has several encodings, or ops. Op picks the oldest that can hold the command, and
+// Fields encodes or decodes the fields of the op whose number is f.Variant().
 type CreateEvent inventory.Spec
 
 var (
@@ -41,7 +47,9 @@ func (c *CreateEvent) Op() *opcode.Op {
 }
 
 func (c *CreateEvent) Fields(f *fields.Fields) {
-	c.FieldsUpTo(f, f.Variant() != opCreateEvent.Number, f.Variant() == opCreateUntil.Number)
+	withRules := f.Variant() != opCreateEvent.Number
+	withEnd := f.Variant() == opCreateUntil.Number // the later ops store the end below, where it may be 0
+	c.FieldsUpTo(f, withRules, withEnd)
 	if f.Variant() == opCreateChannels.Number || f.Variant() == opCreateLimits.Number {
 		fields.Fixed64(f, &c.OffsaleAt) // may be 0
 		f.Nested(&c.Channels, inventory.MaxMetaLen/2)
@@ -159,6 +167,7 @@ func (s *State) planFor(sum [32]byte, seats uint32) (*seating.Plan, error) {
 	return p, err
 }
 
+// plan returns the plan with this checksum. It decodes the plan on first use, from a document that is stored like a chart.
 func (s *State) plan(sum [32]byte) (*seating.Plan, error) {
 	p := s.plans[sum]
 	if p == nil {
@@ -179,12 +188,14 @@ func (s *State) plan(sum [32]byte) (*seating.Plan, error) {
 	return p, nil
 }
 
-// BeginEra gives every event a new era and epoch, so that versions and fencing tokens from after the backup are not confused with
-// new ones. Call it on a state from a backup, before its first use. seed must be random and new for each restore; at is the current
-// time in unix milliseconds. On an error (inventory.ErrNoEras) nothing has changed. Archived events stay archived: only their heads
-// change.
+// BeginEra prepares a state that was restored from a backup, and must be called before its first use. Clients may have seen
+// versions and fencing tokens that were issued after the backup, and these must not be confused with new ones. So every event gets
+// a new era, which is a higher range of fencing tokens, and a new epoch, which is the scope of its versions.
+//
+// seed must be random and new for each restore; at is the current time in unix milliseconds. On an error (inventory.ErrNoEras)
+// nothing has changed. Archived events stay archived: only their heads change.
 func (s *State) BeginEra(seed [32]byte, at int64) error {
-	// Do the step that can fail for all events, before changing any.
+	// Compute the base of each event's new fencing tokens. This can fail, so it is done before any event changes.
 	bases := make([]uint64, len(s.events))
 	for no, e := range s.events {
 		if e == nil {
@@ -196,7 +207,9 @@ func (s *State) BeginEra(seed [32]byte, at int64) error {
 			return fmt.Errorf("event %s: %w", e.ID(), err)
 		}
 	}
-	s.archive.events = slices.Clone(s.archive.events) // a Frozen may still read them
+
+	// Begin the new era in every event that is not deleted, and in the feed of booking changes.
+	s.archive.events = slices.Clone(s.archive.events) // a snapshot may still read the old list
 	for no := range uint32(len(bases)) {
 		begin := func(e *inventory.Event) {
 			e.BeginEra(seed, bases[no])
@@ -231,6 +244,8 @@ func (s *State) ChangeChart(now int64, event uint32, c *inventory.ChartChange, f
 	if plan.Seats() != chart.Seats {
 		return seating.ErrBadPlan
 	}
+
+	// The new chart must have room for what is held, booked or for resale, and for what a waiting room has promised to buyers.
 	s.EndExpired(now, event)
 	if err := s.RefuseChart(event, plan, forResale, out); err != nil {
 		return err
@@ -257,8 +272,9 @@ func (s *State) RefuseChart(event uint32, plan *seating.Plan, forResale []uint32
 	return nil
 }
 
-// lacking returns a conflict for each seat or area in forResale that the plan has no room for. Seats for resale count as booked,
-// because their buyers can take them back.
+// lacking returns a conflict for each seat or standing area in forResale that the plan has no room for. An element of forResale is
+// a seat's number, or an area code, which packs an area and a number of places. Seats for resale count as booked, because their
+// buyers can take them back.
 func lacking(e *inventory.Event, plan *seating.Plan, forResale []uint32) (conflicts []inventory.Conflict) {
 	for _, code := range forResale {
 		no, places, inArea := inventory.SplitCode(code)

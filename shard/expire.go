@@ -7,9 +7,17 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// Expire ends expired holds and forgets old records, at most Limit holds and pages of records. It also ends blocks and
-// allotments whose time has come. The leader proposes it when NextDue has passed.
-// Claims do not wait for it: they end the expired holds in their way themselves, except for renewals.
+// This file ends expired holds, which is called a sweep, and forgets old records. The state has no clock, so a hold stays in it
+// after its expiry until some command ends it. Something is "due" once the time for such work has come.
+//
+// A renewal is a long hold for a season subscriber. A bundle ties together the holds of several events, and a checkout is the
+// record of a payment. Both kinds of records are stored in pages, and forgotten a page at a time. An archived event has been
+// evicted to disk.
+
+// Expire ends expired holds and forgets old records. Limit bounds its work: each hold and each page of records counts as 1. Expire
+// also puts blocked or allotted seats back on sale when their time has come. The leader proposes it when NextDue has passed.
+//
+// Claims do not wait for Expire. They end the expired holds that are in their way, except for renewals.
 type Expire struct{ Limit uint32 }
 
 // ExpireLimit is the Limit that leaders propose. Even with the largest holds, one command then frees only about a million seats.
@@ -19,27 +27,6 @@ var opExpire = opcode.Define[Expire](opcode.Op{Number: 7, Since: 1, LeaderOnly: 
 
 func (*Expire) Op() *opcode.Op            { return opExpire }
 func (c *Expire) Fields(f *fields.Fields) { fields.Fixed32(f, &c.Limit) }
-
-// NextDue returns a time, in unix milliseconds, before which nothing expires or is forgotten. Read-only.
-func (s *State) NextDue() int64 {
-	due := s.GroupDue()
-	for no := range s.events {
-		due = min(due, s.EventDue(uint32(no)))
-	}
-	return due
-}
-
-// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist. Nothing is due in an archived
-// event.
-func (s *State) EventDue(no uint32) int64 {
-	if e := s.events[no]; e != nil {
-		return min(e.Due(), e.RenewalsDue())
-	}
-	return never
-}
-
-// GroupDue returns a time before which no checkout and no bundle (a reservation over several events) can be forgotten.
-func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
 
 // apply goes through events and holds in the order of their numbers, so that replicas end the same holds
 // even if the limit is reached. out.Count is how many holds ended. out.More is true if the limit was reached
@@ -71,6 +58,27 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 	out.More = left <= 0 && s.NextDue() <= now
 }
 
+// NextDue returns a time, in unix milliseconds, before which nothing expires or is forgotten. Read-only.
+func (s *State) NextDue() int64 {
+	due := s.GroupDue()
+	for no := range s.events {
+		due = min(due, s.EventDue(uint32(no)))
+	}
+	return due
+}
+
+// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist. Nothing is due in an archived
+// event.
+func (s *State) EventDue(no uint32) int64 {
+	if e := s.events[no]; e != nil {
+		return min(e.Due(), e.RenewalsDue())
+	}
+	return never
+}
+
+// GroupDue returns a time before which no checkout and no bundle (a reservation over several events) can be forgotten.
+func (s *State) GroupDue() int64 { return min(s.bundles.Due, s.checkouts.Due) }
+
 // endAllExpired ends all expired holds of an event, and returns the event as it is afterwards. It is cheap, because it visits only
 // what is due, and each hold expires once. If the event shares a per-holder limit with others (a tour), their expired holds end too.
 func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
@@ -81,9 +89,12 @@ func (s *State) endAllExpired(now int64, e *inventory.Event) *inventory.Event {
 	if e.Due() > now {
 		return e
 	}
-	s.Sweep(now, e.No(), int(never))
+	s.Sweep(now, e.No(), noSweepLimit)
 	return s.at(e.No())
 }
+
+// noSweepLimit is the limit with which Sweep does all that is due.
+const noSweepLimit = int(never)
 
 // Sweep ends the expired holds of one event and forgets its old records, but leaves its renewals alone. It returns how much of the
 // limit it has used.
@@ -95,39 +106,4 @@ func (s *State) Sweep(now int64, event uint32, limit int) int {
 	done := e.Sweep(now, limit, new(inventory.Outcome))
 	s.endDependents(now, e)
 	return done
-}
-
-// lifeOf returns a hold's maximum lifetime, which limits ordinary extensions and a payment's grace period. For a hold over
-// several events it is the shortest that any of them sets.
-func (s *State) lifeOf(e *inventory.Event, h inventory.Hold) inventory.Life {
-	life := e.HoldLife()
-	if r := s.bundles.Get(h.Bundle()); r != nil {
-		life = life.And(r.life) // the limit of the events in other groups
-		for _, p := range r.parts {
-			if p.Group == 0 { // an event of this group
-				life = life.And(s.at(p.Event).HoldLife())
-			}
-		}
-	}
-	return life
-}
-
-// ExtendableUntil returns the latest expiry to which a hold, which must exist, can be extended, in unix milliseconds. A buyer has
-// another limit than other callers. The result is math.MaxInt64 if there is no limit. A hold may already last longer. Read-only.
-func (s *State) ExtendableUntil(event, hold uint32, buyer bool) int64 {
-	e := s.at(event)
-	h, _ := e.Hold(hold)
-	if buyer && h.Offer() {
-		return h.HeldAt()
-	}
-	return s.lifeOf(e, h).End(h.HeldAt(), buyer)
-}
-
-// payableUntil returns when a hold expires while it is being paid: grace ms later than before, within its maximum lifetime. A hold
-// that the organizer has already extended beyond that lifetime gets the whole grace period.
-func (s *State) payableUntil(e *inventory.Event, h inventory.Hold, grace int64, buyer bool) int64 {
-	if limit := s.lifeOf(e, h).End(h.HeldAt(), buyer); h.Expires() <= limit {
-		return min(h.Expires()+grace, limit)
-	}
-	return h.Expires() + grace
 }

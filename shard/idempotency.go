@@ -9,7 +9,8 @@ import (
 
 // This file makes retries safe. A command may carry an idempotency key, which consists of a hash that identifies the request and a
 // fingerprint (Print) of its contents. Each event remembers the results of recent keys in a table of limited size, and "replays" the
-// stored result to a retry.
+// stored result to a retry. Two kinds of requests have a key but no result yet: a payment in progress, whose checkout record holds
+// the key, and an undecided reservation over several events, whose bundle record holds it.
 
 // Keyed is a command with an idempotency key.
 type Keyed interface {
@@ -42,7 +43,8 @@ func (s *State) startCommand(now int64, no uint32, key *inventory.Key, out *Resu
 	return e, true
 }
 
-// refusePaymentKey returns an error if the event has no room for the key of a command that sells a hold.
+// refusePaymentKey returns an error if the event has no room for the key of a command that sells a hold. From the cluster version
+// network.Since on, such keys have extra room, so that other buyers cannot prevent a payment by filling the table.
 func (s *State) refusePaymentKey(e *inventory.Event, key *inventory.Key) error {
 	if s.version < network.Since {
 		return e.RefuseKey(key)
@@ -129,24 +131,25 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// A caller that begins to authenticate gets a scope of its own for idempotency keys. A request that it retries across
-// this change has another hash than before, its former one. These functions ensure that the retry still gets the first
-// result, in whichever order the two arrive.
+// The hash of a key includes the caller's identity. So if a caller begins to authenticate between a request and its retry, the two
+// have different hashes. The authenticated attempt therefore also carries the hash that it would have had before, its "former"
+// hash. The functions below ensure that the request takes effect once, whichever attempt arrives first.
 
-// ApplyRetried runs a command that may have been applied before under the hash former. It may replace the command's key *k by the
-// known key, and then calls apply.
+// ApplyRetried runs a command that may have been applied before under the hash former. k points to the command's key, and apply
+// applies the command. If the state knows the request under another key, *k is replaced by that key, so that apply replays the
+// result. If the command takes effect now, a link from former to its key is stored for an attempt that is still on its way.
 func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [16]byte, out *Result, apply func()) {
-	own := *k
-	*k = s.KnownKey(now, event, own, &former)
+	sent := *k
+	*k = s.KnownKey(now, event, sent, &former)
 	apply()
-	if out.Err == nil && !out.Replayed && *k == own && !own.IsZero() {
-		s.own(event).LinkKey(now, former, &own)
+	if out.Err == nil && !out.Replayed && *k == sent && !sent.IsZero() {
+		s.own(event).LinkKey(now, former, &sent)
 	}
 }
 
-// KnownKey returns the idempotency key under which the state knows a command: k or, if the same command came before
-// with the hash former, the key with that hash. If the state knows neither, it returns k. Another command with the hash
-// former does not count. A nil former means that there is none. Read-only.
+// KnownKey returns the idempotency key under which the state knows a command. That is k, the key that k is linked to, or the key
+// with the hash former if the same command came before with that hash. A different command with the hash former does not count. If
+// the state knows none of them, KnownKey returns k. former may be nil. Read-only.
 func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]byte) inventory.Key {
 	e := s.Event(event)
 	if e == nil {

@@ -9,8 +9,8 @@ import (
 // This file defines the entries that record what became of a booking's money after its sale.
 //
 // A payment is stored as a booking record: either the record of the sale, or an extra payment for a later change. The record holds
-// the payment's amount, time and method, and its checkout tracks the progress of its refunds. The journal holds only what these two
-// cannot tell, so an ordinary sale has no entry. Entries are never changed or removed.
+// the payment's amount, time and method, and its checkout (the record of the calls to the provider) tracks its refunds. The journal
+// holds only what these two cannot tell, so an ordinary sale has no entry. Entries are never changed or removed.
 //
 // This package writes entries wherever it moves money, package boxoffice stores them with their event, and package
 // engine/internal/boxoffice/account combines them with the records into the ledger that callers see.
@@ -26,7 +26,7 @@ const (
 	JournalRefund  JournalKind = 1 // money is due to the buyer
 	JournalKept    JournalKind = 2 // money for cancelled tickets stays with the organizer, and no cancellation refunds it
 	JournalPayout  JournalKind = 3 // refunds were made without a provider
-	JournalCovered JournalKind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry counts no more
+	JournalCovered JournalKind = 4 // a chargeback has replaced a refund. If it is reversed later, the entry no longer counts
 	JournalTender  JournalKind = 5 // the payment was made in cash or by card, whatever its record says. From cluster version 17 on
 	JournalTax     JournalKind = 6 // a change of tickets has changed the tax: see boxoffice.JournalRecord. From TaxVersion on
 
@@ -58,7 +58,7 @@ type JournalEntry struct {
 	Payment uint32 // the number of its booking record
 	Kind    JournalKind
 	Reason  RefundReason // 0 for JournalCovered, and for a JournalPayout by the method of the payment
-	Night   uint8        // in a split booking, the index of the part whose money it is. boxoffice.JournalRecord encodes it
+	Night   uint8        // in a split booking, the index of the night whose money it is
 	Amount  int64        // minor units, above 0; 0 for JournalTax
 	At      int64        // unix ms
 	// For JournalPayout and JournalCovered, From is an offset in the payment's total refunds: the entry is about From…From+Amount.
@@ -66,7 +66,7 @@ type JournalEntry struct {
 	By   string // who paid it out, or corrected it; may be empty
 }
 
-// Fields lists the fields of the entry.
+// Fields encodes or decodes the entry, except for Night, which boxoffice.JournalRecord encodes.
 func (e *JournalEntry) Fields(f *fields.Fields) {
 	f.U32(&e.Payment)
 	fields.Enum(f, &e.Kind, JournalTransferIn)
@@ -80,13 +80,14 @@ func (e *JournalEntry) Fields(f *fields.Fields) {
 // Valid reports whether the entry's values are in range.
 func (e *JournalEntry) Valid() bool {
 	if e.Kind == JournalTax {
+		// A tax entry sets no other fields than these.
 		return *e == JournalEntry{Payment: e.Payment, Kind: JournalTax, Night: e.Night, At: e.At}
 	}
 
 	// Each reason belongs to certain kinds of entries. The reasons that the switch omits belong to refunds and to kept money.
 	reasonFits := e.Kind == JournalRefund || e.Kind == JournalKept
 	switch e.Reason {
-	case 0:
+	case 0: // no reason; the kinds from JournalShare on are those of split bookings
 		reasonFits = e.Kind == JournalPayout || e.Kind == JournalCovered || e.Kind >= JournalShare
 	case TenderCash, TenderCard:
 		reasonFits = e.Kind == JournalPayout || e.Kind == JournalTender

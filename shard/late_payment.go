@@ -8,46 +8,47 @@ import (
 )
 
 // A late payment succeeds after its hold has ended. If the holder may still have all the seats, they are granted again and sold at
-// once; otherwise the payment is refunded. The functions here take a step: the provider's report (t.settle), with a copy of the
-// payment's checkout record (t.r).
+// once; otherwise the checkout (the record of the payment) "unwinds", which voids or refunds the money. The functions here take a
+// transition t: t.settle is the provider's report, and t.checkout is a working copy of the checkout, which putCheckout stores.
 //
-// A hold over several events may span several groups, so it cannot be granted again here. The checkout's driver, which is the
-// leader's job that calls the provider, reserves these seats again, and reports the result in Settle.Anew or Settle.Gone.
+// A bundle, which is the holds of one reservation over several events, may span several Raft groups, so it cannot be granted again
+// here. The checkout's driver, which is the leader's job that calls the provider, reserves these seats again. It then reports the
+// new hold in Settle.Anew, or its failure in Settle.Gone.
 
 // sellLate books the seats again, or starts the refund.
-func (s *State) sellLate(t *step) {
+func (s *State) sellLate(t *transition) {
 	hold, why := s.grantAgain(t)
-	if hold == 0 && why == "" {
+	if hold == 0 && why == "" { // a bundle whose seats the driver has not tried to reserve yet
 		s.awaitSeats(t)
 		return
 	}
-	t.r.late = true
+	t.checkout.late = true
 	if hold == 0 {
 		t.notePayment()
-		t.r.unwind(why)
-		s.putCheckout(t.n, t.r)
+		t.checkout.unwind(why)
+		s.putCheckout(t.number, t.checkout)
 		return
 	}
-	t.r.reason = ""
+	t.checkout.reason = ""
 	s.bookPaid(t, hold)
 }
 
 // awaitSeats records the payment, and leaves it to the checkout's driver to reserve the seats again.
-func (s *State) awaitSeats(t *step) {
-	t.r.state = CheckoutLapsed // the checkout may have been declined
-	t.r.endedAt = 0
-	t.r.payment = string(t.settle.Payment)
-	if t.r.pending == nil {
-		t.r.pending = &pendingPayment{}
+func (s *State) awaitSeats(t *transition) {
+	t.checkout.state = CheckoutLapsed // the checkout may have been declined
+	t.checkout.endedAt = 0
+	t.checkout.payment = string(t.settle.Payment)
+	if t.checkout.pending == nil {
+		t.checkout.pending = &pendingPayment{}
 	}
-	s.putCheckout(t.n, t.r)
+	s.putCheckout(t.number, t.checkout)
 }
 
 // grantAgain grants the seats of an ended hold to the same holder, in a new hold. If that is impossible, it
 // returns 0 and the reason. It returns 0 without a reason if the driver must first reserve the seats.
-func (s *State) grantAgain(t *step) (hold uint32, why string) {
-	e := s.at(t.r.event)
-	h, ok := e.Hold(t.r.hold)
+func (s *State) grantAgain(t *transition) (hold uint32, why string) {
+	e := s.at(t.checkout.event)
+	h, ok := e.Hold(t.checkout.hold)
 	switch {
 	case !t.matches():
 		return 0, t.mismatch()
@@ -59,28 +60,33 @@ func (s *State) grantAgain(t *step) (hold uint32, why string) {
 
 	// Check that the seats are free, and that the holder's limits, the voucher and the ticket types still allow the sale.
 	seats := slices.Clone(h.Seats())
-	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: t.r.channel}
+	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: t.checkout.channel}
 	again.MaxSeats = s.allowed(e, again.Holder)
 	if e.MustSweepFirst(seats) {
 		e = s.endAllExpired(t.now, e)
 	}
-	forChange := len(seats) == 0 && s.version >= SeasonsVersion // its seats may be of a later night: see HoldAside
+
+	// A hold without seats pays for a change of a booking, whose new seats may be held in another event. This event then refuses
+	// the payment only if it has no hold number left.
+	forChange := len(seats) == 0 && s.version >= SeasonsVersion
 	if err := e.RefuseAgain(t.now, seats, &again); err != nil && (!forChange || e.HoldsUsedUp()) {
 		return 0, whyNotGranted[err]
 	}
 	if s.refuseSeatsInTour(e.No(), again.Holder, seats, new(inventory.Outcome)) != nil {
 		return 0, whyNotGranted[inventory.ErrLimitExceeded]
 	}
-	if s.office.VoucherIsGone(e.No(), t.r.hold) {
+	if s.office.VoucherIsGone(e.No(), t.checkout.hold) {
 		return 0, "paid after the hold had ended, and others have used up its voucher"
 	}
-	if s.office.TypesAreGone(e.No(), t.r.hold) {
+	if s.office.TypesAreGone(e.No(), t.checkout.hold) {
 		return 0, "paid after the hold had ended, and its ticket type is sold out"
 	}
+
+	// Grant the seats in a new hold, which the caller sells at once.
 	e = s.own(e.No())
 	s.endExpiredOn(e, t.now, seats)
 	var out inventory.Outcome
-	e.Grant(t.now, seats, &again, 0, &out)
+	e.Grant(t.now, seats, &again, noBundle, &out)
 	return out.Number, ""
 }
 
@@ -93,9 +99,10 @@ var whyNotGranted = map[error]string{
 	inventory.ErrLimitExceeded:    "paid after the hold had ended, and the holder has as many seats as is allowed",
 }
 
-// findReplacement returns the new hold that the driver has reserved for an ended hold over several events.
-func (s *State) findReplacement(t *step, ended inventory.Hold) (hold uint32, why string) {
-	switch e := s.at(t.r.event); {
+// findReplacement returns the new hold that the driver has reserved for an ended hold over several events. It returns 0 and a
+// reason if there can be none, and 0 without a reason if the driver has yet to try.
+func (s *State) findReplacement(t *transition, ended inventory.Hold) (hold uint32, why string) {
+	switch e := s.at(t.checkout.event); {
 	case t.settle.Gone:
 		return 0, "paid after the holds of several events had ended, and not all of their seats could be had again"
 	case t.settle.Anew == 0:
@@ -114,6 +121,8 @@ func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, ne
 	if !isPayable || h.Bundle() == 0 || !s.holdIsShown(e, newHold) || !bytes.Equal(ended.Holder(), h.Holder()) {
 		return false
 	}
+
+	// Compare the two bundles hold by hold. A Group of 0 means this group.
 	old, next := s.bundles.Get(ended.Bundle()), s.bundles.Get(h.Bundle())
 	return old != nil && slices.EqualFunc(old.parts, next.parts, func(a, b Part) bool {
 		if a.Group != b.Group || a.Event != b.Event {
@@ -123,8 +132,8 @@ func (s *State) replaces(now int64, e *inventory.Event, ended inventory.Hold, ne
 			return true
 		}
 		e := s.at(a.Event)
-		p, okA := e.Hold(a.Hold)
-		q, okB := e.Hold(b.Hold)
-		return okA && okB && slices.Equal(p.Seats(), q.Seats())
+		oldHold, hasOld := e.Hold(a.Hold)
+		nextHold, hasNext := e.Hold(b.Hold)
+		return hasOld && hasNext && slices.Equal(oldHold.Seats(), nextHold.Seats())
 	})
 }

@@ -6,10 +6,10 @@ import "github.com/usherhq/usher/shard/inventory"
 // the new seats meanwhile, so that nobody else takes them.
 
 // HoldAside holds seats that a paid change is to give to a booking, until a time in unix ms, and returns the hold's number. The
-// caller must have checked the seats, as for HoldAndPayIn. The hold belongs to ExchangeHolder and not to the buyer, who could
-// otherwise book or release it.
+// caller must have ended expired holds, and checked that the seats are available: on general sale, or in the named channel (an
+// allotment for buyers who know its key). The hold belongs to ExchangeHolder and not to the buyer, who could otherwise book or
+// release it.
 func (s *State) HoldAside(now int64, event uint32, seats []uint32, channel string, until int64) uint32 {
-	const noBundle = 0
 	var hold inventory.Outcome
 	e := s.own(event)
 	e.Grant(now, seats, &inventory.Terms{TTL: until - now, Holder: []byte(ExchangeHolder)}, noBundle, &hold)

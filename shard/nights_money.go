@@ -189,17 +189,17 @@ func (s *State) Refunded(record *inventory.Booking) int64 {
 }
 
 // setRefunded stores the total of a checkout's refunds, and the new state of its money, with the checkout's booking, if it has one.
-func (s *State) setRefunded(t *step, money inventory.MoneyState) {
+func (s *State) setRefunded(t *transition, money inventory.MoneyState) {
 	// A split bundle stores the full total, which may exceed the amount of its first record.
-	if t.r.booking != 0 {
-		record := s.at(t.r.event).Booking(t.r.booking)
+	if t.checkout.booking != 0 {
+		record := s.at(t.checkout.event).Booking(t.checkout.booking)
 		if s.splitOf(record) != nil {
-			s.changeBundle(record.Bundle, func(b *bundle) { b.split.Refunded = t.r.returned })
+			s.changeBundle(record.Bundle, func(b *bundle) { b.split.Refunded = t.checkout.returned })
 		}
 	}
 	s.setMoney(t, inventory.ChangeRefunded, func(record *inventory.Booking) {
 		record.Money = money
-		record.Refunded = min(t.r.returned, record.Amount)
+		record.Refunded = min(t.checkout.returned, record.Amount)
 	})
 }
 

@@ -12,11 +12,14 @@ import (
 // The feed lists a group's bookings in the order of their last change, which Seq numbers. It also carries notifications ("news" in
 // names), which are about an event or about an entry of its waiting list. Like a booking, each such subject has one position in the
 // feed: the position of its newest notification.
+//
+// Subscribers, such as webhooks, read the feed. A dead letter is an entry that a subscriber has rejected; it is dropped when its
+// entry is superseded. The digest is the hash by which replicas compare their states. Fields marked "derived" are not in snapshots.
 
 // maxNotifications is the maximum number of subjects in a snapshot, counting events and entries of waiting lists.
 const maxNotifications = 64 << 20
 
-// subject is what a notification is about.
+// subject is what a notification is about: a record of an event, or the event itself if about is 0.
 type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
@@ -27,9 +30,9 @@ type notifications struct {
 	// grows or is replaced.
 	list   []inventory.FeedEntry
 	newest map[subject]uint64 // Seq of the subject's newest notification; derived
-	sum    uint64             // the digest of the newest notification of each subject
+	sum    uint64             // the sum of notificationSum over the newest notification of each subject
 
-	admitted map[uint32]bool // the events with an inventory.NewsAdmitted; derived
+	admitted map[uint32]bool // the events with a notification that their waiting room has admitted somebody; derived
 }
 
 // Notify appends a notification to the feed, replacing an older one about the same subject. about is the number of the
@@ -37,56 +40,60 @@ type notifications struct {
 func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about uint32) {
 	s.beginFeed()
 	s.feed.seq++
-	f := inventory.FeedEntry{Seq: s.feed.seq, Kind: kind, At: now, Event: event, About: about}
-	if was := s.feed.notifications.newest[subjectOf(&f)]; was != 0 {
-		f.At = s.feed.changeTime(now, s.feed.notifications.after(was - 1)[0].At)
+	entry := inventory.FeedEntry{Seq: s.feed.seq, Kind: kind, At: now, Event: event, About: about}
+	if was := s.feed.notifications.newest[subjectOf(&entry)]; was != 0 {
+		entry.At = s.feed.changeTime(now, s.feed.notifications.at(was).At)
 		s.feed.dropDeadLetter(was)
 	}
-	s.feed.notifications.add(f)
+	s.feed.notifications.add(entry)
 	s.changes.add(feedChanged)
 }
 
 // ForgetOffers removes all notifications about an event's waiting list and waiting room from the feed. The event must have a
 // notification of its own.
 func (s *State) ForgetOffers(event uint32) {
-	w := &s.feed.notifications
-	kept := make([]inventory.FeedEntry, 0, len(w.list))
-	for _, f := range w.list {
-		if f.Event != event || f.About == 0 {
-			kept = append(kept, f)
-		} else if w.isNewest(&f) {
-			s.feed.dropDeadLetter(f.Seq)
-			delete(w.newest, subjectOf(&f))
-			w.sum -= notificationSum(&f)
+	all := &s.feed.notifications
+	kept := make([]inventory.FeedEntry, 0, len(all.list))
+	for _, entry := range all.list {
+		if entry.Event != event || entry.About == 0 {
+			kept = append(kept, entry)
+		} else if all.isNewest(&entry) {
+			s.feed.dropDeadLetter(entry.Seq)
+			delete(all.newest, subjectOf(&entry))
+			all.sum -= notificationSum(&entry)
 		}
 	}
-	w.list = kept
-	delete(w.admitted, event)
+	all.list = kept
+	delete(all.admitted, event)
 }
 
 // HasAdmissionNews reports whether the feed has an inventory.NewsAdmitted of an event. Read-only.
 func (s *State) HasAdmissionNews(event uint32) bool { return s.feed.notifications.admitted[event] }
 
 // add appends a notification, which supersedes any earlier notification about its subject.
-func (w *notifications) add(f inventory.FeedEntry) {
+func (w *notifications) add(entry inventory.FeedEntry) {
 	if w.newest == nil {
 		w.newest = make(map[subject]uint64)
 		w.admitted = make(map[uint32]bool)
 	}
-	if f.Kind == inventory.NewsAdmitted {
-		w.admitted[f.Event] = true
+	if entry.Kind == inventory.NewsAdmitted {
+		w.admitted[entry.Event] = true
 	}
-	if was := w.newest[subjectOf(&f)]; was != 0 {
-		w.sum -= notificationSum(&w.after(was - 1)[0])
+	if was := w.newest[subjectOf(&entry)]; was != 0 {
+		w.sum -= notificationSum(w.at(was))
 	}
+
+	// Drop the superseded notifications once they are the majority of a long list.
 	if len(w.list) >= 256 && len(w.list) > 2*len(w.newest) {
 		w.list = slices.Collect(w.live(w.list))
 	}
-	w.newest[subjectOf(&f)] = f.Seq
-	w.list = append(w.list, f)
-	w.sum += notificationSum(&f)
+	w.newest[subjectOf(&entry)] = entry.Seq
+	w.list = append(w.list, entry)
+	w.sum += notificationSum(&entry)
 }
 
+// notificationSum returns a notification's contribution to the digest. Contributions are added up, so that one can be subtracted
+// again.
 func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }
@@ -101,6 +108,9 @@ func (w *notifications) after(seq uint64) []inventory.FeedEntry {
 	})
 	return w.list[at:]
 }
+
+// at returns the notification at position seq, which must be in the list.
+func (w *notifications) at(seq uint64) *inventory.FeedEntry { return &w.after(seq - 1)[0] }
 
 // isNewest reports whether there is no newer notification about the subject.
 func (w *notifications) isNewest(f *inventory.FeedEntry) bool { return w.newest[subjectOf(f)] == f.Seq }
@@ -121,7 +131,8 @@ func (w *notifications) freeze() notifications {
 	return notifications{list: slices.Clip(w.list), sum: w.sum}
 }
 
-// write writes the notifications to a snapshot, if there are any. w is frozen.
+// write writes the newest notification of each subject to a snapshot. The receiver must be a result of freeze, which lacks the
+// index of subjects, so write builds that index first.
 func (w *notifications) write(f *frame.Writer) {
 	if len(w.list) == 0 {
 		return
@@ -144,7 +155,7 @@ func (w *notifications) write(f *frame.Writer) {
 
 // readNotifications reads the notifications, whose frame has already been read, and returns the kind of the next frame.
 func (s *State) readNotifications(f *frame.Reader) frame.Kind {
-	w := &s.feed.notifications
+	all := &s.feed.notifications
 	n := f.U32()
 	if n == 0 || n > maxNotifications {
 		f.Fail("%d notifications", n)
@@ -152,13 +163,16 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 	}
 	last := uint64(0)
 	for ; n > 0 && f.Err == nil; n-- {
-		it := inventory.FeedEntry{Seq: f.U64(), Kind: inventory.ChangeKind(f.U8()), At: f.I64(), Event: f.U32(), About: f.U32()}
-		if f.Err == nil && (it.Seq <= last || it.Seq > s.feed.seq || !it.Kind.IsNews() || it.At < 0 || it.At > maxStamp || int(it.Event) >= len(s.events) || w.newest[subjectOf(&it)] != 0) {
-			f.Fail("notification %+v after place %d of %d, of %d events", it, last, s.feed.seq, len(s.events))
+		entry := inventory.FeedEntry{Seq: f.U64(), Kind: inventory.ChangeKind(f.U8()), At: f.I64(), Event: f.U32(), About: f.U32()}
+		inOrder := last < entry.Seq && entry.Seq <= s.feed.seq
+		inRange := entry.Kind.IsNews() && 0 <= entry.At && entry.At <= maxStamp && int(entry.Event) < len(s.events)
+		isDuplicate := all.newest[subjectOf(&entry)] != 0
+		if f.Err == nil && (!inOrder || !inRange || isDuplicate) {
+			f.Fail("notification %+v after place %d of %d, of %d events", entry, last, s.feed.seq, len(s.events))
 			return 0
 		}
-		last = it.Seq
-		w.add(it)
+		last = entry.Seq
+		all.add(entry)
 	}
 	f.Done()
 	return f.Read()
@@ -166,30 +180,30 @@ func (s *State) readNotifications(f *frame.Reader) frame.Kind {
 
 // checkNotifications verifies that the notifications are in the order of the feed, and adds their positions to seen.
 func (s *State) checkNotifications(seen *positionSet) error {
-	w := &s.feed.notifications
+	all := &s.feed.notifications
 	last := uint64(0)
 	sum := uint64(0)
 	found := 0
-	for f := range w.live(w.list) {
-		if f.Seq <= last || f.Seq > s.feed.seq || seen.has(f.Seq) || !f.Kind.IsNews() || int(f.Event) >= len(s.events) {
-			return fmt.Errorf("notification %+v has a place after %d in a feed of %d", f, last, s.feed.seq)
+	for entry := range all.live(all.list) {
+		if entry.Seq <= last || entry.Seq > s.feed.seq || seen.has(entry.Seq) || !entry.Kind.IsNews() || int(entry.Event) >= len(s.events) {
+			return fmt.Errorf("notification %+v has a place after %d in a feed of %d", entry, last, s.feed.seq)
 		}
-		sum += notificationSum(&f)
-		last = f.Seq
+		sum += notificationSum(&entry)
+		last = entry.Seq
 		found++
-		seen.add(f.Seq)
+		seen.add(entry.Seq)
 	}
-	if found != len(w.newest) || sum != w.sum {
-		return fmt.Errorf("%d notifications, %d are indexed; their digest is %x, recomputed %x", found, len(w.newest), w.sum, sum)
+	if found != len(all.newest) || sum != all.sum {
+		return fmt.Errorf("%d notifications, %d are indexed; their digest is %x, recomputed %x", found, len(all.newest), all.sum, sum)
 	}
 	return nil
 }
 
 // NewestNews returns the newest notification about an event itself, or the zero value if there is none. Read-only.
 func (s *State) NewestNews(event uint32) inventory.FeedEntry {
-	w := &s.feed.notifications
-	if seq := w.newest[subject{event: event}]; seq != 0 {
-		return w.after(seq - 1)[0]
+	all := &s.feed.notifications
+	if seq := all.newest[subject{event: event}]; seq != 0 {
+		return *all.at(seq)
 	}
 	return inventory.FeedEntry{}
 }

@@ -2,6 +2,7 @@ package shard
 
 import (
 	"bytes"
+	"math"
 	"slices"
 
 	"github.com/usherhq/usher/shard/fields"
@@ -11,6 +12,10 @@ import (
 
 // This file begins a checkout: the record of one attempt to pay for a hold. The leader then calls the payment provider, and logs
 // each response as a Settle command (settle.go), which books the seats or ends the attempt.
+//
+// A bundle ties together the holds of one reservation over several events, and one checkout pays for all of them. The command's Key
+// is its idempotency key. Each event stores the results of recent keys in a table of limited size, of which one buyer may fill only
+// a share.
 
 // Pay begins the checkout of a hold. It postpones the hold's expiry by Grace, within the hold's maximum lifetime. Meanwhile the
 // hold can be neither extended nor paid in another way. The limits for buyers apply if Key names a buyer.
@@ -20,7 +25,7 @@ type Pay struct {
 	Token    uint64        // the hold's fencing token; 0 skips the check
 	Amount   int64         // minor units
 	Currency [3]byte       // zero if there is no amount
-	Parts    []int64       // the price of each hold of a multi-event reservation, adding up to Amount. From SeasonsVersion on, a surplus element is the fees
+	Parts    []int64       // the price of each hold of a bundle, adding up to Amount. From SeasonsVersion on, the booking's fees may follow
 	Method   []byte        // name of the provider, 1…MaxMethodLen
 	Options  []byte        // the provider's own fields, ≤ MaxOptionsLen; forgotten once the payment is authorized
 	Grace    int64         // milliseconds, 0…MaxTTL
@@ -28,8 +33,9 @@ type Pay struct {
 	Key      inventory.Key // remembered by the event once the checkout has sold the seats or was declined
 }
 
-// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and the fees per booking. Only a span of MaxItems events
-// reaches this length, so older nodes never get more than MaxItems amounts.
+// MaxAmounts is the maximum length of Pay.Parts: one amount for each event, and the fees per booking. Older nodes accept only
+// MaxItems amounts. They never get more, because only a span (consecutive events that are sold together) of MaxItems events reaches
+// this length.
 const MaxAmounts = MaxItems + 1
 
 var (
@@ -93,6 +99,8 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		c = &linked
 		linked.Key = key
 	}
+
+	// Recognize the retry of a payment that was declined or is in progress, and check that the hold can be paid for.
 	if s.replayKeptDecline(e, c, out) {
 		return
 	}
@@ -107,14 +115,14 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	s.beginFeed()
 	e = s.own(c.Event)
 	h, _ := e.Hold(c.Hold)
-	r := c.record(now, h.Expires())
-	r.until = s.payableUntil(e, h, c.Grace, c.Key.Buyer() != 0)
-	r.channel = e.ChannelOfHold(c.Hold)
-	n := s.newCheckout(r)
+	created := c.record(now, h.Expires())
+	created.until = s.payableUntil(e, h, c.Grace, c.Key.Buyer() != 0)
+	created.channel = e.ChannelOfHold(c.Hold)
+	n := s.newCheckout(created)
 	if s.checkouts.Get(n).try > 0 { // further attempts use up the buyer's share of idempotency keys, which bounds them
 		e.Charge(now, &c.Key)
 	}
-	s.postponeExpiry(e, c.Hold, r.until)
+	s.postponeExpiry(e, c.Hold, created.until)
 	s.writePayResult(e, n, out)
 }
 
@@ -152,7 +160,7 @@ func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result)
 	}
 
 	// The hold is being paid. That is an error unless this command is a retry of the same payment.
-	r := s.checkouts.Get(out.Number)
+	r := s.checkouts.Get(out.Number) // checkNotPaying has set out.Number to the paying checkout
 	if c.Key.IsZero() || r.pending.key.Hash != c.Key.Hash {
 		return err
 	}
@@ -182,7 +190,7 @@ func (s *State) checkParts(e *inventory.Event, c *Pay) error {
 	return nil
 }
 
-// checkNotPaying returns ErrPaymentOpen if the hold is being paid.
+// checkNotPaying returns ErrPaymentOpen if the hold is being paid. It then writes the number and the state of that checkout to out.
 func (s *State) checkNotPaying(e *inventory.Event, hold uint32, out *Result) error {
 	if h, _ := e.Hold(hold); !h.Paying() {
 		return nil
@@ -198,6 +206,7 @@ const assuredTries = 5
 
 // checkRemembered refuses an idempotency key that another checkout uses, or for which the event's table has no room.
 func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
+	// The first attempts for a hold may use the extra room that the table has for payments. Later attempts need ordinary room.
 	keyErr := s.refusePaymentKey(e, &c.Key)
 	if before := s.checkouts.Get(s.checkouts.index[holdRef{e.No(), c.Hold}]); before != nil && before.try >= assuredTries-1 {
 		keyErr = e.RefuseKey(&c.Key)
@@ -207,7 +216,7 @@ func (s *State) checkRemembered(e *inventory.Event, c *Pay) error {
 		return inventory.ErrIdempotencyMismatch
 	case keyErr != nil:
 		return keyErr
-	case s.checkouts.Last == ^uint32(0):
+	case s.checkouts.Last == math.MaxUint32: // no checkout number is left
 		return inventory.ErrTooManyHolds
 	}
 	return nil
@@ -240,6 +249,7 @@ func (s *State) restoreExpiry(now int64, e *inventory.Event, hold uint32, ends i
 	s.endDependents(now, e)
 }
 
+// writePayResult writes checkout n, and the postponed expiry of its hold, to out.
 func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	r := s.checkouts.Get(n)
 	e.AnswerHold(r.hold, r.until, &out.Outcome)
@@ -247,8 +257,9 @@ func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 	out.Checkout = r.state
 }
 
-// updateUnpaidCheckouts updates the checkouts of holds that ended while being paid. An expired hold's checkout expires;
-// a released one's is unwound.
+// updateUnpaidCheckouts updates the checkouts of holds that ended while being paid, which the event queues for TakeUnpaid. If the
+// hold has expired, its checkout lapses, and a late payment can still buy the seats. If the hold was released, its checkout
+// unwinds: any money is voided or refunded.
 func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	for hold, ok := e.TakeUnpaid(); ok; hold, ok = e.TakeUnpaid() {
 		n := s.checkouts.index[holdRef{e.No(), hold}]
@@ -265,8 +276,8 @@ func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	}
 }
 
-// replayKeptDecline reports whether c retries its hold's latest payment, which was declined. It then writes that checkout to out.
-// Otherwise a client that has missed the response would ask the bank again with every retry.
+// replayKeptDecline reports whether c retries its hold's latest payment, which was declined while the hold was kept. It then writes
+// that checkout to out. Otherwise a client that has missed the response would ask the bank again with every retry.
 func (s *State) replayKeptDecline(e *inventory.Event, c *Pay, out *Result) bool {
 	n := s.checkouts.index[holdRef{e.No(), c.Hold}]
 	r := s.checkouts.Get(n)

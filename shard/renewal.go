@@ -8,17 +8,18 @@ import "github.com/usherhq/usher/shard/inventory"
 // GrantRenewal holds free seats of some events for a subscriber, whatever the rules and the times of their sales. It returns the
 // holds in the order of the items. The caller has ended expired holds.
 func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []byte, channel string) []Part {
-	n := uint32(0)
+	bundleNo := uint32(noBundle)
 	parts := make([]Part, len(items))
 	if len(items) > 1 {
-		n = s.newBundle(bundle{state: BundleHeld})
+		bundleNo = s.newBundle(bundle{state: BundleHeld})
 	}
 	for i := range items {
 		e := s.own(items[i].Event)
-		parts[i] = Part{Event: e.No(), Hold: e.GrantRenewal(now, until, items[i].Seats, holder, channel, n)}
+		hold := e.GrantRenewal(now, until, items[i].Seats, holder, channel, bundleNo)
+		parts[i] = Part{Event: e.No(), Hold: hold}
 	}
-	if n != 0 {
-		s.addParts(n, parts)
+	if bundleNo != noBundle {
+		s.addParts(bundleNo, parts)
 	}
 	return parts
 }
@@ -28,27 +29,31 @@ func (s *State) GrantRenewal(now, until int64, items []inventory.Item, holder []
 func (s *State) MoveDeadline(event, hold uint32, until int64) {
 	e := s.own(event)
 	if h, _ := e.Hold(hold); h.Paying() {
-		c, _ := s.CheckoutOf(event, hold)
-		r := *s.checkouts.Get(c.Number)
-		r.pending = new(*r.pending)
-		r.pending.ends = until
-		r.until = max(until, r.until)
-		until = r.until
-		s.putCheckout(c.Number, r)
+		// The payment's record, its checkout, stores two expiries of the hold: until applies during the payment, and pending.ends
+		// after a failure. pending is copied, because a snapshot may share it.
+		info, _ := s.CheckoutOf(event, hold)
+		paying := *s.checkouts.Get(info.Number)
+		paying.pending = new(*paying.pending)
+		paying.pending.ends = until
+		paying.until = max(until, paying.until)
+		until = paying.until
+		s.putCheckout(info.Number, paying)
 	}
 	s.moveExpiry(e, hold, until)
 }
 
-// endRenewals ends expired renewals of an event, until limit is reached. It returns how many holds have ended, including the
-// renewals' holds in other events.
+// endRenewals ends expired renewals of an event, until limit holds have ended. It adds the number of renewals to out.Count, and
+// returns the number of holds, including the renewals' holds in other events.
 func (s *State) endRenewals(now int64, e *inventory.Event, limit int, out *Result) (done int) {
 	if limit <= 0 || e.RenewalsDue() > now {
 		return 0
 	}
+
+	// The event calls back after each renewal that it ends, and stops on false. endDependents then ends the holds in other events.
 	e.EndRenewals(now, func(bundle uint32) bool {
 		b, _ := s.Bundle(bundle)
 		out.Count++
-		done += max(len(b.Parts), 1)
+		done += max(len(b.Parts), 1) // a renewal of one event has no bundle
 		return done < limit
 	})
 	s.endDependents(now, e)

@@ -6,54 +6,75 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// State holds the events, bundles (reservations over several events), checkouts (payments) and feed of booking changes of one Raft
-// group. Fields marked "derived" are not in snapshots. The zero value is not usable; see [New].
+// State is the replicated state of one Raft group: its events, its bundles (reservations over several events), its checkouts
+// (payments) and its feed of booking changes. Events are known by their numbers, which are their indexes in events.
+//
+// A snapshot, called a Frozen, shares its data with the State. Whatever was created before the snapshot has a lower generation than
+// gen, and is copied before it is written. Fields marked "derived" are not in snapshots. The zero value is not usable; see [New].
 type State struct {
-	gen    uint64 // the copy-on-write generation. A snapshot (Frozen) may read pages of a lower generation: copy them before writing
-	now    int64  // unix milliseconds; never goes back
+	gen uint64 // the copy-on-write generation, which each snapshot raises
+	now int64  // unix milliseconds; never goes back
+
+	// These fields hold the events and their seat maps.
 	Charts Charts
-	events []*inventory.Event
-	byID   map[string]uint32 // without deleted events
-	dirty  []uint32          // numbers of the events that were written since TakeDirty, each once
-	writes *Writes           // of this replica only
+	events []*inventory.Event // by number; nil for an event that was evicted to disk
+	byID   map[string]uint32  // the number of each event that is not deleted
+	dirty  []uint32           // numbers of the events that were written since TakeDirty, each once
+	writes *Writes            // counts this replica's writes to events, so that the leader can cache when they are next due
 
-	deleted map[incarnation]uint32 // tombstones, by their epochs and by their secrets; derived
+	deleted map[incarnation]uint32 // the numbers of deleted events, by which retries are recognized; derived
 
-	version  uint32 // the cluster version; see Upgrade
-	removals uint64 // see NoteRemoval
+	version  uint32 // the cluster version whose rules the group follows
+	removals uint64 // how many commands have removed personal data
 
-	archive archive // evicted events: they are nil in events
+	archive archive // keeps track of the evicted events
 
-	allowances Allowances // nil if there are none
-	tours      Tours      // nil if there are none
-	office     Office
-	amended    func(event, booking uint32) // see WatchBookings; may be nil
+	// These fields connect the seats to the group's waiting rooms and box office.
+	allowances Allowances                  // the limits of single holders; nil if there are none
+	tours      Tours                       // says which events share one limit per holder; nil if none do
+	office     Office                      // never nil
+	amended    func(event, booking uint32) // is called after each change of a booking; may be nil
 	watchSales bool                        // the box office wants to know of sales
-	sales      []Sale                      // since TakeSales
+	sales      []Sale                      // the sales since TakeSales
 	freed      []uint32                    // watched events with seats that have come back on sale since TakeFreed
 
-	bundles    bundles // reservations over several events
-	checkouts  checkouts
-	extra      extraPayments
-	endings    endingTable // audit records of EndPayment
-	disputes   dispute.Table
-	feed       feed
-	changes    changeLog                    // of this replica only: in no snapshot and no digest
-	plans      map[[32]byte]*seating.Plan   // decoded plans by their checksums; derived
-	scratch    inventory.Scratch            // what searches keep for the next ones; derived
-	search     seating.Buffers              // used only while a command runs, like the fields below
-	freeOnOne  seating.SeatSet              // seats that are free on one event
-	freeBeside [maxAdjacent]seating.SeatSet // seats that are free on the events beside a span
-	freeOnAll  seating.SeatSet              // seats that are free on all events of a claim with Same
-	picks      []pick
+	// These records belong to the group, and not to one event.
+	bundles   bundles
+	checkouts checkouts
+	extra     extraPayments // follows the checkouts that pay for changes of bookings
+	endings   endingTable   // audit records of the payments that operators have ended by hand
+	disputes  dispute.Table // chargebacks
+	feed      feed
+	changes   changeLog // tells this replica's jobs what has changed; in no snapshot and no digest
 
+	// These caches speed up the search for the best seats. They are derived.
+	plans   map[[32]byte]*seating.Plan // the decoded geometry of seat maps, by checksum
+	scratch inventory.Scratch          // what searches keep for later searches
+
+	// These buffers are used only while a command runs, and are kept to avoid allocations.
+	search     seating.Buffers
+	freeOnOne  seating.SeatSet              // seats that are free on one event
+	freeBeside [maxAdjacent]seating.SeatSet // seats that are free on the events just before and after those of a claim
+	freeOnAll  seating.SeatSet              // seats that are free on all events of a claim that wants the same seats on each
+	picks      []pick                       // the seats that were chosen for each event of a claim
+
+	// The slices in the results of claims are cut from these slabs.
 	grants       slab[inventory.Granted]
 	grantedSeats slab[uint32]
 }
 
 // New returns an empty state.
 func New() *State {
-	return &State{gen: 1, writes: new(Writes), byID: make(map[string]uint32), bundles: newBundles(), checkouts: newCheckouts(), endings: endingTable{Due: never}, disputes: dispute.New(), office: noOffice{}}
+	return &State{
+		gen:       1,
+		writes:    new(Writes),
+		byID:      make(map[string]uint32),
+		bundles:   newBundles(),
+		checkouts: newCheckouts(),
+		endings:   endingTable{Due: never},
+		disputes:  dispute.New(),
+		office:    noOffice{},
+	}
 }
 
 // Allowances says how many seats single holders may have. It is replicated by the same log as the state, and locked with
@@ -64,7 +85,8 @@ type Allowances interface {
 	SeatsAllowed(event uint32, holder []byte) uint32
 }
 
-// SetAllowances sets the source of per-holder limits. It is consulted only for gated events with Rules.PerHolder.
+// SetAllowances sets the source of per-holder limits. It is consulted only for events that are gated (require an admission from a
+// waiting room) and have Rules.PerHolder.
 func (s *State) SetAllowances(a Allowances) { s.allowances = a }
 
 // allowed returns a holder's own limit on seats in an event, for inventory.Terms.MaxSeats. It returns 0 if there is none.
@@ -88,7 +110,8 @@ func (s *State) Advance(stamp int64) int64 {
 // Events returns the number of events. They are numbered 0…Events()-1, deleted ones included.
 func (s *State) Events() int { return len(s.events) }
 
-// Event returns the event with number no, for reading, or nil. For a deleted event it returns a tombstone.
+// Event returns the event with number no for reading, or nil if there is none. For a deleted event it returns a tombstone: an empty
+// event under the same number.
 func (s *State) Event(no uint32) *inventory.Event {
 	if int(no) >= len(s.events) {
 		return nil
@@ -102,14 +125,15 @@ func (s *State) Find(id string) (uint32, bool) {
 	return no, ok
 }
 
-// own returns event no for writing, copied first if a Frozen may still read it.
+// own returns event no for writing, and records that it was written. It brings an evicted event back into memory, and copies an
+// event that a snapshot may still read. Pointers to the event from before the call may therefore be stale.
 func (s *State) own(no uint32) *inventory.Event {
 	e := s.events[no]
 	if e == nil {
 		e = s.reload(no)
 	}
-	if own := e.Own(s.gen); own != e {
-		e = own
+	if writable := e.Own(s.gen); writable != e {
+		e = writable
 		s.events[no] = e
 	}
 	s.writes.Note(no)
@@ -134,57 +158,3 @@ func (s *State) TakeDirty(buf []uint32) []uint32 {
 
 // PutChart adds a chunk of a chart's document.
 func (s *State) PutChart(c *ChartChunk) error { return s.Charts.Put(c) }
-
-// changesKept is how many of the newest changes ChangedCheckouts can list one by one.
-const changesKept = 4096
-
-// changeLog counts the changes of checkouts and of the feed on this replica.
-type changeLog struct {
-	count uint64
-	ring  []uint32 // ring[m % changesKept] is the checkout that change m was about, or feedChanged
-	from  uint64   // the count at which the ring began; it lists only later changes
-
-	retries uint64 // see RetryCount
-}
-
-// feedChanged stands in for a checkout's number in a changeLog when the feed has changed.
-const feedChanged = 0
-
-// add records a change of checkout n, or of the feed if n is feedChanged.
-func (m *changeLog) add(n uint32) {
-	if m.ring == nil {
-		m.ring = make([]uint32, changesKept)
-		m.from = m.count
-	}
-	m.count++
-	m.ring[m.count%changesKept] = n
-}
-
-// restart sets the count far above any earlier count, after a restore. The digest's bits make the count differ, nearly always, from
-// the count of another state with the same time.
-func (m *changeLog) restart(now int64, digest uint64) {
-	m.count = uint64(now)<<16 | digest&0xffff
-	m.from = m.count
-}
-
-// ChangeCount counts the changes of checkouts, of the feed and of deliveries on this replica. A restored state
-// begins far higher, so that ChangedCheckouts returns false for counts from before.
-func (s *State) ChangeCount() uint64 { return s.changes.count }
-
-// ChangedCheckouts appends the checkouts that have changed since an earlier result of ChangeCount, in the order of the changes, some
-// perhaps repeatedly. It returns false if there are too many: the caller must then scan all checkouts.
-func (s *State) ChangedCheckouts(since uint64, buf []uint32) ([]uint32, bool) {
-	m := &s.changes
-	switch {
-	case since == m.count:
-		return buf, true
-	case since > m.count || since < m.from || m.count-since > changesKept:
-		return buf, false
-	}
-	for at := since + 1; at <= m.count; at++ {
-		if n := m.ring[at%changesKept]; n != feedChanged {
-			buf = append(buf, n)
-		}
-	}
-	return buf, true
-}

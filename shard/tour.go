@@ -8,7 +8,7 @@ import (
 
 // A tour is a set of events, its "nights", that share a waiting room with one limit per holder for all of them. A tour keeps no
 // counts of its own: each check adds up the holder's held and booked places at the nights. So it does not matter when the room was
-// added, or whether a night is evicted.
+// added, or whether a night was evicted to disk. A "place" is room for one person: a seat, or one unit of a standing area.
 
 // Tour describes the limit that some events share. The zero value means that there is none.
 type Tour struct {
@@ -42,8 +42,8 @@ type Gain struct {
 }
 
 // RefuseTour returns inventory.ErrTourLimit if the gains of one command would take a holder beyond the limit of an event's tour.
-// out.Count is then what the holder has, and out.Number the limit. A change that adds nothing to the tour is always allowed. The
-// caller has ended expired holds. Read-only.
+// out.Count is then how many places the holder has, and out.Number the limit. A change that adds nothing to the tour is always
+// allowed. The caller has ended expired holds. Read-only.
 func (s *State) RefuseTour(event uint32, holder []byte, out *inventory.Outcome, gains ...Gain) error {
 	tour := s.TourOf(event)
 	more := 0
@@ -79,7 +79,8 @@ func (s *State) refuseSeatsInTour(event uint32, holder []byte, seats []uint32, o
 	return s.RefuseTour(event, holder, out, Gain{event, int(inventory.People(seats))})
 }
 
-// refuseItemInTour checks the tour's limit for item i of a claim, together with the items that the claim takes before it.
+// refuseItemInTour checks the tour's limit for item i of a claim. A claim has one item for each event, and the earlier items count
+// too, unless the items are alternatives (Claim.Any).
 func (s *State) refuseItemInTour(c *Claim, i int, out *inventory.Outcome) error {
 	items := c.Items[:i+1]
 	if c.Any {
@@ -96,11 +97,12 @@ func (s *State) refuseItemInTour(c *Claim, i int, out *inventory.Outcome) error 
 // endExpiredInTour ends the expired holds of all nights of an event's tour, so that they no longer count.
 func (s *State) endExpiredInTour(now int64, event uint32) {
 	for _, no := range s.TourOf(event).Nights {
-		s.Sweep(now, no, int(never))
+		s.Sweep(now, no, noSweepLimit)
 	}
 }
 
-// tourIsDue reports whether endExpiredInTour may have something to do. Read-only.
+// tourIsDue reports whether any night of an event's tour may have expired holds. Evicted nights, which are nil in s.events, have
+// none. Read-only.
 func (s *State) tourIsDue(now int64, event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && s.events[no].Due() <= now })
 }
@@ -111,7 +113,8 @@ func (s *State) tourIsOnSale(event uint32) bool {
 	return slices.ContainsFunc(s.TourOf(event).Nights, func(no uint32) bool { return s.events[no] != nil && !s.events[no].SaleOver(s.now) })
 }
 
-// FollowRoom gives an event the rules of its waiting room. It changes no replicated state.
+// FollowRoom gives an event the rules of its waiting room. If the event was evicted and its tour is on sale, it comes back into
+// memory first. FollowRoom changes no replicated state.
 func (s *State) FollowRoom(event uint32, rules inventory.RoomRules) {
 	if s.Archived(event) && s.tourIsOnSale(event) {
 		s.reload(event)

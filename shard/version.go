@@ -7,8 +7,72 @@ import (
 )
 
 // A cluster version numbers a set of rules and encodings. Nodes of two releases can share a log during an upgrade, so each group
-// records the version that it follows, and new behavior waits for it. This file names the versions and defines the Upgrade command.
-// It also counts the removals of personal data, which a snapshot stores beside the version.
+// records the version that it follows, and new behavior waits for it. This file defines the Upgrade command, which raises a group's
+// version, and names the versions.
+//
+// One version brings many features, and each feature has a constant of its own, so that a check says what it is waiting for. The
+// list is an index: a feature is explained where its constant is used.
+
+// Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
+// old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
+type Upgrade struct{ Version uint32 }
+
+var opUpgrade = opcode.Define[Upgrade](opcode.Op{Number: 70, Since: IsolationVersion})
+
+func (*Upgrade) Op() *opcode.Op { return opUpgrade }
+
+func (c *Upgrade) Fields(f *fields.Fields) {
+	fields.Fixed32(f, &c.Version)
+	f.Require(c.Version <= opcode.Newest, "the cluster version is newer than this release") // halt rather than diverge
+}
+
+// MinVersion implements [opcode.Versioned].
+func (c *Upgrade) MinVersion() uint32 { return c.Version }
+
+func (c *Upgrade) apply(s *State, now int64, out *Result) {
+	out.Reset(now)
+	// Before RecoveryVersion, removals of personal data were not counted. A group whose feed of booking changes is not empty
+	// must therefore assume that there was a removal.
+	uncounted := s.version < RecoveryVersion && s.feed.seq > 0
+	s.version = max(s.version, c.Version)
+	if uncounted {
+		s.NoteRemoval()
+	}
+}
+
+// Version returns the cluster version whose rules the group follows; 0 stands for all before IsolationVersion.
+func (s *State) Version() uint32 { return s.version }
+
+// writeVersion writes the group's version to a snapshot. It writes nothing for a group that was never upgraded, so that older
+// releases can read its snapshots.
+func writeVersion(f *frame.Writer, version uint32) {
+	if version > 0 {
+		f.Begin(frameVersion)
+		f.U32(version)
+		f.End()
+	}
+}
+
+// readVersion reads the group's version, whose frame has already been read, and returns the kind of the next frame.
+func (s *State) readVersion(f *frame.Reader) frame.Kind {
+	s.version = f.U32()
+	f.Done()
+	if s.version == 0 || s.version > opcode.Newest {
+		f.Fail("the group has cluster version %d, and this release reads up to %d", s.version, opcode.Newest)
+	}
+	return f.Read()
+}
+
+// mixVersion adds the group's version and its count of removals to the digest h.
+func mixVersion(h uint64, version uint32, removals uint64) uint64 {
+	if version == 0 {
+		return h
+	}
+	if removals > 0 {
+		h = frame.Mix(h, removals^frame.K2)
+	}
+	return frame.Mix(h, uint64(version))
+}
 
 // Cluster versions, named for the rules and encodings that they introduce. No release had a version below 16, but these versions are
 // part of the log's format. Code that proposes commands checks only raftfsm.Version16.
@@ -76,94 +140,6 @@ const RefusedRefundVersion = 18
 // OriginsVersion is the cluster version in which an exchange records the sale of its tickets, and the cancellation of a whole booking
 // says which nights keep money.
 const OriginsVersion = 18
-
-// Upgrade makes a group follow the rules of a cluster version from this entry on. Replicas of two releases apply one log, and
-// old logs are replayed, so a change to what an existing command does must depend on [State.Version]. The version never falls.
-type Upgrade struct{ Version uint32 }
-
-var opUpgrade = opcode.Define[Upgrade](opcode.Op{Number: 70, Since: IsolationVersion})
-
-func (*Upgrade) Op() *opcode.Op { return opUpgrade }
-
-func (c *Upgrade) Fields(f *fields.Fields) {
-	fields.Fixed32(f, &c.Version)
-	f.Require(c.Version <= opcode.Newest, "the cluster version is newer than this release") // halt rather than diverge
-}
-
-// MinVersion implements [opcode.Versioned].
-func (c *Upgrade) MinVersion() uint32 { return c.Version }
-
-func (c *Upgrade) apply(s *State, now int64, out *Result) {
-	out.Reset(now)
-	// Before RecoveryVersion, removals were not counted, so a group with bookings must assume that there was one.
-	uncounted := s.version < RecoveryVersion && s.feed.seq > 0
-	s.version = max(s.version, c.Version)
-	if uncounted {
-		s.NoteRemoval()
-	}
-}
-
-// Version returns the cluster version whose rules the group follows; 0 stands for all before IsolationVersion.
-func (s *State) Version() uint32 { return s.version }
-
-// writeVersion writes nothing for a group that was never upgraded, so that older releases can read its snapshots.
-func writeVersion(f *frame.Writer, version uint32) {
-	if version > 0 {
-		f.Begin(frameVersion)
-		f.U32(version)
-		f.End()
-	}
-}
-
-// readVersion reads the group's version, whose frame has already been read, and returns the kind of the next frame.
-func (s *State) readVersion(f *frame.Reader) frame.Kind {
-	s.version = f.U32()
-	f.Done()
-	if s.version == 0 || s.version > opcode.Newest {
-		f.Fail("the group has cluster version %d, and this release reads up to %d", s.version, opcode.Newest)
-	}
-	return f.Read()
-}
-
-// mixVersion adds the group's version and its count of removals to the digest h.
-func mixVersion(h uint64, version uint32, removals uint64) uint64 {
-	if version == 0 {
-		return h
-	}
-	if removals > 0 {
-		h = frame.Mix(h, removals^frame.K2)
-	}
-	return frame.Mix(h, uint64(version))
-}
-
-// NoteRemoval records that a command has removed personal data, which older log entries and snapshots still have. It does nothing
-// below RecoveryVersion.
-func (s *State) NoteRemoval() {
-	if s.version >= RecoveryVersion {
-		s.removals++
-	}
-}
-
-// Removals counts the calls of NoteRemoval. When the count has grown, a node purges the group's files on disk. Read-only.
-func (s *State) Removals() uint64 { return s.removals }
-
-func writeRemovals(f *frame.Writer, removals uint64) {
-	if removals > 0 {
-		f.Begin(frameRemovals)
-		f.U64(removals)
-		f.End()
-	}
-}
-
-// readRemovals reads the count, whose frame has already been read, and returns the kind of the next frame.
-func (s *State) readRemovals(f *frame.Reader) frame.Kind {
-	s.removals = f.U64()
-	f.Done()
-	if s.removals == 0 || s.version < RecoveryVersion {
-		f.Fail("%d removals in a group of cluster version %d", s.removals, s.version)
-	}
-	return f.Read()
-}
 
 // AddedRoomsVersion is the cluster version from which a change of an event can add or change its waiting room.
 const AddedRoomsVersion = 18

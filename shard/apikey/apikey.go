@@ -1,6 +1,7 @@
 // Package apikey lets a group's log reject the commands of revoked API keys.
 //
-// A node authenticates callers from its own replica of the directory, which is out of date if the node was paused or cut off.
+// A node authenticates callers from its own replica of the directory, the Raft group that stores the keys. That replica is out
+// of date if the node was paused or cut off.
 // So a command names its caller's key, and a revocation is acknowledged only after every group has logged it. Whichever node a
 // later call reaches, its command follows the revocation in the group's log.
 package apikey

@@ -88,7 +88,7 @@ func (r *Revoked) Digest() (h uint64) {
 const Magic = "USHERKEY"
 
 const (
-	frameKeys frame.Kind = 1 // the snapshot is a single frame
+	frameKeys frame.Kind = 1 // the snapshot is a single frame, or checksummed record
 	maxFrame             = 64 << 20
 	withEnds             = 1 << 31 // a flag in the count of keys: each key is followed by its expiry, or by 0
 )
@@ -126,7 +126,10 @@ func Restore(from io.Reader) (r Revoked, _ error) {
 	if count&withEnds != 0 {
 		r.until = map[ID]int64{}
 	}
-	for n, last := count&^withEnds, ID(0); f.Err == nil && n > 0; n-- {
+
+	// Read the keys, which must ascend. Each is followed by its expiry if the count has the flag withEnds.
+	last := ID(0)
+	for left := count &^ withEnds; f.Err == nil && left > 0; left-- {
 		key := ID(f.U64())
 		if key <= last {
 			f.Fail("the keys are out of order")

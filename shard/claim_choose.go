@@ -1,0 +1,133 @@
+package shard
+
+import (
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file chooses the seats for a Claim, without granting them. A claim has one item for each event, and an item names its seats
+// or asks for the best available. Normally every item must succeed. With Claim.Any the items are alternatives, and with Claim.Same
+// all events must give the same seats.
+//
+// A plan is the geometry of a seat map, which searches use. An orphan policy says whether a choice may leave single free seats. A
+// tour is a set of events that share one limit per holder. A conflict is a seat that an item could not get.
+
+// chooseSeats finds the seats for the claim's items and stores them in s.picks, or sets out.Err.
+func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
+	var together []uint32 // with Same: the seats on every event
+	if c.Same {
+		together, out.Err = s.findSameSeats(now, c, out)
+		if out.Err != nil {
+			return
+		}
+	}
+
+	// Choose seats item by item. Without Any, the first failure refuses the claim. With Any, the first success ends the search, and
+	// the first failure is reported if all items fail.
+	var firstErr error
+	var firstCount, firstNumber uint32 // out.Count and out.Number, which hold the details of an error, for firstErr
+	for i := range c.Items {
+		if c.Skip>>i&1 != 0 { // the claim leaves this item out
+			continue
+		}
+		firstConflict := len(out.Conflicts)
+		item := &c.Items[i]
+		terms := c.terms(item)
+		terms.MaxSeats = s.allowed(s.at(item.Event), c.Holder)
+		seats, err := s.at(item.Event).ChooseItem(now, item, &terms, together, &s.scratch, &out.Outcome)
+		if err == nil && s.at(item.Event).InTour(now) {
+			err = s.refuseItemInTour(c, i, &out.Outcome)
+		}
+		markItem(out.Conflicts[firstConflict:], i)
+		switch {
+		case err == nil:
+			s.picks = append(s.picks, pick{i, seats})
+			if c.Any {
+				out.Conflicts = out.Conflicts[:0]
+				out.Granted = nil
+				return
+			}
+		case !c.Any:
+			e := s.at(c.Items[i].Event)
+			out.Err = err
+			out.Event = e.No()
+			out.Version = e.Version()
+			return
+		case firstErr == nil:
+			firstErr = err
+			out.Version = s.at(item.Event).Version()
+			out.Event = item.Event
+			firstCount, firstNumber = out.Count, out.Number
+		}
+	}
+	if c.Any {
+		out.Err = firstErr
+		out.Count = firstCount
+		out.Number = firstNumber
+	}
+}
+
+// pick holds the seats that were chosen for an item.
+type pick struct {
+	item  int // the index in Claim.Items
+	seats []uint32
+}
+
+// markItem records that the conflicts belong to item i of the claim.
+func markItem(list []inventory.Conflict, i int) {
+	for k := range list {
+		list[k].Item = uint16(i)
+	}
+}
+
+// findSameSeats finds the best seats that are free on every item's event. All events must share one plan. The search applies the
+// strictest orphan policy of any event or item; chooseSeats then lets each event check the result.
+func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error) {
+	first := s.at(c.Items[0].Event)
+	policy := seating.OrphansAllow
+
+	// Check each item, and intersect the free seats of the events.
+	for i := range c.Items {
+		item := &c.Items[i]
+		e := s.at(item.Event)
+		out.Event = e.No()
+		out.Version = e.Version()
+		terms := c.terms(item)
+		if item.Best == nil || e.PlanSum() != first.PlanSum() {
+			return nil, inventory.ErrBadRequest
+		}
+		if err := e.CheckItem(now, item, &terms); err != nil {
+			return nil, err
+		}
+		policy = max(policy, e.Rules().Orphans, item.Orphans)
+		if i == 0 {
+			s.freeOnAll = e.FreeIn(s.freeOnAll, terms.Reach())
+		} else {
+			s.freeOnOne = e.FreeIn(s.freeOnOne, terms.Reach())
+			s.freeOnAll.And(s.freeOnOne)
+		}
+	}
+
+	// Search the common free seats. The search prefers seats that are taken in the adjacent events, such as the nights before and
+	// after a hotel stay.
+	out.Event = first.No()
+	out.Version = first.Version()
+	seats, ok := first.Plan().FindBestInSpan(c.Items[0].Best, s.freeOnAll, s.freeOnAdjacent(c, first), policy, &s.search)
+	if !ok {
+		return nil, inventory.ErrSeatsUnavailable
+	}
+	return seats, nil
+}
+
+// freeOnAdjacent returns the free seats of each of the claim's adjacent events. It leaves out an event that was deleted, or that
+// numbers its seats differently than the claim's first event. The result is valid until the next call.
+func (s *State) freeOnAdjacent(c *Claim, first *inventory.Event) []seating.SeatSet {
+	n := 0
+	for _, no := range c.Adjacent {
+		if e := s.Live(no); e != nil && e.PlanSum() == first.PlanSum() {
+			s.freeBeside[n] = e.FreeIn(s.freeBeside[n], inventory.Reach{})
+			n++
+		}
+	}
+	return s.freeBeside[:n]
+}

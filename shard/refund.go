@@ -1,0 +1,155 @@
+package shard
+
+import "github.com/usherhq/usher/shard/inventory"
+
+// This file queues the refunds of a payment, and computes how much can still be refunded. It calls no payment provider: a refund is
+// added to the booking's checkout (the record of its payment), and the leader then sends it. A checkout makes one refund at a time:
+// refunding is the current amount, next waits behind it, and returned is the total of the completed refunds. A checkout is
+// forgotten soon after its capture, and is rebuilt from the booking if a refund needs it.
+//
+// The journal records the reason for each refund, and any money that the organizer keeps. A bundle is a booking over several
+// events, or nights, with one booking record in each. MoneyElsewhere marks an imported booking, whose money another system took.
+// Amounts are in minor units of the currency.
+
+// addRefund queues a refund of amount on the booking's checkout, behind any refund in progress, and returns the checkout's number.
+// It returns false if the amount is 0, or if another system has taken the money and so has to refund it.
+func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
+	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
+	if elsewhere && why != RefundOfKept { // the other system may have taken less than the tickets are worth here
+		amount = min(amount, s.refundable(e, n))
+	}
+	s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: night, Amount: amount})
+	if amount == 0 || elsewhere {
+		return 0, false
+	}
+
+	// Queue the refund. A captured checkout is soon forgotten, so it may have to be rebuilt first.
+	number = e.Booking(n).Checkout
+	r := s.checkouts.Get(number)
+	if r == nil {
+		number = s.newCheckout(s.checkoutFrom(now, e, n))
+		r = s.checkouts.Get(number)
+	}
+	next := *r
+	switch next.state {
+	case CheckoutCaptured:
+		next.state = CheckoutRefunding
+		next.endedAt = 0
+		next.refunding = amount
+	default: // not yet captured, or another refund is in progress
+		next.next += amount
+	}
+	s.putCheckout(number, next)
+	return number, true
+}
+
+// refundable returns how much of the money of booking record n and its bundle is neither refunded, kept by the organizer, nor
+// already returned by a chargeback ("covered").
+func (s *State) refundable(e *inventory.Event, n uint32) int64 {
+	b := e.Booking(n)
+	left := s.PaidAmount(b) - s.Refunded(b)
+	if r := s.checkouts.Get(b.Checkout); r != nil {
+		left = r.refundable()
+	} else if b.Money == inventory.MoneyElsewhere {
+		left -= s.journaled(e, n, JournalRefund)
+	}
+	return max(left-s.journaled(e, n, JournalKept)-s.covered(e, n), 0)
+}
+
+// Refunding returns how much the payment provider has yet to refund for a booking record and its bundle. Read-only.
+func (s *State) Refunding(b *inventory.Booking) int64 {
+	switch r := s.checkouts.Get(b.Checkout); {
+	case r == nil:
+		return 0
+	case r.state == CheckoutUnwinding:
+		return r.amount - r.returned
+	default:
+		return r.refunding + r.next
+	}
+}
+
+// PaidAmount returns the amount of a booking's checkout, including a bundle's parts in all groups. Read-only.
+func (s *State) PaidAmount(b *inventory.Booking) int64 {
+	r := s.bundles.Get(b.Bundle)
+	if r == nil {
+		return b.Amount
+	}
+	total := int64(0)
+	for _, p := range r.parts {
+		total += p.Amount
+	}
+	return total
+}
+
+// record adds an entry to the journal, unless its amount is 0 or the cluster version has no journal. If entry.Night is everyNight,
+// the amount is divided into one entry for each night.
+func (s *State) record(now int64, e *inventory.Event, entry JournalEntry) {
+	entry.At = now
+	switch {
+	case entry.Amount <= 0 || s.version < TicketsVersion:
+	case entry.Night == everyNight:
+		for night, share := range s.divide(e, &entry) {
+			entry.Night = uint8(night)
+			entry.Amount = share
+			s.record(now, e, entry)
+		}
+	default:
+		s.office.Record(e.No(), entry)
+	}
+}
+
+// journaled returns the sum of a booking record's entries of one kind.
+func (s *State) journaled(e *inventory.Event, n uint32, kind JournalKind) int64 {
+	return JournalSum(s.office.Journal(e.No(), n), kind)
+}
+
+// finishWithoutRefund ends a checkout that has no money left to refund.
+func (s *State) finishWithoutRefund(now int64, n uint32) {
+	if r := s.checkouts.Get(n); r != nil {
+		next := *r
+		next.finish(now, CheckoutRefunded)
+		s.putCheckout(n, next)
+	}
+}
+
+// checkoutFrom rebuilds a captured checkout from its booking: the checkout was forgotten, or the booking is
+// older than checkouts in the log.
+func (s *State) checkoutFrom(now int64, e *inventory.Event, n uint32) checkout {
+	b := e.Booking(n)
+	method, payment := splitPayment(string(e.BookingPayment(n)))
+	return checkout{
+		state: CheckoutCaptured, event: e.No(), hold: b.Hold, booking: n, amount: s.PaidAmount(b), currency: b.Currency,
+		began: b.BookedAt, until: b.BookedAt, endedAt: now, returned: s.Refunded(b), method: method, payment: payment,
+	}
+}
+
+// reviveCheckout stores the forgotten checkout of a booking again, and returns its number. owed matters only for a bundle: it is
+// the amount that is neither refunded, kept by the organizer, nor covered by a chargeback.
+func (s *State) reviveCheckout(now int64, e *inventory.Event, n uint32, owed int64) uint32 {
+	r := s.checkoutFrom(now, e, n)
+
+	// Unless a bundle is split into independent nights, each of its records knows only its own share of the refunds. The total is
+	// then whatever is not kept, covered or owed.
+	if b := e.Booking(n); b.Bundle != 0 && s.splitOf(b) == nil {
+		r.returned = max(r.returned, r.amount-s.journaled(e, n, JournalKept)-s.covered(e, n)-owed)
+	}
+	return s.newCheckout(r)
+}
+
+// CheckoutOfBooking returns the checkout that made a booking. It is rebuilt from the booking, because captured
+// checkouts are soon forgotten. Read-only.
+func (s *State) CheckoutOfBooking(event, booking uint32) CheckoutInfo {
+	const unknownEnd, noNumber = 0, 0
+	r := s.checkoutFrom(unknownEnd, s.at(event), booking)
+	return r.info(noNumber)
+}
+
+// splitPayment splits the "provider:id" that a booking stores. method is empty if the text has no provider.
+func splitPayment(text string) (method, payment string) {
+	for i := 1; i < len(text) && i <= MaxMethodLen; i++ {
+		if text[i] == ':' {
+			return text[:i], text[i+1:]
+		}
+	}
+	return "", text
+}

@@ -1,0 +1,141 @@
+package shard
+
+import (
+	"slices"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file divides refunds, and money that the organizer keeps instead of refunding it, among the payments of a booking. A booking
+// has the payment of its sale, and an extra payment for each later change that cost money. Each payment is stored as a booking
+// record and known by that record's number. Its checkout tracks its refunds, and its journal lists what became of its money.
+//
+// A "night" is one event of a booking. A booking over several events is a bundle, and is "split" if its nights can change
+// independently. Disputed money is money that the buyer has charged back. Amounts are in minor units of the currency.
+
+// Refund refunds an amount of one night of a booking, at most RefundableFor.
+func (s *State) Refund(now int64, event, booking uint32, amount int64, why RefundReason) {
+	s.beginFeed()
+	if s.splitOf(s.at(event).Booking(booking)) != nil { // imported tickets can be worth more than the night's money
+		amount = min(amount, s.RefundableFor(event, booking))
+	}
+	night := s.NightOf(event, booking)
+	e := s.own(night.Event)
+	payments, shares := s.SourcesOfRefund(night, amount)
+	for i, n := range payments {
+		s.refundRecord(now, e, n, shares[i], why, night.Index)
+	}
+}
+
+// SourcesOfRefund returns how much of a night's refund comes from each payment: shares[i] comes from payments[i]. Disputed money
+// goes first, because the buyer already has it back. Otherwise the night's own payments are used from the newest to the sale, and
+// then those of other nights. Read-only.
+func (s *State) SourcesOfRefund(night Night, amount int64) (payments []uint32, shares []int64) {
+	own, others := s.paymentsFor(night)
+	payments = append(others, own...)
+	slices.Reverse(payments)
+	const disputedFirst = true
+	shares, rest := s.apportion(s.at(night.Event), payments, amount, disputedFirst)
+
+	// The tickets of an imported booking may be worth more than was paid. The sale takes what the payments cannot cover.
+	sale := len(own) - 1
+	shares[sale] += rest
+	return payments, shares
+}
+
+// Refundable returns how much of the money for a booking, with its extra payments and its bundle, is neither
+// refunded nor kept. Read-only.
+func (s *State) Refundable(event, booking uint32) int64 {
+	e := s.at(event)
+	left := s.refundable(e, booking)
+	for _, n := range s.ExtraPayments(event, booking) {
+		left += s.refundable(e, n)
+	}
+	return left
+}
+
+// RefundableOf returns how much of a single payment is neither refunded nor kept. Read-only.
+func (s *State) RefundableOf(event, payment uint32) int64 { return s.refundable(s.at(event), payment) }
+
+// Keep records that the organizer keeps up to amount of a night's money, which only RefundKept can refund afterwards. Undisputed
+// money is kept first, from the oldest payment on. Keep is for tickets that the same command then cancels, and needs
+// TicketsVersion.
+func (s *State) Keep(now int64, event, booking uint32, amount int64) {
+	if amount > 0 {
+		s.keep(now, s.NightOf(event, booking), min(amount, s.RefundableFor(event, booking)))
+	}
+}
+
+// keep records in the journal that the organizer keeps amount of a night's money, divided among the night's payments.
+func (s *State) keep(now int64, night Night, amount int64) {
+	if amount == 0 {
+		return
+	}
+	e := s.own(night.Event)
+	payments := slices.Concat(s.paymentsFor(night))
+	const disputedFirst = false
+	shares, _ := s.apportion(e, payments, amount, disputedFirst)
+	for i, n := range payments {
+		s.record(now, e, JournalEntry{Payment: n, Kind: JournalKept, Reason: RefundForCancellation, Night: night.Index, Amount: shares[i]})
+	}
+}
+
+// Kept returns how much of one payment's money is kept, and could be refunded. Read-only.
+func (s *State) Kept(event, payment uint32) int64 {
+	e := s.at(event)
+	b := e.Booking(payment)
+	if b.Money == inventory.MoneyUncollected || b.Money == inventory.MoneyReturned {
+		return 0
+	}
+	return min(s.journaled(e, payment, JournalKept), s.PaidAmount(b)-s.Refunded(b)-s.Refunding(b))
+}
+
+// RefundKept refunds an amount of one payment, at most Kept.
+func (s *State) RefundKept(now int64, event, payment uint32, amount int64) {
+	s.beginFeed()
+	e := s.own(event)
+
+	// The checkout may have been forgotten. For a bundle that is not split, rebuild it here, because only reviveCheckout works out
+	// how much of such a bundle was refunded.
+	if b := e.Booking(payment); b.Bundle != 0 && s.splitOf(b) == nil && s.checkouts.Get(b.Checkout) == nil {
+		const owed = 0
+		n := s.reviveCheckout(now, e, payment, owed)
+		e.Amend(payment, func(b *inventory.Booking) { b.Checkout = n })
+	}
+	s.refundRecord(now, e, payment, amount, RefundOfKept, everyNight)
+}
+
+// apportion divides an amount among the refundable money of some payments, in their order. It makes two rounds, one over the
+// disputed money and one over the undisputed money; disputedFirst says which comes first. rest is what the payments cannot cover.
+func (s *State) apportion(e *inventory.Event, payments []uint32, amount int64, disputedFirst bool) (shares []int64, rest int64) {
+	shares = make([]int64, len(payments))
+	for _, disputed := range [...]bool{disputedFirst, !disputedFirst} {
+		for i, n := range payments {
+			all := s.refundable(e, n)
+			available := min(s.disputed(e, n), all)
+			if !disputed {
+				available = all - available
+			}
+			share := min(amount, available)
+			shares[i] += share
+			amount -= share
+		}
+	}
+	return shares, amount
+}
+
+// refundRecord queues a refund of one payment, and updates the booking records that share the payment.
+func (s *State) refundRecord(now int64, e *inventory.Event, booking uint32, amount int64, why RefundReason, night uint8) {
+	n, ok := s.addRefund(now, e, booking, amount, why, night)
+	if !ok {
+		return
+	}
+	for _, part := range s.bookedTogether(e, booking) {
+		s.own(part.Event).Amend(part.Booking, func(r *inventory.Booking) {
+			r.Checkout = n
+			if r.Money != inventory.MoneyReserved {
+				r.Money = inventory.MoneyReturning
+			}
+		})
+	}
+}

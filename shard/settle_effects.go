@@ -1,0 +1,304 @@
+package shard
+
+import (
+	"strings"
+
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file has the functions that apply a payment provider's report to a checkout, the record of one attempt to pay for a hold.
+// The table effects, in settle.go, picks the function by the checkout's state and the report. Each function gets a transition t:
+// t.settle is the report, and t.checkout is a working copy of the checkout, which putCheckout stores.
+//
+// A checkout "unwinds" when its money is unwanted, and must be voided or refunded. It makes its refunds one at a time: refunding is
+// the amount of the current refund, next is the amount that waits behind it, and returned is the total of the completed refunds. A
+// report names its refund by Step, the value that returned had when the refund was requested.
+//
+// A bundle ties together the holds or bookings of one reservation over several events, and one checkout pays for all of them. The
+// feed is the list of changed bookings that webhooks read.
+
+// sellPaid books the seats of a hold that was paid, or refunds the payment if the amount is wrong.
+func (s *State) sellPaid(t *transition) {
+	if !t.matches() {
+		t.notePayment()
+		t.checkout.unwind(t.mismatch())
+		s.putCheckout(t.number, t.checkout)
+		s.endHold(t, inventory.HoldReleased)
+		return
+	}
+	s.bookPaid(t, t.checkout.hold)
+}
+
+// bookPaid turns a hold into the checkout's booking.
+func (s *State) bookPaid(t *transition, hold uint32) {
+	paid := &t.checkout
+	t.notePayment()
+
+	// Sell the hold and the rest of its bundle. The booking stores its payment as "provider:id".
+	payment := append(make([]byte, 0, 96), paid.method...)
+	payment = append(payment, ':')
+	payment = append(payment, paid.payment...)
+	booking := paid.book(hold, payment)
+	key := paid.pending.requestKey()
+	e := s.own(paid.event)
+	fees := s.bookingFees(e, booking)
+	booking.Amount += fees
+	paid.booking = s.sell(t.now, e, hold, booking.sale())
+	s.sellRest(t.now, e, booking)
+
+	// Advance the checkout, and publish the booking in the feed.
+	kind, money := inventory.ChangeBooked, inventory.MoneyReserved
+	if paid.taken {
+		kind, money = inventory.ChangeCaptured, inventory.MoneyTaken
+		paid.finish(t.now, CheckoutCaptured)
+	} else {
+		paid.state = CheckoutBooked
+		paid.pending = nil
+		paid.endedAt = 0
+	}
+	s.putCheckout(t.number, *paid)
+	s.noteChangeAll(t.now, e, paid.booking, kind, func(b *inventory.Booking) {
+		b.Money = money
+		b.Checkout = t.number
+	})
+
+	// Fees for the booking as a whole are stored in its bundle. Only a split bundle, whose events can be changed independently, has
+	// a field for them.
+	if fees > 0 {
+		s.SplitBooking(paid.event, paid.booking)
+		s.changeBundle(e.Booking(paid.booking).Bundle, func(booked *bundle) { booked.split.Fees = fees })
+	}
+
+	// Remember the booking as the result of the buyer's request.
+	var answer inventory.Outcome
+	e.AnswerBooking(paid.booking, &answer)
+	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
+}
+
+// bookingFees returns the fees for the booking as a whole, or 0. Pay.Parts lists them after the prices of the bundle's holds.
+func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
+	if last := len(c.Parts) - 1; last > 1 {
+		h, _ := e.Hold(c.Hold)
+		if r := s.bundles.Get(h.Bundle()); r != nil && len(r.parts) == last {
+			return c.Parts[last]
+		}
+	}
+	return 0
+}
+
+// requestKey returns the idempotency key of the buyer's request to pay, or the zero key if p is nil.
+func (p *pendingPayment) requestKey() inventory.Key {
+	if p == nil {
+		return inventory.Key{}
+	}
+	return p.key
+}
+
+// book returns the Book command for the sale. For holds of several events, its Amount is the price of the first hold.
+func (r *checkout) book(hold uint32, payment []byte) *Book {
+	b := &Book{Event: r.event, Hold: hold, Amount: r.amount, Currency: r.currency, Payment: payment}
+	if r.pending != nil && len(r.pending.parts) > 0 {
+		b.Parts = r.pending.parts
+		b.Amount = r.pending.parts[0]
+	}
+	return b
+}
+
+// endHold ends the hold of a checkout that is no longer paying.
+func (s *State) endHold(t *transition, end inventory.HoldState) {
+	e := s.own(t.checkout.event)
+	e.EndHold(t.now, t.checkout.hold, end)
+	s.endDependents(t.now, e)
+}
+
+// releaseDeclined releases the hold after the provider has declined the payment.
+func (s *State) releaseDeclined(t *transition) {
+	// A renewal keeps a season subscriber's seats, which a declined card must not cost them. The payment then counts as failed, and
+	// the prefix KeptDecline in its reason records that it was declined.
+	if h, _ := s.at(t.checkout.event).Hold(t.checkout.hold); h.Renewal() {
+		kept := *t.settle
+		shortened := kept.Reason[:min(len(kept.Reason), inventory.MaxReasonLen-len(KeptDecline))]
+		kept.Reason = []byte(KeptDecline + strings.ToValidUTF8(string(shortened), ""))
+		t.settle = &kept
+		s.keepHold(t)
+		return
+	}
+
+	// Finish the checkout. It keeps the price of each of a bundle's holds, because the payment may still succeed late.
+	key := t.checkout.pending.key
+	ends := t.checkout.pending.ends
+	parts := t.checkout.pending.parts
+	t.noteRefusal()
+	t.checkout.finish(t.now, CheckoutDeclined)
+	if len(parts) > 0 {
+		t.checkout.pending = &pendingPayment{ends: ends, parts: parts}
+	}
+	s.putCheckout(t.number, t.checkout)
+	s.endHold(t, inventory.HoldReleased)
+
+	// Remember the decline as the result of the buyer's request.
+	var answer inventory.Outcome
+	e := s.own(t.checkout.event)
+	e.AnswerHold(t.checkout.hold, 0, &answer)
+	answer.Count = 1 // makes Result.Declined true
+	if key.Mark() != 0 && e.RefuseKey(&key) != nil {
+		// The key is a guest's, and the guest's network may store only a limited number of keys. A retry then finds the hold released.
+		return
+	}
+	e.Remember(t.now, &key, &answer)
+}
+
+// noteRefusal records the provider's reason and payment id.
+func (t *transition) noteRefusal() {
+	t.checkout.reason = string(t.settle.Reason)
+	if len(t.settle.Payment) > 0 {
+		t.checkout.payment = string(t.settle.Payment)
+	}
+}
+
+// keepHold restores the hold's old expiry after a payment has failed.
+func (s *State) keepHold(t *transition) {
+	key, ends := t.checkout.pending.key, t.checkout.pending.ends
+	t.noteRefusal()
+	t.checkout.finish(t.now, CheckoutFailed)
+	if s.version >= KeptDeclineVersion && t.checkout.isKeptDecline() && !key.IsZero() {
+		t.checkout.pending = &pendingPayment{key: key} // lets a retry of the request get the same decline
+	}
+	s.putCheckout(t.number, t.checkout)
+	s.restoreExpiry(t.now, s.own(t.checkout.event), t.checkout.hold, ends)
+}
+
+// noteCaptured records that the money was captured, and starts the refund that was waiting for this, if any.
+func (s *State) noteCaptured(t *transition) {
+	r := &t.checkout
+	money := inventory.MoneyTaken
+	if back := r.next; back > 0 {
+		r.state = CheckoutRefunding
+		r.refunding = back
+		r.next = 0
+		money = inventory.MoneyReturning
+	} else {
+		r.finish(t.now, CheckoutCaptured)
+	}
+	s.putCheckout(t.number, *r)
+	s.setMoney(t, inventory.ChangeCaptured, func(b *inventory.Booking) { b.Money = money })
+}
+
+// cancelUncollected cancels the booking because its money cannot be captured.
+func (s *State) cancelUncollected(t *transition) {
+	t.noteRefusal()
+	t.checkout.finish(t.now, CheckoutUncollected)
+	s.putCheckout(t.number, t.checkout)
+	e := s.own(t.checkout.event)
+	if !s.isStillBooked(&t.checkout) { // it was cancelled, and some of its money was to be kept
+		s.setMoney(t, inventory.ChangeUncollected, func(b *inventory.Booking) { b.Money = inventory.MoneyUncollected })
+		return
+	}
+	for _, p := range s.bookedTogether(e, t.checkout.booking) {
+		s.own(p.Event).Amend(p.Booking, func(b *inventory.Booking) { b.Money = inventory.MoneyUncollected })
+	}
+	s.cancelWithBundle(t.now, e, t.checkout.booking, inventory.ChangeUncollected)
+}
+
+// finishVoided ends a checkout that has no money left to return.
+func (s *State) finishVoided(t *transition) {
+	if t.checkout.taken {
+		return // captured money must be refunded, not voided
+	}
+	reason := t.checkout.reason
+	t.noteRefusal()
+	if reason != "" {
+		t.checkout.reason = reason
+	}
+	t.checkout.finish(t.now, CheckoutVoided)
+	s.putCheckout(t.number, t.checkout)
+	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money = inventory.MoneyReturned })
+}
+
+// finishUnpaid ends an expired checkout, unless money has arrived since. The report is then outdated, and the leader is trying to
+// reserve the seats again.
+func (s *State) finishUnpaid(t *transition) {
+	if t.checkout.payment == "" {
+		s.finishVoided(t)
+	}
+}
+
+// noteOwed records that money which must be returned was reserved or captured.
+func (s *State) noteOwed(t *transition) {
+	taken := t.checkout.taken || t.settle.Word == ReportCaptured
+	if t.checkout.taken == taken && t.checkout.payment == string(t.settle.Payment) {
+		return
+	}
+	t.checkout.payment = string(t.settle.Payment)
+	t.checkout.taken = taken
+	s.putCheckout(t.number, t.checkout)
+}
+
+// returnUnwanted starts to return money that arrived after the checkout had ended.
+func (s *State) returnUnwanted(t *transition) {
+	t.notePayment()
+	t.checkout.unwind("paid after it was given up")
+	s.putCheckout(t.number, t.checkout)
+	s.setMoney(t, inventory.ChangeCancelled, func(b *inventory.Booking) { b.Money = inventory.MoneyReturning })
+}
+
+// finishRefunded ends a checkout whose money was refunded completely.
+func (s *State) finishRefunded(t *transition) {
+	t.checkout.returned = max(t.checkout.returned, t.checkout.amount-s.disputes.Totals(t.checkout.disputeKey()).Covered)
+	t.checkout.finish(t.now, CheckoutRefunded)
+	s.putCheckout(t.number, t.checkout)
+	s.setRefunded(t, inventory.MoneyReturned)
+}
+
+// noteRefund records a finished refund and starts the next one, if any. It ignores reports about earlier
+// refunds.
+func (s *State) noteRefund(t *transition) {
+	r := &t.checkout
+	if t.settle.Step != r.returned {
+		return
+	}
+	r.returned += r.refunding
+	r.refunding = r.next
+	r.next = 0
+	money := inventory.MoneyTaken
+	switch {
+	case r.refunding > 0:
+		money = inventory.MoneyReturning
+	case !s.isStillBooked(r) && (r.returned == r.amount || s.version < TicketsVersion): // cancelled, and the organizer keeps nothing
+		s.finishRefunded(t)
+		return
+	default:
+		if r.returned == r.amount {
+			money = inventory.MoneyReturned
+		}
+		r.finish(t.now, CheckoutCaptured)
+	}
+	s.putCheckout(t.number, *r)
+	s.setRefunded(t, money)
+}
+
+// markRefund records whether the provider refuses the current refund. It ignores reports about earlier refunds.
+func (s *State) markRefund(t *transition) {
+	refused := t.settle.Word == ReportRefundRefused
+	if t.settle.Step == t.checkout.returned && t.checkout.refused != refused {
+		t.checkout.refused = refused
+		s.putCheckout(t.number, t.checkout)
+	}
+}
+
+// isStillBooked reports whether the checkout's booking has not been cancelled.
+func (s *State) isStillBooked(r *checkout) bool {
+	return s.at(r.event).Booking(r.booking).State == inventory.BookingBooked
+}
+
+// setMoney applies change to the booking records that the checkout has paid for, if there are any, and publishes them in the feed.
+// If the checkout paid for a change of another booking, a refund is published for that booking too.
+func (s *State) setMoney(t *transition, kind inventory.ChangeKind, change func(*inventory.Booking)) {
+	if t.checkout.booking == 0 {
+		return
+	}
+	s.noteChangeAll(t.now, s.own(t.checkout.event), t.checkout.booking, kind, change)
+	if paidFor := s.PaidFor(t.checkout.event, t.checkout.booking); paidFor != 0 && kind == inventory.ChangeRefunded {
+		s.noteChange(t.now, s.own(t.checkout.event), paidFor, kind, nil)
+	}
+}

@@ -1,0 +1,120 @@
+package shard
+
+import (
+	"github.com/usherhq/usher/shard/frame"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/table"
+)
+
+// This file writes bundles to a snapshot, and reads them back. A bundle ties together the holds of one reservation over several
+// events, its "parts". Its home is the Raft group that decides it, where 0 means this group. A booked bundle is "split" if its
+// parts can change independently.
+//
+// A snapshot is a sequence of checksummed records called frames. A frame.Reader keeps its first error in Err, and f.Done checks
+// that the current frame was read to its end.
+
+// Flags in the state byte of a stored bundle (see bundle.go).
+const (
+	bundleHasLife = 0x80 // its maximum lifetime follows
+	bundleIsSplit = 0x40 // the record ends with its Split and the End of each part
+)
+
+// Write encodes the bundle, for package table.
+func (r *bundle) Write(f *frame.Writer) {
+	state := uint8(r.state)
+	if r.split.Sold > 0 {
+		state |= bundleIsSplit
+	}
+	if r.life == (inventory.Life{}) {
+		f.U8(state)
+	} else {
+		f.U8(state | bundleHasLife)
+		f.U32(r.life.Buyer)
+		f.U32(r.life.Others)
+	}
+	f.U16(r.home)
+	f.U32(r.at)
+	f.I64(r.since)
+	f.I64(r.endedAt)
+	f.Raw(r.key.Hash[:])
+	f.Raw(r.key.Print[:])
+	f.U32(uint32(len(r.parts)))
+	for _, p := range r.parts {
+		f.U16(p.Group)
+		f.U32(p.Event)
+		f.U32(p.Hold)
+		f.U32(p.Booking)
+		f.I64(p.Amount)
+	}
+	f.U32(uint32(len(r.pending)))
+	for _, g := range r.pending {
+		f.U16(g)
+	}
+	if r.split.Sold > 0 {
+		f.U8(r.split.Sold)
+		f.I64(r.split.Fees)
+		f.I64(r.split.Refunded)
+		for _, p := range r.parts {
+			f.U8(uint8(p.End))
+		}
+	}
+}
+
+// readBundles reads the bundles (reservations over several events), whose first frame has already been read. It returns the kind
+// of the frame after them.
+func (s *State) readBundles(f *frame.Reader) frame.Kind {
+	b := &s.bundles
+	b.Last = f.U32()
+	f.Done()
+	if b.Last == 0 {
+		f.Fail("no bundles")
+		return 0
+	}
+	return table.Read(&b.bundleTable, f, frameBundles, s.gen, func(n uint32, r *bundle) {
+		s.readBundle(f, r)
+		b.reindex(n, r)
+	})
+}
+
+// readBundle decodes a bundle that Write has encoded into r, and checks that its values are in range.
+func (s *State) readBundle(f *frame.Reader, r *bundle) {
+	flags := f.U8()
+	r.state = BundleState(flags &^ (bundleHasLife | bundleIsSplit))
+	if flags&bundleHasLife != 0 {
+		r.life = inventory.Life{Buyer: f.U32(), Others: f.U32()}
+	}
+	r.home = f.U16()
+	r.at = f.U32()
+	r.since, r.endedAt = f.I64(), f.I64()
+	copy(r.key.Hash[:], f.Take(16))
+	copy(r.key.Print[:], f.Take(32))
+
+	// Read the parts, and then the groups that have yet to acknowledge the bundle's state.
+	n := f.U32()
+	if n > MaxItems || r.state < BundleOpen || r.state > BundleCancelled || r.home > MaxGroups {
+		f.Fail("a bundle in state %d of group %d with %d holds", r.state, r.home, n)
+		return
+	}
+	for range n {
+		r.parts = append(r.parts, Part{Group: f.U16(), Event: f.U32(), Hold: f.U32(), Booking: f.U32(), Amount: f.I64()})
+	}
+	n = f.U32()
+	if n > MaxGroups {
+		f.Fail("a bundle that %d groups wait for", n)
+		return
+	}
+	for range n {
+		r.pending = append(r.pending, f.U16())
+	}
+
+	// A split bundle, whose parts change independently, has more fields. It must be booked, and entirely in this group.
+	if flags&bundleIsSplit != 0 {
+		r.split = Split{Sold: f.U8(), Fees: f.I64(), Refunded: f.I64()}
+		for i := range r.parts {
+			r.parts[i].End = NightEnd(f.U8())
+		}
+		if r.split.Sold == 0 || int(r.split.Sold) > len(r.parts) || r.state < BundleBooked || r.home != 0 || len(otherGroups(r.parts)) > 0 {
+			f.Fail("a split bundle in state %d that was sold with %d of %d parts", r.state, r.split.Sold, len(r.parts))
+		}
+	}
+}
