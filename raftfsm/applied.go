@@ -42,7 +42,8 @@ func (g *Group) WaitApplied(ctx context.Context, index uint64) error {
 		}
 		select {
 		case <-nextApplied:
-		case <-poll.C: // one waiter checks for all, because Raft's statistics are costly
+		case <-poll.C:
+			// Reading the snapshot's index from Raft is costly, so only the first waiter in each period does it, for all waiters.
 			period := time.Now().UnixNano() / int64(appliedCheck)
 			if firstInPeriod := g.lastSnapshotCheck.Swap(period) != period; firstInPeriod {
 				g.appliedBySnapshot()
@@ -80,14 +81,14 @@ func (g *Group) awaitCommitted() error {
 	if err != nil {
 		// A halted leader has acknowledged nothing since its panic, so that entry is the target. With a fixed binary this
 		// replica may apply it. A non-voter cannot take over, and would otherwise never become ready.
-		p := g.leaderPanic(ctx)
-		if p == nil || g.hasStarted() {
+		halt := g.leaderPanic(ctx)
+		if halt == nil || g.hasStarted() {
 			return err
 		}
-		index = p.Index
+		index = halt.Index
 	}
 	if index == 0 {
-		return outcome.ErrStarting
+		return outcome.ErrStarting // there is no entry to wait for yet, and the caller tries again
 	}
 	g.appliedBySnapshot()
 	return g.WaitApplied(g.ctx, index)
@@ -108,12 +109,13 @@ func (g *Group) leaderPanic(ctx context.Context) *PanicStatus {
 
 // becomeReady is called once, when everything that was committed at the start has been applied.
 func (g *Group) becomeReady() {
+	// Note which checkouts (payments for holds, numbered in order) began before now, and so are inherited from the log.
 	g.inherited = math.MaxUint32 // if the state cannot be read, every checkout counts as inherited
-	if g.no > 0 {
+	if g.no != directoryGroup {
 		_ = g.View(func(s *shard.State) { g.inherited = s.Checkouts() }) // an error: the replica has halted, so no checkout begins here
 	}
 	g.clock.EndReplay()
-	// Whoever sees the replica ready may drain its jobs, so they start first.
+	// A caller who sees the replica ready may wait for its background jobs to finish, so the jobs start first.
 	g.leadership.Set(g.leaderTerm())
 	g.startArchiving()
 	g.ready.Store(true)
@@ -131,8 +133,9 @@ func (g *Group) Inherited() (checkout uint32, ready bool) {
 // leaderIndex returns an index that covers everything committed so far, from a leader that has proved that it still leads. Unlike
 // Node.ReadIndex, it works before the node's other groups are open.
 func (g *Group) leaderIndex(ctx context.Context) (uint64, error) {
+	const linearizable = true
 	if g.IsLeader() {
-		return g.readIndex(ctx, true)
+		return g.readIndex(ctx, linearizable)
 	}
-	return g.node.forwards.ReadIndex(ctx, g.Leader(), g.no, true)
+	return g.node.forwards.ReadIndex(ctx, g.Leader(), g.no, linearizable)
 }

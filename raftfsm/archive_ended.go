@@ -33,7 +33,7 @@ func (g *Group) newMachine(dir string) machine.Machine {
 		dir = ""
 	}
 	archiving := machine.Archiving{Dir: dir, After: g.node.cfg.ArchiveAfter}
-	if g.no > 0 {
+	if g.no != directoryGroup {
 		archiving.OnParse = g.metrics.parsed
 	}
 	m.SetArchiving(archiving)
@@ -56,7 +56,7 @@ func (g *Group) archiveEnded() time.Duration {
 	case n > 0:
 		g.node.cfg.Logger.Debug("usher: evicted ended events from memory", "group", g.no, "events", n)
 	}
-	return jobs.Never // nothing is due before the next regular run: see jobs.Runner.Poll
+	return jobs.Never // asks for no run before the next regular one
 }
 
 // Pin loads an evicted event without holding the group's lock, and keeps the event in memory until release is called. Call it
@@ -69,7 +69,10 @@ func (g *Group) PinRoom(room uint32) (release func()) { return g.fsm.PinRoom(roo
 
 // Preload loads an evicted event for reads that follow at once. The event stays in memory until a few other events have been
 // loaded.
-func (g *Group) Preload(event uint32) { g.Pin(event)() }
+func (g *Group) Preload(event uint32) {
+	release := g.Pin(event)
+	release()
+}
 
 // loadCall is the body of callLoad.
 type loadCall struct {
@@ -91,7 +94,8 @@ func (n *Node) PreloadAtLeader(ctx context.Context, group int, event uint32) {
 		return nil, n.ask(shared, leader, callLoad, loadCall{group, event}, nil)
 	})
 	select {
-	case <-loaded: // after an error the leader parses the event under its lock; earlier releases do not know the call
+	case <-loaded:
+		// An error is ignored: earlier releases do not know the call. The leader then parses the event under its lock.
 	case <-ctx.Done():
 	}
 }

@@ -14,7 +14,93 @@ import (
 // the leader of the directory (group 0) runs in rounds. A view is what the planner knows in one round: the cluster's members, and
 // the status that each has reported. A node is draining when an operator has asked it to give up its work.
 
-// leads returns, for each group, its leader and the nodes that could lead it.
+// spread transfers leadership away from nodes that should not lead, because they are draining or short of disk space. If even is
+// true, it also balances the number of groups that each node leads; once the cluster has events, it makes only one such move per
+// call. It reports whether any leadership moved.
+func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
+	// Leave out the groups whose last transfer failed recently.
+	leads := p.leads(v)
+	for g, at := range p.moveFailed {
+		if time.Since(at) < leadRetry {
+			leads[g].Able = nil
+		}
+	}
+
+	// Make one transfer after another, until none is needed.
+	const duringSales = false
+	for ctx.Err() == nil {
+		g, to, ok := directory.NextLead(v.zones(), leads, duringSales)
+		mustMove := ok && !slices.Contains(leads[g].Able, leads[g].Leader)
+		if worthMoving := mustMove || (ok && even); !worthMoving {
+			return moved
+		}
+
+		because := "to give each node about the same number of groups"
+		if mustMove {
+			because = "the previous leader is draining or short of disk space"
+		}
+		log := p.cfg.Logger.With("group", g, "from", leads[g].Leader, "to", to, "because", because)
+		if err := p.moveLead(ctx, g, to); err != nil {
+			log.Warn("usher: the leadership of a group could not be transferred", "err", err)
+			p.moveFailed[g] = time.Now()
+			leads[g].Able = nil
+			continue
+		}
+		log.Info("usher: a group has a new leader")
+		leads[g].Leader = to
+		moved = true
+		if !mustMove && v.events > 0 {
+			return moved
+		}
+	}
+	return moved
+}
+
+// uptime is what the planner knows of how long a node has been up without interruption.
+type uptime struct {
+	started int64     // the start time that the node last reported, which changes when it restarts
+	since   time.Time // since when the planner has found it ready in each round
+	ready   time.Time // when the planner last found it ready
+}
+
+// mayBalance reports whether all nodes that could lead have been up long enough to spread leadership evenly. It does
+// not wait for a node that has been away so long that its votes go to others. It returns false while any node runs an
+// older release: those nodes move leadership by themselves, in another way.
+func (p *planner) mayBalance(v *view, now time.Time) bool {
+	allStable := true
+	for _, member := range v.members {
+		if member.State != directory.MemberActive || member.ReadReplica {
+			continue
+		}
+
+		// Update the node's uptime. It starts over if the node is unreachable, is not ready, or has restarted.
+		up, known := p.up[member.NodeID]
+		if !known {
+			up.since = now
+			up.ready = now
+		}
+		status := v.statuses[member.NodeID]
+		if status == nil || !status.Ready || status.Started != up.started {
+			up.since = now
+		}
+		if status != nil {
+			up.started = status.Started
+			if status.Ready {
+				up.ready = now
+			}
+			allStable = allStable && status.Started != 0 // older releases report 0
+		}
+		p.up[member.NodeID] = up
+
+		upLongEnough := now.Sub(up.since) >= p.cfg.spreadAfter
+		awayForGood := now.Sub(up.ready) > p.replaceAfter()
+		allStable = allStable && (upLongEnough || awayForGood)
+	}
+	return allStable
+}
+
+// leads returns, for each group, its leader, the voters that are able to lead it, and whether it is selling, which means that one
+// of its events is on sale.
 func (n *Node) leads(v *view) []directory.GroupLead {
 	out := make([]directory.GroupLead, v.groups)
 	for g := range out {
@@ -55,28 +141,28 @@ func (n *Node) leads(v *view) []directory.GroupLead {
 // whyNotLead returns why a node should not lead a group, or "" if it can. soon is true if the reason is likely to disappear within
 // moments.
 func (v *view) whyNotLead(id string, g int) (why string, soon bool) {
-	m := v.member(id)
-	s := v.statuses[id]
+	member := v.member(id)
+	status := v.statuses[id]
 	leader, leaderStatus := reportedLeader(v.statuses, g)
 	switch {
-	case m == nil || m.State == directory.MemberRemoved:
+	case member == nil || member.State == directory.MemberRemoved:
 		return "it was removed", false
-	case m.State == directory.MemberDraining:
+	case member.State == directory.MemberDraining:
 		return "it is draining", false
-	case m.ReadReplica:
+	case member.ReadReplica:
 		return "it is a read replica", false
 	case leader == id:
 		return "", false // it leads already
-	case s == nil:
+	case status == nil:
 		return "it is unreachable", true // after its restart, the backoff between dials can last 3 s more
-	case !s.Ready:
-		return "it is not ready: " + s.Problem, false
-	case leaderStatus == nil || g >= len(s.Groups):
+	case !status.Ready:
+		return "it is not ready: " + status.Problem, false
+	case leaderStatus == nil || g >= len(status.Groups):
 		return fmt.Sprintf("nothing is known of group %d", g), false
 	}
 
 	// The node itself is fit. Its replica of the group must be healthy and up to date too.
-	switch replica := &s.Groups[g]; {
+	switch replica := &status.Groups[g]; {
 	case replica.Problem != "":
 		return replica.Problem, false
 	case replica.Leader != leader:
@@ -120,86 +206,4 @@ func (n *Node) moveLead(ctx context.Context, group int, to string) error {
 		}
 	}
 	return nil
-}
-
-// uptime is what the planner knows of how long a node has been up without interruption.
-type uptime struct {
-	started int64     // NodeStatus.Started
-	since   time.Time // since when the planner has found it ready in each round
-	ready   time.Time // when the planner last found it ready
-}
-
-// mayBalance reports whether all nodes that could lead have been up long enough to spread leadership evenly. It does
-// not wait for a node that has been away so long that its votes go to others. It returns false while any node runs an
-// older release: those nodes move leadership by themselves, in another way.
-func (p *planner) mayBalance(v *view, now time.Time) bool {
-	allStable := true
-	for _, m := range v.members {
-		if m.State != directory.MemberActive || m.ReadReplica {
-			continue
-		}
-
-		// Update the node's uptime. It starts over if the node is unreachable, is not ready, or has restarted.
-		u, known := p.up[m.NodeID]
-		if !known {
-			u.since = now
-			u.ready = now
-		}
-		s := v.statuses[m.NodeID]
-		if s == nil || !s.Ready || s.Started != u.started {
-			u.since = now
-		}
-		if s != nil {
-			u.started = s.Started
-			if s.Ready {
-				u.ready = now
-			}
-			allStable = allStable && s.Started != 0 // older releases report 0
-		}
-		p.up[m.NodeID] = u
-
-		upLongEnough := now.Sub(u.since) >= p.cfg.spreadAfter
-		allStable = allStable && (upLongEnough || now.Sub(u.ready) > p.replaceAfter())
-	}
-	return allStable
-}
-
-// spread transfers leadership away from nodes that should not lead, because they are draining or short of disk space. If even is
-// true, it also balances the number of groups that each node leads; once the cluster has events, it makes only one such move per
-// call. It reports whether any leadership moved.
-func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
-	// Leave out the groups whose last transfer failed recently.
-	leads := p.leads(v)
-	for g, at := range p.moveFailed {
-		if time.Since(at) < leadRetry {
-			leads[g].Able = nil
-		}
-	}
-
-	// Make one transfer after another, until none is needed.
-	for ctx.Err() == nil {
-		g, to, ok := directory.NextLead(v.zones(), leads, false)
-		mustMove := ok && !slices.Contains(leads[g].Able, leads[g].Leader)
-		if !ok || !mustMove && !even {
-			return moved
-		}
-		because := "to give each node about the same number of groups"
-		if mustMove {
-			because = "the previous leader is draining or short of disk space"
-		}
-		log := p.cfg.Logger.With("group", g, "from", leads[g].Leader, "to", to, "because", because)
-		if err := p.moveLead(ctx, g, to); err != nil {
-			log.Warn("usher: the leadership of a group could not be transferred", "err", err)
-			p.moveFailed[g] = time.Now()
-			leads[g].Able = nil
-			continue
-		}
-		log.Info("usher: a group has a new leader")
-		leads[g].Leader = to
-		moved = true
-		if !mustMove && v.events > 0 {
-			return moved
-		}
-	}
-	return moved
 }

@@ -29,6 +29,9 @@ const (
 	callLoad     = 41 // see PreloadAtLeader
 )
 
+// membersOnly is the argument of peer.Calls.Handle that rejects calls from nodes outside the cluster.
+const membersOnly = false
+
 // ask calls a node with a request and decodes its response, both as JSON. With a nil request the body is empty; with a
 // nil response the reply is discarded. Commands and indexes are frequent, so they do not use JSON.
 func (n *Node) ask(ctx context.Context, id string, kind uint8, request, response any) error {
@@ -92,7 +95,7 @@ type leaderCall struct {
 // AnswerAsLeader sets the handler for AskLeader calls of other nodes. Call it once for a topic. h gets only requests about
 // groups that this node leads.
 func (n *Node) AnswerAsLeader(topic Topic, h func(ctx context.Context, group int, request []byte) (response any, err error)) {
-	n.calls.Handle(uint8(topic), false, jsonHandler(func(ctx context.Context, _ string, c leaderCall) (any, error) {
+	n.calls.Handle(uint8(topic), membersOnly, jsonHandler(func(ctx context.Context, _ string, c leaderCall) (any, error) {
 		if _, err := n.groupByNumber(c.Group); err != nil {
 			return nil, err
 		}

@@ -4,6 +4,8 @@ import (
 	"time"
 )
 
+// This file rates how soon a node's peer certificate expires. That is the TLS certificate which the node shows to other nodes.
+
 // Certificate is the validity of a node's peer certificate, as reported by that node.
 type Certificate struct {
 	NotAfter   time.Time `json:"not_after"`
@@ -49,7 +51,7 @@ func (c *Certificate) End() time.Time {
 	return c.NotAfter
 }
 
-// AsOf returns a copy with the State at now; nil for nil.
+// AsOf returns a copy whose State is computed for the time now. It returns nil if c is nil.
 func (c *Certificate) AsOf(now time.Time) *Certificate {
 	if c == nil {
 		return nil

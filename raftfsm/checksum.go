@@ -23,32 +23,41 @@ const (
 	checksumEvery = time.Minute
 	// checksumVersion is the first cluster version that has shard.Checksum.
 	checksumVersion = 2
-	// digestRounds and digestBackoff: how many times, and how far apart, a replica is asked for its digest while it has not
-	// applied the entry yet or does not respond.
+	// A replica that does not respond, or has not applied the entry yet, is asked for its digest up to digestRounds times, with
+	// digestBackoff between the attempts.
 	digestRounds  = 8
 	digestBackoff = 500 * time.Millisecond
 	// tellRounds is how many times a node tries to tell a replica that it has diverged.
 	tellRounds = 3
 )
 
-// allSupport reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
-// all replicas are in one process and run the same binary.
-func (n *Node) allSupport(v uint32) bool {
-	return n.cfg.Cluster == nil || n.Group(0).clusterVersion() >= v
+// handleChecksums starts the comparisons and responds to those of other nodes. All groups must be open.
+func (n *Node) handleChecksums() {
+	n.calls.Handle(callDigest, membersOnly, jsonHandler(n.serveDigest))
+	n.calls.Handle(callQuarantine, membersOnly, jsonHandler(n.serveQuarantine))
+	for _, g := range n.groups {
+		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) { term.Go(func() { g.checksums(term) }) })
+	}
 }
 
-// checksums is the leader's job that compares all replicas every ChecksumEvery. A log entry makes each replica record
-// its digest, and then the leader asks for the digests. The groups of a node start at different times within the
-// interval. Losing leadership does not cancel a comparison: a diverged replica must still be told.
+// checksums is the leader's job that compares all replicas every Config.ChecksumEvery. term runs the jobs of one term of
+// leadership, and its context ends with that term. A comparison in progress is not cancelled then, because a diverged replica must
+// still be told.
 func (g *Group) checksums(term *jobs.Runner) {
 	every := g.node.cfg.ChecksumEvery
 	if every < 0 {
 		return
 	}
-	// The times do not depend on when the term began, so short terms get their turn too.
-	phase := every * time.Duration(g.no) / time.Duration(g.node.cfg.Groups+1)
-	var compared uint64 // the entry at which this replica last compared them
-	for term.Sleep(term.Context(), every-(term.Now()+every-phase)%every) {
+	// Each group compares at its own offset within the interval, so that a node's groups do not all compare at once. The times do
+	// not depend on when the term began, so short terms get their turn too.
+	offset := every * time.Duration(g.no) / time.Duration(g.node.cfg.Groups+1)
+	untilNextTurn := func() time.Duration {
+		sinceLastTurn := (term.Now() + every - offset) % every
+		return every - sinceLastTurn
+	}
+
+	var compared uint64 // the log index of this term's last comparison
+	for term.Sleep(term.Context(), untilNextTurn()) {
 		if !g.shouldCompare(compared) {
 			continue
 		}
@@ -71,6 +80,12 @@ func (g *Group) shouldCompare(compared uint64) bool {
 	return len(g.servers().all()) > 1
 }
 
+// allSupport reports whether all nodes can read what cluster version v introduced. Without a cluster that is always so:
+// all replicas are in one process and run the same binary.
+func (n *Node) allSupport(v uint32) bool {
+	return n.cfg.Cluster == nil || n.Group(directoryGroup).clusterVersion() >= v
+}
+
 // compare compares all replicas at a new log entry and halts those that have diverged. It returns the entry's
 // index. After an error the caller should try again later.
 func (g *Group) compare(ctx context.Context) (uint64, error) {
@@ -91,11 +106,11 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 	all := replicas.all()
 	digests := g.askDigests(ctx, own.Index, all)
 	digests[g.node.cfg.NodeID] = own.Digest
-	v := judge(replicas.voters, digests)
-	g.metrics.checksum(v.result)
-	g.node.cfg.Logger.Debug("usher: replicas compared", "group", g.no, "index", own.Index, "digest", own.Digest, "result", v.result,
+	decision := judge(replicas.voters, digests)
+	g.metrics.checksum(decision.result)
+	g.node.cfg.Logger.Debug("usher: replicas compared", "group", g.no, "index", own.Index, "digest", own.Digest, "result", decision.result,
 		"not_asked", missing(all, digests))
-	return own.Index, g.haltDiverged(ctx, own.Index, v, digests)
+	return own.Index, g.haltDiverged(ctx, own.Index, decision, digests)
 }
 
 // missing returns the ids in all for which there is no digest.
@@ -160,8 +175,8 @@ func (g *Group) digestOf(ctx context.Context, id string, index uint64) (response
 	return response, err
 }
 
-// haltDiverged halts the replicas that the verdict calls wrong. If this replica is one of them it halts first, because
-// its responses may be wrong from here on.
+// haltDiverged halts the replicas that v lists as wrong: the replicas that differ from the majority or, if voters differ and there
+// is no majority, all that responded. If this replica is wrong it halts first, because its responses may be wrong from here on.
 func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, digests map[string]machine.Digest) error {
 	if len(v.wrong) == 0 {
 		return nil
@@ -174,8 +189,8 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, diges
 	} else {
 		log.Error("usher: replicas have diverged and no majority agrees: the group stops until an operator decides", "group", g.no, "index", index, "digests", digests)
 	}
-	own := slices.Contains(v.wrong, g.node.cfg.NodeID)
-	if own {
+	selfDiverged := slices.Contains(v.wrong, g.node.cfg.NodeID)
+	if selfDiverged {
 		g.halt(divergedError(index, digests[g.node.cfg.NodeID], majority))
 	}
 
@@ -192,7 +207,7 @@ func (g *Group) haltDiverged(ctx context.Context, index uint64, v verdict, diges
 	wg.Wait()
 
 	// Quarantining may stop this node, so it comes last.
-	if own {
+	if selfDiverged {
 		errs = append(errs, g.quarantine(index, digests[g.node.cfg.NodeID], majority))
 	}
 	return errors.Join(errs...)
@@ -235,15 +250,6 @@ type quarantineCall struct {
 	Majority *machine.Digest `json:"majority,omitempty"` // nil: there is no majority
 }
 
-// handleChecksums starts the comparisons and responds to those of other nodes. All groups must be open.
-func (n *Node) handleChecksums() {
-	n.calls.Handle(callDigest, false, jsonHandler(n.serveDigest))
-	n.calls.Handle(callQuarantine, false, jsonHandler(n.serveQuarantine))
-	for _, g := range n.groups {
-		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) { term.Go(func() { g.checksums(term) }) })
-	}
-}
-
 // serveDigest responds with this replica's digest at the requested entry.
 func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
@@ -258,8 +264,8 @@ func (n *Node) serveDigest(_ context.Context, _ string, c digestCall) (any, erro
 	return response, nil
 }
 
-// serveQuarantine halts this replica if another node says that it has diverged. It does not trust the caller: it
-// halts only if it has itself noted the digest in question and the majority has no equal one.
+// serveQuarantine halts this replica if another node says that it has diverged. It does not trust the caller: it halts only if its
+// own digest at that entry is the digest that the caller names, and differs from the majority's.
 func (n *Node) serveQuarantine(_ context.Context, from string, c quarantineCall) (any, error) {
 	g, err := n.groupByNumber(c.Group)
 	if err != nil {

@@ -21,7 +21,7 @@ type ClusterView struct {
 	SeenBy  string // id of the node that made this view
 	Nodes   []NodeView
 	Groups  []GroupView
-	Problem string
+	Problem string // a problem of the whole cluster, such as nodes of another cluster among its addresses; "" if there is none
 }
 
 // NodeView is one node of a ClusterView.
@@ -69,7 +69,7 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	out := &ClusterView{SeenBy: n.cfg.NodeID}
 	var members []*directory.Member
 	var wanted [][]string
-	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		out.Cluster = d.Cluster()
 		out.Version = d.ClusterVersion()
 		out.Voters = d.VotersWanted()
@@ -81,7 +81,7 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 	}
 	if len(members) == 0 {
 		members = n.fixedMembers()
-		if n.port != nil {
+		if n.port != nil { // only a node of a cluster has a port
 			out.Problem = "this node has no copy of the directory yet"
 		}
 	}
@@ -109,7 +109,7 @@ func (n *Node) ClusterStatus(ctx context.Context) (*ClusterView, error) {
 // fixedMembers returns the members for a node whose directory lists none. A node with a fixed list of voters returns those voters.
 // A node of a cluster, which has not received the directory yet, returns only itself.
 func (n *Node) fixedMembers() (all []*directory.Member) {
-	ids := n.Group(0).voterIDs()
+	ids := n.Group(directoryGroup).voterIDs()
 	if n.cfg.Cluster != nil || len(ids) == 0 {
 		ids = []string{n.cfg.NodeID}
 	}
@@ -169,35 +169,35 @@ func viewNode(m *directory.Member, s *NodeStatus) NodeView {
 
 // viewGroup combines what the nodes report about a group. If several claim to lead it, the highest term counts.
 func viewGroup(g int, statuses map[string]*NodeStatus) GroupView {
-	v := GroupView{Group: g, Lag: map[string]uint64{}}
-	if id, r := reportedLeader(statuses, g); r != nil {
-		v.Leader = id
-		v.Term = r.Term
-		v.Voters = r.Voters
-		v.Others = r.Others
-		v.Commit = r.Commit
+	group := GroupView{Group: g, Lag: map[string]uint64{}}
+	if id, replica := reportedLeader(statuses, g); replica != nil {
+		group.Leader = id
+		group.Term = replica.Term
+		group.Voters = replica.Voters
+		group.Others = replica.Others
+		group.Commit = replica.Commit
 	}
 
 	// Go through the replicas for their lag and panics, and count the voters that follow the leader.
 	followers := 0
-	for id, s := range statuses {
-		if g >= len(s.Groups) {
+	for id, status := range statuses {
+		if g >= len(status.Groups) {
 			continue
 		}
-		r := &s.Groups[g]
-		v.Lag[id] = v.Commit - min(v.Commit, r.Applied)
-		if r.Panic != nil {
-			if v.Panics == nil {
-				v.Panics = map[string]*PanicStatus{}
+		replica := &status.Groups[g]
+		group.Lag[id] = group.Commit - min(group.Commit, replica.Applied)
+		if replica.Panic != nil {
+			if group.Panics == nil {
+				group.Panics = map[string]*PanicStatus{}
 			}
-			v.Panics[id] = r.Panic
+			group.Panics[id] = replica.Panic
 		}
-		if slices.Contains(v.Voters, id) && r.Leader == v.Leader {
+		if slices.Contains(group.Voters, id) && replica.Leader == group.Leader {
 			followers++
 		}
 	}
-	v.Quorum = v.Leader != "" && followers > len(v.Voters)/2
-	return v
+	group.Quorum = group.Leader != "" && followers > len(group.Voters)/2
+	return group
 }
 
 // countLeadsAndVotes fills in Leads and Votes of every node.

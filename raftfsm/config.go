@@ -20,6 +20,8 @@ import (
 
 // Config configures a Node.
 type Config struct {
+	// The node and its storage.
+
 	// Dir is the node's data directory.
 	Dir string
 	// InMemory keeps everything in memory instead of in Dir: when the node closes, all is lost. It is for tests, including those
@@ -30,22 +32,28 @@ type Config struct {
 	Lock *disk.DirLock
 	// NodeID is the node's permanent id. A node whose data was wiped comes back under another id.
 	NodeID string
-	// Groups is the number of shard groups, besides the directory.
+	// Groups is the number of shard groups, which hold the events. Group 0, with the cluster's metadata, is not counted.
 	Groups int
 	// LogStore is the kind of store for the logs.
 	LogStore store.Kind
+
+	// The other nodes.
+
 	// Voters are the ids of the nodes that vote, the same list on every node. It is used only when Dir is new, and
 	// only for nodes that never change; otherwise set Cluster. A single voter needs no listener.
 	Voters []string
 	// Cluster, if not nil, makes the node part of a cluster whose nodes may change. Its port replaces Listener and
 	// Resolve.
 	Cluster *ClusterConfig
-	// MustExist says that the directory was in use before, so a group that is missing in it was lost.
+	// MustExist says that Dir was in use before, so a group that is missing in it was lost.
 	MustExist bool
 	// Listener accepts the connections of the other nodes; nil when there are none. The node closes it.
 	Listener net.Listener
 	// Resolve returns the present address of a node, for dialling.
 	Resolve func(nodeID string) (addr string, err error)
+
+	// Callbacks that tell the application of changes.
+
 	// OnSeatsChanged is called after entries were applied, with the events of a group that they touched. nil events means
 	// all: a snapshot was installed. The group's state machine goroutine calls it, so it must not block.
 	OnSeatsChanged func(group int, events []uint32)
@@ -60,18 +68,25 @@ type Config struct {
 	// OnSuspend, if not nil, is called when Ready begins to fail because another cluster takes precedence. From then on
 	// nothing may be served from memory.
 	OnSuspend func()
+
+	// Limits and collaborators.
+
 	// MaxPending limits the requests that wait in a group.
 	MaxPending int
 	Logger     *slog.Logger
 	Clock      clock.Clock
 	Metrics    *Metrics
-	// Causes is the vector clock of the process: the last entry of each group that it knows to be committed. Nodes whose callers
-	// read from one and write to another must share it. nil means a new one.
+	// Causes is the vector clock of the process: for each group, the last entry that the process knows to be committed. Log
+	// entries record it, so that a backup can order the entries of different groups. If callers read from one node and write to
+	// another in the same process, those nodes must share one clock. nil means a new clock.
 	Causes *command.VectorClock
 	// Tracer starts the spans of sampled calls; nil turns tracing off.
 	Tracer *telemetry.Tracer
 	// Jobs times the background work; nil means real time.
 	Jobs *jobs.Scheduler
+
+	// Timing and housekeeping.
+
 	// Heartbeat is raft's HeartbeatTimeout and ElectionTimeout. 0 means 1 s, or 100 ms for a node that is alone.
 	// It must be equal on all nodes.
 	Heartbeat time.Duration
@@ -109,7 +124,8 @@ type Config struct {
 // Tuning holds the settings that only tests change, so that a short run reaches what takes a real node hours. Its zero value is
 // for production.
 type Tuning struct {
-	// TrailingLogs, SnapshotEntries and SnapshotInterval replace trailingLogs, snapshotEntries and snapshotInterval.
+	// TrailingLogs is how many entries the log keeps behind a snapshot. SnapshotEntries is how many new entries cause a snapshot,
+	// and SnapshotInterval is how often that is checked.
 	TrailingLogs, SnapshotEntries uint64
 	SnapshotInterval              time.Duration
 	// ArchiveInterval is how often a replica looks for ended events to evict; 0 means archiveEvery.
@@ -143,7 +159,7 @@ func (c *Config) fill() error {
 	c.LogStore = cmp.Or(c.LogStore, store.WAL)
 	if c.InMemory {
 		c.DiskReserve = -1
-		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // Stand elects it at once, and no other node can take over
+		c.Heartbeat = cmp.Or(c.Heartbeat, 10*time.Second) // it stands for election at once, and no other node can take over
 		c.FileSystem = func(string) (disk.FileSystem, error) { return disk.FileSystem{}, nil }
 	}
 
@@ -158,7 +174,7 @@ func (c *Config) fill() error {
 	if c.Causes == nil {
 		c.Causes = new(command.VectorClock)
 	}
-	if c.Cluster == nil { // all nodes run this release; else see Group.enableCauses
+	if c.Cluster == nil { // all nodes can read vector clocks; a cluster enables them once its version allows
 		c.Causes.Enable()
 	}
 	if c.Jobs == nil {
@@ -199,9 +215,10 @@ func (c *Config) fill() error {
 // isAlone reports whether no other node can ever vote or lead.
 func (c *Config) isAlone() bool { return len(c.Voters) == 1 && c.Cluster == nil }
 
-// voteHold returns how long a replica withholds its vote after each message from a leader, which bounds the leader lease.
-// In a cluster it is also the least time that a failover takes: see package failover. A hold that is too short for an
-// entry to commit leaves the leader without a lease, so that losing claims go through the log.
+// voteHold returns how long a replica refuses to vote after each message from a leader. No other leader can be elected in that
+// time, so it bounds the leader lease, during which a leader may reject losing claims from memory. In a cluster it is also the
+// least time that a failover takes. If it is too short for an entry to commit, the leader has no lease, and losing claims go
+// through the log.
 func (c *Config) voteHold() time.Duration {
 	if c.Cluster == nil {
 		return c.Heartbeat
@@ -209,5 +226,6 @@ func (c *Config) voteHold() time.Duration {
 	return c.Heartbeat * 3 / 10
 }
 
-// measuredVoteHold returns how long a replica must wait by this machine's clock, so that voteHold has certainly passed.
+// measuredVoteHold returns voteHold plus one tick of this machine's clock. When the clock shows that much, voteHold has certainly
+// passed.
 func (c *Config) measuredVoteHold() time.Duration { return c.voteHold() + clock.Tick }

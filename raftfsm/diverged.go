@@ -40,8 +40,8 @@ func judge(voters []string, digests map[string]machine.Digest) verdict {
 	everyone := slices.Sorted(maps.Keys(digests))
 	votes := make(map[machine.Digest]int)
 	for _, id := range voters {
-		if d, ok := digests[id]; ok {
-			votes[d]++
+		if digest, ok := digests[id]; ok {
+			votes[digest]++
 		}
 	}
 	switch {
@@ -52,10 +52,10 @@ func judge(voters []string, digests map[string]machine.Digest) verdict {
 	}
 
 	// The digests differ. If one has a majority, every replica with another digest is wrong.
-	for d, n := range votes {
-		if n > len(voters)/2 {
-			wrong := slices.DeleteFunc(everyone, func(id string) bool { return digests[id] == d })
-			return verdict{result: checksumDiverged, right: d, wrong: wrong}
+	for digest, count := range votes {
+		if count > len(voters)/2 {
+			wrong := slices.DeleteFunc(everyone, func(id string) bool { return digests[id] == digest })
+			return verdict{result: checksumDiverged, right: digest, wrong: wrong}
 		}
 	}
 

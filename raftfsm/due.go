@@ -14,13 +14,14 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file has the timers of a shard group. State machines have no clock, so the leader proposes a command when something is due.
+// This file has the timers of a shard group, a Raft group that holds events. State machines have no clock, so the leader proposes
+// a command when something is due. A machine.Seats is the group's whole state: seats, waiting rooms and box office.
 
 const (
-	dueEvery       = 50 * time.Millisecond
-	stepLimit      = 4096            // how many queue tickets or box office records one command handles at most
-	stepsInTick    = 64              // how many commands one run of proposeDue proposes for each timer at most
-	proposeTimeout = 5 * time.Second // timeout of a command that the group itself proposes
+	dueEvery       = 50 * time.Millisecond // the interval at which the leader polls the timers
+	stepLimit      = 4096                  // how many queue tickets or box office records one command handles at most
+	stepsInTick    = 64                    // the most commands that one run of proposeDue proposes for each timer
+	proposeTimeout = 5 * time.Second       // timeout of a command that the group itself proposes
 )
 
 // timers lists the state machines of a shard group in which something becomes due as time passes: holds expire, waiting rooms draw
@@ -30,20 +31,20 @@ var timers = []struct {
 	step func(*machine.Seats) command.Command // the command that processes what is due
 }{
 	{
-		func(t shard.DueTimes) int64 { return t.Seats },
-		func(*machine.Seats) command.Command {
+		at: func(t shard.DueTimes) int64 { return t.Seats },
+		step: func(*machine.Seats) command.Command {
 			return &shard.Expire{Limit: shard.ExpireLimit}
 		},
 	},
 	{
-		func(t shard.DueTimes) int64 { return t.Rooms },
-		func(m *machine.Seats) command.Command {
+		at: func(t shard.DueTimes) int64 { return t.Rooms },
+		step: func(m *machine.Seats) command.Command {
 			return &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
 		},
 	},
 	{
-		func(t shard.DueTimes) int64 { return t.Office },
-		func(*machine.Seats) command.Command {
+		at: func(t shard.DueTimes) int64 { return t.Office },
+		step: func(*machine.Seats) command.Command {
 			return &boxoffice.Step{Limit: stepLimit}
 		},
 	},
@@ -57,19 +58,19 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 		for range stepsInTick {
 			// Find out when this timer is due. If that is now, build its command.
 			var step command.Command
-			at := int64(math.MaxInt64)
+			dueAt := int64(math.MaxInt64)
 			now := g.clock.Now()
 			_ = g.fsm.ViewOrHalt(func(m machine.Machine) { // a halted replica has nothing due
-				at = timer.at(m.(*machine.Seats).NextDue(cache, now))
-				if at <= now {
+				dueAt = timer.at(m.(*machine.Seats).NextDue(cache, now))
+				if dueAt <= now {
 					step = timer.step(m.(*machine.Seats))
 				}
 			})
 
 			// If nothing is due yet, note how long the job may sleep, and go on to the next timer.
 			if step == nil {
-				if wait := at - now; wait < next.Milliseconds() {
-					next = min(next, max(time.Duration(wait)*time.Millisecond, dueEvery))
+				if waitMs := dueAt - now; waitMs < next.Milliseconds() {
+					next = min(next, max(time.Duration(waitMs)*time.Millisecond, dueEvery))
 				}
 				break
 			}

@@ -17,7 +17,7 @@ func (n *Node) startFailover() {
 		watchers[no] = g.newWatcher()
 		g.wg.Go(func() { watchers[no].Run(g.ctx) })
 	}
-	n.calls.Handle(callFailover, false, jsonHandler(func(_ context.Context, _ string, group int) (any, error) {
+	n.calls.Handle(callFailover, membersOnly, jsonHandler(func(_ context.Context, _ string, group int) (any, error) {
 		if _, err := n.groupByNumber(group); err != nil {
 			return nil, err
 		}
@@ -49,4 +49,4 @@ func (g *Group) newWatcher() *failover.Watcher {
 
 // leasesAreShort reports whether every node keeps its leader lease within Config.voteHold. The leases of earlier releases
 // rely on raft's whole timeout.
-func (n *Node) leasesAreShort() bool { return n.Group(0).clusterVersion() >= Version16 }
+func (n *Node) leasesAreShort() bool { return n.Group(directoryGroup).clusterVersion() >= Version16 }

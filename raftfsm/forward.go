@@ -24,8 +24,9 @@ import (
 // This file routes commands and read-index requests to a group's leader, and handles those that other nodes forward here. A read
 // index is a log index that the leader hands out: a replica that has applied it is fresh enough to serve a read.
 
-// Propose runs a request through a group's log: here if this node leads the group, else by one hop to the leader.
-// It returns the same as Group.Propose, and ErrNotLeader if the leader is unknown or no longer leads.
+// Propose runs a request through a group's log: here if this node leads the group, and otherwise by one hop to the leader. With a
+// nil error, r.Result holds the state machine's decision, which may be a refusal. Errors come from consensus, such as ErrNotLeader
+// if the leader is unknown or no longer leads.
 func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error {
 	g := n.Group(group)
 	if g.IsLeader() {
@@ -37,10 +38,11 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
 	leader := g.Leader()
-	if leader == "" || leader == n.cfg.NodeID || !command.Forwardable(r.Cmd, group) || !n.mayForward() {
+	otherNodeLeads := leader != "" && leader != n.cfg.NodeID
+	if !otherNodeLeads || !command.Forwardable(r.Cmd, group) || !n.mayForward() {
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
-	if !r.Prepare() {
+	if isWellFormed := r.Prepare(); !isWellFormed {
 		r.Result = command.Refusal(g.Now(), inventory.ErrBadRequest)
 		return nil
 	}
@@ -60,7 +62,7 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 func (n *Node) forwardTraced(ctx context.Context, leader string, group int, r *propose.Request) error {
 	_, span := n.cfg.Tracer.Start(ctx, "forward", trace.WithSpanKind(trace.SpanKindClient), trace.WithAttributes(attribute.String("usher.leader", leader)))
 	var parent *trace.SpanContext
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted replica knows no version
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted replica knows no version
 		if d.ClusterVersion() >= Version16 {
 			parent = new(span.SpanContext())
 		}
@@ -122,12 +124,13 @@ func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error
 		return g.lastCommitted(), nil
 	}
 
-	// A leader that is known to be current needs no further proof.
+	// A leader that is certain that it still leads and has the newest state needs no further proof.
 	index := g.lastCommitted()
 	if g.Current() {
 		return index, nil
 	}
-	// A new entry proves the leadership: once it is applied, everything committed before it is applied too.
+
+	// Otherwise commit a no-op entry, which proves the leadership. Once it is applied, so is everything committed before it.
 	r := propose.NewRequest()
 	r.Cmd = &shard.Tick{}
 	defer r.Free()
@@ -140,8 +143,9 @@ func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error
 // lastCommitted returns the index of the last command that this replica knows to be committed. Its own state may
 // not have that command yet, but other replicas may already have applied and shown it.
 func (g *Group) lastCommitted() uint64 {
-	next := g.notApplied(g.raft.CommitIndex()) // before Applied: an entry applied in between is then counted there
-	return max(next, g.Applied())
+	// pending is 0 if every committed command is applied. It is read first, so that Applied covers a command applied in between.
+	pending := g.notApplied(g.raft.CommitIndex())
+	return max(pending, g.Applied())
 }
 
 // appliedInOwnTerm reports whether the leader has applied a command of its own term, and so everything committed in
@@ -176,7 +180,7 @@ const forwardHandlers = 1024
 func (n *Node) handleForwards() {
 	n.calls.HandleMany(forward.CallBatch, forwardHandlers, n.serveForward(forward.ReadBatch))
 	n.calls.HandleMany(forward.CallTracedBatch, forwardHandlers, n.serveForward(forward.ReadTracedBatch))
-	n.calls.Handle(forward.CallReadIndex, false, n.serveReadIndex)
+	n.calls.Handle(forward.CallReadIndex, membersOnly, n.serveReadIndex)
 	n.calls.HandleMany(callLoad, loadHandlers, jsonHandler(n.serveLoad))
 }
 
@@ -200,16 +204,16 @@ func (n *Node) localLeader(group int) (*Group, error) {
 func (n *Node) serveForward(read func(body []byte) (*forward.Batch, error)) peer.Handler {
 	return func(ctx context.Context, _ string, body []byte) ([]byte, error) {
 		arrivedAt := time.Now()
-		b, err := read(body)
+		batch, err := read(body)
 		if err != nil {
 			return nil, err
 		}
-		g, err := n.localLeader(b.Group)
+		g, err := n.localLeader(batch.Group)
 		if err != nil {
-			b.Free()
+			batch.Free()
 			return nil, err
 		}
-		b.Trace(ctx, n.cfg.Tracer, n.cfg.NodeID)
-		return b.Answer(ctx, arrivedAt, g.proposer, n.cfg.Causes, g.position), nil
+		batch.Trace(ctx, n.cfg.Tracer, n.cfg.NodeID)
+		return batch.Answer(ctx, arrivedAt, g.proposer, n.cfg.Causes, g.position), nil
 	}
 }

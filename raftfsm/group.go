@@ -41,8 +41,8 @@ const (
 	// catches up from the log. It is generous, because installing a snapshot has bugs of its own (hashicorp/raft
 	// #697).
 	trailingLogs = 4096
-	// snapshotEntries and snapshotBytes: a snapshot is made when the log has grown by more than either. A large snapshot waits
-	// for more entries: see snapshotThreshold.
+	// A snapshot is made when the log has grown by more than snapshotEntries or snapshotBytes. After a large snapshot,
+	// snapshotThreshold raises the number of entries.
 	snapshotEntries = 16384
 	snapshotBytes   = 256 << 20
 	// snapshotInterval is how often raft compares the log with snapshotEntries, plus a random time of up to as much again.
@@ -58,40 +58,51 @@ const (
 
 // Group is this node's replica of one group.
 type Group struct {
-	no         int
-	node       *Node
-	fsm        *machine.FSM
-	clock      *clock.Logical
-	stores     *store.Stores
-	watchedLog *store.WatchedLog // detects a hung or failed disk
-	sealedLog  *store.SealedLog  // verifies the checksum of each entry
-	aheadLog   *store.AheadLog   // lets a leader replicate an entry during its own fsync
-	snapshots  raft.SnapshotStore
-	trans      *raftnet.Transport
-	raft       *raft.Raft
-	shutdown   func() raft.Future // raft.Shutdown, whose future waits only for its first caller
-	abandon    chan struct{}      // closed by stop; ends every wait for a future of raft, see future.Until
-	proposer   *propose.Proposer
-	keeper     *clock.Keeper // saves the group's time to disk; nil with Config.InMemory
-	metrics    *groupMetrics
-	jobs       *jobs.Runner
-	leadership jobs.Leadership // set by maintain
-	recovery   *recovery       // handles panics of the state machine; nil for the directory
-	skipping   sync.Mutex      // held during skip
+	no      int // the group's number
+	node    *Node
+	opened  time.Time
+	metrics *groupMetrics
 
-	ready             atomic.Bool
-	inherited         uint32                // the last checkout that began before the replica was ready; constant once ready is set
-	settled           atomic.Bool           // this replica leads, and the group is as the directory wants it
-	wasLeader         bool                  // as of maintain's last tick
-	leaderChanges     leaderChanges         // only for maintain's goroutine
-	lag               atomic.Uint64         // committed entries that are not applied yet
-	lastSnapshotCheck atomic.Int64          // the period of appliedCheck in which WaitApplied last checked the snapshots
-	installedUpTo     atomic.Uint64         // last entry of the newest snapshot received from a leader: see noteInstall
+	// These fields hold the replicated state and its time.
+	fsm      *machine.FSM
+	clock    *clock.Logical // the group's time, which continues across restarts
+	keeper   *clock.Keeper  // saves the group's time to disk; nil with Config.InMemory
+	recovery *recovery      // handles panics of the state machine; nil for the directory
+	skipping sync.Mutex     // held while an operator skips a command that has panicked
+
+	// These fields are the storage. Each log wraps the one before it.
+	stores            *store.Stores
+	sealedLog         *store.SealedLog  // verifies the checksum of each entry
+	watchedLog        *store.WatchedLog // detects a hung or failed disk
+	aheadLog          *store.AheadLog   // lets a leader replicate an entry during its own fsync
+	snapshots         raft.SnapshotStore
 	snapshotResult    atomic.Pointer[error] // the result of writing the last snapshot
-	opened            time.Time
-	ctx               context.Context // ends with stop
-	cancel            context.CancelFunc
-	wg                sync.WaitGroup
+	installedUpTo     atomic.Uint64         // the last entry of the newest snapshot received from a leader
+	lastSnapshotCheck atomic.Int64          // the polling period in which WaitApplied last checked for a new snapshot
+
+	// These fields run consensus.
+	trans    *raftnet.Transport
+	raft     *raft.Raft
+	proposer *propose.Proposer
+	shutdown func() raft.Future // calls raft.Shutdown once and shares its future, because later futures would not wait
+	abandon  chan struct{}      // closed by stop, to end every wait for a future of raft
+
+	// These fields describe the replica's progress and role.
+	ready     atomic.Bool   // it has applied everything that was committed when it started
+	inherited uint32        // the last checkout that began before the replica was ready; constant once ready is set
+	settled   atomic.Bool   // this replica leads, and the group's voters match the directory's plan
+	lag       atomic.Uint64 // committed entries that are not applied yet
+
+	// These fields belong to the housekeeping goroutine, maintain.
+	leadership    jobs.Leadership // starts and cancels the jobs that only a leader runs
+	wasLeader     bool            // whether the replica led at the last tick
+	leaderChanges leaderChanges
+
+	// These fields track the background work.
+	jobs   *jobs.Runner
+	ctx    context.Context // ends with stop
+	cancel context.CancelFunc
+	wg     sync.WaitGroup
 }
 
 // openGroup opens the stores, lets raft replay them, and starts the group's goroutines.
@@ -104,13 +115,16 @@ func openGroup(n *Node, no int) (*Group, error) {
 		return nil, fmt.Errorf("group %d: %w", no, err)
 	}
 	if n.cfg.isAlone() && raftnet.IsOnlyVoter(g.raft, n.cfg.NodeID) {
-		g.trans.Stand() // before anything is proposed: if the timeout has already elected the replica, this begins a new term
+		// A sole voter stands for election at once. It must do so before anything is proposed: if the timeout has already elected
+		// the replica, this begins a new term.
+		g.trans.Stand()
 	}
 
 	// Start the background work. Only a shard group has timers, such as the expiry of holds.
+	// If the node fails, the replica withdraws from its group.
 	context.AfterFunc(n.faulted, g.withdraw)
 	g.jobs = n.cfg.Jobs.NewRunner(g.ctx)
-	if no > 0 {
+	if no != directoryGroup {
 		g.jobs.WhileLeading(&g.leadership, func(term *jobs.Runner) {
 			cache := new(shard.DueCache)
 			term.Poll(dueEvery, func() time.Duration { return g.proposeDue(term.Context(), cache) })
@@ -123,26 +137,6 @@ func openGroup(n *Node, no int) (*Group, error) {
 	}
 	n.cfg.Metrics.replicas.add(g)
 	return g, nil
-}
-
-// openStores opens the log, Raft's term and vote, and the snapshots.
-func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
-	cfg := &g.node.cfg
-	if cfg.InMemory {
-		g.stores = store.InMemory()
-		return raft.NewInmemSnapshotStore(), nil
-	}
-	if _, err := os.Stat(dir); cfg.MustExist && errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("%w: %s is missing, so entries that this replica acknowledged are lost", disk.ErrDamaged, dir)
-	}
-	g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, false, store.WithLogger(g.raftLogger(".log")))
-	if err != nil {
-		return nil, err
-	}
-	return store.OpenSnapshots(dir, g.raftLogger(".snapshot"), func(err error) {
-		g.snapshotResult.Store(&err)
-		g.node.disk.NoteWrite(fmt.Sprintf("the snapshot of group %d", g.no), err, snapshotFailureStays)
-	})
 }
 
 // open builds the replica from the bottom up: stores, clock, state machine, transport, raft and proposer.
@@ -160,7 +154,7 @@ func (g *Group) open(dir string) error {
 		log = cfg.wrapLog(log)
 	}
 	if files, ok := snaps.(*store.SnapshotStore); ok {
-		log = store.NewGapLog(log, files.Newest)
+		log = store.NewGapLog(log, files.Newest) // lets the log continue after a snapshot from the leader
 	}
 	g.sealedLog = store.NewSealedLog(log, g.checkEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
@@ -181,24 +175,9 @@ func (g *Group) open(dir string) error {
 		g.clock = clock.NewLogical(cfg.Clock, clock.Load(timePath, cfg.Clock, 0))
 	}
 
-	// Create the state machine. The node's callbacks get the group's number as an extra argument.
+	// Create the state machine. It hands the results of this node's commands to the proposer, through results.
 	results := machine.NewResultTable(g.node.origin)
-	fsmConfig := machine.FSMConfig{Group: g.no, Clock: g.clock, Results: results, Machine: g.newMachine(dir), OnHalt: g.fail, OnSnapshot: g.metrics.snapshot}
-	if cfg.OnSeatsChanged != nil {
-		fsmConfig.OnSeatsChanged = func(events []uint32) { cfg.OnSeatsChanged(g.no, events) }
-	}
-	if cfg.OnEvicted != nil {
-		fsmConfig.OnEvicted = func(events []uint32) { cfg.OnEvicted(g.no, events) }
-	}
-	if cfg.OnSettingsChanged != nil {
-		fsmConfig.OnSettingsChanged = func(events []uint32) { cfg.OnSettingsChanged(g.no, events) }
-	}
-	if cfg.OnCheckoutsChanged != nil {
-		fsmConfig.OnCheckoutsChanged = func() { cfg.OnCheckoutsChanged(g.no) }
-	}
-	if cfg.OnApplied != nil {
-		fsmConfig.OnApplied = func(index uint64, m machine.Machine) { cfg.OnApplied(g.no, index, m) }
-	}
+	fsmConfig := g.fsmConfig(dir, results)
 	fsmConfig.Recovery, err = g.openRecovery(dir, snaps)
 	if err != nil {
 		return err
@@ -233,6 +212,8 @@ func (g *Group) open(dir string) error {
 	// NewRaft has restored the snapshot. Later entries may have been applied by now.
 	g.fsm.RaiseApplied(g.snapshotIndex())
 	g.sealedLog.Started()
+
+	// Connect the replica to the process's vector clock (its "causes"), by which a backup orders the entries of different groups.
 	g.followCauses()
 	g.enableCauses() // from the snapshot's cluster version: a purge may have emptied the logs
 
@@ -245,6 +226,49 @@ func (g *Group) open(dir string) error {
 		Clock: g.clock, Boot: clock.NewBoot(cfg.Clock), VoteHold: cfg.voteHold(), Limit: cfg.MaxPending, Observer: g.metrics,
 	})
 	return nil
+}
+
+// openStores opens the log, Raft's term and vote, and the snapshots.
+func (g *Group) openStores(dir string) (snaps raft.SnapshotStore, err error) {
+	cfg := &g.node.cfg
+	if cfg.InMemory {
+		g.stores = store.InMemory()
+		return raft.NewInmemSnapshotStore(), nil
+	}
+	if _, err := os.Stat(dir); cfg.MustExist && errors.Is(err, os.ErrNotExist) {
+		return nil, fmt.Errorf("%w: %s is missing, so entries that this replica acknowledged are lost", disk.ErrDamaged, dir)
+	}
+	const readOnly = false
+	g.stores, err = store.Open(dir, cfg.LogStore, cfg.SegmentBytes, readOnly, store.WithLogger(g.raftLogger(".log")))
+	if err != nil {
+		return nil, err
+	}
+	return store.OpenSnapshots(dir, g.raftLogger(".snapshot"), func(err error) {
+		g.snapshotResult.Store(&err)
+		g.node.disk.NoteWrite(fmt.Sprintf("the snapshot of group %d", g.no), err, snapshotFailureStays)
+	})
+}
+
+// fsmConfig returns the configuration of the state machine. The node's callbacks get the group's number as an extra argument.
+func (g *Group) fsmConfig(dir string, results *machine.ResultTable) machine.FSMConfig {
+	cfg := &g.node.cfg
+	fsmConfig := machine.FSMConfig{Group: g.no, Clock: g.clock, Results: results, Machine: g.newMachine(dir), OnHalt: g.fail, OnSnapshot: g.metrics.snapshot}
+	if cfg.OnSeatsChanged != nil {
+		fsmConfig.OnSeatsChanged = func(events []uint32) { cfg.OnSeatsChanged(g.no, events) }
+	}
+	if cfg.OnEvicted != nil {
+		fsmConfig.OnEvicted = func(events []uint32) { cfg.OnEvicted(g.no, events) }
+	}
+	if cfg.OnSettingsChanged != nil {
+		fsmConfig.OnSettingsChanged = func(events []uint32) { cfg.OnSettingsChanged(g.no, events) }
+	}
+	if cfg.OnCheckoutsChanged != nil {
+		fsmConfig.OnCheckoutsChanged = func() { cfg.OnCheckoutsChanged(g.no) }
+	}
+	if cfg.OnApplied != nil {
+		fsmConfig.OnApplied = func(index uint64, m machine.Machine) { cfg.OnApplied(g.no, index, m) }
+	}
+	return fsmConfig
 }
 
 // checkLength returns ErrDamaged if acknowledged entries are lost: those between the newest snapshot and the log, or those up to the
@@ -279,19 +303,19 @@ func (g *Group) checkLength(timePath string) error {
 // startRaft configures and starts raft. For a new group it first stores the initial list of voters.
 func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	cfg := &g.node.cfg
-	c := raft.DefaultConfig()
-	c.LocalID = raft.ServerID(cfg.NodeID)
-	c.ShutdownOnRemove = false // a removed node learns it from the directory
-	c.HeartbeatTimeout = cfg.Heartbeat
-	c.ElectionTimeout = cfg.Heartbeat
+	raftConfig := raft.DefaultConfig()
+	raftConfig.LocalID = raft.ServerID(cfg.NodeID)
+	raftConfig.ShutdownOnRemove = false // a removed node learns it from the directory
+	raftConfig.HeartbeatTimeout = cfg.Heartbeat
+	raftConfig.ElectionTimeout = cfg.Heartbeat
 	// A leader steps down when it has not heard from a majority for this long. Raft's default, half the heartbeat,
 	// passes too easily on a machine whose cores are all busy.
-	c.LeaderLeaseTimeout = cfg.Heartbeat
-	c.CommitTimeout = min(c.CommitTimeout, cfg.Heartbeat/10)
-	c.SnapshotThreshold = cfg.SnapshotEntries
-	c.SnapshotInterval = cfg.SnapshotInterval
-	c.TrailingLogs = cfg.TrailingLogs
-	c.Logger = g.raftLogger("")
+	raftConfig.LeaderLeaseTimeout = cfg.Heartbeat
+	raftConfig.CommitTimeout = min(raftConfig.CommitTimeout, cfg.Heartbeat/10)
+	raftConfig.SnapshotThreshold = cfg.SnapshotEntries
+	raftConfig.SnapshotInterval = cfg.SnapshotInterval
+	raftConfig.TrailingLogs = cfg.TrailingLogs
+	raftConfig.Logger = g.raftLogger("")
 
 	// Bootstrap the group if it has no state yet and this node knows its first members.
 	stable := store.NewFencedStable(g.watchedLog.WatchStable(g.stores.Stable), g.fence)
@@ -307,7 +331,7 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 		}
 	}
 	if !hasState && len(initial.Servers) > 0 {
-		if err := raft.BootstrapCluster(c, g.aheadLog, stable, snaps, g.trans, initial); err != nil {
+		if err := raft.BootstrapCluster(raftConfig, g.aheadLog, stable, snaps, g.trans, initial); err != nil {
 			return err
 		}
 	}
@@ -316,7 +340,7 @@ func (g *Group) startRaft(log raft.LogStore, snaps raft.SnapshotStore) error {
 	if err != nil {
 		return err
 	}
-	g.raft, err = raft.NewRaft(c, g.fsm, cache, stable, snaps, g.trans)
+	g.raft, err = raft.NewRaft(raftConfig, g.fsm, cache, stable, snaps, g.trans)
 	if err != nil {
 		// A replica that could not save its term has halted. Raft then says only that no snapshot could be restored.
 		return asDamaged(cmp.Or(g.fsm.HaltedErr(), err))
@@ -354,28 +378,28 @@ func asDamaged(err error) error {
 
 // voters returns the configuration with which a new group begins. It is empty for a node that joined: the group's
 // leader adds that node.
-func (g *Group) voters() (c raft.Configuration) {
+func (g *Group) voters() (initial raft.Configuration) {
 	cfg := &g.node.cfg
 	if cfg.Cluster == nil {
 		for _, id := range cfg.Voters {
-			c.Servers = append(c.Servers, raftnet.Server(id, raft.Voter))
+			initial.Servers = append(initial.Servers, raftnet.Server(id, raft.Voter))
 		}
-		return c
+		return initial
 	}
-	j := &cfg.Cluster.Joined
-	if len(j.Founders) == 0 {
-		return c
+	joined := &cfg.Cluster.Joined
+	if len(joined.Founders) == 0 {
+		return initial
 	}
-	voters := directory.InitialVoters(j.Founders, cfg.Groups+1, j.Voters)[g.no]
-	for i := range j.Founders {
-		id := j.Founders[i].NodeID
+	voters := directory.InitialVoters(joined.Founders, cfg.Groups+1, joined.Voters)[g.no]
+	for i := range joined.Founders {
+		id := joined.Founders[i].NodeID
 		suffrage := raft.Nonvoter
 		if slices.Contains(voters, id) {
 			suffrage = raft.Voter
 		}
-		c.Servers = append(c.Servers, raftnet.Server(id, suffrage))
+		initial.Servers = append(initial.Servers, raftnet.Server(id, suffrage))
 	}
-	return c
+	return initial
 }
 
 // raftLogger returns a logger for hashicorp's libraries. Its name is that of the group, followed by suffix.
@@ -440,7 +464,8 @@ func (g *Group) ProposeMany(b *propose.Batch) {
 	g.proposer.ProposeMany(b)
 }
 
-// ProposeHolds proposes holds, see propose.Proposer.ProposeHolds.
+// ProposeHolds queues a batch of claims, and does not wait for their results: the caller must call Await. It returns false if
+// nothing was queued, and the caller can then use ProposeMany.
 func (g *Group) ProposeHolds(h *propose.Holds) bool { return g.proposer.ProposeHolds(h) }
 
 // FailHolds fails a batch of requests that were proposed as Holds, with the error that the Holds got.
@@ -535,6 +560,6 @@ func (g *Group) closeStores() error {
 	return errors.Join(errs...)
 }
 
-// Current reports whether this replica leads and shows the newest state: a read after that sees everything decided
-// before the call.
+// Current reports whether this replica leads and shows the newest state. If it does, a read that follows sees everything that was
+// decided before the call.
 func (g *Group) Current() bool { return g.proposer.Current() }

@@ -22,6 +22,23 @@ const (
 	healthTimeout = 2 * time.Second // limits one round of health checks
 )
 
+// watchNodes checks the health of all nodes every healthEvery, stores the result for ClusterHealth, and logs changes.
+func (n *Node) watchNodes() {
+	w := newHealthWatcher(n.cfg.Logger)
+	started := time.Now()
+	for clock.Sleep(n.life, healthEvery) && n.Replaced() == nil {
+		responses := n.askHealth(n.life)
+		leaderless := n.leaderless(started, time.Now())
+		if n.life.Err() != nil {
+			return // the calls failed because this node is stopping
+		}
+		all := w.Update(time.Now(), responses, leaderless)
+		n.health.mu.Lock()
+		n.health.all = all
+		n.health.mu.Unlock()
+	}
+}
+
 // serveHealth handles another node's health check. It tells a removed caller that it was removed, because the caller's own replica
 // of the directory may never get that entry.
 func (n *Node) serveHealth(_ context.Context, from string, _ []byte) ([]byte, error) {
@@ -60,23 +77,6 @@ func (n *Node) ClusterHealth() []NodeHealth {
 	return all
 }
 
-// watchNodes checks the health of all nodes every healthEvery, stores the result for ClusterHealth, and logs changes.
-func (n *Node) watchNodes() {
-	w := newHealthWatcher(n.cfg.Logger)
-	started := time.Now()
-	for clock.Sleep(n.life, healthEvery) && n.Replaced() == nil {
-		responses := n.askHealth(n.life)
-		leaderless := n.leaderless(started, time.Now())
-		if n.life.Err() != nil {
-			return // the calls failed because this node is stopping
-		}
-		all := w.Update(time.Now(), responses, leaderless)
-		n.health.mu.Lock()
-		n.health.all = all
-		n.health.mu.Unlock()
-	}
-}
-
 // askHealth checks the health of all members in parallel, and returns the responses by node id, including this node's own. It also
 // calls peers that the directory does not list, but only to learn whether this node has been removed.
 func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
@@ -93,14 +93,14 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 		wg.Go(func() {
 			var response healthResponse
 			response.Err = n.ask(ctx, id, callHealth, nil, &response.Report)
-			if errors.Is(response.Err, directory.ErrNodeRemoved) { // from serveHealth, or from allow
+			if errors.Is(response.Err, directory.ErrNodeRemoved) { // the peer has refused the call or the connection
 				n.stopRemoved()
 			}
 			if !slices.Contains(members, id) {
 				return
 			}
 			if errors.Is(response.Err, peer.ErrUnknownCall) || errors.Is(response.Err, outcome.ErrOverload) {
-				response.Err = nil // it is there, but busy or an older release
+				response.Err = nil // the node is reachable, but busy or an older release
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -115,8 +115,8 @@ func (n *Node) askHealth(ctx context.Context) map[string]healthResponse {
 // election.
 const leaderlessAfter = 10 * time.Second
 
-// leaderless returns the groups that this replica has not led, and for which it has heard of no leader, for
-// leaderlessAfter. The time before the node started to serve its peers does not count: opening the groups can take longer.
+// leaderless returns the groups that this node does not lead, and in which it has heard from no leader for leaderlessAfter. The
+// time before started, when the node began to serve its peers, does not count: opening the groups can take longer.
 func (n *Node) leaderless(started, now time.Time) (groups []int) {
 	if now.Sub(started) <= leaderlessAfter {
 		return nil

@@ -33,7 +33,7 @@ type NodeHealth struct {
 // healthReport is a node's response to a health check.
 type healthReport struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
-	Leads       []int        `json:"leads,omitempty"` // groups; earlier releases name none
+	Leads       []int        `json:"leads,omitempty"` // the groups that the node leads; earlier releases report none
 }
 
 // healthResponse is the result of a health check.
@@ -45,13 +45,13 @@ type healthResponse struct {
 // healthWatcher logs changes in the health of the cluster: each one once, and not once for each group and connection.
 // Only one goroutine may use it.
 type healthWatcher struct {
-	log           *slog.Logger
-	rounds        int
-	nodes         map[string]*watchedNode
-	leaderless    int                         // rounds in a row in which some group had no leader
-	lossLogged    bool                        // the loss of a leader has been logged, and its return has not
-	certStates    map[string]CertificateState // of expiring certificates in the last round, by owner
-	certsLoggedAt time.Time
+	log              *slog.Logger
+	rounds           int                         // how many rounds of health checks have been recorded
+	nodes            map[string]*watchedNode     // by node id
+	leaderlessRounds int                         // rounds in a row in which some group had no leader
+	lossLogged       bool                        // the loss of a leader has been logged, and its return has not
+	certStates       map[string]CertificateState // of expiring certificates in the last round, by owner
+	certsLoggedAt    time.Time                   // when expiring certificates were last logged
 }
 
 // watchedNode is what the healthWatcher remembers of one node.
@@ -86,8 +86,11 @@ func (w *healthWatcher) Update(now time.Time, responses map[string]healthRespons
 			w.nodes[id] = n
 		}
 		w.updateNode(now, n, responses[id])
-		// A replica hears of no leader while it installs a snapshot, but its group sells.
-		leaderless = slices.DeleteFunc(slices.Clone(leaderless), func(group int) bool { return slices.Contains(responses[id].Report.Leads, group) })
+
+		// A group that the responding node leads is not leaderless. Our replica hears of no leader while it installs a snapshot.
+		ledByNode := func(group int) bool { return slices.Contains(responses[id].Report.Leads, group) }
+		leaderless = slices.DeleteFunc(slices.Clone(leaderless), ledByNode)
+
 		confirmed = confirmed && (n.missed == 0 || n.missed >= confirmRounds)
 		all = append(all, n.NodeHealth)
 	}
@@ -126,15 +129,15 @@ func stamp(now time.Time) string { return now.UTC().Format(time.RFC3339) }
 
 // logLeaderless logs when groups have lost their leader, and when all have one again.
 func (w *healthWatcher) logLeaderless(now time.Time, leaderless []int) {
-	w.leaderless++
+	w.leaderlessRounds++
 	if len(leaderless) == 0 {
-		w.leaderless = 0
+		w.leaderlessRounds = 0
 	}
 	switch {
-	case w.leaderless >= confirmRounds && !w.lossLogged:
+	case w.leaderlessRounds >= confirmRounds && !w.lossLogged:
 		w.lossLogged = true
 		w.log.Error("usher: groups have no leader: nothing can be sold for their events", "groups", fmt.Sprint(leaderless), "since", stamp(now))
-	case w.leaderless == 0 && w.lossLogged:
+	case w.leaderlessRounds == 0 && w.lossLogged:
 		w.lossLogged = false
 		w.log.Info("usher: all groups have a leader again")
 	}

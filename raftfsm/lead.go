@@ -17,7 +17,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file transfers the leadership of a group to another node.
+// This file decides who leads a group outside of ordinary elections: it transfers leadership to another node, and starts the first
+// elections of nodes that share a process. The leader lease is the time in which a leader may answer from memory, because the
+// voters have promised not to elect another.
 
 // transferCall asks a group's leader to transfer its leadership to the node To.
 type transferCall struct {
@@ -112,14 +114,16 @@ const followerPoll = 20 * time.Millisecond
 // awaitFollower waits until a node has caught up with this leader, and its raft has just handled a message. It returns false
 // when ctx ends, and at once for a node that is down or has stopped.
 func (g *Group) awaitFollower(ctx context.Context, id string) bool {
-	maxSilence := g.node.cfg.Heartbeat * 3 / 10 // raft's heartbeats are up to two tenths apart
+	maxSilence := g.node.cfg.Heartbeat * 3 / 10 // raft's heartbeats are up to two tenths of the timeout apart
 	for g.IsLeader() {
 		commit := g.raft.CommitIndex()
 		status, err := g.node.statusOf(ctx, id)
 		if err != nil || g.no >= len(status.Groups) || status.Groups[g.no].State == raft.Shutdown.String() {
 			return false
 		}
-		if r := &status.Groups[g.no]; r.follows(g.node.cfg.NodeID, commit) && r.Contact <= maxSilence.Milliseconds() {
+		replica := &status.Groups[g.no]
+		heardRecently := replica.Contact <= maxSilence.Milliseconds()
+		if replica.follows(g.node.cfg.NodeID, commit) && heardRecently {
 			return true
 		}
 		if !clock.Sleep(ctx, followerPoll) {
@@ -133,11 +137,11 @@ func (g *Group) awaitFollower(ctx context.Context, id string) bool {
 // voters do not wait for the timeout on which the lease relies.
 func (g *Group) handOver(to string) error {
 	done := make(chan error, 1)
-	go func() { // nothing waits for it: raft never responds if it is blocked
-		resume := g.proposer.SuspendEvidence()
+	go func() { // this goroutine may be left behind, because raft never responds if it is blocked
+		resumeLease := g.proposer.SuspendEvidence()
 		transfer := g.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
 		err := future.Until(transfer, g.abandon).Error()
-		resume()
+		resumeLease()
 		if err != nil {
 			g.trans.RetryNow(raft.ServerID(to))
 		}
@@ -191,8 +195,8 @@ func ElectLeaders(nodes []*Node) {
 		// Search from a different node for each group, so that ties spread the leadership.
 		first := group % len(nodes)
 		best := first
-		for i := range nodes {
-			i = (first + i) % len(nodes)
+		for offset := range nodes {
+			i := (first + offset) % len(nodes)
 			if nodes[i].Group(group).logIsNewerThan(nodes[best].Group(group)) {
 				best = i
 			}

@@ -17,7 +17,7 @@ import (
 // watchCommits is a watchdog for a leader that has stopped committing entries.
 
 const (
-	// maintainEvery is also the backoff after a failed attempt to become ready.
+	// maintainEvery is the interval of the housekeeping, and the backoff after a failed attempt to become ready.
 	maintainEvery = 250 * time.Millisecond
 	// snapshotRetry is the backoff after a failed snapshot.
 	snapshotRetry = 30 * time.Second
@@ -35,35 +35,38 @@ const (
 // starts and cancels the leader's jobs, and takes a snapshot when the log has grown.
 func (g *Group) maintain() {
 	// Have raft report each change of the leader, and of this replica's role.
-	elected := make(chan raft.Observation, 1)
-	g.raft.RegisterObserver(raft.NewObserver(elected, false, func(o *raft.Observation) bool {
+	const blocking = false
+	roleChanged := make(chan raft.Observation, 1)
+	g.raft.RegisterObserver(raft.NewObserver(roleChanged, blocking, func(o *raft.Observation) bool {
 		switch o.Data.(type) {
 		case raft.LeaderObservation, raft.RaftState:
 			return true
 		}
 		return false
 	}))
-	defer g.leadership.Set(0)
+	defer g.leadership.Set(0) // term 0 means that the replica does not lead, and cancels the leader's jobs
 
 	tick := time.NewTicker(maintainEvery)
 	defer tick.Stop()
 	pacedAt := time.Now()
 	var catchUpDone, snapshotDone <-chan error // nil unless one is in flight
-	var snapshotFrom time.Time                 // the earliest time of the next snapshot
-	mayStart := true                           // false for one round after an attempt to catch up, as a backoff
+	var nextSnapshotAt time.Time               // the earliest time of the next snapshot
+	mayCatchUp := true                         // false for one round after an attempt to catch up, as a backoff
 	for {
+		// Catch up with what has changed: the leader, a snapshot installed from the leader, and whether the cluster's version now
+		// allows vector clocks in log entries.
 		g.followLeader()
 		g.followInstall()
 		g.enableCauses()
 
 		// Start the slow work in the background: catching up with the leader, and a snapshot of a log that has grown.
-		if !g.ready.Load() && catchUpDone == nil && mayStart && g.Leader() != "" {
+		if !g.ready.Load() && catchUpDone == nil && mayCatchUp && g.Leader() != "" {
 			catchUpDone = g.inBackground(g.awaitCommitted)
 		}
-		if snapshotDone == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(snapshotFrom) {
+		if snapshotDone == nil && g.fsm.BytesSinceSnapshot() > snapshotBytes && !time.Now().Before(nextSnapshotAt) {
 			snapshotDone = g.inBackground(g.Snapshot)
 		}
-		mayStart = true
+		mayCatchUp = true
 
 		// Sleep until background work ends, the leader changes, or the next tick.
 		select {
@@ -71,7 +74,7 @@ func (g *Group) maintain() {
 			return
 		case err := <-catchUpDone:
 			catchUpDone = nil
-			mayStart = false
+			mayCatchUp = false
 			if err == nil {
 				g.becomeReady()
 			}
@@ -79,9 +82,9 @@ func (g *Group) maintain() {
 			snapshotDone = nil
 			if err != nil {
 				g.warn("could not take a snapshot of a group: its log grows until one succeeds", err)
-				snapshotFrom = time.Now().Add(snapshotRetry)
+				nextSnapshotAt = time.Now().Add(snapshotRetry)
 			}
-		case <-elected:
+		case <-roleChanged:
 		case now := <-tick.C:
 			if now.Sub(pacedAt) >= paceEvery {
 				pacedAt = now
@@ -91,7 +94,8 @@ func (g *Group) maintain() {
 	}
 }
 
-// paceSnapshots makes snapshots rarer as they become larger. The purge after an erasure takes its snapshot in any case.
+// paceSnapshots makes snapshots rarer as they become larger. This does not delay the purge of erased personal data, which takes
+// its own snapshot.
 func (g *Group) paceSnapshots() {
 	snapshots, err := g.snapshots.List()
 	if err != nil || len(snapshots) == 0 {
@@ -169,22 +173,22 @@ const (
 // leadership, and then stops the node.
 func (g *Group) watchCommits() {
 	limit := g.node.cfg.CommitLimit
-	w := propose.Watchdog{Limit: limit, Step: limit / commitChecks}
-	for clock.Sleep(g.ctx, w.Step) {
+	watchdog := propose.Watchdog{Limit: limit, Step: limit / commitChecks}
+	for clock.Sleep(g.ctx, watchdog.Step) {
 		if g.fsm.HaltedErr() != nil {
-			continue // it may resume
+			continue // a halted replica commits nothing, but may resume
 		}
 		progress := g.proposer.Progress()
 		progress.Done += g.Applied() // a leader's own entries wait while it replays its log, which may take longer than the limit
-		switch w.Advise(g.IsLeader(), progress) {
+		switch watchdog.Advise(g.IsLeader(), progress) {
 		case propose.GiveLeadAway:
-			g.warn("this node leads a group but commits nothing: another node should take over", fmt.Errorf("nothing committed for %v", w.Stuck))
+			g.warn("this node leads a group but commits nothing: another node should take over", fmt.Errorf("nothing committed for %v", watchdog.Stuck))
 			if err := g.transfer(g.ctx, ""); err != nil && raftnet.LeadsOthers(g.raft) {
 				g.warn("the leadership of a group could not be transferred", err)
-				w.TransferFailed()
+				watchdog.TransferFailed()
 			}
 		case propose.EndNode:
-			g.fail(fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: restart the node", w.Stuck))
+			g.fail(fmt.Errorf("usher: this node leads but has committed nothing for %v, and could not transfer its leadership: restart the node", watchdog.Stuck))
 			return
 		}
 	}

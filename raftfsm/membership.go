@@ -66,23 +66,39 @@ const (
 
 // startMembership starts what a node of a cluster does besides running its groups.
 func (n *Node) startMembership() {
+	// Answer the other nodes, and the nodes that want to join.
 	n.mux.SetAllow(n.allow)
-	n.calls.Handle(callPause, false, jsonHandler(n.servePause))
+	n.calls.Handle(callPause, membersOnly, jsonHandler(n.servePause))
 	n.startFailover()
 	n.port.Serve(bootstrap.Node{Join: n.addMember, Replace: n.replaceLost, Find: n.resolve, Standing: n.standing, Meet: n.meet})
-	n.calls.Handle(callHealth, false, n.serveHealth)
+	n.calls.Handle(callHealth, membersOnly, n.serveHealth)
 	n.port.SetCluster(n.cfg.Cluster.Joined)
+
+	// Start the background work: check the nodes' health, keep this node's entry current, look for moved nodes and other clusters,
+	// and adjust the groups' voters. The directory's leader also plans those voters.
 	n.wg.Go(n.watchNodes)
 	n.wg.Go(n.register)
 	n.wg.Go(n.probe)
 	n.wg.Go(n.reconcileGroups)
-	n.jobs.WhileLeading(n.Group(0).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
+	n.jobs.WhileLeading(n.Group(directoryGroup).Leadership(), func(term *jobs.Runner) { term.Go(func() { n.plan(term) }) })
 }
 
 // member returns a node's entry in this replica of the directory; nil if there is none, or the replica has halted.
 func (n *Node) member(id string) (m *directory.Member) {
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { m = d.Member(id) })
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { m = d.Member(id) })
 	return m
+}
+
+// MemberIDs returns the ids of the cluster's nodes; none for a node without a cluster.
+func (n *Node) MemberIDs() (ids []string) {
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { // an error: the node stops
+		for _, m := range d.Members() {
+			if m.State != directory.MemberRemoved {
+				ids = append(ids, m.NodeID)
+			}
+		}
+	})
+	return ids
 }
 
 // clusterVersion returns the cluster version in this replica of the directory; 0 if the replica has halted.
@@ -93,14 +109,16 @@ func (g *Group) clusterVersion() (version uint32) {
 
 // catchUpDirectory waits until this replica of the directory has everything that was committed before the call.
 func (n *Node) catchUpDirectory(ctx context.Context) error {
-	index, err := n.ReadIndex(ctx, 0, true)
+	const linearizable = true
+	index, err := n.ReadIndex(ctx, directoryGroup, linearizable)
 	if err != nil {
 		return err
 	}
-	return n.Group(0).WaitApplied(ctx, index)
+	return n.Group(directoryGroup).WaitApplied(ctx, index)
 }
 
 // allow refuses connections of removed nodes, and of nodes whose data directory is not the one registered for their id.
+// incarnation identifies the caller's data directory.
 func (n *Node) allow(node string, incarnation [16]byte) error {
 	switch m := n.member(node); {
 	case m == nil: // the node knows the cluster's id, so another node has admitted it
@@ -130,7 +148,7 @@ func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
 	for {
 		r := propose.NewRequest()
 		r.Cmd = c
-		err := n.Propose(ctx, 0, r)
+		err := n.Propose(ctx, directoryGroup, r)
 		if err == nil {
 			err = r.Result.Err
 			r.Free()
@@ -150,7 +168,7 @@ func (n *Node) ProposeDirectory(ctx context.Context, c command.Command) error {
 func (n *Node) register() {
 	ctx := n.life
 	for clock.Sleep(ctx, n.registerInterval()) {
-		if !n.Group(0).ready.Load() {
+		if !n.Group(directoryGroup).ready.Load() {
 			continue
 		}
 		if err := n.registerOnce(ctx); err != nil && ctx.Err() == nil {
@@ -170,7 +188,7 @@ func (n *Node) register() {
 // registerInterval returns the interval before the next check; it is short until the node is in the directory.
 func (n *Node) registerInterval() time.Duration {
 	var known bool
-	err := n.Group(0).ViewDirectory(func(d *directory.Directory) { known = d.Member(n.cfg.NodeID) != nil })
+	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { known = d.Member(n.cfg.NodeID) != nil })
 	if err != nil || known {
 		return registerEvery
 	}
@@ -182,11 +200,11 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	self := n.port.Self()
-	var m *directory.Member
+	var entry *directory.Member
 	var cluster directory.ID128
 	var version uint32
-	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
-		m = d.Member(n.cfg.NodeID)
+	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
+		entry = d.Member(n.cfg.NodeID)
 		cluster = d.Cluster()
 		version = d.ClusterVersion()
 	}); err != nil {
@@ -197,23 +215,23 @@ func (n *Node) registerOnce(ctx context.Context) error {
 	}
 
 	// Handle a node without a usable entry. In a new cluster, the directory's leader first records the initial members.
-	j := &n.cfg.Cluster.Joined
+	joined := &n.cfg.Cluster.Joined
 	switch {
-	case cluster.IsZero() && len(j.Founders) > 0:
-		if !n.Group(0).IsLeader() {
+	case cluster.IsZero() && len(joined.Founders) > 0:
+		if !n.Group(directoryGroup).IsLeader() {
 			return nil
 		}
-		return n.ProposeDirectory(ctx, &directory.CreateCluster{Cluster: j.Cluster, Voters: uint16(j.Voters), Members: j.Founders})
+		return n.ProposeDirectory(ctx, &directory.CreateCluster{Cluster: joined.Cluster, Voters: uint16(joined.Voters), Members: joined.Founders})
 	case cluster.IsZero():
 		return nil // this replica of the directory is still empty
-	case m == nil:
+	case entry == nil:
 		return n.putMember(ctx, self)
-	case m.State == directory.MemberRemoved:
+	case entry.State == directory.MemberRemoved:
 		return directory.ErrNodeRemoved
 	}
 
 	// The node has an entry. Replace it only if something has changed.
-	registered := *m
+	registered := *entry
 	// The cluster sets these fields, so they are not compared.
 	registered.State = self.State
 	registered.Urgent = self.Urgent

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/internal/forward"
 )
 
+// This file defines the Prometheus metrics that the Raft groups update as they work. The help texts in NewMetrics say what each
+// measures.
+
 // Metrics are the Prometheus metrics of all groups of a process, labelled by group.
 type Metrics struct {
 	commands, entries, refusals, bytes, failures *prometheus.CounterVec
@@ -81,14 +84,23 @@ type groupMetrics struct {
 func (m *Metrics) group(no int) *groupMetrics {
 	label := strconv.Itoa(no)
 	g := &groupMetrics{
-		commands: m.commands.WithLabelValues(label), entries: m.entries.WithLabelValues(label),
-		refusals: m.refusals.WithLabelValues(label), bytes: m.bytes.WithLabelValues(label),
-		failures: m.failures.WithLabelValues(label), commit: m.commit.WithLabelValues(label),
-		store: m.store.WithLabelValues(label), leads: m.leader.WithLabelValues(label),
-		changes: m.changes.WithLabelValues(label), earlyElections: m.earlyElections.WithLabelValues(label), installs: m.installs.WithLabelValues(label), size: m.size.WithLabelValues(label),
-		snapshots: m.snapshots.WithLabelValues(label), snapshotBytes: m.snapshotBytes.WithLabelValues(label),
-		loadsUnlocked: m.loads.WithLabelValues(label, "free"), loadsLocked: m.loads.WithLabelValues(label, "held"),
-		checksums: make(map[string]prometheus.Counter),
+		commands:       m.commands.WithLabelValues(label),
+		entries:        m.entries.WithLabelValues(label),
+		refusals:       m.refusals.WithLabelValues(label),
+		bytes:          m.bytes.WithLabelValues(label),
+		failures:       m.failures.WithLabelValues(label),
+		commit:         m.commit.WithLabelValues(label),
+		store:          m.store.WithLabelValues(label),
+		leads:          m.leader.WithLabelValues(label),
+		changes:        m.changes.WithLabelValues(label),
+		earlyElections: m.earlyElections.WithLabelValues(label),
+		installs:       m.installs.WithLabelValues(label),
+		size:           m.size.WithLabelValues(label),
+		snapshots:      m.snapshots.WithLabelValues(label),
+		snapshotBytes:  m.snapshotBytes.WithLabelValues(label),
+		loadsUnlocked:  m.loads.WithLabelValues(label, "free"),
+		loadsLocked:    m.loads.WithLabelValues(label, "held"),
+		checksums:      make(map[string]prometheus.Counter),
 	}
 	for _, result := range checksumResults {
 		g.checksums[result] = m.checksums.WithLabelValues(label, result)
@@ -103,7 +115,8 @@ func (g *groupMetrics) snapshot(d time.Duration, bytes int64) {
 	g.snapshotBytes.Set(float64(bytes))
 }
 
-// Refused counts claims that the proposer refused from memory. Refused, Entry and Answered are how it reports to its observer.
+// Refused counts claims that the proposer refused from memory, without a log entry. The proposer, which batches commands into
+// entries, reports through Refused, Entry and Answered.
 func (g *groupMetrics) Refused(n int) { g.refusals.Add(float64(n)) }
 
 // Entry counts a proposed log entry.
@@ -123,9 +136,11 @@ func (g *groupMetrics) Answered(d time.Duration, err error) {
 	g.commit.Observe(d.Seconds())
 }
 
+// stored records how long a write to the log took.
 func (g *groupMetrics) stored(d time.Duration, _, _ int) { g.store.Observe(d.Seconds()) }
 
-// parsed counts a load of evicted data. A pinned load ran without the group's lock.
+// parsed counts a load of an ended event's data, which had been evicted to disk. pinned means that the load ran without the
+// group's lock.
 func (g *groupMetrics) parsed(pinned bool) {
 	if pinned {
 		g.loadsUnlocked.Inc()

@@ -90,44 +90,44 @@ func (f *replicaCollector) Collect(out chan<- prometheus.Metric) {
 	// Combine the replicas of each group.
 	seen := make(map[int]*replicaSummary)
 	for _, g := range groups {
-		s := seen[g.no]
-		if s == nil {
-			s = &replicaSummary{voters: notReported, checkouts: notReported}
-			seen[g.no] = s
+		summary := seen[g.no]
+		if summary == nil {
+			summary = &replicaSummary{voters: notReported, checkouts: notReported}
+			seen[g.no] = summary
 		}
-		s.add(g)
+		summary.add(g)
 	}
 
 	// Report each group.
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
-	for no, s := range seen {
+	for no, summary := range seen {
 		label := strconv.Itoa(no)
-		gauge(f.lag, float64(s.lag), label)
-		gauge(f.term, float64(s.term), label)
-		gauge(f.halted, float64(s.halted), label)
-		if p := s.panicked; p != nil {
+		gauge(f.lag, float64(summary.lag), label)
+		gauge(f.term, float64(summary.term), label)
+		gauge(f.halted, float64(summary.halted), label)
+		if p := summary.panicked; p != nil {
 			gauge(f.panicked, float64(p.Index), label, strconv.Itoa(int(p.Position)), p.Command)
 		}
-		if s.voters >= 0 {
-			gauge(f.voters, float64(s.voters), label)
-			gauge(f.votersWanted, float64(s.votersWanted), label)
+		if summary.voters != notReported {
+			gauge(f.voters, float64(summary.voters), label)
+			gauge(f.votersWanted, float64(summary.votersWanted), label)
 		}
-		if s.checkouts >= 0 {
-			gauge(f.checkouts, float64(s.checkouts), label)
+		if summary.checkouts != notReported {
+			gauge(f.checkouts, float64(summary.checkouts), label)
 		}
-		f.rooms.collect(out, label, &s.rooms)
+		f.rooms.collect(out, label, &summary.rooms)
 	}
 
 	// Report the disk, which the replicas of one process share, and the certificates of all nodes.
 	if len(groups) > 0 {
-		s := groups[0].node.disk.Status()
-		gauge(f.free, float64(s.Free))
-		gauge(f.total, float64(s.Total))
-		gauge(f.reserve, float64(s.Reserve))
+		space := groups[0].node.disk.Status()
+		gauge(f.free, float64(space.Free))
+		gauge(f.total, float64(space.Total))
+		gauge(f.reserve, float64(space.Reserve))
 		lowOnDisk := 0.0
-		if s.Problem != "" {
+		if space.Problem != "" {
 			lowOnDisk = 1
 		}
 		gauge(f.lowOnDisk, lowOnDisk)
@@ -211,7 +211,7 @@ func (f *roomMetrics) collect(out chan<- prometheus.Metric, group string, t *mac
 
 // roomTotals returns the totals of the group's waiting rooms; zeros for the directory and for a halted replica.
 func (g *Group) roomTotals() (t machine.RoomTotals) {
-	if g.no == 0 {
+	if g.no == directoryGroup {
 		return t
 	}
 	_ = g.ViewRooms(func(rs *waitroom.Rooms) { t = machine.TotalsOfRooms(rs, g.Now()) }) // a halted replica shows in usher_group_halted
@@ -221,7 +221,7 @@ func (g *Group) roomTotals() (t machine.RoomTotals) {
 // openCheckouts returns how many checkouts of the group still need a call to their payment provider. It returns notReported for
 // the directory and for a halted replica.
 func (g *Group) openCheckouts() int {
-	if g.no == 0 {
+	if g.no == directoryGroup {
 		return notReported
 	}
 	n := notReported

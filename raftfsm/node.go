@@ -32,40 +32,53 @@ import (
 // This file opens and closes a Node, which is one process's share of a cluster. A node has a replica of every Raft group: the
 // directory (group 0), with the cluster's metadata, and the shard groups, which hold the events.
 
+// directoryGroup is the number of the directory. The shard groups are numbered from 1.
+const directoryGroup = 0
+
 // Node runs one replica of every group.
 type Node struct {
-	cfg           Config
-	lock          *disk.DirLock
-	mux           *peer.Mux
-	calls         *peer.Calls
-	port          *bootstrap.Port // owns mux and calls; nil without Config.Cluster
-	forwards      *forward.Forwarder
-	leaderLoads   singleflight.Group // see PreloadAtLeader
-	pauses        pauses
-	purger        purger        // removes erased personal data from the files
-	otherClusters otherClusters // split-brain detection: see suspend.go
-	health        clusterHealth // the health of the cluster's nodes; unused without Config.Cluster
-	origin        uint64        // random; marks the log entries that this node proposes
-	disk          *disk.Space
-	started       time.Time
-	added         addedStatus
-	wg            sync.WaitGroup // goroutines that do not belong to one group
-	jobs          *jobs.Runner   // background jobs that do not belong to one group
-	groups        []*Group
-	flushBackup   atomic.Pointer[func(context.Context) error] // see BeforePurge
-	voted         atomic.Bool                                 // see CheckVotes
+	cfg     Config
+	groups  []*Group  // the replicas, indexed by group number
+	origin  uint64    // a random number that marks the log entries that this node proposes
+	started time.Time // when the node was opened
 
+	// These fields guard the data directory.
+	lock        *disk.DirLock
+	disk        *disk.Space                                 // watches the free space
+	purger      purger                                      // removes erased personal data from the files
+	flushBackup atomic.Pointer[func(context.Context) error] // waits for the continuous backup before a purge; set by BeforePurge
+
+	// These fields carry the traffic with other nodes.
+	mux         *peer.Mux          // the connections
+	calls       *peer.Calls        // requests and responses
+	port        *bootstrap.Port    // owns mux and calls; nil without Config.Cluster
+	forwards    *forward.Forwarder // sends commands to the groups' leaders
+	leaderLoads singleflight.Group // merges concurrent requests that a leader load the same evicted event
+	pauses      pauses             // the groups that other nodes have paused here for a backup
+
+	// These fields feed the node's status and its readiness.
+	otherClusters otherClusters // detects a second cluster that would sell the same seats
+	health        clusterHealth // the health of the cluster's nodes; unused without Config.Cluster
+	added         addedStatus   // the warnings and gateways that the application reports
+	voted         atomic.Bool   // set once CheckVotes has found that the node votes wherever it should
+
+	// These fields track the background work that does not belong to one group.
+	wg   sync.WaitGroup
+	jobs *jobs.Runner
+
+	// These fields record the node's end.
 	done    chan struct{}   // closed when the node has failed or was closed
 	life    context.Context // ends with done
 	endLife context.CancelFunc
-	mu      sync.Mutex
-	err     error
+	mu      sync.Mutex // guards err and ended
+	err     error      // why the node has ended
 	ended   bool
-	removed sync.Once
-	stopped sync.Once
-	closed  sync.Once
+	removed sync.Once // for stopRemoved
+	stopped sync.Once // for Stop
+	closed  sync.Once // for Close
 
-	faulted  context.Context // ends at the first call of fail, with an *outcome.Fault as its cause
+	// faulted ends at the first call of fail, with an *outcome.Fault as its cause. Unlike life, it outlasts an orderly Close.
+	faulted  context.Context
 	setFault context.CancelCauseFunc
 }
 
@@ -96,9 +109,9 @@ func OpenNode(cfg Config) (*Node, error) {
 	n.purger.start(n)
 	n.handleForwards()
 	n.handleChecksums()
-	n.calls.Handle(callStatus, false, n.serveStatus)
-	n.calls.Handle(callTransfer, false, jsonHandler(n.serveTransfer))
-	n.calls.Handle(callSkip, false, jsonHandler(n.serveSkip))
+	n.calls.Handle(callStatus, membersOnly, n.serveStatus)
+	n.calls.Handle(callTransfer, membersOnly, jsonHandler(n.serveTransfer))
+	n.calls.Handle(callSkip, membersOnly, jsonHandler(n.serveSkip))
 	if n.port != nil {
 		n.startMembership()
 	} else {
@@ -210,6 +223,7 @@ func (n *Node) syncDataDir() error {
 	return errors.Join(disk.SyncDir(groups), disk.SyncDir(n.cfg.Dir))
 }
 
+// dial connects to another node of a fixed list of voters.
 func (n *Node) dial(ctx context.Context, id string) (net.Conn, error) {
 	if n.cfg.Resolve == nil {
 		return nil, peer.ErrNoPort
@@ -230,8 +244,9 @@ func (n *Node) Group(no int) *Group { return n.groups[no] }
 // Groups returns the number of groups, including the directory.
 func (n *Node) Groups() int { return len(n.groups) }
 
-// Ready returns nil when every group has either applied what was committed at the node's start or halted at a panic, and no other
-// cluster takes precedence over this one: see bootstrap.Rival. Personal data that was erased before the start must be purged too.
+// Ready returns nil when the node may serve requests. That takes three things: every group has applied what was committed at the
+// node's start, or has halted at a panic; no other cluster for the same seats takes precedence over this one; and personal data
+// that was erased before the start has been purged from the node's files.
 func (n *Node) Ready() error {
 	if err := n.CaughtUp(); err != nil {
 		return err

@@ -29,6 +29,7 @@ const (
 // recovery lets a shard group's replica survive a panic. It records the panic on disk, rebuilds the state when an operator skips
 // the command, and meanwhile looks for a healthy replica that could lead. It implements machine.Recovery.
 type recovery struct {
+	// Unapplied records on disk which entries this replica has certainly never applied. Only a command in such an entry may be skipped.
 	*store.Unapplied
 	g     *Group
 	dir   string
@@ -39,10 +40,10 @@ type recovery struct {
 	happened atomic.Bool
 }
 
-// openRecovery sets g.recovery, and returns it for the FSM. It returns nil for the directory, without which the node cannot
-// serve any group.
+// openRecovery sets g.recovery, and returns it for the state machine. The directory (group 0) gets no recovery, because a node
+// cannot serve any group without its directory. openRecovery then returns nil.
 func (g *Group) openRecovery(dir string, snaps raft.SnapshotStore) (machine.Recovery, error) {
-	if g.no == 0 {
+	if g.no == directoryGroup {
 		return nil, nil
 	}
 	var end raft.Log
@@ -125,20 +126,22 @@ func (r *recovery) Rebuild(index uint64) (m machine.Machine, err error) {
 	return m, err
 }
 
-// rebuildOnce replays the log up to index, from the newest snapshot that has no skipped command, or else from its beginning.
+// rebuildOnce replays the log up to index into a new state machine. It tries the snapshots from the newest to the oldest as the
+// starting point, and finally the empty state. A snapshot is unusable if it already includes a skipped command, or if the entries
+// after it are gone.
 func (r *recovery) rebuildOnce(index uint64) (machine.Machine, error) {
 	snapshots, err := r.snaps.List() // the newest first
 	if err != nil {
 		return nil, err
 	}
 	var snapshotErrs error
-	for _, s := range append(snapshots, &raft.SnapshotMeta{}) { // the last one stands for the empty state
-		if s.Index >= index {
-			continue // raft is installing it
+	for _, snapshot := range append(snapshots, &raft.SnapshotMeta{}) { // the last one stands for the empty state
+		if snapshot.Index >= index {
+			continue // raft is installing this snapshot, which is beyond the target
 		}
 		m := r.NewMachine()
-		if err = r.load(s, m); err == nil {
-			_, err = machine.Replay(r.g.ctx, r.g.no, m, s.Index, index, r.g.sealedLog.Read)
+		if err = r.load(snapshot, m); err == nil {
+			_, err = machine.Replay(r.g.ctx, r.g.no, m, snapshot.Index, index, r.g.sealedLog.Read)
 			if !errors.Is(err, outcome.ErrDiverged) && !errors.Is(err, raft.ErrLogNotFound) {
 				return m, err
 			}
@@ -163,15 +166,16 @@ func (r *recovery) load(s *raft.SnapshotMeta, m machine.Machine) error {
 
 // supervise reacts to each panic and resumption of the replica, until the group closes.
 func (r *recovery) supervise() {
-	for g := r.g; ; {
+	g := r.g
+	for {
 		select {
 		case <-g.ctx.Done():
 			return
 		case <-r.wake:
 		}
 		if g.Panic() != nil && g.IsLeader() {
-			// The followers learn with the next entry that this one is committed. The sooner they panic too, the less likely a
-			// restart leaves one unable to tell whether it has applied the entry.
+			// Log a barrier, because the followers learn only with the next entry that the panicking entry is committed. The
+			// sooner they panic too, the less likely a restart leaves a follower unable to tell whether it has applied the entry.
 			g.raft.Barrier(proposeTimeout)
 		}
 		for !r.superviseOnce() {
@@ -199,20 +203,20 @@ func (r *recovery) superviseOnce() bool {
 	return g.awaitCommitted() == nil && g.Snapshot() == nil
 }
 
-// findSurvivor looks for replicas that have got past the panic, e.g. with a fixed binary. They rule out a skip, and one of them
-// should lead.
+// findSurvivor looks for replicas that have applied the entry of the panic, for example with a fixed binary. Such a survivor rules
+// out a skip, so it is recorded on disk as a witness. If this replica leads, it hands its leadership to a healthy survivor.
 func (r *recovery) findSurvivor(p *machine.Panic) {
 	g := r.g
 	replicas := g.servers()
-	for id, s := range g.askReplicas(g.ctx, replicas) {
-		survived := s != nil && s.FSM >= p.Index // FSM is the last entry that the replica has applied
+	for id, status := range g.askReplicas(g.ctx, replicas) {
+		survived := status != nil && status.FSM >= p.Index // FSM is the last entry that the replica has applied
 		if !survived || id == g.node.cfg.NodeID {
 			continue
 		}
 		if p.Index > 0 {
-			r.warnUnrecorded(r.Witness(id, s.FSM))
+			r.warnUnrecorded(r.Witness(id, status.FSM))
 		}
-		isHealthyVoter := s.Problem == "" && slices.Contains(replicas.voters, id)
+		isHealthyVoter := status.Problem == "" && slices.Contains(replicas.voters, id)
 		if isHealthyVoter && g.IsLeader() && g.Panic() == p {
 			if err := g.transfer(g.ctx, id); err != nil {
 				g.warn("the leadership of a halted group could not be transferred to a node that has not halted", err)

@@ -19,7 +19,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file pauses a group, here or on the node that leads it, so that a backup can freeze all groups at one moment.
+// This file pauses a group, here or on the node that leads it, so that a backup can freeze all groups at one moment. To freeze a
+// group is to capture its state at one log entry. Each pause has a lease, a time after which it ends by itself.
 
 // Pause is a period in which a group's leader proposes nothing, so the state does not change. Requests wait in the leader's queue,
 // up to its usual limit. Methods may be called from any goroutine.
@@ -90,12 +91,15 @@ func (p *Pause) Freeze(ctx context.Context) (*machine.Frozen, error) {
 	return frozen, nil
 }
 
-// proposeTick proposes an entry that changes nothing, bypassing the paused queue, and waits until it is applied
-// here.
+// proposeTick proposes an entry that changes nothing, and waits until it is applied here. The proposer is paused, so proposeTick
+// encodes the entry itself and hands it straight to raft.
 func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 	g := p.g
 	head := command.Head{Stamp: g.clock.Stamp(), Count: 1} // without a proposer: nobody waits for its result
-	data := command.End(command.AppendCommand(command.Begin(nil), &command.Envelope{Cmd: &shard.Tick{}}), head)
+	data := command.Begin(nil)
+	data = command.AppendCommand(data, &command.Envelope{Cmd: &shard.Tick{}})
+	data = command.End(data, head)
+
 	tick := future.Until(g.raft.Apply(data, proposeTimeout), g.abandon)
 	done := make(chan error, 1)
 	go func() { done <- tick.Error() }() // ends when the group stops, at the latest
@@ -122,10 +126,18 @@ func (p *Pause) proposeTick(ctx context.Context) (index uint64, err error) {
 // pauseCall is a request to a group's leader about a pause.
 type pauseCall struct {
 	Group int
-	Verb  string        // "pause", "mark" (commit a no-op entry), "held" (check that the pause lasts) or "resume"
+	Verb  string        // one of the verbs below
 	Lease time.Duration // for pause: when it ends by itself
 	Term  uint64        // for mark, held, resume: the term of the pause
 }
+
+// The verbs of a pauseCall, in the order in which a backup sends them.
+const (
+	verbPause  = "pause"  // begin a pause
+	verbMark   = "mark"   // commit a no-op entry, and return its index
+	verbHeld   = "held"   // check that the pause still lasts
+	verbResume = "resume" // end the pause
+)
 
 // pauseReply is the leader's response to a pauseCall.
 type pauseReply struct {
@@ -165,7 +177,7 @@ func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, erro
 	if err != nil {
 		return nil, err
 	}
-	if c.Verb == "pause" {
+	if c.Verb == verbPause {
 		p, err := g.Pause(ctx, min(c.Lease, backup.PauseLimit))
 		if err != nil {
 			return nil, err
@@ -181,13 +193,13 @@ func (n *Node) servePause(ctx context.Context, _ string, c pauseCall) (any, erro
 	}
 	r := pauseReply{Term: p.term}
 	switch c.Verb {
-	case "mark":
+	case verbMark:
 		r.Index, err = p.proposeTick(ctx)
-	case "held":
+	case verbHeld:
 		if p.g.Term() != p.term || !p.g.IsLeader() {
 			err = fmt.Errorf("group %d: %w", c.Group, outcome.ErrPauseEnded)
 		}
-	case "resume":
+	case verbResume:
 		p.Resume()
 	default:
 		err = fmt.Errorf("usher: unknown request about a pause: %q", c.Verb)
@@ -252,7 +264,7 @@ func (c *remoteGroup) ask(ctx context.Context, verb string, lease time.Duration)
 }
 
 func (c *remoteGroup) Pause(ctx context.Context, lease time.Duration) error {
-	r, err := c.ask(ctx, "pause", lease)
+	r, err := c.ask(ctx, verbPause, lease)
 	c.term = r.Term
 	return err
 }
@@ -268,7 +280,7 @@ func (c *remoteGroup) Open(ctx context.Context) (io.ReadCloser, machine.GroupMan
 }
 
 func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
-	r, err := c.ask(ctx, "mark", 0)
+	r, err := c.ask(ctx, verbMark, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -279,7 +291,7 @@ func (c *remoteGroup) freeze(ctx context.Context) (*machine.Frozen, error) {
 	if err != nil {
 		return nil, fmt.Errorf("group %d: %w", c.g.no, err)
 	}
-	if _, err := c.ask(ctx, "held", 0); err != nil {
+	if _, err := c.ask(ctx, verbHeld, 0); err != nil {
 		return nil, err
 	}
 	frozen.Group = c.g.no
@@ -296,7 +308,7 @@ func (c *remoteGroup) Resume() {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), resumeTimeout)
 	defer cancel()
-	if _, err := c.ask(ctx, "resume", 0); err != nil {
+	if _, err := c.ask(ctx, verbResume, 0); err != nil {
 		c.g.node.cfg.Logger.Debug("usher: a pause could not be ended: it ends by itself when its lease is over", "err", err)
 	}
 }

@@ -28,8 +28,8 @@ const (
 type planner struct {
 	*Node
 	lastResponse map[string]time.Time // when each node last responded
-	up           map[string]uptime
-	moveFailed   map[int]time.Time // by group: when its leadership could not be moved
+	up           map[string]uptime    // how long each node has been up without interruption
+	moveFailed   map[int]time.Time    // by group: when its leadership could not be moved
 }
 
 // plan is the job of the directory's leader. It asks all nodes for their status, and changes which nodes vote and lead, one move at
@@ -49,17 +49,17 @@ func (n *Node) plan(term *jobs.Runner) {
 type view struct {
 	members        []*directory.Member
 	voters         [][]string // the planned voters, by group
-	groups         int
+	groups         int        // the number of groups, including the directory
 	votersPerGroup int
-	version        uint32
-	events         int
+	version        uint32                 // the cluster version, which says which formats all nodes can read
+	events         int                    // the number of events; with none, moving leadership disturbs no sale
 	statuses       map[string]*NodeStatus // by id, of the nodes that responded
 }
 
 // viewCluster reads the members and the plan from the directory, and asks every member for its status.
 func (n *Node) viewCluster(ctx context.Context) (*view, error) {
 	v := &view{groups: n.Groups()}
-	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		v.members = d.Members()
 		v.voters = d.Membership().Voters
 		v.votersPerGroup = d.VotersWanted()
@@ -95,6 +95,12 @@ func reportedLeader(statuses map[string]*NodeStatus, g int) (id string, r *Statu
 	return id, r
 }
 
+// These are the modes of planner.spread, which transfers leadership.
+const (
+	onlyNecessaryMoves = false // relieve the nodes that are draining or short of disk space
+	alsoEvenOut        = true  // also give each node about the same number of groups
+)
+
 // planOnce is one round of the planner. It changes the voters of at most one group.
 func (p *planner) planOnce(ctx context.Context) error {
 	v, err := p.viewCluster(ctx)
@@ -109,10 +115,10 @@ func (p *planner) planOnce(ctx context.Context) error {
 			p.lastResponse[m.NodeID] = now
 		}
 	}
-	steady := p.mayBalance(v, now)
+	allNodesStable := p.mayBalance(v, now)
 
 	// First move leadership away from nodes that should not lead, and raise the cluster version if all nodes allow it.
-	if moved := p.spread(ctx, v, false); moved {
+	if moved := p.spread(ctx, v, onlyNecessaryMoves); moved {
 		return nil // v is out of date now
 	}
 	if err := p.raiseVersion(ctx, v); err != nil {
@@ -123,7 +129,8 @@ func (p *planner) planOnce(ctx context.Context) error {
 	if !v.settled() {
 		return nil
 	}
-	nodes := v.nodes(func(id string) bool { return now.Sub(p.lastResponse[id]) > p.replaceAfter() })
+	isDead := func(id string) bool { return now.Sub(p.lastResponse[id]) > p.replaceAfter() }
+	nodes := v.nodes(isDead)
 	groups := make([]directory.GroupVoters, len(v.voters))
 	for g := range groups {
 		groups[g] = directory.GroupVoters{Voters: v.voters[g], Selling: p.isSelling(g)}
@@ -132,8 +139,8 @@ func (p *planner) planOnce(ctx context.Context) error {
 
 	// If the voters are where they should be, balance the leadership.
 	if !ok {
-		if steady || v.events == 0 {
-			p.spread(ctx, v, true)
+		if allNodesStable || v.events == 0 {
+			p.spread(ctx, v, alsoEvenOut)
 		}
 		return p.endUrgency(ctx, v)
 	}
@@ -149,7 +156,8 @@ func (n *Node) replaceAfter() time.Duration {
 	return replaceAfter
 }
 
-// endUrgency clears the Urgent mark of an active node. It is called once no voters are left to move.
+// endUrgency clears the Urgent mark of an active node. With that mark, an operator has allowed the node's votes to move even in
+// groups that have an event on sale. endUrgency is called once no voters are left to move.
 func (n *Node) endUrgency(ctx context.Context, v *view) error {
 	for _, m := range v.members {
 		if m.Urgent && m.State == directory.MemberActive {
@@ -199,4 +207,10 @@ func (v *view) nodes(dead func(id string) bool) []directory.PlacedNode {
 		})
 	}
 	return out
+}
+
+// isSelling reports whether an event of the group is on sale. The node must belong to a cluster.
+func (n *Node) isSelling(group int) bool {
+	f := n.cfg.Cluster.Selling
+	return group > 0 && f != nil && f(group)
 }

@@ -37,10 +37,13 @@ func (n *Node) probe() {
 		if round < soonRounds {
 			interval = probeSoon
 		}
+
+		// Once the node has decided whether another cluster takes precedence, or a restore has replaced its cluster, nothing is urgent.
 		if n.otherClusters.allAsked.Load() || n.Replaced() != nil {
 			clock.Sleep(ctx, interval)
 			continue
 		}
+
 		// Until the first decision, wait only until the groups are ready, and not for the whole interval: clients may
 		// be waiting for this node.
 		end := time.Now().Add(interval)
@@ -49,7 +52,8 @@ func (n *Node) probe() {
 				break
 			}
 		}
-		n.checkOtherClusters(seen, false)
+		const wasReadyBeforeAsking = false
+		n.checkOtherClusters(seen, wasReadyBeforeAsking)
 	}
 }
 
@@ -61,7 +65,7 @@ func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	for _, addr := range n.cfg.Cluster.Join {
 		nodeAt[addr] = ""
 	}
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		for _, m := range d.Members() {
 			if m.State != directory.MemberRemoved && m.Addr != "" && m.NodeID != n.cfg.NodeID {
 				nodeAt[m.Addr] = m.NodeID
@@ -77,19 +81,19 @@ func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	var wg sync.WaitGroup
 	for addr, id := range nodeAt {
 		wg.Go(func() {
-			h, err := n.port.Ask(ctx, addr)
+			hello, err := n.port.Ask(ctx, addr)
 			if err != nil {
 				if id != "" {
 					n.port.ForgetAddr(id, addr)
 				}
 				return
 			}
-			if h.Cluster != n.cfg.Cluster.Joined.Cluster && !slices.Contains(n.cfg.Cluster.Join, addr) {
+			if hello.Cluster != n.cfg.Cluster.Joined.Cluster && !slices.Contains(n.cfg.Cluster.Join, addr) {
 				return // another cluster now uses an old address of one of our nodes: not a misconfiguration
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			seen = append(seen, bootstrap.Answer{Addr: addr, Hello: h})
+			seen = append(seen, bootstrap.Answer{Addr: addr, Hello: hello})
 		})
 	}
 	wg.Wait()
@@ -97,17 +101,18 @@ func (n *Node) probeOnce(ctx context.Context) (seen []bootstrap.Answer) {
 	return seen
 }
 
-// standing returns the facts from which nodes decide which of two clusters takes precedence: see bootstrap.Rival.
+// standing returns the facts from which nodes decide which of two clusters takes precedence: whether this node is suspended, the
+// cluster's history of restores (its lineage), whether it has data, its age, and whether it serves.
 func (n *Node) standing() bootstrap.Standing {
-	why := n.otherClusters.suspension.Load()
-	s := bootstrap.Standing{Suspended: why != nil, Lineage: n.Lineage()}
-	if why != nil && why.ReplacedBy != nil {
-		s.ReplacedBy = *why.ReplacedBy
+	suspension := n.otherClusters.suspension.Load()
+	s := bootstrap.Standing{Suspended: suspension != nil, Lineage: n.Lineage()}
+	if suspension != nil && suspension.ReplacedBy != nil {
+		s.ReplacedBy = *suspension.ReplacedBy
 	}
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		if !d.Empty() {
 			s.Data = bootstrap.DataThere
-		} else if n.Group(0).ready.Load() {
+		} else if n.Group(directoryGroup).ready.Load() {
 			s.Data = bootstrap.DataNone
 		}
 		if members := d.Members(); len(members) > 0 {
@@ -122,9 +127,11 @@ func (n *Node) standing() bootstrap.Standing {
 	return s
 }
 
-// checkOtherClusters decides by the rule of bootstrap.Rival whether this node has to be suspended. It does nothing until the groups
-// are ready. wasReady says that they were ready before the addresses were asked. Then a majority was present, and a node that did
-// not respond is really away. Without wasReady, the node is never suspended.
+// checkOtherClusters suspends this node if a cluster among the responses in seen takes precedence over its own, and may resume it
+// otherwise. It does nothing until the node's groups are ready.
+//
+// wasReady says that the groups were ready before the addresses were asked. Only then may the node be suspended: a majority was
+// present, so a node that did not respond is really away.
 func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	if n.groupsReady() != nil {
 		return
@@ -139,11 +146,11 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	// Find the strongest other cluster that takes precedence over this one.
 	var winner *bootstrap.Rival
 	var foreignNodes []string
-	for _, o := range all[1:] {
-		if !o.Suspended && o.Precedes(own) && (winner == nil || o.Precedes(winner)) {
-			winner = o
+	for _, other := range all[1:] {
+		if !other.Suspended && other.Precedes(own) && (winner == nil || other.Precedes(winner)) {
+			winner = other
 		}
-		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", o.Nodes[0], o.Cluster))
+		foreignNodes = append(foreignNodes, fmt.Sprintf("%s is in cluster %s", other.Nodes[0], other.Cluster))
 	}
 
 	// Suspend this node if there is such a cluster. Otherwise it may resume.

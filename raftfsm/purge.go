@@ -23,6 +23,10 @@ import (
 // This file purges erased personal data from a node's files: older log entries, snapshots and archived events still have it. Each
 // node purges its own files, and reports that to the directory. There are two causes. An erasure (of a person or an event) concerns
 // all groups, because a log also has the claims that lost. A removal (of details from one booking) concerns only its group.
+//
+// A purge takes a snapshot, which lacks the erased data, and then deletes the older entries and snapshots. Finished erasures have
+// rising sequence numbers, and each group counts its removals, so two numbers say how far a group is purged. The directory is
+// group 0, which holds the cluster's metadata.
 
 const (
 	// EraseWithin is the default of Config.EraseWithin.
@@ -43,15 +47,15 @@ const (
 
 // purger is a node's job that purges its files.
 type purger struct {
-	node    *Node
-	jobs    *jobs.Runner          // nil until start
-	started atomic.Bool           // set once nothing is left that was erased before the node started
-	failure atomic.Pointer[error] // the result of the last round; points to nil after a success
+	node          *Node
+	jobs          *jobs.Runner          // nil until start
+	startupPurged atomic.Bool           // set once nothing is left that was erased before the node started
+	failure       atomic.Pointer[error] // the result of the last round; points to nil after a success
 
 	// The other fields belong to the job.
-	purged   []directory.Purged // by group; nil until the groups are ready
-	removed  int64              // when the oldest removal that is not purged was first seen, unix ms; 0: there is none
-	failedAt time.Time
+	purged        []directory.Purged // by group; nil until the groups are ready
+	removalSeenAt int64              // when the oldest removal that is not purged was first seen, in unix ms; 0 if there is none
+	failedAt      time.Time          // when a round last failed, for the backoff
 }
 
 // start starts the job, once the node's groups are open.
@@ -82,7 +86,7 @@ type backlog struct {
 func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	n := p.node
 	var erasures []*directory.Erasure
-	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		b.reported = d.PurgedBy(n.cfg.NodeID)
 		b.erasures = d.FinishedErasures()
 		erasures = d.Erasures()
@@ -94,7 +98,7 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 	}
 
 	// Find the groups that are behind, and the erasure up to which all of them are purged.
-	oldest := b.erasures
+	purgedUpTo := b.erasures
 	for no, g := range n.groups {
 		removals, err := g.removals()
 		hasNewRemovals := removals > purged[no].Removals
@@ -102,14 +106,17 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 		if err == nil && (hasNewRemovals || hasNewErasures) {
 			b.groups = append(b.groups, g)
 			b.removals = b.removals || hasNewRemovals
-			oldest = min(oldest, purged[no].Erasures)
+			purgedUpTo = min(purgedUpTo, purged[no].Erasures)
 		}
 	}
 
-	// Find the earliest due time among the erasures after that one.
-	for i := 0; oldest < b.erasures && i < len(erasures); i++ {
-		if e := erasures[i]; e.Sequence > oldest && (b.due == 0 || e.PurgeAt() < b.due) {
-			b.due = e.PurgeAt()
+	// Find the earliest due time among the erasures that some group has not purged.
+	if purgedUpTo < b.erasures {
+		for _, e := range erasures {
+			isUnpurged := e.Sequence > purgedUpTo
+			if isUnpurged && (b.due == 0 || e.PurgeAt() < b.due) {
+				b.due = e.PurgeAt()
+			}
 		}
 	}
 	return b, nil
@@ -117,7 +124,7 @@ func (p *purger) backlog(purged []directory.Purged) (b backlog, err error) {
 
 // removals returns the shard group's count of removals of personal data from bookings. It returns 0 for the directory.
 func (g *Group) removals() (count uint64, err error) {
-	if g.no == 0 {
+	if g.no == directoryGroup {
 		return 0, g.fsm.HaltedErr()
 	}
 	err = g.View(func(s *shard.State) { count = s.Removals() })
@@ -126,11 +133,11 @@ func (g *Group) removals() (count uint64, err error) {
 
 // ready returns an ErrStarting until the node has purged what was erased before it started. The groups must be ready.
 func (p *purger) ready() error {
-	if p.started.Load() {
+	if p.startupPurged.Load() {
 		return nil
 	}
 	if b, err := p.backlog(nil); err != nil || len(b.groups) == 0 {
-		p.started.Store(true)
+		p.startupPurged.Store(true)
 		return nil
 	}
 	if err := p.failure.Load(); err != nil && *err != nil {
@@ -163,12 +170,12 @@ func (p *purger) poll() time.Duration {
 		p.failure.Store(new(err))
 	}
 	if err == nil {
-		p.started.Store(true)
+		p.startupPurged.Store(true)
 	}
 
 	// Tell the directory what has been purged.
 	if !slices.Equal(p.purged, b.reported) {
-		err = errors.Join(err, n.Group(0).commit(&directory.NotePurged{NodeID: n.cfg.NodeID, Groups: slices.Clone(p.purged)}))
+		err = errors.Join(err, n.Group(directoryGroup).commit(&directory.NotePurged{NodeID: n.cfg.NodeID, Groups: slices.Clone(p.purged)}))
 	}
 	if err != nil && n.life.Err() == nil {
 		p.failedAt = time.Now()
@@ -179,16 +186,16 @@ func (p *purger) poll() time.Duration {
 
 // isDue reports whether to purge now. It waits for half of the deadline, so that one purge covers many erasures.
 func (p *purger) isDue(b *backlog) bool {
-	now := p.node.Group(0).Now()
+	now := p.node.Group(directoryGroup).Now()
 	if !b.removals {
-		p.removed = 0
-	} else if p.removed == 0 {
-		p.removed = now
+		p.removalSeenAt = 0
+	} else if p.removalSeenAt == 0 {
+		p.removalSeenAt = now
 	}
 
 	erasureDue := b.due != 0 && now >= b.due
-	removalDue := p.removed != 0 && now >= p.removed+p.node.cfg.EraseWithin.Milliseconds()/2
-	return len(b.groups) > 0 && (!p.started.Load() || erasureDue || removalDue)
+	removalDue := p.removalSeenAt != 0 && now >= p.removalSeenAt+p.node.cfg.EraseWithin.Milliseconds()/2
+	return len(b.groups) > 0 && (!p.startupPurged.Load() || erasureDue || removalDue)
 }
 
 // purge purges the groups of a backlog, one at a time, so that sales compete with at most one snapshot.
@@ -198,7 +205,7 @@ func (p *purger) purge(b *backlog) (errs error) {
 	for _, g := range b.groups {
 		c, err := g.beginPurge()
 		if err != nil && g.leaderPanic(p.node.life) != nil {
-			continue // as for a halted replica: the node must be ready without this group
+			continue // the group's leader has halted, so the group cannot be purged, and the node must become ready without it
 		}
 		if err != nil {
 			errs = errors.Join(errs, fmt.Errorf("group %d: %w", g.no, err))
@@ -219,7 +226,7 @@ func (p *purger) purge(b *backlog) (errs error) {
 		p.purged[c.g.no] = directory.Purged{Erasures: b.erasures, Removals: c.removals}
 	}
 	if errs == nil {
-		p.removed = 0
+		p.removalSeenAt = 0
 	}
 	return errs
 }
@@ -233,7 +240,7 @@ func (p *purger) awaitReaders() bool {
 	}
 	if flush := n.flushBackup.Load(); flush != nil {
 		wait := min(backupWait, n.cfg.EraseWithin/8)
-		if !p.started.Load() {
+		if !p.startupPurged.Load() {
 			wait = backupWaitAtStart
 		}
 		ctx, cancel := context.WithTimeout(n.life, wait)
@@ -246,9 +253,9 @@ func (p *purger) awaitReaders() bool {
 // logCut is a purge of one replica that has taken its snapshot.
 type logCut struct {
 	g        *Group
-	removals uint64
-	index    uint64 // no later entry, and no state from this one on, has the erased data
-	boundary uint64 // the log is deleted up to this entry
+	removals uint64 // the group's count of removals that this purge covers
+	index    uint64 // the erased data is in no entry after this index, and in no state from this index on
+	boundary uint64 // the last entry that is deleted, at the end of a log file
 }
 
 // beginPurge ends the log's present file, and takes a snapshot.
@@ -267,11 +274,12 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	if err != nil {
 		return c, err
 	}
-	c.index, err = g.snapshotFiles().Newest()
-	if err != nil { // Applied may not know yet of a snapshot that was installed
+	c.index, err = g.snapshotFiles().Newest() // Applied may not know yet of a snapshot that was installed
+	if err != nil {
 		return c, err
 	}
 	c.index = max(c.index, g.Applied())
+
 	// Commit no-op entries until the log's present file has ended, and purgeTrailing entries follow it.
 	boundaryKnown := false
 	for entriesAfter := 0; entriesAfter < purgeTrailing; {
@@ -339,8 +347,8 @@ func (n *Node) erasureWarning() (text string) {
 	if err := n.purger.failure.Load(); err != nil && *err != nil {
 		text = fmt.Sprintf("erased personal data cannot be purged from the data directory: %v", *err)
 	}
-	now := n.Group(0).Now()
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // a halted directory has a warning of its own
+	now := n.Group(directoryGroup).Now()
+	_ = n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted directory has a warning of its own
 		all := d.Erasures()
 		open := d.OpenErasures()
 		checked := false // whether the newest overdue erasure has been checked; nodes purge in order, so one tells enough

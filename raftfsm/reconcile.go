@@ -23,12 +23,14 @@ const (
 	// caughtUpWithin is how many entries a node may be behind and still become a voter. The group may have to wait
 	// for a voter to catch up.
 	caughtUpWithin = 64
+	// anyConfiguration is the prevIndex with which raft applies a change whatever the present configuration is.
+	anyConfiguration = 0
 )
 
 // reconcileGroups changes the groups that this node leads into what the directory wants, one step at a time.
 func (n *Node) reconcileGroups() {
 	ctx := n.life
-	confirmed := make([]uint64, len(n.groups)) // by group: the last term as leader for which the directory was brought up to date
+	confirmed := make([]uint64, len(n.groups)) // by group, the last term of leadership in which this node refreshed its directory
 	for clock.Sleep(ctx, reconcileEvery) {
 		n.confirmDirectory(ctx, confirmed)
 		want := n.wanted()
@@ -39,6 +41,8 @@ func (n *Node) reconcileGroups() {
 			if ctx.Err() != nil {
 				return
 			}
+
+			// Only a leader that has refreshed its directory in this term may change the group.
 			if !g.IsLeader() || !g.hasStarted() || confirmed[g.no] != g.Term() {
 				g.settled.Store(false)
 				continue
@@ -78,8 +82,8 @@ func (n *Node) confirmDirectory(ctx context.Context, confirmed []uint64) {
 // wanted is the directory's plan for all groups.
 type wanted struct {
 	members map[string]*directory.Member
-	order   []string // ids, in the order in which the nodes joined
-	voters  [][]string
+	order   []string               // ids, in the order in which the nodes joined
+	voters  [][]string             // the planned voters, by group
 	asked   map[string]askedStatus // each node's status, asked once a round, so that a silent node costs only one timeout
 }
 
@@ -91,7 +95,7 @@ type askedStatus struct {
 // wanted reads the plan from this replica of the directory. It returns nil if the directory has halted or has no members.
 func (n *Node) wanted() *wanted {
 	w := &wanted{members: map[string]*directory.Member{}, asked: map[string]askedStatus{}}
-	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		for _, m := range d.Members() {
 			w.members[m.NodeID] = m
 			w.order = append(w.order, m.NodeID)
@@ -113,11 +117,11 @@ func (s servers) all() []string { return slices.Concat(s.voters, s.others) }
 
 // servers returns the latest configuration in this replica's log. Raft has it in memory, so reading it cannot fail.
 func (g *Group) servers() (s servers) {
-	for _, one := range g.raft.GetConfiguration().Configuration().Servers {
-		if one.Suffrage == raft.Voter {
-			s.voters = append(s.voters, string(one.ID))
+	for _, server := range g.raft.GetConfiguration().Configuration().Servers {
+		if server.Suffrage == raft.Voter {
+			s.voters = append(s.voters, string(server.ID))
 		} else {
-			s.others = append(s.others, string(one.ID))
+			s.others = append(s.others, string(server.ID))
 		}
 	}
 	return s
@@ -129,30 +133,30 @@ func (g *Group) voterIDs() []string { return g.servers().voters }
 // do. The order of the steps never weakens the group: add missing nodes as non-voters; promote wanted voters that
 // have caught up; remove nodes that are no longer in the directory; once all wanted voters vote, demote the
 // others. A leader that is to be removed or demoted first hands over its leadership.
-func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
+func (g *Group) reconcile(ctx context.Context, plan *wanted) (string, error) {
 	have := g.servers()
-	want := w.voters[g.no]
+	want := plan.voters[g.no]
 	all := have.all()
 
 	// Give every member a replica.
-	for _, id := range w.order {
-		if w.members[id].State != directory.MemberRemoved && !slices.Contains(all, id) {
-			change := g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), 0, changeTimeout)
+	for _, id := range plan.order {
+		if plan.members[id].State != directory.MemberRemoved && !slices.Contains(all, id) {
+			change := g.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(id), anyConfiguration, changeTimeout)
 			return "node " + id + " gets a replica, without a vote", g.awaitChange(change, "adding "+id)
 		}
 	}
 
 	// Promote a wanted voter that has caught up.
-	next, waitReason, voterMissing := g.nextToPromote(ctx, w, &have)
+	next, waitReason, voterMissing := g.nextToPromote(ctx, plan, &have)
 	if next != "" {
-		change := g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), 0, changeTimeout)
+		change := g.raft.AddVoter(raft.ServerID(next), raft.ServerAddress(next), anyConfiguration, changeTimeout)
 		return "node " + next + " has caught up and gets a vote", g.awaitChange(change, "giving a vote to "+next)
 	}
 
 	// Remove a node that has left the cluster.
 	for _, id := range all {
-		if m := w.members[id]; m == nil || m.State == directory.MemberRemoved {
-			return g.removeServer(ctx, w, id)
+		if m := plan.members[id]; m == nil || m.State == directory.MemberRemoved {
+			return g.removeServer(ctx, plan, id)
 		}
 	}
 
@@ -162,7 +166,7 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 	}
 	for _, id := range have.voters {
 		if !slices.Contains(want, id) {
-			return g.demote(ctx, w, id)
+			return g.demote(ctx, plan, id)
 		}
 	}
 	return "", nil
@@ -171,13 +175,13 @@ func (g *Group) reconcile(ctx context.Context, w *wanted) (string, error) {
 // nextToPromote returns the next wanted voter that has caught up but has no vote yet. voterMissing is true if any wanted voter has
 // no vote. waitReason describes one that is reachable and is still catching up. For unreachable nodes it is empty: the planner
 // replaces them.
-func (g *Group) nextToPromote(ctx context.Context, w *wanted, have *servers) (next, waitReason string, voterMissing bool) {
-	for _, id := range w.voters[g.no] {
+func (g *Group) nextToPromote(ctx context.Context, plan *wanted, have *servers) (next, waitReason string, voterMissing bool) {
+	for _, id := range plan.voters[g.no] {
 		if slices.Contains(have.voters, id) {
 			continue
 		}
 		voterMissing = true
-		follows, reachable := g.hasCaughtUp(ctx, w, id)
+		follows, reachable := g.hasCaughtUp(ctx, plan, id)
 		if follows && slices.Contains(have.others, id) {
 			return id, "", true
 		}
@@ -196,28 +200,28 @@ func (g *Group) awaitChange(f raft.IndexFuture, what string) error {
 }
 
 // demote takes a node's vote, and describes the step. If the node is this leader, it transfers its leadership instead.
-func (g *Group) demote(ctx context.Context, w *wanted, id string) (string, error) {
+func (g *Group) demote(ctx context.Context, plan *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
-		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, w))
+		return "node " + id + " transfers its leadership, because it will lose its vote", g.transfer(ctx, g.nextLeader(ctx, plan))
 	}
-	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), 0, changeTimeout), "taking the vote of "+id)
+	return "node " + id + " loses its vote", g.awaitChange(g.raft.DemoteVoter(raft.ServerID(id), anyConfiguration, changeTimeout), "taking the vote of "+id)
 }
 
 // removeServer removes a node's replica, and describes the step. If the node is this leader, it transfers its leadership instead.
-func (g *Group) removeServer(ctx context.Context, w *wanted, id string) (string, error) {
+func (g *Group) removeServer(ctx context.Context, plan *wanted, id string) (string, error) {
 	if id == g.node.cfg.NodeID {
-		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, w))
+		return "node " + id + " transfers its leadership, because it was removed", g.transfer(ctx, g.nextLeader(ctx, plan))
 	}
-	return "node " + id + " is removed", g.awaitChange(g.raft.RemoveServer(raft.ServerID(id), 0, changeTimeout), "removing "+id)
+	return "node " + id + " is removed", g.awaitChange(g.raft.RemoveServer(raft.ServerID(id), anyConfiguration, changeTimeout), "removing "+id)
 }
 
 // nextLeader returns the first wanted voter, other than this node, that has caught up; "" if there is none.
-func (g *Group) nextLeader(ctx context.Context, w *wanted) string {
-	for _, id := range w.voters[g.no] {
+func (g *Group) nextLeader(ctx context.Context, plan *wanted) string {
+	for _, id := range plan.voters[g.no] {
 		if id == g.node.cfg.NodeID {
 			continue
 		}
-		if follows, _ := g.hasCaughtUp(ctx, w, id); follows {
+		if follows, _ := g.hasCaughtUp(ctx, plan, id); follows {
 			return id
 		}
 	}
@@ -226,11 +230,11 @@ func (g *Group) nextLeader(ctx context.Context, w *wanted) string {
 
 // hasCaughtUp reports whether a node follows this leader and has nearly all committed entries, and whether it is
 // reachable.
-func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows, reachable bool) {
-	asked, ok := w.asked[id]
+func (g *Group) hasCaughtUp(ctx context.Context, plan *wanted, id string) (follows, reachable bool) {
+	asked, ok := plan.asked[id]
 	if !ok {
 		asked.status, asked.err = g.node.statusOf(ctx, id)
-		w.asked[id] = asked
+		plan.asked[id] = asked
 	}
 	if asked.err != nil || g.no >= len(asked.status.Groups) {
 		return false, asked.err == nil
@@ -242,22 +246,4 @@ func (g *Group) hasCaughtUp(ctx context.Context, w *wanted, id string) (follows,
 func (s *Status) follows(leader string, commit uint64) bool {
 	votes := s.Problem == "" || s.Panic != nil // a panic leaves the log intact
 	return s.Leader == leader && votes && s.Applied+caughtUpWithin >= commit
-}
-
-func (n *Node) isSelling(group int) bool {
-	f := n.cfg.Cluster.Selling
-	return group > 0 && f != nil && f(group)
-}
-
-// statusTimeout limits one request for a node's status.
-const statusTimeout = 2 * time.Second
-
-func (n *Node) statusOf(ctx context.Context, id string) (s NodeStatus, err error) {
-	if id == n.cfg.NodeID {
-		return n.Status(), nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-	err = n.ask(ctx, id, callStatus, nil, &s)
-	return s, err
 }

@@ -26,7 +26,7 @@ func (n *Node) stopRemoved() {
 // unlistedPeers returns the nodes that may know of this node's removal, although its replica of the directory does not list them.
 // A restarted replica applies its log only once a leader has contacted it, and no leader contacts a removed node.
 func (n *Node) unlistedPeers() []string {
-	if n.Group(0).Leader() != "" {
+	if n.Group(directoryGroup).Leader() != "" {
 		return nil
 	}
 	ids := slices.Collect(maps.Keys(n.port.LastAddrs()))

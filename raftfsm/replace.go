@@ -35,7 +35,7 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 	var lost []string
 	var newID string
 	var version uint32
-	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		version = d.ClusterVersion()
 		lost = d.JoinedAs(m.NodeID)
 		newID = d.Replacement(&m)
@@ -58,8 +58,9 @@ func (n *Node) replaceLost(ctx context.Context, m directory.Member) (string, err
 	} else if id != "" {
 		return "", fmt.Errorf("%w: node %q "+bootstrap.StillAnswers+", so it cannot be replaced: is another process or machine running under its id?", directory.ErrNodeWiped, id)
 	}
+	const urgent, force = true, true // the member is gone, so it cannot be drained first
 	for _, id := range lost {
-		if err := n.SetNode(ctx, id, directory.MemberRemoved, true, true); err != nil {
+		if err := n.SetNode(ctx, id, directory.MemberRemoved, urgent, force); err != nil {
 			return "", err
 		}
 		n.cfg.Logger.Warn("usher: a node has lost its data: its old id is removed permanently, and it joins under a new one", "removed", id, "joins_as", newID)
@@ -73,7 +74,7 @@ func (n *Node) waitUntilSilent(ctx context.Context, ids []string) (string, error
 	begun := time.Now()
 	for silentSince := begun; len(ids) > 0 && time.Since(silentSince) < lostAfter; {
 		var members []*directory.Member
-		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { members = d.Members() }); err != nil {
+		if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { members = d.Members() }); err != nil {
 			return "", err // this node has halted, so the joining node must ask another
 		}
 		if at := slices.IndexFunc(ids, func(id string) bool { return n.isAlive(ctx, id, members) }); at >= 0 {

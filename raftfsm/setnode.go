@@ -13,9 +13,9 @@ import (
 // This file drains, reactivates and removes nodes at an operator's request. To drain a node is to move its votes and leaderships
 // to other nodes. The request is only recorded in the directory (group 0); the planner then makes the moves.
 
-// SetNode changes the state of a node in the cluster. It may be called on any node. Removing a node is final.
-// Without force, a node is removed only after it was drained and votes in no group, and only if enough nodes are
-// left to vote. With urgent, groups that are selling are moved too.
+// SetNode changes the state of a node in the cluster. It may be called on any node. Removing a node is final. Without force,
+// SetNode first drains the node and waits until it votes in no group, and refuses if too few nodes would be left to vote. With
+// urgent, votes move even in groups that have an event on sale.
 func (n *Node) SetNode(ctx context.Context, id string, state directory.MemberState, urgent, force bool) error {
 	if n.cfg.Cluster == nil {
 		return errors.New("usher: this node is not in a cluster whose nodes can be changed")
@@ -46,7 +46,7 @@ func (n *Node) checkVotersWithout(id string, needsReplacement bool) error {
 	eligible := 0
 	wanted := 0
 	votes := false
-	err := n.Group(0).ViewDirectory(func(d *directory.Directory) {
+	err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		wanted = d.VotersWanted()
 		for _, v := range d.Membership().Voters {
 			votes = votes || slices.Contains(v, id)
@@ -73,6 +73,8 @@ func (n *Node) waitDrained(ctx context.Context, id string) error {
 		if err != nil {
 			return err
 		}
+
+		// Find the groups that still need the node. A group without a leader reports no voters, so it counts too.
 		var votesIn, selling []int
 		for _, g := range v.Groups {
 			if slices.Contains(g.Voters, id) || slices.Contains(g.Wanted, id) || g.Leader == "" {

@@ -40,25 +40,27 @@ func (g *Group) followCauses() {
 	}
 }
 
-// noteInstall is called before a leader's snapshot is installed. Its state becomes visible before Applied rises, so the vector
-// clock must learn of it now. Raft may also keep the replica's old entries below the snapshot, even ones that the leader had
-// overwritten.
+// noteInstall is called before a leader's snapshot is installed. The snapshot's state becomes visible before Applied rises, so the
+// vector clock must learn of the snapshot now. noteInstall also records where the snapshot ends, so that ReadEntry hides the
+// entries below it: Raft may keep the replica's old entries there, even entries that the leader had overwritten.
 func (g *Group) noteInstall(req *raft.InstallSnapshotRequest) {
 	g.node.cfg.Causes.Learn(g.no, command.Position{Index: req.LastLogIndex, Term: req.Term})
 	g.installedUpTo.Store(max(g.installedUpTo.Load(), req.LastLogIndex))
 }
 
-// followInstall raises Applied to an installed snapshot. In a quiet group no later entry would, and a backup could not begin there.
+// followInstall raises Applied to the end of an installed snapshot. In a quiet group no later entry would raise it, and a backup
+// could not begin at that snapshot.
 func (g *Group) followInstall() {
 	if g.installedUpTo.Load() > g.Applied() && !g.Halted() {
 		g.appliedBySnapshot()
 	}
 }
 
-// enableCauses starts writing vector clocks once the directory shows that all nodes can read them.
+// enableCauses starts writing vector clocks once the cluster version in the directory (group 0) shows that all nodes can read
+// them. It does nothing in other groups.
 func (g *Group) enableCauses() {
 	causes := g.node.cfg.Causes
-	if g.no != 0 || causes.Enabled() {
+	if g.no != directoryGroup || causes.Enabled() {
 		return
 	}
 	_ = g.ViewDirectory(func(d *directory.Directory) { // an error: the node stops
@@ -68,14 +70,15 @@ func (g *Group) enableCauses() {
 	})
 }
 
-// mayForward reports whether the node knows if its commands need a vector clock. A new node hears from a leader before it has any
-// data, and a command without a vector clock would leave a gap in the backup.
+// mayForward reports whether the node may forward commands to a leader. It may once it knows whether commands must carry a vector
+// clock. A new node hears from a leader before it has the directory, which holds that fact, and a command without a vector clock
+// would leave a gap in the backup.
 func (n *Node) mayForward() bool {
 	if n.cfg.Causes.Enabled() {
 		return true
 	}
-	knowsVersion := n.Group(0).ready.Load()
-	n.Group(0).enableCauses()
+	knowsVersion := n.Group(directoryGroup).ready.Load()
+	n.Group(directoryGroup).enableCauses()
 	return knowsVersion || n.cfg.Causes.Enabled()
 }
 
@@ -135,7 +138,7 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 	// Wait until all nodes can read vector clocks. A new cluster takes a moment to raise its version.
 	for !n.Causes().Enabled() {
 		hasOldNode := false
-		err := n.Group(0).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) })
+		err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { hasOldNode = slices.ContainsFunc(d.Members(), isOld) })
 		if err != nil || hasOldNode {
 			return id, cmp.Or(err, ErrOldCluster)
 		}
@@ -146,7 +149,7 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 
 	// Read the ID. If there is none, propose one, and read again until this replica has applied it.
 	for proposed := false; ; proposed = true {
-		if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { id = d.BackupID() }); err != nil || !id.IsZero() {
+		if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { id = d.BackupID() }); err != nil || !id.IsZero() {
 			return id, err
 		}
 		if !proposed {
@@ -164,24 +167,12 @@ func (n *Node) BackupID(ctx context.Context) (id directory.ID128, err error) {
 // BeforePurge sets the function that waits until the backup has all committed entries. A purge calls it before it cuts the logs.
 func (n *Node) BeforePurge(flush func(context.Context) error) { n.flushBackup.Store(&flush) }
 
-// MemberIDs returns the ids of the cluster's nodes; none for a node without a cluster.
-func (n *Node) MemberIDs() (ids []string) {
-	_ = n.Group(0).ViewDirectory(func(d *directory.Directory) { // an error: the node stops
-		for _, m := range d.Members() {
-			if m.State != directory.MemberRemoved {
-				ids = append(ids, m.NodeID)
-			}
-		}
-	})
-	return ids
-}
-
 // backupCall is the body of callBackup. Older releases ignore it.
 type backupCall struct{ Probe bool }
 
 // AnswerBackupProgress sets the handler for AskBackupProgress calls of other nodes. Call it once.
 func (n *Node) AnswerBackupProgress(progress func(ctx context.Context, probe bool) any) {
-	n.calls.Handle(callBackup, false, jsonHandler(func(ctx context.Context, _ string, q backupCall) (any, error) { return progress(ctx, q.Probe), nil }))
+	n.calls.Handle(callBackup, membersOnly, jsonHandler(func(ctx context.Context, _ string, q backupCall) (any, error) { return progress(ctx, q.Probe), nil }))
 }
 
 // AskBackupProgress asks another node how far the backup is, and with probe whether it can write to the store. A node without a

@@ -18,7 +18,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file lets an operator skip the command at which a group has panicked (panic.go).
+// This file lets an operator skip the command at which a group's state machine has panicked. A panic halts the state machine of
+// each replica, while Raft keeps running. A skip is a log entry that names the command. It is allowed only if no replica has ever
+// applied that command, because replicas would otherwise differ.
 
 // SkipRequest names the command at which a group has halted.
 type SkipRequest struct {
@@ -77,9 +79,9 @@ func refuseSkip(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", outcome.ErrSkipRefused, fmt.Sprintf(format, args...))
 }
 
-// skip logs a skip on the group's leader, after all replicas have agreed to it. Only a leader acknowledges commands, and this one
-// does not while it is halted. So what it finds about the replicas stays true until its term ends, and the skip is void in any
-// other term.
+// skip logs a skip on the group's leader, after all replicas have agreed to it. Their agreement stays valid for the leader's term:
+// only a leader acknowledges commands, and a halted leader acknowledges none. The skip entry therefore records the term, and has
+// no effect in any other.
 func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	g.skipping.Lock()
 	defer g.skipping.Unlock()
@@ -91,8 +93,8 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	if err := g.checkSkip(ctx, r); err != nil {
 		return nil, err
 	}
-	p := g.Panic()
-	if p == nil { // a later leader has resumed the group
+	halt := g.Panic()
+	if halt == nil { // a later leader has resumed the group
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	}
 
@@ -105,12 +107,12 @@ func (g *Group) skip(ctx context.Context, r SkipRequest) (*Skipped, error) {
 	err, _ := entry.Response().(error)
 	next, panicked := err.(*machine.Panic)
 	switch {
-	case next == p: // the skip is void: this replica has lost its leadership since the barrier, and regained it
+	case next == halt: // the skip is void: this replica has lost its leadership since the barrier, and regained it
 		return nil, &outcome.Error{Outcome: outcome.NotApplied, Err: outcome.ErrNotLeader}
 	case err != nil && !panicked:
 		return nil, &outcome.Error{Outcome: outcome.Applied, Err: err}
 	}
-	return &Skipped{Panic: *p, Next: next}, nil
+	return &Skipped{Panic: *halt, Next: next}, nil
 }
 
 // await waits for a future of raft, and translates its error. It gives up when ctx ends or the group closes.
@@ -136,16 +138,16 @@ func (g *Group) await(ctx context.Context, f raft.Future) error {
 func (g *Group) checkSkip(ctx context.Context, r SkipRequest) error {
 	replicas := g.askReplicas(ctx, g.servers())
 	var objections []string
-	halted := false
+	mayHaveHalted := false
 	for _, id := range slices.Sorted(maps.Keys(replicas)) {
-		s := replicas[id]
-		if why := r.objection(s); why != "" {
+		status := replicas[id]
+		if why := r.objection(status); why != "" {
 			objections = append(objections, "node "+id+" "+why)
 		}
-		halted = halted || s == nil || s.Panic != nil
+		mayHaveHalted = mayHaveHalted || status == nil || status.Panic != nil
 	}
 	switch {
-	case !halted:
+	case !mayHaveHalted:
 		return refuseSkip("group %d has not panicked, or has resumed", g.no)
 	case len(objections) > 0:
 		return refuseSkip("%s", strings.Join(objections, "; "))

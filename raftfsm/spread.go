@@ -12,7 +12,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file rebalances leadership at an operator's request. balance.go does so automatically.
+// This file rebalances the leadership of the Raft groups at an operator's request. balance.go does so automatically. A view is a
+// fresh picture of the cluster: its members, and the status that each reports. A group is selling while one of its events is on
+// sale.
 
 // LeadSpread is the result of SpreadLeads.
 type LeadSpread struct {
@@ -53,6 +55,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 	out := &LeadSpread{Moved: []LeadMove{}, NotMoved: []LeadMove{}}
 	tries := map[int]int{} // failed transfers, by group
 	lastMovedAt := time.Now()
+	const duringSales = true
 	for {
 		// Choose the next move from a fresh view of the cluster.
 		v, err := n.viewCluster(ctx)
@@ -65,7 +68,7 @@ func (n *Node) SpreadLeads(ctx context.Context) (*LeadSpread, error) {
 				leads[g].Able = nil // without candidates, NextLead leaves the group alone
 			}
 		}
-		g, to, ok := directory.NextLead(v.zones(), leads, true)
+		g, to, ok := directory.NextLead(v.zones(), leads, duringSales)
 
 		// With no move left, finish, unless a node is likely to be able to lead in a moment.
 		if !ok {

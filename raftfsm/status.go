@@ -168,6 +168,20 @@ func (g *Group) Status() Status {
 	return s
 }
 
+// statusTimeout limits one request for a node's status.
+const statusTimeout = 2 * time.Second
+
+// statusOf returns the status of a node, which may be this one.
+func (n *Node) statusOf(ctx context.Context, id string) (s NodeStatus, err error) {
+	if id == n.cfg.NodeID {
+		return n.Status(), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
+	defer cancel()
+	err = n.ask(ctx, id, callStatus, nil, &s)
+	return s, err
+}
+
 func (n *Node) serveStatus(context.Context, string, []byte) ([]byte, error) {
 	return json.Marshal(n.Status())
 }
@@ -227,11 +241,14 @@ func (g *Group) notApplied(index uint64) uint64 {
 	if index <= g.Applied() {
 		return 0
 	}
-	for applied := max(g.Applied(), g.snapshotIndex()); index > applied; index-- {
-		var l raft.Log
-		if err := g.aheadLog.GetLog(index, &l); errors.Is(err, raft.ErrLogNotFound) {
+
+	// Search backwards for a command. An entry that cannot be read counts as a command.
+	applied := max(g.Applied(), g.snapshotIndex())
+	for ; index > applied; index-- {
+		var entry raft.Log
+		if err := g.aheadLog.GetLog(index, &entry); errors.Is(err, raft.ErrLogNotFound) {
 			return 0 // compacted: a snapshot has it
-		} else if err != nil || l.Type == raft.LogCommand {
+		} else if err != nil || entry.Type == raft.LogCommand {
 			return index
 		}
 	}
@@ -241,9 +258,9 @@ func (g *Group) notApplied(index uint64) uint64 {
 // staleAfter is how long a replica may hear of no leader before its state counts as possibly old.
 const staleAfter = 3 * time.Second
 
-// Stale reports whether this replica's state may be old: it does not lead, and has not heard from a leader for
-// staleAfter. since is the last time it heard from one, at the earliest when the group was opened. On the leader since
-// is now: raft lets it lead only while a majority responds.
+// Stale reports whether this replica's state may be old: it does not lead, and has not heard from a leader for staleAfter. since
+// is the time of the last contact with a leader, or of the group's opening if that is later. On a leader, since is now, because
+// raft lets it lead only while a majority responds.
 func (g *Group) Stale() (since time.Time, stale bool) {
 	now := time.Now()
 	if g.IsLeader() && g.fsm.HaltedErr() == nil {
@@ -256,16 +273,17 @@ func (g *Group) Stale() (since time.Time, stale bool) {
 	return since, now.Sub(since) > staleAfter
 }
 
-// CheckVotes returns nil once this node is ready and votes in every group in which it should vote. After that it no
-// longer checks the votes, only Ready. Whoever restarts nodes one by one has to wait for the votes, but a node that can
-// serve requests must not be taken out of service because others have problems. Otherwise the error is an ErrStarting,
-// or the one from Ready.
+// CheckVotes returns nil once this node is ready and votes in every group in which it should vote. Until then it returns an
+// ErrStarting, or the error of Ready.
+//
+// After its first success it checks only Ready. Whoever restarts nodes one by one has to wait for the votes, but a node that can
+// serve requests must not be taken out of service because other nodes have problems.
 func (n *Node) CheckVotes() error {
 	if err := n.Ready(); err != nil || n.cfg.Cluster == nil || n.voted.Load() {
 		return err
 	}
 	var nodes directory.Membership
-	if err := n.Group(0).ViewDirectory(func(d *directory.Directory) { nodes = d.Membership() }); err != nil {
+	if err := n.Group(directoryGroup).ViewDirectory(func(d *directory.Directory) { nodes = d.Membership() }); err != nil {
 		return err
 	}
 	if why := nodes.VoteMissing(n.cfg.NodeID, n.votesIn); why != "" {
