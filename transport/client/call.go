@@ -34,17 +34,18 @@ func Header(name, value string) Option { return header{http.CanonicalHeaderKey(n
 
 type header struct{ name, value string }
 
-func (h header) apply(k *call) error {
+func (h header) apply(c *call) error {
+	// A value can be sent as it is unless HTTP would trim or reject it, or the server would take it for an encoded value.
 	plain := isPrintable(h.value) && h.value == strings.TrimSpace(h.value) && !strings.HasPrefix(strings.ToUpper(h.value), "UTF-8'")
 	switch {
-	case h.name == keyHeader && !k.keyed:
-		return fmt.Errorf("usher: %s %s does not accept an idempotency key", k.method, k.path)
+	case h.name == keyHeader && !c.keyed:
+		return fmt.Errorf("usher: %s %s does not accept an idempotency key", c.method, c.path)
 	case !plain && (h.name == "Usher-Holder" || h.name == "Usher-Reason"):
 		h.value = "UTF-8''" + strings.ReplaceAll(url.QueryEscape(h.value), "+", "%20") // RFC 8187
 	case !isPrintable(h.value):
 		return fmt.Errorf("usher: the header %s must be printable ASCII", h.name)
 	}
-	k.header.Set(h.name, h.value)
+	c.header.Set(h.name, h.value)
 	return nil
 }
 
@@ -57,16 +58,16 @@ type call struct {
 	method, path string
 	ids          []string // one for each {name} in path
 	keyed        bool     // it accepts an Idempotency-Key
-	streamed     bool     // the caller reads the answer
+	streamed     bool     // the caller reads the response's body itself
 	body         any      // is sent as JSON, unless there is a fileType
-	file         []byte
-	fileType     string
+	file         []byte   // the body of an upload
+	fileType     string   // the Content-Type of file; empty unless the call is an upload
 	query        url.Values
 	header       http.Header
 }
 
 // addQuery adds the fields of a struct that are set, under their names in JSON.
-func (k *call) addQuery(params any) error {
+func (c *call) addQuery(params any) error {
 	text, err := json.Marshal(params)
 	if err != nil {
 		return err
@@ -81,78 +82,78 @@ func (k *call) addQuery(params any) error {
 		switch value := value.(type) {
 		case map[string]any:
 			for key, each := range value {
-				k.query.Set(name+"["+key+"]", fmt.Sprint(each))
+				c.query.Set(name+"["+key+"]", fmt.Sprint(each))
 			}
 		case []any:
 			for _, each := range value {
-				k.query.Add(name, fmt.Sprint(each))
+				c.query.Add(name, fmt.Sprint(each))
 			}
 		default:
-			k.query.Set(name, fmt.Sprint(value))
+			c.query.Set(name, fmt.Sprint(value))
 		}
 	}
 	return nil
 }
 
 // wait returns how long the call asks the server to wait for a change.
-func (k *call) wait() time.Duration {
-	seconds, _ := strconv.Atoi(k.query.Get("wait_seconds")) // 0 without it
+func (c *call) wait() time.Duration {
+	seconds, _ := strconv.Atoi(c.query.Get("wait_seconds")) // 0 without it
 	return time.Duration(seconds) * time.Second
 }
 
 var placeholder = regexp.MustCompile(`\{\w+\}`)
 
 // request returns what each attempt sends.
-func (k *call) request(config Config, options []Option) (*http.Request, error) {
+func (c *call) request(config Config, options []Option) (*http.Request, error) {
 	// Put the IDs into the path.
-	path := k.path
-	for _, id := range k.ids {
+	path := c.path
+	for _, id := range c.ids {
 		name := placeholder.FindString(path)
 		if id == "" || id == "." || id == ".." { // these would address a different route
 			return nil, fmt.Errorf("usher: %s must be an id, not %q", strings.Trim(name, "{}"), id)
 		}
 		path = strings.Replace(path, name, url.PathEscape(id), 1)
 	}
-	if k.query == nil {
-		k.query = url.Values{}
+	if c.query == nil {
+		c.query = url.Values{}
 	}
 
 	// Set the default headers. A write gets a random idempotency key, which all its attempts share.
-	k.header = http.Header{}
-	if !k.streamed {
-		k.header.Set("Accept", "application/json")
+	c.header = http.Header{}
+	if !c.streamed {
+		c.header.Set("Accept", "application/json")
 	}
 	if config.Key != "" {
-		k.header.Set("Authorization", "Bearer "+config.Key)
+		c.header.Set("Authorization", "Bearer "+config.Key)
 	}
-	if k.keyed {
-		k.header.Set(keyHeader, rand.Text())
+	if c.keyed {
+		c.header.Set(keyHeader, rand.Text())
 	}
 
 	// Encode the body.
-	body := k.file
-	if k.fileType != "" {
-		k.header.Set("Content-Type", k.fileType)
-	} else if k.body != nil {
+	body := c.file
+	if c.fileType != "" {
+		c.header.Set("Content-Type", c.fileType)
+	} else if c.body != nil {
 		var err error
-		body, err = json.Marshal(k.body)
+		body, err = json.Marshal(c.body)
 		if err != nil {
 			return nil, fmt.Errorf("usher: %w", err)
 		}
-		k.header.Set("Content-Type", "application/json")
+		c.header.Set("Content-Type", "application/json")
 	}
 
 	// Apply the options last, so that they override the defaults.
 	for _, option := range options {
-		if err := option.apply(k); err != nil {
+		if err := option.apply(c); err != nil {
 			return nil, err
 		}
 	}
-	request, err := http.NewRequest(k.method, config.Server+path, bytes.NewReader(body))
+	request, err := http.NewRequest(c.method, config.Server+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, fmt.Errorf("usher: %w", err)
 	}
-	request.URL.RawQuery = k.query.Encode()
-	maps.Copy(request.Header, k.header)
+	request.URL.RawQuery = c.query.Encode()
+	maps.Copy(request.Header, c.header)
 	return request, nil
 }

@@ -63,12 +63,14 @@ func (c *Client) Download(ctx context.Context, target string, options ...Option)
 	return download(ctx, c, call{method: http.MethodGet, path: u.EscapedPath(), query: query}, options)
 }
 
+// download makes a call, and returns its response with the body unread.
 func download(ctx context.Context, c *Client, k call, options []Option) (*http.Response, error) {
 	k.streamed = true
 	return c.send(ctx, &k, options)
 }
 
-// noAnswer makes a call whose response has no body. The generated methods use it, and the functions around it.
+// noAnswer makes a call whose response has no body. Each generated method of Client calls one of download, noAnswer, answer and
+// doneOrPending.
 func noAnswer(ctx context.Context, c *Client, k call, options []Option) error {
 	_, err := c.send(ctx, &k, options)
 	return err
@@ -96,6 +98,8 @@ func doneOrPending[Done, Pending any](ctx context.Context, c *Client, k call, op
 	return done, pending, err
 }
 
+// decode decodes a successful response. A body that is not the expected JSON cannot be Usher's, so the call's outcome is then
+// unknown.
 func decode[T any](k *call, response *http.Response) (*T, error) {
 	v := new(T)
 	if err := json.NewDecoder(response.Body).Decode(v); err != nil {
@@ -116,32 +120,35 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 	}
 	inDoubt := false // an earlier attempt may have been applied
 	for tries := 1; ; tries++ {
-		response, e := c.try(ctx, k, request)
-		if e == nil {
+		response, failure := c.try(ctx, k, request)
+		if failure == nil {
 			return response, nil
 		}
 
-		// A rejection that never reached the check of the idempotency key does not resolve an earlier doubt.
-		e = e.of(k)
-		if inDoubt && e.Outcome == ProblemOutcomeNotApplied && e.turnedAway() {
-			e.Outcome = ProblemOutcomeUnknown
+		// Work out whether the write may have been applied. If an earlier attempt may have been, a rejection proves otherwise only
+		// if the server got as far as checking the idempotency key.
+		failure = failure.of(k)
+		if inDoubt && failure.Outcome == ProblemOutcomeNotApplied && failure.turnedAway() {
+			failure.Outcome = ProblemOutcomeUnknown
 		}
-		inDoubt = e.Outcome == ProblemOutcomeUnknown
+		inDoubt = failure.Outcome == ProblemOutcomeUnknown
 
 		// Retry only if that cannot apply a write twice, and may have another result.
-		safe := k.method == http.MethodGet || k.keyed || e.Outcome == ProblemOutcomeNotApplied
-		helps := e.Retryable || inDoubt && e.Status != http.StatusUnauthorized
-		buyerDecides := e.Code == "payment_failed" || e.Code == "payment_in_progress"
-		if !safe || !helps || buyerDecides || e.RetryAfter > longestWait || tries >= c.config.Attempts {
-			return nil, e
+		safe := k.method == http.MethodGet || k.keyed || failure.Outcome == ProblemOutcomeNotApplied
+		helps := failure.Retryable || inDoubt && failure.Status != http.StatusUnauthorized
+		buyerDecides := failure.Code == "payment_failed" || failure.Code == "payment_in_progress"
+		if !safe || !helps || buyerDecides || failure.RetryAfter > longestWait || tries >= c.config.Attempts {
+			return nil, failure
 		}
-		// Add jitter, so that backends do not all retry at the same moment.
-		wait := max(e.RetryAfter, rand.N(125*time.Millisecond<<min(tries, 6)))
+
+		// Back off for a random time, so that backends do not all retry at the same moment. Its upper bound doubles with each
+		// attempt, from 250 ms to 8 s.
+		wait := max(failure.RetryAfter, rand.N(125*time.Millisecond<<min(tries, 6)))
 		select {
 		case <-time.After(wait):
 		case <-ctx.Done():
-			e.Err = ctx.Err()
-			return nil, e
+			failure.Err = ctx.Err()
+			return nil, failure
 		}
 	}
 }
@@ -149,6 +156,7 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 // try sends the request once. Unless the call is streamed, it reads the whole response, so that a truncated one counts
 // as lost.
 func (c *Client) try(ctx context.Context, k *call, request *http.Request) (*http.Response, *Error) {
+	// The timeout is a timer instead of a deadline, so that it can be stopped while a streamed body is still being read.
 	ctx, cancel := context.WithCancelCause(ctx)
 	timer := time.AfterFunc(c.config.Timeout+k.wait(), func() { cancel(context.DeadlineExceeded) })
 	defer timer.Stop()

@@ -41,7 +41,8 @@ func Code(err error) string {
 	return ""
 }
 
-// of completes e with what is known of its call.
+// of completes e with the idempotency key of its call, and returns e. It clears Outcome for a read, since only writes have an
+// outcome.
 func (e *Error) of(k *call) *Error {
 	e.IdempotencyKey = k.header.Get(keyHeader)
 	if k.method == http.MethodGet {
@@ -78,13 +79,17 @@ func errorOf(response *http.Response, body []byte, server string) *Error {
 		p = Problem{Code: fmt.Sprint(proxyPrefix, status), Detail: http.StatusText(status), Retryable: busy}
 	}
 	p.Status = status
+
+	// Unless the server says otherwise, a write was not applied if the status is below 500.
 	if p.Outcome == "" && status < 500 {
 		p.Outcome = ProblemOutcomeNotApplied
 	} else if p.Outcome == "" {
 		p.Outcome = ProblemOutcomeUnknown
 	}
 	if strings.HasPrefix(p.Help, "/") {
-		p.Help = server + p.Help[max(0, strings.LastIndex(p.Help, "/docs/")):] // server has the path at which it is mounted
+		// Make the link absolute. server already includes the base path at which Usher is mounted, so drop it from the link.
+		docsPath := p.Help[max(0, strings.LastIndex(p.Help, "/docs/")):]
+		p.Help = server + docsPath
 	}
 	seconds, _ := strconv.Atoi(response.Header.Get("Retry-After")) // 0 without it
 	return &Error{Problem: p, RequestID: response.Header.Get("X-Request-Id"), RetryAfter: time.Duration(seconds) * time.Second}

@@ -22,7 +22,8 @@ import (
 // root is where the console is served, below the base path if there is one.
 const root = "/console/"
 
-// policy also allows the QR decoder, which is WebAssembly, and images that a script has made or read from a file.
+// policy is the console's Content-Security-Policy. Beyond the server's usual policy, it allows the QR decoder, which is
+// WebAssembly, and images that a script has made or read from a file.
 var policy = strings.NewReplacer(
 	"script-src 'self'", "script-src 'self' 'wasm-unsafe-eval'",
 	"img-src 'self'", "img-src 'self' blob:",
@@ -68,7 +69,8 @@ func (h handler) page(r *http.Request) *content.File {
 	return content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+h.banner(r)), 1))
 }
 
-// namesFile reports whether a path is that of a file. Further down, a dot can be part of an id: /console/charts/hall.seated.
+// namesFile reports whether a path names a file instead of a screen. Files are only in the root and in texts/. Further down, a dot
+// can belong to an ID: /console/charts/hall.seated.
 func namesFile(urlPath string) bool {
 	dir, name := path.Split(urlPath)
 	return (dir == root || dir == root+"texts/") && path.Ext(name) != ""
@@ -94,6 +96,8 @@ var loaded = sync.OnceValue(func() map[string]*content.File {
 	if err != nil {
 		panic("console: " + err.Error())
 	}
+
+	// Add each file's version to its address in the page.
 	all[root+"index.html"] = content.NewFile("index.html", content.Versioned(all[root+"index.html"].Plain, all))
 	return all
 })

@@ -1,5 +1,8 @@
 // Package engineapi is plumbing: it declares the interfaces through which a server calls its engine, for package transport
 // and the packages below it. Applications use their aliases, such as transport.Engine.
+//
+// A hub is the server's component that sends one event's changes to its websockets. Heat is the measure of how contested an event's
+// seats are. A gateway is a server without an engine, which serves reads from mirrors of a node's state.
 package engineapi
 
 import (

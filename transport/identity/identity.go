@@ -21,7 +21,7 @@ type Provider interface {
 
 // Attempt holds the values of one attempt to sign in. Every node derives the same ones.
 type Attempt struct {
-	RedirectURL  string
-	State, Nonce string
-	Verifier     string // of PKCE
+	RedirectURL  string // where the provider sends the browser back to
+	State, Nonce string // the parameters of these names in OAuth 2.0 and OpenID Connect
+	Verifier     string // the code verifier of PKCE (RFC 7636)
 }

@@ -31,10 +31,10 @@ type API struct {
 	Engine backend.Engine // the same as Backend.Engine
 	routes []Route
 
-	bodies *response.Cache
-	asked  response.Requests // decoded GET requests; see cached
-	heat   heatReports
-	texts  response.SeatTexts
+	bodies *response.Cache    // rendered responses of public reads
+	asked  response.Requests  // decoded GET requests, so that equal requests are decoded once
+	heat   heatReports        // each event's latest report of its most contested seats
+	texts  response.SeatTexts // renders seat maps as JSON
 
 	alternatives *rate.Limiter // limits the searches for free seats to suggest
 }

@@ -20,6 +20,8 @@ func (a *API) blockRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
 		dispatch.Define("GET", "/v1/events/{event_id}/blocks", access.Read, scope.Event, dispatch.ReadEventOnly, a.Engine.Blocks, blockList).Costly(),
+
+		// This route only reads, although it is a POST, so it is left out of the audit log.
 		dispatch.Define("POST", "/v1/events/{event_id}/channel", access.Buy, scope.Event, readChannel, a.channelAccess, dispatch.OK).Unaudited().Costly().If(a.Backend.ChannelAccess != nil).ForRenewalLinks(),
 	}
 }
@@ -28,36 +30,36 @@ func (a *API) blockRoutes() []Route {
 func readBlock(c *Request) engine.BlockRequest {
 	body := c.BodyOf(request.MaxList)
 	action := body.Text("action")
-	r := engine.BlockRequest{
+	block := engine.BlockRequest{
 		EventID:        c.Path("event_id"),
 		Until:          body.OptionalText("until"),
 		Unblock:        action == "unblock",
 		Reason:         body.TextOrEmpty("reason"),
 		IdempotencyKey: c.IdempotencyKey(),
 	}
-	r.Override = readOverride(c, body.Flag("override", false))
-	r.Areas = request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
+	block.Override = readOverride(c, body.Flag("override", false))
+	block.Areas = request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
 		return engine.AreaRequest{AreaID: o.Text("area_id"), Quantity: int(o.Integer("quantity", 1, chart.MaxCapacity))}
 	})
-	if len(r.Areas) == 0 || body.Has("seat_ids") {
-		r.SeatIDs = body.Texts("seat_ids")
+	if len(block.Areas) == 0 || body.Has("seat_ids") {
+		block.SeatIDs = body.Texts("seat_ids")
 	}
 
 	// The action decides whether the request may name a channel and its key.
 	switch {
 	case action == "allot":
-		r.Channel = body.Text("channel")
-		r.ChannelKey = body.OptionalText("channel_key")
-	case action == "unblock" && len(r.Areas) > 0:
-		r.Channel = body.OptionalText("channel")
+		block.Channel = body.Text("channel")
+		block.ChannelKey = body.OptionalText("channel_key")
+	case action == "unblock" && len(block.Areas) > 0:
+		block.Channel = body.OptionalText("channel")
 		body.Forbid("is for action allot only", "channel_key")
 	case action == "block", action == "unblock":
 		body.Forbid("is for action allot only", "channel", "channel_key")
 	default:
 		body.Refuse("action", `must be "block", "unblock" or "allot"`)
 	}
-	c.Because(r.Reason)
-	return r
+	c.Because(block.Reason) // for the audit log
+	return block
 }
 
 // blockList responds with the seats that are not on general sale, grouped by reason.
@@ -66,15 +68,17 @@ func blockList(list engine.BlockList) Response {
 	return dispatch.OK(list)
 }
 
-// readChannel takes the key from the body, because URLs are logged.
+// readChannel decodes a buyer's question of what a channel offers. The channel's key is in the body, because URLs are logged. The
+// buyer's token may grant further channels, which need no key.
 func readChannel(c *Request) engine.ChannelRequest {
 	r := engine.ChannelRequest{EventID: c.Path("event_id"), ChannelKey: c.Body().OptionalText("channel_key")}
-	if i := c.Caller.Identity; i != nil {
-		r.Channels = i.Channels
+	if identity := c.Caller.Identity; identity != nil {
+		r.Channels = identity.Channels
 	}
 	return r
 }
 
+// channelAccess returns what the buyer's channels offer.
 func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found engine.ChannelAccess, err error) {
 	err = a.tryChannelKey(ctx, r.EventID, r.ChannelKey, func() (err error) {
 		found, err = a.Backend.ChannelAccess(ctx, r)
@@ -91,5 +95,6 @@ func (a *API) tryChannelKey(ctx context.Context, eventID, key string, read func(
 			return err
 		}
 	}
-	return a.countGuess(ctx, "", key, read)
+	const noVoucher = ""
+	return a.countGuess(ctx, noVoucher, key, read)
 }

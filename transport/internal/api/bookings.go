@@ -7,10 +7,8 @@ import (
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/ledger"
 	"github.com/usherhq/usher/transport/internal/backend"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
@@ -18,6 +16,9 @@ import (
 // This file defines the routes that turn a hold into a booking, and that read, cancel and refund bookings. Each route names, in
 // order: the permission it needs, the check that its subject is in the caller's scope, the function that decodes the request, the
 // call to make, and the function that builds the response.
+//
+// ForOrderLinks and ForRenewalLinks also open a route to the limited tokens in the links that buyers get to their order, or to the
+// renewal of their season ticket.
 
 func (a *API) bookingRoutes() []Route {
 	return []Route{
@@ -43,6 +44,7 @@ func revisionReply(b engine.Booking) Response {
 	}{response.Booking(b), b.Revision()})
 }
 
+// bookRequest is the decoded form of POST /v1/bookings.
 type bookRequest struct {
 	engine.BookRequest
 	holderID string // if not empty, the hold must belong to this holder
@@ -92,10 +94,12 @@ func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
 	}
 }
 
+// readBook decodes the hold to book, the details of the order, and the payment.
 func readBook(c *Request) bookRequest {
 	body := c.Body()
 	r := engine.BookRequest{HoldID: body.Text("hold_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.FencingToken, r.FencingTokens = body.FencingTokens(false)
+	const tokenRequired = false
+	r.FencingToken, r.FencingTokens = body.FencingTokens(tokenRequired)
 	r.OrderDetails = readOrder(body)
 	r.Seller = body.OptionalText("seller")
 	r.Language = guestLanguage(c, r.Language)
@@ -113,6 +117,7 @@ type booked struct {
 	hold    any    // the hold; only its id if the hold could not be read
 }
 
+// book pays for a hold and books it. A payment that is still pending is not an error: the result then contains the hold.
 func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 	if r.holderID != "" {
 		if err := a.acceptFor(ctx, r.holderID, r.HoldID); err != nil {
@@ -126,8 +131,11 @@ func (a *API) book(ctx context.Context, r bookRequest) (booked, error) {
 	if err != nil {
 		return booked{}, err
 	}
-	a.Limiter.Booked(r.HoldID)
-	if r.FencingTokens != nil && len(b.Items) == 0 { // the caller works with items, but the engine returns none for one event
+	a.Limiter.Booked(r.HoldID) // the hold no longer counts against the caller's limit
+
+	// A caller that sends a fencing token for each event expects an item for each event. The engine returns no items for a booking
+	// of one event, so make that item here.
+	if r.FencingTokens != nil && len(b.Items) == 0 {
 		b.Items = []engine.HoldItem{{EventID: b.EventID, SeatIDs: b.SeatIDs, Areas: b.Areas, FencingToken: r.FencingTokens[b.EventID], Version: b.Version}}
 	}
 	return booked{booking: response.Booking(b)}, nil
@@ -140,6 +148,8 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	if err != nil {
 		return err
 	}
+
+	// If the hold has been forgotten, the request may be a late retry. The booking then says who the holder was.
 	h, err := a.Engine.HoldByID(ctx, holdID)
 	if errors.Is(err, engine.ErrUnknownHold) {
 		b, err := bookingOfHold(ctx, a.Backend, holdID)
@@ -158,8 +168,8 @@ func (a *API) acceptFor(ctx context.Context, holderID, holdID string) error {
 	return err
 }
 
-// payingHold returns the hold, with the next step that the payment provider wants from the buyer's page. No other
-// response contains that step.
+// payingHold returns the response body for a hold whose payment is pending. It adds the next step that the payment provider wants
+// from the buyer's page, which it takes from cause, the error of Book. No other response contains that step.
 func (a *API) payingHold(ctx context.Context, holdID string, cause error) any {
 	h, err := a.holdByID(ctx, holdID)
 	if err != nil { // the hold's id is enough for the client to ask again
@@ -186,105 +196,9 @@ func bookReply(b booked) Response {
 	}
 }
 
+// readBookingID decodes a read of one booking. If the request names a holder, only that holder's booking is found.
 func readBookingID(c *Request) string {
 	c.ActFor(c.Query().Text("holder_id"))
 	c.Consistency()
 	return c.Path("booking_id")
-}
-
-func readCancelAll(c *Request) engine.CancelRequest {
-	c.ActFor(c.Query().Text("holder_id"))
-	return engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-}
-
-func readCancel(c *Request) engine.CancelRequest {
-	s, body := readSelection(c)
-	r := engine.CancelRequest{BookingID: s.BookingID, SeatIDs: s.SeatIDs, Areas: s.Areas, TicketIDs: s.TicketIDs, Tickets: s.Tickets, Override: s.Override, IdempotencyKey: s.IdempotencyKey}
-	r.EventIDs = s.EventIDs
-	r.IfRevision = body.OptionalText("if_revision")
-	r.Keep = optionalMoney(body, "keep")
-	r.KeepAll = !body.Flag("refund", true)
-	if r.Keep != nil && r.KeepAll {
-		body.Refuse("keep", "cannot be used if refund is false")
-	}
-	return r
-}
-
-// readSelection reads which tickets of a booking are meant. A request that names none is about the whole booking.
-func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
-	holder := c.Query().Text("holder_id")
-	body := c.Body()
-	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.SeatIDs = nonEmptyTexts(body, "seat_ids")
-	r.TicketIDs = nonEmptyTexts(body, "ticket_ids")
-	r.Override = readOverride(c, body.Flag("override", false))
-	r.EventIDs = readNights(body)
-	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
-		a := request.Area(o)
-		if o.Has("ticket_types") {
-			r.Tickets = append(r.Tickets, request.AreaByType(o, a)...)
-		} else {
-			r.Areas = append(r.Areas, a)
-		}
-		return a
-	})
-
-	// The holder may be named in the query or in the body, but the two must not disagree.
-	if named := body.OptionalText("holder_id"); holder == "" {
-		holder = named
-	} else if named != "" && named != holder {
-		body.Refuse("holder_id", "is not the holder_id of the query")
-	}
-	c.ActFor(holder)
-	return r, body
-}
-
-// readNights reads which nights of a booking are meant.
-func readNights(body *request.Fields) []string {
-	body.AtMost("event_ids", engine.MaxItems)
-	return nonEmptyTexts(body, "event_ids")
-}
-
-// nonEmptyTexts reads an optional list of ids. It rejects an empty list, which would select the whole booking.
-func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
-	if body.Has(name) {
-		ids = body.Texts(name)
-		if len(ids) == 0 {
-			body.Refuse(name, "must not be empty; omit it to name all tickets")
-		}
-	}
-	return ids
-}
-
-// readOverride marks the request for the audit log if it overrides the event's rules. It returns override unchanged.
-func readOverride(c *Request, override bool) bool {
-	if override {
-		c.Uses(dispatch.Override)
-	}
-	return override
-}
-
-func readPayout(c *Request) engine.PayoutRequest {
-	body := c.Body()
-	return engine.PayoutRequest{
-		BookingID: c.Path("booking_id"), Method: body.OptionalText("method"), Amount: optionalMoney(body, "amount"), By: body.OptionalText("by"),
-		With: body.OptionalText("with"), IdempotencyKey: c.IdempotencyKey(),
-	}
-}
-
-func readTender(c *Request) ledger.TenderCorrection {
-	body := c.Body()
-	return ledger.TenderCorrection{BookingID: c.Path("booking_id"), Method: body.Text("method"), PaymentID: body.OptionalText("payment_id"), IdempotencyKey: c.IdempotencyKey()}
-}
-
-func readKeptRefund(c *Request) ledger.KeptRefund {
-	body := c.Body()
-	return ledger.KeptRefund{BookingID: c.Path("booking_id"), Amount: optionalMoney(body, "amount"), IfRevision: body.OptionalText("if_revision"), IdempotencyKey: c.IdempotencyKey()}
-}
-
-func optionalMoney(body *request.Fields, name string) *engine.Money {
-	if !body.Has(name) {
-		return nil
-	}
-	return new(request.Money(body.Object(name)))
 }

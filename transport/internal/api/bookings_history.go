@@ -20,24 +20,28 @@ import (
 // maxActions is how many audit entries about one booking are read, from the newest.
 const maxActions = 1000
 
-// historyRoutes returns a route that needs the permission Read, because buyers are not told the names of staff.
+// historyRoutes returns the route for a booking's history. It needs the staff's permission Read, because buyers are not told the
+// names of staff.
 func (a *API) historyRoutes() []Route {
-	read := func(ctx context.Context, bookingID string) (history.History, error) {
-		h, err := a.Backend.BookingHistory(ctx, bookingID)
-		if err != nil || a.Backend.Keys == nil || len(h.Items) == 0 {
-			return h, err
-		}
-		log, err := a.Backend.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
-		slices.Reverse(log.Items)
-		h.Items = attribute(h.Items, actionsOn(h.BookingID, log.Items))
-		return h, err
-	}
 	return []Route{
-		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, read, dispatch.OK).Costly().If(a.Backend.BookingHistory != nil),
+		dispatch.Define("GET", "/v1/bookings/{booking_id}/history", access.Read, scope.Booking, readHistoryID, a.bookingHistory, dispatch.OK).Costly().If(a.Backend.BookingHistory != nil),
 	}
 }
 
-// readHistoryID rejects a buyer whom a proxy has authenticated. A server that trusts its callers would take them for staff.
+// bookingHistory returns the engine's history of a booking, with the names and reasons from the audit log if there is such a log.
+func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.History, error) {
+	h, err := a.Backend.BookingHistory(ctx, bookingID)
+	if err != nil || a.Backend.Keys == nil || len(h.Items) == 0 {
+		return h, err
+	}
+	log, err := a.Backend.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
+	slices.Reverse(log.Items)
+	h.Items = attribute(h.Items, actionsOn(h.BookingID, log.Items))
+	return h, err
+}
+
+// readHistoryID returns the booking's ID. It rejects a request in which a proxy names a buyer, because a server that trusts its
+// callers would otherwise take that buyer for staff.
 func readHistoryID(c *Request) string {
 	if c.ActFor("") && c.Caller.Holder != "" {
 		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "a history is for staff, but " + dispatch.HolderHeader + " names a buyer"})
@@ -91,32 +95,19 @@ func actionsOn(bookingID string, entries []access.AuditEntry) (all []auditedActi
 }
 
 const (
-	// An audit entry is written just before its change, but by the leader of another group.
+	// An audit entry is written just before its change, but by the leader of another Raft group, whose clock may differ by clockSkew.
 	clockSkew = 2 * time.Second
 	// longestCall is how long after its entry a change can be made.
 	longestCall = time.Minute
 )
 
-// attribute gives each item the name and the reason of the closest action that can have caused it. Successful actions without an item
-// get one. Both lists are oldest first.
+// attribute adds to each item who caused it and why, from the closest action that can have caused it. It appends an item for each
+// successful action that explains no existing item. Both lists are oldest first, and so is the result.
 func attribute(items []history.Item, actions []auditedAction) []history.Item {
 	// Match each item with an action. An action that has been matched is removed, so that it explains only one item.
 	for i := range items {
 		item := &items[i]
-		closest := -1
-		distance := func(j int) time.Duration {
-			if d := item.At.Sub(actions[j].At); d >= 0 {
-				return d
-			}
-			return longestCall + actions[j].At.Sub(item.At) // only clocks that differ put an entry after its change
-		}
-		for j, a := range actions {
-			delay := item.At.Sub(a.At)
-			canBeCause := slices.Contains(a.itemTypes, item.Type) && delay >= -clockSkew && delay <= longestCall
-			if canBeCause && (closest < 0 || distance(j) < distance(closest)) {
-				closest = j
-			}
-		}
+		closest := closestCause(item, actions)
 		if closest < 0 {
 			continue
 		}
@@ -140,4 +131,24 @@ func attribute(items []history.Item, actions []auditedAction) []history.Item {
 	}
 	slices.SortStableFunc(items, func(a, b history.Item) int { return a.At.Compare(b.At) })
 	return items
+}
+
+// closestCause returns the index of the action that most likely caused the item, or -1 if no action can have caused it. An action
+// that was logged before the item is preferred to any that was logged after it.
+func closestCause(item *history.Item, actions []auditedAction) int {
+	closest := -1
+	distance := func(j int) time.Duration {
+		if d := item.At.Sub(actions[j].At); d >= 0 {
+			return d
+		}
+		return longestCall + actions[j].At.Sub(item.At) // only clocks that differ put an entry after its change
+	}
+	for j, a := range actions {
+		delay := item.At.Sub(a.At)
+		canBeCause := slices.Contains(a.itemTypes, item.Type) && delay >= -clockSkew && delay <= longestCall
+		if canBeCause && (closest < 0 || distance(j) < distance(closest)) {
+			closest = j
+		}
+	}
+	return closest
 }

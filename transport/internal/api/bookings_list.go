@@ -20,10 +20,11 @@ import (
 
 var bookingStates = []engine.BookingStatus{engine.BookingBooked, engine.BookingCancelled}
 
+// readBookingQuery decodes a search for bookings, and the format of its result.
 func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	// Read the filter, the order and the page.
 	q := c.Query()
-	holderValid := c.ActFor(q.Text("holder_id"))
+	holderValid := c.ActFor(q.Text("holder_id")) // sets c.Caller.Holder
 	query := engine.BookingQuery{
 		EventID:        q.Text("event_id"),
 		HolderID:       c.Caller.Holder,
@@ -56,7 +57,7 @@ func readBookingQuery(c *Request) exportRequest[engine.BookingQuery] {
 	// Read the format, and reject the options that do not apply to it.
 	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeXLSX)
 	media := format.Media
-	entries := q.Flag("ledger")
+	entries := q.Flag("ledger") // a row for each payment and refund, instead of each ticket
 	if entries && !format.IsSheet() {
 		q.Refuse("ledger", "is only for CSV and XLSX: in JSON each booking has its ledger")
 	}
@@ -82,30 +83,12 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 		return dispatch.OK(page), err
 	}
 
-	// Choose the file's content type, name and layout. A "readable" file is laid out for people, with names instead of IDs.
 	contentType := r.Media
 	if contentType == response.TypeCSV {
 		contentType = csvWithHeader
 	}
-	name := "bookings"
-	begin := exports.Bookings
-	if r.entries {
-		name = "ledger"
-		begin = exports.Ledgers
-	}
-	r.query.Scan = new(engine.BookingScan)
-	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Backend.Event(ctx, id) }}
-	open := func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
-	if r.Readable {
-		begin := (*exports.Names).Ledgers
-		if !r.entries {
-			name = "orders"
-			begin = (*exports.Names).Orders
-		}
-		open = func(w io.Writer) (exports.Writer[engine.Booking], error) {
-			return begin(exports.NewNames(ctx, a.Backend), r.Format, w, r.query.EventID)
-		}
-	}
+	name, open := a.bookingLayout(ctx, r)
+	r.query.Scan = new(engine.BookingScan) // shared by all pages of the export
 
 	// Stream the bookings page by page.
 	return a.download("bookings", contentType, attachment(name, r.Media), func(w io.Writer) error {
@@ -114,11 +97,36 @@ func (a *API) listBookings(ctx context.Context, r exportRequest[engine.BookingQu
 			r.query.Limit = exportPage
 			page, err := a.bookingPage(ctx, r.query)
 			if err == nil && page.Incomplete {
-				err = engine.ErrHalted // a file has no place to say that it is incomplete
+				err = engine.ErrHalted // a file has no way to say that it is incomplete
 			}
 			return page.Items, page.Next, err
 		})
 	}), nil
+}
+
+// bookingLayout chooses the layout of an export. It returns the file's name, and the function that writes its header and returns
+// the writer for its rows. A readable file is laid out for people, with names instead of IDs.
+func (a *API) bookingLayout(ctx context.Context, r exportRequest[engine.BookingQuery]) (name string, open func(io.Writer) (exports.Writer[engine.Booking], error)) {
+	if r.Readable {
+		name = "orders"
+		begin := (*exports.Names).Orders
+		if r.entries {
+			name = "ledger"
+			begin = (*exports.Names).Ledgers
+		}
+		return name, func(w io.Writer) (exports.Writer[engine.Booking], error) {
+			return begin(exports.NewNames(ctx, a.Backend), r.Format, w, r.query.EventID)
+		}
+	}
+
+	name = "bookings"
+	begin := exports.Bookings
+	if r.entries {
+		name = "ledger"
+		begin = exports.Ledgers
+	}
+	selection := exports.Selection{EventID: r.query.EventID, Event: func(id string) (engine.Event, error) { return a.Backend.Event(ctx, id) }}
+	return name, func(w io.Writer) (exports.Writer[engine.Booking], error) { return begin(r.Format, w, selection) }
 }
 
 // bookingPage returns one page of the bookings that match q and are in the caller's scope.
@@ -135,8 +143,11 @@ func (a *API) bookingPage(ctx context.Context, q engine.BookingQuery) (page engi
 		},
 		Show: response.Booking,
 	}
+
+	// Page looks ahead, so that it returns a cursor only if more bookings follow. An export uses Fill, which does not: it shows no
+	// cursors, and looking ahead would make its scan start again.
 	read := list.Page
-	if q.Scan != nil { // an export shows no cursors, and a look ahead would make its scan start again
+	if q.Scan != nil {
 		read = list.Fill
 	}
 	page.Items, page.Next, err = read(ctx, q.After, q.Limit)

@@ -150,3 +150,18 @@ func auditReservedTypes(c *Request, eventID string, tickets []engine.TicketReque
 func mayTakeReservedTypes(c *Request, eventID string, tickets []engine.TicketRequest) bool {
 	return len(tickets) > 0 && c.Backend.Core != nil && c.Caller.Identity.IsStaffOf(eventID)
 }
+
+// claimedNights returns the events of a claim for several nights: those of the span or, if span.Through is empty, those of the
+// named package. It returns nil if they cannot be read, because the claim itself will then report the error.
+func claimedNights(c *Request, span engine.SpanQuery, packageName string) (ids []string) {
+	ctx := engine.WithConsistency(c.Context(), engine.Local)
+	if span.Through != "" {
+		ids, _ = c.Backend.Core.Spans().Events(ctx, span)
+		return ids
+	}
+	nights, _ := c.Backend.Core.PackageNights(ctx, engine.PackageID{EventID: span.EventID, Name: packageName})
+	for _, night := range nights {
+		ids = append(ids, night.EventID)
+	}
+	return ids
+}

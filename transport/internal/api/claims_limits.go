@@ -103,3 +103,16 @@ func countAlternativeKeys(claim *engine.HoldRequest) (distinct int, differ bool)
 	}
 	return len(keys), differ
 }
+
+// countGuess runs a call that tries a voucher or a channel key, either of which may be "". A wrong code counts against the same
+// limit as in a claim.
+func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call func() error) error {
+	decided, err := a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: voucher, ChannelKey: channelKey})
+	if err != nil {
+		return err
+	}
+	if err = call(); decided != nil {
+		decided(err)
+	}
+	return err
+}

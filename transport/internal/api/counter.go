@@ -21,6 +21,7 @@ type counterDescription struct {
 	PaymentMethods []string `json:"payment_methods"`
 }
 
+// describeCounter lists which of the methods cash and card the engine accepts on the seller's word that the money was paid.
 func (a *API) describeCounter(context.Context, dispatch.None) (counterDescription, error) {
 	d := counterDescription{PaymentMethods: []string{}}
 	for _, method := range []string{"cash", "card"} {

@@ -53,6 +53,7 @@ func (a *API) listTickets(ctx context.Context, bookingID string) (all bookingTic
 	return all, err
 }
 
+// checkinInScope hides a check-in from a caller who is limited to other events.
 func (a *API) checkinInScope(c *Request, checkinID string) error {
 	if !c.Caller.Identity.Limited() {
 		return nil
@@ -69,6 +70,7 @@ func ticketKeys(keys []engine.TicketKey) Response {
 	return Response{Status: http.StatusOK, Header: http.Header{"Cache-Control": {"public, max-age=3600"}}, Value: map[string]any{"keys": keys}}
 }
 
+// readCheckin decodes the scan of a ticket at a door.
 func readCheckin(c *Request) engine.CheckinRequest {
 	body := c.Body()
 	r := engine.CheckinRequest{Ticket: body.Text("ticket"), Door: body.TextOrEmpty("door"), EventID: body.OptionalText("event_id")}
@@ -76,7 +78,7 @@ func readCheckin(c *Request) engine.CheckinRequest {
 		r.ScannedAt = *at
 	}
 	r.Exit = body.Flag("exit", false)
-	c.Uses(dispatch.CheckIn)
+	c.Uses(dispatch.CheckIn) // for the audit log
 	r.IdempotencyKey = c.IdempotencyKey()
 	return r
 }
@@ -98,6 +100,8 @@ const (
 	maxCodeSize     = 4096
 )
 
+// codeRequest asks for the QR code of a ticket or a pass, as an image of the type media. size is in pixels, and applies only to
+// PNG.
 type codeRequest struct {
 	ticket, media string
 	size          int
@@ -145,12 +149,13 @@ func readDoorListQuery(c *Request) engine.DoorListQuery {
 	return query
 }
 
+// readAttendeeQuery decodes a request for an event's attendees, whom the engine's API calls guests.
 func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
 	q := c.Query()
 	query := engine.GuestQuery{EventID: c.Path("event_id")}
 	query.After, query.Limit = q.Page()
 	if list := q.Text("sections"); list != "" {
-		query.Sections = []string{list} // only the chart tells which commas are within a name
+		query.Sections = []string{list} // not split here: only the chart tells which commas are within a name
 	}
 	format := readFormat(c, response.TypeJSON, response.TypeNDJSON, response.TypeCSV, response.TypeHTML, response.TypeXLSX)
 	media := format.Media
@@ -161,8 +166,12 @@ func readAttendeeQuery(c *Request) exportRequest[engine.GuestQuery] {
 	return exportRequest[engine.GuestQuery]{query: query, Format: format}
 }
 
+// attendeesPerPage is how many attendees an export reads at once.
+const attendeesPerPage = 1000
+
 // listAttendees responds with a page of an event's valid tickets as JSON, or with all of them in another format.
 func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQuery]) (Response, error) {
+	// JSON is one page. For the other formats, choose the headers: HTML is shown in the browser, and the rest are saved as files.
 	contentType := r.Media + "; charset=utf-8"
 	header := attachment("tickets-"+r.query.EventID, r.Media)
 	switch r.Media {
@@ -174,6 +183,8 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 	case response.TypeHTML:
 		header = http.Header{"Content-Security-Policy": {exports.AttendeesPolicy}}
 	}
+
+	// Choose the layout, and stream the attendees page by page. A readable sheet has names instead of IDs.
 	event, err := a.Backend.Event(ctx, r.query.EventID)
 	if err != nil {
 		return Response{}, err
@@ -189,7 +200,7 @@ func (a *API) listAttendees(ctx context.Context, r exportRequest[engine.GuestQue
 	return a.download("tickets", contentType, header, func(w io.Writer) error {
 		return exports.Pages(w, open, func(after string) ([]engine.Guest, string, error) {
 			r.query.After = after
-			r.query.Limit = 1000
+			r.query.Limit = attendeesPerPage
 			page, err := a.Backend.Guests(ctx, r.query)
 			return page.Items, page.Next, err
 		})

@@ -22,14 +22,16 @@ type listRequest[Query any] struct {
 type exportRequest[Query any] struct {
 	query Query
 	exports.Format
-	entries bool // a row for each entry of the bookings' ledgers
+	entries bool // only for bookings: export a row for each payment and refund, instead of each ticket
 }
 
 // download returns a response that streams a file. If write fails after the first byte, the connection is dropped, so that the
-// client sees that the file is incomplete. what names the content in the log. The pipeline gives each download a slot.
+// client sees that the file is incomplete. what names the content in the log. Package dispatch limits how many run at once.
 func (a *API) download(what, contentType string, header http.Header, write func(io.Writer) error) Response {
 	return Response{Type: contentType, Stream: func(w http.ResponseWriter, r *http.Request) error {
 		body := response.NewStream(w, contentType, header)
+
+		// A download can outlast the caller's credentials, so the stream can check them again.
 		body.Allowed = func() error { return a.Reauthenticate(r.Context()) }
 		err := write(body)
 		switch {
@@ -88,7 +90,8 @@ func readPaging(c *Request, media string) (after string, limit int) {
 	return after, limit
 }
 
-// downloadCodes responds with all pages of an event's list as CSV.
+// downloadCodes responds with all pages of an event's vouchers or invitations as CSV. what names the list, open writes its header,
+// and page returns the items after a cursor.
 func downloadCodes[T any](a *API, what, eventID string, open func(io.Writer) (codelist.Writer[T], error),
 	page func(after string) (items []T, next string, err error),
 ) Response {

@@ -26,13 +26,13 @@ func (a *API) draftRoutes() []Route {
 		return nil
 	}
 	const path = "/v1/charts/{chart_id}/draft"
-	s := a.Backend.Drafts()
-	read := func(c *Request) draft.Save { return readDraftSave(c, s) }
+	drafts := a.Backend.Drafts()
+	read := func(c *Request) draft.Save { return readDraftSave(c, drafts) }
 	return []Route{
-		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, s.List, dispatch.OK).Costly(),
-		dispatch.Define("PUT", path, access.Make, scope.Chart, read, s.Save, dispatch.OK).Long(),
-		dispatch.Define("GET", path, access.Make, scope.Chart, readDraftID, s.Get, wholeDraft).Long().Costly(),
-		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDraftDeletion, dispatch.WithoutResult(s.Delete), dispatch.NoContent),
+		dispatch.Define("GET", "/v1/drafts", access.Make, scope.None, readDraftFilter, drafts.List, dispatch.OK).Costly(),
+		dispatch.Define("PUT", path, access.Make, scope.Chart, read, drafts.Save, dispatch.OK).Long(),
+		dispatch.Define("GET", path, access.Make, scope.Chart, readDraftID, drafts.Get, wholeDraft).Long().Costly(),
+		dispatch.Define("DELETE", path, access.Make, scope.Chart, readDraftDeletion, dispatch.WithoutResult(drafts.Delete), dispatch.NoContent),
 	}
 }
 
@@ -40,6 +40,8 @@ func (a *API) draftRoutes() []Route {
 // design twice, and write six bytes for each < in it.
 func wholeDraft(d draft.WithDesign) Response {
 	head, _ := json.Marshal(d.Draft) // strings, numbers and times of the log can always be encoded
+
+	// The body is three pieces: the draft's own fields without their closing brace, the design, and the encoded pictures.
 	res := dispatch.OK(map[string]any{"pictures": d.Pictures})
 	res.Chunks = [][]byte{append(head[:len(head)-1], `,"design":`...), d.Design}
 	return res
@@ -57,13 +59,14 @@ func readDraftDeletion(c *Request) draft.Deletion {
 	return draft.Deletion{ChartID: c.Path("chart_id"), IfRevision: c.Query().Text("if_revision"), IdempotencyKey: c.IdempotencyKey()}
 }
 
-func readDraftSave(c *Request, s *draft.Service) draft.Save {
-	r := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
-	c.Deny(scope.Chart(c, r))
+// readDraftSave decodes a draft to save. The body can be large, so the caller's scope is checked before it is read.
+func readDraftSave(c *Request, drafts *draft.Service) draft.Save {
+	save := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
+	c.Deny(scope.Chart(c, save))
 	c.Reject(request.CheckContentType(c.Header, "application/json"))
-	text, ok := c.UploadJSON(maxDraft, draftTimeout, func(ctx context.Context) error { return s.AwaitWritable(ctx, r.ChartID) })
+	text, ok := c.UploadJSON(maxDraft, draftTimeout, func(ctx context.Context) error { return drafts.AwaitWritable(ctx, save.ChartID) })
 	if !ok {
-		return r
+		return save
 	}
 
 	// Decode the fields of the uploaded document.
@@ -73,22 +76,22 @@ func readDraftSave(c *Request, s *draft.Service) draft.Save {
 			body.Refuse(name, "is missing")
 		}
 	}
-	r.IfRevision = body.OptionalText("if_revision")
-	r.BaseSHA256 = body.OptionalText("base_sha256")
-	r.Name = body.TextOrEmpty("name")
-	r.Seats = int(body.Integer("seats", 0, draft.MaxSeats))
-	r.Edited = body.Flag("edited", false)
-	r.Design = body.Raw("design")
+	save.IfRevision = body.OptionalText("if_revision")
+	save.BaseSHA256 = body.OptionalText("base_sha256")
+	save.Name = body.TextOrEmpty("name")
+	save.Seats = int(body.Integer("seats", 0, draft.MaxSeats))
+	save.Edited = body.Flag("edited", false)
+	save.Design = body.Raw("design")
 	if body.Has("pictures") {
 		pictures := body.Object("pictures")
-		r.Pictures = make(map[string]string)
+		save.Pictures = make(map[string]string)
 		for _, name := range pictures.Names() {
-			r.Pictures[name] = pictures.Text(name)
+			save.Pictures[name] = pictures.Text(name)
 		}
 	}
 	c.Reject(body.Done())
-	if r.IfRevision != "" {
+	if save.IfRevision != "" {
 		c.SkipAudit() // an editor saves every few seconds, which would push the organizer's other entries out of the log
 	}
-	return r
+	return save
 }

@@ -35,6 +35,7 @@ func (a *API) eventRoutes() []Route {
 	}
 }
 
+// readSpec decodes the settings of a new event.
 func readSpec(c *Request) engine.EventSpec {
 	spec := request.EventSpec(c.BodyOf(request.MaxList))
 	if spec.Limits != nil && *spec.Limits == (engine.Limits{}) {
@@ -73,10 +74,12 @@ func readChange(c *Request) engine.EventChange {
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
 	r.Override = readOverride(c, body.Flag("override", false))
 	patch := request.EventPatch(body)
-	r.Fingerprint = string(patch.Text())
+	r.Fingerprint = string(patch.Text()) // stands for the function Change when a retry is compared
 	r.Vouchers = patch.VoucherCodes()
-	// The engine calls Change again if the settings change meanwhile, and not at all for a retry that has its result.
-	matches := c.Precondition()
+
+	// The engine calls Change with the current settings. It calls it again if they change before the write, and not at all for a
+	// retry whose result is already stored.
+	matches := c.Precondition() // checks the header If-Match
 	r.Change = func(spec *engine.EventSpec) error {
 		if err := matches(); err != nil {
 			return err
@@ -88,8 +91,8 @@ func readChange(c *Request) engine.EventChange {
 
 func eventChanged(e engine.Event) Response { return dispatch.OK(response.Event(e)) }
 
-// dryRunnable is a request that may be only a dry run. That is a field of the body, because earlier releases reject unknown
-// fields, and so never mistake it for the real thing.
+// dryRunnable is a request that may be only a dry run. The flag dry_run is a field of the body, because earlier releases reject
+// unknown fields, and so never mistake a dry run for a real change.
 type dryRunnable[T any] struct {
 	request T
 	dryRun  bool
@@ -117,6 +120,7 @@ type previewedEvent struct {
 	Warnings     []chart.Problem       `json:"warnings,omitzero"`
 }
 
+// previewed responds to a dry run. It adds the event in its current state to the predicted effects in p.
 func (a *API) previewed(ctx context.Context, eventID string, p previewedEvent) (Response, error) {
 	event, err := a.Backend.Event(ctx, eventID)
 	p.Event = response.Event(event)
@@ -132,6 +136,8 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 		IfVersion: uint32(body.OptionalInteger("if_version", 1, math.MaxUint32)), IdempotencyKey: c.IdempotencyKey(),
 	}
 	r.Override = readOverride(c, body.Flag("override", false))
+
+	// The request can map the old names in the chart to new names, and set prices.
 	renames := func(field string) map[string]string {
 		if !body.Has(field) {
 			return nil
@@ -151,6 +157,7 @@ func readChartChange(c *Request) dryRunnable[engine.ChartChange] {
 	return dryRunnable[engine.ChartChange]{r, readDryRun(c, body)}
 }
 
+// changeChart moves an event to another chart, or previews that move.
 func (a *API) changeChart(ctx context.Context, r dryRunnable[engine.ChartChange]) (Response, error) {
 	if !r.dryRun {
 		event, err := a.Backend.ChangeChart(ctx, r.request)
@@ -187,11 +194,18 @@ func (a *API) cancelEvent(ctx context.Context, r dryRunnable[engine.EventCancell
 		return Response{Status: http.StatusAccepted, Value: response.Event(event)}, err
 	case a.Backend.PreviewCancellation == nil:
 		return Response{}, errNoDryRun
-	case !r.request.KeepBookings:
+	case !r.request.KeepBookings: // if the bookings are kept, nothing is refunded, and effects stays empty
 		effects, err = a.Backend.PreviewCancellation(ctx, r.request.EventID)
 		if err != nil {
 			return Response{}, err
 		}
 	}
 	return a.previewed(ctx, r.request.EventID, previewedEvent{Cancellation: &effects})
+}
+
+// readVenueFilter decodes a request for a page of venues.
+func readVenueFilter(c *Request) (f engine.VenueFilter) {
+	c.Consistency()
+	f.After, f.Limit = c.Query().Page()
+	return f
 }

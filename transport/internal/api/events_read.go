@@ -17,6 +17,10 @@ import (
 // This file serves the reads of one event and of a page of events. Both are cached: each want function decodes a request into a
 // response.Wanted, whose Now returns the resource's current state, whose Read renders the body if the cache has none for that state,
 // and whose Head sets the ETag and other headers.
+//
+// The default consistency level, engine.Stale, reads this node's replica, and only such responses may be shared by caches. An
+// event's Audience is empty if all callers see the same settings, and otherwise names the callers who see this form of them. Its
+// epoch changes when a backup is restored.
 
 // wantEvents reads a request for a page of events, by date.
 func (a *API) wantEvents(c *Request) *response.Wanted {
@@ -51,16 +55,16 @@ func (a *API) wantEvents(c *Request) *response.Wanted {
 		if err != nil {
 			return nil, response.State{}, err
 		}
-		at := pageState(&page, filter.Own)
+		state := pageState(&page, filter.Own)
 		items := make([]engine.Event, len(page.Items)) // never null in JSON
 		for i, e := range page.Items {
 			items[i] = response.Event(e)
 		}
 		page.Items = items
 		body, err := response.Marshal(page)
-		return body, at, err
+		return body, state, err
 	}
-	want.Head = func(h http.Header, at response.State) { h.Set("ETag", `"`+at.Name+`"`) }
+	want.Head = func(h http.Header, state response.State) { h.Set("ETag", `"`+state.Name+`"`) }
 	return want
 }
 
@@ -69,20 +73,20 @@ const cheapEvents = 100
 
 // pageState returns the cache state of a page of events: a hash of everything that the page shows. own says that the events were
 // selected by the caller's scope, which makes the page private.
-func pageState(page *engine.EventPage, own bool) (at response.State) {
-	at.Private = own
-	d := sha256.New()
+func pageState(page *engine.EventPage, own bool) (state response.State) {
+	state.Private = own
+	hash := sha256.New()
 	for i := range page.Items {
 		e := &page.Items[i]
-		fmt.Fprintf(d, "%s %s %d %t\n", e.EventID, settingsTag(e), e.Version, e.Stale)
-		at.Private = at.Private || e.Audience != ""
+		fmt.Fprintf(hash, "%s %s %d %t\n", e.EventID, settingsTag(e), e.Version, e.Stale)
+		state.Private = state.Private || e.Audience != ""
 	}
-	fmt.Fprint(d, page.Next)
+	fmt.Fprint(hash, page.Next)
 	if page.Incomplete {
-		fmt.Fprint(d, " incomplete")
+		fmt.Fprint(hash, " incomplete")
 	}
-	at.Name = hex.EncodeToString(d.Sum(nil)[:16])
-	return at
+	state.Name = hex.EncodeToString(hash.Sum(nil)[:16])
+	return state
 }
 
 // stateOf returns the state by which an event's response is cached.
@@ -93,30 +97,30 @@ func stateOf(e *engine.Event) response.State {
 // settingsTag returns the piece of an event's ETag that covers everything except its seats. The event's other fields follow from the
 // fields that are used here.
 func settingsTag(e *engine.Event) string {
-	name := e.Epoch
+	tag := e.Epoch
 	if e.SettingsVersion > 1 {
-		name += "." + response.Itoa(uint64(e.SettingsVersion))
+		tag += "." + response.Itoa(uint64(e.SettingsVersion))
 	}
 	if e.Status != engine.EventOpen && e.Status != "" {
-		name += "." + string(e.Status)
+		tag += "." + string(e.Status)
 	}
-	if e.HasVouchers { // adding vouchers is no change of the settings
-		name += ".v"
+	if e.HasVouchers { // adding vouchers does not advance SettingsVersion
+		tag += ".v"
 	}
-	if e.ResaleClosed { // the cancellation of a booking whose seats are all listed changes it, but no seat
-		name += ".r"
+	if e.ResaleClosed { // this can change without any seat changing: when a booking is cancelled whose seats are all for resale
+		tag += ".r"
 	}
 	if r := e.Refunds; r != nil {
-		name += fmt.Sprintf(".%d.%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed, r.WithShop)
+		tag += fmt.Sprintf(".%d.%d.%d.%d.%d", r.Total, r.Done, r.Failed, r.Owed, r.WithShop)
 	}
-	if len(e.TicketTypeStates) > 0 { // they also change with time, and with exchanges that keep their seats
+	if len(e.TicketTypeStates) > 0 { // these states also change with time, and with exchanges that keep their seats
 		states, _ := json.Marshal(e.TicketTypeStates) // sorts them, and cannot fail
-		name += fmt.Sprintf(".%.8x", sha256.Sum256(states))
+		tag += fmt.Sprintf(".%.8x", sha256.Sum256(states))
 	}
-	if e.Audience != "" { // the cache has one response for all callers, and gives it only to those for whom the name is the same
-		name += fmt.Sprintf(".%.16x", sha256.Sum256([]byte(e.Audience)))
+	if e.Audience != "" { // the cache keeps one response, and gives it only to callers whose tag is the same
+		tag += fmt.Sprintf(".%.16x", sha256.Sum256([]byte(e.Audience)))
 	}
-	return name
+	return tag
 }
 
 // eventsWanted returns what requests for events and for lists of them have in common.
@@ -154,21 +158,22 @@ func (a *API) wantEvent(c *Request) *response.Wanted {
 		if err != nil {
 			return nil, response.State{}, err
 		}
-		at, err := a.withStale(ctx, eventID, stateOf(&e))
+		state, err := a.withStale(ctx, eventID, stateOf(&e))
 		if err != nil {
-			return nil, at, err
+			return nil, state, err
 		}
-		e.Stale = at.Stale > 0
+		e.Stale = state.Stale > 0
 		body, err := response.Marshal(response.Event(e))
-		return body, at, err
+		return body, state, err
 	}
-	want.Head = func(h http.Header, at response.State) {
+	want.Head = func(h http.Header, state response.State) {
 		stale := ""
-		if at.Stale > 0 {
+		if state.Stale > 0 {
 			stale = ".stale"
 		}
-		h.Set("ETag", `"`+at.Name+"."+response.Itoa(at.Version)+".event"+stale+`"`)
-		if level == engine.Stale && at.Uniform && !at.Private {
+		h.Set("ETag", `"`+state.Name+"."+response.Itoa(state.Version)+".event"+stale+`"`)
+		sameForAllCallers := state.Uniform && !state.Private
+		if level == engine.Stale && sameForAllCallers {
 			shareBriefly(h)
 		}
 	}
@@ -189,17 +194,13 @@ func shareBriefly(h http.Header) {
 
 // currentForKnownCallers undoes shareBriefly for a caller with credentials, whose next read must show its writes.
 func currentForKnownCallers(c *Request, res Response) (Response, error) {
-	i := c.Caller.Identity
-	if known := c.Caller.Name != "" || i != nil && i.Role != access.Nobody; known && res.Header[cdnCaching] != nil {
+	identity := c.Caller.Identity
+	hasCredentials := c.Caller.Name != "" || identity != nil && identity.Role != access.Nobody
+	isShared := res.Header[cdnCaching] != nil
+	if hasCredentials && isShared {
 		res.Header = res.Header.Clone()
 		res.Header.Set("Cache-Control", response.Revalidated)
 		res.Header.Del(cdnCaching)
 	}
 	return res, nil
-}
-
-func readVenueFilter(c *Request) (f engine.VenueFilter) {
-	c.Consistency()
-	f.After, f.Limit = c.Query().Page()
-	return f
 }

@@ -26,6 +26,8 @@ func (a *API) feedRoutes() []Route {
 	return []Route{dispatch.Define("GET", "/v1/feed", access.Read, scope.None, readFeedQuery, a.getFeed, dispatch.AsIs).Costly()}
 }
 
+// readFeedQuery decodes a request for a page of the feed. It rejects a request that acts for one holder, because the feed shows
+// all holders. With the flag news, the feed also has notifications that are not about bookings.
 func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
 	if c.ActFor("") && c.Caller.Holder != "" {
 		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "the list has the bookings of all holders, but " + dispatch.HolderHeader + " names one"})
@@ -36,7 +38,7 @@ func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
 	c.ResponseHeader().Add("Vary", "Accept")
 	media := c.Accepted(response.TypeJSON, response.TypeNDJSON)
 	if query.Wait > 0 {
-		c.WaitsForFeed()
+		c.WaitsForFeed() // rejects the request if too many are waiting already
 	}
 	return listRequest[engine.FeedQuery]{query, media}
 }

@@ -56,8 +56,11 @@ func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, err
 		return guest.Token{}, err
 	}
 	t, err := a.Backend.GuestToken(ctx, r)
-	// Any other error counts. Without a quorum, for example, only wrong codes fail, since only they make the node catch up.
-	if _, malformed := errors.AsType[*engine.InvalidError](err); err == nil || malformed {
+
+	// The guess was counted in advance. Every error except a malformed request keeps it counted, because any error can reveal that the
+	// code was wrong. For example, only a wrong code makes the node catch up with the leader, which fails without a quorum.
+	_, malformed := errors.AsType[*engine.InvalidError](err)
+	if err == nil || malformed {
 		refund()
 	}
 	return t, err
@@ -72,6 +75,7 @@ func readGuestCode(c *Request) guest.CodeRequest {
 	return r
 }
 
+// sendGuestCode mails a confirmation code. The engine calls Permit, which applies the bot check and the limit on mails.
 func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Challenge, error) {
 	r.Permit = func() error {
 		// The bot check is bound to the mailbox instead of a holder, so each recipient costs the caller a solved challenge.
@@ -85,7 +89,8 @@ func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Cha
 
 func readMailedLink(c *Request) string { return c.Body().Text("link") }
 
-// defaultGuestOverlap is long, because buyers open a mailed link months after they have bought.
+// defaultGuestOverlap is how long the old secret stays valid after a rotation. It is long, because buyers open a mailed link
+// months after they have bought.
 const defaultGuestOverlap = 365 * 24 * time.Hour
 
 func readGuestRotation(c *Request) guest.Rotation {
@@ -97,13 +102,15 @@ func readGuestRotation(c *Request) guest.Rotation {
 	return r
 }
 
+// readSaleQuery decodes the staff's request to check whether an event is ready for sale to guests. It adds what only the server
+// knows: how it authenticates callers, and whether it sees their addresses.
 func (a *API) readSaleQuery(c *Request) guest.SaleQuery {
 	c.Consistency()
 	return guest.SaleQuery{EventID: c.Path("event_id"), Trusting: a.TrustsCallers || a.OwnAuth, HiddenAddresses: a.cameThroughUntrustedProxy(c)}
 }
 
-// cameThroughUntrustedProxy guesses from a request of staff whether a proxy hides the addresses of buyers. A proxy that adds no header
-// shows only in its private address.
+// cameThroughUntrustedProxy guesses, from a request of staff, whether a proxy hides the addresses of buyers. It does if the
+// request has no known address. A proxy that adds no header can be recognized only by the private address from which it connects.
 func (a *API) cameThroughUntrustedProxy(c *Request) bool {
 	from := c.Caller.Address
 	return !from.IsValid() || from.IsPrivate() && !a.TrustsProxies

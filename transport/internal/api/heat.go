@@ -13,6 +13,9 @@ import (
 )
 
 // This file serves an event's heat report, which says which seats and sections buyers compete for most.
+//
+// There are two caches. heatReports keeps each event's latest report, and the response cache keeps its encoded forms. For the
+// response cache, Now returns the time of the latest report as its version, and Read encodes that report.
 
 const (
 	// heatFresh is how long a report is used before a new one is made.
@@ -65,7 +68,7 @@ func (a *API) wantHeat(c *Request) *response.Wanted {
 type heatReports struct {
 	mu      sync.Mutex
 	byEvent map[string]*heatReport // by event ID, only for events that exist; at most maxHeatReports
-	first   map[string]*heatReport // first reports in progress, whose event may not exist; at most one per request
+	first   map[string]*heatReport // events whose first report is being made; kept apart, so that unknown IDs cannot fill byEvent
 }
 
 // heatReport is the latest report of one event. The first caller that needs a newer one makes it while the others wait.
@@ -111,8 +114,8 @@ func (h *heatReports) slot(eventID string) *heatReport {
 	return slot
 }
 
-// keep keeps the entry of an event that exists. When there are too many, it first drops all others; the ones in use are
-// soon added again.
+// keep is called after an attempt to make a report. It removes the slot from h.first, and adds it to h.byEvent if the event
+// exists. If h.byEvent is full, keep empties it first; the events that are in use are soon added again.
 func (h *heatReports) keep(eventID string, slot *heatReport, exists bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -2,25 +2,18 @@ package api
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/chart"
-	"github.com/usherhq/usher/transport/bookinglist"
-	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
-	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
-	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
 // This file defines the two routes that import bookings from another system. One takes the bookings as JSON. The other takes a
-// spreadsheet, which package bookinglist converts to the same items. Both report a result for each booking.
+// spreadsheet (imports_file.go). Both report a result for each booking.
 
 // importRoutes returns the routes for the bookings of other systems.
 func (a *API) importRoutes() []Route {
@@ -33,6 +26,7 @@ func (a *API) importRoutes() []Route {
 // maxImportBody is the most bytes of an import: 1,000 bookings with long orders.
 const maxImportBody = 8 << 20
 
+// readImport decodes an import of bookings in JSON. A decoder returns no error: c remembers the first invalid input.
 func readImport(c *Request) engine.ImportRequest {
 	body := c.BodyOf(maxImportBody)
 	body.AtMost("items", engine.MaxImport)
@@ -43,23 +37,23 @@ func readImport(c *Request) engine.ImportRequest {
 }
 
 func readImportItem(body *request.Fields) engine.ImportItem {
-	it := engine.ImportItem{EventID: body.Text("event_id"), HolderID: body.OptionalText("holder_id"), PaymentID: body.TextOrEmpty("payment_id")}
+	item := engine.ImportItem{EventID: body.Text("event_id"), HolderID: body.OptionalText("holder_id"), PaymentID: body.TextOrEmpty("payment_id")}
 	if body.Has("seat_ids") || !body.Has("areas") {
-		it.SeatIDs = body.Texts("seat_ids")
+		item.SeatIDs = body.Texts("seat_ids")
 	}
-	it.Areas = request.OptionalObjects(body, "areas", request.Area)
+	item.Areas = request.OptionalObjects(body, "areas", request.Area)
 	if at := body.OptionalText("booked_at"); at != "" {
 		t, err := time.Parse(time.RFC3339, at)
 		if err != nil {
 			body.Refuse("booked_at", "must be a time such as 2029-11-30T18:05:00Z")
 		}
-		it.BookedAt = t
+		item.BookedAt = t
 	}
-	it.Amount = optionalAmount(body)
+	item.Amount = optionalAmount(body)
 	body.AtMost("tickets", engine.MaxSeatsPerHold)
-	it.Tickets = request.OptionalObjects(body, "tickets", readImportTicket)
-	it.OrderDetails = readOrder(body)
-	return it
+	item.Tickets = request.OptionalObjects(body, "tickets", readImportTicket)
+	item.OrderDetails = readOrder(body)
+	return item
 }
 
 func readImportTicket(body *request.Fields) engine.ImportTicket {
@@ -78,6 +72,7 @@ func optionalAmount(body *request.Fields) *engine.Money {
 	return &m
 }
 
+// importedItem is the result for one booking.
 type importedItem struct {
 	OrderReference string              `json:"order_reference"`
 	Status         engine.ImportStatus `json:"status"`
@@ -116,143 +111,4 @@ func (a *API) importAll(ctx context.Context, r engine.ImportRequest) ([]imported
 		}
 	}
 	return list, nil
-}
-
-// maxFileTickets bounds the memory and the response for one file. It is more than the largest stadiums have.
-const maxFileTickets = 120_000
-
-// bookingFile is a request with a file of bookings as its body.
-type bookingFile struct {
-	*bookinglist.List
-	dryRun   bool
-	override bool
-}
-
-func (a *API) readBookingFile(c *Request) bookingFile {
-	// Read the options in the query, and check the scope before the file is read.
-	q := c.Query()
-	r := bookingFile{dryRun: q.Flag("dry_run"), override: readOverride(c, q.Flag("override"))}
-	options := bookinglist.Options{
-		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: readDecimalMark(c), Dates: readDateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
-		Statuses: readMapping(c, "status"), Products: readMapping(c, "product"), Performances: readMapping(c, "performance"),
-	}
-	if name := q.Text("timezone"); name != "" {
-		var err error
-		options.Zone, err = time.LoadLocation(name)
-		if err != nil || name == "Local" {
-			q.Refuse("timezone", "must be a time zone such as Europe/Berlin")
-		}
-	}
-	if r.dryRun {
-		c.SkipAudit() // a person who maps columns sends many
-	}
-	c.IdempotencyKey() // checked, but not used: the order references make an import safe to retry
-	if options.EventID != "" {
-		c.Deny(scope.CheckEvents(c.Caller.Identity, options.EventID))
-	}
-
-	// Read the file. Its rows may name events, which are looked up only if they are in the caller's scope.
-	data, about, ok := readUpload(c)
-	if !ok {
-		return r
-	}
-	options.Charset = about.Charset
-	options.Sheet = about.Sheet
-	options.Columns = about.Columns
-	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)
-	options.Event = func(id string) (engine.Event, *chart.Chart, error) {
-		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {
-			return engine.Event{}, nil, err
-		}
-		return lookUp(id)
-	}
-
-	// Parse the bookings, and turn an ambiguous or oversized file into a problem document.
-	var err error
-	r.List, err = bookinglist.ReadContext(c.Context(), data, options)
-	if p := unclearFile(err, readingOf(r.List)); p != nil {
-		err = p
-	} else if errors.Is(err, bookinglist.ErrTooLong) {
-		err = &problem.Problem{Kind: problem.TooLarge, Detail: err.Error() + "; usher bookings import has no such limit"}
-	}
-	c.Reject(err)
-	return r
-}
-
-func fileInScope(c *Request, r bookingFile) error {
-	for i := range r.Bookings {
-		if err := scope.CheckEvents(c.Caller.Identity, r.Bookings[i].EventID); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// importedFile says how a file was read, and what became of its bookings.
-type importedFile struct {
-	Sheet  string   `json:"sheet,omitempty"`
-	Sheets []string `json:"sheets,omitempty"`
-	codelist.Reading
-	Warnings []chart.Problem `json:"warnings"`
-	Problems []chart.Problem `json:"problems"`
-	Unread   int             `json:"problems_total,omitempty"`
-	Items    []importedRow   `json:"items"`
-}
-
-func readingOf(list *bookinglist.List) codelist.Reading {
-	if list == nil {
-		return codelist.Reading{}
-	}
-	columns := make([]spreadsheet.Reading, len(list.Columns))
-	for i, c := range list.Columns {
-		columns[i] = spreadsheet.Reading{Header: c.Header, Field: c.Field, Example: c.Example, Samples: list.Samples[i]}
-	}
-	return codelist.Reading{Columns: columns, Guessed: list.Guessed, Sheet: list.Sheet, Sheets: list.Sheets}
-}
-
-// importedRow is the result for a booking in a file, with enough of the booking for a preview.
-type importedRow struct {
-	Where   string               `json:"where"`
-	EventID string               `json:"event_id"`
-	SeatIDs []string             `json:"seat_ids,omitempty"`
-	Areas   []engine.AreaRequest `json:"areas,omitempty"`
-	Amount  *engine.Money        `json:"amount,omitempty"`
-	importedItem
-}
-
-func (a *API) importFile(ctx context.Context, r bookingFile) (*importedFile, error) {
-	out := &importedFile{
-		Sheet:    r.Sheet,
-		Sheets:   r.Sheets,
-		Reading:  readingOf(r.List),
-		Warnings: response.NeverNull(r.Warnings),
-		Problems: []chart.Problem{},
-		Unread:   len(r.Problems),
-		Items:    make([]importedRow, 0, len(r.Bookings)),
-	}
-	for _, q := range r.Grouped {
-		out.Problems = append(out.Problems, chart.Problem{Where: q.Where, Problem: q.Problem})
-	}
-
-	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
-	for batch := range slices.Chunk(r.Bookings, engine.MaxImport) {
-		call := engine.ImportRequest{DryRun: r.dryRun, Override: r.override, Items: make([]engine.ImportItem, len(batch))}
-		for i := range batch {
-			call.Items[i] = batch[i].ImportItem
-		}
-		results, err := a.importAll(ctx, call)
-		if err != nil {
-			p := *problem.Of(err)
-			p.Partial = len(out.Items) > 0 && !r.dryRun
-			return nil, &p
-		}
-		for i, it := range results {
-			b := &batch[i]
-			if !r.override {
-				it.Warning = "" // the file's warnings have it, once
-			}
-			out.Items = append(out.Items, importedRow{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, it})
-		}
-	}
-	return out, nil
 }

@@ -18,23 +18,23 @@ import (
 // integrationRoutes returns the routes for a venue's own webhooks and origins. Reading them takes the same permission as
 // changing them, because URLs often contain tokens.
 func (a *API) integrationRoutes() []Route {
-	const all, one, origins = "/v1/venues/{venue_id}/webhooks", "/v1/venues/{venue_id}/webhooks/{webhook_id}", "/v1/venues/{venue_id}/origins"
-	s := a.Backend.Integrations
-	if s == nil {
+	const webhooks, webhook, origins = "/v1/venues/{venue_id}/webhooks", "/v1/venues/{venue_id}/webhooks/{webhook_id}", "/v1/venues/{venue_id}/origins"
+	service := a.Backend.Integrations
+	if service == nil {
 		return nil
 	}
 	return []Route{
-		dispatch.Define("GET", all, access.Make, scope.Venue, dispatch.ReadID("venue_id"), s.Webhooks, dispatch.Items).Costly(),
-		dispatch.Define("POST", all, access.Make, newWebhookInScope, readNewWebhook, s.CreateWebhook, webhookCreated),
-		dispatch.Define("GET", one, access.Make, scope.Venue, readWebhookRef, s.Webhook, dispatch.OK).Costly(),
-		dispatch.Define("PATCH", one, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, dispatch.OK),
-		dispatch.Define("DELETE", one, access.Make, scope.Venue, readWebhookDeletion, dispatch.WithoutResult(s.DeleteWebhook), dispatch.NoContent),
-		dispatch.Define("POST", one+"/rotate-secret", access.Make, scope.Venue, readRotation, s.RotateSecret, withSecret),
-		dispatch.Define("GET", one+"/dead-letters", access.Make, scope.Venue, readDeadLetterQuery, s.DeadLetters, dispatch.OK).Costly(),
-		dispatch.Define("POST", one+"/dead-letters/retry", access.Make, scope.Venue, readDeadLetterChoice, s.RetryDeadLetters, messageCount),
-		dispatch.Define("POST", one+"/dead-letters/drop", access.Make, scope.Venue, readDeadLetterChoice, s.DropDeadLetters, messageCount),
-		dispatch.Define("GET", origins, access.Make, scope.Venue, dispatch.ReadID("venue_id"), s.Origins, dispatch.OK),
-		dispatch.Define("PUT", origins, access.Make, scope.Venue, readOrigins, s.SetOrigins, dispatch.OK),
+		dispatch.Define("GET", webhooks, access.Make, scope.Venue, dispatch.ReadID("venue_id"), service.Webhooks, dispatch.Items).Costly(),
+		dispatch.Define("POST", webhooks, access.Make, newWebhookInScope, readNewWebhook, service.CreateWebhook, webhookCreated),
+		dispatch.Define("GET", webhook, access.Make, scope.Venue, readWebhookRef, service.Webhook, dispatch.OK).Costly(),
+		dispatch.Define("PATCH", webhook, access.Make, scope.Venue, readWebhookPatch, a.changeWebhook, dispatch.OK),
+		dispatch.Define("DELETE", webhook, access.Make, scope.Venue, readWebhookDeletion, dispatch.WithoutResult(service.DeleteWebhook), dispatch.NoContent),
+		dispatch.Define("POST", webhook+"/rotate-secret", access.Make, scope.Venue, readRotation, service.RotateSecret, withSecret),
+		dispatch.Define("GET", webhook+"/dead-letters", access.Make, scope.Venue, readDeadLetterQuery, service.DeadLetters, dispatch.OK).Costly(),
+		dispatch.Define("POST", webhook+"/dead-letters/retry", access.Make, scope.Venue, readDeadLetterChoice, service.RetryDeadLetters, messageCount),
+		dispatch.Define("POST", webhook+"/dead-letters/drop", access.Make, scope.Venue, readDeadLetterChoice, service.DropDeadLetters, messageCount),
+		dispatch.Define("GET", origins, access.Make, scope.Venue, dispatch.ReadID("venue_id"), service.Origins, dispatch.OK),
+		dispatch.Define("PUT", origins, access.Make, scope.Venue, readOrigins, service.SetOrigins, dispatch.OK),
 	}
 }
 
@@ -132,6 +132,7 @@ func (a *API) changeWebhook(ctx context.Context, p webhookPatch) (integration.We
 	})
 }
 
+// defaultOverlap is how long a webhook's old secret stays in use after a rotation, unless the request says otherwise.
 const defaultOverlap = 24 * time.Hour
 
 func readRotation(c *Request) integration.Rotation {
@@ -149,6 +150,7 @@ func readDeadLetterQuery(c *Request) integration.DeadLetterQuery {
 	return q
 }
 
+// readDeadLetterChoice decodes which dead letters to retry or to drop: all, or those with the given IDs.
 func readDeadLetterChoice(c *Request) integration.Choice {
 	body := c.Body()
 	which := integration.Choice{Ref: webhookRef(c), All: body.Flag("all", false)}

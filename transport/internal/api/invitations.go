@@ -37,6 +37,8 @@ func (a *API) withdrawInvitation(ctx context.Context, r invitationOf) (dispatch.
 	return dispatch.None{}, a.Backend.WithdrawInvitation(ctx, r.event, r.code)
 }
 
+// readInvitations decodes an uploaded list of invitations. The query's ?seats= is the limit for invitations that have none of
+// their own.
 func readInvitations(c *Request) codeListUpload[engine.Invitation] {
 	seats := int(c.Query().Integer("seats", 1, engine.MaxInvitationSeats))
 	r := readCodeList(c, codelist.Invitations)
@@ -56,7 +58,7 @@ type invited struct {
 // invite adds invitations, with the list's codes or with generated ones.
 func (a *API) invite(ctx context.Context, r codeListUpload[engine.Invitation]) (invited, error) {
 	got, err := a.Backend.Invite(ctx, engine.InviteRequest{EventID: r.EventID, List: r.Items, IdempotencyKey: r.Key})
-	return invited{got, r.Reading, r.Warnings}, r.Explain(err)
+	return invited{got, r.Reading, r.Warnings}, r.Explain(err) // Explain adds the location in the file
 }
 
 func readInvitationQuery(c *Request) (r listRequest[engine.InvitationQuery]) {

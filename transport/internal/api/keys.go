@@ -5,12 +5,14 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/dispatch"
 	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/scope"
 )
+
+// This file defines the routes that list, create and revoke API keys, and that read the audit log, which records the changes that
+// operators make.
 
 // KeyRoutes returns the routes for API keys and for the audit log. The operations listener serves them too.
 func (a *API) KeyRoutes() []Route {
@@ -53,7 +55,7 @@ func readNewKey(c *Request) access.NewKey {
 			body.Refuse("expires_at", err.Error())
 		}
 	}
-	c.IdempotencyKey()
+	c.IdempotencyKey() // checked, but not used
 	return n
 }
 
@@ -105,54 +107,4 @@ func (a *API) readAudit(ctx context.Context, q access.AuditQuery) (access.AuditP
 		return access.AuditPage{}, err
 	}
 	return keys.Audit(ctx, q)
-}
-
-func callerRoutes() []Route {
-	return []Route{dispatch.Public("/v1/caller", access.Ask, func(c *Request) (Response, error) { return dispatch.OK(CallerShown(c.Context())), c.Decoded() })}
-}
-
-// callerShown is the response to GET /v1/caller.
-type callerShown struct {
-	// Trusted callers may do everything, without a key.
-	Trusted   bool        `json:"trusted"`
-	Role      access.Role `json:"role,omitempty"` // absent for a trusted caller, and for one who only sees what everybody may
-	KeyID     string      `json:"key_id,omitempty"`
-	SessionID string      `json:"session_id,omitempty"`
-	Name      string      `json:"name,omitempty"`
-	HolderID  string      `json:"holder_id,omitempty"`
-	BookingID string      `json:"booking_id,omitempty"`
-	Venues    []string    `json:"venues,omitempty"`
-	Events    []string    `json:"events,omitempty"`
-	Tier      string      `json:"tier,omitempty"`
-	ExpiresAt time.Time   `json:"expires_at,omitzero"`
-
-	Permissions []access.Right `json:"permissions"`
-}
-
-// utcOrZero returns t in UTC. JSON leaves a zero time out only if it is the very zero value.
-func utcOrZero(t time.Time) time.Time {
-	if t.IsZero() {
-		return time.Time{}
-	}
-	return t.UTC()
-}
-
-// CallerShown returns the response to GET /v1/caller for the caller in the context.
-func CallerShown(ctx context.Context) any {
-	c := engine.CallerFrom(ctx)
-	i := c.Identity
-	if i == nil {
-		return callerShown{Trusted: true, HolderID: c.Holder, Permissions: i.Permissions()}
-	}
-	shown := callerShown{
-		Role: i.Role, KeyID: i.KeyID, Name: i.Name, HolderID: i.Holder, BookingID: i.Booking, Venues: i.Venues, Events: i.Events, Tier: i.Tier,
-		ExpiresAt: utcOrZero(i.Expires), SessionID: i.SessionID(), Permissions: i.Permissions(),
-	}
-	if i.IsRenewalLink() {
-		shown.BookingID = ""
-	}
-	if shown.SessionID != "" {
-		shown.KeyID = ""
-	}
-	return shown
 }

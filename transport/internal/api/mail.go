@@ -18,7 +18,7 @@ func (a *API) mailRoutes() []Route {
 	b := a.Backend
 	return []Route{
 		dispatch.Public("/v1/mail", access.See, a.mailStatus).If(b.SendsMail != nil),
-		dispatch.Define("GET", "/v1/mail/failed", access.Read, scope.None, readFailedMailQuery, b.FailedMail, dispatch.OK).Costly(), // the engine limits it to the caller
+		dispatch.Define("GET", "/v1/mail/failed", access.Read, scope.None, readFailedMailQuery, b.FailedMail, dispatch.OK).Costly(), // the engine returns only mail in the caller's scope
 		dispatch.Define("POST", "/v1/mail/retry", access.Govern, scope.None, readMailRetry, a.retryMail, messageCount).Costly().If(b.RetryMail != nil),
 		dispatch.Define("GET", "/v1/bookings/{booking_id}/mail", access.Read, scope.Booking, dispatch.ReadID("booking_id"), b.MailLog, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/mail", access.Run, scope.Booking, readResend, b.ResendMail, accepted),
@@ -43,6 +43,7 @@ func readMailRetry(c *Request) struct{} {
 	return struct{}{}
 }
 
+// retryMail sends the failed mail again, and returns the number of messages.
 func (a *API) retryMail(ctx context.Context, _ struct{}) (int, error) {
 	return a.Backend.RetryMail(ctx)
 }
@@ -58,6 +59,7 @@ func readOrderSearch(c *Request) mail.OrderSearch {
 	return mail.OrderSearch{VenueID: c.Path("venue_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}
 }
 
+// sendOrderLinks mails a buyer the links to their orders at a venue, subject to the rate limit on mailed links.
 func (a *API) sendOrderLinks(ctx context.Context, q mail.OrderSearch) (struct{}, error) {
 	return struct{}{}, a.Limiter.MailLink(engine.CallerFrom(ctx), "orders at "+q.VenueID, q.Email, func() error { return a.Backend.SendOrderLinks(ctx, q) })
 }

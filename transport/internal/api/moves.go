@@ -19,24 +19,28 @@ import (
 // do.
 
 func (a *API) moveRoutes() []Route {
-	move := func(ctx context.Context, r engine.MoveRequest) (moved, error) {
-		b, err := a.Backend.MoveBooking(ctx, r)
-		pending, paying := errors.AsType[*engine.PaymentPendingError](err)
-		if !paying {
-			return moved{Booking: response.Booking(b)}, err
-		}
-		b, err = a.Engine.BookingByID(ctx, r.BookingID)
-		return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
-	}
 	return []Route{
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/move/preview", access.Run, moveInScope, unaudited(readMove), a.Backend.PreviewMove, dispatch.OK),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/cancel/preview", access.Run, scope.Booking, unaudited(readCancel), a.Backend.PreviewCancel, dispatch.OK),
-		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, move, movedReply).If(a.Backend.MoveBooking != nil),
+		dispatch.Define("POST", "/v1/bookings/{booking_id}/move", access.Run, moveInScope, readMove, a.moveBooking, movedReply).If(a.Backend.MoveBooking != nil),
 		dispatch.Define("POST", "/v1/bookings/{booking_id}/reissue", access.Run, scope.Booking, readReissue, a.Backend.ReissueTickets, bookingReply),
 	}
 }
 
-// moveInScope also checks the target of an exchange, and the new ends of a stay. EventIDs needs no check: it can only select nights of the booking.
+// moveBooking moves a booking. If the payment of the difference is still pending, it returns the unchanged booking with that payment.
+func (a *API) moveBooking(ctx context.Context, r engine.MoveRequest) (moved, error) {
+	b, err := a.Backend.MoveBooking(ctx, r)
+	pending, paying := errors.AsType[*engine.PaymentPendingError](err)
+	if !paying {
+		return moved{Booking: response.Booking(b)}, err
+	}
+	b, err = a.Engine.BookingByID(ctx, r.BookingID)
+	return moved{response.Booking(b), &engine.HoldPayment{Status: engine.HoldPaymentPending, Method: r.PaymentMethod, Next: pending.Next}}, err
+}
+
+// moveInScope checks that the booking is in the caller's scope, and so are the events that it moves to: EventID, and Through,
+// which is the new last event of a stay of several nights. EventIDs needs no check, because it can only select events that the
+// booking already has.
 func moveInScope(c *Request, r engine.MoveRequest) error {
 	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
 }
@@ -50,35 +54,40 @@ func unaudited[In any](read func(*Request) In) func(*Request) In {
 	}
 }
 
+// readMove decodes a move: the events that it concerns, the new seats and ticket types, and the payment of the difference.
 func readMove(c *Request) engine.MoveRequest {
 	holder := c.Query().Text("holder_id")
 	body := c.Body()
-	r := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.EventID = body.OptionalText("event_id")
-	r.EventIDs = readNights(body)
-	r.Through = body.OptionalText("through")
-	r.Seats, r.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
-	r.Override = readOverride(c, body.Flag("override", false))
-	r.Areas = request.OptionalObjects(body, "areas", readAreaMove)
-	r.Seller, r.IfRevision = body.OptionalText("seller"), body.OptionalText("if_revision")
-	r.Channel = body.OptionalText("channel")
-	if r.Channel != "" {
+	move := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
+	move.EventID = body.OptionalText("event_id")
+	move.EventIDs = readNights(body)
+	move.Through = body.OptionalText("through")
+	move.Seats, move.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
+	move.Override = readOverride(c, body.Flag("override", false))
+	move.Areas = request.OptionalObjects(body, "areas", readAreaMove)
+	move.Seller, move.IfRevision = body.OptionalText("seller"), body.OptionalText("if_revision")
+
+	// A channel holds places that are not on general sale. The audit log records their use as an override.
+	move.Channel = body.OptionalText("channel")
+	if move.Channel != "" {
 		c.Uses(dispatch.Override)
 	}
+
+	// The engine can choose the best available seats. That search takes enough CPU to count as costly.
 	if body.Has("best") || body.Has("best_for") {
-		r.Best = request.Best(body.Object("best"))
-		r.BestFor = body.Texts("best_for")
+		move.Best = request.Best(body.Object("best"))
+		move.BestFor = body.Texts("best_for")
 		c.Costly()
 	}
 	if body.Has("payment") {
-		r.PaymentOptions = body.Raw("payment")
-		r.PaymentMethod = body.Inner("payment", r.PaymentOptions).Text("method")
+		move.PaymentOptions = body.Raw("payment")
+		move.PaymentMethod = body.Inner("payment", move.PaymentOptions).Text("method")
 	}
 	c.ActFor(holder)
-	return r
+	return move
 }
 
-// readTexts reads an optional object whose values are texts.
+// readTexts reads an optional object whose values are strings, and returns nil if it is absent. read decodes each value.
 func readTexts(body *request.Fields, name string, read func(*request.Fields, string) string) map[string]string {
 	if !body.Has(name) {
 		return nil

@@ -18,12 +18,13 @@ import (
 func (a *API) orderRoutes() []Route {
 	return []Route{
 		dispatch.Define("PATCH", "/v1/bookings/{booking_id}", access.Run, scope.Booking, readOrderChange, a.Backend.ChangeBooking, bookingReply),
-		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, a.Backend.Erase, erasureReply), // the engine limits both to the caller
+		dispatch.Define("POST", "/v1/erasures", access.Make, scope.None, readErasure, a.Backend.Erase, erasureReply), // the engine checks the scope of both erasure routes
 		dispatch.Define("GET", "/v1/erasures/{erasure_id}", access.Read, scope.None, dispatch.ReadID("erasure_id"), a.Backend.Erasure, dispatch.OK),
 	}
 }
 
-// readErasure decodes a request to erase personal data. It does not call ActFor, because the audit log would then name the holder.
+// readErasure decodes a request to erase personal data. Unlike other decoders of a holder_id, it does not make the request act for
+// that holder (ActFor), because the audit log would then name the person who is to be erased.
 func readErasure(c *Request) engine.EraseRequest {
 	body := c.Body()
 	return engine.EraseRequest{
@@ -47,28 +48,30 @@ func readOrder(body *request.Fields) engine.OrderDetails {
 	return d
 }
 
-// readNames reads names by seat_id. A name that is null is "". none is true if names itself is null.
-func readNames(body *request.Fields) (names map[string]string, none bool) {
-	inner, none := innerOrNull(body, "names")
+// readNames returns the names on the tickets, by seat_id. A name that is null becomes "". isNull reports whether the field "names"
+// itself is null, which in a patch removes all names.
+func readNames(body *request.Fields) (names map[string]string, isNull bool) {
+	inner, isNull := innerOrNull(body, "names")
 	for _, id := range inner.Names() {
 		if names == nil {
 			names = make(map[string]string)
 		}
 		names[id] = textOrNull(inner, id)
 	}
-	return names, none
+	return names, isNull
 }
 
-// readMetadata reads fields whose names the sender chooses. Numbers keep their digits.
-func readMetadata(body *request.Fields) (fields map[string]any, none bool) {
-	inner, none := innerOrNull(body, "metadata")
+// readMetadata returns the order's metadata, whose keys the sender chooses. Numbers keep their digits. isNull reports whether the
+// field "metadata" itself is null, which in a patch removes all metadata.
+func readMetadata(body *request.Fields) (fields map[string]any, isNull bool) {
+	inner, isNull := innerOrNull(body, "metadata")
 	for _, key := range inner.Names() {
 		if fields == nil {
 			fields = make(map[string]any)
 		}
 		fields[key] = inner.Scalar(key)
 	}
-	return fields, none
+	return fields, isNull
 }
 
 // innerOrNull returns the object in a field. If the field is null, or not given, the object is empty.

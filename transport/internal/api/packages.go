@@ -21,7 +21,8 @@ import (
 
 const packagePath = "/v1/events/{event_id}/packages/{name}"
 
-// packageRoutes check only the scope of {event_id}. The engine knows the package's other nights, and checks theirs.
+// packageRoutes returns the routes for packages. They check only the scope of {event_id}. The engine knows the package's other
+// nights, and checks their scope.
 func (a *API) packageRoutes() []Route {
 	b := a.Backend
 	return []Route{
@@ -35,7 +36,9 @@ func (a *API) packageRoutes() []Route {
 
 // shareWithVisitors lets caches keep only a visitor's response. Credentials can show more nights, packages and ticket types.
 func shareWithVisitors(c *Request, res Response) (Response, error) {
-	if i := c.Caller.Identity; i == nil || i.Role != access.Nobody || engine.ConsistencyFrom(c.Context()) != engine.Stale {
+	identity := c.Caller.Identity // nil for a trusted caller
+	isVisitor := identity != nil && identity.Role == access.Nobody
+	if !isVisitor || engine.ConsistencyFrom(c.Context()) != engine.Stale {
 		return private(res), nil
 	}
 	res.Header = http.Header{}
@@ -51,7 +54,8 @@ func readPackage(c *Request) engine.PackageChange {
 	return engine.PackageChange{EventID: c.Path("event_id"), Name: c.Path("name"), PackageSpec: request.Package(c.Body())}
 }
 
-// wantPackageSeats reads a request for the map that is the same for all buyers, which their pages poll.
+// wantPackageSeats decodes a request for a package's public seat map, which buyers' pages poll, and describes it to the response
+// cache.
 func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	q := engine.PackageSeatsQuery{EventID: dispatch.ReadID("event_id")(c), Name: c.Path("name")}
 	req := seatsRequest{packed: readSeatsFormat(c.Query()) == "packed", level: engine.ConsistencyFrom(c.Context())}
@@ -60,44 +64,53 @@ func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	})
 }
 
-// nightsReader reads the map of a package or a span, as the caller in ctx.
+// nightsReader reads the seat map of a package or a span, as the caller in ctx. With versionOnly it leaves out the seats, which is
+// cheap.
 type nightsReader func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error)
 
-// wantNightsSeats returns the representation of the map of a package or a span. subject names the map in the cache.
+// The values of a nightsReader's argument versionOnly.
+const (
+	onlyVersion = true
+	wholeMap    = false
+)
+
+// wantNightsSeats describes the seat map of a package or a span to the response cache. The cache calls Now on each request to find
+// the map's current version, and Read if it has no body for that version. subject names the map in the cache.
 func (a *API) wantNightsSeats(req *seatsRequest, subject string, read nightsReader) *response.Wanted {
 	want := req.wanted(subject)
 	want.Now = func(ctx context.Context) (response.State, error) {
-		_, at, err := a.nightsSeats(engine.WithConsistency(ctx, req.level), read, true)
-		return at, err
+		_, state, err := a.nightsSeats(engine.WithConsistency(ctx, req.level), read, onlyVersion)
+		return state, err
 	}
 	want.Read = func(ctx context.Context) ([]byte, response.State, error) {
-		m, at, err := a.nightsSeats(ctx, read, false)
+		seatMap, state, err := a.nightsSeats(ctx, read, wholeMap)
 		if err != nil {
-			return nil, at, err
+			return nil, state, err
 		}
-		if req.packed {
-			at.Areas = freePlaces(m.Areas)
+		if req.packed { // the binary format has only seats, so the standing areas go into a header
+			state.Areas = freePlaces(seatMap.Areas)
 		}
-		body, err := a.renderSeats(req, m)
-		return body, at, err
+		body, err := a.renderSeats(req, seatMap)
+		return body, state, err
 	}
 	return want
 }
 
 // nightsSeats reads a map and its state, which is private if visitors cannot read it: any of the nights may be unpublished.
 func (a *API) nightsSeats(ctx context.Context, read nightsReader, versionOnly bool) (*engine.SeatMap, response.State, error) {
-	m, err := read(ctx, versionOnly)
+	seatMap, err := read(ctx, versionOnly)
 	if err != nil {
 		return nil, response.State{}, err
 	}
 
 	// Unless the caller is a visitor, read the version again as a visitor. If that fails, the map is private.
 	if i := scope.Of(ctx); i == nil || i.Role != access.Nobody {
-		_, err = read(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), true)
+		_, err = read(engine.WithCaller(ctx, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), onlyVersion)
 	}
-	at, err := a.withStale(ctx, m.EventID, response.State{Name: m.Epoch, Version: m.Version, Private: err != nil})
-	m.Stale = at.Stale
-	return m, at, err
+	hiddenFromVisitors := err != nil
+	state, err := a.withStale(ctx, seatMap.EventID, response.State{Name: seatMap.Epoch, Version: seatMap.Version, Private: hiddenFromVisitors})
+	seatMap.Stale = state.Stale
+	return seatMap, state, err
 }
 
 // maxHeaderAreas keeps the header near the 4 KB that proxies allow by default.
@@ -116,6 +129,8 @@ func freePlaces(areas []engine.AreaCount) string {
 	return strings.Join(free, ",")
 }
 
+// readPackageChannel decodes a request for a package's seat map as the buyers of a channel, such as a presale, see it. The request
+// gives the channel's key, or names a channel that the caller may use without a key.
 func readPackageChannel(c *Request) engine.PackageSeatsQuery {
 	r := readChannel(c)
 	if name := c.Body().OptionalText("channel"); name != "" {
@@ -126,6 +141,8 @@ func readPackageChannel(c *Request) engine.PackageSeatsQuery {
 	return engine.PackageSeatsQuery{EventID: r.EventID, Name: c.Path("name"), ChannelKey: r.ChannelKey, Channels: r.Channels}
 }
 
+// packageChannelSeats returns a package's seat map for a channel. A wrong channel key counts against the caller's limit on
+// guesses.
 func (a *API) packageChannelSeats(ctx context.Context, q engine.PackageSeatsQuery) (m *engine.SeatMap, err error) {
 	err = a.tryChannelKey(ctx, q.EventID, q.ChannelKey, func() (err error) {
 		m, err = a.Backend.PackageSeats(ctx, q)

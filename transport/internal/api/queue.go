@@ -4,15 +4,12 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"net/url"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/transport/internal/botcheck"
 	"github.com/usherhq/usher/transport/internal/dispatch"
-	"github.com/usherhq/usher/transport/internal/problem"
 	"github.com/usherhq/usher/transport/internal/request"
 	"github.com/usherhq/usher/transport/internal/response"
 	"github.com/usherhq/usher/transport/internal/scope"
@@ -51,64 +48,70 @@ type ticketPosition struct {
 func (p *ticketPosition) appendJSON(to []byte) []byte {
 	to = response.AppendPosition(to, &p.Place)
 	if p.returnURL != "" && p.State == engine.QueueAdmitted {
+		// Reopen the JSON object, by dropping its closing brace, to add a field.
 		to = append(response.AppendString(to[:len(to)-1], `,"redirect_url":`, withToken(p.returnURL, p.Place)), '}')
 	}
 	return to
 }
 
+// joinRequest is the decoded form of a join.
 type joinRequest struct {
 	engine.JoinRequest
 	returnURL string
-	guessed   func(error) // unless nil, it must be told the result of the join: see API.guess
+	guessed   func(error) // nil unless the join tries a channel key; takes the join's error, so that a wrong key counts against a limit
 }
 
 // readJoin reads a request to join the queue. It needs no idempotency key: a holder who joins again keeps the same
 // position.
 func readJoin(c *Request) joinRequest {
 	body := c.Body()
-	r := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}}
-	r.Tier = scope.Tier(c.Caller.Identity, body.OptionalText("tier"))
-	r.Invitation = body.TextOrEmpty("invitation")
+	join := joinRequest{JoinRequest: engine.JoinRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}}
+	join.Tier = scope.Tier(c.Caller.Identity, body.OptionalText("tier"))
+	join.Invitation = body.TextOrEmpty("invitation")
 	if body.Has("nights") {
-		r.Nights = body.Texts("nights")
+		join.Nights = body.Texts("nights")
 	}
-	r.returnURL = body.OptionalText("return_url")
+	join.returnURL = body.OptionalText("return_url")
 	if body.Has("visitor_address") {
-		r.VisitorAddress = readVisitorAddress(c)
+		join.VisitorAddress = readVisitorAddress(c)
 	}
 	if body.Has("request") {
-		r.Request = request.SeatRequest(body.Object("request"))
+		join.Request = request.SeatRequest(body.Object("request"))
 	}
-	r.Email = body.TextOrEmpty("email")
-	r.Language = body.TextOrEmpty("language")
-	if i := c.Caller.Identity; r.Email != "" || i != nil && i.Email != "" {
-		r.Language = guestLanguage(c, r.Language)
+	join.Email = body.TextOrEmpty("email")
+	join.Language = body.TextOrEmpty("language")
+	if identity := c.Caller.Identity; join.Email != "" || identity != nil && identity.Email != "" {
+		join.Language = guestLanguage(c, join.Language)
 	}
 
+	// A channel, such as a presale, can have a line of its own.
 	// Choose the line: by a channel's key, by a channel's name, or else by the channels in the caller's token.
-	switch i := c.Caller.Identity; {
+	switch identity := c.Caller.Identity; {
 	case body.Has("channel_key"):
-		r.ChannelKey = body.Text("channel_key")
+		join.ChannelKey = body.Text("channel_key")
 		if body.Has("channel") {
 			body.Refuse("channel", "cannot be given together with channel_key")
 		}
 	case body.Has("channel"):
-		r.Channel = body.TextOrEmpty("channel")
-	case i != nil:
-		r.Channels = i.Channels
+		join.Channel = body.TextOrEmpty("channel")
+	case identity != nil:
+		join.Channels = identity.Channels
 	}
-	return r
+	return join
 }
 
+// joinInScope checks that the caller may join for this holder, at these events, in this tier and in this channel. Only a backend
+// may join on behalf of a visitor's IP address.
 func joinInScope(c *Request, r joinRequest) error {
-	i := c.Caller.Identity
-	if r.VisitorAddress.IsValid() && i != nil && !i.May(access.Run) {
+	identity := c.Caller.Identity
+	if r.VisitorAddress.IsValid() && identity != nil && !identity.May(access.Run) {
 		return errVisitorAddress
 	}
-	return cmp.Or(scope.CheckEvents(i, r.EventID), scope.CheckEvents(i, r.Nights...), scope.CheckHolder(i, r.HolderID),
-		scope.CheckTier(i, r.Tier), scope.CheckChannel(i, r.Channel))
+	return cmp.Or(scope.CheckEvents(identity, r.EventID), scope.CheckEvents(identity, r.Nights...), scope.CheckHolder(identity, r.HolderID),
+		scope.CheckTier(identity, r.Tier), scope.CheckChannel(identity, r.Channel))
 }
 
+// join puts a buyer in the waiting room, and returns their position.
 func (a *API) join(ctx context.Context, r joinRequest) (ticketPosition, error) {
 	if err := a.checkJoin(ctx, &r); err != nil {
 		return ticketPosition{}, err
@@ -129,8 +132,10 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if r.VisitorAddress.IsValid() {
 		ctx = asVisitor(ctx, r.HolderID, r.VisitorAddress)
 	}
+
+	// A join that requests seats or tries a channel key must not evade the bot check of claims, so that check applies to it too.
 	action := botcheck.Join
-	if r.Request != nil || r.ChannelKey != "" { // otherwise these would hold seats and try keys without the check of claims
+	if r.Request != nil || r.ChannelKey != "" {
 		action = a.anyBotCheck(ctx)
 	}
 	if err = a.checkJoiner(ctx, action, r.HolderID, r.EventID); err == nil && r.ChannelKey != "" {
@@ -191,16 +196,18 @@ func readLeave(c *Request) string {
 	return c.Path("ticket")
 }
 
+// readNewRequest decodes the seats that a waiting buyer wants to have held when their turn comes.
 func readNewRequest(c *Request) engine.RequestChange {
 	return engine.RequestChange{Ticket: c.Path("ticket"), Request: request.SeatRequest(c.Body())}
 }
 
+// readWithdrawal decodes the withdrawal of a buyer's request for seats, which is a change without a Request.
 func readWithdrawal(c *Request) engine.RequestChange {
 	return engine.RequestChange{Ticket: readLeave(c)}
 }
 
-// setRequest counts a change as a join, because it is a write that everybody in line can make. A request also needs the bot check of
-// holds.
+// setRequest sets or withdraws a waiting buyer's request for seats. The change counts against the rate limit of joins, because it
+// is a write that everybody in line can make. A request leads to a hold, so it also needs the bot check of holds.
 func (a *API) setRequest(ctx context.Context, r engine.RequestChange) (ticketPosition, error) {
 	caller := engine.CallerFrom(ctx)
 	if r.Request != nil && a.People.Asks(caller, botcheck.Hold) {
@@ -250,53 +257,4 @@ func (a *API) verifyAdmission(ctx context.Context, r engine.VerifyRequest) (veri
 	v.ServerTime = v.ServerTime.UTC()
 	v.SessionEndsAt = v.SessionEndsAt.UTC()
 	return verified{true, v}, err
-}
-
-// checkReturn refuses a return URL that the event does not allow. "" means that the request has none.
-func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error {
-	if returnURL == "" {
-		return nil
-	}
-	// The allowed URLs rarely change, so only a rejection needs a fresh read.
-	level := min(engine.ConsistencyFrom(ctx), engine.Stale)
-	event, err := a.Backend.Event(engine.WithConsistency(ctx, level), eventID)
-	if err == nil && !event.WaitingRoom.AllowsReturn(returnURL) {
-		event, err = a.Backend.Event(engine.WithConsistency(ctx, engine.Linearizable), eventID)
-	}
-	if err != nil {
-		return err
-	}
-	if event.WaitingRoom == nil {
-		return engine.ErrNoWaitingRoom
-	}
-	if !event.WaitingRoom.AllowsReturn(returnURL) || hasToken(returnURL) {
-		return problem.BadField("return_url", "is not allowed by the event's waiting_room.return_urls")
-	}
-	return nil
-}
-
-// The query parameters that an admitted buyer's browser takes to a shop's own page.
-const (
-	tokenParam  = "usher_token"
-	ticketParam = "usher_ticket"
-)
-
-// withToken returns an allowed return URL with the admission token and the queue ticket added to its query.
-func withToken(returnURL string, p engine.Place) string {
-	separator := "?"
-	if strings.Contains(returnURL, "?") {
-		separator = "&"
-	}
-	if strings.HasSuffix(returnURL, "?") || strings.HasSuffix(returnURL, "&") {
-		separator = ""
-	}
-	return returnURL + separator + tokenParam + "=" + url.QueryEscape(p.AdmissionToken) + "&" + ticketParam + "=" + url.QueryEscape(p.Ticket)
-}
-
-// hasToken reports whether a return URL already has one of these parameters, or a malformed query. Of two tokens a shop
-// could read the wrong one.
-func hasToken(returnURL string) bool {
-	_, query, _ := strings.Cut(returnURL, "?")
-	values, err := url.ParseQuery(query)
-	return err != nil || values.Has(tokenParam) || values.Has(ticketParam)
 }

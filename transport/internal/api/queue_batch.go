@@ -29,15 +29,17 @@ func IsQuickJoin(c *Request) bool {
 // IsQuickPosition reports whether a request is for ReadPositions, which reads all at the default consistency.
 func IsQuickPosition(c *Request) bool {
 	query := c.URL.RawQuery
-	return c.Method == http.MethodGet && c.Resource.Pattern == PositionPath && (query == "" || strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&"))
+	onlyReturnURL := strings.HasPrefix(query, "return_url=") && !strings.Contains(query, "&")
+	return c.Method == http.MethodGet && c.Resource.Pattern == PositionPath && (query == "" || onlyReturnURL)
 }
 
-// JoinAll serves joins for one event that the pipeline has admitted, and returns when all have their response. It skips nil requests.
+// JoinAll serves joins for one event, and returns when all have their response. The requests must already be authenticated and
+// authorized. It skips nil requests.
 func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respond Respond) {
 	type pending struct {
-		index     int
+		index     int // in all
 		returnURL string
-		guessed   func(error)
+		guessed   func(error) // nil unless the join tries a channel key; tells the limit on wrong keys the result
 	}
 	sent := make([]pending, 0, len(all))
 	callers := make([]context.Context, 0, len(all))
@@ -50,7 +52,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 			continue
 		}
 		if !public || !c.Caller.Identity.Reaches(eventID) {
-			respond(i, Response{}, ErrNotAsync) // the route asks the leader before it rejects
+			respond(i, Response{}, ErrNotAsync) // this replica may be behind, so let the route ask the leader before it rejects
 			continue
 		}
 		r, err := a.readQuickJoin(c)
@@ -85,12 +87,14 @@ func (a *API) isPublicHere(ctx context.Context, eventID string) bool {
 // readQuickJoin decodes and checks a join for a published event in the caller's scope.
 func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	solution := request.First(c.Header.Values(botcheck.Header))
-	// A backend is not challenged itself, but it can pass on the solution of a visitor.
+	// A backend gets no bot challenge itself, but it can forward a visitor's solution. A solution that only another service can verify
+	// would have to wait.
 	challenged := solution != "" || a.People.Asks(c.Caller, botcheck.Join) || a.People.Asks(c.Caller, botcheck.Hold)
 	if challenged && !botcheck.IsQuick(solution) {
 		return r, ErrNotAsync
 	}
-	c.SubjectFound = true
+
+	c.SubjectFound = true // JoinAll has already found the event
 	r = readJoin(c)
 	if err := c.Decoded(); err != nil {
 		return r, err
@@ -106,7 +110,8 @@ func (a *API) readQuickJoin(c *Request) (r joinRequest, _ error) {
 	return r, err
 }
 
-// forReturnURL returns a context in which checkReturn does not wait.
+// forReturnURL returns the context for checking a request's return URL. It makes checkReturn read the event from this replica,
+// without waiting for the leader.
 func forReturnURL(c *Request, returnURL string) context.Context {
 	if returnURL == "" {
 		return c.Context()
@@ -114,8 +119,10 @@ func forReturnURL(c *Request, returnURL string) context.Context {
 	return engine.WithConsistency(c.Context(), engine.Local)
 }
 
-// ReadPositions serves reads of queue positions that the pipeline has admitted, with one call of the engine. It skips nil requests.
+// ReadPositions serves reads of queue positions with one call of the engine. The requests must already be authenticated and
+// authorized. It skips nil requests.
 func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond) {
+	// Decode the requests. The three lists are parallel, and indexes holds each request's index in all.
 	indexes := make([]int, 0, len(all))
 	tickets := make([]string, 0, len(all))
 	returnURLs := make([]string, 0, len(all))
@@ -132,13 +139,15 @@ func (a *API) ReadPositions(ctx context.Context, all []*Request, respond Respond
 		tickets = append(tickets, r.ticket)
 		returnURLs = append(returnURLs, r.returnURL)
 	}
+
+	// Read all positions in one call. k is an index into the three lists.
 	a.Backend.Core.QueuePlaces(ctx, tickets, func(k int, p engine.Place, err error) {
 		var res Response
 		if err == nil {
 			if a.checkPosition(forReturnURL(all[indexes[k]], returnURLs[k]), p.EventID, returnURLs[k]) == nil {
 				res = positionReply(ticketPosition{p, returnURLs[k]})
 			} else {
-				err = ErrNotAsync // the route asks the leader before it rejects
+				err = ErrNotAsync // this replica may be behind, so let the route ask the leader before it rejects
 			}
 		}
 		respond(indexes[k], res, err)

@@ -14,6 +14,7 @@ import (
 // This file defines the routes for a venue's quota, the limits on what it may use of the cluster, and for its current usage.
 
 func (a *API) quotaRoutes() []Route {
+	// If the engine has no quotas, both functions stay nil, and their routes are not served.
 	var usage func(context.Context, string) (quota.Usage, error)
 	var set func(context.Context, quota.Change) (quota.Usage, error)
 	if quotas := a.Backend.Quotas; quotas != nil {

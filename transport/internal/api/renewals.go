@@ -23,6 +23,7 @@ func (a *API) renewalRoutes() []Route {
 	}
 }
 
+// readRenewals decodes a request to offer the package in the path to the subscribers of an earlier package, which the body names.
 func readRenewals(c *Request) renewal.Request {
 	body := c.Body()
 	return renewal.Request{
@@ -36,6 +37,7 @@ func renewalsInScope(c *Request, r renewal.Request) error {
 	return scope.CheckEvents(c.Caller.Identity, r.EventID, r.FromEventID)
 }
 
+// startRenewals responds with 202 and a report, or with 200 for a dry run.
 func (a *API) startRenewals(ctx context.Context, r renewal.Request) (Response, error) {
 	report, err := a.Backend.StartRenewals(ctx, r)
 	if r.DryRun {

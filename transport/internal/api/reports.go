@@ -60,6 +60,7 @@ func readEventSales(c *Request) reportRequest[report.EventQuery] {
 
 const maxTop = 10_000
 
+// readTop returns ?top=, which limits the number of items in a report. It returns 0 if the request sets no limit.
 func readTop(c *Request, f exports.Format) int {
 	top := c.Query().Integer("top", 1, maxTop)
 	if top != 0 && f.IsSheet() {
@@ -76,7 +77,8 @@ func readVenueSales(c *Request) reportRequest[report.VenueQuery] {
 	return r
 }
 
-// respondWithReport returns the call that makes a report, and responds with it in the requested format.
+// respondWithReport returns the handler of a report's route. get makes the report, and write writes it if the request asks for a
+// CSV or XLSX file.
 func respondWithReport[Query, Result any](
 	a *API, get func(context.Context, Query) (Result, error), write func(exports.Format, io.Writer, *Result) error,
 ) func(context.Context, reportRequest[Query]) (Response, error) {

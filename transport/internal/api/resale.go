@@ -7,7 +7,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// resaleRoutes returns the routes by which buyers give tickets back for resale.
+// resaleRoutes returns the routes by which buyers give tickets back for resale, see their status, and withdraw them again. The
+// routes also accept the token of an order link, which is valid for only that booking.
 func (a *API) resaleRoutes() []Route {
 	const path = "/v1/bookings/{booking_id}/resale"
 	return []Route{
@@ -17,6 +18,7 @@ func (a *API) resaleRoutes() []Route {
 	}
 }
 
+// readGiveBack decodes which tickets to offer for resale. They are selected in the same way as in a cancellation.
 func readGiveBack(c *Request) engine.ResaleRequest {
 	r, _ := readSelection(c)
 	return r

@@ -3,8 +3,6 @@ package api
 import (
 	"cmp"
 	"context"
-	"net/url"
-	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -18,7 +16,9 @@ import (
 
 // This file defines the routes for holds, which the HTTP API calls reservations: listing, reading, changing, extending and releasing
 // them. It also serves quotes, which price a claim without making it, and the counter's variants of these routes, for staff who sell
-// in person. The claim itself is in claims.go.
+// in person. The claim itself is in claims.go, and the decoders for the counter are in counter_holds.go.
+//
+// A fencing token is a number that increases with each grant of a seat, and so exposes a stale holder.
 
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
@@ -38,6 +38,7 @@ func (a *API) reservationRoutes() []Route {
 	}
 }
 
+// readHoldQuery decodes a request for a page of one holder's holds.
 func readHoldQuery(c *Request) engine.HoldQuery {
 	q := c.Query()
 	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {
@@ -53,6 +54,7 @@ func holdsInScope(c *Request, q engine.HoldQuery) error {
 	return cmp.Or(scope.CheckHolder(c.Caller.Identity, q.HolderID), scope.CheckFilter(c.Caller.Identity, q.EventID))
 }
 
+// listHolds returns one page of the holds that match q and are in the caller's scope.
 func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.HoldPage, err error) {
 	q.Scope = scope.Of(ctx)
 	list := scope.List[engine.Hold]{
@@ -70,8 +72,8 @@ func (a *API) listHolds(ctx context.Context, q engine.HoldQuery) (page engine.Ho
 	return page, err
 }
 
-// inItems returns the hold's items, for callers whose request has items. For a hold of a single event the engine
-// returns no items, so inItems makes one.
+// inItems returns a hold's items, which are its shares in each of its events. For a hold of a single event the engine returns no
+// items, so inItems makes one. It is for callers whose request has listed items.
 func inItems(h engine.Hold) []engine.HoldItem {
 	if len(h.Items) > 0 {
 		return h.Items
@@ -92,11 +94,12 @@ func holdReply(h engine.Hold) Response { return dispatch.OK(pricedHold{response.
 func (a *API) holdByID(ctx context.Context, holdID string) (engine.Hold, error) {
 	h, err := a.Engine.HoldByID(ctx, holdID)
 	if h.Status == engine.HoldBooked {
-		a.Limiter.Booked(h.HoldID) // a payment can end without a call
+		a.Limiter.Booked(h.HoldID) // a payment can complete in the background, so the limiter may not know of the booking yet
 	}
 	return h, err
 }
 
+// readQuote decodes a claim that is only to be priced. Its holder is optional.
 func readQuote(c *Request) engine.QuoteRequest {
 	r := request.Quote(c.Body())
 	if c.Caller.Holder != "" || c.Body().Has("holder_id") {
@@ -110,63 +113,6 @@ func readQuote(c *Request) engine.QuoteRequest {
 		c.Costly()
 	}
 	return r
-}
-
-// The counter has routes of its own, and not fields in a claim, because shops pass their buyers' claims on with their own key.
-
-func readCounterClaim(c *Request) engine.HoldRequest {
-	c.Uses(dispatch.Override)
-	channels := c.Query().Texts("channel") // before the body
-	r := readClaim(c)
-	r.Override = c.Body().Flag("override", false)
-	r.AtCounter = true
-	r.Channels = channels
-	r.WaiveFees = readWaivedFees(c)
-	return r
-}
-
-func readCounterChange(c *Request) engine.HoldChange {
-	c.Uses(dispatch.Override)
-	channels := c.Query().Texts("channel")
-	r := readHoldChange(c)
-	r.Override = c.Body().Flag("override", false)
-	r.AtCounter = true
-	r.Channels = channels
-	if c.Body().Has("waive_fees") {
-		r.WaiveFees = new(readWaivedFees(c))
-	}
-	return r
-}
-
-func readCounterQuote(c *Request) engine.QuoteRequest {
-	channels := c.Query().Texts("channel")
-	r := readQuote(c)
-	r.AtCounter = true
-	r.Channels = channels
-	r.WaiveFees = readWaivedFees(c)
-	return r
-}
-
-// maxWaivedFees is how many fees an event can have.
-const maxWaivedFees = 20
-
-// readWaivedFees returns the names as a sorted set, so that their order does not matter to a retry.
-func readWaivedFees(c *Request) []string {
-	body := c.Body()
-	if !body.Has("waive_fees") {
-		return nil
-	}
-	body.AtMost("waive_fees", maxWaivedFees)
-	names := slices.Compact(slices.Sorted(slices.Values(body.Texts("waive_fees"))))
-	c.AuditDetails(url.Values{"waive_fees": names})
-	return names
-}
-
-// counterChangeReply gives the new hold a Location, by which the audit log links it to the old one and its waivers.
-func counterChangeReply(h engine.Hold) Response {
-	res := holdReply(h)
-	res.Location = ClaimPath + "/" + h.HoldID
-	return res
 }
 
 func quoteInScope(c *Request, r engine.QuoteRequest) error {
@@ -191,44 +137,33 @@ func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote,
 	return q, err
 }
 
-// countGuess runs a call under a claim's limit on wrong vouchers and channel keys.
-func (a *API) countGuess(ctx context.Context, voucher, channelKey string, call func() error) error {
-	decided, err := a.guess(engine.CallerFrom(ctx), &engine.HoldRequest{Voucher: voucher, ChannelKey: channelKey})
-	if err != nil {
-		return err
-	}
-	if err = call(); decided != nil {
-		decided(err)
-	}
-	return err
-}
-
+// readHoldChange decodes a change of a hold's seats, ticket types or voucher.
 func readHoldChange(c *Request) engine.HoldChange {
-	r := request.HoldChange(c.Body())
-	r.HoldID = c.Path("hold_id")
-	r.IdempotencyKey = c.IdempotencyKey()
-	r.AdmissionToken = admissionToken(c)
-	if r.Best != nil {
+	change := request.HoldChange(c.Body())
+	change.HoldID = c.Path("hold_id")
+	change.IdempotencyKey = c.IdempotencyKey()
+	change.AdmissionToken = admissionToken(c)
+	if change.Best != nil {
 		c.Costly()
 	}
-	i := c.Caller.Identity
-	if i != nil {
-		r.Channels = i.Channels
+	identity := c.Caller.Identity
+	if identity != nil {
+		change.Channels = identity.Channels
 	}
-	if i != nil && i.Role == access.Buyer {
-		return r // a buyer can do nothing that is audited
+	if identity != nil && identity.Role == access.Buyer {
+		return change // a buyer can do nothing that is audited
 	}
 
 	// Mark the request for the audit log if it uses reserved ticket types, or if the hold is unusually long.
-	if h, err := c.Backend.Engine.HoldByID(c.Context(), r.HoldID); err == nil {
+	if h, err := c.Backend.Engine.HoldByID(c.Context(), change.HoldID); err == nil {
 		for _, it := range inItems(h) {
-			auditReservedTypes(c, it.EventID, r.Tickets)
+			auditReservedTypes(c, it.EventID, change.Tickets)
 		}
-		if i.May(access.Run) {
+		if identity.May(access.Run) {
 			auditLongHold(c, h.ExpiresAt.Sub(h.ServerTime))
 		}
 	}
-	return r
+	return change
 }
 
 // changeHold replaces a hold with a changed hold. It applies a claim's bot check and limit on guesses. The new hold takes over what
@@ -238,13 +173,18 @@ func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hol
 	if err == nil {
 		err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 	}
-	if err == nil && h.IsOffer() { // as in changeEntry: the shop gets a message
+	if err == nil && h.IsOffer() { // a change of an offer sends the shop a message, so it counts against the limit of joins
 		err = a.Limiter.Join(engine.CallerFrom(ctx))
 	}
 	if err != nil {
 		return engine.Hold{}, err
 	}
-	err = a.countGuess(ctx, *cmp.Or(r.Voucher, new("")), r.ChannelKey, func() (err error) {
+
+	voucher := ""
+	if r.Voucher != nil {
+		voucher = *r.Voucher
+	}
+	err = a.countGuess(ctx, voucher, r.ChannelKey, func() (err error) {
 		h, err = a.Backend.ChangeHold(ctx, r)
 		return err
 	})
@@ -257,7 +197,8 @@ func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hol
 func readExtend(c *Request) engine.ExtendRequest {
 	body := c.Body()
 	r := engine.ExtendRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}
-	r.FencingToken, r.FencingTokens = body.FencingTokens(true)
+	const tokenRequired = true
+	r.FencingToken, r.FencingTokens = body.FencingTokens(tokenRequired)
 	r.TTL = time.Duration(body.Integer("ttl_seconds", 1, request.MaxTTLSeconds)) * time.Second
 	auditLongHold(c, r.TTL)
 	return r
@@ -272,7 +213,8 @@ func (a *API) extend(ctx context.Context, r engine.ExtendRequest) (engine.Hold, 
 	return h, err
 }
 
-// readAccept needs no idempotency key: accepting twice changes nothing.
+// readAccept decodes a holder's acceptance of a hold that a waiting room has offered. It needs no idempotency key: accepting twice
+// changes nothing.
 func readAccept(c *Request) engine.AcceptRequest {
 	return engine.AcceptRequest{HoldID: c.Path("hold_id"), HolderID: c.Claimant()}
 }

@@ -25,18 +25,19 @@ func (a *API) seatRoutes() []Route { return []Route{a.cached(SeatsPath, a.wantSe
 // seatsRequest is a request for an event's seats.
 type seatsRequest struct {
 	eventID    string
-	through    string // the last event of a span; "" for one event
+	through    string // for a map of consecutive events, such as a hotel stay, the last event; otherwise ""
 	section    string // "" for all
-	minVersion uint64
-	packed     bool
-	negotiated bool // only Accept says whether the response is packed
-	versions   bool // also send the version of each seat and area
+	minVersion uint64 // wait until the seats have this version; 0 does not wait
+	packed     bool   // send bytes instead of JSON
+	negotiated bool   // only Accept says whether the response is packed
+	versions   bool   // also send the version of each seat and area
 	level      engine.Consistency
 }
 
-// wantSeats reads the call that browsers make most often. Unless the request asks for a stricter consistency than
-// stale, caches may keep the response for a second. A URL that has both formats is not shared: a CDN that ignores Vary
-// would give JSON to a page, and released pages draw whatever bytes they get.
+// wantSeats decodes the request that browsers make most often, and describes its response to the cache. Unless the request asks
+// for a stricter consistency than the default (engine.Stale), shared caches may keep the response for a second. They may not if
+// only the Accept header selects the format: a CDN that ignores Vary would give JSON to a page that expects bytes, and released
+// pages draw whatever they get.
 func (a *API) wantSeats(c *Request) *response.Wanted {
 	req := readSeatsRequest(c)
 	if req.through != "" {
@@ -57,8 +58,8 @@ func (req *seatsRequest) wanted(subject string) *response.Wanted {
 
 		Caching: "public, max-age=1, stale-while-revalidate=5",
 		Codings: jsonCodings,
-		Long:    !req.packed,
-		Once:    req.minVersion > 0,
+		Long:    !req.packed,        // JSON can take megabytes
+		Once:    req.minVersion > 0, // an equal request is unlikely
 	}
 	if req.packed {
 		want.Type = packedType
@@ -69,17 +70,17 @@ func (req *seatsRequest) wanted(subject string) *response.Wanted {
 	}
 	form, section := req.form()
 	want.Name = "seats " + want.Caching + " " + form + " " + subject + section
-	want.Head = func(h http.Header, at response.State) {
+	want.Head = func(h http.Header, state response.State) {
 		stale := ""
-		if at.Stale > 0 {
+		if state.Stale > 0 {
 			stale = ".stale" // also for the packed map: a cache keeps the Usher-Stale header with the body
 		}
-		version := response.Itoa(at.Version)
-		h.Set("ETag", `"`+at.Name+"."+version+"."+form+stale+section+`"`)
-		h.Set("Usher-Epoch", at.Name)
+		version := response.Itoa(state.Version)
+		h.Set("ETag", `"`+state.Name+"."+version+"."+form+stale+section+`"`)
+		h.Set("Usher-Epoch", state.Name)
 		h.Set("Usher-Version", version)
-		if at.Areas != "" {
-			h.Set("Usher-Areas", at.Areas)
+		if state.Areas != "" {
+			h.Set("Usher-Areas", state.Areas)
 		}
 	}
 	return want
@@ -117,7 +118,8 @@ func readSeatsFormat(q *request.Query) string {
 	return format
 }
 
-// form names the representation, and its section if it has only one. Both are part of its ETag.
+// form returns the two pieces that tell this response from others in the ETag and in the cache: the name of its format, and a
+// suffix for its section, which is empty for the whole map.
 func (req *seatsRequest) form() (form, section string) {
 	if req.section != "" {
 		section = fmt.Sprintf(".%x", req.section) // in hex, because it may contain characters that an ETag may not
@@ -138,19 +140,19 @@ func (a *API) seatsState(ctx context.Context, req *seatsRequest) (response.State
 	}
 	within, cancel := context.WithTimeout(ctx, a.VersionWait)
 	defer cancel()
-	at, err := a.eventState(within, req.eventID, req.level)
-	if err != nil || at.Version >= req.minVersion {
-		return at, err
+	state, err := a.eventState(within, req.eventID, req.level)
+	if err != nil || state.Version >= req.minVersion {
+		return state, err
 	}
 
 	// This replica is behind the requested version, so wait for it.
 	m, err := a.Backend.SeatMap(within, req.eventID, req.minVersion)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		return at, &problem.Problem{Kind: problem.NotReached, Detail: fmt.Sprintf("version %d has not been reached within %v; the event is at %d",
-			req.minVersion, a.VersionWait, at.Version), Cause: err}
+		return state, &problem.Problem{Kind: problem.NotReached, Detail: fmt.Sprintf("version %d has not been reached within %v; the event is at %d",
+			req.minVersion, a.VersionWait, state.Version), Cause: err}
 	}
 	if err != nil {
-		return at, err
+		return state, err
 	}
 	return a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
 }
@@ -165,26 +167,27 @@ func (a *API) readSeats(ctx context.Context, req *seatsRequest) ([]byte, respons
 	if err != nil {
 		return nil, response.State{}, err
 	}
-	at, err := a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
+	state, err := a.withStale(ctx, req.eventID, response.State{Name: m.Epoch, Version: m.Version})
 	if err != nil {
-		return nil, at, err
+		return nil, state, err
 	}
-	m.Stale = at.Stale
+	m.Stale = state.Stale
 	body, err := a.renderSeats(req, m)
-	return body, at, err
+	return body, state, err
 }
 
 // renderSeats returns a map in the format of the request.
 func (a *API) renderSeats(req *seatsRequest, m *engine.SeatMap) ([]byte, error) {
+	const withAreas, withoutAreas = true, false // whether the JSON also lists the standing areas
 	switch {
 	case req.packed:
 		return m.Packed, nil
 	case req.section == "":
-		return a.texts.Render(m, 0, uint32(m.Seats), true), nil
+		return a.texts.Render(m, 0, uint32(m.Seats), withAreas), nil
 	}
 	from, to, found := m.Chart.SectionRange(req.section)
 	if !found {
 		return nil, &problem.Problem{Kind: problem.UnknownSection, Detail: fmt.Sprintf("the event's chart has no section %q", req.section)}
 	}
-	return a.texts.Render(m, from, to, false), nil
+	return a.texts.Render(m, from, to, withoutAreas), nil
 }

@@ -19,10 +19,12 @@ import (
 // This file defines the routes for a series: events that belong together, such as the run of a play. Each event is a night. The
 // routes return the series' calendar, apply one change to many nights, and copy an event.
 
-// seriesRoutes returns the routes of a series. Each change has the same path suffix, permission and body as the change of a single
-// event.
+// seriesRoutes returns the routes of a series. A route that changes many nights has the same path suffix, permission and body as
+// the route that changes a single event.
 func (a *API) seriesRoutes() []Route {
 	const path = "/v1/events/{event_id}/series"
+
+	// change defines a route that selects nights by the query, and calls read to decode what to do to them.
 	change := func(method, rest string, permission access.Right, read func(*Request, *seriesChange)) Route {
 		return dispatch.Define(method, path+rest, permission, scope.Event, func(c *Request) seriesChange {
 			r := readNightFilter(c)
@@ -70,14 +72,16 @@ func shareCalendar(c *Request, res Response) (Response, error) {
 	return currentForKnownCallers(c, res)
 }
 
+// seriesChange is the decoded form of a change of many nights.
 type seriesChange struct {
 	engine.SeriesChange
-	file voucherList // as it was read
+	file voucherList // the uploaded list, for its warnings and to locate errors; zero unless vouchers change
 }
 
 var weekdayNames = []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}
 
-// readNightFilter reads the nights from the query, which the audit log records.
+// readNightFilter begins a seriesChange with the nights that it applies to. They are selected in the query, so that the audit log
+// records them.
 func readNightFilter(c *Request) (r seriesChange) {
 	q := c.Query()
 	r.Nights = engine.NightFilter{EventIDs: q.Texts("night"), From: q.Text("from"), To: q.Text("to"), ShowTime: q.Text("show_time")}
@@ -95,7 +99,8 @@ func readNightFilter(c *Request) (r seriesChange) {
 	return r
 }
 
-// readPatch reads a merge patch of the settings of {event_id}. Unlike readChange, it leaves If-Match to the pipeline.
+// readPatch reads a JSON merge patch of the settings of {event_id}. It returns the change that applies the patch, and the patch
+// itself, whose fields the caller can examine. The change does not check If-Match, which is left to package dispatch.
 func readPatch(c *Request, body *request.Fields) (engine.EventChange, request.EventDocument) {
 	patch := request.EventPatch(body)
 	return engine.EventChange{
@@ -103,6 +108,7 @@ func readPatch(c *Request, body *request.Fields) (engine.EventChange, request.Ev
 	}, patch
 }
 
+// readSeriesSettings decodes a patch of the settings of many nights. It rejects the settings that differ from night to night.
 func readSeriesSettings(c *Request, r *seriesChange) {
 	const why = "differs from night to night: use it for one event at a time"
 	body := c.BodyOf(request.MaxList)
@@ -115,6 +121,8 @@ func readSeriesSettings(c *Request, r *seriesChange) {
 	}
 }
 
+// readEventCopy decodes a request to copy an event. The body patches the copy's settings, and must give its date. The patch may
+// name another venue, so the scope is checked once it has been applied.
 func readEventCopy(c *Request) engine.EventCopy {
 	body := c.BodyOf(request.MaxList)
 	caller := c.Caller.Identity
@@ -150,24 +158,24 @@ func (a *API) changeSeries(ctx context.Context, r seriesChange) (changedSeries, 
 	res, err := a.Backend.ChangeSeries(ctx, r.SeriesChange)
 	out := changedSeries{SeriesResult: res, Warnings: r.file.Warnings}
 	sameError := true // every night so far was skipped, or has failed with the same 400
-	var last *problem.Problem
-	for _, n := range res.Items {
-		item := changedNight{NightResult: n}
-		if n.Err != nil {
-			p := problem.Of(r.file.Explain(n.Err))
+	var lastProblem *problem.Problem
+	for _, night := range res.Items {
+		item := changedNight{NightResult: night}
+		if night.Err != nil {
+			p := problem.Of(r.file.Explain(night.Err))
 			if p.Status == http.StatusInternalServerError { // so that it is logged
-				return out, n.Err
+				return out, night.Err
 			}
-			sameError = sameError && p.Status == http.StatusBadRequest && (last == nil || last.Detail == p.Detail)
+			sameError = sameError && p.Status == http.StatusBadRequest && (lastProblem == nil || lastProblem.Detail == p.Detail)
 			item.Error = p.Body(engine.OutcomeNotApplied)
-			last = p
-		} else if n.Status != engine.ChangeSkipped {
+			lastProblem = p
+		} else if night.Status != engine.ChangeSkipped {
 			sameError = false
 		}
 		out.Items = append(out.Items, item)
 	}
-	if sameError && last != nil {
-		return out, last
+	if sameError && lastProblem != nil {
+		return out, lastProblem
 	}
 	return out, err
 }

@@ -46,18 +46,3 @@ func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
 	want.Long = true // a series has more spans than the cache can keep, so each caller pays for what is rendered
 	return want
 }
-
-// claimedNights returns the events of a claim for a span or, if the span has no end, for a package. It returns none if they cannot be
-// read, which the claim reports.
-func claimedNights(c *Request, span engine.SpanQuery, packageName string) (ids []string) {
-	ctx := engine.WithConsistency(c.Context(), engine.Local)
-	if span.Through != "" {
-		ids, _ = c.Backend.Core.Spans().Events(ctx, span)
-		return ids
-	}
-	nights, _ := c.Backend.Core.PackageNights(ctx, engine.PackageID{EventID: span.EventID, Name: packageName})
-	for _, night := range nights {
-		ids = append(ids, night.EventID)
-	}
-	return ids
-}

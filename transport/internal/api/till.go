@@ -44,10 +44,10 @@ func (a *API) tillRoutes() []Route {
 
 // tillQuery asks for a report or for closings.
 type tillQuery struct {
-	till.Span
+	till.Span // the seller and the period
 	exports.Format
-	limit   int
-	entries bool // a sheet has a row for each entry
+	limit   int  // the most entries or closings to return; 0 means all
+	entries bool // a sheet has a row for each payment and payout, instead of totals
 }
 
 func readTillQuery(c *Request) tillQuery {
@@ -92,6 +92,7 @@ func readTillClose(c *Request) till.CloseRequest {
 	return r
 }
 
+// parseTime parses a field's RFC 3339 time, and calls refuse if it is invalid. An empty text gives the zero time.
 func parseTime(refuse func(field, problem string), field, text string) time.Time {
 	at, err := time.Parse(time.RFC3339, text)
 	if err != nil && text != "" {
@@ -102,7 +103,7 @@ func parseTime(refuse func(field, problem string), field, text string) time.Time
 
 func tillClosed(c till.Closing) Response { return dispatch.Created("", c) }
 
-// newestClosings returns the first items of a list that has the newest first. A limit of 0 means all.
+// newestClosings returns the first limit items of a list that has the newest first. A limit of 0 means all.
 func newestClosings[T any](list []T, limit int) []T {
 	if limit > 0 && len(list) > limit {
 		return list[:limit]
@@ -110,7 +111,9 @@ func newestClosings[T any](list []T, limit int) []T {
 	return list
 }
 
+// report responds with the report of a till, as JSON or as a sheet.
 func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
+	// The limit applies to the report's entries. A sheet of totals needs none of them.
 	limit := cmp.Or(q.limit, math.MaxInt)
 	if q.IsSheet() && !q.entries {
 		limit = 0
@@ -122,9 +125,11 @@ func (t tills) report(ctx context.Context, q tillQuery) (Response, error) {
 	return t.reportSheet(ctx, q, &r)
 }
 
+// closings responds with the closings of a till, newest first, as JSON or as a sheet.
 func (t tills) closings(ctx context.Context, q tillQuery) (Response, error) {
 	all, err := t.Closings(ctx, q.Seller)
-	all = newestClosings(slices.DeleteFunc(all, func(c till.Closing) bool { return !q.To.IsZero() && c.To.After(q.To) }), q.limit)
+	endsTooLate := func(c till.Closing) bool { return !q.To.IsZero() && c.To.After(q.To) }
+	all = newestClosings(slices.DeleteFunc(all, endsTooLate), q.limit)
 	if err != nil || !q.IsSheet() {
 		return dispatch.Items(all), err
 	}

@@ -26,15 +26,16 @@ var fileTypes = []string{
 	"application/octet-stream", // from clients that do not know the type
 }
 
-// readUpload reads a body that may be a spreadsheet, and what the request says about it.
-func readUpload(c *Request) (data []byte, o spreadsheet.Options, ok bool) {
-	o.Sheet = c.Query().Text("sheet")
-	o.Columns = readMapping(c, "column")
+// readUpload reads a body that may be a spreadsheet, and the request's options for reading it. ok is false if the request has been
+// rejected; c then holds the error.
+func readUpload(c *Request) (data []byte, options spreadsheet.Options, ok bool) {
+	options.Sheet = c.Query().Text("sheet")
+	options.Columns = readMapping(c, "column")
 	_, params, _ := mime.ParseMediaType(request.First(c.Header.Values("Content-Type")))
-	o.Charset = params["charset"] // without one, the encoding is detected
+	options.Charset = params["charset"] // without one, the encoding is detected
 	c.Reject(request.CheckContentType(c.Header, fileTypes...))
 	data, ok = c.Upload(maxFile, fileTimeout)
-	return data, o, ok
+	return data, options, ok
 }
 
 // readMapping reads a query parameter that is given once for each KEY=VALUE.
@@ -78,12 +79,13 @@ func unclearFile(err error, r codelist.Reading) *problem.Problem {
 	return p
 }
 
-// codeListUpload is a request with a list of invitations or vouchers as its body.
+// codeListUpload is a request with a list of invitations or vouchers as its body. Key is the request's idempotency key.
 type codeListUpload[T any] struct {
 	EventID, Key string
 	codelist.List[T]
 }
 
+// readCodeList decodes an uploaded list of the given kind: invitations or vouchers.
 func readCodeList[T any](c *Request, kind codelist.Kind[T]) codeListUpload[T] {
 	r := codeListUpload[T]{EventID: c.Path("event_id"), Key: c.IdempotencyKey()}
 	if data, o, ok := readUpload(c); ok {

@@ -79,6 +79,8 @@ func readProfile(c *Request) venue.Profile {
 
 var errNoLogo = &problem.Problem{Kind: problem.NotFound, Detail: "the venue has no logo, or none with this sha256"}
 
+// wantLogo describes a venue's logo to the response cache. A URL with ?sha256= names one version of the logo, and may be cached
+// forever.
 func (a *API) wantLogo(c *Request) *response.Wanted {
 	id := c.Path("venue_id")
 	sum := c.Query().Text("sha256")
@@ -116,7 +118,7 @@ type logoUpload struct {
 // maxLogoUpload is far above a logo's limit, so that the engine can say what is wrong with a phone's photo.
 const maxLogoUpload = 8 << 20 // bytes
 
-// readLogo goes by the file's content, not by its Content-Type.
+// readLogo reads an uploaded logo. Its format is later detected from its content, so any Content-Type is accepted except a form's.
 func readLogo(c *Request) logoUpload {
 	r := logoUpload{venueID: readChangedVenue(c)}
 	if strings.HasPrefix(request.First(c.Header.Values("Content-Type")), "multipart/") {

@@ -50,12 +50,14 @@ func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuer
 
 type voucherList = codeListUpload[engine.CodedVoucher]
 
+// newVouchers is a request that adds a list of vouchers.
 type newVouchers struct {
 	voucherList
 	dryRun    bool
 	unchecked bool // the dry run only reads the list, which may still lack its discounts
 }
 
+// readNewVouchers decodes a list of vouchers to add. The query gives defaults for the cells that a spreadsheet lacks.
 func (a *API) readNewVouchers(c *Request) newVouchers {
 	q := c.Query()
 	dryRun, unchecked := q.Flag("dry_run"), q.Flag("unchecked")
@@ -63,8 +65,11 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		q.Refuse("unchecked", "needs dry_run=true")
 	}
 	if dryRun {
-		c.SkipAudit() // a person who maps columns sends many
+		c.SkipAudit() // a user sends many dry runs while mapping the columns
 	}
+
+	// The event's currency is looked up only if the spreadsheet has amounts. That happens before the route's scope check, so the
+	// lookup checks the scope itself.
 	currency := func() string {
 		var event engine.Event
 		err := scope.CheckEvents(c.Caller.Identity, c.Path("event_id"))
@@ -74,18 +79,23 @@ func (a *API) readNewVouchers(c *Request) newVouchers {
 		c.Reject(err)
 		return event.Currency()
 	}
-	return newVouchers{readCodeList(c, codelist.Vouchers(codelist.VoucherDefaults{
+	defaults := codelist.VoucherDefaults{
 		Percent: q.Text("percent"), Amount: q.Text("amount"), Currency: q.Text("currency"), Uses: q.Text("uses"), Decimal: readDecimalMark(c),
 		ValidUntil: q.Text("valid_until"), Tickets: q.Text("tickets"), TicketsPerUse: q.Text("tickets_per_use"), Scope: q.Text("scope"), Dates: readDateOrder(c),
-	}, currency)), dryRun, unchecked}
+	}
+	list := readCodeList(c, codelist.Vouchers(defaults, currency))
+	return newVouchers{voucherList: list, dryRun: dryRun, unchecked: unchecked}
 }
 
+// readOldVouchers decodes a list of vouchers to withdraw, of which only the codes matter.
 func readOldVouchers(c *Request) voucherList { return readCodeList(c, codelist.VoucherCodes()) }
 
 // addedVouchers is the response to a list of new vouchers.
 type addedVouchers struct {
 	engine.AddedVouchers
 	codelist.Reading
+
+	// Only a dry run sets these: how many vouchers were read, how many of them lack a discount, and the first few.
 	Read            int                   `json:"read,omitempty"`
 	WithoutDiscount int                   `json:"without_discount,omitempty"`
 	Preview         []engine.CodedVoucher `json:"preview,omitempty"`
@@ -106,7 +116,7 @@ func (a *API) addVouchers(ctx context.Context, r newVouchers) (addedVouchers, er
 // previewVouchers responds to a dry run. If an application's own engine has no preview, the list is only read.
 func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouchers, err error) {
 	if r.unchecked || a.Backend.PreviewVouchers == nil {
-		_, err = a.Backend.Event(ctx, r.EventID)
+		_, err = a.Backend.Event(ctx, r.EventID) // only checks that the event exists
 	} else {
 		out.Warnings, err = a.Backend.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
 	}

@@ -33,29 +33,31 @@ func waitInScope(c *Request, r engine.WaitRequest) error {
 	return cmp.Or(scope.CheckEvents(c.Caller.Identity, r.EventID), scope.CheckHolder(c.Caller.Identity, r.HolderID))
 }
 
+// readWait decodes a new entry: the size of the party, which seats it would accept, and how to reach the buyer.
 func readWait(c *Request) engine.WaitRequest {
 	body := c.Body()
-	r := engine.WaitRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
+	entry := engine.WaitRequest{EventID: c.Path("event_id"), HolderID: c.Claimant()}
 	party := request.Party(body, engine.MaxParty)
-	r.Quantity = party.Quantity
-	r.Apart = party.Apart
-	r.Accessible = party.Accessible
-	r.Companion = party.Companion
-	r.Category = body.OptionalText("category")
+	entry.Quantity = party.Quantity
+	entry.Apart = party.Apart
+	entry.Accessible = party.Accessible
+	entry.Companion = party.Companion
+	entry.Category = body.OptionalText("category")
 	if len(party.Categories) > 0 || party.MaxPrice != nil {
-		r.Choices = &engine.WaitChoices{Categories: party.Categories, MaxPrice: party.MaxPrice}
+		entry.Choices = &engine.WaitChoices{Categories: party.Categories, MaxPrice: party.MaxPrice}
 	}
-	r.Invitation = body.TextOrEmpty("invitation")
-	r.Email = body.TextOrEmpty("email")
-	r.Language = guestLanguage(c, body.TextOrEmpty("language"))
-	r.IdempotencyKey = c.IdempotencyKey()
-	if t := readOfferTickets(c); len(t.Types) > 0 || t.Voucher != "" {
-		r.Tickets = &t
-		auditOffer(c, r.EventID, &t)
+	entry.Invitation = body.TextOrEmpty("invitation")
+	entry.Email = body.TextOrEmpty("email")
+	entry.Language = guestLanguage(c, body.TextOrEmpty("language"))
+	entry.IdempotencyKey = c.IdempotencyKey()
+	if tickets := readOfferTickets(c); len(tickets.Types) > 0 || tickets.Voucher != "" {
+		entry.Tickets = &tickets
+		auditOffer(c, entry.EventID, &tickets)
 	}
-	return r
+	return entry
 }
 
+// readOfferTickets decodes the ticket types and the voucher with which an entry's offer is to be priced.
 func readOfferTickets(c *Request) engine.OfferTickets {
 	t := request.OfferTickets(c.Body())
 	if i := c.Caller.Identity; i != nil {
@@ -64,7 +66,7 @@ func readOfferTickets(c *Request) engine.OfferTickets {
 	return t
 }
 
-// auditOffer marks the request for the audit log if it asks for reserved ticket types.
+// auditOffer marks the request for the audit log if staff ask for ticket types that not every buyer may have.
 func auditOffer(c *Request, eventID string, t *engine.OfferTickets) {
 	var tickets []engine.TicketRequest
 	for name := range t.Types {
@@ -73,18 +75,20 @@ func auditOffer(c *Request, eventID string, t *engine.OfferTickets) {
 	auditReservedTypes(c, eventID, tickets)
 }
 
+// readEntryChange decodes a change of an entry's ticket types and voucher.
 func readEntryChange(c *Request) engine.EntryChange {
 	c.ActFor(c.Body().OptionalText("holder_id"))
 	r := engine.EntryChange{EntryID: c.Path("entry_id"), OfferTickets: readOfferTickets(c), IdempotencyKey: c.IdempotencyKey()}
 	if len(r.Types) > 0 {
-		if w, err := c.Backend.WaitlistEntry(c.Context(), r.EntryID); err == nil { // the scope check reports an error
+		if w, err := c.Backend.WaitlistEntry(c.Context(), r.EntryID); err == nil { // if the lookup fails, the scope check will report it
 			auditOffer(c, w.EventID, &r.OfferTickets)
 		}
 	}
 	return r
 }
 
-// changeEntry counts a change as a join, because each one can make a hold and a message for the shop.
+// changeEntry changes an entry's tickets. The change counts against the rate limit of joins, because each change can make a hold
+// and a message for the shop.
 func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.WaitlistEntry, error) {
 	if err := a.Limiter.Join(engine.CallerFrom(ctx)); err != nil {
 		return engine.WaitlistEntry{}, err
@@ -94,7 +98,12 @@ func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.Wai
 
 // guessOffer applies a claim's limit on wrong vouchers to a call with these tickets, which may be nil.
 func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func() (engine.WaitlistEntry, error)) (w engine.WaitlistEntry, err error) {
-	err = a.countGuess(ctx, cmp.Or(t, &engine.OfferTickets{}).Voucher, "", func() (err error) {
+	const noChannelKey = ""
+	voucher := ""
+	if t != nil {
+		voucher = t.Voucher
+	}
+	err = a.countGuess(ctx, voucher, noChannelKey, func() (err error) {
 		w, err = call()
 		return err
 	})
@@ -110,7 +119,8 @@ func (a *API) joinWaitlist(ctx context.Context, r engine.WaitRequest) (engine.Wa
 	return a.guessOffer(ctx, r.Tickets, func() (engine.WaitlistEntry, error) { return a.Backend.JoinWaitlist(ctx, r) })
 }
 
-// anyBotCheck returns an action for which the caller must pass a bot check, if there is one.
+// anyBotCheck returns the action to check for a call that must be challenged if either holds or joins are. That is botcheck.Hold
+// if the caller is challenged for holds, and otherwise botcheck.Join. a.People is the bot protection.
 func (a *API) anyBotCheck(ctx context.Context) botcheck.Action {
 	if a.People.Asks(engine.CallerFrom(ctx), botcheck.Hold) {
 		return botcheck.Hold

@@ -16,9 +16,9 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// description is a JSON document with schemas, such as the OpenAPI document. A location in it is named by a JSON pointer. Its
-// objects are closed here: they may have only the members that are described. For clients they are open, because later servers may
-// send more.
+// description is a JSON document with schemas, such as the OpenAPI document, together with a record of which of its elements have
+// occurred in traffic. A location in the document is named by a JSON pointer. The schemas of objects are closed here: an object
+// may have only the members that are described. The published schemas are open, because later servers may send more.
 type description struct {
 	name    string
 	root    map[string]any
@@ -99,34 +99,34 @@ func below(pointer string, names ...string) string {
 	return pointer
 }
 
-// resolve follows references.
+// resolve follows "$ref" from a pointer, and returns the final pointer and the object there, which is nil if there is none.
 func (d *description) resolve(pointer string) (string, map[string]any) {
-	s := d.at(pointer)
-	for s != nil {
-		ref, ok := s["$ref"].(string)
+	schema := d.at(pointer)
+	for schema != nil {
+		ref, ok := schema["$ref"].(string)
 		if !ok {
 			break
 		}
 		pointer = ref
-		s = d.at(ref)
+		schema = d.at(ref)
 	}
-	return pointer, s
+	return pointer, schema
 }
 
 // validate checks a value against the schema at a pointer, and notes which members it has.
 func (d *description) validate(pointer string, value any) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	s := d.compiled[pointer]
-	if s == nil {
+	schema := d.compiled[pointer]
+	if schema == nil {
 		var err error
-		s, err = d.schemas.Compile(d.name + pointer)
+		schema, err = d.schemas.Compile(d.name + pointer)
 		if err != nil {
 			return err
 		}
-		d.compiled[pointer] = s
+		d.compiled[pointer] = schema
 	}
-	if err := s.Validate(value); err != nil {
+	if err := schema.Validate(value); err != nil {
 		return err
 	}
 	d.note(pointer, value)
@@ -142,29 +142,30 @@ func (d *description) validateText(pointer string, text []byte) error {
 	return d.validate(pointer, value)
 }
 
-// note marks the members of value as seen. d.mu is locked.
+// note marks as seen the described members that occur in value, also in inner objects. It examines only the first 100 elements of
+// a list. The caller must hold d.mu.
 func (d *description) note(pointer string, value any) {
-	pointer, s := d.resolve(pointer)
+	pointer, schema := d.resolve(pointer)
 	switch value := value.(type) {
 	case []any:
-		if _, ok := s["items"]; ok {
+		if _, ok := schema["items"]; ok {
 			for _, element := range value[:min(len(value), 100)] {
 				d.note(below(pointer, "items"), element)
 			}
 		}
 	case map[string]any:
-		properties, _ := s["properties"].(map[string]any)
+		properties, _ := schema["properties"].(map[string]any)
 		for name, member := range value {
 			if _, ok := properties[name]; ok {
 				at := below(pointer, "properties", name)
 				d.seen[at] = true
 				d.note(at, member)
-			} else if _, ok := s["additionalProperties"].(map[string]any); ok {
+			} else if _, ok := schema["additionalProperties"].(map[string]any); ok {
 				d.note(below(pointer, "additionalProperties"), member)
 			}
 		}
 	}
-	choices, _ := s["oneOf"].([]any)
+	choices, _ := schema["oneOf"].([]any)
 	for i := range choices {
 		at := below(pointer, "oneOf", fmt.Sprint(i))
 		if c, err := d.schemas.Compile(d.name + at); err == nil && c.Validate(value) == nil {
@@ -173,25 +174,26 @@ func (d *description) note(pointer string, value any) {
 	}
 }
 
-// members adds the pointers of all members that a schema describes, also in inner objects.
+// members walks a schema and its inner schemas, and records their pointers in into. The value is true for a member of an object,
+// and false for a schema that is recorded only so that it is not visited twice.
 func (d *description) members(pointer string, into map[string]bool) {
-	pointer, s := d.resolve(pointer)
-	if s == nil || into[pointer] {
+	pointer, schema := d.resolve(pointer)
+	if schema == nil || into[pointer] {
 		return
 	}
 	into[pointer] = false // visited, but not itself a member
-	properties, _ := s["properties"].(map[string]any)
+	properties, _ := schema["properties"].(map[string]any)
 	for name := range properties {
 		at := below(pointer, "properties", name)
 		d.members(at, into)
 		into[at] = true
 	}
 	for _, inner := range []string{"items", "additionalProperties"} {
-		if _, ok := s[inner].(map[string]any); ok {
+		if _, ok := schema[inner].(map[string]any); ok {
 			d.members(below(pointer, inner), into)
 		}
 	}
-	choices, _ := s["oneOf"].([]any)
+	choices, _ := schema["oneOf"].([]any)
 	for i := range choices {
 		d.members(below(pointer, "oneOf", fmt.Sprint(i)), into)
 	}
@@ -209,6 +211,7 @@ func (d *description) unseen(all map[string]bool) (missing []string) {
 	return missing
 }
 
+// see marks a pointer as having occurred in an exchange.
 func (d *description) see(pointer string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

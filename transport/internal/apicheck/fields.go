@@ -9,7 +9,49 @@ import (
 
 // This file lists the fields of a request, as the OpenAPI document describes them, so that tests can try values in each field.
 
-// A Field is one place in a request that the description lets a client fill.
+// Fields returns the fields of a call such as "POST /v1/bookings": its parameters, its JSON body, and everything nested in the body.
+func (c *Checker) Fields(call string) (all []Field) {
+	method, path, _ := strings.Cut(call, " ")
+	item := below("#/paths", path)
+	operation := below(item, strings.ToLower(method))
+
+	// Parameters can be declared for the whole path, or for one method. resolve follows references, and below extends a JSON
+	// pointer.
+	for _, owner := range []string{item, operation} {
+		list, _ := c.at(owner)["parameters"].([]any)
+		for i := range list {
+			pointer, p := c.resolve(below(owner, "parameters", strconv.Itoa(i)))
+			all = append(all, Field{p["in"].(string), []Step{{p["name"].(string), c.schema(below(pointer, "schema"))}}})
+		}
+	}
+
+	// Add the body, and then everything in it, depth first.
+	var walk func([]Step, Schema)
+	walk = func(path []Step, s Schema) {
+		all = append(all, Field{"body", path})
+		for _, step := range s.inner() {
+			walk(append(slices.Clip(path), step), step.Schema)
+		}
+	}
+	if body := c.Body(call); body.m != nil {
+		walk(nil, body)
+	}
+	return all
+}
+
+// Body returns the schema of a call's JSON body. Its Type is "" if there is none.
+func (c *Checker) Body(call string) Schema {
+	method, path, _ := strings.Cut(call, " ")
+	body, _ := c.resolve(below("#/paths", path, strings.ToLower(method), "requestBody"))
+	for _, media := range []string{"application/json", "application/merge-patch+json"} {
+		if s := c.schema(below(body, "content", media, "schema")); s.m != nil {
+			return s
+		}
+	}
+	return Schema{}
+}
+
+// A Field is one location in a request that the description lets a client fill.
 type Field struct {
 	In string // path, query, header or body
 	// Path leads to the field. A parameter has one step, and the body itself none.
@@ -24,9 +66,9 @@ type Step struct {
 
 // Schema is a JSON schema, without references.
 type Schema struct {
-	d       *description
-	pointer string
-	m       map[string]any
+	d       *description   // the document that contains the schema
+	pointer string         // the JSON pointer of the schema in that document
+	m       map[string]any // the keywords of the schema
 }
 
 // Type returns the schema's type, or the first of several; "" if any value is valid.
@@ -85,43 +127,6 @@ func (s Schema) inner() (steps []Step) {
 		}
 	}
 	return steps
-}
-
-// Fields returns the fields of a call such as "POST /v1/bookings": its parameters, its JSON body, and everything nested in the body.
-func (c *Checker) Fields(call string) (all []Field) {
-	method, path, _ := strings.Cut(call, " ")
-	item := below("#/paths", path)
-	operation := below(item, strings.ToLower(method))
-	for _, owner := range []string{item, operation} {
-		list, _ := c.at(owner)["parameters"].([]any)
-		for i := range list {
-			pointer, p := c.resolve(below(owner, "parameters", strconv.Itoa(i)))
-			all = append(all, Field{p["in"].(string), []Step{{p["name"].(string), c.schema(below(pointer, "schema"))}}})
-		}
-	}
-	var walk func([]Step, Schema)
-	walk = func(path []Step, s Schema) {
-		all = append(all, Field{"body", path})
-		for _, step := range s.inner() {
-			walk(append(slices.Clip(path), step), step.Schema)
-		}
-	}
-	if body := c.Body(call); body.m != nil {
-		walk(nil, body)
-	}
-	return all
-}
-
-// Body returns the schema of a call's JSON body. Its Type is "" if there is none.
-func (c *Checker) Body(call string) Schema {
-	method, path, _ := strings.Cut(call, " ")
-	body, _ := c.resolve(below("#/paths", path, strings.ToLower(method), "requestBody"))
-	for _, media := range []string{"application/json", "application/merge-patch+json"} {
-		if s := c.schema(below(body, "content", media, "schema")); s.m != nil {
-			return s
-		}
-	}
-	return Schema{}
 }
 
 func (f Field) String() string {

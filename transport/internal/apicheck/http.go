@@ -80,7 +80,7 @@ func (c *Checker) Check(x *Exchange) error {
 			_, err := c.problem(x.Body)
 			return err
 		}
-		if ofPage(x.Request.URL.Path) {
+		if isPageOrFile(x.Request.URL.Path) {
 			return nil
 		}
 		return fmt.Errorf("%s %s is not described, and the response is %d", method, x.Request.URL.Path, x.Status)
@@ -106,8 +106,8 @@ func (c *Checker) Check(x *Exchange) error {
 	return nil
 }
 
-// ofPage reports whether an address is that of the web page, or of a file: these are not described.
-func ofPage(address string) bool {
+// isPageOrFile reports whether an address is that of the web page, or of a file: these are not described.
+func isPageOrFile(address string) bool {
 	return address == "/" || !strings.HasPrefix(address, "/v1/") && path.Ext(address) != ""
 }
 
@@ -164,6 +164,7 @@ func (c *Checker) response(at string, x *Exchange) error {
 	return c.body(at, kind, media, x)
 }
 
+// body decompresses a response's body, and checks it against media, the description of its content type kind.
 func (c *Checker) body(at, kind string, media map[string]any, x *Exchange) error {
 	body := x.Body
 	switch x.Header.Get("Content-Encoding") {
@@ -234,9 +235,7 @@ func (c *Checker) request(at string, x *Exchange) error {
 		pointer := known["header "+name]
 		if pointer != "" {
 			c.see(pointer)
-		} else if !slices.Contains([]string{"Usher-Holder", "Usher-Reason", "Usher-Session"}, name) && strings.HasPrefix(name, "Usher-") || slices.Contains([]string{"Idempotency-Key", "Admission-Token", "If-None-Match"}, name) {
-			// A proxy sends Usher-Holder with all calls, also with those that do not need it. Usher-Reason is described
-			// once for all changes by operators, and Usher-Session once for all calls.
+		} else if mustBeDescribed(name) {
 			return fmt.Errorf("the header %s is not described", name)
 		}
 	}
@@ -265,7 +264,20 @@ func (c *Checker) request(at string, x *Exchange) error {
 	return c.validateText(below(at, "requestBody", "content", kind, "schema"), x.Sent)
 }
 
-// valueOf returns a query parameter as JSON has it.
+// mustBeDescribed reports whether each call that accepts a request header has to describe that header.
+func mustBeDescribed(header string) bool {
+	switch header {
+	case "Idempotency-Key", "Admission-Token", "If-None-Match":
+		return true
+	case "Usher-Holder", "Usher-Reason", "Usher-Session":
+		// A proxy sends Usher-Holder with all calls, even with calls that do not need it. Usher-Reason is described once for all
+		// changes by operators, and Usher-Session once for all calls.
+		return false
+	}
+	return strings.HasPrefix(header, "Usher-")
+}
+
+// valueOf converts a query parameter's text to a JSON value of the type that its schema describes.
 func valueOf(c *Checker, parameter, text string) any {
 	_, s := c.resolve(below(parameter, "schema"))
 	switch s["type"] {
@@ -284,70 +296,4 @@ func valueOf(c *Checker, parameter, text string) any {
 // Webhook checks a request that the server made against the description of the named webhook.
 func (c *Checker) Webhook(name string, r *http.Request, sent []byte) error {
 	return c.request(below("#/webhooks", name, "post"), &Exchange{Request: r, Sent: sent})
-}
-
-// SeeError notes the code of an error that was sent in another way than as an HTTP response. It returns false if the code is
-// not described.
-func (c *Checker) SeeError(code string) bool {
-	at := below("#/components/examples", code)
-	if c.at(at) == nil {
-		return false
-	}
-	c.see(at)
-	return true
-}
-
-// Unseen returns what is described and was in no exchange: calls, statuses, headers, types, members and codes of errors.
-func (c *Checker) Unseen() []string {
-	all := map[string]bool{}
-	for code := range c.at("#/components/examples") {
-		all["#/components/examples/"+code] = true
-	}
-	for name := range c.at("#/webhooks") {
-		c.requestElements(below("#/webhooks", name, "post"), all)
-	}
-	for _, call := range c.Calls() {
-		method, path, _ := strings.Cut(call, " ")
-		at := below("#/paths", path, strings.ToLower(method))
-		c.requestElements(at, all)
-		responses, _ := c.at(at)["responses"].(map[string]any)
-		for status, response := range responses {
-			if status >= "400" {
-				continue // errors are counted by their codes instead
-			}
-			at := below(at, "responses", status)
-			all[at] = true
-			headers, _ := response.(map[string]any)["headers"].(map[string]any)
-			for name := range headers {
-				all[below(at, "headers", name)] = true
-			}
-			content, _ := response.(map[string]any)["content"].(map[string]any)
-			for kind := range content {
-				all[below(at, "content", kind)] = true
-				c.members(below(at, "content", kind, "schema"), all)
-			}
-		}
-	}
-	c.members("#/components/schemas/Problem", all)
-	return c.unseen(all)
-}
-
-// requestElements adds the pointers of a request's parameters and of the members of its body.
-func (c *Checker) requestElements(at string, into map[string]bool) {
-	described := c.at(at)
-	list, _ := described["parameters"].([]any)
-	for i := range list {
-		pointer := below(at, "parameters", strconv.Itoa(i))
-		if ref, ok := list[i].(map[string]any)["$ref"].(string); ok {
-			pointer = ref
-		}
-		if c.at(pointer)["in"] != "path" {
-			into[pointer] = true
-		}
-	}
-	if body, ok := described["requestBody"].(map[string]any); ok {
-		for kind := range body["content"].(map[string]any) {
-			c.members(below(at, "requestBody", "content", kind, "schema"), into)
-		}
-	}
 }

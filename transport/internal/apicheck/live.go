@@ -25,6 +25,8 @@ func NewLive() (*Live, error) {
 		return nil, err
 	}
 	l := &Live{description: d}
+
+	// Sort the described JSON messages by who sends them.
 	for _, operation := range d.at("#/operations") {
 		operation := operation.(map[string]any)
 		to := &l.fromServer
@@ -33,7 +35,7 @@ func NewLive() (*Live, error) {
 		}
 		for _, message := range operation["messages"].([]any) {
 			pointer, m := d.resolve(message.(map[string]any)["$ref"].(string))
-			if m["contentType"] == nil { // the others are binary
+			if m["contentType"] == nil { // only binary messages have a contentType of their own
 				*to = append(*to, pointer)
 			}
 		}
@@ -92,8 +94,8 @@ func idOf(frame []byte) string {
 	return string(f.ID)
 }
 
-// checkOneOf checks that a frame is one of the messages. If it is not, the error is that of the message whose required members
-// it has.
+// checkOneOf checks that a frame matches one of the messages, which are JSON pointers into the document. It tries only the
+// messages whose required members the frame has, and returns the error of the last one that it has tried.
 func (l *Live) checkOneOf(messages []string, frame []byte) error {
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(frame, &members); err != nil {

@@ -15,7 +15,8 @@ import (
 // Backend is what a server serves from: a node's resolved engine, or a gateway's mirrors. It is safe for concurrent use.
 type Backend struct {
 	Reader
-	// Optional holds the outermost wrapper's methods where it has them, and otherwise Core's. Published is never nil.
+	// Optional holds the newer methods that the interface Engine lacks. Each is the outermost wrapper's if it has that method, and
+	// otherwise Core's, or nil. Only Published is never nil.
 	Optional
 	// Engine is Config.Engine. It is nil on a gateway, which passes upstream whatever Reader cannot serve.
 	Engine Engine
@@ -38,7 +39,7 @@ type Backend struct {
 	FindChart func(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error)
 	Voting    func() error
 
-	candidateCores []*engine.Engine // the engines behind a wrapper, if it is not known whose keys count
+	candidateCores []*engine.Engine // the engines found behind a wrapper that does not say whose API keys to check
 }
 
 // The methods that Resolve looks for besides those of Optional.
@@ -89,7 +90,8 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 	return b
 }
 
-// bindMethods sets the functions of b. A method of e replaces that of Core, which replaces a fallback.
+// bindMethods sets the function fields of b. It begins with fallbacks, overwrites them with the methods of Core, and overwrites
+// those with the methods of e. bind sets each field of Optional for which its argument has a method.
 func (b *Backend) bindMethods(e Engine) {
 	b.Published = b.publishedByReading
 	b.Settings = b.readSettings
@@ -99,10 +101,12 @@ func (b *Backend) bindMethods(e Engine) {
 		b.bind(b.Core)
 	}
 	b.bind(e)
+
+	// If the wrapper overrides only the older method Vouchers, Core's ListVouchers would bypass the wrapper.
 	var ofWrapper Optional
 	ofWrapper.bind(e)
 	if ofWrapper.Vouchers != nil && ofWrapper.ListVouchers == nil {
-		b.ListVouchers = b.vouchersAsOnePage // Core's newer method would bypass the wrapper's
+		b.ListVouchers = b.vouchersAsOnePage
 	}
 	if own, ok := e.(batcher); ok {
 		b.HoldAsync = own.HoldAsync
@@ -115,21 +119,26 @@ func (b *Backend) bindMethods(e Engine) {
 	}
 }
 
+// vouchersAsOnePage implements ListVouchers with the older method Vouchers, which has no pages.
 func (b *Backend) vouchersAsOnePage(ctx context.Context, q engine.VoucherQuery) (engine.VoucherPage, error) {
 	list, err := b.Vouchers(ctx, q.EventID)
 	return engine.VoucherPage{Items: response.NeverNull(list)}, err
 }
 
+// findByReading is the fallback for FindChart. It reads the whole chart.
 func (b *Backend) findByReading(ctx context.Context, chartID, sha256 string) (engine.ChartInfo, error) {
 	_, info, err := b.Engine.Chart(ctx, chartID, sha256)
 	return info, err
 }
 
+// publishedByReading is the fallback for Published. It reads the whole event from this replica.
 func (b *Backend) publishedByReading(ctx context.Context, eventID string) (bool, error) {
 	e, err := b.Event(engine.WithConsistency(ctx, engine.Local), eventID)
 	return err == nil && !e.Unpublished, err
 }
 
+// readyAndVoting is the fallback for Voting. It returns nil if the engine is ready and, if there is a Core, its own Voting
+// succeeds.
 func (b *Backend) readyAndVoting() error {
 	if err := b.Ready(); err != nil || b.Core == nil {
 		return err
@@ -141,7 +150,8 @@ func (b *Backend) readyAndVoting() error {
 var ErrAmbiguousKeys = errors.New("Config.Engine wraps engines that have API keys, and does not say which keys to check: " +
 	"give it a method Access() *access.Access, or set Config.Callers")
 
-// CheckKeys returns an error if there are API keys that Keys does not have. Callers must then be refused.
+// CheckKeys returns an error if an engine behind the wrapper has, or may have, API keys that the server cannot check. All callers
+// must then be refused.
 func (b *Backend) CheckKeys() error {
 	for _, e := range b.candidateCores {
 		if keys := e.Access(); keys != nil {

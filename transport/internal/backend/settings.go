@@ -22,16 +22,17 @@ type Settings struct {
 	Revision engine.EventRevision `json:"revision"`
 	// Event is the event as the API shows it to visitors. It is nil if it is unpublished or too long.
 	Event json.RawMessage `json:"event,omitempty"`
-	// Private means that staff, or buyers with channels, see more than Event has.
+	// Private means that staff, or buyers with access to a channel such as a presale, see more than Event shows.
 	Private bool `json:"private,omitempty"`
-	// Limited changes within a revision, so gateways get it separately.
+	// Limited is the status of the ticket types that have dates or a cap. It changes within a revision, so gateways get it
+	// separately.
 	Limited LimitedTypes `json:"-"`
 }
 
 // LimitedTypes is a result of [engine.Engine.LimitedTypes]. It is shared, and never changes.
 type LimitedTypes = map[string]engine.TicketTypeStatus
 
-// Newer reports whether the settings are to replace those of a revision. Epochs have no order, so any other one is newer.
+// Newer reports whether s is newer than the given revision. Epochs have no order, so any different epoch counts as newer.
 func (s *Settings) Newer(than engine.EventRevision) bool {
 	r := s.Revision
 	return r.Epoch != "" && (r.Epoch != than.Epoch || r.SettingsVersion > than.SettingsVersion || r.Cancelled && !than.Cancelled)
@@ -39,7 +40,7 @@ func (s *Settings) Newer(than engine.EventRevision) bool {
 
 // readSettings implements Backend.Settings on a node, by reading the event with the permissions of staff.
 func (b *Backend) readSettings(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error) {
-	asStaff := engine.WithCaller(ctx, engine.Caller{})
+	asStaff := engine.WithCaller(ctx, engine.Caller{}) // a caller without an identity is trusted
 	s, err := b.readRevision(asStaff, eventID, known)
 	if err == nil && b.LimitedTypes != nil {
 		s.Limited, err = b.LimitedTypes(asStaff, eventID)
@@ -60,7 +61,7 @@ func (b *Backend) readRevision(asStaff context.Context, eventID string, known en
 
 	// Read the event. If staff see more than visitors do, read it again as a visitor.
 	e, err := b.Event(asStaff, eventID)
-	s.Private = e.Audience != ""
+	s.Private = e.Audience != "" // Audience is empty if all callers get the same settings
 	if err == nil && s.Private {
 		var public engine.Event
 		public, err = b.Event(engine.WithCaller(asStaff, engine.Caller{Identity: &access.Identity{Role: access.Nobody}}), eventID)

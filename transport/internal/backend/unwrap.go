@@ -41,6 +41,7 @@ func (b *Backend) Engines() []*engine.Engine {
 	return s.found
 }
 
+// search collects the distinct engines that it finds behind a wrapper.
 type search struct {
 	found []*engine.Engine
 	seen  map[reference]bool // wrappers may refer to each other
@@ -88,11 +89,13 @@ func (s *search) walk(v reflect.Value) {
 	}
 }
 
-// maxNesting bounds lists of lists, because such a type can contain itself.
+// maxNesting is how many levels of slices, arrays and maps mayWrap looks through. A bound is needed because such a type can
+// contain itself.
 const maxNesting = 3
 
-// mayWrap reports whether walk reads values of this type. It follows only pointers and interfaces that look like an engine:
-// other goroutines may be writing to the rest of the application.
+// mayWrap reports whether walk reads values of this type. walk follows only pointers and interfaces that look like an engine,
+// because other goroutines may be writing to the rest of the application. nesting starts at maxNesting, and falls with each slice,
+// array or map around t. A struct is always read when it is reached directly, but as an element only if it looks like an engine.
 func mayWrap(t reflect.Type, nesting int) bool {
 	switch t.Kind() {
 	case reflect.Struct:
@@ -105,12 +108,14 @@ func mayWrap(t reflect.Type, nesting int) bool {
 	return false
 }
 
+// engineLike is the interface that makes a type look like an engine.
 var engineLike = reflect.TypeFor[interface {
 	Hold(context.Context, engine.HoldRequest) (engine.Hold, error)
 }]()
 
-// probe finds an engine that no field shows, such as one in a closure or in a global variable. Engine.Stale reports its
-// receiver to a function that the context has under the key (*engine.Engine)(nil).
+// probe finds an engine that no field shows, such as one in a closure or in a global variable. It calls the wrapper's Stale with a
+// callback in the context, under the key (*engine.Engine)(nil). If the call reaches Usher's engine, that engine's Stale finds the
+// callback, and calls it with itself.
 func (s *search) probe(e Engine) {
 	defer func() { _ = recover() }() // an application's engine need not implement what it never serves
 	reports := make(chan *engine.Engine, 8)

@@ -53,8 +53,8 @@ type Secrets func(ctx context.Context, eventID, purpose string) (secret [32]byte
 
 // Checker issues challenges. A nil Checker challenges nobody. Its methods are safe for concurrent use.
 type Checker struct {
-	asks     []Action
-	trusted  bool // callers without an identity are not asked
+	asks     []Action // the actions that require a challenge
+	trusted  bool     // callers without an identity are not asked
 	secrets  Secrets
 	verifier *Verifier // nil if there is none
 	outcomes *prometheus.CounterVec
@@ -89,7 +89,7 @@ func (c *Checker) Check(ctx context.Context, action Action, holderID, eventID st
 	}
 	secret, known, err := c.secrets(ctx, eventID, "check\x00"+holderID)
 	if err != nil || !known {
-		return err // the engine refuses an unknown event
+		return err // nil for an unknown event, which the engine will refuse
 	}
 
 	// Judge the request's solution, if it has one. Unless it is valid, respond with a new challenge.
@@ -153,7 +153,8 @@ var (
 	errWrong      = errors.New("the solution in " + Header + " is wrong: solve the new challenge")
 )
 
-// judge returns nil if the solution is valid, and otherwise the reason.
+// judge returns nil if the solution is valid, and otherwise the reason. A solution is a proof of work, a token for the
+// verification service, or an exemption, which this server has issued after the service accepted a token.
 func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Caller, sent *exchange) error {
 	switch {
 	case len(sent.solution) > maxSolution:
@@ -168,7 +169,7 @@ func (c *Checker) judge(ctx context.Context, secret [32]byte, caller engine.Call
 	if err := c.verifier.verify(ctx, sent.solution, caller.Address); err != nil {
 		return err
 	}
-	// The service accepts each of its tokens only once, so the client gets one that it can reuse.
+	// The service accepts each of its tokens only once, so the client gets an exemption, which it can reuse.
 	sent.header.Set(Header, newExemption(secret, time.Now().Add(solutionTTL)))
 	return nil
 }

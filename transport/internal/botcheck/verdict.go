@@ -30,13 +30,13 @@ var mismatches = []string{
 	"bad-request", "missing-remoteip", "invalid-remoteip",
 }
 
-// fault returns an error if the service could not judge the token. proven means that it has accepted a token with the same
-// secret. A mismatch is then the token's fault, so that a bot cannot switch the service off for everybody.
-func (d *verdict) fault(proven bool) error {
-	for _, code := range d.Errors {
+// fault returns an error if the service could not judge the token. proven means that the service has accepted an earlier token
+// with the same secret. A mismatch is then blamed on the token, so that a bot cannot switch the service off for everybody.
+func (v *verdict) fault(proven bool) error {
+	for _, code := range v.Errors {
 		// A success with an error is a service that lets everybody pass, for example beyond its quota.
 		misconfigured := !proven && slices.Contains(mismatches, code)
-		if *d.Success || slices.Contains(outages, code) || misconfigured {
+		if *v.Success || slices.Contains(outages, code) || misconfigured {
 			return fmt.Errorf("it says %.100q", code)
 		}
 	}
@@ -47,9 +47,9 @@ func (d *verdict) fault(proven bool) error {
 const defaultMinScore = 0.5
 
 // objection says why a token that the service has accepted is not good enough, or returns "".
-func (v *Verifier) objection(d *verdict) string {
-	if d.Score != nil {
-		score := *d.Score
+func (v *Verifier) objection(result *verdict) string {
+	if result.Score != nil {
+		score := *result.Score
 		if v.isHCaptcha() {
 			score = 1 - score // it reports the risk
 		}
@@ -58,14 +58,14 @@ func (v *Verifier) objection(d *verdict) string {
 			return fmt.Sprintf("its score is %.2f, below %g", score, least)
 		}
 	}
-	if v.Action != "" && d.Action != nil && *d.Action != v.Action {
-		return fmt.Sprintf("its action is %.100q, not %q", *d.Action, v.Action)
+	if v.Action != "" && result.Action != nil && *result.Action != v.Action {
+		return fmt.Sprintf("its action is %.100q, not %q", *result.Action, v.Action)
 	}
-	if len(v.Hostnames) == 0 || d.Hostname == nil || v.isHCaptcha() && *d.Hostname == "not-provided" {
+	if len(v.Hostnames) == 0 || result.Hostname == nil || v.isHCaptcha() && *result.Hostname == "not-provided" {
 		return ""
 	}
-	if !slices.ContainsFunc(v.Hostnames, func(own string) bool { return strings.EqualFold(own, *d.Hostname) }) {
-		return fmt.Sprintf("its hostname is %.100q, not one of %q", *d.Hostname, v.Hostnames)
+	if !slices.ContainsFunc(v.Hostnames, func(own string) bool { return strings.EqualFold(own, *result.Hostname) }) {
+		return fmt.Sprintf("its hostname is %.100q, not one of %q", *result.Hostname, v.Hostnames)
 	}
 	return ""
 }

@@ -14,6 +14,9 @@ import (
 	altcha "github.com/altcha-org/altcha-lib-go/v2"
 )
 
+// This file makes and verifies the two kinds of solution that the server can check by itself: proofs of work, and exemptions. Both
+// are signed with a secret that belongs to one holder and one event.
+
 // The proof of work (ALTCHA) is to find the counter whose slow hash has a given prefix. The browser tries each counter in turn,
 // whereas the server verifies the solution without a slow hash. docs/operations/rate-limits.md says how long that takes on a
 // phone.
@@ -92,9 +95,10 @@ func newExemption(secret [32]byte, expires time.Time) string {
 }
 
 func judgeExemption(secret [32]byte, exemption string, now time.Time) error {
+	const expiryBytes = 8
 	text, err := base64.RawURLEncoding.DecodeString(exemption[len(exemptionPrefix):])
 	switch {
-	case err != nil || len(text) != 8+sha256.Size || !hmac.Equal(text[8:], signature(secret, text[:8])):
+	case err != nil || len(text) != expiryBytes+sha256.Size || !hmac.Equal(text[expiryBytes:], signature(secret, text[:expiryBytes])):
 		return errForeign
 	case int64(binary.BigEndian.Uint64(text)) < now.Unix():
 		return errExpired

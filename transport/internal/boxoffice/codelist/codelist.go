@@ -22,7 +22,8 @@ const colCode = 0
 // hasCode is the Layout.IsHeader of all lists: a row can be the header if it names a code column.
 func hasCode(has []bool, _ int) bool { return has[colCode] }
 
-// commonRisks match unrecognized columns that may restrict a code. Usher has no field for them, so it asks the user.
+// commonRisks match unrecognized columns that may restrict a code. Usher has no field for such columns, so it asks the user.
+// Header matches a column's header, Matters says whether a cell is a reason to ask, and Could completes the question.
 var commonRisks = []spreadsheet.Risk{
 	{
 		Header: regexp.MustCompile(`status|statut|cancel|revok|void|disabled|delet|expir|redeemed|\b(used|valid|active|enabled|until|from|starts?|ends?)\b|gultig|aktiv|eingelost|benutzt|verwendet|ablauf|gesperrt`),
@@ -39,11 +40,12 @@ var commonRisks = []spreadsheet.Risk{
 
 // A Kind is one kind of list, with items of type T.
 type Kind[T any] struct {
-	Layout  *spreadsheet.Layout
-	Max     int
-	TooMany error // for a list with more than Max items
-	JSON    func(text []byte) ([]T, error)
-	// Lines returns the function that reads the lines of a sheet. finish, unless it is nil, is called after the last.
+	Layout  *spreadsheet.Layout            // which headers name which fields
+	Max     int                            // the most items in a list
+	TooMany error                          // for a list with more than Max items
+	JSON    func(text []byte) ([]T, error) // reads a list that is JSON
+	// Lines returns the function that reads the lines of a sheet. finish, unless it is nil, is called after the last line, and
+	// returns what was guessed about the sheet's amounts and dates.
 	Lines func(*spreadsheet.Sheet) (read Line[T], finish func() spreadsheet.Guessed)
 }
 
@@ -83,54 +85,57 @@ func (k Kind[T]) Read(ctx context.Context, data []byte, o spreadsheet.Options) (
 	return l, err
 }
 
+// A question names the import option that answers it, and a key such as a column's header. Either may be absent.
+const noOption, noKey = "", ""
+
 // readSheet reads a list from a spreadsheet. Whatever is unclear or invalid becomes a question for the user, and the error lists
 // them all.
 func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Options) (l List[T], _ error) {
 	// Find the header. Without a code column, show the user the likely columns, so that they can choose one.
-	s, err := spreadsheet.Open(ctx, data, k.Layout, o)
+	sheet, err := spreadsheet.Open(ctx, data, k.Layout, o)
 	if err != nil {
 		return l, spreadsheet.Explain(err)
 	}
-	if !s.Has(colCode) {
-		s.Ask(max(1, s.Header.Number), "column", "", `the list has no column "code". A line above the codes must name the columns. If that column has another name, choose %s for it`,
+	if !sheet.Has(colCode) {
+		sheet.Ask(max(1, sheet.Header.Number), "column", noKey, `the list has no column "code". A line above the codes must name the columns. If that column has another name, choose %s for it`,
 			spreadsheet.Choice("code"))
-		l.Reading = readingOf(s.Likely(o.Columns))
-		return l, s.Err()
+		l.Reading = readingOf(sheet.Likely(o.Columns))
+		return l, sheet.Err()
 	}
-	for _, other := range s.Others {
-		s.AskWhichSheet(other)
+	for _, other := range sheet.Others { // other sheets of the workbook that also have a code column
+		sheet.AskWhichSheet(other)
 	}
 
 	// Read an item from each line, and remember its line number for messages.
-	read, finish := k.Lines(s)
+	read, finish := k.Lines(sheet)
 	var lines []int
-	for row := range s.Lines() {
+	for row := range sheet.Lines() {
 		if len(lines) == k.Max {
 			return List[T]{}, k.TooMany
 		}
-		item, err := readLine(s, row, read)
+		item, err := readLine(sheet, row, read)
 		if err != nil {
-			s.Refuse(row.Number, err)
+			sheet.Refuse(row.Number, err)
 		}
 		l.Items, lines = append(l.Items, item), append(lines, row.Number)
 	}
 	if len(lines) == 0 {
-		s.Ask(s.Header.Number, "", "", "the list has no codes")
+		sheet.Ask(sheet.Header.Number, noOption, noKey, "the list has no codes")
 	}
 	if err := ctx.Err(); err != nil {
 		return List[T]{}, err
 	}
 
 	// Report how the sheet was read, and free its rows.
-	l.Reading = readingOf(s)
+	l.Reading = readingOf(sheet)
 	if finish != nil {
 		l.Guessed = finish()
 	}
-	s.Finish()
-	s.Discard()
-	l.Warnings = s.Warnings
-	l.location = func(i int) string { return s.Location(lines[i]) }
-	return l, s.Err()
+	sheet.Finish()
+	sheet.Discard()
+	l.Warnings = sheet.Warnings
+	l.location = func(i int) string { return sheet.Location(lines[i]) }
+	return l, sheet.Err()
 }
 
 func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (item T, _ error) {
@@ -155,7 +160,8 @@ func parseCount(name, cell string, limit int) (int, error) {
 	return n, nil
 }
 
-// Explain adds the line to the engine's error about an item, whose field is named like items[3].code.
+// Explain rewrites the engine's error about one item, whose field is named like items[3].code, so that it names the item's line in
+// the spreadsheet. It returns any other error unchanged.
 func (l *List[T]) Explain(err error) error {
 	invalid, ok := errors.AsType[*engine.InvalidError](err)
 	if !ok || l.location == nil {

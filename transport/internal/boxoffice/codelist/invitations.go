@@ -47,6 +47,8 @@ const colSeats = 1
 // invitationHeader is the header row of exported invitations.
 var invitationHeader = []string{"code", "seats", "holder_id", "holder_seats"}
 
+// invitationLayout lists, for each field, the headers that name it (Words), and those that count only if no other column does
+// (Weak). Its preset ignores the extra columns of Usher's own export.
 var invitationLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
 		colCode: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},
@@ -68,6 +70,7 @@ var invitationLayout = &spreadsheet.Layout{
 	Ragged: true,
 }
 
+// invitationLines returns the function that reads one line of a sheet. Invitations need no finish function.
 func invitationLines(s *spreadsheet.Sheet) (Line[engine.Invitation], func() spreadsheet.Guessed) {
 	return func(code string, row spreadsheet.Row) (engine.Invitation, error) {
 		seats, err := parseCount("seats", s.Text(row, colSeats), engine.MaxInvitationSeats)

@@ -84,7 +84,7 @@ func NewVoucherWriter(w io.Writer) (Writer[engine.VoucherUse], error) {
 		switch {
 		case v.Amount != nil:
 			amount, currency, _ = strings.Cut(v.Amount.String(), " ")
-		case v.Percent <= 1_00: // up to 1%: without the sign, the import would reject the number as ambiguous
+		case v.Percent <= 1_00: // 1%, in hundredths of a percent: without the sign, the import would reject the number as ambiguous
 			percent = v.Percent.String() + "%"
 		default:
 			percent = v.Percent.String()

@@ -82,8 +82,9 @@ func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() s
 	}
 
 	// In Usher's own export an empty "uses" cell means no limit, so the default must not be applied to it.
-	isExport := d.Uses != "" && !slices.ContainsFunc(exportedColumns, func(h string) bool { return !slices.Contains(s.Header.Cells, h) })
-	var unlimited spreadsheet.Repeated
+	lacksColumn := func(header string) bool { return !slices.Contains(s.Header.Cells, header) }
+	isExport := d.Uses != "" && !slices.ContainsFunc(exportedColumns, lacksColumn)
+	var unlimited spreadsheet.Repeated // one warning for all such lines
 	for row := range s.Lines() {
 		if isExport && s.Text(row, colUses) == "" {
 			r.defaults.Uses = ""
@@ -96,12 +97,14 @@ func newVoucherReader(s *spreadsheet.Sheet, d VoucherDefaults, currency func() s
 	return r
 }
 
+// currenciesOf returns what is known about the currency of a line's amount.
 func (r *voucherReader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
 	c := r.currencies
 	c.Line = r.Text(row, colCurrency)
 	return c
 }
 
+// finish adds the warnings about amounts to the sheet, and returns what was guessed about amounts and dates.
 func (r *voucherReader) finish() spreadsheet.Guessed {
 	r.Report(r.amounts.Notes()...)
 	return spreadsheet.Guesses(&r.amounts, r.dates)
@@ -111,6 +114,8 @@ func (r *voucherReader) finish() spreadsheet.Guessed {
 func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVoucher, err error) {
 	v.Code = code
 	v.Scope = strings.ToLower(cmp.Or(r.Text(row, colScope), r.defaults.Scope))
+
+	// Read the three limits, each from its cell or else from the request's default.
 	for _, limit := range []struct {
 		field, maximum int
 		fallback       string
@@ -141,6 +146,8 @@ func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 	if text == "" {
 		return r.defaults.ValidUntil, nil
 	}
+
+	// Write no more than the cell says. Without a zone, the engine applies the venue's zone.
 	switch t, err := r.dates.Read(text, venueZone); {
 	case errors.Is(err, spreadsheet.ErrOtherZone): // the engine checks that it is the venue's
 		return t.Format(time.DateTime + " MST"), nil

@@ -37,44 +37,46 @@ func Bookings(f Format, to io.Writer, s Selection) (Writer[engine.Booking], erro
 	return newRows(f, to, ticketColumns, func(b *engine.Booking) ([][]any, error) { return ticketRows(b, s.EventID, times) })
 }
 
-// ticketRows returns a row for each of a booking's tickets, limited to one event unless event is "". Only the first row holds the
+// ticketRows returns a row for each of a booking's tickets, limited to one event unless eventID is "". Only the first row holds the
 // booking's money, so that the columns can be added up.
-func ticketRows(b *engine.Booking, event string, times venueTimes) (all [][]any, _ error) {
+func ticketRows(b *engine.Booking, eventID string, times venueTimes) (all [][]any, _ error) {
 	tickets := b.Tickets
-	if event != "" {
-		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != event })
+	if eventID != "" {
+		tickets = slices.DeleteFunc(slices.Clone(tickets), func(t engine.Ticket) bool { return t.EventID != eventID })
 	}
 
 	// The money cells stay empty if the booking has no ledger.
-	l := ledgerOf(b, event)
+	share := ledgerOf(b, eventID)
 	money := make([]any, len(totalColumns)+3) // the totals, for_resale, booking_fee and voucher
 	currency := ""
-	if l != nil {
-		money = moneyCells(l, b.Ledger.TermsOf(event))
-		currency = l.Currency
+	if share != nil {
+		money = moneyCells(share, b.Ledger.TermsOf(eventID))
+		currency = share.Currency
 	}
 
 	// A booking without tickets still gets a row, for its money.
 	if len(tickets) == 0 {
-		tickets = []engine.Ticket{{EventID: cmp.Or(event, b.EventID)}}
+		tickets = []engine.Ticket{{EventID: cmp.Or(eventID, b.EventID)}}
 	}
 
-	// Write the rows, in the order of ticketColumns. The booking's sums are cleared after the first.
+	// Write the rows, in the order of ticketColumns. slices.Concat copies the cells, so clearing the booking's money after
+	// the first row empties it only in the following rows.
 	checkout := []any{b.Code, b.BuyerName, strings.Join(b.AcceptedTerms, " "), timeCell(b.TermsAcceptedAt)}
-	sums := append(taxOfLedger(l).cells(false), transferred(l))
+	ledgerSums := append(taxOfLedger(share).cells(forApplications), transferred(share))
 	for i := range tickets {
 		t := &tickets[i]
 		local, err := times.cells(t.EventID, &b.BookedAt, b.CancelledAt, t.CheckedInAt)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout, taxOfTicket(t).cells(false), sums, []any{b.Package}))
-		clear(sums)
+		all = append(all, slices.Concat(ticketCells(b, t, currency), money, local, checkout, taxOfTicket(t).cells(forApplications), ledgerSums, []any{b.Package}))
+		clear(ledgerSums)
 		clear(money)
 	}
 	return all, nil
 }
 
+// ticketCells returns the first cells of a ticket's row, up to the column seller. currency is used if the ticket has no price.
 func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 	var price, priceText, imported any
 	if t.Price != nil {
@@ -86,7 +88,7 @@ func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 		imported = "true"
 	}
 	status := b.Status
-	if nightStatus(b, t.EventID) != "" { // an import skips such a row
+	if nightStatus(b, t.EventID) != "" { // marked as cancelled, so that an import of this file skips the row
 		status = engine.BookingCancelled
 	}
 	return []any{
@@ -96,7 +98,8 @@ func ticketCells(b *engine.Booking, t *engine.Ticket, currency string) []any {
 	}
 }
 
-// nightStatus says how a night of a booking has ended; "" if it has not.
+// nightStatus returns how a booking for several events (its nights) has ended in one of them, for example by a cancellation or an
+// exchange. It returns "" if the booking is still valid there.
 func nightStatus(b *engine.Booking, eventID string) engine.ItemStatus {
 	if i := slices.IndexFunc(b.Items, func(it engine.HoldItem) bool { return it.EventID == eventID }); i >= 0 {
 		return b.Items[i].Status

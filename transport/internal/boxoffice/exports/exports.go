@@ -15,23 +15,28 @@ type Writer[T any] interface {
 
 const bufferSize = 32 << 10
 
-// Pages writes all pages of a list. open writes its head. read returns the page after a cursor, and the next cursor. Nothing
-// reaches w until the first buffer is full, so an early error can still become a problem document.
+// Pages writes all pages of a list. open writes the list's header. read returns the page after a cursor, and the next cursor,
+// which is empty after the last page. Nothing reaches w until the first buffer is full, so an early error can still become an HTTP
+// error response.
 func Pages[T any](w io.Writer, open func(io.Writer) (Writer[T], error), read func(after string) (page []T, next string, err error)) error {
 	buffer := bufio.NewWriterSize(w, bufferSize)
 	list, err := open(buffer)
 	if err != nil {
 		return err
 	}
-	for after, more := "", true; more; more = after != "" {
-		var page []T
-		page, after, err = read(after)
+	after := ""
+	for {
+		page, next, err := read(after)
 		if err != nil {
 			return err
 		}
 		if err := list.Write(page); err != nil {
 			return err
 		}
+		if next == "" {
+			break
+		}
+		after = next
 	}
 	if err := list.Close(); err != nil {
 		return err

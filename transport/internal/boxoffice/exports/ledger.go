@@ -29,7 +29,7 @@ func transferred(l *ledger.Ledger) any {
 	return engine.Money{Amount: l.Transferred, Currency: l.Currency}
 }
 
-// ledgerOf returns a booking's ledger, or only the share of an event if that is set. It may be nil.
+// ledgerOf returns a booking's ledger or, unless event is empty, only that event's share of it. The result may be nil.
 func ledgerOf(b *engine.Booking, event string) *ledger.Ledger {
 	if b.Ledger == nil || event == "" {
 		return b.Ledger
@@ -47,22 +47,22 @@ var entryColumns = slices.Concat([]string{
 func Ledgers(f Format, to io.Writer, s Selection) (Writer[engine.Booking], error) {
 	times := newVenueTimes(s)
 	return newRows(f, to, entryColumns, func(b *engine.Booking) (all [][]any, _ error) {
-		l := ledgerOf(b, s.EventID)
-		if l == nil {
+		share := ledgerOf(b, s.EventID)
+		if share == nil {
 			return nil, nil
 		}
-		for i, e := range l.Entries {
-			local, err := times.cells(e.EventID, &e.At, &e.PaidOutAt)
+		for i, entry := range share.Entries {
+			local, err := times.cells(entry.EventID, &entry.At, &entry.PaidOutAt)
 			if err != nil {
 				return nil, err
 			}
 
 			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
-			one := ledger.New(l.Currency, l.Entries[i:i+1])
+			single := ledger.New(share.Currency, share.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{
-				b.BookingID, e.EventID, b.OrderReference, timeCell(&e.At), e.Type, e.Reason, e.State, e.Method, e.PaymentID, e.Seller, e.Voucher,
-				timeCell(&e.PaidOutAt), e.PaidOutBy, l.Currency, engine.Money{Amount: e.Amount, Currency: l.Currency},
-			}, totals(one), local, []any{e.PaidOutWith}, taxOfLedger(one).cells(false), []any{transferred(one)}))
+				b.BookingID, entry.EventID, b.OrderReference, timeCell(&entry.At), entry.Type, entry.Reason, entry.State, entry.Method, entry.PaymentID, entry.Seller, entry.Voucher,
+				timeCell(&entry.PaidOutAt), entry.PaidOutBy, share.Currency, engine.Money{Amount: entry.Amount, Currency: share.Currency},
+			}, totals(single), local, []any{entry.PaidOutWith}, taxOfLedger(single).cells(forApplications), []any{transferred(single)}))
 		}
 		return all, nil
 	})

@@ -37,7 +37,8 @@ func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return n
 }
 
-// waiting returns the context for reading a booking. Its other groups may lag, and a local read would fail instead of waiting.
+// waiting returns the context for reading a booking. A booking for several events can span Raft groups, whose replicas on this
+// node may lag. A read with n.ctx would then fail, whereas a read with this context waits.
 func (n *Names) waiting() context.Context { return engine.WithConsistency(n.ctx, engine.Stale) }
 
 // found reports whether a lookup succeeded, and records its error. An unknown event or booking does not abort the export.
@@ -48,7 +49,7 @@ func (n *Names) found(err error) bool {
 	return err == nil
 }
 
-// maxRemembered bounds the entries of each of a file's caches.
+// maxRemembered bounds the entries in each cache of a Names.
 const maxRemembered = 4096
 
 // remember returns the cached value for a key, and calls read if there is none. A full cache is emptied.
@@ -64,13 +65,17 @@ func remember[V any](cache map[string]V, key string, read func() V) V {
 	return v
 }
 
+// namedEvent is what an export shows about an event.
 type namedEvent struct {
-	name, when, chart string
-	zone              *time.Location
-	types             map[string]engine.TicketTypeInfo
-	cancelled         bool
+	name      string
+	when      string // the date and the time of the show
+	chart     string // the SHA-256 of its chart
+	zone      *time.Location
+	types     map[string]engine.TicketTypeInfo
+	cancelled bool
 }
 
+// event returns the names of an event. If the lookup fails, the event is named by its ID.
 func (n *Names) event(id string) *namedEvent {
 	return remember(n.events, id, func() *namedEvent {
 		e, err := n.backend.Event(n.ctx, id)
@@ -108,6 +113,7 @@ func localCell(t *time.Time, zone *time.Location) any {
 	return t.In(zone)
 }
 
+// chartNames maps the IDs of a chart's sections, areas and categories to their display names.
 type chartNames struct{ sections, areas, categories map[string]string }
 
 func namesOfChart(c *chart.Chart) chartNames {
@@ -126,18 +132,19 @@ func namesOfChart(c *chart.Chart) chartNames {
 
 var placeHeadings = []string{"Section", "Row", "Seat", "Category", "Ticket type"}
 
-// place returns the cells for placeHeadings.
-func (n *Names) place(t *engine.Ticket) []any {
-	e := n.event(t.EventID)
-	c := remember(n.charts, e.chart, func() chartNames {
-		if m, err := n.backend.SeatMap(n.ctx, t.EventID, 0); n.found(err) {
+// place returns the cells for placeHeadings, which say where a ticket's holder sits or stands. Each cell falls back to an ID if
+// there is no display name.
+func (n *Names) place(ticket *engine.Ticket) []any {
+	event := n.event(ticket.EventID)
+	names := remember(n.charts, event.chart, func() chartNames {
+		if m, err := n.backend.SeatMap(n.ctx, ticket.EventID, 0); n.found(err) {
 			return namesOfChart(m.Chart.Chart())
 		}
 		return chartNames{}
 	})
 	return []any{
-		cmp.Or(c.areas[t.AreaID], t.AreaID, c.sections[t.Section], t.Section), t.Row, cmp.Or(t.Number, t.SeatID),
-		cmp.Or(c.categories[t.Category], t.Category), cmp.Or(e.types[t.TicketType].DisplayName, t.TicketType, standardType),
+		cmp.Or(names.areas[ticket.AreaID], ticket.AreaID, names.sections[ticket.Section], ticket.Section), ticket.Row, cmp.Or(ticket.Number, ticket.SeatID),
+		cmp.Or(names.categories[ticket.Category], ticket.Category), cmp.Or(event.types[ticket.TicketType].DisplayName, ticket.TicketType, standardType),
 	}
 }
 

@@ -41,6 +41,8 @@ var orderHeadings = slices.Concat(
 func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, orderHeadings, func(b *engine.Booking) (all [][]any, _ error) {
 		fees := n.feesOf(b)
+
+		// List the events to show: the selected event, or else all events of the booking.
 		events := []string{cmp.Or(eventID, b.EventID)}
 		for _, it := range b.Items {
 			if eventID == "" && !slices.Contains(events, it.EventID) {
@@ -55,24 +57,24 @@ func (n *Names) Orders(f Format, to io.Writer, eventID string) (Writer[engine.Bo
 }
 
 // orderRows returns a booking's rows in one event. Only the first has the money, so that the columns can be added up.
-func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
+func (n *Names) orderRows(booking *engine.Booking, eventID string, fees map[string]int64) (all [][]any) {
 	// Compute the cells that belong to the booking as a whole.
-	e := n.event(eventID)
-	l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
-	money := append(readableMoney(l), nil) // the extra cell is "Of which fees"
-	voucher := cmp.Or(b.Ledger, l).TermsOf(eventID).Voucher
+	event := n.event(eventID)
+	share := cmp.Or(ledgerOf(booking, eventID), &ledger.Ledger{})
+	money := append(readableMoney(share), nil) // the extra cell is "Of which fees"
+	voucher := cmp.Or(booking.Ledger, share).TermsOf(eventID).Voucher
 	if fee, known := fees[eventID]; known {
-		money[len(money)-1] = engine.Money{Amount: fee, Currency: l.Currency}
+		money[len(money)-1] = engine.Money{Amount: fee, Currency: share.Currency}
 	}
 	var methods []string
-	for _, entry := range l.Entries {
+	for _, entry := range share.Entries {
 		if entry.Type == ledger.Payment && !slices.Contains(methods, methodName(entry.Method)) {
 			methods = append(methods, methodName(entry.Method))
 		}
 	}
-	order := []any{b.Code, b.BuyerName, b.Email, orderStatus(b, eventID, e, l), e.name, e.when}
-	details := detailsCell(b.Metadata)
-	tax := taxOfLedger(l).cells(true)
+	order := []any{booking.Code, booking.BuyerName, booking.Email, orderStatus(booking, eventID, event, share), event.name, event.when}
+	details := detailsCell(booking.Metadata)
+	tax := taxOfLedger(share).cells(forPeople)
 
 	// add appends the row of one ticket, and then clears the booking's sums for the following rows.
 	add := func(t *engine.Ticket, place []any) {
@@ -81,16 +83,16 @@ func (n *Names) orderRows(b *engine.Booking, eventID string, fees map[string]int
 			price = *t.Price
 		}
 		all = append(all, slices.Concat(order, place, []any{t.Name, price}, money, []any{
-			voucher, strings.Join(methods, " and "), b.Seller,
-			localCell(&b.BookedAt, e.zone), localCell(b.CancelledAt, e.zone), localCell(t.CheckedInAt, e.zone), e.zone.String(), b.OrderReference, details,
-		}, taxOfTicket(t).cells(true), tax))
+			voucher, strings.Join(methods, " and "), booking.Seller,
+			localCell(&booking.BookedAt, event.zone), localCell(booking.CancelledAt, event.zone), localCell(t.CheckedInAt, event.zone), event.zone.String(), booking.OrderReference, details,
+		}, taxOfTicket(t).cells(forPeople), tax))
 		clear(tax)
 		clear(money[1:]) // keep the currency, which also applies to each ticket's price
 	}
 
 	// Add the event's tickets. A booking without any still gets one row, for its money.
-	for i := range b.Tickets {
-		if t := &b.Tickets[i]; t.EventID == eventID {
+	for i := range booking.Tickets {
+		if t := &booking.Tickets[i]; t.EventID == eventID {
 			add(t, n.place(t))
 		}
 	}
@@ -123,9 +125,11 @@ var ledgerHeadings = slices.Concat(
 // only that event's entries.
 func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.Booking], error) {
 	return newRows(f, to, ledgerHeadings, func(b *engine.Booking) (all [][]any, _ error) {
-		l := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
-		for i, entry := range l.Entries {
-			e := n.event(entry.EventID)
+		share := cmp.Or(ledgerOf(b, eventID), &ledger.Ledger{})
+		for i, entry := range share.Entries {
+			event := n.event(entry.EventID)
+
+			// Name who took or paid out the money, and the state of the entry.
 			by := entry.PaidOutBy
 			state := entryStates[entry.State]
 			if entry.Type == ledger.Payment {
@@ -139,13 +143,13 @@ func (n *Names) Ledgers(f Format, to io.Writer, eventID string) (Writer[engine.B
 			}
 
 			// A ledger of this entry alone has, as its totals, what the entry adds to the booking's totals.
-			one := ledger.New(l.Currency, l.Entries[i:i+1])
+			single := ledger.New(share.Currency, share.Entries[i:i+1])
 			all = append(all, slices.Concat([]any{
-				localCell(&entry.At, e.zone), b.Code, b.BuyerName, e.name, e.when, entryName(&entry), state,
-				methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: l.Currency},
-			}, readableMoney(one), []any{
-				entry.Voucher, localCell(&entry.PaidOutAt, e.zone), e.zone.String(), b.OrderReference, entry.PaymentID,
-			}, taxOfLedger(one).cells(true)))
+				localCell(&entry.At, event.zone), b.Code, b.BuyerName, event.name, event.when, entryName(&entry), state,
+				methodName(cmp.Or(entry.PaidOutWith, entry.Method)), by, engine.Money{Amount: entry.Amount, Currency: share.Currency},
+			}, readableMoney(single), []any{
+				entry.Voucher, localCell(&entry.PaidOutAt, event.zone), event.zone.String(), b.OrderReference, entry.PaymentID,
+			}, taxOfLedger(single).cells(forPeople)))
 		}
 		return all, n.err
 	})

@@ -30,19 +30,26 @@ func itemName(by report.By, key, name string) any {
 // readableReport writes a sales report, with the tax in each item's net amount.
 func readableReport(f Format, to io.Writer, by report.By, items []report.Item) error {
 	headings := slices.Concat([]string{keyNames[by].heading, "Tickets", "Places", "Checked in", "Orders"}, moneyHeadings, []string{"Of which fees", "Discounts"})
-	return taxedSheet[report.Item]{columns: headings, amountName: "Net", amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
-		money := append(readableMoney(&ledger.Ledger{
-			Currency: it.Paid.Currency, Paid: it.Paid.Amount, Refunded: it.Refunded.Amount, Owed: it.Owed.Amount,
-			ChargedBack: it.ChargedBack.Amount, Transferred: it.Transferred.Amount, Net: it.Net.Amount, Kept: it.Kept.Amount,
-		}), it.Fees, it.Discounts)
-		if it.Paid.Currency == report.NoCurrency {
-			clear(money)
-		}
-		if by == report.ByTax { // the fees of a row's tickets may be in the Net of another rate
-			money[len(moneyHeadings)] = nil
-		}
-		return append([]any{itemName(by, it.Key, it.Name), count(it.Tickets), capacity(it.Capacity), count(it.CheckedIn), count(it.Bookings)}, money...), nil
-	}}.write(f, to, items)
+	layout := taxedSheet[report.Item]{
+		columns:    headings,
+		amountName: "Net",
+		amount:     taxOfItem,
+		row: func(it *report.Item) ([]any, error) {
+			money := append(readableMoney(&ledger.Ledger{
+				Currency: it.Paid.Currency, Paid: it.Paid.Amount, Refunded: it.Refunded.Amount, Owed: it.Owed.Amount,
+				ChargedBack: it.ChargedBack.Amount, Transferred: it.Transferred.Amount, Net: it.Net.Amount, Kept: it.Kept.Amount,
+			}), it.Fees, it.Discounts)
+			if it.Paid.Currency == report.NoCurrency {
+				clear(money)
+			}
+			if by == report.ByTax { // a ticket's fees may be taxed at another rate, and so belong to another row's Net
+				feesCell := len(moneyHeadings)
+				money[feesCell] = nil
+			}
+			return append([]any{itemName(by, it.Key, it.Name), count(it.Tickets), capacity(it.Capacity), count(it.CheckedIn), count(it.Bookings)}, money...), nil
+		},
+	}
+	return layout.write(f, to, items)
 }
 
 func readableAttendance(f Format, to io.Writer, by report.By, items []report.AttendanceItem) error {

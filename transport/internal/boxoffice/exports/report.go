@@ -10,9 +10,6 @@ import (
 // This file writes sales and attendance reports as spreadsheets. A report has one item for each value of what it is grouped by, such
 // as category or day. If it is not grouped, it has only a total.
 
-// count is a cell that a workbook stores as a number.
-type count int
-
 // capacity returns the cell for an item's number of places, which is empty for 0.
 func capacity(n int) any {
 	if n == 0 {
@@ -38,13 +35,19 @@ func Report(f Format, to io.Writer, r *report.Report) error {
 		"key", "name", "tickets", "checked_in", "capacity", "bookings", "currency",
 		"paid", "refunded", "charged_back", "net", "owed", "kept", "fees", "discounts",
 	}
-	return taxedSheet[report.Item]{columns: columns, lastColumns: []string{"transferred"}, amount: taxOfItem, row: func(it *report.Item) ([]any, error) {
-		return []any{
-			it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
-			it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
-			engine.Money{Amount: it.Transferred.Amount, Currency: it.Paid.Currency},
-		}, nil
-	}}.write(f, to, items)
+	layout := taxedSheet[report.Item]{
+		columns:     columns,
+		lastColumns: []string{"transferred"},
+		amount:      taxOfItem,
+		row: func(it *report.Item) ([]any, error) {
+			return []any{
+				it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity), count(it.Bookings), it.Paid.Currency,
+				it.Paid, it.Refunded, it.ChargedBack, it.Net, it.Owed, it.Kept, it.Fees, it.Discounts,
+				engine.Money{Amount: it.Transferred.Amount, Currency: it.Paid.Currency},
+			}, nil
+		},
+	}
+	return layout.write(f, to, items)
 }
 
 func taxOfItem(it *report.Item) taxed {
@@ -68,15 +71,4 @@ func Attendance(f Format, to io.Writer, a *report.Attendance) error {
 		rows = append(rows, []any{it.Key, it.Name, count(it.Tickets), count(it.CheckedIn), capacity(it.Capacity)})
 	}
 	return Rows(f, to, []string{"key", "name", "tickets", "checked_in", "capacity"}, rows)
-}
-
-// Rows writes a whole sheet. A cell is a string, which never becomes a formula, an engine.Money, or nil.
-func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
-	return rowsOf(f, to, columns, rows, func(cells *[]any) ([][]any, error) { return [][]any{*cells}, nil })
-}
-
-// rowsOf writes a whole sheet, with the rows of each item.
-func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, itemRows func(*T) ([][]any, error)) error {
-	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, itemRows) }
-	return Pages(to, open, func(string) ([]T, string, error) { return items, "", nil })
 }

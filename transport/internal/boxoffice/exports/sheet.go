@@ -114,3 +114,17 @@ func (r rowWriter[T]) Write(page []T) error {
 	}
 	return nil
 }
+
+// count is a cell that a workbook stores as a number.
+type count int
+
+// Rows writes a whole sheet. A cell is a string, which never becomes a formula, an engine.Money, or nil.
+func Rows(f Format, to io.Writer, columns []string, rows [][]any) error {
+	return rowsOf(f, to, columns, rows, func(cells *[]any) ([][]any, error) { return [][]any{*cells}, nil })
+}
+
+// rowsOf writes a whole sheet, with the rows of each item.
+func rowsOf[T any](f Format, to io.Writer, columns []string, items []T, itemRows func(*T) ([][]any, error)) error {
+	open := func(w io.Writer) (Writer[T], error) { return newRows(f, w, columns, itemRows) }
+	return Pages(to, open, func(string) ([]T, string, error) { return items, "", nil })
+}

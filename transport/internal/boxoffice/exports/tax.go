@@ -56,7 +56,14 @@ func (t taxed) rates() []tax.Item {
 	return t.tax.Rates
 }
 
-// cells returns the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up.
+// The values of the argument of taxed.cells.
+const (
+	forPeople       = true
+	forApplications = false
+)
+
+// cells returns the cells for taxColumns. An amount without tax fills them too, so that the columns can be added up. The breakdown
+// by rate is text if readable is true, and otherwise JSON.
 func (t taxed) cells(readable bool) []any {
 	switch {
 	case t.currency == "":
@@ -73,7 +80,8 @@ func (t taxed) cells(readable bool) []any {
 	return []any{t.money(t.tax.Amount), t.money(t.tax.Net), strings.Join(rates, ", ")}
 }
 
-// maxRateColumns is how many rates can have columns of their own. Without a limit, a report by tax would grow with its square.
+// maxRateColumns is how many tax rates can have columns of their own. A report by tax has a row for each rate, so without a limit
+// its size would be quadratic in the number of rates.
 const maxRateColumns = 50
 
 // taxedSheet describes a sheet with one row for each item, to which write adds the columns for the tax in one of the item's amounts.
@@ -98,14 +106,18 @@ func (s taxedSheet[T]) write(f Format, to io.Writer, items []T) error {
 		if err != nil {
 			return nil, err
 		}
+
+		// Insert the tax cells between the row's first cells and its remaining cells.
 		cells := slices.Clone(row[:len(s.columns)])
-		t := s.amount(item)
+		amount := s.amount(item)
 		if taxHeads != nil {
-			cells = append(cells, t.cells(f.Readable)...)
+			cells = append(cells, amount.cells(f.Readable)...)
 		}
-		for _, k := range rates {
-			if at := slices.IndexFunc(t.rates(), func(it tax.Item) bool { return it.Key == k }); at >= 0 {
-				cells = append(cells, t.money(t.tax.Rates[at].Base), t.money(t.tax.Rates[at].Amount))
+
+		// Each rate has two cells, its base and its tax. They are empty if the item has no tax at that rate.
+		for _, rate := range rates {
+			if at := slices.IndexFunc(amount.rates(), func(it tax.Item) bool { return it.Key == rate }); at >= 0 {
+				cells = append(cells, amount.money(amount.tax.Rates[at].Base), amount.money(amount.tax.Rates[at].Amount))
 			} else {
 				cells = append(cells, nil, nil)
 			}

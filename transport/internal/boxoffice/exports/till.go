@@ -37,20 +37,30 @@ func taxOfTillEntry(e *till.Entry) taxed { return taxed{e.Currency, e.Amount, e.
 // TillItems writes a row for each payment method and currency of a till's report.
 func TillItems(f Format, to io.Writer, r *till.Report) error {
 	columns := []string{"seller", "from", "to", "method", "tickets", "currency", "paid", "paid_out", "net"}
-	return taxedSheet[till.Item]{columns: columns, amount: taxOfTillItem, row: func(it *till.Item) ([]any, error) {
-		return withAmounts(append(spanCells(r.Span), it.Method, count(it.Tickets)), it.Currency, it.Paid, it.PaidOut, it.Net), nil
-	}}.write(f, to, r.Items)
+	layout := taxedSheet[till.Item]{
+		columns: columns,
+		amount:  taxOfTillItem,
+		row: func(it *till.Item) ([]any, error) {
+			return withAmounts(append(spanCells(r.Span), it.Method, count(it.Tickets)), it.Currency, it.Paid, it.PaidOut, it.Net), nil
+		},
+	}
+	return layout.write(f, to, r.Items)
 }
 
 // TillEntries writes a row for each payment and payout of a till's report.
 func TillEntries(f Format, to io.Writer, r *till.Report) error {
 	columns := []string{"seller", "at", "type", "booking_id", "event_id", "method", "tickets", "currency", "amount"}
-	return taxedSheet[till.Entry]{columns: columns, amount: taxOfTillEntry, row: func(e *till.Entry) ([]any, error) {
-		return withAmounts([]any{r.Seller, timeCell(&e.At), e.Type, e.BookingID, e.EventID, e.Method, count(e.Tickets)}, e.Currency, e.Amount), nil
-	}}.write(f, to, r.Entries)
+	layout := taxedSheet[till.Entry]{
+		columns: columns,
+		amount:  taxOfTillEntry,
+		row: func(e *till.Entry) ([]any, error) {
+			return withAmounts([]any{r.Seller, timeCell(&e.At), e.Type, e.BookingID, e.EventID, e.Method, count(e.Tickets)}, e.Currency, e.Amount), nil
+		},
+	}
+	return layout.write(f, to, r.Entries)
 }
 
-// balance is one item of a closing.
+// balance is one item of a closing, for one payment method and currency, together with that closing.
 type balance struct {
 	*till.Closing
 	*till.Balance
@@ -77,8 +87,13 @@ func TillClosings(f Format, to io.Writer, all []till.Closing) error {
 	columns := []string{
 		"seller", "from", "to", "closed_at", "closed_by", "reason", "method", "currency", "float", "paid", "paid_out", "expected", "counted", "difference",
 	}
-	return taxedSheet[balance]{columns: columns, amount: taxOfBalance, row: func(b *balance) ([]any, error) {
-		cells := append(spanCells(b.Span), timeCell(&b.ClosedAt), b.ClosedBy, b.Reason, b.Method)
-		return withAmounts(cells, b.Currency, b.Float, b.Paid, b.PaidOut, b.Expected, b.Counted, b.Difference), nil
-	}}.write(f, to, balancesOf(all))
+	layout := taxedSheet[balance]{
+		columns: columns,
+		amount:  taxOfBalance,
+		row: func(b *balance) ([]any, error) {
+			cells := append(spanCells(b.Span), timeCell(&b.ClosedAt), b.ClosedBy, b.Reason, b.Method)
+			return withAmounts(cells, b.Currency, b.Float, b.Paid, b.PaidOut, b.Expected, b.Counted, b.Difference), nil
+		},
+	}
+	return layout.write(f, to, balancesOf(all))
 }

@@ -41,15 +41,16 @@ var paymentProblems = map[engine.PaymentStatus]string{
 	engine.PaymentDisputed: "disputed", engine.PaymentChargedBack: "charged back", engine.PaymentUncollected: "payment failed",
 }
 
-// orderStatus describes a booking in one of its events. l is that event's share of the ledger.
+// orderStatus describes a booking's status in one of its events, with anything that is unsettled about its money. l is that
+// event's share of the ledger, the booking's list of payments and refunds.
 func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Ledger) string {
 	has := func(f func(ledger.Entry) bool) bool { return slices.ContainsFunc(l.Entries, f) }
-	night := nightStatus(b, eventID)
+	statusInEvent := nightStatus(b, eventID)
 	status := "Confirmed"
 	switch {
-	case night == engine.ItemExchanged:
+	case statusInEvent == engine.ItemExchanged:
 		status = "Exchanged"
-	case b.Status == engine.BookingCancelled || night == engine.ItemCancelled:
+	case b.Status == engine.BookingCancelled || statusInEvent == engine.ItemCancelled:
 		status = "Cancelled"
 	case e.cancelled:
 		status = "Event cancelled"
@@ -77,6 +78,7 @@ func orderStatus(b *engine.Booking, eventID string, e *namedEvent, l *ledger.Led
 	return status
 }
 
+// entryName returns the label of a ledger entry. The reason Move means that a booking was changed to other seats or another date.
 func entryName(e *ledger.Entry) string {
 	switch {
 	case e.Type == ledger.Payment && e.Reason == ledger.Move:

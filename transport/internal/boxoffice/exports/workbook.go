@@ -17,10 +17,10 @@ import (
 // an encoding or a separator, takes 007 for a number, or runs a formula. Money is in major units.
 type workbook struct {
 	zip   *zip.Writer
-	sheet io.Writer
-	rows  int
-	bold  bool // whether the header row is bold
-	buf   bytes.Buffer
+	sheet io.Writer    // the archive's last file, to which rows are appended
+	rows  int          // written so far
+	bold  bool         // whether the header row is bold
+	buf   bytes.Buffer // the XML of the current row
 }
 
 const (
@@ -60,8 +60,10 @@ var workbookEntries = [][2]string{
 // The attributes that select a style of cellXfs.
 const timeStyle, boldStyle = ` s="3"`, ` s="4"`
 
+// styleByDecimals maps a currency's number of decimals to the attribute that selects the style for its amounts.
 var styleByDecimals = map[int]string{2: ` s="1"`, 3: ` s="2"`}
 
+// newWorkbook writes the fixed files of the archive, and the start of the sheet. readable adds formatting for people.
 func newWorkbook(to io.Writer, readable bool, columns []string) (_ *workbook, err error) {
 	w := &workbook{zip: zip.NewWriter(to), bold: readable}
 	for _, entry := range workbookEntries {
@@ -108,7 +110,8 @@ func (w *workbook) endCell(cell any) {
 	case time.Time:
 		const unixEpoch = 25569 // a spreadsheet counts days from 1899-12-30, and knows no zones
 		_, offset := cell.Zone()
-		fmt.Fprintf(&w.buf, `%s><v>%.10f</v></c>`, timeStyle, unixEpoch+float64(cell.Unix()+int64(offset))/(24*60*60))
+		localDays := float64(cell.Unix()+int64(offset)) / (24 * 60 * 60)
+		fmt.Fprintf(&w.buf, `%s><v>%.10f</v></c>`, timeStyle, unixEpoch+localDays)
 	default:
 		if w.bold && w.rows == 1 {
 			w.buf.WriteString(boldStyle)

@@ -29,7 +29,7 @@ type Amounts struct {
 	styles           map[string]style // by currency, since a file of several events may have several
 	currencies       []string         // the currencies that were assumed, for Guesses
 	marks            []string         // the decimal marks that were detected, for Guesses
-	guessed, rounded Repeated
+	guessed, rounded Repeated         // the warnings about amounts that were guessed or rounded
 }
 
 // style is how a file writes the amounts of one currency.
@@ -40,13 +40,13 @@ type style struct {
 }
 
 // Learn records the decimal mark of a cell, if it is unambiguous. It skips a workbook's numeric cells, which always have a point.
-func (a *Amounts) Learn(row Row, at int, c Currencies) {
-	if !strings.ContainsAny(row.Cell(at), ".,") || row.Type(at).Number {
+func (a *Amounts) Learn(row Row, column int, currencies Currencies) {
+	if !strings.ContainsAny(row.Cell(column), ".,") || row.Type(column).Number {
 		return
 	}
-	amount, _ := splitAmount(row.Cell(at))
+	amount, _ := splitAmount(row.Cell(column))
 	mark := decimalMark(amount.number)
-	code, _, err := c.resolve(amount)
+	code, _, err := currencies.resolve(amount)
 	if mark == 0 || amount.exact || err != nil {
 		return
 	}
@@ -66,7 +66,10 @@ func (a *Amounts) Learn(row Row, at int, c Currencies) {
 func (s style) markFor(separator byte, currency string) byte {
 	decimals := payment.Decimals(currency)
 	hasWholePrices := decimals == 0 || strings.Contains(pricedWithoutDecimals, currency)
-	isLocalThousandsSeparator := strings.Contains(withDecimalComma, currency) == (separator == '.')
+	localThousandsSeparator := byte(',')
+	if strings.Contains(withDecimalComma, currency) {
+		localThousandsSeparator = '.'
+	}
 
 	switch {
 	case !s.padded && hasWholePrices:
@@ -74,23 +77,23 @@ func (s style) markFor(separator byte, currency string) byte {
 	case s.mark != 0 && !s.mixed:
 		return s.mark // the file's other amounts agree on it
 	case decimals == 3 && (separator == '.' || currency == "TND"):
-		return separator
-	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && isLocalThousandsSeparator:
+		return separator // the currency has three decimals, so the digits after the separator are decimals
+	case currency == "IQD", decimals == 2 && !s.mixed && currency != "EUR" && separator == localThousandsSeparator:
 		return otherMark(separator) // it is the thousands separator of the currency's country
 	}
 	return 0
 }
 
-// Read reads the amount in a cell.
-func (a *Amounts) Read(row Row, at int, c Currencies) (payment.Money, error) {
-	t := row.Type(at)
-	return a.read(row.Number, strings.TrimSpace(row.Cell(at)+" "+t.Unit), t.Number, c)
+// Read returns the amount in a cell. currencies is what the rest of the file, the user and the event say about its currency.
+func (a *Amounts) Read(row Row, column int, currencies Currencies) (payment.Money, error) {
+	t := row.Type(column)
+	return a.read(row.Number, strings.TrimSpace(row.Cell(column)+" "+t.Unit), t.Number, currencies)
 }
 
 // ParseAmount reads a single amount, without the context of a file. It returns an error instead of rounding.
-func ParseAmount(text string, c Currencies) (payment.Money, error) {
+func ParseAmount(text string, currencies Currencies) (payment.Money, error) {
 	var a Amounts
-	m, err := a.read(0, text, false, c)
+	m, err := a.read(0, text, false, currencies)
 	if a.rounded.Count > 0 {
 		return payment.Money{}, tooPrecise(text, m.Currency)
 	}
@@ -107,15 +110,15 @@ func tooPrecise(text, currency string) error {
 
 // read parses an amount such as "1.234,50 €". It rounds only what a formula may have computed: a workbook's number, or a text with
 // more than three decimals. Other excess decimals suggest another currency, or a thousands separator.
-func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (payment.Money, error) {
+func (a *Amounts) read(line int, text string, isNumber bool, currencies Currencies) (payment.Money, error) {
 	amount, ok := splitAmount(text)
 	if !ok {
 		return payment.Money{}, notAmount(text)
 	}
-	amount.exact = amount.exact || isNumber
+	amount.exact = amount.exact || isNumber // exact means that a point is certainly a decimal point
 
 	// Determine the currency, and then the decimal mark, which can depend on the currency.
-	code, assumed, err := c.resolve(amount)
+	code, assumed, err := currencies.resolve(amount)
 	if err != nil {
 		return payment.Money{}, err
 	}
@@ -127,7 +130,7 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 		return payment.Money{}, err
 	}
 
-	// Convert the number. Rounding and guessing are reported as warnings.
+	// Convert the number. excess is how many more decimals it has than the currency. Rounding and guessing are reported as warnings.
 	n, excess, ok := minorUnits(amount.number, mark, payment.Decimals(code))
 	m := payment.Money{Amount: n, Currency: code}
 	switch {
@@ -137,7 +140,7 @@ func (a *Amounts) read(line int, text string, isNumber bool, c Currencies) (paym
 		return payment.Money{}, tooPrecise(text, code)
 	case excess > 0:
 		a.rounded.Add(line, fmt.Sprintf("the amount %s was rounded to %v", Quote(text), m))
-	case guessed || assumed && code != c.Event:
+	case guessed || assumed && code != currencies.Event:
 		a.guessed.Add(line, fmt.Sprintf("the amount %s was read as %v", Quote(text), m))
 	}
 	return m, nil

@@ -1,18 +1,17 @@
 package spreadsheet
 
 import (
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// This file decides which column of a sheet holds which field, such as the seat or the price. The Layout has already given each
-// header a Meaning, with a rank that is lower if the header is more certain, and negative if the user or a preset has mapped it. Two
-// cases need more work. Several columns may claim one field, which settle resolves by the field's Twice rule. And a column that no
-// field takes, an extra, may be a Risk: it looks as if it changes what is imported. Whatever cannot be decided becomes a question
-// for the user (Sheet.Ask), which stops the import.
+// This file decides which column of a sheet holds which field, such as the seat or the price. The Layout gives each header a
+// Meaning: a field, and a rank that is lower if the header is more certain. The rank is negative if the column is mapped, which
+// means that the user or a preset has named its field. If several columns claim one field, settle chooses among them. A column
+// that no field takes is an extra (columns_extra.go). Whatever cannot be decided becomes a question for the user (Sheet.Ask),
+// which stops the import.
 
 // newSheet gives a table's columns their meanings. mapped is the user's mapping from headers to fields.
 func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
@@ -32,13 +31,14 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 	}
 
 	// Look up each header. A recognized header does not count if the column's first cell does not fit the field.
-	for i, m := range l.meanings(headers, mapped) {
-		if m.Field >= 0 && m.rank >= 0 && firsts[i] != "" {
-			if fits := l.Fields[m.Field].Fits; fits != nil && !fits(firsts[i]) {
-				m = Meaning{Field: unknownField}
+	for i, meaning := range l.meanings(headers, mapped) {
+		isRecognized := meaning.Field >= 0 && meaning.rank >= 0 // as opposed to unknown, or mapped
+		if isRecognized && firsts[i] != "" {
+			if fits := l.Fields[meaning.Field].Fits; fits != nil && !fits(firsts[i]) {
+				meaning = Meaning{Field: unknownField}
 			}
 		}
-		s.Columns = append(s.Columns, Column{Meaning: m, Header: headers[i], First: firsts[i], Extra: firsts[i] != "" && m.Field != ignored})
+		s.Columns = append(s.Columns, Column{Meaning: meaning, Header: headers[i], First: firsts[i], Extra: firsts[i] != "" && meaning.Field != ignored})
 	}
 
 	// Choose the columns of each field.
@@ -83,22 +83,23 @@ func (s *Sheet) Use(at int) string {
 // firstCells returns the first text of each column. In a workbook, that includes columns to the right of the header.
 func (s *Sheet) firstCells() (firsts []string, hasLines bool) {
 	firsts = make([]string, len(s.Header.Cells))
-	left := len(firsts)
+	isWorkbook := s.Sheet != "" // only a workbook has named sheets
+	unfilled := len(firsts)
 	for row := range s.Below() {
 		if isRule(row) {
 			continue
 		}
-		if s.Sheet != "" && len(row.Cells) > len(firsts) {
+		if isWorkbook && len(row.Cells) > len(firsts) {
 			firsts = append(firsts, make([]string, len(row.Cells)-len(firsts))...)
 		}
 		for i, cell := range row.Cells[:min(len(row.Cells), len(firsts))] {
 			if cell != "" && firsts[i] == "" {
 				firsts[i] = strings.Clone(cell)
 				hasLines = true
-				left--
+				unfilled--
 			}
 		}
-		if left == 0 && s.Sheet == "" {
+		if unfilled == 0 && !isWorkbook {
 			break
 		}
 	}
@@ -132,11 +133,14 @@ func (s *Sheet) assign(f int, hasLines bool) {
 
 	// A chosen column is no longer an extra, unless it is only the fallback for a preferred column.
 	for i, at := range s.columnsOf[f] {
-		s.Columns[at].Extra = s.Columns[at].Extra && i > 0 && field.Twice == Prefer
+		isFallback := i > 0 && field.Twice == Prefer
+		s.Columns[at].Extra = s.Columns[at].Extra && isFallback
 	}
 }
 
-// settle chooses which of several columns with the same field are read, by the field's Twice rule.
+// settle chooses which of several columns with the same field are read, and returns their indexes. The field's Twice rule decides:
+// Join reads all columns, Add sums them, Prefer reads the most certain column that has text, Agree requires equal cells, and
+// Refuse allows only one column.
 func (s *Sheet) settle(field *Field, columns []int) []int {
 	if field.Twice == Join || len(columns) == 1 {
 		return columns
@@ -173,7 +177,7 @@ func (s *Sheet) settle(field *Field, columns []int) []int {
 		c.Extra = false
 		switch {
 		case Word(c.Header) == Word(best.Header) && c.Unit() == best.Unit():
-			s.Ask(line, "", "", "column %s appears twice", Quote(c.Header))
+			s.Ask(line, noOption, noKey, "column %s appears twice", Quote(c.Header))
 		case best.Header == field.Name && Word(c.Header) != Word(best.Header):
 			s.Warn(line, "column %s was ignored: it duplicates %s", Quote(c.Header), Quote(best.Header))
 		default:
@@ -227,7 +231,8 @@ func (s *Sheet) askWhichColumn(row int, field *Field, a, b *Column) {
 		strings.ReplaceAll(field.Name, "_", " "), Choice(strings.ReplaceAll(field.Name, " ", "_")), Choice(Ignore))
 }
 
-// checkMapping asks about mapped headers that the file does not have. The column that was meant may be misread.
+// checkMapping asks about each header in the user's mapping that the file does not have, because the column that the user meant
+// might otherwise be misread.
 func (s *Sheet) checkMapping(columns map[string]string) {
 	has := map[string]bool{}
 	for _, c := range s.Columns {
@@ -235,82 +240,7 @@ func (s *Sheet) checkMapping(columns map[string]string) {
 	}
 	for _, header := range slices.Sorted(maps.Keys(columns)) {
 		if !has[Key(header)] {
-			s.Ask(s.Header.Number, "", "", "there is no column %s: the columns are %s", Quote(header), ListNames(QuoteAll(s.Header.Cells)))
+			s.Ask(s.Header.Number, noOption, noKey, "there is no column %s: the columns are %s", Quote(header), ListNames(QuoteAll(s.Header.Cells)))
 		}
-	}
-}
-
-// checkExtras asks about the extra columns that are a risk, and warns of the others.
-func (s *Sheet) checkExtras() {
-	// Pair each extra column with the risks that its header suggests.
-	type suspect struct {
-		at   int
-		risk *Risk
-	}
-	var suspects []suspect
-	for at, c := range s.Columns {
-		if !c.Extra || c.Mapped() {
-			continue
-		}
-		phrase := Phrase(c.Header[:min(len(c.Header), maxHeader)])
-		isSurvey := strings.Contains(c.Header, "?") && strings.Count(phrase, " ") >= 3 // a question that buyers were asked
-		// settle has already dealt with a second column for a field, unless its header is weak.
-		isKnown := c.Field == harmless || s.layout.harmless[Word(c.Header)] || c.Field >= 0 && !c.Weak
-		for i := range s.layout.Risks {
-			r := &s.layout.Risks[i]
-			headerMatches := r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)
-			if headerMatches && !s.Has(r.Unless...) {
-				suspects = append(suspects, suspect{at, r})
-			}
-		}
-	}
-
-	// Scan the rows for a cell that confirms a risk. Each suspect is reported once, and then removed from the list.
-	keepAsIs := Ignore
-	if s.layout.Metadata {
-		keepAsIs = Metadata
-	}
-	for row := range s.Below() {
-		if len(suspects) == 0 {
-			break
-		}
-		if s.isTotal(row) || s.isHeader(row) || isRule(row) {
-			continue
-		}
-		suspects = slices.DeleteFunc(suspects, func(x suspect) bool {
-			c := &s.Columns[x.at]
-			cell := row.Cell(x.at)
-			if cell == "" || !x.risk.Matters(cell, c.First) {
-				return false
-			}
-			if x.risk.Warn != "" {
-				s.Warn(row.Number, "column %s has %s, and could %s. %s", Quote(c.Header), Quote(cell), x.risk.Could, x.risk.Warn)
-				return true
-			}
-			found := fmt.Sprintf("column %s has %s, and could %s", Quote(c.Header), Quote(cell), x.risk.Could)
-			if x.risk.Fields == "" {
-				s.Ask(row.Number, "column", c.Header, "%s. Delete the lines that must not be imported, and choose %s for the column", found, Choice(keepAsIs))
-			} else {
-				s.Ask(row.Number, "column", c.Header, "%s. Choose %s: %s; or choose %s if it changes nothing", found, AnyField, x.risk.Fields, Choice(keepAsIs))
-			}
-			return true
-		})
-	}
-	s.warnOfExtras()
-}
-
-func (s *Sheet) warnOfExtras() {
-	var extras []string
-	for at, c := range s.Columns {
-		if c.Extra && c.rank != byUser && (s.Header.Cell(at) != "" || s.layout.Metadata) {
-			extras = append(extras, Quote(c.Header))
-		}
-	}
-	switch {
-	case len(extras) == 0:
-	case s.layout.Metadata:
-		s.Warn(s.Header.Number, "these columns are kept as metadata: %s", ListNames(extras))
-	default:
-		s.Warn(s.Header.Number, "unrecognized columns were ignored: %s", ListNames(extras))
 	}
 }

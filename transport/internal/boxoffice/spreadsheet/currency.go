@@ -30,46 +30,25 @@ var defaultBySign = map[string]string{"£": "GBP", "₩": "KRW", "₡": "CRC", "
 // resolve returns the currency of an amount, and whether it had to be assumed. The cell, the line and the header narrow down the
 // candidates. The user's choice, and then the event's currency, decide among the rest.
 func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ error) {
-	// Intersect the currencies that each sign in the file can mean. sign is the first of these signs, or an ISO code if there is
-	// one.
-	var candidates []string
-	sign := ""
-	for i, unit := range []string{amount.after, amount.before, c.Line, c.Header} {
-		outsideCell := i >= 2
-		if unit == "" || outsideCell && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
-			continue
-		}
-		meant := currenciesOfSign(unit)
-		if meant == nil {
-			return "", false, fmt.Errorf("%s is not a currency such as EUR", Quote(unit))
-		}
-		if candidates != nil {
-			meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(candidates, code) })
-			if len(meant) == 0 {
-				return "", false, amount.notIn(unit)
-			}
-		}
-		unit = plainSign(unit)
-		candidates = meant
-		if sign == "" || payment.IsCurrency(unit) {
-			sign = unit
-		}
+	candidates, sign, err := c.candidates(amount)
+	if err != nil {
+		return "", false, err
 	}
 
 	// Decide among the candidates. They are nil if the file gives no sign at all.
 	chosen := currenciesOfSign(c.Chosen)
 	switch {
-	case payment.IsCurrency(sign):
+	case payment.IsCurrency(sign): // the file gives an ISO code
 		return sign, false, nil
-	case candidates == nil && c.Chosen != "":
+	case candidates == nil && c.Chosen != "": // treat the user's choice as if the line had said it
 		return Currencies{Line: c.Chosen, Event: c.Event}.resolve(amount)
 	case candidates == nil && c.Event == "":
 		return "", false, Needs("currency", "the amount %s has no currency: add a currency column, or choose the currency", Quote(amount.text))
-	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]):
+	case len(chosen) == 1 && slices.Contains(candidates, chosen[0]): // the user's choice fits the sign
 		return chosen[0], false, nil
-	case candidates == nil || slices.Contains(candidates, c.Event):
+	case candidates == nil || slices.Contains(candidates, c.Event): // the event's currency fits; it is assumed unless the sign can mean nothing else
 		return c.Event, len(candidates) != 1, nil
-	case c.Chosen != "" && c.Line == "" && plainSign(c.Chosen) != sign:
+	case c.Chosen != "" && c.Line == "" && plainSign(c.Chosen) != sign: // the user's choice contradicts the sign
 		return "", false, amount.notIn(c.Chosen)
 	case len(candidates) == 1 && len(sign) > 1: // a single letter can mean anything, as in 5M
 		return candidates[0], false, nil
@@ -79,6 +58,34 @@ func (c Currencies) resolve(amount amountText) (code string, assumed bool, _ err
 		return "", false, Needs("currency", "the amount %s is not in the event's currency, %s: choose the currency that it is in", Quote(amount.text), c.Event)
 	}
 	return "", false, Needs("currency", "the sign of the amount %s can mean several currencies: choose the currency", Quote(amount.text))
+}
+
+// candidates returns the currencies that fit all signs in the file: those after and before the number in the cell, and those of
+// the line and the header. It returns nil if there is no sign. sign is the first of these signs, or an ISO code if there is one.
+func (c Currencies) candidates(amount amountText) (candidates []string, sign string, _ error) {
+	for i, unit := range []string{amount.after, amount.before, c.Line, c.Header} {
+		outsideCell := i >= 2                                      // Line or Header
+		if unit == "" || outsideCell && payment.IsCurrency(sign) { // an ISO code overrides Line and Header, if it comes before them
+			continue
+		}
+		meant := currenciesOfSign(unit)
+		if meant == nil {
+			return nil, "", fmt.Errorf("%s is not a currency such as EUR", Quote(unit))
+		}
+		if candidates != nil {
+			meant = slices.DeleteFunc(slices.Clone(meant), func(code string) bool { return !slices.Contains(candidates, code) })
+			if len(meant) == 0 {
+				return nil, "", amount.notIn(unit)
+			}
+		}
+		unit = plainSign(unit)
+		candidates = meant
+		if sign == "" || payment.IsCurrency(unit) {
+			sign = unit
+		}
+	}
+
+	return candidates, sign, nil
 }
 
 func (w amountText) notIn(currency string) error {
@@ -93,7 +100,9 @@ var (
 // cutCurrency splits a header such as "Price in €" or "price_usd". sign is empty if it does not end with a currency.
 func cutCurrency(header string) (rest, sign string) {
 	if groups := lastWord.FindStringSubmatch(header); groups != nil && currenciesOfSign(groups[2]) != nil {
-		if word := Word(groups[2]); len(word) != 1 && !notCurrencies[word] || symbol.MatchString(groups[2]) {
+		word := Word(groups[2])
+		isOrdinaryWord := len(word) == 1 || notCurrencies[word]
+		if !isOrdinaryWord || symbol.MatchString(groups[2]) {
 			return groups[1], groups[2]
 		}
 	}
@@ -107,6 +116,8 @@ var notCurrencies = WordSet("all, top, id, sum, up, db")
 func (s *Sheet) Currency(at int) string {
 	c := &s.Columns[at]
 	header := norm.NFKC.String(c.Header[:min(len(c.Header), maxHeader)])
+
+	// Look in the brackets at the end of the header first.
 	unit := strings.TrimPrefix((&Column{Header: header}).Unit(), "in ")
 	if currenciesOfSign(unit) != nil {
 		return unit
@@ -115,6 +126,8 @@ func (s *Sheet) Currency(at int) string {
 		s.Ask(s.Header.Number, "column", c.Header, "column %s: %s is not a currency such as EUR. If its amounts are in whole units, such as 42.50, confirm that by choosing %s",
 			Quote(c.Header), Quote(unit), Choice(s.Use(at)))
 	}
+
+	// Otherwise take the header's last word, or any currency symbol in it.
 	_, sign := cutCurrency(strings.TrimSpace(inBrackets.ReplaceAllString(header, "")))
 	return cmp.Or(sign, symbol.FindString(header))
 }

@@ -54,7 +54,7 @@ type Dates struct {
 func (s *Sheet) Dates(first string) *Dates {
 	d := &Dates{order: map[string]dayOrder{"day": dayFirst, "month": monthFirst}[first]}
 	if s.Date1904 {
-		d.day0 = 1462
+		d.day0 = 1462 // to 1904-01-01
 	}
 	return d
 }
@@ -64,11 +64,11 @@ func (d *Dates) Learn(text string) {
 	if d.order != dayUnknown {
 		return
 	}
-	switch a, b, ok := threeNumbers(text); {
-	case ok && a > 12:
+	switch first, second, ok := threeNumbers(text); {
+	case ok && first > 12:
 		d.order = dayFirst
 		d.learned = "day"
-	case ok && b > 12:
+	case ok && second > 12:
 		d.order = monthFirst
 		d.learned = "month"
 	case ok && strings.Contains(strings.Fields(text)[0], "."): // dates with dots never put the month first
@@ -86,7 +86,8 @@ var ErrOtherZone = Needs("timezone", "choose that zone by its name, such as Euro
 
 // Read parses a date, with or without a time of day. The result is in the given zone, unless the text names another.
 func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
-	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 { // as spreadsheets store dates
+	// Spreadsheets store a date as a number of days, with the time of day as its fraction. Five digits cover 1927 to 2173.
+	if days, err := strconv.ParseFloat(text, 64); err == nil && days >= 10_000 && days < 100_000 {
 		seconds := math.Round((days - math.Floor(days)) * 86_400)
 		return time.Date(1899, 12, 30+d.day0+int(days), 0, 0, int(seconds), 0, zone), nil
 	}
@@ -97,14 +98,14 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 	plain = strings.TrimSuffix(strings.Replace(weekday.ReplaceAllString(plain, ""), " AT ", " ", 1), " UHR")
 
 	// For a date of three numbers, build the layouts from its separator and the order of day and month.
-	if a, b, ok := threeNumbers(plain); ok {
-		if d.order == dayUnknown && a <= 12 && b <= 12 && a != b {
+	if first, second, ok := threeNumbers(plain); ok {
+		if d.order == dayUnknown && first <= 12 && second <= 12 && first != second {
 			return time.Time{}, fmt.Errorf("the date %s %w", Quote(text), ErrAmbiguous)
 		}
-		mark := string(plain[strings.IndexAny(plain, "./-")])
-		form := "2" + mark + "1" + mark
-		if d.order == monthFirst || d.order == dayUnknown && b > 12 {
-			form = "1" + mark + "2" + mark
+		separator := string(plain[strings.IndexAny(plain, "./-")])
+		form := "2" + separator + "1" + separator // in the layouts of package time, 2 is the day and 1 the month
+		if d.order == monthFirst || d.order == dayUnknown && second > 12 {
+			form = "1" + separator + "2" + separator
 		}
 		forms = []string{form + "2006", form + "06"}
 	}
@@ -116,7 +117,11 @@ func (d *Dates) Read(text string, zone *time.Location) (time.Time, error) {
 		day = plain[:at[0]]
 		clocks = clockForms
 	}
-	if i := slices.IndexFunc(forms, func(form string) bool { _, err := time.Parse(form, day); return err == nil }); i >= 0 {
+	fitsDay := func(form string) bool {
+		_, err := time.Parse(form, day)
+		return err == nil
+	}
+	if i := slices.IndexFunc(forms, fitsDay); i >= 0 {
 		for _, clock := range clocks {
 			t, err := time.ParseInLocation(forms[i]+clock, plain, zone)
 			if err != nil {

@@ -14,9 +14,9 @@ import (
 // A Layout describes the columns of one kind of file. Lists of words are separated by commas, and normalized by Word.
 type Layout struct {
 	Fields []Field // a field is known by its index
-	// IsHeader reports whether a row can be the header. It names n fields, those for which has is true.
+	// IsHeader reports whether a row can be the header. has[f] says whether the row names field f, and n is how many it names.
 	IsHeader func(has []bool, n int) bool
-	// Keys are the fields that identify a line. They tell lines from totals.
+	// Keys are the fields that identify a line, which is a row with data. They distinguish lines from rows with totals.
 	Keys []int
 	// Group, if set, reports whether a row has a count in place of a single item. Such a row may be a total even if it has a key.
 	Group    func(s *Sheet, row Row) bool
@@ -28,6 +28,7 @@ type Layout struct {
 	FirstSheet bool // a workbook's first sheet with a header is read, whatever the others have
 	Ragged     bool // a row with more cells than the header gets a warning instead of an error
 
+	// index builds these tables on first use. Their keys are headers, normalized by Word.
 	once     sync.Once
 	words    map[string]Meaning
 	harmless map[string]bool
@@ -38,7 +39,7 @@ type Field struct {
 	Name  string // as users write it in a mapping; it is a header for the field too
 	Words string // other headers, the most certain first
 	Weak  string // headers that count only if no other column has the field
-	Twice Twice
+	Twice Twice  // what happens if several columns have this field
 	// Fits, if set, reports whether the first cell of a column confirms its header.
 	Fits func(cell string) bool
 	// EvenEmpty gives the field to a column without any text, if no other column has it.
@@ -100,7 +101,7 @@ const (
 type Meaning struct {
 	Field int  // an index in Layout.Fields, or one of the negative values above
 	Weak  bool // the header is one of Field.Weak
-	rank  int  // lower is more certain
+	rank  int  // lower is more certain: the header's index in the field's list, or byUser or byPreset
 }
 
 // maxHeader is how many bytes a header can have and still be recognized.
@@ -125,7 +126,7 @@ func (l *Layout) index() {
 				known, ok := l.words[Word(w)]
 				nameStaysWeak := ok && rank == 0 && known.Weak && known.Field == f // a field's name may be one of its weak words
 				if !nameStaysWeak {
-					l.words[Word(w)] = Meaning{f, weak, rank}
+					l.words[Word(w)] = Meaning{Field: f, Weak: weak, rank: rank}
 				}
 			}
 		}
@@ -146,7 +147,7 @@ func (l *Layout) meaning(header string) Meaning {
 		return Meaning{Field: unknownField}
 	}
 	w := Word(header)
-	if m, ok := l.words[w+"no"]; ok && w != "" && strings.Contains(header, "#") { // "Attendee #" is not the attendee
+	if m, ok := l.words[w+"no"]; ok && w != "" && strings.Contains(header, "#") { // Word drops "#", but "Attendee #" means "Attendee no"
 		return m
 	}
 	if m, ok := l.words[w]; ok {
@@ -161,7 +162,7 @@ func (l *Layout) meaning(header string) Meaning {
 	}
 	if rest, sign := cutCurrency(header); sign != "" {
 		if m, ok := l.words[Word(rest)]; ok && m.Field >= 0 && l.Fields[m.Field].Money {
-			m.Weak = true // beside a plain "Price", it is a conversion
+			m.Weak = true // if the file also has a plain "Price", this column is only a conversion of it
 			return m
 		}
 	}

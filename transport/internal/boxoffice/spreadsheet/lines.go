@@ -66,7 +66,8 @@ func (s *Sheet) lastLine() int {
 	return s.lastLineNumber
 }
 
-// isRemark reports whether a row is a sentence in a single cell. A one-column sheet needs a colon, since codes may have spaces.
+// isRemark reports whether a row is a sentence in a single cell. In a sheet with only one column the sentence must contain a
+// colon, since codes may contain spaces.
 func (s *Sheet) isRemark(row Row) bool {
 	cell := Only(row)
 	return strings.Contains(cell, ": ") || len(s.Columns) > 1 && strings.Count(cell, " ") >= 2 && strings.ToUpper(cell) != cell
@@ -84,17 +85,19 @@ func Only(row Row) (text string) {
 	return text
 }
 
-// Skips reports whether a row is a line of dashes, a repeated header, or a total. It counts totals.
+// Skips reports whether a row is a rule of dashes, a repeated header, or a total. It counts the totals for a warning, and asks the
+// user about a repeated header whose columns differ from those of the first.
 func (s *Sheet) Skips(row Row) bool {
 	switch {
 	case isRule(row):
 	case s.isHeader(row):
-		moved := func(all []int) bool {
-			return slices.ContainsFunc(all, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
+		// A repeated header in which a field has moved begins a different list. s.columnsOf holds the columns of each field.
+		moved := func(columns []int) bool {
+			return slices.ContainsFunc(columns, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
-		alreadyAsked := s.asked[[2]string{}] // some question without an option and key
+		alreadyAsked := s.asked[[2]string{noOption, noKey}]
 		if slices.ContainsFunc(s.columnsOf, moved) && !alreadyAsked {
-			s.Ask(row.Number, "", "", "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
+			s.Ask(row.Number, noOption, noKey, "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
 		}
 	case s.isTotal(row):
 		s.Totals.Add(row.Number, ListNames(QuoteAll(row.Cells))+" is a total and was ignored")
@@ -113,6 +116,8 @@ func (s *Sheet) isHeader(row Row) bool {
 			s.fieldHeaders[s.Columns[at].Header] = true
 		}
 	}
+
+	// Count down the headers that are still needed for a majority. Stop once too few cells remain.
 	missing := len(s.fieldHeaders)/2 + 1
 	for i := 0; missing > 0 && missing <= len(row.Cells)-i; i++ {
 		if s.fieldHeaders[row.Cells[i]] {
@@ -126,9 +131,9 @@ func (s *Sheet) isHeader(row Row) bool {
 // has no key, or the layout's Group says that it holds a count, the label may be in any cell.
 func (s *Sheet) isTotal(row Row) bool {
 	if s.layout.Group == nil || !s.layout.Group(s, row) {
-		for i, f := range s.layout.Keys {
-			if key := s.Text(row, f); key != "" {
-				return i == 0 && s.labelsTotal(s.At(f), key)
+		for rank, field := range s.layout.Keys {
+			if key := s.Text(row, field); key != "" {
+				return rank == 0 && s.labelsTotal(s.At(field), key)
 			}
 		}
 	}
@@ -140,7 +145,8 @@ func (s *Sheet) isTotal(row Row) bool {
 	return false
 }
 
-// labelsTotal reports whether a cell labels a total, or a subtotal of lines that its column names, as in "1001 Total".
+// labelsTotal reports whether a cell in the column with index at labels a total or a subtotal. A label such as "1001 Total" is a
+// subtotal if "1001" occurs elsewhere in that column.
 func (s *Sheet) labelsTotal(at int, cell string) bool {
 	if IsTotal(cell) {
 		return true
@@ -197,7 +203,7 @@ func IsTotal(cell string) bool {
 	if len(cell) < 3 || len(cell) > 40 {
 		return false
 	}
-	lowerInitial := cell[0] | 0x20
+	lowerInitial := cell[0] | 0x20 // lower case, if it is an ASCII letter
 	if cell[0] < utf8.RuneSelf && lowerInitial >= 'a' && !strings.Contains("egistz", string(lowerInitial)) {
 		return false // fast path: every word in totals begins with one of these letters
 	}

@@ -31,11 +31,11 @@ type amountText struct {
 }
 
 // splitAmount splits an amount such as "1.234,50 €".
-func splitAmount(text string) (w amountText, ok bool) {
-	w = amountText{text: text, exact: strings.Contains(text, "٫")}
+func splitAmount(text string) (amount amountText, ok bool) {
+	amount = amountText{text: text, exact: strings.Contains(text, "٫")}                                  // the Arabic decimal separator is never ambiguous
 	if n, err := strconv.ParseFloat(text, 64); err == nil && n >= 0 && strings.ContainsAny(text, "Ee") { // a cell in scientific notation
 		text = strconv.FormatFloat(n, 'f', -1, 64)
-		w.exact = true
+		amount.exact = true
 	}
 	text = strings.TrimSpace(strings.Map(latin, norm.NFKC.String(text)))
 
@@ -45,12 +45,12 @@ func splitAmount(text string) (w amountText, ok bool) {
 	}
 	groups := amountForm.FindStringSubmatch(text)
 	if groups == nil {
-		return w, false
+		return amount, false
 	}
-	w.before = groups[1]
-	w.number = groups[2]
-	w.after = groups[3]
-	return w, true
+	amount.before = groups[1]
+	amount.number = groups[2]
+	amount.after = groups[3]
+	return amount, true
 }
 
 // latin maps the digits and separators of other scripts, and drops marks of direction.
@@ -75,11 +75,11 @@ func latin(r rune) rune {
 
 // IsAmount reports whether a cell has the form of an amount, which may be negative.
 func IsAmount(cell string) bool {
-	w, ok := splitAmount(cell)
+	amount, ok := splitAmount(cell)
 	if !ok && strings.ContainsAny(cell, "-()") {
-		w, ok = splitAmount(strings.Trim(strings.Replace(cell, "-", "", 1), "()"))
+		amount, ok = splitAmount(strings.Trim(strings.Replace(cell, "-", "", 1), "()"))
 	}
-	return ok && (w.before+w.after == "" || currenciesOfSign(w.before) != nil || currenciesOfSign(w.after) != nil)
+	return ok && (amount.before+amount.after == "" || currenciesOfSign(amount.before) != nil || currenciesOfSign(amount.after) != nil)
 }
 
 // Count reads a whole number from 1 to limit. It accepts zero decimals, as in 2.00.
@@ -92,7 +92,12 @@ func Count(cell string, limit int) (n int, ok bool) {
 }
 
 // otherMark returns a comma for a point, and a point for a comma.
-func otherMark(mark byte) byte { return '.' + ',' - mark }
+func otherMark(mark byte) byte {
+	if mark == '.' {
+		return ','
+	}
+	return '.'
+}
 
 // decimalMark returns a number's decimal mark, inferring it from the thousands separator if necessary. It returns
 // 0 if the number is ambiguous, like "42" and "1.234".
@@ -101,10 +106,11 @@ func decimalMark(number string) byte {
 	if last < 0 {
 		return 0
 	}
+	digitsAfter := len(number) - last - 1
 	switch whole := number[:last]; {
 	case strings.IndexByte(whole, number[last]) >= 0:
 		return otherMark(number[last]) // a separator that occurs twice separates thousands
-	case len(number)-last != 4 || len(whole) > 3 || whole[0] == '0':
+	case digitsAfter != 3 || len(whole) > 3 || whole[0] == '0':
 		return number[last] // it cannot separate thousands here
 	}
 	return 0
@@ -114,11 +120,15 @@ func decimalMark(number string) byte {
 // the number has, not counting final zeros.
 func minorUnits(number string, mark byte, decimals int) (n int64, excess int, ok bool) {
 	whole, fraction, _ := strings.Cut(number, string(rune(mark)))
-	n, err := strconv.ParseInt(strings.Join(strings.FieldsFunc(whole, func(r rune) bool { return r < '0' }), ""), 10, 64)
+	isSeparator := func(r rune) bool { return r < '0' } // point, comma, apostrophe and space all sort before the digits
+	digits := strings.Join(strings.FieldsFunc(whole, isSeparator), "")
+	n, err := strconv.ParseInt(digits, 10, 64)
 	if err != nil || n > 1e12 || !wholeForm.MatchString(whole) || strings.ContainsAny(fraction, ".,' ") {
 		return 0, 0, false
 	}
 	excess = max(0, len(strings.TrimRight(fraction, "0"))-decimals)
+
+	// Append the currency's decimals to n, padded with zeros, and round by the digit that follows them.
 	fraction += strings.Repeat("0", decimals+1)
 	for _, digit := range fraction[:decimals] {
 		n = 10*n + int64(digit-'0')

@@ -50,7 +50,11 @@ func newQuestion(option, key, format string, args ...any) Question {
 // maxQuestions bounds the response to a file that is unclear throughout.
 const maxQuestions = 100
 
-// Ask adds a question about a row, unless there is one with this option and key. Arguments of type Choice are its answers.
+// The arguments of Ask for a question that no import option answers, and for an option without a key.
+const noOption, noKey = "", ""
+
+// Ask adds a question about a row, unless a question with the same option and key has been asked. The format's arguments of type
+// Choice also become the question's possible answers.
 func (s *Sheet) Ask(row int, option, key, format string, args ...any) {
 	if len(s.Questions) == maxQuestions || option != "" && s.asked[[2]string{option, key}] {
 		return

@@ -42,8 +42,8 @@ type Sheet struct {
 	lastLineNumber int                     // the number of the last row that is not a remark; 0 until lastLine has found it
 	texts          map[int]map[string]bool // the cells of each column that may have subtotals
 
-	remarks, ragged Repeated
-	refused         unclear.Groups
+	remarks, ragged Repeated       // the warnings about remarks below the list, and about rows with too many cells
+	refused         unclear.Groups // the errors of rows, with similar errors grouped
 }
 
 // Open reads a file's header. The error is a *chart.BadChart or that of ctx. When ctx ends, so do the sheet's rows.
@@ -72,7 +72,8 @@ func Open(ctx context.Context, data []byte, l *Layout, o Options) (*Sheet, error
 	return s, ctx.Err()
 }
 
-// Explain turns an error of Open into one that does not speak of charts.
+// Explain converts an error of Open into an *UnclearError. Open reports an invalid file as a *chart.BadChart, which suits only the
+// import of charts.
 func Explain(err error) error {
 	if bad, ok := errors.AsType[*chart.BadChart](err); ok && len(bad.Problems) > 0 {
 		return &UnclearError{Questions: []Question{{Where: bad.Problems[0].Where, Problem: bad.Problems[0].Problem}}}

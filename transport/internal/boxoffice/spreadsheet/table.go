@@ -43,10 +43,10 @@ type Table struct {
 
 // A Row is one line with its cells, without white space around them and with single spaces within them.
 type Row struct {
-	Number int      // as a text editor or spreadsheet shows it, from 1
-	Cells  []string // valid only until the next row
-	Flaw   string   // why the row could not be read
-	typed  []typedCell
+	Number int         // as a text editor or spreadsheet shows it, from 1
+	Cells  []string    // valid only until the next row
+	Flaw   string      // why the row could not be read
+	typed  []typedCell // the cells that a workbook marks as numbers
 }
 
 // Cell returns the cell with this index, "" if the index is −1 or the row is too short.
@@ -87,7 +87,15 @@ func WorkbookFormat(data []byte) string {
 // Rows returns the rows that have any text, in order.
 func (t *Table) Rows() iter.Seq[Row] {
 	return func(yield func(Row) bool) {
-		t.rows(func(r Row) bool { return t.ctx.Err() == nil && (r.blank() || yield(r)) })
+		t.rows(func(r Row) bool {
+			if t.ctx.Err() != nil {
+				return false
+			}
+			if r.blank() {
+				return true // skip the row, and continue
+			}
+			return yield(r)
+		})
 	}
 }
 
@@ -140,7 +148,8 @@ func ColumnLetters(column int) string {
 	return name
 }
 
-// findHeader sets the header and returns how many columns it names.
+// findHeader sets t.Header to the row that names the most columns, among the first headerRows rows, and returns that number. named
+// returns how many columns a row names.
 func (t *Table) findHeader(named func([]string) int) int {
 	best := 0
 	seen := 0

@@ -12,6 +12,9 @@ import (
 
 // This file reads the ZIP archive that an .xlsx or .ods workbook is. The upload is untrusted, so everything that is unpacked is
 // counted against the workbook's budget.
+//
+// A budget is a set of quotas, such as the number of uncompressed bytes; take charges a quota, and fails with a limitError if it
+// is exceeded.
 
 // Unzip opens a ZIP archive. It limits the number of files first, because archive/zip needs five times the directory's size.
 func Unzip(data []byte) (*zip.Reader, error) {
@@ -43,6 +46,7 @@ func openArchive(data []byte, b *budget) (archive, error) {
 	return a, nil
 }
 
+// decode unmarshals a whole XML entry of at most maxIndex bytes.
 func (a archive) decode(entry string, into any) error {
 	return a.walk(entry, maxIndex, func(d *decoder) error { return xml.NewTokenDecoder(d).Decode(into) })
 }

@@ -38,7 +38,7 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	}
 
 	// Order the candidates: only the named sheet, or else the visible sheets and then the hidden sheets.
-	var visible, hidden, named []unreadSheet
+	var visible, hidden, requested []unreadSheet
 	var names []string
 	for _, s := range sheets {
 		if len(s.name) > maxName {
@@ -46,8 +46,8 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 		}
 		names = append(names, s.name)
 		switch {
-		case o.Sheet != "" && named == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
-			named = []unreadSheet{s}
+		case o.Sheet != "" && requested == nil && strings.EqualFold(Clean(s.name), Clean(o.Sheet)):
+			requested = []unreadSheet{s}
 		case s.hidden:
 			hidden = append(hidden, s)
 		default:
@@ -55,8 +55,8 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 		}
 	}
 	sheets = append(visible, hidden...)
-	if named != nil {
-		sheets = named
+	if requested != nil {
+		sheets = requested
 	} else if o.Sheet != "" {
 		return nil, fileError("workbook", "has no sheet %q, only %s", o.Sheet, namesOf(sheets))
 	}
@@ -72,15 +72,21 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	var first *Table
 	var found []*Table
-	named := map[*Table]int{}
-	for ; len(sheets) > 0 && (len(found) == 0 || o.Compare && !sheets[0].hidden); sheets = sheets[1:] {
+	named := map[*Table]int{} // how many columns the header of each found table names
+
+	// Read sheets from the front of the list. Afterwards, sheets holds those that were not read.
+	for ; len(sheets) > 0; sheets = sheets[1:] {
+		isCompared := o.Compare && !sheets[0].hidden
+		if len(found) > 0 && !isCompared {
+			break
+		}
 		g, err := sheets[0].read()
 		if err != nil {
 			return nil, fileError("sheet "+sheets[0].name, "%v", err)
 		}
 		t := g.table(sheets[0].name)
 		if t.findHeader(o.Header) == 0 {
-			t.unpack(o.Header)
+			t.unpack(o.Header) // perhaps all columns are in the first cell, with separators
 		}
 		first = cmp.Or(first, t)
 		if t.Header.Number > 0 {

@@ -48,12 +48,13 @@ func toUTF8(data []byte, charset string) ([]byte, []chart.Problem, error) {
 	}}, nil
 }
 
+// lineOf returns the location of the byte at an offset, for messages. Lines may end in LF, CR LF or CR.
 func lineOf(data []byte, at int) string {
 	return fmt.Sprintf("line %d", 1+max(bytes.Count(data[:at], []byte("\n")), bytes.Count(data[:at], []byte("\r"))))
 }
 
-// foreignWord returns the index of the first four non-ASCII bytes in a row, −1 if there are none. No word of a Western
-// language has them.
+// foreignWord returns the offset of the first run of four consecutive non-ASCII bytes, or -1 if there is none. No word of a
+// Western language has such a run.
 func foreignWord(data []byte) int {
 	run := 0
 	for i, b := range data {
@@ -115,8 +116,10 @@ func decode(data []byte, from encoding.Encoding) []byte {
 // wordAt returns the word around a byte, cut to a length that fits into a warning.
 func wordAt(data []byte, at int) []byte {
 	ends := func(r rune) bool { return strings.ContainsRune(",;\t|\"\r\n", r) }
-	start := bytes.LastIndexFunc(data[max(0, at-30):at], ends) + 1 + max(0, at-30)
-	word := data[start:min(len(data), at+30)]
+	const maxSide = 30 // bytes before and after the offset
+	earliest := max(0, at-maxSide)
+	start := earliest + bytes.LastIndexFunc(data[earliest:at], ends) + 1 // earliest, if no separator precedes the offset
+	word := data[start:min(len(data), at+maxSide)]
 	if end := bytes.IndexFunc(word, ends); end >= 0 {
 		word = word[:end]
 	}

@@ -25,6 +25,7 @@ type cellFormat struct {
 const maxFormat = 1024
 
 var (
+	// quotedInFormat matches the pieces of a format code that are not placeholders: quoted or escaped text, brackets and padding.
 	quotedInFormat = regexp.MustCompile(`"[^"]*"|\\.|\[[^\]]*\]|_.|\*.`)
 	zerosOnly      = regexp.MustCompile(`^0+$`)
 )
@@ -43,14 +44,14 @@ func (w *workbook) readStyles(entry string) error {
 	if err := w.decode(entry, &doc); err != nil {
 		return err
 	}
-	own := map[int]cellFormat{}
+	custom := map[int]cellFormat{}
 	for _, f := range doc.Formats {
-		own[f.ID] = formatOf(f.ID, f.Code[:min(len(f.Code), maxFormat)])
+		custom[f.ID] = formatOf(f.ID, f.Code[:min(len(f.Code), maxFormat)])
 	}
 	w.formats = make([]cellFormat, len(doc.Cells))
 	for i, c := range doc.Cells {
 		var known bool
-		w.formats[i], known = own[c.Format]
+		w.formats[i], known = custom[c.Format]
 		if !known {
 			w.formats[i] = formatOf(c.Format, "")
 		}
@@ -74,14 +75,15 @@ func formatOf(id int, code string) cellFormat {
 	unit := unitOf(code)
 	code = strings.ToLower(quotedInFormat.ReplaceAllString(code, ""))
 	f := cellFormat{unit: unit, exponent: strings.Contains(code, "e+") || strings.Contains(code, "e-")}
-	f.date = !f.exponent && !strings.Contains(code, "general") && strings.ContainsAny(code, "dmyhs")
+	f.date = !f.exponent && !strings.Contains(code, "general") && strings.ContainsAny(code, "dmyhs") // day, month, year, hour, second
 	if zerosOnly.MatchString(code) {
 		f.digits = len(code)
 	}
 	return f
 }
 
-// show returns a cell's text and type. Numbers have a decimal point, and dates are written as 2026-02-01, or 2026-02-01 18:05:00.
+// show returns a cell's text and type, given its stored value and its attributes t (kind) and s (style). Numbers have a decimal
+// point, and dates are written as 2026-02-01, or 2026-02-01 18:05:00.
 func (w *workbook) show(value, kind, style string) (string, CellType) {
 	switch kind {
 	case "s": // an index in the shared strings
@@ -143,7 +145,7 @@ func (w *workbook) readStrings(entry string) error {
 		text, err := w.content(d, "si")
 		text = escaped.Replace(Clean(text))
 		w.strings = grow(w.strings, text)
-		return cmp.Or(err, w.shared.take(1), w.text.take(len(text)))
+		return cmp.Or(err, w.shared.take(1), w.text.take(len(text))) // count the string against the workbook's limits
 	})
 }
 

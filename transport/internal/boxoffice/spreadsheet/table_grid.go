@@ -25,11 +25,12 @@ type grid struct {
 	date1904 bool
 }
 
-// A run is one or more equal rows that have text. number is that of the first.
+// run is a sequence of equal rows with text, which is stored once. An .ods file can repeat a row many times.
 type run struct {
-	number, rows int
-	cells        []string
-	typed        []typedCell
+	number int // of the first row
+	rows   int // how many equal rows there are
+	cells  []string
+	typed  []typedCell // the cells that are numbers
 }
 
 // merged is a cell that is merged vertically, from row top to row bottom.
@@ -53,11 +54,13 @@ func (g *grid) begin(number int, hidden bool) error {
 // end stores the current row as a run of the given number of equal rows. An empty row is neither stored nor charged to the budget.
 func (g *grid) end(rows int) error {
 	if cells := g.row.Cells; len(cells) > 0 {
-		text := 0
+		textBytes := 0
 		for _, cell := range cells {
-			text += len(cell)
+			textBytes += len(cell)
 		}
-		if err := cmp.Or(g.cost.rows.take(rows), g.cost.cells.take(rows*len(cells)), g.cost.text.take((rows-1)*text)); err != nil {
+
+		// put has already charged the text of one row, so only the repetitions are charged here.
+		if err := cmp.Or(g.cost.rows.take(rows), g.cost.cells.take(rows*len(cells)), g.cost.text.take((rows-1)*textBytes)); err != nil {
 			return err
 		}
 		g.runs = grow(g.runs, run{g.row.Number, rows, slices.Clone(cells), g.row.typed})
@@ -66,7 +69,7 @@ func (g *grid) end(rows int) error {
 	return nil
 }
 
-// put writes a text into the current row.
+// put writes a cell's text and type into the current row, and charges the text to the budget.
 func (g *grid) put(column int, text string, t CellType) error {
 	switch {
 	case text == "" || column < 0:
@@ -87,7 +90,7 @@ func withCell(cells []string, column int, text string) []string {
 	return cells
 }
 
-// cover records a merged cell.
+// cover records a cell that is merged over several rows. It ignores any other cell.
 func (g *grid) cover(m merged) error {
 	if m.bottom <= m.top || m.column < 0 {
 		return nil
@@ -102,24 +105,27 @@ func (g *grid) finish() error {
 	if err := g.end(1); err != nil || len(g.merged) == 0 {
 		return err
 	}
-	at := make(map[int]int, len(g.runs)) // index in g.runs, by row number
+	runOfRow := make(map[int]int, len(g.runs)) // index in g.runs, by row number
 	for i, r := range g.runs {
-		at[r.number] = i
+		runOfRow[r.number] = i
 	}
-	for _, m := range g.merged {
-		i, known := at[m.top]
-		if !known || m.column >= len(g.runs[i].cells) {
+	for _, merge := range g.merged {
+		i, known := runOfRow[merge.top]
+		if !known || merge.column >= len(g.runs[i].cells) {
 			continue // an empty cell
 		}
-		text := g.runs[i].cells[m.column]
-		kind := Row{typed: g.runs[i].typed}.Type(m.column)
-		for i++; i < len(g.runs) && g.runs[i].number <= m.bottom; i++ {
+		text := g.runs[i].cells[merge.column]
+		kind := Row{typed: g.runs[i].typed}.Type(merge.column)
+
+		// Copy the top cell into each following run that the merged cell covers.
+		for i++; i < len(g.runs) && g.runs[i].number <= merge.bottom; i++ {
 			r := &g.runs[i]
-			if err := cmp.Or(g.cost.cells.take(r.rows*max(1, m.column+1-len(r.cells))), g.cost.text.take(r.rows*len(text))); err != nil {
+			addedCells := max(1, merge.column+1-len(r.cells)) // a short row is extended up to the column
+			if err := cmp.Or(g.cost.cells.take(r.rows*addedCells), g.cost.text.take(r.rows*len(text))); err != nil {
 				return err
 			}
-			r.cells = withCell(r.cells, m.column, text)
-			r.typed = withType(r.typed, m.column, kind)
+			r.cells = withCell(r.cells, merge.column, text)
+			r.typed = withType(r.typed, merge.column, kind)
 		}
 	}
 	return nil

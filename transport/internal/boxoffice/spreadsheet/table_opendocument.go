@@ -30,7 +30,7 @@ func openDocument(a archive) ([]unreadSheet, error) {
 }
 
 // element starts a sheet, or reads a row into the current one.
-func (d *document) element(x *decoder, start xml.StartElement) error {
+func (d *document) element(tokens *decoder, start xml.StartElement) error {
 	if start.Name.Space != "table" {
 		return nil
 	}
@@ -46,21 +46,23 @@ func (d *document) element(x *decoder, start xml.StartElement) error {
 		if d.grid == nil {
 			return errors.New("a row is outside of all sheets")
 		}
-		return d.row(x, start)
+		return d.row(tokens, start)
 	}
 	return nil
 }
 
 // row reads one row element, which may stand for several equal rows. Likewise, one cell element may stand for several equal cells.
-func (d *document) row(x *decoder, e xml.StartElement) error {
+func (d *document) row(tokens *decoder, e xml.StartElement) error {
 	g := d.grid
 	times := repeated(e, "number-rows-repeated")
 	visible := attribute(e, "visibility")
-	if err := g.begin(0, visible == "collapse" || visible == "filter"); err != nil {
+	hidden := visible == "collapse" || visible == "filter"
+	const nextRow = 0 // rows have no numbers of their own
+	if err := g.begin(nextRow, hidden); err != nil {
 		return err
 	}
 	for column := 0; ; {
-		token, err := x.Token()
+		token, err := tokens.Token()
 		if err != nil {
 			return err
 		}
@@ -73,11 +75,14 @@ func (d *document) row(x *decoder, e xml.StartElement) error {
 			if token.Name.Local != "table-cell" && token.Name.Local != "covered-table-cell" {
 				continue
 			}
-			text, kind, err := d.cell(x, token)
+			text, kind, err := d.cell(tokens, token)
 			if err != nil {
 				return err
 			}
-			if err := g.cover(merged{column, g.row.Number, g.row.Number + repeated(token, "number-rows-spanned") - 1}); err != nil {
+
+			// Record the rows over which the cell is merged, and store the cell once for each of its repetitions.
+			bottom := g.row.Number + repeated(token, "number-rows-spanned") - 1
+			if err := g.cover(merged{column: column, top: g.row.Number, bottom: bottom}); err != nil {
 				return err
 			}
 			for n := repeated(token, "number-columns-repeated"); n > 0; n-- {
@@ -85,7 +90,7 @@ func (d *document) row(x *decoder, e xml.StartElement) error {
 					return err
 				}
 				if text == "" || column >= maxColumns {
-					column += n // most of these cells fill the rest of the sheet
+					column += n // nothing to store; such a repetition usually fills the rest of the row
 					break
 				}
 				column++
@@ -109,11 +114,11 @@ var zeroPadded = regexp.MustCompile(`^0\d+$`)
 
 // cell reads a cell element, and returns its text and type. The text is that of its paragraphs or, for a number, date or boolean,
 // its stored value.
-func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error) {
+func (d *document) cell(tokens *decoder, e xml.StartElement) (string, CellType, error) {
 	// Collect the displayed text, without that of a comment on the cell.
 	d.text = d.text[:0]
-	for depth, note := 1, 0; depth > 0; { // note is the depth of the cell's comment, or 0 outside a comment
-		token, err := x.Token()
+	for depth, commentDepth := 1, 0; depth > 0; { // commentDepth is 0 outside a comment
+		token, err := tokens.Token()
 		if err != nil {
 			return "", CellType{}, err
 		}
@@ -122,17 +127,17 @@ func (d *document) cell(x *decoder, e xml.StartElement) (string, CellType, error
 			depth++
 			switch token.Name.Local {
 			case "annotation":
-				note = depth
+				commentDepth = depth
 			case "p", "s", "tab", "line-break":
 				d.text, err = appendText(d.text, []byte(" "))
 			}
 		case xml.EndElement:
-			if depth == note {
-				note = 0
+			if depth == commentDepth {
+				commentDepth = 0
 			}
 			depth--
 		case xml.CharData:
-			if note == 0 {
+			if commentDepth == 0 {
 				d.text, err = appendText(d.text, token)
 			}
 		}

@@ -14,14 +14,14 @@ import (
 func (t *Table) unpack(named func([]string) int) {
 	packed := t.rows
 	for _, separator := range ",;|" {
-		try := &Table{ctx: t.ctx, rows: func(yield func(Row) bool) {
-			lax := newSplitter(separator)
-			packed(func(r Row) bool { return yield(cleaned(r.Number, lax.unpacked(r.Cells))) })
+		candidate := &Table{ctx: t.ctx, rows: func(yield func(Row) bool) {
+			rowSplitter := newSplitter(separator)
+			packed(func(r Row) bool { return yield(cleaned(r.Number, rowSplitter.unpacked(r.Cells))) })
 		}}
-		if try.findHeader(named) == 0 {
+		if candidate.findHeader(named) == 0 {
 			continue
 		}
-		t.rows, t.Header = try.rows, try.Header
+		t.rows, t.Header = candidate.rows, candidate.Header
 		t.Warnings = append(t.Warnings, chart.Problem{Where: t.Location(t.Header.Number), Problem: "all columns were in the first one: they were split at \"" + string(separator) + "\""})
 		return
 	}

@@ -15,6 +15,7 @@ type sheet struct {
 	grid
 }
 
+// read reads the sheet in an entry of the archive.
 func (w *workbook) read(entry string) (*grid, error) {
 	s := &sheet{w, grid{cost: w.budget, date1904: w.date0 != 0}}
 	if err := w.eachElement(entry, s.element); err != nil {
@@ -54,7 +55,7 @@ func (s *sheet) cell(d *decoder, e xml.StartElement) error {
 	if err != nil {
 		return err
 	}
-	text, kind := s.show(text, attribute(e, "t"), attribute(e, "s"))
+	text, kind := s.show(text, attribute(e, "t"), attribute(e, "s")) // resolves shared strings, and formats numbers and dates
 	return s.put(column, Clean(text), kind)
 }
 

@@ -90,12 +90,13 @@ func (t *Table) guessSeparator(text []byte, o tableOptions) {
 	}
 }
 
-// separated returns the rows of a text whose first line has the number skipped+1. Only one row at a time is in memory.
+// separated returns an iterator over the rows of a text. skipped is how many lines of the file precede the text, for numbering the
+// rows. Only one row at a time is in memory.
 func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 	return func(yield func(Row) bool) {
 		in := &rowReader{rest: text, separator: []byte{byte(separator)}}
 		r := newReader(in, separator)
-		lax := newSplitter(separator)
+		lax := newSplitter(separator) // splits a single row, and accepts quotes anywhere
 		for {
 			start := r.InputOffset()
 			in.bytes = 0
@@ -108,6 +109,8 @@ func separated(text []byte, separator rune, skipped int) func(func(Row) bool) {
 				return
 			case err == nil:
 				line, _ := r.FieldPos(0)
+
+				// If the whole row is one quoted cell with separators in it, unpacked splits that cell.
 				if !yield(cleaned(line+skipped, lax.unpacked(cells))) {
 					return
 				}
@@ -149,8 +152,9 @@ func newReader(from io.Reader, separator rune) *csv.Reader {
 	return r
 }
 
-// reparse rereads a row that has a quote inside a cell that does not begin with one (Balcony "B"). Here the meaning is
-// certain. Any other error with quotes may have swallowed further rows, and becomes the row's Flaw.
+// reparse handles a row that encoding/csv has rejected. If the row only has a quote inside a cell that does not begin with one
+// (Balcony "B"), its meaning is certain, and lax splits it again. Any other error with quotes may have swallowed further rows, and
+// becomes the row's Flaw.
 func reparse(text []byte, lax *splitter, err *csv.ParseError, skipped int) Row {
 	if errors.Is(err.Err, csv.ErrBareQuote) && err.StartLine == err.Line {
 		if cells, ok := lax.split(string(text)); ok {
@@ -161,6 +165,7 @@ func reparse(text []byte, lax *splitter, err *csv.ParseError, skipped int) Row {
 	return Row{Number: err.Line + skipped, Flaw: flaw}
 }
 
+// cleaned returns a Row with at most maxColumns cells, whose white space is normalized.
 func cleaned(line int, cells []string) Row {
 	cells = cells[:min(len(cells), maxColumns)]
 	for i, cell := range cells {

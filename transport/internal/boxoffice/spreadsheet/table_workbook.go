@@ -14,8 +14,8 @@ var (
 // A workbook is an .xlsx file (ECMA-376, part 1, chapter 18): a ZIP of XML files that refer to each other by
 // relationships.
 type workbook struct {
-	archive
-	strings []string
+	archive              // the files of the ZIP, called entries, and the limits on reading them
+	strings []string     // the shared strings, to which cells refer by index
 	formats []cellFormat // by the cells' style numbers
 	date0   int          // days from 1899-12-30 to the workbook's day 0: 1462 in the 1904 date system, otherwise 0
 	buffer  []byte       // of the text being read
@@ -59,7 +59,7 @@ func openWorkbook(a archive) ([]unreadSheet, error) {
 	if err := w.decode(main, &doc); err != nil {
 		return nil, err
 	}
-	if err := w.sheets.take(len(doc.Sheets)); err != nil {
+	if err := w.sheets.take(len(doc.Sheets)); err != nil { // the limit on the number of sheets
 		return nil, err
 	}
 	if v := doc.Properties.Date1904; v == "1" || v == "true" {

@@ -1,0 +1,121 @@
+package api
+
+import (
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/request"
+)
+
+// This file decodes the requests that cancel a booking or correct its money afterwards. Their routes are in bookings.go. A decoder
+// returns no error: the Request remembers the first invalid input, and the route then stops. ActFor limits a request to the
+// bookings of the holder that it names.
+
+// readCancelAll decodes the cancellation of a whole booking.
+func readCancelAll(c *Request) engine.CancelRequest {
+	c.ActFor(c.Query().Text("holder_id"))
+	return engine.CancelRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+// readCancel decodes the cancellation of some tickets of a booking, and how much of their price the venue keeps instead of
+// refunding it.
+func readCancel(c *Request) engine.CancelRequest {
+	selection, body := readSelection(c)
+	r := engine.CancelRequest{BookingID: selection.BookingID, SeatIDs: selection.SeatIDs, Areas: selection.Areas, TicketIDs: selection.TicketIDs, Tickets: selection.Tickets, Override: selection.Override, IdempotencyKey: selection.IdempotencyKey}
+	r.EventIDs = selection.EventIDs
+	r.IfRevision = body.OptionalText("if_revision")
+	r.Keep = optionalMoney(body, "keep")
+	r.KeepAll = !body.Flag("refund", true)
+	if r.Keep != nil && r.KeepAll {
+		body.Refuse("keep", "cannot be used if refund is false")
+	}
+	return r
+}
+
+// readSelection decodes which tickets of a booking a cancellation or a resale is about. A request that names no tickets is about
+// the whole booking. The selection is returned as a ResaleRequest, which has just these fields, together with the body, from which
+// the caller can read further fields.
+func readSelection(c *Request) (engine.ResaleRequest, *request.Fields) {
+	holder := c.Query().Text("holder_id")
+	body := c.Body()
+	r := engine.ResaleRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
+	r.SeatIDs = nonEmptyTexts(body, "seat_ids")
+	r.TicketIDs = nonEmptyTexts(body, "ticket_ids")
+	r.Override = readOverride(c, body.Flag("override", false))
+	r.EventIDs = readNights(body)
+
+	// Places in a standing area are selected by their ticket types, or else only by their number. The callback sorts each area
+	// into one of the two lists, so the list that OptionalObjects returns is not needed.
+	request.OptionalObjects(body, "areas", func(o *request.Fields) engine.AreaRequest {
+		a := request.Area(o)
+		if o.Has("ticket_types") {
+			r.Tickets = append(r.Tickets, request.AreaByType(o, a)...)
+		} else {
+			r.Areas = append(r.Areas, a)
+		}
+		return a
+	})
+
+	// The holder may be named in the query or in the body, but the two must not disagree.
+	if named := body.OptionalText("holder_id"); holder == "" {
+		holder = named
+	} else if named != "" && named != holder {
+		body.Refuse("holder_id", "is not the holder_id of the query")
+	}
+	c.ActFor(holder)
+	return r, body
+}
+
+// readNights returns the events to which a request limits its change of a booking for several events (its nights). It returns nil
+// if the request is about all of them.
+func readNights(body *request.Fields) []string {
+	body.AtMost("event_ids", engine.MaxItems)
+	return nonEmptyTexts(body, "event_ids")
+}
+
+// nonEmptyTexts reads an optional list of ids. It rejects an empty list, which would select the whole booking.
+func nonEmptyTexts(body *request.Fields, name string) (ids []string) {
+	if body.Has(name) {
+		ids = body.Texts(name)
+		if len(ids) == 0 {
+			body.Refuse(name, "must not be empty; omit it to name all tickets")
+		}
+	}
+	return ids
+}
+
+// readOverride marks the request for the audit log if it overrides the event's rules. It returns override unchanged.
+func readOverride(c *Request, override bool) bool {
+	if override {
+		c.Uses(dispatch.Override)
+	}
+	return override
+}
+
+// readPayout decodes the record that staff have paid out the refunds that a booking is owed.
+func readPayout(c *Request) engine.PayoutRequest {
+	body := c.Body()
+	return engine.PayoutRequest{
+		BookingID: c.Path("booking_id"), Method: body.OptionalText("method"), Amount: optionalMoney(body, "amount"), By: body.OptionalText("by"),
+		With: body.OptionalText("with"), IdempotencyKey: c.IdempotencyKey(),
+	}
+}
+
+// readTender decodes a correction that says how a payment at the counter was really made.
+func readTender(c *Request) ledger.TenderCorrection {
+	body := c.Body()
+	return ledger.TenderCorrection{BookingID: c.Path("booking_id"), Method: body.Text("method"), PaymentID: body.OptionalText("payment_id"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+// readKeptRefund decodes a refund of money that an earlier cancellation has kept.
+func readKeptRefund(c *Request) ledger.KeptRefund {
+	body := c.Body()
+	return ledger.KeptRefund{BookingID: c.Path("booking_id"), Amount: optionalMoney(body, "amount"), IfRevision: body.OptionalText("if_revision"), IdempotencyKey: c.IdempotencyKey()}
+}
+
+func optionalMoney(body *request.Fields, name string) *engine.Money {
+	if !body.Has(name) {
+		return nil
+	}
+	return new(request.Money(body.Object(name)))
+}

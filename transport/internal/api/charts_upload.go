@@ -1,0 +1,298 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/charts"
+	"github.com/usherhq/usher/transport/internal/dispatch"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/request"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// This file serves the upload of a chart, a venue's seat map. The file may be in any format that package charts can import.
+// readChartUpload imports it, putChart stores it, and chartReply responds with a report on it. A dry run returns that report
+// without storing anything, and can also preview what would happen to events that moved to the new chart.
+
+// chartUpload is the decoded form of an upload: its options, and the chart that was imported from its file.
+type chartUpload struct {
+	chartID   string
+	dryRun    bool
+	withChart bool          // the report includes the chart itself
+	drawings  *bool         // whether to keep drawings and display names; if nil, storeChart decides
+	ifSHA256  string        // the condition on the stored chart; see putChartIf
+	eventIDs  []string      // the events for which a dry run previews the move to this chart
+	readAs    charts.ReadAs // how a spreadsheet was read
+	*charts.Reading
+}
+
+var errFormUpload = &problem.Problem{Kind: problem.UnsupportedMedia, Detail: "the body is a form with a file in it; send the file alone, as curl -T does"}
+
+// readChartUpload decodes an upload, and imports its file. It returns no error: c remembers the first invalid input.
+func readChartUpload(c *Request) chartUpload {
+	// Read the options in the query.
+	options := charts.Options{Format: c.Query().Text("format"), Ranges: flagIfGiven(c, "ranges"), Split: flagIfGiven(c, "split"), Headings: flagIfGiven(c, "headings")}
+	upload := chartUpload{chartID: c.Path("chart_id"), dryRun: c.Query().Flag("dry_run"), withChart: c.Query().Flag("with_chart")}
+	upload.drawings = flagIfGiven(c, "drawings")
+	upload.ifSHA256 = c.Query().Text("if_sha256")
+	upload.eventIDs = c.Query().Texts("event_id")
+	switch {
+	case len(upload.eventIDs) > 0 && !upload.dryRun:
+		c.Query().Refuse("event_id", "needs dry_run=true: storing a chart moves no event")
+	case len(upload.eventIDs) > engine.MaxPreviewedEvents || slices.Contains(upload.eventIDs, ""):
+		c.Query().Refuse("event_id", fmt.Sprintf("must not be empty, and may be given at most %d times", engine.MaxPreviewedEvents))
+	}
+	if upload.dryRun {
+		c.SkipAudit()
+	}
+
+	// Check what can be checked before the file is read.
+	c.Deny(uploadInScope(c, upload))
+	c.IdempotencyKey() // checked, but not used: sending the same chart again changes nothing
+	contentType := request.First(c.Header.Values("Content-Type"))
+	if strings.HasPrefix(contentType, "multipart/") {
+		c.Reject(errFormUpload)
+	}
+
+	// Read the file, and convert it to a chart.
+	if data, file, ok := readUpload(c); ok {
+		var err error
+		options.ContentType = contentType
+		options.Sheet = file.Sheet
+		options.Columns = file.Columns
+		upload.Reading, upload.readAs, err = charts.Inspect(c.Context(), data, options)
+		c.Reject(chartError(err, data, contentType, upload.readAs))
+	}
+	return upload
+}
+
+// flagIfGiven returns a boolean query parameter, or nil if the request does not have it.
+func flagIfGiven(c *Request, name string) *bool {
+	if !c.Query().Has(name) {
+		return nil
+	}
+	return new(c.Query().Flag(name))
+}
+
+// chartError converts an error of charts.Inspect into the problem to respond with. It returns nil if err is nil.
+func chartError(err error, data []byte, contentType string, readAs charts.ReadAs) error {
+	bad, isBad := errors.AsType[*chart.BadChart](err)
+	switch {
+	case errors.Is(err, charts.ErrUnknownFormat) && !isBad:
+		return problem.BadField("format", "must be one of "+strings.Join(charts.Formats, ", "))
+	case err != nil && contentType == request.CurlType && !bytes.HasPrefix(data, []byte("{")) && !bytes.ContainsAny(data, "\r\n"):
+		return problem.BadField("body", "is a single line: curl -d strips line breaks from a file, so use curl -T")
+	case !isBad:
+		return err
+	}
+
+	// The chart is invalid. Report similar problems together, and say how the spreadsheet was read.
+	groups := charts.Group(bad.Problems)
+	p := problem.Of(&chart.BadChart{Problems: groups})
+	p.Detail = bad.Error()
+	if len(groups) < len(bad.Problems) {
+		p.Extra["problems_total"] = len(bad.Problems)
+	}
+	if len(readAs.Columns)+len(readAs.Sheets) > 0 {
+		p.Extra["read_as"] = readAs
+	}
+	return p
+}
+
+// uploadInScope allows a dry run under any id, but only for the caller's own events.
+func uploadInScope(c *Request, r chartUpload) error {
+	if r.dryRun {
+		return scope.CheckEvents(c.Caller.Identity, r.eventIDs...)
+	}
+	return scope.Chart(c, r)
+}
+
+// putChart stores a chart. A dry run only reports what would be stored, which works without a leader unless it names events.
+func (a *API) putChart(ctx context.Context, upload chartUpload) (_ *chartReport, err error) {
+	var info engine.ChartInfo
+	var created bool
+	if upload.drawings != nil && !*upload.drawings {
+		upload.Chart = upload.Chart.Plain()
+	}
+	if upload.dryRun {
+		info, err = engine.CheckChart(upload.chartID, upload.Chart)
+	} else {
+		info, created, err = a.storeChart(ctx, upload)
+	}
+	if err != nil {
+		return nil, err
+	}
+	report := reportOn(info, upload.Reading)
+	report.DryRun = upload.dryRun
+	report.ReadAs = upload.readAs
+	report.created = created
+	if upload.withChart {
+		report.Chart = upload.Chart.Encode()
+	}
+	if len(upload.eventIDs) > 0 {
+		report.Moves, err = a.previewMoves(ctx, upload)
+	}
+	return report, err
+}
+
+// storeChart stores an upload, and reports whether that has created a chart. A plain chart is one without drawings and display
+// names. Earlier releases imported only plain charts, and a request that they served must give the same result. So unless the
+// caller asks for drawings, an imported chart is stored in its plain form, with a warning, in two cases: if the ID already has
+// exactly that plain chart, or if the cluster cannot store drawings yet.
+func (a *API) storeChart(ctx context.Context, upload chartUpload) (engine.ChartInfo, bool, error) {
+	put := func(c *chart.Chart) (engine.ChartInfo, bool, error) {
+		return a.putChartIf(ctx, upload.chartID, c, upload.ifSHA256)
+	}
+	if upload.drawings != nil || upload.Format == "usher" || !upload.Chart.HasPresentation() {
+		return put(upload.Chart)
+	}
+
+	// Find out whether the chart is already stored in its plain form.
+	plain := upload.Chart.Plain()
+	plainInfo, err := engine.CheckChart(upload.chartID, plain)
+	if err != nil {
+		return plainInfo, false, err
+	}
+	stored, err := a.Backend.FindChart(ctx, upload.chartID, "")
+	if err != nil && !errors.Is(err, engine.ErrUnknownChart) {
+		return stored, false, err
+	}
+
+	// If it is not, try to store it with its drawings.
+	why := "is already stored without its drawings and display names, and keeps its sha256. To add them,"
+	if stored.SHA256 != plainInfo.SHA256 {
+		info, created, err := put(upload.Chart)
+		if !errors.Is(err, engine.ErrOldNodes) || upload.ifSHA256 != "" {
+			return info, created, err
+		}
+		why = "was stored without its drawings and display names, because some nodes are not upgraded. Once they are,"
+	}
+
+	// Store the plain form, and tell the caller why.
+	upload.Chart = plain
+	upload.Warnings = slices.Insert(upload.Warnings, 0, chart.Problem{Where: "chart", Problem: why + " import it again and ask for its drawings"})
+	return put(plain)
+}
+
+var errConditionLost = errors.New("usher: the chart was stored without checking if_sha256, because the PutChart of Config.Engine does not pass its context on")
+
+// putChartIf stores a chart under the request's condition if_sha256, or unconditionally if ifSHA256 is empty. The signature of
+// PutChart is frozen, so the condition travels in the context. An application may have wrapped the engine, so putChartIf checks
+// afterwards that the condition has arrived.
+func (a *API) putChartIf(ctx context.Context, chartID string, c *chart.Chart, ifSHA256 string) (engine.ChartInfo, bool, error) {
+	if ifSHA256 != "" && a.Backend.ChartVersions == nil { // nothing shows that Usher's engine is behind it
+		return engine.ChartInfo{}, false, problem.BadField("if_sha256", "is not supported by this server")
+	}
+	ctx, arrived := engine.WithChartCondition(ctx, ifSHA256)
+	info, created, err := a.Engine.PutChart(ctx, chartID, c)
+	if err == nil && ifSHA256 != "" && !arrived() {
+		err = errConditionLost
+	}
+	return info, created, err
+}
+
+// chartReply responds with 201, or with 200 for a dry run or if the same chart is stored already.
+func chartReply(report *chartReport) Response {
+	res := dispatch.OK(report)
+	if report.created {
+		res = dispatch.Created("/v1/charts/"+report.ChartID, report)
+	}
+	if !report.DryRun {
+		res.Header = http.Header{"Etag": {`"` + report.SHA256 + `"`}}
+	}
+	return res
+}
+
+// chartReport is the JSON of transport.ChartReport: a summary of the imported chart, whether it was stored or only
+// validated.
+type chartReport struct {
+	engine.ChartInfo
+	Rows     int             `json:"rows"`
+	Format   string          `json:"format"`
+	Warnings []chart.Problem `json:"warnings"` // never null
+	Contents chart.Contents  `json:"contents"`
+	DryRun   bool            `json:"dry_run,omitempty"` // nothing was stored
+	ReadAs   charts.ReadAs   `json:"read_as,omitzero"`
+	Chart    json.RawMessage `json:"chart,omitempty"` // if the caller has asked for it
+	Moves    []eventMove     `json:"moves,omitempty"` // only for a dry run that names events
+
+	created bool // the response is 201 instead of 200
+}
+
+// maxListed bounds each list in a report. No venue has as many sections. Without the bound, the report on a chart with
+// a section for every seat would be longer than the chart.
+const maxListed = 5_000
+
+// reportOn returns the report on an imported chart, with each list cut to maxListed entries.
+func reportOn(info engine.ChartInfo, read *charts.Reading) *chartReport {
+	r := &chartReport{ChartInfo: info, Format: read.Format, Warnings: read.Warnings, Contents: read.Chart.Contents()}
+	if r.Warnings == nil {
+		r.Warnings = []chart.Problem{}
+	}
+	r.Rows = r.Contents.Rows
+	r.Warnings = r.Warnings[:min(len(r.Warnings), maxListed)]
+	all := &r.Contents
+	all.Sections = all.Sections[:min(len(all.Sections), maxListed)]
+	all.Categories = all.Categories[:min(len(all.Categories), maxListed)]
+	all.Areas = all.Areas[:min(len(all.Areas), maxListed)]
+	return r
+}
+
+// firstListed returns at most the first maxListed entries of a list, and never nil.
+func firstListed[T any](list []T) []T { return response.NeverNull(list[:min(len(list), maxListed)]) }
+
+// previewMoves reports, for each event that a dry run names, what moving the event to the uploaded chart would do.
+func (a *API) previewMoves(ctx context.Context, r chartUpload) ([]eventMove, error) {
+	preview := a.Backend.PreviewUpload
+	if preview == nil {
+		return nil, problem.BadField("event_id", "is not supported by this server")
+	}
+	previews, err := preview(ctx, r.chartID, r.Chart, r.eventIDs)
+	moves := make([]eventMove, len(previews))
+	for i, p := range previews {
+		taken := new(engine.SeatsUnavailableError) // stays empty for other errors
+		errors.As(p.Err, &taken)
+		moves[i] = eventMove{
+			EventID: p.EventID, Possible: p.Err == nil, AddedSeats: p.AddedSeats, RemovedSeats: p.RemovedSeats,
+			Conflicts: problem.Conflicts(firstListed(taken.Conflicts)), Areas: firstListed(taken.Areas),
+			Relabeled: firstListed(p.Relabeled), Warnings: firstListed(p.Warnings),
+		}
+		if p.Err == nil {
+			continue
+		}
+		why := problem.Of(p.Err)
+		if why.Status >= http.StatusInternalServerError {
+			return nil, p.Err
+		}
+		moves[i].Problem = &moveProblem{why.Code, why.Detail}
+	}
+	return moves, err
+}
+
+// eventMove is what moving an event to an uploaded chart would do. Its lists are never null, and have at most maxListed entries.
+type eventMove struct {
+	EventID      string                `json:"event_id"`
+	Possible     bool                  `json:"possible"`
+	AddedSeats   int                   `json:"added_seats"`
+	RemovedSeats int                   `json:"removed_seats"`
+	Conflicts    []problem.Conflict    `json:"conflicts"`
+	Areas        []engine.AreaConflict `json:"areas"`
+	Relabeled    []string              `json:"relabeled"`
+	Warnings     []chart.Problem       `json:"warnings"`
+	Problem      *moveProblem          `json:"problem,omitempty"`
+}
+
+type moveProblem struct {
+	Code   string `json:"code"`
+	Detail string `json:"detail"`
+}

@@ -1,0 +1,163 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/transport/bookinglist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/codelist"
+	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
+	"github.com/usherhq/usher/transport/internal/problem"
+	"github.com/usherhq/usher/transport/internal/response"
+	"github.com/usherhq/usher/transport/internal/scope"
+)
+
+// This file imports bookings from another system's spreadsheet. Package bookinglist converts its rows to the items of an import,
+// and the query says how to understand the columns. The response reports how the file was read, and a result for each booking. A
+// dry run imports nothing. An override lets the import break the event's rules.
+
+// maxFileTickets bounds the memory and the response for one file. It is more than the largest stadiums have.
+const maxFileTickets = 120_000
+
+// bookingFile is a request with a file of bookings as its body.
+type bookingFile struct {
+	*bookinglist.List
+	dryRun   bool
+	override bool
+}
+
+// readBookingFile decodes an upload, and converts the rows of its spreadsheet to bookings.
+func (a *API) readBookingFile(c *Request) bookingFile {
+	// Read the options in the query, and check the scope before the file is read.
+	q := c.Query()
+	file := bookingFile{dryRun: q.Flag("dry_run"), override: readOverride(c, q.Flag("override"))}
+	options := bookinglist.Options{
+		EventID: q.Text("event_id"), Currency: q.Text("currency"), Decimal: readDecimalMark(c), Dates: readDateOrder(c), AreaID: q.Text("area"), MaxTickets: maxFileTickets,
+		Statuses: readMapping(c, "status"), Products: readMapping(c, "product"), Performances: readMapping(c, "performance"),
+	}
+	if name := q.Text("timezone"); name != "" {
+		var err error
+		options.Zone, err = time.LoadLocation(name)
+		if err != nil || name == "Local" {
+			q.Refuse("timezone", "must be a time zone such as Europe/Berlin")
+		}
+	}
+	if file.dryRun {
+		c.SkipAudit() // a user sends many dry runs while mapping the columns
+	}
+	c.IdempotencyKey() // checked, but not used: the order references make an import safe to retry
+	if options.EventID != "" {
+		c.Deny(scope.CheckEvents(c.Caller.Identity, options.EventID))
+	}
+
+	// Read the file. Its rows may name events, which are looked up only if they are in the caller's scope.
+	data, about, ok := readUpload(c)
+	if !ok {
+		return file
+	}
+	options.Charset = about.Charset
+	options.Sheet = about.Sheet
+	options.Columns = about.Columns
+	lookUp := bookinglist.EventsOf(c.Context(), a.Backend)
+	options.Event = func(id string) (engine.Event, *chart.Chart, error) {
+		if err := scope.CheckEvents(c.Caller.Identity, id); err != nil {
+			return engine.Event{}, nil, err
+		}
+		return lookUp(id)
+	}
+
+	// Parse the bookings, and turn an ambiguous or oversized file into a problem document.
+	var err error
+	file.List, err = bookinglist.ReadContext(c.Context(), data, options)
+	if p := unclearFile(err, readingOf(file.List)); p != nil {
+		err = p
+	} else if errors.Is(err, bookinglist.ErrTooLong) {
+		err = &problem.Problem{Kind: problem.TooLarge, Detail: err.Error() + "; usher bookings import has no such limit"}
+	}
+	c.Reject(err)
+	return file
+}
+
+func fileInScope(c *Request, r bookingFile) error {
+	for i := range r.Bookings {
+		if err := scope.CheckEvents(c.Caller.Identity, r.Bookings[i].EventID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// importFile imports the bookings of a file. Its response also lists the problems that were found in reading the file.
+func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, error) {
+	out := &importedFile{
+		Sheet:    file.Sheet,
+		Sheets:   file.Sheets,
+		Reading:  readingOf(file.List),
+		Warnings: response.NeverNull(file.Warnings),
+		Problems: []chart.Problem{},
+		Unread:   len(file.Problems),
+		Items:    make([]importedRow, 0, len(file.Bookings)),
+	}
+	for _, group := range file.Grouped {
+		out.Problems = append(out.Problems, chart.Problem{Where: group.Where, Problem: group.Problem})
+	}
+
+	// Import the bookings in batches of the engine's maximum size. If a later batch fails, the earlier batches stay imported.
+	for batch := range slices.Chunk(file.Bookings, engine.MaxImport) {
+		call := engine.ImportRequest{DryRun: file.dryRun, Override: file.override, Items: make([]engine.ImportItem, len(batch))}
+		for i := range batch {
+			call.Items[i] = batch[i].ImportItem
+		}
+		results, err := a.importAll(ctx, call)
+		if err != nil {
+			p := *problem.Of(err)
+			p.Partial = len(out.Items) > 0 && !file.dryRun
+			return nil, &p
+		}
+		for i, result := range results {
+			b := &batch[i]
+			if !file.override {
+				result.Warning = "" // the file's own warnings already say this, once for all bookings
+			}
+			out.Items = append(out.Items, importedRow{b.Where, b.EventID, b.SeatIDs, b.Areas, b.Amount, result})
+		}
+	}
+	return out, nil
+}
+
+// importedFile says how a file was read, and what became of its bookings.
+type importedFile struct {
+	Sheet  string   `json:"sheet,omitempty"`
+	Sheets []string `json:"sheets,omitempty"`
+	codelist.Reading
+	Warnings []chart.Problem `json:"warnings"`
+	Problems []chart.Problem `json:"problems"`
+	Unread   int             `json:"problems_total,omitempty"`
+	Items    []importedRow   `json:"items"`
+}
+
+// readingOf describes how a file's columns were understood, in the form that the responses to all uploads share. list may be nil.
+func readingOf(list *bookinglist.List) codelist.Reading {
+	if list == nil {
+		return codelist.Reading{}
+	}
+	columns := make([]spreadsheet.Reading, len(list.Columns))
+	for i, c := range list.Columns {
+		columns[i] = spreadsheet.Reading{Header: c.Header, Field: c.Field, Example: c.Example, Samples: list.Samples[i]}
+	}
+	return codelist.Reading{Columns: columns, Guessed: list.Guessed, Sheet: list.Sheet, Sheets: list.Sheets}
+}
+
+// importedRow is the result for a booking in a file, with enough of the booking for a preview.
+type importedRow struct {
+	Where   string               `json:"where"`
+	EventID string               `json:"event_id"`
+	SeatIDs []string             `json:"seat_ids,omitempty"`
+	Areas   []engine.AreaRequest `json:"areas,omitempty"`
+	Amount  *engine.Money        `json:"amount,omitempty"`
+	importedItem
+}

@@ -1,0 +1,76 @@
+package apicheck
+
+import (
+	"strconv"
+	"strings"
+)
+
+// This file lists what the OpenAPI document describes but no test has exercised. It collects the JSON pointers of all described
+// elements, and subtracts the pointers that the checks have marked as seen. below extends a pointer, and c.at returns the object
+// at a pointer.
+
+// Unseen returns what is described and was in no exchange: calls, statuses, headers, types, members and codes of errors.
+func (c *Checker) Unseen() []string {
+	all := map[string]bool{}
+	for code := range c.at("#/components/examples") {
+		all["#/components/examples/"+code] = true
+	}
+	for name := range c.at("#/webhooks") {
+		c.requestElements(below("#/webhooks", name, "post"), all)
+	}
+	for _, call := range c.Calls() {
+		method, path, _ := strings.Cut(call, " ")
+		at := below("#/paths", path, strings.ToLower(method))
+		c.requestElements(at, all)
+		responses, _ := c.at(at)["responses"].(map[string]any)
+		for status, response := range responses {
+			if status >= "400" {
+				continue // errors are counted by their codes instead
+			}
+			at := below(at, "responses", status)
+			all[at] = true
+			headers, _ := response.(map[string]any)["headers"].(map[string]any)
+			for name := range headers {
+				all[below(at, "headers", name)] = true
+			}
+			content, _ := response.(map[string]any)["content"].(map[string]any)
+			for kind := range content {
+				all[below(at, "content", kind)] = true
+				c.members(below(at, "content", kind, "schema"), all)
+			}
+		}
+	}
+	c.members("#/components/schemas/Problem", all)
+	return c.unseen(all)
+}
+
+// requestElements adds the pointers of a request's parameters and of the members of its body.
+func (c *Checker) requestElements(at string, into map[string]bool) {
+	described := c.at(at)
+	list, _ := described["parameters"].([]any)
+	for i := range list {
+		pointer := below(at, "parameters", strconv.Itoa(i))
+		if ref, ok := list[i].(map[string]any)["$ref"].(string); ok {
+			pointer = ref
+		}
+		if c.at(pointer)["in"] != "path" {
+			into[pointer] = true
+		}
+	}
+	if body, ok := described["requestBody"].(map[string]any); ok {
+		for kind := range body["content"].(map[string]any) {
+			c.members(below(at, "requestBody", "content", kind, "schema"), into)
+		}
+	}
+}
+
+// SeeError notes the code of an error that was sent in another way than as an HTTP response. It returns false if the code is
+// not described.
+func (c *Checker) SeeError(code string) bool {
+	at := below("#/components/examples", code)
+	if c.at(at) == nil {
+		return false
+	}
+	c.see(at)
+	return true
+}
