@@ -33,11 +33,11 @@ var (
 	mutants  = flag.String("mutants", "", "check that each mutant whose name matches this regular expression fails one of the runs")
 )
 
-// job is a plan, with the argument that names it.
+// job is one run of the simulator. Its plan holds the cluster's settings, the workloads and the faults.
 type job struct {
-	name  string
+	name  string // the seed or the file name that the plan comes from
 	plan  plan.Plan
-	kills []string // the mutants that a script must fail with
+	kills []string // the mutants (deliberate bugs) that this script must detect
 }
 
 func main() {
@@ -56,6 +56,7 @@ func main() {
 	}
 }
 
+// simulate builds the simulation's binary, and runs the jobs that the arguments name.
 func simulate(args []string) error {
 	var jobs []job
 	for _, arg := range args {
@@ -102,11 +103,13 @@ func parseArgument(arg string) (jobs []job, err error) {
 		return nil, fmt.Errorf("%s: a range has 1 to %d seeds", arg, maxSeeds)
 	}
 	for n := first; n <= last; n++ {
-		jobs = append(jobs, job{fmt.Sprint(n), plan.Draw(n), nil})
+		jobs = append(jobs, job{name: fmt.Sprint(n), plan: plan.Draw(n)})
 	}
 	return jobs, nil
 }
 
+// readScripts returns the jobs of a script, or of all scripts in a directory. Each script gets one job for each of its variants,
+// with consecutive seeds.
 func readScripts(path string) (jobs []job, err error) {
 	files, _ := filepath.Glob(filepath.Join(path, "*.sim")) // if it is no valid pattern, it is read as a file
 	if len(files) == 0 {
@@ -123,7 +126,7 @@ func readScripts(path string) (jobs []job, err error) {
 		}
 		p.Seed = cmp.Or(*seed, p.Seed)
 		for range *variants {
-			jobs = append(jobs, job{file, p, killedBy(string(text))})
+			jobs = append(jobs, job{name: file, plan: p, kills: killedBy(string(text))})
 			p.Seed++
 		}
 	}

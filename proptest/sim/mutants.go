@@ -19,6 +19,39 @@ import (
 
 const mutantsFile = "testdata/mutants.diff"
 
+// killMutants checks that each mutant fails every script that names it, in one of its variants. A mutant that no script names
+// must fail one of the seeds.
+func (w *world) killMutants(ctx context.Context, jobs []job) error {
+	killed := 0
+	survived := 0
+	for _, m := range w.mutants {
+		// Group the jobs by script. Each script that names the mutant is one trial, which some job of the script must win.
+		trials := map[string][]job{}
+		for _, j := range jobs {
+			if slices.Contains(j.kills, m.Name) {
+				trials[j.name] = append(trials[j.name], j)
+			}
+		}
+		if len(trials) == 0 {
+			trials["the seeds"] = slices.DeleteFunc(slices.Clone(jobs), job.isScript)
+		}
+		for _, name := range slices.Sorted(maps.Keys(trials)) {
+			if i, f := w.firstKill(ctx, m, trials[name]); f != nil {
+				killed++
+				fmt.Printf("killed in run %3d  %-62s %s, %v\n", i+1, m.Name, f.Check, trials[name][i])
+			} else if ctx.Err() == nil {
+				survived++
+				fmt.Printf("SURVIVED %3d runs  %-62s %s\n", len(trials[name]), m.Name, name)
+			}
+		}
+	}
+	fmt.Printf("mutants: %d passed, %d failed\n", killed, survived)
+	if survived > 0 {
+		return errors.New("some mutants have survived")
+	}
+	return nil
+}
+
 // addMutants compiles all mutants into the build, each behind a switch, and selects those that match the pattern.
 func (w *world) addMutants(root, pattern string, files map[string][]byte) error {
 	names, err := regexp.Compile(pattern)
@@ -52,39 +85,8 @@ func killedBy(script string) (names []string) {
 	return names
 }
 
-// killMutants checks that each mutant fails every script that names it, in one of its variants. A mutant that no script names
-// must fail one of the seeds.
-func (w *world) killMutants(ctx context.Context, jobs []job) error {
-	killed := 0
-	survived := 0
-	for _, m := range w.mutants {
-		rounds := map[string][]job{}
-		for _, j := range jobs {
-			if slices.Contains(j.kills, m.Name) {
-				rounds[j.name] = append(rounds[j.name], j)
-			}
-		}
-		if len(rounds) == 0 {
-			rounds["the seeds"] = slices.DeleteFunc(slices.Clone(jobs), job.isScript)
-		}
-		for _, name := range slices.Sorted(maps.Keys(rounds)) {
-			if i, f := w.firstKill(ctx, m, rounds[name]); f != nil {
-				killed++
-				fmt.Printf("killed in run %3d  %-62s %s, %v\n", i+1, m.Name, f.Check, rounds[name][i])
-			} else if ctx.Err() == nil {
-				survived++
-				fmt.Printf("SURVIVED %3d runs  %-62s %s\n", len(rounds[name]), m.Name, name)
-			}
-		}
-	}
-	fmt.Printf("mutants: %d passed, %d failed\n", killed, survived)
-	if survived > 0 {
-		return errors.New("some mutants have survived")
-	}
-	return nil
-}
-
-// firstKill returns the first job that fails a check with the mutant, and passes without it. A crash or a timeout is no kill.
+// firstKill returns the index and the failure of the first job that fails a check with the mutant, and passes without it. The
+// failure is nil if there is no such job. A crash or a timeout does not count as a kill.
 func (w *world) firstKill(ctx context.Context, m mutation.Mutant, jobs []job) (int, *plan.Failure) {
 	failures := make([]*plan.Failure, len(jobs))
 	inParallel(ctx, len(jobs), func(i int) bool {

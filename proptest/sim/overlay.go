@@ -30,13 +30,18 @@ func first(file, function, code string) patch {
 // declare returns a patch that appends a declaration to a file.
 func declare(file, code string) patch { return patch{file, "", `\z`, "\n" + code + "\n"} }
 
-// fileCall lets the simulated disk see a system call before it is made, and replace it. result is what the function then returns.
+// fileCall returns a patch that lets the simulated disk see a system call before it is made, and replace it. args is the source
+// text of SimFile's arguments: operation, descriptor, path, offset and length. result is the source text of what the function
+// returns if the call was replaced.
 func fileCall(function, args, result string) patch {
 	return first(syscalls, function, fmt.Sprintf("if SimFile != nil { if replaced, err := SimFile(%s); replaced { return %s } }", args, result))
 }
 
 const syscalls = "syscall/zsyscall_linux_" + runtime.GOARCH + ".go"
 
+// patches lists all changes to the standard library. A bubble is the runtime's set of goroutines on virtual time, as in
+// testing/synctest: the whole simulation runs in one bubble. A process is a simulated one, a numbered set of goroutines within the
+// bubble.
 var patches = []patch{
 	// One seeded run queue. Nothing is preempted, not even in a system call, except where a goroutine locks a mutex.
 	first("runtime/proc.go", "runqput", "if gp.bubble != nil { simReady.add(gp); return }"),

@@ -26,6 +26,8 @@ const (
 // search runs all jobs, and reports their failures and totals.
 func (w *world) search(ctx context.Context, jobs []job) error {
 	start := time.Now()
+
+	// Run the jobs. With -twice, each is run again under another pace of garbage collection, and must give the same trace.
 	results := make([]plan.Result, len(jobs))
 	var printing sync.Mutex
 	inParallel(ctx, len(jobs), func(i int) bool {
@@ -46,12 +48,15 @@ func (w *world) search(ctx context.Context, jobs []job) error {
 	if ctx.Err() != nil {
 		return nil
 	}
+
+	// Print the totals, and then each failure in full.
 	unreached := summarize(results, time.Duration(w.cpu.Load()), time.Since(start))
 	failed := 0
 	for i, r := range results {
 		if r.Failure != nil {
 			failed++
-			w.report(ctx, jobs[i], r.Failure, failed <= *reduce && !*trace && r.Failure.Check != "determinism")
+			shouldReduce := failed <= *reduce && !*trace && r.Failure.Check != "determinism"
+			w.report(ctx, jobs[i], r.Failure, shouldReduce)
 		}
 	}
 	fmt.Printf("\nsimulator: %d passed, %d failed\n", len(jobs)-failed, failed)
@@ -64,6 +69,7 @@ func (w *world) search(ctx context.Context, jobs []job) error {
 	return nil
 }
 
+// isScript reports whether the job comes from a script. Any other job is named after its seed.
 func (j job) isScript() bool { return j.name != fmt.Sprint(j.plan.Seed) }
 
 func (j job) String() string {
@@ -146,8 +152,9 @@ func (w *world) report(ctx context.Context, j job, f *plan.Failure, reduced bool
 	}
 }
 
-// reduceFaults leaves out ever smaller runs of faults, from the last one, as long as the plan still fails. Leaving out a fault changes
-// the schedule after it, so each smaller plan gets a second try with another seed.
+// reduceFaults returns a plan with fewer faults that still fails. It tries to drop blocks of consecutive faults, from the last
+// block to the first, and halves the size of the blocks in each round. Dropping a fault changes the schedule after it, so each
+// smaller plan gets a second try with another seed.
 func reduceFaults(p plan.Plan, fails func(plan.Plan) bool) plan.Plan {
 	runs := 0
 	for size := (len(p.Faults) + 1) / 2; size > 0; size /= 2 {

@@ -21,6 +21,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file builds the program that runs one simulation, and starts it once for each plan. A plan holds a run's settings,
+// workloads and faults. A mutant is a deliberate bug that the simulator must detect.
+
 // runLimit ends a run in which a goroutine spins, or virtual time has stopped. A run takes a few seconds.
 const runLimit = 3 * time.Minute
 
@@ -117,7 +120,9 @@ func (w *world) run(ctx context.Context, p plan.Plan, env ...string) (r plan.Res
 func withoutIdleGoroutines(output string) string {
 	return strings.Join(slices.DeleteFunc(strings.Split(output, "\n\n"), func(stack string) bool {
 		head, _, _ := strings.Cut(stack, "\n")
-		return strings.HasPrefix(head, "goroutine ") && (!strings.Contains(head, "synctest bubble") || strings.Contains(head, "(durable)"))
+		isSimulated := strings.Contains(head, "synctest bubble")
+		letsTimePass := strings.Contains(head, "(durable)") // the runtime's mark of a goroutine that is blocked within the simulation
+		return strings.HasPrefix(head, "goroutine ") && (!isSimulated || letsTimePass)
 	}), "\n\n")
 }
 
@@ -128,12 +133,13 @@ func inParallel(ctx context.Context, n int, f func(i int) (more bool)) {
 		workers = 1
 	}
 	var next atomic.Int64
+	takeIndex := func() int { return int(next.Add(1)) - 1 }
 	var wg sync.WaitGroup
 	for range workers {
 		wg.Go(func() {
-			for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
+			for i := takeIndex(); i < n && ctx.Err() == nil; i = takeIndex() {
 				if !f(i) {
-					next.Store(int64(n))
+					next.Store(int64(n)) // leaves no index for any worker
 				}
 			}
 		})

@@ -43,7 +43,10 @@ func newConn(p *Process, addr net.Addr) *conn {
 	return &conn{process: p, addr: addr, readBy: never, writeBy: never, reader: time.NewTimer(never), writer: time.NewTimer(never)}
 }
 
-// arm makes a timer fire at a true time. A time of 0 fires it at once.
+// atOnce is a true time that has always passed.
+const atOnce = 0
+
+// arm makes a timer fire at a true time. It sets the timer outside the caller's process, so that the process's drift does not apply.
 func arm(t *time.Timer, at time.Duration) {
 	if at != never {
 		outside(func() { t.Reset(at - Now()) })
@@ -52,15 +55,25 @@ func arm(t *time.Timer, at time.Duration) {
 
 // nextArrival returns when the next packet can be read.
 func (c *conn) nextArrival() time.Duration {
-	if len(c.inbox) == 0 || c.inbox[0].at > 0 && !c.peer.process.Host.reaches(c.process.Host) {
+	if len(c.inbox) == 0 {
 		return never
 	}
+	isReset := c.inbox[0].at <= atOnce
+	if !isReset && !c.peer.process.Host.reaches(c.process.Host) {
+		return never // the link is blocked
+	}
 	return c.inbox[0].at
+}
+
+// hasSeenPeerClose reports whether the peer has closed the connection, and the end of its stream has arrived here.
+func (c *conn) hasSeenPeerClose() bool {
+	return c.peer.closed && Now() >= c.nextArrival() && c.inbox[0].err != nil
 }
 
 // isFull reports whether the peer must wait before it sends more.
 func (c *conn) isFull() bool { return c.unread >= config.SocketBuffer }
 
+// armReader wakes a blocked Read at its deadline or at the next arrival, whichever is first.
 func (c *conn) armReader() { arm(c.reader, min(c.readBy, c.nextArrival())) }
 
 // send queues data, or the end of the stream, at the peer.
@@ -92,7 +105,7 @@ func (c *conn) Read(b []byte) (int, error) {
 func (c *conn) take(b []byte) (n int, err error) {
 	// Wake the peer's writer, which may be waiting for the room that this read makes.
 	if c.isFull() {
-		arm(c.peer.writer, 0)
+		arm(c.peer.writer, atOnce)
 	}
 
 	// Copy data up to the first packet that is late or carries an error.
@@ -117,11 +130,11 @@ func (c *conn) Write(b []byte) (int, error) {
 		switch {
 		case c.closed:
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: net.ErrClosed}
-		case c.broken || c.peer.closed && Now() >= c.nextArrival() && c.inbox[0].err != nil:
+		case c.broken || c.hasSeenPeerClose():
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: syscall.EPIPE}
 		case Now() >= c.writeBy:
 			return 0, &net.OpError{Op: "write", Net: "tcp", Err: os.ErrDeadlineExceeded}
-		case len(b) == 0 || c.peer.closed:
+		case len(b) == 0 || c.peer.closed: // as in TCP, a write succeeds until the news of the close arrives
 			return len(b), nil
 		case !c.peer.isFull():
 			tracePacket(c.process, c.peer.process, b)
@@ -145,7 +158,7 @@ func (c *conn) close() {
 		c.inbox = nil
 		c.send(nil, io.EOF)
 		c.wake()
-		arm(c.peer.writer, 0)
+		arm(c.peer.writer, atOnce)
 	}
 }
 
@@ -157,8 +170,8 @@ func (c *conn) reset() {
 }
 
 func (c *conn) wake() {
-	arm(c.reader, 0)
-	arm(c.writer, 0)
+	arm(c.reader, atOnce)
+	arm(c.writer, atOnce)
 }
 
 // trueDeadline converts a deadline on the caller's clock to true time. It ignores the drift until then.

@@ -15,6 +15,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// This file simulates a disk by intercepting the system calls that change files. Only one goroutine runs at a time, so nothing
+// needs a lock. outside runs a function as the simulator rather than as a simulated process, so that its own system calls are not
+// intercepted. Now is the simulator's virtual time.
+
 const sectorSize = 512
 
 // Disk simulates a disk with a directory of real files, so that bbolt can map them. The files stand for the page cache. Disk sees each
@@ -75,15 +79,20 @@ func (d *Disk) Inherited(path string) bool {
 	return u != nil && u.writer.Dead() && len(u.sectors) > 0
 }
 
-// onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call. For "open",
-// off holds the flags. For "write", a negative off means the file's current offset.
+// onFileCall sees each system call that changes a file, before it is made. It returns true if it has replaced the call, and err is
+// then the call's result.
+//
+// The file is named by path or, if path is empty, by fd. n is the length of a write or an allocation. The meaning of off depends
+// on op: the flags for "open", the new size for "truncate", and otherwise the offset. A negative offset means the file's current
+// one.
 func onFileCall(op string, fd int, path string, off, n int64) (replaced bool, err error) {
 	p := current()
 	d := p.Host.Disk
+	opensWithoutChange := op == "open" && off&(syscall.O_CREAT|syscall.O_TRUNC) == 0
 	switch {
-	case d == nil || op == "open" && off&(syscall.O_CREAT|syscall.O_TRUNC) == 0:
+	case d == nil || opensWithoutChange:
 		return false, nil
-	case op == "lock": // a dead process never closes its files
+	case op == "lock": // locks always succeed, because a dead process never closes its files, and so would keep its locks
 		return true, nil
 	case op == "sync":
 		err = d.sync(fd)
@@ -119,7 +128,7 @@ func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bo
 			d.noteTruncation(path, 0)
 		}
 	case op == "allocate": // a sparse file saves memory
-		d.noteWrite(fd, 0, 0)
+		d.noteSize(fd)
 		return true, syscall.Ftruncate(fd, max(stat(fd).Size, off+n))
 	case op == "write":
 		if off < 0 {
@@ -136,34 +145,50 @@ func (d *Disk) isFullFor(op string, fd int, path string, off int64) bool {
 	switch {
 	case Now() >= d.FullUntil && d.FillsAt == nil:
 		return false
-	case op == "unlink", op == "evict", op == "open" && exists(path), op == "truncate" && (path != "" || off <= stat(fd).Size):
+	case needsNoSpace(op, fd, path, off):
 		return false
 	case Now() < d.FullUntil:
 		return true
 	case path == "":
 		path, _ = os.Readlink(pathOf(fd))
 	}
+
+	// Let the fault decide by the name of the call.
 	_, name, onDisk := strings.Cut("/"+path, "/"+d.Dir+"/") // what precedes the disk's directory differs between runs
 	return onDisk && d.FillsAt(op+" "+filepath.Join(d.Dir, name))
 }
 
-// evict drops a file's clean pages from the page cache. Those of a failed fsync count as clean, so their old content returns.
+// needsNoSpace reports whether a call succeeds even on a full disk.
+func needsNoSpace(op string, fd int, path string, off int64) bool {
+	switch op {
+	case "unlink", "evict":
+		return true
+	case "open":
+		return exists(path)
+	case "truncate":
+		return path != "" || off <= stat(fd).Size
+	}
+	return false
+}
+
+// evict drops a file's clean pages from the page cache. The pages of a failed fsync count as clean although they were never
+// stored, so their old content returns.
 func (d *Disk) evict(fd int) {
 	st := stat(fd)
-	u := d.files[st.Ino]
-	if u == nil || len(u.lost) == 0 {
+	file := d.files[st.Ino]
+	if file == nil || len(file.lost) == 0 {
 		return
 	}
 	f, err := os.OpenFile(pathOf(fd), os.O_WRONLY, 0)
 	must(err)
-	for at := range u.lost {
-		_, err = f.WriteAt(u.sectors[at], at)
+	for at := range file.lost {
+		_, err = f.WriteAt(file.sectors[at], at)
 		must(err)
-		delete(u.sectors, at)
+		delete(file.sectors, at)
 	}
 	must(errors.Join(f.Truncate(st.Size), f.Close()))
-	clear(u.lost)
-	if len(u.sectors) == 0 && u.size == st.Size {
+	clear(file.lost)
+	if len(file.sectors) == 0 && file.size == st.Size {
 		delete(d.files, st.Ino)
 	}
 	Counters["unwritten pages evicted"]++
@@ -192,10 +217,10 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 	if st.Mode&syscall.S_IFMT != syscall.S_IFREG {
 		return
 	}
-	u := d.files[st.Ino]
-	if u == nil {
-		u = &unsynced{d.caller, st.Size, map[int64][]byte{}, map[int64]bool{}}
-		d.files[st.Ino] = u
+	file := d.files[st.Ino]
+	if file == nil {
+		file = &unsynced{writer: d.caller, size: st.Size, sectors: map[int64][]byte{}, lost: map[int64]bool{}}
+		d.files[st.Ino] = file
 		if st.Nlink == 0 {
 			d.caller.noteUnlinked(fd)
 		}
@@ -203,17 +228,21 @@ func (d *Disk) noteWrite(fd int, off, n int64) {
 
 	// Round the range out to whole sectors, and keep the oldest copy of each.
 	first := off / sectorSize * sectorSize
-	old := make([]byte, (off+n-first+sectorSize-1)/sectorSize*sectorSize)
+	sectors := (off + n - first + sectorSize - 1) / sectorSize
+	old := make([]byte, sectors*sectorSize)
 	if first < st.Size && n > 0 {
 		readAt(fd, old, first)
 	}
 	for at := first; len(old) > 0; at, old = at+sectorSize, old[sectorSize:] {
-		delete(u.lost, at)
-		if u.sectors[at] == nil {
-			u.sectors[at] = old[:sectorSize]
+		delete(file.lost, at)
+		if file.sectors[at] == nil {
+			file.sectors[at] = old[:sectorSize]
 		}
 	}
 }
+
+// noteSize saves a file's durable size, before the size changes.
+func (d *Disk) noteSize(fd int) { d.noteWrite(fd, 0, 0) }
 
 // readAt reads from a file, even if fd is only open for writing.
 func readAt(fd int, b []byte, off int64) {
@@ -237,7 +266,7 @@ func (d *Disk) noteTruncation(path string, size int64) {
 	if cut := stat(fd).Size - size; cut > 0 {
 		d.noteWrite(fd, size, cut)
 	} else {
-		d.noteWrite(fd, 0, 0)
+		d.noteSize(fd)
 	}
 }
 
@@ -261,24 +290,24 @@ func (d *Disk) sync(fd int) (err error) {
 	// Drop the saved sectors, which are now durable. Sectors whose fsync has failed stay unsynced, whatever later fsyncs report.
 	outside(func() {
 		st := stat(fd)
-		u := d.files[st.Ino]
+		file := d.files[st.Ino]
 		switch {
 		case d.SyncFails:
 			err = syscall.EIO
-			if u != nil {
-				for at := range u.sectors {
-					u.lost[at] = true
+			if file != nil {
+				for at := range file.sectors {
+					file.lost[at] = true
 				}
 			}
 		case st.Mode&syscall.S_IFMT == syscall.S_IFDIR:
 			d.syncNames(pathOf(fd))
-		case u != nil && len(u.lost) == 0:
+		case file != nil && len(file.lost) == 0:
 			delete(d.files, st.Ino)
-		case u != nil:
-			u.size = st.Size
-			for at := range u.sectors {
-				if !u.lost[at] {
-					delete(u.sectors, at)
+		case file != nil:
+			file.size = st.Size
+			for at := range file.sectors {
+				if !file.lost[at] {
+					delete(file.sectors, at)
 				}
 			}
 		}

@@ -22,10 +22,10 @@ import (
 
 // rt holds the functions that the overlay adds to Go's runtime: see testdata/overlay in package sim.
 var rt struct {
-	run      func(seed uint64, f func())
-	now      func() int64
-	process  func() int32
-	enter    func(process int32)
+	run      func(seed uint64, f func()) // runs f on virtual time
+	now      func() int64                // returns the virtual time in unix nanoseconds
+	process  func() int32                // returns the calling goroutine's process
+	enter    func(process int32)         // moves the calling goroutine into a process
 	setState func(process int32, state uint8)
 	setDrift func(process int32, ppm int64)
 	install  func(hooks)
@@ -39,6 +39,9 @@ type hooks struct {
 	listen     func(string) (net.Listener, error)
 	onFileCall func(op string, fd int, path string, off, n int64) (replaced bool, err error)
 }
+
+// noProcess is the process id of all goroutines outside any simulated process.
+const noProcess = 0
 
 // The states of a process in the runtime.
 const (
@@ -59,13 +62,14 @@ type Config struct {
 	OnPanic func(report string)
 }
 
-// Start is the true time at which every run starts.
+// Start is the true time at which every run starts. True time is the virtual clock of the simulation, without the drift of any
+// host.
 var Start = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var (
 	config    Config
 	Outside   = &Host{Name: "outside", IP: "127.0.0.1"}
-	processes = []*Process{{Host: Outside}} // by id; process 0 stands for all goroutines outside any process
+	processes = []*Process{{Host: Outside}} // by id, beginning with noProcess
 )
 
 // Run runs f on virtual time, once in the life of the program. f must end the program: the goroutines of dead processes never end.
@@ -137,7 +141,7 @@ type Process struct {
 	state    uint8
 	started  time.Time
 	ended    chan struct{}
-	unlinked []string
+	unlinked []string // paths to the files that it has written after removing their names
 }
 
 // NewProcess returns a process that runs nothing yet.
@@ -153,12 +157,12 @@ func current() *Process { return processes[rt.process()] }
 // outside calls f as if outside any process. f must not block.
 func outside(f func()) {
 	defer rt.enter(rt.process()) // the argument is evaluated now, so this returns to the caller's process
-	rt.enter(0)
+	rt.enter(noProcess)
 	f()
 }
 
 // Go starts a goroutine outside any process.
-func Go(f func()) { processes[0].Go(f) }
+func Go(f func()) { processes[noProcess].Go(f) }
 
 // Go starts a goroutine in the process.
 func (p *Process) Go(f func()) {
@@ -204,7 +208,8 @@ func (p *Process) Monotonic() time.Duration { return time.Since(p.started) }
 // Boot returns an id of the host's boot and the time since then, by the drifting clock.
 func (p *Process) Boot() (string, time.Duration) {
 	up := Now() - p.Host.booted
-	return fmt.Sprint(p.Host.Name, "@", p.Host.booted), time.Minute + up + up*time.Duration(p.Host.Drift)/1e6
+	drift := up * time.Duration(p.Host.Drift) / 1e6
+	return fmt.Sprint(p.Host.Name, "@", p.Host.booted), time.Minute + up + drift
 }
 
 // onLock is called before each Mutex.Lock, and stands in for preemption. held is the number of mutexes that the goroutine holds. A
@@ -221,7 +226,7 @@ func onLock(held int32) {
 // onPanic turns a panic into the death of its process, and never returns.
 func onPanic(value any) {
 	p := current()
-	rt.enter(0)
+	rt.enter(noProcess)
 	report := fmt.Sprintf("panic on %s: %v\n%s", p.Host.Name, value, debug.Stack())
 	if p.OnPanic == nil {
 		config.OnPanic(report)
@@ -238,4 +243,4 @@ func must(err error) {
 }
 
 // Leave moves the calling goroutine out of its process.
-func Leave() { rt.enter(0) }
+func Leave() { rt.enter(noProcess) }

@@ -42,7 +42,7 @@ func (h *Host) Block(to *Host, reject bool) (heal func()) {
 
 // reaches reports whether packets from h arrive at another host now.
 func (h *Host) reaches(to *Host) bool {
-	return !h.off && !to.off && h.blocks[link{to, false}] == 0 && h.blocks[link{to, true}] == 0
+	return !h.off && !to.off && h.blocks[link{to: to, reject: false}] == 0 && h.blocks[link{to: to, reject: true}] == 0
 }
 
 // latency returns the delay of one packet.
@@ -60,7 +60,8 @@ func (h *Host) Reset(other *Host) {
 	}
 }
 
-// rewire wakes the readers whose links have changed.
+// rewire is called after links have changed. It forgets closed connections, and makes each blocked reader check when its next
+// packet arrives.
 func rewire() {
 	conns = slices.DeleteFunc(conns, func(c *conn) bool { return c.closed && c.peer.closed })
 	for _, c := range conns {
@@ -81,7 +82,10 @@ func closeSockets(p *Process) {
 func dropUndelivered(h *Host) {
 	for _, c := range conns {
 		if c.peer.process.Host == h {
-			c.inbox = slices.DeleteFunc(c.inbox, func(p packet) bool { return p.err == nil && (p.at > Now() || !h.reaches(c.process.Host)) })
+			c.inbox = slices.DeleteFunc(c.inbox, func(p packet) bool {
+				inFlight := p.at > Now() || !h.reaches(c.process.Host)
+				return p.err == nil && inFlight
+			})
 		}
 	}
 }
@@ -144,7 +148,7 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 
 		// A silently blocked link gives no response. A firewall, a closed port or a full backlog refuses the connection.
 		l := listeners[address]
-		rejected := l != nil && from.Host.blocks[link{l.process.Host, true}] > 0
+		rejected := l != nil && from.Host.blocks[link{to: l.process.Host, reject: true}] > 0
 		if l != nil && !rejected && !(from.Host.reaches(l.process.Host) && l.process.Host.reaches(from.Host)) {
 			continue
 		}

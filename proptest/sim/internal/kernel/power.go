@@ -47,7 +47,7 @@ func (d *Disk) directory(path string) *directory {
 	if d.dirs[st.Ino] == nil {
 		fd, err := syscall.Open(path, syscall.O_RDONLY, 0)
 		must(err)
-		d.dirs[st.Ino] = &directory{fd, []listing{nil}}
+		d.dirs[st.Ino] = &directory{fd: fd, versions: []listing{nil}}
 	}
 	return d.dirs[st.Ino]
 }
@@ -70,7 +70,8 @@ func (d *Disk) list(dir *directory) (l listing) {
 	return l
 }
 
-// noteNames is called before a name is removed or replaced. It records only some versions, which saves time.
+// noteNames is called before a name in the directory at path is removed or replaced. It records the present listing as one that a
+// power loss can leave, but only for one call in eight, which saves time.
 func (d *Disk) noteNames(path string) {
 	if !OneIn(8) {
 		return
@@ -116,11 +117,14 @@ func (d *Disk) forget() {
 func (d *Disk) rebuild(dir *directory, to, name string) {
 	// Choose the listing of the last fsync, any recorded one, or the current one.
 	now := d.list(dir)
-	version := []listing{dir.versions[0], dir.versions[rand.N(len(dir.versions))], now}[rand.N(3)]
+	candidates := []listing{dir.versions[0], dir.versions[rand.N(len(dir.versions))], now}
+	version := candidates[rand.N(3)]
 	if !slices.Equal(version, now) {
 		Counters["lost directory change"]++
 		Trace("disk: %s is left with %q instead of %q", name, version.names(), now.names())
 	}
+
+	// Recreate the entries of that listing, and revert some unsynced sectors of each file.
 	must(os.Mkdir(to, 0o700))
 	for _, e := range version {
 		path := filepath.Join(to, e.name)
@@ -147,18 +151,18 @@ func (l listing) names() (all []string) {
 func (u *unsynced) revert(path, name string) {
 	f, err := os.OpenFile(path, os.O_WRONLY, 0)
 	must(err)
-	// Each unsynced change is lost with a probability of halves/2.
+	// Draw how severe the loss is. Each unsynced change is then lost never (0), half of the time (1) or always (2).
 	size := stat(int(f.Fd())).Size
-	halves := rand.N(3)
+	severity := rand.N(3)
 	lost := 0
 	for _, at := range slices.Sorted(maps.Keys(u.sectors)) {
-		if rand.N(2) < halves || u.lost[at] {
+		if rand.N(2) < severity || u.lost[at] {
 			_, err = f.WriteAt(u.sectors[at], at)
 			must(err)
 			lost++
 		}
 	}
-	if rand.N(2) < halves {
+	if rand.N(2) < severity {
 		size = u.size
 	}
 	must(errors.Join(f.Truncate(size), f.Close()))

@@ -65,6 +65,8 @@ type kindRule struct {
 	targets string // a regular expression that matches its valid targets
 }
 
+// These patterns match the targets of faults: a node such as n2, the leader or a follower of a group such as leader:1, all nodes,
+// or the gateway.
 const (
 	oneNode   = `n\d+|(leader|follower):\d+`
 	anyNodes  = oneNode + "|all"
@@ -96,6 +98,7 @@ func Kinds() (all []Kind) {
 
 func byTime(a, b Fault) int { return cmp.Compare(a.At, b.At) }
 
+// oneOf returns one of the values at random. Repeating a value makes it more likely.
 func oneOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
 // Draw returns the plan of a seed: 3 to 5 nodes with 3 or 5 voters, 1 to 3 groups, the log store, sizes, latencies and faults.
@@ -161,14 +164,19 @@ func (p *Plan) drawFeatures(r *rand.Rand) {
 	p.Eviction = p.Eviction && !p.EarlyFaults
 }
 
+// drawFault draws the duration and the target of a fault of kind k that begins at the time at.
 func (p *Plan) drawFault(r *rand.Rand, k kindRule, at time.Duration) Fault {
-	f := Fault{At: at, Kind: k.kind, For: time.Duration(20+r.IntN(400<<r.IntN(6))) * time.Millisecond}
+	// Draw the scale first, from 0.4 to 12.8 s, so that short faults are frequent and long ones occur.
+	scaleMs := 400 << r.IntN(6)
+	f := Fault{At: at, Kind: k.kind, For: time.Duration(20+r.IntN(scaleMs)) * time.Millisecond}
 	if k.kind == HungDisk || k.kind == CrashInInstall {
 		f.For += 8 * time.Second // around the limit for a write, and long enough for the log to be cut
 	}
 	if k.kind == FullInWrite || k.kind == FullInTruncation {
 		f.For += 1500 * time.Millisecond // long enough for a snapshot or an election
 	}
+
+	// Draw a target among those that the kind accepts. Repeating a target makes it more likely.
 	node, leader := fmt.Sprint("n", 1+r.IntN(p.Nodes)), fmt.Sprint("leader:", r.IntN(p.Groups+1))
 	targets := []string{node, node, node, leader, leader, "leader:1", "all", ""}
 	if p.Gateway {

@@ -16,35 +16,41 @@ import (
 type Plan struct {
 	Seed uint64 // of the scheduler, the clients and all else that is random during the run
 
+	// These fields configure the cluster.
 	Nodes, Voters, Groups int
 	LogStore              string
 	SnapshotEntries       int // a group takes a snapshot after this many entries
 	TrailingLogs          int // the entries that the log keeps behind a snapshot
-	SegmentKiB            int
+	SegmentKiB            int // the size of one file of the log
 
+	// These fields describe the machines.
 	SyncTime, Latency      time.Duration // the duration of an fsync; the delay added to each packet
 	SocketKiB              int           // the buffer of each connection
 	DriftPPM               int           // the most by which a node's clock runs fast or slow
-	YieldEvery, StallEvery int           // see kernel.Config
+	YieldEvery, StallEvery int           // one mutex lock in this many lets other goroutines run, or sleeps; 0 means never
 
+	// These fields describe the sale and its clients.
 	Length      time.Duration // of the sale
 	Buyers      int           // how many arrive per second
 	Timeout     time.Duration // of one attempt of a call
 	CloseDelay  time.Duration // between a node's failure and its owner's call of Close
 	EarlyFaults bool          // the faults' times count from the first boot, not from the start of the sale
 
-	Room, Gateway, Backup, Webhooks, Erasure, Mail bool // the optional workloads
+	// The remaining switches turn on optional workloads. The first six add a waiting room, a gateway, a continuous backup,
+	// webhooks, erasures of personal data, and mail. In the others, a series is a set of related events, each called a night.
+	Room, Gateway, Backup, Webhooks, Erasure, Mail bool
 	// Pricing gives all events taxes, and a ticket type with a cap.
 	Pricing bool
 	// Requests adds an event with a presale, whose buyers wait with requests.
 	Requests bool
 	// Exchanges adds a series of two nights, whose buyers exchange tickets for the other night.
 	Exchanges bool
-	// Ballot makes the event of Requests a ballot.
+	// Ballot makes the offers of Requests last for half an hour, and announces them by mail.
 	Ballot bool
 	// Packages sells a series of two nights as a package too. With Eviction, last season's packages are renewed.
 	Packages bool
-	// Spans adds a series of five nights that is sold in spans too. Their buyers extend, shorten and shift them.
+	// Spans adds a series of five nights that is also sold in spans of consecutive nights, like hotel stays. Buyers extend,
+	// shorten and shift their stays.
 	Spans bool
 	// Eviction adds past events, which each node evicts at another time, and late refunds. It cannot be combined with EarlyFaults.
 	Eviction bool
@@ -205,6 +211,7 @@ func Parse(script string) (Plan, error) {
 }
 
 func (p *Plan) parseFault(words []string) error {
+	// A fault without a target gets an empty one, so that all faults have six words.
 	if len(words) == 5 {
 		words = slices.Insert(words, 3, "")
 	}

@@ -19,6 +19,9 @@ import (
 // This workload adds a waiting room to an event and to a series while their buyers claim and pay. Each buyer wants other seats, so
 // only a room can be the reason for a rejection. A claim that begins after the room is known must need an admission, and a hold from
 // before the room must stay usable. fail ends the run, and count records that a rare path was reached.
+//
+// script is the run's plan. Each call is retried at random nodes until it has a final response, and returns the times at which it
+// began and ended.
 
 const rushBuyers = 24
 
@@ -39,8 +42,9 @@ func createRushes() {
 	}
 }
 
-// withPlainPrices includes the fee in the prices. Unless the plan has taxes or vouchers, a claim then names no version of the settings,
-// and only the log's check of the admission stops one from a node that lags.
+// withPlainPrices folds the fee into the prices, unless the plan has taxes or vouchers. A claim without fees or ticket types names
+// no version of the event's settings. So if a lagging node does not know the room yet, only the state machine's own check of the
+// admission can stop the claim.
 func withPlainPrices(spec *engine.EventSpec) {
 	if script.Pricing || script.Vouchers {
 		return
@@ -71,11 +75,11 @@ func runRushes() {
 func (r *rush) add() {
 	time.Sleep(r.addIn)
 	r.begun = true
-	s := addRoom(r.nights, wideRoom(len(r.nights)))
-	if s.unsure {
+	times := addRoom(r.nights, wideRoom(len(r.nights)))
+	if times.unsure {
 		count("added room retried")
 	}
-	r.knownAt = min(r.knownAt, s.end)
+	r.knownAt = min(r.knownAt, times.end)
 	close(r.added)
 	for _, ev := range r.nights {
 		checkHasRoom(readEvent(ev.id))
@@ -117,19 +121,20 @@ func (r *rush) shop(firstSeat int) {
 	}
 	b := newBuyer()
 	request := claimOfPair(oneOf(r.nights), firstSeat)
-	s, err := b.claimOwnSeats(request)
+	times, err := b.claimOwnSeats(request)
 	switch {
 	case err == nil:
-		r.useEarlyHold(b, s)
+		r.useEarlyHold(b, times)
 	case r.begun && errors.Is(err, engine.ErrAdmissionRequired):
-		r.knownAt = min(r.knownAt, s.end) // even if the change is not acknowledged yet
+		r.knownAt = min(r.knownAt, times.end) // even if the change is not acknowledged yet
 		r.queueAndClaim(request)
 	default:
 		fail("added room", "%s's claim: %v", b.holder, err)
 	}
 }
 
-// queueAndClaim repeats a rejected claim with an admission. It has another key, so it loses if the rejection has hidden a hold.
+// queueAndClaim repeats a rejected claim with an admission, as a new buyer with a new idempotency key. If the rejected claim had
+// in fact got a hold, this claim would lose and fail the run.
 func (r *rush) queueAndClaim(request engine.HoldRequest) {
 	b := newBuyer()
 	request.AdmissionToken = admit(b.holder, oneOf(r.nights))
@@ -144,14 +149,14 @@ func (r *rush) queueAndClaim(request engine.HoldRequest) {
 // claimInBothRushes makes a claim that may span two groups, and that either room rejects.
 func claimInBothRushes(seat int) {
 	b := newBuyer()
-	s, err := b.claimOwnSeats(claimOfNights([]*event{rushes[0].nights[0], oneOf(rushes[1].nights)}, seat))
+	times, err := b.claimOwnSeats(claimOfNights([]*event{rushes[0].nights[0], oneOf(rushes[1].nights)}, seat))
 	switch {
 	case err == nil:
 		first := slices.MinFunc(rushes, func(x, y *rush) int { return cmp.Compare(x.knownAt, y.knownAt) })
-		first.useEarlyHold(b, s)
-	case s.lastAttempt > s.start: // an attempt that was given up may still have its seat in one group
+		first.useEarlyHold(b, times)
+	case times.lastAttempt > times.start: // an attempt that was given up may still have its seat in one group
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired, engine.ErrSeatsUnavailable)
-		b.unsureClaim = s.start
+		b.unsureClaim = times.start
 	default:
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired)
 	}

@@ -16,12 +16,16 @@ import (
 
 // audit compares the cluster and the services around it with what the simulated buyers were told. It begins when the faults have ended
 // and all buyers have left. eventually retries a check while background work catches up, and fails the run if it never passes.
+//
+// script is the run's plan. A buyer's parts list the seats and standing places that the buyer has in each event.
 func audit() {
 	note("the audit begins")
 
 	// Settle the calls whose outcome a buyer could not know, and retry a few claims.
 	for _, b := range buyers {
 		switch {
+		// A call that timed out may have taken effect although its retry was rejected. The buyer has then noted the call as
+		// unsure.
 		case b.resolve != nil:
 			b.resolve()
 		case b.unsureClaim != 0:

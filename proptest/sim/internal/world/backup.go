@@ -24,30 +24,62 @@ import (
 // This file tests the continuous backup in the simulator. Faults delete or corrupt its objects during the sale. Afterwards the audit
 // restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut through all groups.
 
+// restoredName is the name of the host on which the audit restores the backup.
 const restoredName = "restored"
 
 // bucket is the object store of the continuous backup.
 var bucket = new(storetest.Memory)
 
-// startServices starts what the plan has besides the cluster.
-func startServices() {
-	bucket.SetFault(func(context.Context, storetest.Op, string) error {
-		time.Sleep(kernel.Between(time.Millisecond, 50*time.Millisecond))
-		if outages[plan.StoreDown] > 0 || kernel.OneIn(50) {
-			return errors.New("the object store is down")
-		}
-		return nil
-	})
-	if script.Webhooks {
-		startReceiver()
-	}
-	if script.Gateway {
-		startGateway()
-	}
-}
-
 // backupFaulted is set once a fault has hit an object of the backup.
 var backupFaulted bool
+
+// checkRestores restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut.
+func checkRestores() {
+	// Choose some moments of the sale. They are wall-clock times of whichever node wrote the backup, so none is used if clocks jump.
+	var moments []time.Time
+	const maxMoments = 8
+	saleStart := saleEnd - script.Length
+	clocksAgree := !hasFault(plan.ClockJump)
+	for at := saleStart + kernel.Between(0, 5*time.Second); at < kernel.Now() && len(moments) < maxMoments && clocksAgree; at += 5 * time.Second {
+		moments = append(moments, kernel.Start.Add(at))
+	}
+	rand.Shuffle(len(moments), func(i, j int) { moments[i], moments[j] = moments[j], moments[i] })
+
+	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps.
+	var store *storetest.Memory
+	var status engine.BackupStatus
+	eventually("backup", func() error {
+		return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error {
+			err := e.FlushBackup(ctx)
+			store = bucket.Clone()
+			status = e.BackupStatus()
+			if err != nil || !backupFaulted {
+				return err
+			}
+			return checkPromises(ctx, store, status, moments)
+		})
+	})
+
+	// Stop the cluster, and restore the latest moment, and then one earlier moment that the backup covers.
+	for _, n := range members() {
+		n.stayDown()
+	}
+	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest
+	isCovered := func(at time.Time) bool {
+		return at.After(oldest) && at.After(status.Oldest) && !(backupFaulted && inGap(status, at))
+	}
+	if i := slices.IndexFunc(moments, isCovered); i >= 0 {
+		restore(engine.BackupSource{Store: store, At: moments[i]}, func(ctx context.Context, e *engine.Engine) error {
+			return checkCut(ctx, e, moments[i].Sub(kernel.Start))
+		})
+		count("restore to a moment")
+	}
+
+	// Go on to the disaster, if one is planned and no node's data is in doubt.
+	if script.Disaster != "" && mayChange(nil) {
+		checkDisaster(store)
+	}
+}
 
 // damageBackup deletes or corrupts one object of the backup. It picks a folder first, since nearly all objects are log segments.
 func damageBackup(f plan.Fault) {
@@ -77,13 +109,24 @@ func checkBackupAlarm(line string) {
 	}
 }
 
+// startBucket makes the object store slow and unreliable.
+func startBucket() {
+	bucket.SetFault(func(context.Context, storetest.Op, string) error {
+		time.Sleep(kernel.Between(time.Millisecond, 50*time.Millisecond))
+		if outages[plan.StoreDown] > 0 || kernel.OneIn(50) {
+			return errors.New("the object store is down")
+		}
+		return nil
+	})
+}
+
 func inGap(status engine.BackupStatus, at time.Time) bool {
 	return slices.ContainsFunc(status.Gaps(), func(g engine.BackupGap) bool { return !at.Before(g.From) && at.Before(g.To) })
 }
 
 // checkPromises checks that the backup can restore the latest moment, and each of these moments that its status claims to cover.
 func checkPromises(ctx context.Context, store *storetest.Memory, status engine.BackupStatus, moments []time.Time) error {
-	for _, at := range append(moments, time.Time{}) {
+	for _, at := range append(moments, time.Time{}) { // the zero time asks for the latest moment
 		if inGap(status, at) {
 			count("moment in a gap")
 		} else if at.IsZero() || !at.Before(status.Oldest) {
@@ -93,48 +136,6 @@ func checkPromises(ctx context.Context, store *storetest.Memory, status engine.B
 		}
 	}
 	return nil
-}
-
-// checkRestores restores the latest moment, which must have everything, and a moment of the sale, which must be a consistent cut.
-func checkRestores() {
-	// Choose some moments of the sale. They are wall-clock times of whichever node wrote the backup, so none is used if clocks jump.
-	var moments []time.Time
-	for at := saleEnd - script.Length + kernel.Between(0, 5*time.Second); at < kernel.Now() && len(moments) < 8 && !hasFault(plan.ClockJump); at += 5 * time.Second {
-		moments = append(moments, kernel.Start.Add(at))
-	}
-	rand.Shuffle(len(moments), func(i, j int) { moments[i], moments[j] = moments[j], moments[i] })
-
-	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps.
-	var store *storetest.Memory
-	var status engine.BackupStatus
-	eventually("backup", func() error {
-		return inspect(anyNode(), func(ctx context.Context, e *engine.Engine) error {
-			err := e.FlushBackup(ctx)
-			store = bucket.Clone()
-			status = e.BackupStatus()
-			if err != nil || !backupFaulted {
-				return err
-			}
-			return checkPromises(ctx, store, status, moments)
-		})
-	})
-
-	// Stop the cluster, and restore the latest moment, and then one earlier moment that the backup covers.
-	for _, n := range members() {
-		n.stayDown()
-	}
-	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest
-	if i := slices.IndexFunc(moments, func(at time.Time) bool {
-		return at.After(oldest) && at.After(status.Oldest) && !(backupFaulted && inGap(status, at))
-	}); i >= 0 {
-		restore(engine.BackupSource{Store: store, At: moments[i]}, func(ctx context.Context, e *engine.Engine) error {
-			return checkCut(ctx, e, moments[i].Sub(kernel.Start))
-		})
-		count("restore to a moment")
-	}
-	if script.Disaster != "" && mayChange(nil) {
-		checkDisaster(store)
-	}
 }
 
 // restoreDisk creates the data directory of a node that is down.
@@ -177,8 +178,9 @@ func restore(from engine.BackupSource, check func(context.Context, *engine.Engin
 	return report
 }
 
-// checkCut checks that a restore has a prefix of each event's bookings, none from after the moment, and for each event exactly the
-// booked seats of these bookings: no night of a multi-event booking is there without the others.
+// checkCut checks a cluster that was restored to a moment of the sale. It must have no booking from after that moment, and must
+// not have a booking while it lacks an earlier booking of the same event. Each seat map must show exactly the seats of the
+// restored bookings, so a multi-event booking is there in all its events or in none.
 func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error {
 	booked := map[string][]string{} // seats, by event
 	missing := map[string]*buyer{}  // by event, the booking that was acknowledged first of those that the restore lacks

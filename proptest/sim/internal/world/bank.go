@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file is the simulator's payment provider, and the final check that no money was lost or kept without a booking. outages
+// counts the injected faults that keep a service down, and count records that a rare path was reached.
+
 // provider is the sandbox payment provider behind a network: it is slow, is sometimes down, and loses responses. A request takes
 // effect even if its node dies meanwhile.
 type provider struct {

@@ -14,9 +14,15 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file has the steps of a simulated buyer from payment on: booking, moving and cancelling. Each step calls the cluster, and records
-// in the seats' histories what it was told, with the start and end of the call. The audit later checks those histories. b.parts is what
-// the buyer has in each event, and an end of never means "at some later time".
+// This file has the steps of a simulated buyer from payment on: booking, moving and cancelling. The buyer records each response in
+// the histories of its seats, with the call's start and end, and the final audit checks those histories for linearizability. An
+// end of never means "at some later time". b.parts is what the buyer has in each event, and script is the run's plan.
+//
+// Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
+// before a call that may free them, and adds what is left afterwards.
+//
+// If a change is rejected although an earlier attempt may still win, b.unsureMove records when it began, and the audit calls
+// b.tryMove again. A stay is a booking of one place on consecutive nights, and a package is one seat on all nights of a series.
 
 // paymentOutcomes are the outcomes that buyers request from the sandbox provider. The eight empty ones mean success.
 var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pending", "late")
@@ -27,7 +33,7 @@ func (b *buyer) pay() bool { return b.payWith(oneOf(paymentOutcomes)) }
 // payWith books the hold with one of paymentOutcomes, and reports whether the buyer has a booking to keep.
 func (b *buyer) payWith(outcome string) bool {
 	b.countTaken(mayBeFreed)
-	booking, s, err := b.sendPayment(outcome)
+	booking, times, err := b.sendPayment(outcome)
 	switch outcome {
 	case "decline":
 		if !errors.Is(err, engine.ErrPaymentDeclined) {
@@ -35,14 +41,14 @@ func (b *buyer) payWith(outcome string) bool {
 		}
 		count("payment declined")
 		if !b.hold.Renewal { // a renewal outlasts a decline
-			b.recordOp(free, s.start, s.end)
+			b.recordOp(free, times.start, times.end)
 		}
 		return false
 	case "capture_fail": // the seats are booked before the capture, and freed after it
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
 		count("capture failed")
-		b.recordOp(book, s.start, never)
-		b.recordOp(free, s.start, never)
+		b.recordOp(book, times.start, never)
+		b.recordOp(free, times.start, never)
 		return false
 	}
 
@@ -51,7 +57,7 @@ func (b *buyer) payWith(outcome string) bool {
 	b.countTaken(stillTaken)
 	b.status = engine.SeatBooked
 	b.update(booking)
-	b.recordOp(book, s.start, s.end)
+	b.recordOp(book, times.start, times.end)
 	for _, p := range b.parts {
 		eventByID(p.EventID).sold(b, p.SeatIDs...)
 	}
@@ -84,7 +90,8 @@ func paymentOptions(outcome string) []byte {
 	return fmt.Appendf(nil, `{"outcome":%q,"delay_ms":%d}`, outcome, rand.N(1500))
 }
 
-// awaitAllNights waits until every event of a multi-event booking shows it. Cancelling first could hide that one never does.
+// awaitAllNights waits until every event of a multi-event booking shows the booking. If the buyer cancelled first, an event that
+// never shows it would go unnoticed.
 func (b *buyer) awaitAllNights() {
 	for _, p := range b.parts {
 		eventually("multi-event booking", func() error {
@@ -155,8 +162,8 @@ func (b *buyer) cancel(r engine.CancelRequest) (engine.Booking, callTimes) {
 
 func (b *buyer) cancelAll() {
 	ticket := oneOf(b.tickets())
-	response, s := b.cancel(engine.CancelRequest{IdempotencyKey: b.holder + "-cancel"})
-	b.recordOp(free, s.start, s.end)
+	response, times := b.cancel(engine.CancelRequest{IdempotencyKey: b.holder + "-cancel"})
+	b.recordOp(free, times.start, times.end)
 	b.forSale = nil
 	b.update(response)
 	b.checkEnded(ticket)
@@ -191,17 +198,17 @@ func (b *buyer) cancelSeat() {
 }
 
 // giveUp records that a call has freed one seat of the buyer's first part.
-func (b *buyer) giveUp(seat string, s callTimes) {
+func (b *buyer) giveUp(seat string, times callTimes) {
 	p := &b.parts[0]
-	eventByID(p.EventID).record([]string{seat}, operation{holder: b.holder, verb: free, start: s.start, end: s.end})
+	eventByID(p.EventID).record([]string{seat}, operation{holder: b.holder, verb: free, start: times.start, end: times.end})
 	p.SeatIDs = slices.DeleteFunc(slices.Clone(p.SeatIDs), func(id string) bool { return id == seat })
 }
 
 // take records that a change of the booking has added a seat to its first part.
-func (b *buyer) take(seat string, s callTimes) {
+func (b *buyer) take(seat string, times callTimes) {
 	ev := eventByID(b.parts[0].EventID)
-	ev.record([]string{seat}, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
-	ev.record([]string{seat}, operation{holder: b.holder, verb: book, start: s.start, end: s.end})
+	ev.record([]string{seat}, operation{holder: b.holder, verb: hold, start: times.start, end: times.end})
+	ev.record([]string{seat}, operation{holder: b.holder, verb: book, start: times.start, end: times.end})
 	ev.sold(b, seat)
 	b.parts[0].SeatIDs = append(b.parts[0].SeatIDs, seat)
 }
@@ -215,26 +222,26 @@ func (b *buyer) move() {
 	}
 	r := engine.MoveRequest{BookingID: b.booking.BookingID, Seats: map[string]string{from: to}, PaymentMethod: "bank", IdempotencyKey: b.holder + "-move"}
 	b.tryMove = func() (callTimes, error) {
-		moved, s, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		moved, times, err := call(r.IdempotencyKey, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable)
 		if err != nil {
-			return s, err
+			return times, err
 		}
 		if b.unsureMove != 0 {
-			s.start = b.unsureMove
+			times.start = b.unsureMove // the first call may be the one that took effect
 		}
 		count("move")
-		b.giveUp(from, s)
-		if b.earlySeat == from {
+		b.giveUp(from, times)
+		if b.earlySeat == from { // an early-bird ticket keeps its type
 			b.earlySeat = to
 		}
-		b.take(to, s)
+		b.take(to, times)
 		b.update(moved)
-		return s, nil
+		return times, nil
 	}
 
 	// If the move is rejected while an earlier attempt may still win, the audit sends it again.
-	if s, err := b.tryMove(); err != nil && s.unsure {
-		b.unsureMove = s.start
+	if times, err := b.tryMove(); err != nil && times.unsure {
+		b.unsureMove = times.start
 	}
 }

@@ -18,13 +18,18 @@ import (
 // This file is the simulator's ordinary buyer. Each call to the cluster is retried until it has a final response. The buyer records what
 // it was told in the history of each seat, which the audit checks for linearizability, and keeps in parts what it has in each event.
 // script is the run's plan, fail ends the run, and count records that a rare path was reached.
+//
+// A call is unsure if one of its attempts got no clear response, and so may still take effect after a retry was rejected. An
+// operation with the end never takes effect at some unknown later time. The pit is a small standing area, early-bird is a ticket
+// type with a cap, and the inn is a series of nights that are sold as stays.
 
 const (
 	// hotSeats is how many seats, from the first, most buyers want.
 	hotSeats = 4
 	// maxBuyers bounds the buyers that pile up during an outage, since each costs the linearizability check time.
 	maxBuyers = 40
-	shortTTL  = 2 * time.Second
+	// shortTTL is the lifetime of the holds that are left to expire.
+	shortTTL = 2 * time.Second
 )
 
 // buyer makes one claim, and then releases, abandons or books it.
@@ -33,7 +38,7 @@ type buyer struct {
 	request engine.HoldRequest
 	hold    engine.Hold    // zero if the claim was rejected
 	booking engine.Booking // as last changed; zero without one
-	booked  callTimes
+	booked  callTimes      // when the payment began and ended
 
 	// These fields say who makes the calls. With neither, the caller is trusted.
 	guestToken string
@@ -126,7 +131,8 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 		r.Best = &engine.BestRequest{Quantity: 2}
 		r.Tickets = []engine.TicketRequest{{Type: "child"}}
 	default:
-		r.SeatIDs = pair(rand.N([]int{hotSeats - 1, seatCount - 1}[rand.N(2)]))
+		among := oneOf([]int{hotSeats, seatCount}) // half of the pairs are among the hot seats
+		r.SeatIDs = pair(rand.N(among - 1))
 		r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: r.SeatIDs[1]}}
 		if script.Pricing && !kernel.OneIn(3) {
 			r.Tickets[0].Type = earlyBird
@@ -161,9 +167,9 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 		r.HolderID = b.signIn(r.EventID)
 	}
 	b.request = r
-	h, s, err := b.send(r)
-	if err != nil && s.unsure {
-		b.unsureClaim = s.start
+	h, times, err := b.send(r)
+	if err != nil && times.unsure {
+		b.unsureClaim = times.start
 	}
 
 	// Some rejections are expected. Any other error fails the run.
@@ -179,26 +185,26 @@ func (b *buyer) claim(r engine.HoldRequest) bool {
 		return false
 	}
 	if taken, ok := errors.AsType[*engine.SeatsUnavailableError](err); ok {
-		b.rejected(taken, s)
+		b.rejected(taken, times)
 		return false
 	}
 	expect(b.holder+"'s claim", err)
 
 	// Record the hold. A short hold is left to expire.
 	b.hold = h
-	b.recordHold(h, s.start, s.end)
+	b.recordHold(h, times.start, times.end)
 	for _, p := range b.parts {
 		eventByID(p.EventID).acknowledge(p.Version)
 	}
 	if r.TTL == shortTTL {
-		b.abandon(s.start)
-		b.checkExpiry(s)
+		b.abandon(times.start)
+		b.checkExpiry(times)
 	}
 	return r.TTL != shortTTL
 }
 
 // rejected checks that a rejection is not stale, and records the status that it shows for each seat.
-func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s callTimes) {
+func (b *buyer) rejected(taken *engine.SeatsUnavailableError, times callTimes) {
 	if b.request.AnyOf || b.request.SameSeats { // the rejection is about several events
 		return
 	}
@@ -209,10 +215,10 @@ func (b *buyer) rejected(taken *engine.SeatsUnavailableError, s callTimes) {
 		}
 	}
 	ev := eventByID(taken.EventID)
-	ev.checkFresh("the rejection of "+b.holder, taken.Version, s.lastAttempt)
+	ev.checkFresh("the rejection of "+b.holder, taken.Version, times.lastAttempt)
 	for _, c := range taken.Conflicts {
 		count("seat contested")
-		ev.saw(b.holder, seatNumber(c.SeatID), c.Status, s.lastAttempt, s.end)
+		ev.saw(b.holder, seatNumber(c.SeatID), c.Status, times.lastAttempt, times.end)
 	}
 	if len(taken.Areas) > 0 {
 		count("area sold out")
@@ -314,10 +320,12 @@ func (b *buyer) proceed() {
 	if b.request.HolderID != "" && kernel.OneIn(8) {
 		b.retryLate()
 	}
-	if len(b.parts) == 1 && len(placeNames(b.parts)) == 2 && b.request.AdmissionToken == "" && kernel.OneIn(12) {
+	hasOnePair := len(b.parts) == 1 && len(placeNames(b.parts)) == 2
+	if hasOnePair && b.request.AdmissionToken == "" && kernel.OneIn(12) {
 		b.exceedLimit()
 	}
-	if (b.inSeries() || b.isStay() || kernel.OneIn(2)) && b.pay() {
+	wantsToPay := b.inSeries() || b.isStay() || kernel.OneIn(2)
+	if wantsToPay && b.pay() {
 		b.changeBooking()
 		return
 	}
@@ -339,7 +347,8 @@ func (b *buyer) checkRetry(again engine.Hold, err error) {
 	}
 }
 
-// exceedLimit asks for more than the holder may have besides the hold. A late attempt may win, but nothing else uses its area.
+// exceedLimit checks the limit per holder: with two places held, a claim of holderLimit-1 more must be rejected. A delayed attempt
+// may win after the hold has ended, so the claim is for the lawn, a large area in which short holds disturb nobody.
 func (b *buyer) exceedLimit() {
 	r := engine.HoldRequest{
 		EventID: b.hold.EventID, HolderID: b.hold.HolderID, IdempotencyKey: b.holder + "-more", TTL: time.Second,
@@ -354,10 +363,10 @@ func (b *buyer) exceedLimit() {
 
 func (b *buyer) release() {
 	b.countTaken(mayBeFreed)
-	_, s := mustCall(b.holder+" releases", asBuyer(b, func(ctx context.Context, e *engine.Engine) (any, error) {
+	_, times := mustCall(b.holder+" releases", asBuyer(b, func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, IdempotencyKey: b.holder + "-release"})
 	}))
-	b.recordOp(free, s.start, s.end)
+	b.recordOp(free, times.start, times.end)
 }
 
 // resolveClaim finds out whether a rejected claim has won after all, when no attempt can be in flight any more. Its retry gets the

@@ -17,6 +17,9 @@ import (
 
 // Most calls are trusted. This file has the callers that each node must authenticate: guests, and a second organizer, who owns
 // the venue of the first night and replaces its key during the sale.
+//
+// A guest is a buyer without an account. nights lists the basic events on sale, and script is the run's plan. attempt tries a call
+// once at one node, while mustCall retries at random nodes and fails the run on a final error.
 
 var (
 	organizerKey access.Created // the current key
@@ -124,7 +127,8 @@ func tryNewKey(n *node, key access.Created) {
 	}
 }
 
-// tryRevokedKey claims a place that would outlast the run, so the audit also finds a claim that has won without a response.
+// tryRevokedKey checks that a node refuses a claim with a revoked key. The hold would outlast the run, so the final audit also
+// finds a claim that has won without a response.
 func tryRevokedKey(n *node, key access.Created) {
 	r := engine.HoldRequest{EventID: nights[0].id, HolderID: "thief", TTL: time.Hour, Areas: []engine.AreaRequest{{AreaID: "lawn", Quantity: 1}}}
 	_, err := attempt(n, authenticated(key.Secret, func(ctx context.Context, e *engine.Engine) (engine.Hold, error) { return e.Hold(ctx, r) }))

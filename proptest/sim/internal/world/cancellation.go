@@ -16,6 +16,9 @@ import (
 
 // This workload cancels an event while its buyers claim and pay. Most of them also want a place on the terrace of another event.
 // They keep that place only if both events are in one series.
+//
+// The terrace is a standing area. b.parts is what a buyer has in each event, which the final audit compares with the cluster.
+// script is the run's plan, and count records that a rare path was reached.
 
 const cancelledBuyers = 12
 
@@ -32,7 +35,11 @@ func cancelEvent() {
 		affected = append(affected, b)
 		wg.Go(func() {
 			// Half of the buyers come at the last moment.
-			time.Sleep(cancelAfter - rand.N([]time.Duration{cancelAfter, time.Second / 2}[i%2]))
+			window := cancelAfter
+			if i%2 == 1 {
+				window = time.Second / 2
+			}
+			time.Sleep(cancelAfter - rand.N(window))
 			b.buyBeforeCancellation(seatID(firstShared + i))
 		})
 	}
@@ -55,14 +62,16 @@ func (b *buyer) buyBeforeCancellation(seat string) {
 		other := engine.ItemRequest{EventID: oneOf(onSale()).id, Areas: []engine.AreaRequest{{AreaID: "terrace", Quantity: 1}}}
 		r.Items = slices.Insert(r.Items, rand.N(2), other)
 	}
-	h, s, err := b.send(r)
+	h, times, err := b.send(r)
 	// An attempt that was given up may still hold its seat in one group when the retry arrives there.
-	metOwnAttempt := len(r.Items) > 1 && s.lastAttempt > s.start && errors.Is(err, engine.ErrSeatsUnavailable)
+	metOwnAttempt := len(r.Items) > 1 && times.lastAttempt > times.start && errors.Is(err, engine.ErrSeatsUnavailable)
 	if metOwnAttempt || b.isTooLate(err) {
 		return
 	}
 	b.hold = h
 	think()
+
+	// Pay with an outcome that succeeds, at once ("") or after a delay.
 	booking, _, err := b.sendPayment(oneOf([]string{"", "", "pending", "late"}))
 	if b.isTooLate(err) {
 		count("payment met a cancellation")

@@ -11,22 +11,24 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// These claims leave a choice between events, or of seats in several events, to the cluster.
+// This simulated workload makes claims that leave a choice to the cluster: between events, or of seats in several events. nights
+// lists the basic events, and their shared row is the row that multi-event claims use. b.parts is what a buyer holds in each
+// event. fail ends the run, and count records that a rare path was reached.
 
 // claimAnyOf claims a seat on any night while a rival holds the first choice. When the rival has gone, it retries at every node.
 // A node that lags does not know the first result, and could grant the first choice as well.
 func (b *buyer) claimAnyOf() bool {
 	r := engine.HoldRequest{Items: sharedSeats(), AnyOf: true, TTL: time.Hour}
 	rival := newBuyer()
-	blocks := rival.claim(engine.HoldRequest{Items: r.Items[:1], TTL: time.Hour})
+	rivalHolds := rival.claim(engine.HoldRequest{Items: r.Items[:1], TTL: time.Hour})
 	held := b.claim(r)
-	if blocks {
+	if rivalHolds {
 		rival.release()
 	}
 	if !held {
 		return false
 	}
-	if len(b.parts) != 1 || blocks && b.hold.EventID == rival.hold.EventID {
+	if len(b.parts) != 1 || rivalHolds && b.hold.EventID == rival.hold.EventID {
 		fail("any_of", "%s asked for one of %v, and got %v", b.holder, r.Items, b.parts)
 	}
 	count("any_of retried")

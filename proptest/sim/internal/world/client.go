@@ -77,21 +77,21 @@ type callTimes struct {
 
 // retry repeats a call, with backoff, until it has a final response. A write must have an idempotency key.
 func retry[T any](what string, try func() (v T, where string, err error)) (T, callTimes, error) {
-	s := callTimes{start: kernel.Now()}
-	w := wait(what)
+	times := callTimes{start: kernel.Now()}
+	waitingFor := wait(what) // the report of a stuck run shows this text, until it is emptied
 	for backoff := 100 * time.Millisecond; ; backoff = min(2*backoff, 2*time.Second) {
-		s.lastAttempt = kernel.Now()
+		times.lastAttempt = kernel.Now()
 		v, where, err := try()
-		*w = kernel.Trace("%s at %s: %v", what, where, err)
+		*waitingFor = kernel.Trace("%s at %s: %v", what, where, err)
 		count(plan.Calls)
 		if !isAny(err, retryable...) {
-			s.end = kernel.Now()
-			*w = ""
-			return v, s, err
+			times.end = kernel.Now()
+			*waitingFor = ""
+			return v, times, err
 		}
 		if isAny(err, errNoResponse, context.DeadlineExceeded) || engine.OutcomeOf(err) != engine.OutcomeNotApplied {
 			count("unknown outcome")
-			s.unsure = true
+			times.unsure = true
 		}
 		time.Sleep(kernel.Between(backoff/2, backoff))
 	}

@@ -70,16 +70,21 @@ type node struct {
 	engine *engine.Engine     // of the process; nil while it opens
 	stop   context.CancelFunc // SIGTERM
 
+	// Faults set these fields, so that the checks know what to excuse.
 	lowDisk      int             // how many faults keep its free space at zero
 	stalledUntil time.Duration   // a fault may have made a write hang until then
 	corrupt      bool            // its files may be corrupt, through no fault of Usher's
 	flippedUnder *kernel.Process // its latest process at the time of the last flipped bit
-	onTruncate   func(group int) // called before it removes a suffix of a log
-	onInstall    func()          // called when it has received a snapshot
-	joining      bool            // it is new, or has a new disk, and does not vote yet
-	replaced     int             // how often its disk was replaced
-	leaving      bool
-	restored     bool // its data directory comes from a restore, so it is in another cluster
+
+	// Faults set these hooks to strike at a chosen moment. They are nil otherwise.
+	onTruncate func(group int) // called before it removes a suffix of a log
+	onInstall  func()          // called when it has received a snapshot
+
+	// These fields track what the operator does with the node.
+	joining  bool // it is new, or has a new disk, and does not vote yet
+	replaced int  // how often its disk was replaced
+	leaving  bool // the operator is removing it
+	restored bool // its data directory comes from a restore, so it is in another cluster
 }
 
 var nodes []*node // including those that are gone
@@ -98,7 +103,7 @@ func addNode() *node {
 	name := fmt.Sprint("n", len(nodes)+1)
 	n := &node{server: server{Host: &kernel.Host{
 		Name: name, IP: nodeIP(len(nodes)), Disk: kernel.NewDisk(name, script.SyncTime), Latency: script.Latency / 2,
-		Drift: int(kernel.Between(-1, 1)) * script.DriftPPM,
+		Drift: int(kernel.Between(-1, 1)) * script.DriftPPM, // slow, exact or fast
 	}}}
 	nodes = append(nodes, n)
 	go n.supervise(n.serve)
@@ -123,6 +128,7 @@ func (n *node) dataDir() string { return filepath.Join(n.Disk.Dir, "data") }
 // tune sets Raft options that the public API lacks. The simulator's build sets it: see testdata/overlay/world.go in package sim.
 var tune func(*engine.Config, raftfsm.Tuning)
 
+// config returns the engine's configuration for the node's process p, with the optional workloads that the plan has.
 func (n *node) config(p *kernel.Process) engine.Config {
 	c := engine.Config{
 		Dir: n.dataDir(), Groups: script.Groups, LogStore: engine.LogStore(script.LogStore), Clock: p,
@@ -148,7 +154,9 @@ func (n *node) config(p *kernel.Process) engine.Config {
 	}
 	if script.Eviction {
 		c.Clock = holidayClock{p}
-		c.ArchiveAfter = archiveAfter[(slices.Index(nodes, n)+int(script.Seed%maxNodes))%maxNodes]
+		// Each node evicts ended events after another time, and the seed rotates these times among the nodes.
+		rotation := int(script.Seed % maxNodes)
+		c.ArchiveAfter = archiveAfter[(slices.Index(nodes, n)+rotation)%maxNodes]
 	}
 	tune(&c, raftfsm.Tuning{
 		SnapshotEntries: uint64(script.SnapshotEntries), TrailingLogs: uint64(script.TrailingLogs), SnapshotInterval: 2 * time.Second,
@@ -176,7 +184,8 @@ func (n *node) serve(p *kernel.Process) {
 	defer stop()
 	n.engine = nil
 	n.stop = stop
-	// A dead process keeps its lock. Unlike that of bbolt, this one does not pass through package syscall.
+	// A killed process of the simulation never closes its files, and so keeps the data directory's lock. The simulated disk
+	// ignores bbolt's locks, but does not see this lock, so its file is removed.
 	_ = os.Remove(filepath.Join(n.dataDir(), disk.LockFile))
 
 	// Run the engine until it is stopped or stops itself, and then close it.
@@ -201,8 +210,8 @@ func (n *node) serve(p *kernel.Process) {
 	n.stopped(p, started, err)
 }
 
-// checkSynced checks that a node that has opened its groups relies on nothing that only the page cache has. Few schedules would
-// show the loss.
+// checkSynced checks that a node, once it has opened its groups, has synced whatever its killed predecessor left in the page
+// cache. Only a rare schedule of faults would reveal the loss otherwise.
 func (n *node) checkSynced() {
 	for _, file := range filesBelow(filepath.Join(n.dataDir(), "groups")) {
 		if n.Disk.Inherited(file) {

@@ -18,6 +18,9 @@ import (
 // A simulated run may end in a disaster: the backup is restored on one machine, and then the old cluster comes back. Once the two meet,
 // at the nodes or at a gateway, the old cluster must stop selling, unless the restore was only a rehearsal. A "probe" is one attempt to
 // hold a place.
+//
+// script is the run's plan. A node starts whenever its keptDown count is 0. eventually retries a check until it passes, and fails
+// the run if it never does.
 
 // afterDisaster stops the seat map watchers, whose checks do not allow for a restore.
 var afterDisaster bool
@@ -26,13 +29,13 @@ var afterDisaster bool
 // disks, which are a majority of the old cluster. All nodes are down when it begins.
 func checkDisaster(store *storetest.Memory) {
 	afterDisaster = true
-	first, old := members()[0], members()[1:]
-	note("DISASTER %s: %s gets the restore", script.Disaster, first.Name)
-	first.Disk.Wipe()
-	first.restored = true
-	first.restoreDisk(engine.BackupSource{Store: store}, engine.RestoreOptions{Replace: script.Disaster != plan.Rehearsal})
-	first.keptDown--
-	eventually("replacement", func() error { return probe(first, nights[0]) })
+	restored, old := members()[0], members()[1:]
+	note("DISASTER %s: %s gets the restore", script.Disaster, restored.Name)
+	restored.Disk.Wipe()
+	restored.restored = true
+	restored.restoreDisk(engine.BackupSource{Store: store}, engine.RestoreOptions{Replace: script.Disaster != plan.Rehearsal})
+	restored.keptDown--
+	eventually("replacement", func() error { return probe(restored, nights[0]) })
 
 	switch script.Disaster {
 	case plan.Rehearsal:
@@ -43,19 +46,19 @@ func checkDisaster(store *storetest.Memory) {
 	case plan.MeetAtNodes:
 		boot(old)
 		awaitReplaced(old, probeEach(old))
-		if err := probe(first, nights[0]); errors.Is(err, engine.ErrOtherCluster) {
+		if err := probe(restored, nights[0]); errors.Is(err, engine.ErrOtherCluster) {
 			fail("replacement", "the restored node has yielded: %v", err)
 		}
 
-		// The old nodes must remember that across a restart, without the restored node.
-		first.stayDown()
+		// The old nodes must remember their replacement across a restart, without the restored node.
+		restored.stayDown()
 		for _, n := range old {
 			n.restart(0)
 		}
 		awaitReplaced(old, probeEach(old))
 	case plan.MeetAtGateway:
 		eventually("replacement", probeGateway)
-		first.stayDown()
+		restored.stayDown()
 		boot(old)
 		awaitReplaced(old, func() bool { return probeGateway() == nil })
 	default:

@@ -16,7 +16,8 @@ import (
 // This simulated workload checks tickets in at the door. Each ticket must admit exactly once, whatever happens to the nodes. fail ends
 // the run, and count records that a rare path was reached.
 
-// checkIn presents a ticket at two doors at once. Exactly one door must admit it. A buyer with a pass shows it at the second door.
+// checkIn presents a ticket at two doors at once. Exactly one door must admit it. A buyer with a package or a stay shows the
+// second door a pass instead, the one code for the same seat on every night.
 func (b *buyer) checkIn() {
 	ticket := oneOf(b.tickets())
 	codes := []string{ticket.TicketID, ticket.TicketID}

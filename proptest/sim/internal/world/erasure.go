@@ -76,8 +76,8 @@ func addressesIn(dir string) map[string]string {
 	return found
 }
 
-// decompressSnapshot returns a snapshot's content, followed by that of the compressed blocks in which it has evicted events. It ignores
-// errors, because a snapshot may be unfinished, and other data follows each block.
+// decompressSnapshot returns a snapshot's content, followed by the content of the compressed blocks inside it, which hold evicted
+// events. It ignores errors, because a snapshot may be unfinished, and because other data follows each block.
 func decompressSnapshot(decoder *zstd.Decoder, file []byte) []byte {
 	const magic = "\x28\xb5\x2f\xfd" // RFC 8878, section 3.1.1
 	content, _ := decoder.DecodeAll(file, nil)

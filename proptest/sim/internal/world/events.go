@@ -57,12 +57,14 @@ type event struct {
 	// acknowledged lists the versions that writes have returned, rising in both time and version.
 	acknowledged []versionAt
 	maps         map[uint64]string // the seats of each version that anybody has seen, packed
-	lastRead     time.Duration     // the end of the last read of the map in the seats' histories
-	inPit        int               // places that are certainly taken in the pit, the small standing area
-	earlyBirds   int               // tickets that certainly have that type
-	vouchers     int               // holds and bookings that certainly use the voucher
-	checkedIn    int
-	sellers      [seatCount]*buyer // who has last listed each seat for resale
+	lastRead     time.Duration     // when the last recorded read of the seat map ended
+
+	// These fields say what buyers have been granted.
+	inPit      int               // places that are certainly taken in the pit, the small standing area
+	earlyBirds int               // tickets that certainly have the capped early-bird type
+	vouchers   int               // holds and bookings that certainly use the voucher
+	checkedIn  int               // tickets that were admitted at the door
+	sellers    [seatCount]*buyer // who has last listed each seat for resale
 }
 
 var (
@@ -107,7 +109,7 @@ func createEvents() {
 		Seats: seatCount, PerRow: seatsPerRow,
 		Areas: []chart.Area{
 			{AreaID: "pit", Name: "Pit", Category: "standing", Capacity: pitCapacity},
-			{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: 10_000}, // for probe
+			{AreaID: "lawn", Name: "Lawn", Category: "standing", Capacity: 10_000}, // only for probes and other short holds
 			{AreaID: "terrace", Name: "Terrace", Category: "standing", Capacity: cancelledBuyers},
 		},
 		Seat: func(i int, s *chart.Seat) { s.Category = categoryOf(i) },
@@ -119,6 +121,8 @@ func createEvents() {
 	for range max(2, script.Groups) {
 		nights = append(nights, createEvent(nil))
 	}
+
+	// Add the events of the optional workloads that the plan has.
 	if script.Keys {
 		createOrganizer()
 	}
@@ -186,6 +190,7 @@ func createUnaudited(spec engine.EventSpec) (id string) {
 	return created.EventID
 }
 
+// probes counts the probes, so that each has its own holder and idempotency key.
 var probes int
 
 // probe tries once to sell a place at a node. Nothing else uses its area, and its hold soon expires.
@@ -236,14 +241,14 @@ func checkRecovery() {
 
 // measurePauses measures the longest time for which no node sells one of the events.
 func measurePauses() {
-	sold := slices.Repeat([]time.Duration{kernel.Now()}, len(events))
+	lastSoldAt := slices.Repeat([]time.Duration{kernel.Now()}, len(events))
 	for ; kernel.Now() < saleEnd; time.Sleep(20 * time.Millisecond) {
 		for i, ev := range events {
-			pause := int((kernel.Now() - sold[i]).Milliseconds())
+			pause := int((kernel.Now() - lastSoldAt[i]).Milliseconds())
 			kernel.Counters[plan.LongestPause] = max(kernel.Counters[plan.LongestPause], pause)
 			go func() {
 				if probe(anyNode(), ev) == nil {
-					sold[i] = kernel.Now()
+					lastSoldAt[i] = kernel.Now()
 				}
 			}()
 		}

@@ -16,6 +16,9 @@ import (
 // This workload gives the cluster a past. An event is evicted only when its idempotency keys have expired, a day after its last
 // change. So the cluster first sells three events, and is then shut down while the nodes' clocks advance by some days. During the
 // sale and its faults, each node evicts these events at its own time, and late refunds and erasures load them again.
+//
+// To evict an ended event is to move it from memory to disk. script is the run's plan, and count records that a rare path was
+// reached.
 
 const (
 	day = 24 * time.Hour
@@ -83,7 +86,8 @@ func sellPastEvents() {
 	skipHoliday()
 }
 
-// buyPastEvent makes the purchase of past buyer i: the gala with a future night, the gala alone, or last season's package.
+// buyPastEvent makes the purchase of past buyer i. Buyers 0 and 1 book the gala together with a future event, in either order.
+// Buyers 2 to 4 book a pair of seats at the gala. The others book last season's package, which is one seat on both of its nights.
 func (b *buyer) buyPastEvent(gala *event, i int) {
 	switch {
 	case i < 2:
@@ -93,7 +97,7 @@ func (b *buyer) buyPastEvent(gala *event, i int) {
 	case i < 5:
 		b.claim(engine.HoldRequest{Items: []engine.ItemRequest{{EventID: gala.id, SeatIDs: pair(i * seatsPerRow)}}})
 	default:
-		b.claimPackage(lastSeason, i-2) // the first subscriber has a hot seat
+		b.claimPackage(lastSeason, i-2) // buyer 5 gets seat 3, one of the seats that most buyers want, which endangers its renewal
 	}
 	b.payBeforeHoliday()
 }
@@ -111,7 +115,7 @@ func (b *buyer) payBeforeHoliday() {
 // skipHoliday stops all nodes, moves their clocks past the holiday, and starts them again.
 func skipHoliday() {
 	awaitReady()
-	upsets = append(upsets, kernel.Now())
+	upsets = append(upsets, kernel.Now()) // like a fault, the restart excuses a repeated mail
 	var stopping sync.WaitGroup
 	for _, n := range nodes {
 		n.keptDown++

@@ -16,6 +16,12 @@ import (
 // This simulated workload exchanges tickets between the two nights of a series. A buyer's parts are what it has on each night. Each step
 // records what it was told in the seats' histories, which the audit checks. fail ends the run, and count records that a rare path was
 // reached.
+//
+// If a change is rejected although an earlier attempt may still win, b.unsureMove records when it began, and the audit calls
+// b.tryMove again.
+//
+// Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
+// before a call that may free them, and adds what is left afterwards.
 
 // exchangeTargets is how many seats exchanges compete for. Half of them are premium seats.
 const exchangeTargets = 12
@@ -40,13 +46,15 @@ func (b *buyer) changeNights() {
 func (b *buyer) exchange(key string) {
 	// Choose the tickets and their new seats. Give up if the buyer already has one of those seats.
 	from := b.parts[0]
-	to := series[1-slices.Index(series, eventByID(from.EventID))]
+	to := series[1-slices.Index(series, eventByID(from.EventID))] // the other of the two nights
 	r := engine.MoveRequest{
 		BookingID: b.booking.BookingID, EventIDs: []string{from.EventID}, EventID: to.id, Seats: map[string]string{}, IdempotencyKey: key, PaymentMethod: "bank",
 	}
 	r.PaymentOptions = paymentOptions(oneOf(paymentOutcomes))
 	var wanted []string
-	for i, no := range rand.Perm(exchangeTargets)[:1+rand.N(len(from.SeatIDs))] {
+	shuffled := rand.Perm(exchangeTargets)
+	quantity := 1 + rand.N(len(from.SeatIDs))
+	for i, no := range shuffled[:quantity] {
 		wanted = append(wanted, seatID(firstPremium-exchangeTargets/2+no))
 		r.Seats[from.SeatIDs[i]] = wanted[i]
 		if slices.Contains(seatsIn(to, b.parts), wanted[i]) {
@@ -56,43 +64,44 @@ func (b *buyer) exchange(key string) {
 
 	// The call is kept as a function, because the audit repeats it if its outcome is uncertain.
 	b.tryMove = func() (callTimes, error) {
-		defer b.watchBooking(b.checkHasTwoTickets)()
-		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		stopWatching := b.watchBooking(b.checkHasTwoTickets)
+		defer stopWatching()
+		moved, times, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		if isAny(err, engine.ErrSeatsUnavailable, engine.ErrTicketTypeSoldOut) {
 			count("exchange contested")
-			return s, err
+			return times, err
 		}
 		expect(key, err, engine.ErrPaymentDeclined)
 		if b.unsureMove != 0 {
-			s.start = b.unsureMove
+			times.start = b.unsureMove
 		}
 
 		// The new seats were held, and then booked, or freed if the payment was declined.
 		outcome := book
 		if err == nil {
-			b.exchanged(moved, to, wanted, s)
+			b.exchanged(moved, to, wanted, times)
 		} else {
 			outcome = free
 			count("exchange declined")
 		}
-		to.record(wanted, operation{holder: b.holder, verb: hold, start: s.start, end: s.end})
-		to.record(wanted, operation{holder: b.holder, verb: outcome, start: s.start, end: s.end})
-		return s, nil
+		to.record(wanted, operation{holder: b.holder, verb: hold, start: times.start, end: times.end})
+		to.record(wanted, operation{holder: b.holder, verb: outcome, start: times.start, end: times.end})
+		return times, nil
 	}
 	b.countTaken(mayBeFreed)
-	if s, err := b.tryMove(); err != nil && s.unsure {
-		b.unsureMove = s.start
+	if times, err := b.tryMove(); err != nil && times.unsure {
+		b.unsureMove = times.start
 	} else {
 		b.countTaken(stillTaken)
 	}
 }
 
 // exchanged records that the first seats of the buyer's first part have become these seats of another night.
-func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s callTimes) {
+func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, times callTimes) {
 	from := b.parts[0]
 	there := engine.HoldItem{EventID: to.id, SeatIDs: append(seatsIn(to, b.parts), seats...)}
 	for i, old := range from.SeatIDs[:len(seats)] {
-		b.giveUp(old, s)
+		b.giveUp(old, times)
 		if b.earlyIn == from.EventID && b.earlySeat == old {
 			b.earlyIn = to.id
 			b.earlySeat = seats[i]
@@ -108,7 +117,7 @@ func (b *buyer) exchanged(moved engine.Booking, to *event, seats []string, s cal
 		count("exchange paid")
 	}
 	b.update(moved)
-	if s.unsure {
+	if times.unsure {
 		count("exchange retried")
 	}
 	eventByID(moved.EventID).acknowledge(moved.Version)

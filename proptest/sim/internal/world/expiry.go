@@ -13,7 +13,8 @@ import (
 // This file checks in the simulator that a short hold expires neither too early nor too late. The allowed window depends on the faults in
 // the run's plan (script), since they make clocks drift and entries arrive late.
 
-// timeMayJump reports whether a group's time may jump. A node has only its wall clock to tell how long it was off.
+// timeMayJump reports whether a group's time may jump. That takes a wrong wall clock, and a node that boots: only the wall clock
+// can tell such a node how long it was off.
 func timeMayJump() bool {
 	return hasFault(plan.ClockJump) &&
 		(script.EarlyFaults || hasFault(plan.PowerLoss, plan.PowerInSync, plan.CrashInInstall, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join))
@@ -31,13 +32,17 @@ func expiryWindow() (shortest, longest time.Duration) {
 			delays += f.For
 		}
 	}
+
+	// Two clocks may drift in opposite directions, each by DriftPPM millionths, for the life of the hold, a margin, and the time
+	// cut off.
 	drift := (shortTTL + 3*time.Second + cutOff) * 2 * time.Duration(script.DriftPPM) / 1e6
 	const followerLag = 200 * time.Millisecond // a follower's clock is corrected only beyond 100 ms, and entries take a while
 	// The delays count both ways: a replica whose clock lags by them may stamp the hold while another reads it, or the reverse.
 	return max(0, shortTTL-drift-delays-followerLag), shortTTL + drift + delays + 5*followerLag
 }
 
-// abandon lets a hold of shortTTL expire.
+// abandon leaves a hold of shortTTL to expire. It records in the seats' histories that they become free at some time after the
+// earliest possible expiry.
 func (b *buyer) abandon(claimed time.Duration) {
 	count("hold expired")
 	shortest, _ := expiryWindow()

@@ -4,10 +4,7 @@ package main
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"math/rand/v2"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
-	"github.com/usherhq/usher/raftfsm/disk"
 )
 
 // This file injects the faults of the simulator's plan (script), each at its time and in its own goroutine. Package plan describes the
@@ -154,7 +150,8 @@ func (s *server) harmNetwork(f plan.Fault) {
 
 func (s *server) harmProcess(f plan.Fault) {
 	if f.Kind != plan.Pause {
-		s.crash(f.Kind == plan.PowerLoss, f.For)()
+		awaitRestart := s.crash(f.Kind == plan.PowerLoss, f.For)
+		awaitRestart()
 		return
 	}
 	if s != gateway {
@@ -194,7 +191,14 @@ func (s *server) crash(power bool, d time.Duration) (await func()) {
 	}
 }
 
-// stall records that the node's writes may take longer for d, so that it may stop as for a hung disk.
+// killFor kills the server's process, and returns after d, when the server may start again.
+func (s *server) killFor(d time.Duration) {
+	awaitRestart := s.crash(byKill, d)
+	awaitRestart()
+}
+
+// stall records that the node's writes may hang for the time d. The checks then excuse the node if it stops itself because of a
+// stalled disk.
 func (n *node) stall(d time.Duration) { n.stalledUntil = max(n.stalledUntil, kernel.Now()+d) }
 
 // harm applies a fault that only a node can have, and returns when it has ended.
@@ -204,15 +208,20 @@ func (n *node) harm(f plan.Fault) {
 	case plan.Restart:
 		n.restart(f.For)
 	case plan.KillInSync, plan.PowerInSync:
-		n.crashInSync(f.Kind == plan.PowerInSync, 8, min(f.For/2, time.Second), f.For/2)
+		const oneFsyncIn = 8
+		within := min(f.For/2, time.Second)
+		n.crashInSync(f.Kind == plan.PowerInSync, oneFsyncIn, within, f.For/2)
 	case plan.CrashInInstall:
-		n.crash(byKill, f.For)()
+		// Keep the node down until it needs a snapshot, and crash it again while it installs that snapshot.
+		n.killFor(f.For)
 		received := make(chan struct{})
 		n.onInstall = sync.OnceFunc(func() { close(received) })
 		select {
 		case <-received:
 			count("crash in an install")
-			n.crashInSync(kernel.OneIn(2), 5, time.Second, 0)
+			const oneFsyncIn, downtime = 5, 0
+			losesPower := kernel.OneIn(2)
+			n.crashInSync(losesPower, oneFsyncIn, time.Second, downtime)
 		case <-time.After(recoveryLimit): // it has caught up from the log
 		}
 	case plan.SlowDisk:
@@ -242,7 +251,7 @@ func (n *node) harm(f plan.Fault) {
 	case plan.FlipBit:
 		n.flipAnyBit()
 		time.Sleep(f.For)
-		n.crash(byKill, 0)()
+		n.killFor(0)
 	case plan.FlipInSnapshot:
 		await := n.crash(byKill, f.For)
 		n.flipSnapshotNumber()
@@ -300,18 +309,4 @@ func (n *node) restart(d time.Duration) {
 	}
 	time.Sleep(d)
 	n.keptDown--
-}
-
-// filesBelow returns the paths of a node's files, except the lock file, which has the real process's id.
-func filesBelow(dir string) (files []string) {
-	must(filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
-		if err == nil && !e.IsDir() && e.Name() != disk.LockFile {
-			files = append(files, path)
-		}
-		if errors.Is(err, fs.ErrNotExist) { // in a process, other goroutines run meanwhile
-			return nil
-		}
-		return err
-	}))
-	return files
 }

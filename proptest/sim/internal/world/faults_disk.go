@@ -3,6 +3,8 @@
 package main
 
 import (
+	"errors"
+	"io/fs"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -12,10 +14,14 @@ import (
 
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
+	"github.com/usherhq/usher/raftfsm/disk"
 	"github.com/usherhq/usher/raftfsm/store"
 )
 
 // This file aims full disks and flipped bits at the moments and the bytes that chance would rarely hit.
+//
+// The simulated disk asks its hook FillsAt before each call that needs space, and fails the call if the hook returns true. An
+// archive is a file without a name, in which a node keeps evicted events. count records that a rare path was reached.
 
 // writeKinds are patterns for a system call and its file, such as "write n1/data/LOCK".
 var writeKinds = []string{
@@ -65,7 +71,7 @@ func (n *node) fillInTruncation(d time.Duration) {
 	case <-truncates:
 		time.Sleep(500 * time.Millisecond)
 		n.Disk.FillsAt = nil
-		n.crash(byKill, 0)()
+		n.killFor(0)
 	case <-time.After(6 * time.Second): // it had no such entries
 		n.onTruncate = nil
 	}
@@ -120,7 +126,9 @@ func (n *node) flipSnapshotNumber() {
 		must(err)
 		if numbers := snapshotNumbers[rand.N(len(snapshotNumbers))].FindAllIndex(data, -1); len(numbers) > 0 {
 			count("snapshot's number flipped")
-			n.flip(path, path, numbers[rand.N(len(numbers))][1]-1, rand.N(3))
+			lastDigit := numbers[rand.N(len(numbers))][1] - 1
+			lowBit := rand.N(3)
+			n.flip(path, path, lastDigit, lowBit)
 			return
 		}
 	}
@@ -139,4 +147,18 @@ func (n *node) flip(path, name string, at, bit int) {
 	_, err = f.WriteAt(b, int64(at))
 	must(err)
 	must(f.Close())
+}
+
+// filesBelow returns the paths of a node's files, except the lock file, which has the real process's id.
+func filesBelow(dir string) (files []string) {
+	must(filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() && e.Name() != disk.LockFile {
+			files = append(files, path)
+		}
+		if errors.Is(err, fs.ErrNotExist) { // in a process, other goroutines run meanwhile
+			return nil
+		}
+		return err
+	}))
+	return files
 }

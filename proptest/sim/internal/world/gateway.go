@@ -153,7 +153,7 @@ func startWatchers() {
 		w := &watcher{event: ev}
 		watchers = append(watchers, w)
 		go func() {
-			for !afterDisaster {
+			for !afterDisaster { // the checks do not allow for a restore from the backup
 				kernel.Trace("the watcher of %s: %v", ev.id, w.follow())
 				time.Sleep(kernel.Between(100*time.Millisecond, time.Second))
 			}
@@ -161,7 +161,8 @@ func startWatchers() {
 	}
 }
 
-// follow returns when the connection or the subscription has ended.
+// follow subscribes to the seat map, from the last version seen if there is one, and checks each frame. It returns when the
+// connection or the subscription has ended.
 func (w *watcher) follow() error {
 	ws, _, err := (&websocket.Dialer{HandshakeTimeout: 10 * time.Second}).Dial("ws://"+apiAddr(gatewayIP)+"/v1/live", nil)
 	if err != nil {

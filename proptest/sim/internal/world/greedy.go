@@ -29,6 +29,7 @@ const (
 var greedyAddress = netip.MustParseAddr("203.0.113.7")
 
 func runGreedyNetwork() {
+	// Create one event that is on sale, and one whose waiting room stays a lobby, because its sale opens long after the run.
 	spec := engine.EventSpec{
 		VenueID: "greedy", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "greedy-hall",
 		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
@@ -40,6 +41,7 @@ func runGreedyNetwork() {
 	spec.WaitingRoom = &engine.WaitingRoom{MaxActive: 1, NewPerMinute: 1}
 	lobby := createUnaudited(spec)
 
+	// Let each guest claim and join at a random time, and add up what the network was granted.
 	var held, inLobby int
 	var guests sync.WaitGroup
 	for i := range greedyGuests {

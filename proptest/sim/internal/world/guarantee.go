@@ -82,7 +82,8 @@ func (c *cellar) sellAtCounter() {
 	}
 }
 
-// visit waits until the end of the sale at most, since the cellar may sell out.
+// visit is a buyer's whole life: it joins the queue, uses its promise if it is admitted, and leaves. It waits until the end of the
+// sale at most, since the cellar may sell out.
 func (c *cellar) visit(holder string) {
 	time.Sleep(rand.N(script.Length / 2))
 	position := awaitTurn(holder, c.id, saleEnd)
@@ -108,16 +109,17 @@ func (c *cellar) usePromise(holder string, position engine.Place) {
 	var holds []string
 	for i := range promise {
 		time.Sleep(rand.N(time.Second))
-		h, s, err := c.claimSeat(engine.HoldRequest{HolderID: holder, IdempotencyKey: fmt.Sprint(holder, "-", i), AdmissionToken: position.AdmissionToken})
+		h, times, err := c.claimSeat(engine.HoldRequest{HolderID: holder, IdempotencyKey: fmt.Sprint(holder, "-", i), AdmissionToken: position.AdmissionToken})
 		if err != nil {
 			fail("guarantee", "%s was promised %d seats, and is refused after %d: %v", holder, promise, i, err)
 		}
-		if s.lastAttempt > s.start {
+		if times.lastAttempt > times.start {
 			count("promise kept after a retry")
 		}
 		holds = append(holds, h.HoldID)
 	}
 
+	// Half of the buyers keep their first seat. All other seats are released.
 	c.promised -= promise
 	if kernel.OneIn(2) {
 		holds = holds[1:]

@@ -38,7 +38,7 @@ const (
 type operation struct {
 	holder     string
 	verb       verb
-	token      uint64            // of a hold; 0 if it is unknown
+	token      uint64            // the fencing token of a hold, which must rise; 0 if it is unknown
 	status     engine.SeatStatus // for see: the status seen. If the seat is taken, it must be by another holder
 	start, end time.Duration
 }
@@ -116,7 +116,8 @@ func (h seatHistory) contradiction() seatHistory {
 	for _, last := range h {
 		upTo := slices.DeleteFunc(slices.Clone(h), func(o operation) bool { return o.start > last.end })
 		// Drop the reads that end later, since they may have seen operations that were cut off.
-		if !slices.DeleteFunc(slices.Clone(upTo), func(o operation) bool { return o.verb == see && o.end > last.end }).isLinearizable() {
+		settled := slices.DeleteFunc(slices.Clone(upTo), func(o operation) bool { return o.verb == see && o.end > last.end })
+		if !settled.isLinearizable() {
 			return upTo
 		}
 	}
@@ -141,10 +142,12 @@ func (ev *event) record(seatIDs []string, o operation) {
 	}
 }
 
-// saw records a seat's status in a response. A multi-event claim that loses holds some of its seats for a while, and does not
-// say which, so seeing one of those held proves nothing. Likewise, an offer may expire before its buyer has seen it.
+// saw records that a response has shown a seat with a status. It ignores the status held where no history may list the hold. That
+// is so in the shared row, where a multi-event claim that loses holds some seats for a while without saying which, and in
+// requestEvent, where seats that are held for a waiting buyer may expire before that buyer learns of them.
 func (ev *event) saw(holder string, no int, status engine.SeatStatus, start, end time.Duration) {
-	if status != engine.SeatHeld || categoryOf(no) != "shared" && ev != requestEvent {
+	mayHaveUnknownHolds := categoryOf(no) == "shared" || ev == requestEvent
+	if status != engine.SeatHeld || !mayHaveUnknownHolds {
 		ev.seats[no] = append(ev.seats[no], operation{holder: holder, verb: see, status: status, start: start, end: end})
 	}
 }
@@ -154,8 +157,8 @@ type versionAt struct {
 	at      time.Duration
 }
 
-// acknowledge records the version in a write's response. While a server is under a fault, that is the moment to catch a stale
-// read at it.
+// acknowledge records the version in a write's response. It then reads the seat map at every node that is under a fault, and at a
+// few others, because this is the best moment to catch a stale read.
 func (ev *event) acknowledge(version uint64) {
 	if n := len(ev.acknowledged); n == 0 || ev.acknowledged[n-1].version < version {
 		ev.acknowledged = append(ev.acknowledged, versionAt{version, kernel.Now()})
@@ -169,7 +172,8 @@ func (ev *event) acknowledge(version uint64) {
 
 // checkFresh checks that a response reflects all writes that were acknowledged before its request.
 func (ev *event) checkFresh(what string, version uint64, requested time.Duration) {
-	before := ev.acknowledged[:sort.Search(len(ev.acknowledged), func(i int) bool { return ev.acknowledged[i].at >= requested })]
+	firstLater := sort.Search(len(ev.acknowledged), func(i int) bool { return ev.acknowledged[i].at >= requested })
+	before := ev.acknowledged[:firstLater]
 	if n := len(before); n > 0 && before[n-1].version > version {
 		fail("stale response", "%s began at %v, and has version %d of %s, but version %d was acknowledged at %v",
 			what, requested, version, ev.id, before[n-1].version, before[n-1].at)

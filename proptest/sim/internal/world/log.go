@@ -20,7 +20,7 @@ import (
 var leaders = map[string]string{}
 
 // rareMessages pairs a phrase of a log message with the counter of its rare path.
-var rareMessages = [][2]string{
+var rareMessages = []struct{ phrase, counter string }{
 	{"Installed remote snapshot", "snapshot installed"},
 	{"restored from snapshot", "snapshot restored"},
 	{"clearing log suffix", "log suffix replaced"},
@@ -40,11 +40,13 @@ var (
 // checkReplicaChange checks that no leader undoes the removal of a replica. Ids are never used again.
 func checkReplicaChange(leader, group, line string) {
 	m := replicaChange.FindStringSubmatch(line)
-	replica := [2]string{group, m[2]}
-	if removed[replica] && strings.HasPrefix(m[1], "Add") {
-		fail("membership", "%s adds %s to group %s, from which it was removed", leader, m[2], group)
+	command := m[1]
+	nodeID := m[2]
+	replica := [2]string{group, nodeID}
+	if removed[replica] && strings.HasPrefix(command, "Add") {
+		fail("membership", "%s adds %s to group %s, from which it was removed", leader, nodeID, group)
 	}
-	removed[replica] = removed[replica] || m[1] == "RemoveServer"
+	removed[replica] = removed[replica] || command == "RemoveServer"
 }
 
 // logHandler writes a server's log to the trace, and its warnings to the history.
@@ -77,8 +79,8 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 
 	// Count rare paths, and check for false alarms.
 	for _, m := range rareMessages {
-		if strings.Contains(r.Message, m[0]) {
-			count(m[1])
+		if strings.Contains(r.Message, m.phrase) {
+			count(m.counter)
 		}
 	}
 	checkBackupAlarm(line)
@@ -87,18 +89,18 @@ func (h *logHandler) Handle(_ context.Context, r slog.Record) error {
 	if r.Message == "snapshot network transfer progress" && h.node.onInstall != nil {
 		h.node.onInstall()
 	}
-	switch group, ok := strings.CutPrefix(h.attrs, " component=group."); {
-	case ok && r.Message == "election won" && h.node != nil:
+	switch group, isFromRaft := strings.CutPrefix(h.attrs, " component=group."); {
+	case isFromRaft && r.Message == "election won" && h.node != nil:
 		leaders[group] = h.source
 		count(plan.Elections)
 		upsets = append(upsets, kernel.Now())
 		note("%s leads group %s", h.source, group)
-	case ok && r.Message == "clearing log suffix" && h.node != nil && h.node.onTruncate != nil:
+	case isFromRaft && r.Message == "clearing log suffix" && h.node != nil && h.node.onTruncate != nil:
 		note("%s", line)
 		no, err := strconv.Atoi(group)
 		must(err)
 		h.node.onTruncate(no)
-	case ok && r.Message == "updating configuration":
+	case isFromRaft && r.Message == "updating configuration":
 		kernel.Trace("%s", line)
 		checkReplicaChange(h.source, group, line)
 	case r.Level >= slog.LevelWarn:

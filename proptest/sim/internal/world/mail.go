@@ -29,15 +29,15 @@ const postponedTo = 21
 type letter struct {
 	id        string
 	tickets   []string // their ids and prices, sorted
-	forResale int
-	cancelled bool // it says that an event is cancelled
-	postponed bool // it has the new time of the last night
+	forResale int      // how many tickets it lists as offered for resale
+	cancelled bool     // it says that an event is cancelled
+	postponed bool     // it has the new time of the last night
 
 	at         time.Duration
 	from       *kernel.Process
 	elections  int  // the number of elections before it was sent
 	underFault bool // some server was under a fault when it was sent
-	replyLost  bool
+	replyLost  bool // the sender was not told that the message was accepted
 }
 
 var (
@@ -59,23 +59,25 @@ func (s mailServer) Send(ctx context.Context, m *mail.Message) error {
 		count("mail deferred")
 		return &mail.RejectedError{Code: 451}
 	}
+
+	// A message without an order announces an offer of seats. Any other message is about a booking, and is kept as a letter.
 	if len(m.Orders) == 0 {
 		kernel.Trace("mail %s to %s: %s", m.ID, m.To, m.Kind)
 		offersMailed[m.To] = m
 		return nil
 	}
-	l := &letter{
+	accepted := &letter{
 		id: m.ID, at: kernel.Now(), from: s.client, elections: kernel.Counters[plan.Elections], underFault: len(faulted) > 0, replyLost: kernel.OneIn(100),
 	}
-	l.read(m)
-	kernel.Trace("mail %s to %s: %s with %d tickets", m.ID, m.To, m.Kind, len(l.tickets))
+	accepted.read(m)
+	kernel.Trace("mail %s to %s: %s with %d tickets", m.ID, m.To, m.Kind, len(accepted.tickets))
 	if m.Kind == mail.EventPostponed {
 		count("postponement mailed")
 	}
-	checkRepeat(m.To, l)
-	mailboxes[m.To] = append(mailboxes[m.To], l)
+	checkRepeat(m.To, accepted)
+	mailboxes[m.To] = append(mailboxes[m.To], accepted)
 	time.Sleep(rand.N(200 * time.Millisecond))
-	if l.replyLost {
+	if accepted.replyLost {
 		return errors.New("the connection was reset")
 	}
 	return nil
@@ -108,14 +110,16 @@ func addressee(to string) *buyer {
 func checkRepeat(to string, l *letter) {
 	// Find the latest earlier message with the same content, and look for an excuse.
 	for _, first := range slices.Backward(mailboxes[to]) {
+		differs := first.postponed != l.postponed || first.cancelled != l.cancelled || first.forResale != l.forResale || !slices.Equal(first.tickets, l.tickets)
+		senderChanged := first.from != l.from || first.elections != l.elections
 		switch {
 		case first.forResale > l.forResale && addressee(to).takesBack: // the order may be as it was before the resale
-		case first.postponed != l.postponed || first.cancelled != l.cancelled || first.forResale != l.forResale || !slices.Equal(first.tickets, l.tickets):
+		case differs:
 			continue
-		case len(addressee(to).stays) > 2: // the second change of a stay may have undone the first
+		case len(addressee(to).stays) > 2: // each change of a stay adds two entries; a second change may have undone the first
 		case first.replyLost:
 			count("mail repeated after a lost reply")
-		case (first.from != l.from || first.elections != l.elections) && first.atWrongMoment():
+		case senderChanged && first.atWrongMoment():
 			count("mail repeated after a failover")
 		case first.mayBeOverwritten(mailboxes[to]):
 			count("mail repeated after a late record")
@@ -126,8 +130,8 @@ func checkRepeat(to string, l *letter) {
 	}
 }
 
-// mayBeOverwritten reports whether a deposed leader, which was paused or cut off while l was sent, can have recorded an older message
-// afterwards. The mail log then ends with that one.
+// mayBeOverwritten reports whether the cluster may have forgotten that it sent l. A deposed leader, which was paused or cut off
+// while l was sent, may record an older message afterwards, and the cluster then takes that older message for the latest.
 func (l *letter) mayBeOverwritten(mailbox []*letter) bool {
 	return l.underFault && slices.ContainsFunc(mailbox, func(older *letter) bool {
 		return older.at < l.at && older.from != l.from && older.atWrongMoment()

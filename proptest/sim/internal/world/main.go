@@ -42,8 +42,8 @@ const (
 var (
 	trace = flag.Bool("trace", false, "write the trace to standard error, and after a failure the stacks of all goroutines")
 
-	script  plan.Plan
-	history []string
+	script  plan.Plan     // the run's settings, workloads and faults
+	history []string      // the notable lines of the trace, which a failure shows
 	saleEnd time.Duration // when the last buyer arrives; 0 until the sale has begun
 )
 
@@ -71,7 +71,7 @@ func run() {
 	stuck := time.AfterFunc(script.Length+settleLimit, failStuck)
 
 	// Start the cluster, and create the events.
-	beforeHoliday = script.Eviction
+	beforeHoliday = script.Eviction // that workload first sells events with the nodes' clocks set some days back
 	startServices()
 	startCluster()
 	if script.EarlyFaults {
@@ -102,6 +102,17 @@ func run() {
 		}
 	}
 	finish(nil)
+}
+
+// startServices starts what the plan has besides the cluster.
+func startServices() {
+	startBucket()
+	if script.Webhooks {
+		startReceiver()
+	}
+	if script.Gateway {
+		startGateway()
+	}
 }
 
 // startClients starts the workloads of the plan.

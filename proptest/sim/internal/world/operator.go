@@ -14,11 +14,16 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/plan"
 )
 
+// This file is the simulated operator, who adds and removes nodes and replaces disks when a fault calls for it. attempt tries a
+// call once at one node. wait registers a description that is shown if the run gets stuck. A node starts whenever its keptDown
+// count is 0.
+
 // operatorBusy is set while the simulated operator adds, removes or replaces a node: one at a time, as in docs/operations/cluster.md.
 // Raft promises nothing if a majority loses its data, so a fault that destroys data is skipped while another node's is in doubt.
 var operatorBusy bool
 
-// mayChange reports whether every node but except has all its data and its votes.
+// mayChange reports whether the cluster can afford to lose or change a node: the sale has begun, the operator is idle, and no node
+// other than except may have corrupt files. except may be nil.
 func mayChange(except *node) bool {
 	return saleEnd > 0 && !operatorBusy && !slices.ContainsFunc(nodes, func(n *node) bool { return n.corrupt && n != except })
 }
@@ -29,8 +34,9 @@ func beginRisk(n *node, kind plan.Kind) bool {
 	if !mayChange(n) || kind == plan.Leave && (len(members()) <= script.Voters || n.corrupt) {
 		return false
 	}
-	operatorBusy = kind == plan.Leave || kind == plan.LoseDisk
-	n.corrupt = !operatorBusy
+	needsOperatorNow := kind == plan.Leave || kind == plan.LoseDisk
+	operatorBusy = needsOperatorNow
+	n.corrupt = !needsOperatorNow
 	return true
 }
 
@@ -98,16 +104,16 @@ func remove(n *node) {
 // finishChange waits until the node, if any, votes, and all groups have their planned voters.
 func finishChange(n *node, counter string) {
 	if n != nil {
-		w := wait("")
+		waitingFor := wait("")
 		for {
 			_, err := attempt(n, func(_ context.Context, e *engine.Engine) (any, error) { return nil, e.Voting() })
-			*w = fmt.Sprintf("%s votes: %v", n.Name, err)
+			*waitingFor = fmt.Sprintf("%s votes: %v", n.Name, err)
 			if err == nil {
 				break
 			}
 			time.Sleep(500 * time.Millisecond)
 		}
-		*w = ""
+		*waitingFor = ""
 		n.joining = false
 	}
 	operate("all groups have their voters", func(ctx context.Context, e *engine.Engine) error {
@@ -129,15 +135,15 @@ func finishChange(n *node, counter string) {
 
 // operate repeats an operator's command until it succeeds, whatever its error.
 func operate(what string, f func(context.Context, *engine.Engine) error) {
-	w := wait(what)
+	waitingFor := wait(what)
 	for {
 		n := anyNode()
 		_, err := attempt(n, func(ctx context.Context, e *engine.Engine) (any, error) { return nil, f(ctx, e) })
-		*w = kernel.Trace("operator: %s at %s: %v", what, n.Name, err)
+		*waitingFor = kernel.Trace("operator: %s at %s: %v", what, n.Name, err)
 		if err == nil {
 			break
 		}
 		time.Sleep(500 * time.Millisecond)
 	}
-	*w = ""
+	*waitingFor = ""
 }

@@ -14,6 +14,8 @@ import (
 
 // This file is the simulator's own price list, with taxes, a capped "early-bird" ticket type and a voucher. It computes what each buyer
 // must have paid, independently of the engine, and checks the engine's counts against what buyers have.
+//
+// A buyer's parts list the places that the buyer has in each event. script is the run's plan, which turns taxes and vouchers on.
 
 const (
 	earlyBird    = "early"
@@ -61,6 +63,7 @@ func listPrice(t engine.Ticket) int64 {
 // includedTax returns the 7 % that a price includes, rounded to cents.
 func includedTax(price int64) int64 { return (price*7 + 107/2) / 107 }
 
+// withPricing adds the early-bird ticket type and the taxes to an event: 7 % included in each price, and 19 % on top of the fee.
 func withPricing(spec *engine.EventSpec) {
 	spec.TicketTypes[earlyBird] = spec.TicketTypes["child"]
 	spec.TicketTypeInfo = map[string]eventspec.TicketTypeInfo{earlyBird: {Tickets: earlyBirdCap}}

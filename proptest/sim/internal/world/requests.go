@@ -20,6 +20,9 @@ import (
 // This simulated workload sells an event by requests: a buyer says what they want while they wait, and on admission gets an "offer", a
 // hold of matching seats. The sale begins with a presale for a club, which has the last row and a line of its own, and then opens to
 // everybody. If the plan makes it a ballot, offers last long, and are announced by mail.
+//
+// A line is one queue of the waiting room. A call is unsure if one of its attempts got no clear response, and so may still take
+// effect after a retry was rejected. script is the run's plan, fail ends the run, and count records that a rare path was reached.
 
 const (
 	askerCount    = 28
@@ -113,7 +116,7 @@ func (a *asker) visit() {
 	a.leave()
 }
 
-func (a *asker) join() (s callTimes) {
+func (a *asker) join() (times callTimes) {
 	r := engine.JoinRequest{EventID: requestEvent.id, HolderID: a.holder, Request: randomRequest()}
 	if a.member {
 		r.ChannelKey = clubKey
@@ -121,11 +124,11 @@ func (a *asker) join() (s callTimes) {
 	if script.Ballot {
 		r.Email = a.email()
 	}
-	a.position, s = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) })
-	if !s.unsure {
+	a.position, times = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) })
+	if !times.unsure {
 		a.wanted = r.Request
 	}
-	return s
+	return times
 }
 
 func (a *asker) poll() {
@@ -137,9 +140,9 @@ func (a *asker) poll() {
 
 func (a *asker) changeRequest() {
 	c := engine.RequestChange{Ticket: a.position.Ticket, Request: randomRequest()}
-	p, s, err := call(a.holder+" changes the request", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.SetRequest(ctx, c) })
+	p, times, err := call(a.holder+" changes the request", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.SetRequest(ctx, c) })
 	expect(a.holder+"'s new request", err, engine.ErrNotWaiting)
-	if s.unsure {
+	if times.unsure {
 		a.wanted = nil
 	} else if err == nil && a.wanted != nil {
 		count("request changed")
@@ -193,7 +196,7 @@ func (a *asker) awaitMail() {
 	count("ballot result mailed")
 }
 
-// accepts reports whether a category fits the request.
+// accepts reports whether a category fits the request. A request's maximum price is always just too low for premium seats.
 func (a *asker) accepts(category string) bool {
 	return slices.Contains(a.position.Request.Categories, category) && (category == "seated" || a.position.Request.MaxPrice == nil)
 }
@@ -213,18 +216,19 @@ func (a *asker) checkMiss() {
 // checkOffer checks the hold against the request, the presale, and the order of the line.
 func (a *asker) checkOffer() {
 	admitted := a.position.ExpiresAt.Add(-offerTime) // by the log's clock
-	early := admitted.Before(onsaleAt)
-	if early {
+	inPresale := admitted.Before(onsaleAt)
+	if inPresale {
 		count("offer in a presale")
 	}
 
 	// The seats must be neighbours that fit the request, and must have been on sale to this buyer at the time.
 	fits := len(a.hold.SeatIDs) == a.position.Request.Quantity
-	allowed := !admitted.Before(presaleAt) && (a.member || !early)
+	allowed := !admitted.Before(presaleAt) && (a.member || !inPresale)
 	for i, id := range a.hold.SeatIDs {
 		no := seatNumber(id)
 		fits = fits && a.accepts(categoryOf(no)) && no == seatNumber(a.hold.SeatIDs[0])+i
-		allowed = allowed && (a.inClubLine() == (no >= firstClubSeat) || early && presaleOfAllSeats)
+		belongsToLine := a.inClubLine() == (no >= firstClubSeat)
+		allowed = allowed && (belongsToLine || inPresale && presaleOfAllSeats)
 	}
 	if !fits || !allowed {
 		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.position.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
@@ -232,7 +236,10 @@ func (a *asker) checkOffer() {
 
 	// Within one line, offers must have been made in the order of the draw.
 	for _, b := range askers {
-		if b.inClubLine() == a.inClubLine() && b.hold.HoldID != "" && (b.position.Drawn < a.position.Drawn) != (b.hold.FencingToken < a.hold.FencingToken) {
+		servedInSameLine := b.inClubLine() == a.inClubLine() && b.hold.HoldID != ""
+		drawnEarlier := b.position.Drawn < a.position.Drawn
+		servedEarlier := b.hold.FencingToken < a.hold.FencingToken
+		if servedInSameLine && drawnEarlier != servedEarlier {
 			fail("requests", "%s at place %d and %s at place %d were served out of order", a.holder, a.position.Drawn, b.holder, b.position.Drawn)
 		}
 	}
@@ -250,7 +257,7 @@ func (a *asker) useOffer(joined callTimes) {
 	switch {
 	case kernel.OneIn(5):
 		a.leave()
-	case !script.Ballot && kernel.OneIn(5) || !a.accept():
+	case !script.Ballot && kernel.OneIn(5) || !a.accept(): // the asker ignores the offer, or accepts it too late
 		for a.position.State == engine.QueueAdmitted {
 			a.poll()
 		}

@@ -16,6 +16,9 @@ import (
 
 // This simulated workload lists tickets for resale. The seat goes on sale again, and its seller is refunded once another buyer has paid
 // for it. Each step records what it was told in the seat's history, which the audit checks.
+//
+// b.parts is what a buyer has in each event. If a change is rejected although an earlier attempt may still win, b.unsureMove
+// records when it began, and the audit calls b.tryMove again.
 
 // resell lists the ticket of the buyer's first seat for resale, and may try to take it back. Other buyers find the seat by chance.
 func (b *buyer) resell() {
@@ -44,21 +47,21 @@ func (b *buyer) takeBack(ticket engine.Ticket) {
 	r := engine.ResaleRequest{BookingID: b.booking.BookingID, TicketIDs: []string{ticket.TicketID}, IdempotencyKey: b.holder + "-take-back"}
 	b.takesBack = true
 	b.tryMove = func() (callTimes, error) {
-		_, s, err := call(r.IdempotencyKey, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.TakeBack(ctx, r) }))
+		_, times, err := call(r.IdempotencyKey, asBuyer(b, func(ctx context.Context, e *engine.Engine) (engine.Resale, error) { return e.TakeBack(ctx, r) }))
 		expect(r.IdempotencyKey, err, engine.ErrSeatsUnavailable, engine.ErrNotForResale)
 		if err != nil {
-			return s, err
+			return times, err
 		}
 		if b.forSale == nil {
 			fail("resale", "%s has taken back %s, which was resold", b.holder, placeOf(ticket))
 		}
-		s.start = cmp.Or(b.unsureMove, s.start)
-		b.take(ticket.SeatID, s)
+		times.start = cmp.Or(b.unsureMove, times.start)
+		b.take(ticket.SeatID, times)
 		count("resale withdrawn")
-		return s, nil
+		return times, nil
 	}
-	if s, err := b.tryMove(); err != nil && s.unsure {
-		b.unsureMove = s.start
+	if times, err := b.tryMove(); err != nil && times.unsure {
+		b.unsureMove = times.start
 	}
 }
 
@@ -77,7 +80,8 @@ func (ev *event) sold(to *buyer, seatIDs ...string) {
 	}
 }
 
-// awaitResale waits until the seller's listing has ended. If the next buyer cancelled before the capture, it would be on sale again.
+// awaitResale waits until the seller's listing has ended. The next buyer must not go on before that: if it cancelled before its
+// payment was captured, the listing would be on sale again.
 func (b *buyer) awaitResale() {
 	eventually("resale", func() error {
 		resale := mustRead(b.holder+"'s resale", func(ctx context.Context, e *engine.Engine) (engine.Resale, error) {

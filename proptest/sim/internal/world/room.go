@@ -79,13 +79,16 @@ func (f *fan) visit() {
 			f.poll()
 		}
 	}
+
+	// The fan is admitted. Check the room's size, unless a jump of the clock may have ended other admissions early, and then shop.
 	count("admission")
 	lastAdmitted = max(lastAdmitted, f.position.Drawn)
 	inside++
 	if inside > maxActive && !timeMayJump() {
 		fail("waiting room", "%s is admitted while %d others are inside", f.holder, maxActive)
 	}
-	r := randomClaim(roomEvent, false)
+	const manyNights = false
+	r := randomClaim(roomEvent, manyNights)
 	r.AdmissionToken = f.position.AdmissionToken
 	held := f.claim(r)
 	inside--
@@ -97,7 +100,7 @@ func (f *fan) visit() {
 	})
 }
 
-// usesBatches is true for every other fan, who calls the engine as a gateway's link does.
+// usesBatches is true for the fans whose holder id ends in an odd digit. They use the engine's batch methods, as a gateway does.
 func (f *fan) usesBatches() bool { return f.holder[len(f.holder)-1]%2 == 1 }
 
 func (f *fan) join() {
@@ -135,17 +138,20 @@ func (f *fan) poll() {
 
 // update stores the fan's position. It checks that the ticket and the drawn position have not changed, and that no other fan has that
 // position.
-func (f *fan) update(p engine.Place) {
-	if old := f.position; old.Ticket != "" && old.Ticket != p.Ticket || old.Drawn != 0 && p.Drawn != old.Drawn {
-		fail("waiting room", "%s had ticket %s at place %d, and now has %s at %d", f.holder, old.Ticket, old.Drawn, p.Ticket, p.Drawn)
+func (f *fan) update(position engine.Place) {
+	old := f.position
+	ticketChanged := old.Ticket != "" && old.Ticket != position.Ticket
+	drawnChanged := old.Drawn != 0 && position.Drawn != old.Drawn // Drawn is 0 until the position is known
+	if ticketChanged || drawnChanged {
+		fail("waiting room", "%s had ticket %s at place %d, and now has %s at %d", f.holder, old.Ticket, old.Drawn, position.Ticket, position.Drawn)
 	}
 	for _, other := range fans {
-		if other != f && p.Drawn != 0 && other.position.Drawn == p.Drawn {
-			fail("waiting room", "%s and %s both have place %d", f.holder, other.holder, p.Drawn)
+		if other != f && position.Drawn != 0 && other.position.Drawn == position.Drawn {
+			fail("waiting room", "%s and %s both have place %d", f.holder, other.holder, position.Drawn)
 		}
 	}
-	f.position = p
-	lobbyUsed = lobbyUsed || p.State == engine.QueueLobby
+	f.position = position
+	lobbyUsed = lobbyUsed || position.State == engine.QueueLobby
 }
 
 // checkDraw repeats the draw from its public data, and compares it with the positions that the fans were told.
@@ -179,7 +185,10 @@ func checkDraw() {
 		drawn[row[0]] = int(entrants[i].Ordinal)
 	}
 	for _, f := range fans {
-		if want, ok := drawn[f.position.Entrant]; ok && want != f.position.Drawn || !ok && f.position.Drawn <= len(list) {
+		want, isEntrant := drawn[f.position.Entrant]
+		misplacedEntrant := isEntrant && want != f.position.Drawn
+		latecomerAhead := !isEntrant && f.position.Drawn <= len(list)
+		if misplacedEntrant || latecomerAhead {
 			fail("waiting room", "%s has place %d, but the draw of %d entrants gives %d", f.holder, f.position.Drawn, len(list), want)
 		}
 	}

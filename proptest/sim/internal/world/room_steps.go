@@ -19,7 +19,8 @@ import (
 // firstOwnSeat begins the seats that a workload divides among its buyers.
 const firstOwnSeat = 20
 
-// nearFault returns a time from the start of the sale, at which a write is interrupted by a fault or runs during one.
+// nearFault returns a time, counted from the start of the sale, that is just before a random fault or in its first half. A write
+// that begins then is interrupted by the fault, or runs during it.
 func nearFault() time.Duration {
 	if len(script.Faults) == 0 {
 		return script.Length / 2
@@ -100,10 +101,10 @@ func (b *buyer) claimOwnSeats(r engine.HoldRequest) (callTimes, error) {
 	r.IdempotencyKey = b.holder
 	r.TTL = time.Hour
 	b.request = r
-	h, s, err := b.send(r)
+	h, times, err := b.send(r)
 	if err == nil {
 		b.hold = h
-		b.recordHold(h, s.start, s.end)
+		b.recordHold(h, times.start, times.end)
 	}
-	return s, err
+	return times, err
 }

@@ -37,6 +37,7 @@ func createSeries(name string, dates ...string) (created []*event) {
 	return created
 }
 
+// putPackage puts a package of these nights on sale.
 func putPackage(of []*event) {
 	r := engine.PackageChange{EventID: of[0].id, Name: packageName}
 	r.Prices = seatPrices(packageShare * int64(len(of)))
@@ -46,6 +47,7 @@ func putPackage(of []*event) {
 	mustCall("put the package", func(ctx context.Context, e *engine.Engine) (engine.Package, error) { return e.PutPackage(ctx, r) })
 }
 
+// claimPackage claims one seat on all nights of the package, and reports whether the buyer holds it.
 func (b *buyer) claimPackage(of []*event, seat int) bool {
 	if !b.claim(engine.HoldRequest{EventID: of[0].id, Package: packageName, SeatIDs: []string{seatID(seat)}, TTL: time.Hour}) {
 		return false
@@ -98,6 +100,8 @@ func renew() {
 	wg.Wait()
 }
 
+// useRenewal takes over a renewal's hold, which was granted at some time since the renewals were started, checks it, and goes on
+// as an ordinary buyer.
 func (b *buyer) useRenewal(holdID, seat string, started callTimes) {
 	b.hold = b.readHold(holdID)
 	b.recordHold(b.hold, started.start, kernel.Now())

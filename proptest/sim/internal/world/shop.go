@@ -109,6 +109,7 @@ func (s *shop) followFeed() {
 	}
 }
 
+// checkFeed reads the rest of the feed, and then checks the shop's bookings.
 func (s *shop) checkFeed() error {
 	if err := s.readFeed(0); err != nil {
 		return err
@@ -124,6 +125,8 @@ func receiverHook() engine.Hook {
 
 func startReceiver() { go http.Serve(listen(receiverAddr), http.HandlerFunc(receive)) }
 
+// receive is the shop's endpoint for webhooks. It fails during an injected outage, and otherwise stores the booking in the
+// message.
 func receive(w http.ResponseWriter, r *http.Request) {
 	var message struct{ Data engine.Booking }
 	if outages[plan.ReceiverDown] > 0 || json.NewDecoder(r.Body).Decode(&message) != nil {

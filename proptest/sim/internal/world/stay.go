@@ -18,6 +18,12 @@ import (
 // This simulated workload sells stays at an inn. A stay is a span: the same place on consecutive nights of a series. Buyers extend,
 // shorten and shift their stays, while ordinary buyers take single nights and a package of the same series. A buyer's parts are what it
 // has on each night. Each step records what it was told in the seats' histories, which the audit checks.
+//
+// If a change is rejected although an earlier attempt may still win, b.unsureMove records when it began, and the audit calls
+// b.tryMove again.
+//
+// Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
+// before a call that may free them, and adds what is left afterwards.
 
 const (
 	innNights = 5
@@ -79,18 +85,18 @@ func (b *buyer) visitInn() bool {
 // readSpan reads the map of a span. A seat that it offers must have been free on each night.
 func (b *buyer) readSpan(nights []*event, seat int) {
 	q := engine.SpanSeatsQuery{EventID: nights[0].id, Through: nights[len(nights)-1].id}
-	m, s := mustCall(b.holder+" reads a span", linearizable(func(ctx context.Context, e *engine.Engine) (*engine.SeatMap, error) {
+	m, times := mustCall(b.holder+" reads a span", linearizable(func(ctx context.Context, e *engine.Engine) (*engine.SeatMap, error) {
 		return e.Spans().Seats(ctx, q)
 	}))
 	if m.Status(seat) != engine.SeatAvailable {
 		return
 	}
 	for _, ev := range nights {
-		ev.saw(b.holder, seat, engine.SeatAvailable, s.lastAttempt, s.end)
+		ev.saw(b.holder, seat, engine.SeatAvailable, times.lastAttempt, times.end)
 	}
 }
 
-// claimSpan reports whether the buyer has got the request's place on all of some nights.
+// claimSpan claims the place that r asks for on all of the given nights, and reports whether the buyer holds it.
 func (b *buyer) claimSpan(nights []*event, r engine.HoldRequest) bool {
 	r.EventID = nights[0].id
 	r.Through = nights[len(nights)-1].id
@@ -137,15 +143,15 @@ type stayChange struct {
 func (b *buyer) pickStayChange() (c stayChange) {
 	all := slices.Concat(innPast, inn)
 	from := slices.Index(all, eventByID(b.parts[0].EventID))
-	has := all[from : from+len(b.parts)]
+	current := all[from : from+len(b.parts)]
 	for len(c.added)+len(c.dropped) == 0 {
 		first := from
 		if kernel.OneIn(2) {
 			first = len(innPast) + rand.N(len(inn))
 		}
 		c.wanted = all[first:min(first+1+rand.N(4), len(all))]
-		c.added = slices.DeleteFunc(slices.Clone(c.wanted), func(ev *event) bool { return slices.Contains(has, ev) })
-		c.dropped = slices.DeleteFunc(slices.Clone(has), func(ev *event) bool { return slices.Contains(c.wanted, ev) })
+		c.added = slices.DeleteFunc(slices.Clone(c.wanted), func(ev *event) bool { return slices.Contains(current, ev) })
+		c.dropped = slices.DeleteFunc(slices.Clone(current), func(ev *event) bool { return slices.Contains(c.wanted, ev) })
 	}
 	return c
 }
@@ -162,55 +168,56 @@ func (c *stayChange) counter() string {
 
 // changeStay asks for other nights, with a payment that may be declined.
 func (b *buyer) changeStay(key string) {
-	c := b.pickStayChange()
+	change := b.pickStayChange()
 	r := engine.MoveRequest{
-		BookingID: b.booking.BookingID, Through: c.wanted[len(c.wanted)-1].id, IdempotencyKey: key,
+		BookingID: b.booking.BookingID, Through: change.wanted[len(change.wanted)-1].id, IdempotencyKey: key,
 		PaymentMethod: "bank", PaymentOptions: paymentOptions(oneOf(paymentOutcomes)),
 	}
-	if c.wanted[0].id != b.parts[0].EventID || kernel.OneIn(2) {
-		r.EventID = c.wanted[0].id
+	if change.wanted[0].id != b.parts[0].EventID || kernel.OneIn(2) {
+		r.EventID = change.wanted[0].id
 	}
-	b.stays = append(b.stays, placeNames(b.parts), placeNames(b.samePlaceOn(c.wanted)))
+	b.stays = append(b.stays, placeNames(b.parts), placeNames(b.samePlaceOn(change.wanted)))
 
 	// The call is kept as a function, because the audit repeats it if its outcome is uncertain.
 	b.tryMove = func() (callTimes, error) {
-		defer b.watchBooking(b.checkStayIsWhole)()
-		moved, s, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
+		stopWatching := b.watchBooking(b.checkStayIsWhole)
+		defer stopWatching()
+		moved, times, err := call(key, func(ctx context.Context, e *engine.Engine) (engine.Booking, error) { return e.MoveBooking(ctx, r) })
 		if errors.Is(err, engine.ErrSeatsUnavailable) {
 			count("stay contested")
-			return s, err
+			return times, err
 		}
 		expect(key, err, engine.ErrPaymentDeclined)
-		s.start = cmp.Or(b.unsureMove, s.start)
-		b.recordOn(c.added, hold, s)
+		times.start = cmp.Or(b.unsureMove, times.start)
+		b.recordOn(change.added, hold, times)
 		if err != nil {
-			b.recordOn(c.added, free, s)
+			b.recordOn(change.added, free, times)
 			count("stay's payment declined")
-			return s, nil
+			return times, nil
 		}
-		b.stayChanged(c, moved, s)
-		return s, nil
+		b.stayChanged(change, moved, times)
+		return times, nil
 	}
 	b.countTaken(mayBeFreed)
-	if s, err := b.tryMove(); err != nil && s.unsure {
-		b.unsureMove = s.start
+	if times, err := b.tryMove(); err != nil && times.unsure {
+		b.unsureMove = times.start
 	} else {
 		b.countTaken(stillTaken)
 	}
 }
 
 // recordOn records an operation on the buyer's seat, on some nights.
-func (b *buyer) recordOn(nights []*event, v verb, s callTimes) {
+func (b *buyer) recordOn(nights []*event, v verb, times callTimes) {
 	for _, ev := range nights {
-		ev.record(b.parts[0].SeatIDs, operation{holder: b.holder, verb: v, start: s.start, end: s.end})
+		ev.record(b.parts[0].SeatIDs, operation{holder: b.holder, verb: v, start: times.start, end: times.end})
 	}
 }
 
 // stayChanged records a change that has succeeded. The nights that stay must have kept their tickets.
-func (b *buyer) stayChanged(c stayChange, moved engine.Booking, s callTimes) {
+func (b *buyer) stayChanged(c stayChange, moved engine.Booking, times callTimes) {
 	before := b.tickets()
-	b.recordOn(c.added, book, s)
-	b.recordOn(c.dropped, free, s)
+	b.recordOn(c.added, book, times)
+	b.recordOn(c.dropped, free, times)
 	b.parts = b.samePlaceOn(c.wanted)
 	for _, ev := range c.added {
 		ev.sold(b, b.parts[0].SeatIDs...)
@@ -223,12 +230,13 @@ func (b *buyer) stayChanged(c stayChange, moved engine.Booking, s callTimes) {
 	}
 	eventByID(moved.EventID).acknowledge(moved.Version)
 	count(c.counter())
-	if s.unsure {
+	if times.unsure {
 		count("stay's change retried")
 	}
 }
 
-// checkStayIsWhole checks that a booking has all nights that its buyer has had or asked for at one time, and no others.
+// checkStayIsWhole checks that a booking is never seen half changed. Its tickets must match one of b.stays, which lists the places
+// that the buyer had before each change, and the places that the change asked for.
 func (b *buyer) checkStayIsWhole(got engine.Booking) {
 	has := describe(got.Tickets, placeOf)
 	if !slices.ContainsFunc(b.stays, func(stay []string) bool { return slices.Equal(stay, has) }) {

@@ -74,7 +74,8 @@ func claimFirstPair(holder string, firstSeat int) {
 	_, err := b.claimOwnSeats(r)
 	expect(holder+"'s first claim", err)
 	if kernel.OneIn(2) {
-		b.payWith("")
+		const success = "" // the outcome that the sandbox provider is asked for
+		b.payWith(success)
 	}
 }
 
@@ -84,25 +85,26 @@ func raceForLastPair(holder string, firstSeat int) {
 	saleStart := saleEnd - script.Length
 	time.Sleep(saleStart + nearFault() - kernel.Now())
 
-	has := 2
+	// The claims are for a pair on the first night, a pair on the second night, and one seat on both nights.
+	seatsHeld := 2
 	var wg sync.WaitGroup
 	for _, r := range []engine.HoldRequest{claimOfPair(tour[0], firstSeat+2), claimOfPair(tour[1], firstSeat+2), claimOfNights(tour, firstSeat+4)} {
 		r.HolderID = holder
 		r.AdmissionToken = token
 		wg.Go(func() {
-			s, err := newBuyer().claimOwnSeats(r)
+			times, err := newBuyer().claimOwnSeats(r)
 			expect(holder+"'s claim", err, engine.ErrLimitExceeded)
 			if err == nil {
-				has += 2
+				seatsHeld += 2
 			}
-			if s.unsure {
+			if times.unsure {
 				count("claim in a tour retried")
 			}
 		})
 	}
 	wg.Wait()
-	if has != tourLimit {
-		fail("tour's limit", "%s has asked for more than the limit of %d, and has %d seats", holder, tourLimit, has)
+	if seatsHeld != tourLimit {
+		fail("tour's limit", "%s has asked for more than the limit of %d, and has %d seats", holder, tourLimit, seatsHeld)
 	}
 	count("tour's limit enforced")
 }

@@ -57,7 +57,8 @@ func (b *buyer) update(response engine.Booking) {
 	b.booking = response
 }
 
-// tickets returns the buyer's valid tickets. A resale or a cancelled event ends tickets of the last response.
+// tickets returns the buyer's valid tickets: the tickets in the last response, without those whose places the buyer has lost
+// since, to a resale or a cancelled event.
 func (b *buyer) tickets() []engine.Ticket {
 	places := placeNames(b.parts)
 	return slices.DeleteFunc(slices.Clone(b.booking.Tickets), func(t engine.Ticket) bool { return !slices.Contains(places, placeOf(t)) })
@@ -147,6 +148,7 @@ func (ev *event) checkList(ctx context.Context, e *engine.Engine) error {
 	return nil
 }
 
+// checkReport checks that the event's sales report has the buyers' tickets and money.
 func (ev *event) checkReport(ctx context.Context, e *engine.Engine) error {
 	got, err := e.Reports().Event(ctx, report.EventQuery{EventID: ev.id})
 	if err != nil {

@@ -15,6 +15,9 @@ import (
 
 // This simulated workload joins an event's waiting list, and may get an "offer": a hold of seats that have become free. Offers must fit
 // what was asked for, and come in the order of joining.
+//
+// A call is unsure if one of its attempts got no clear response, and so may still take effect after a retry was rejected. The
+// final audit calls the buyer's resolve function to undo such an attempt.
 
 // maxParties bounds the parties that wait at once. An offer's time is known only roughly, which slows the linearizability check.
 const maxParties = 3
@@ -73,15 +76,15 @@ func (p *party) wait() bool {
 	return false
 }
 
-// join returns false if there are enough free seats.
+// join puts the party on the waiting list. It returns false if the list refuses, because enough seats are free.
 func (p *party) join() bool {
-	entry, s, err := call(p.holder+" joins the waiting list", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
+	entry, times, err := call(p.holder+" joins the waiting list", func(ctx context.Context, e *engine.Engine) (engine.WaitlistEntry, error) {
 		return e.JoinWaitlist(ctx, p.wanted)
 	})
 	expect(p.holder+"'s entry", err, engine.ErrSeatsLeft)
-	s.start = cmp.Or(p.joined.start, s.start)
+	times.start = cmp.Or(p.joined.start, times.start)
 	p.entry = entry
-	p.joined = s
+	p.joined = times
 	return err == nil
 }
 
@@ -91,15 +94,16 @@ func (p *party) poll() {
 	})
 }
 
-// leave also ends an offer that was made after the last poll.
+// leave takes the party off the list. That also ends an offer that was made after the last poll, so leave records such an offer as
+// held and freed.
 func (p *party) leave() {
-	_, s := mustCall(p.holder+" leaves the waiting list", func(ctx context.Context, e *engine.Engine) (any, error) {
+	_, times := mustCall(p.holder+" leaves the waiting list", func(ctx context.Context, e *engine.Engine) (any, error) {
 		return nil, e.LeaveWaitlist(ctx, p.entry.EntryID)
 	})
 	p.poll()
 	if p.entry.HoldID != "" {
 		p.recordOffer()
-		p.recordOp(free, s.start, s.end)
+		p.recordOp(free, times.start, times.end)
 	}
 	count("waiting party left")
 }
