@@ -26,7 +26,7 @@ type Config struct {
 	//
 	// With smtp://, a server on loopback needs no TLS, and its certificate is verified only if RootCAs is set.
 	URL string
-	// Password is called at each login, so the password can change. It excludes a password in URL.
+	// Password is called at each login, so the password can change. If it is set, URL must have no password.
 	Password func() string
 	// RootCAs verify the server's certificate. If it is nil, the system's roots are used.
 	RootCAs *x509.CertPool
@@ -68,9 +68,11 @@ func (c *Config) site() (s letter.Site, err error) {
 	return s, err
 }
 
+// baseURL checks an address below which links are made, and returns it without a trailing slash. field names it in the error.
 func baseURL(field, given string) (string, error) {
 	u, err := url.Parse(strings.TrimSpace(given))
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.User != nil || strings.ContainsAny(given, "?#") {
+	isWebAddress := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != ""
+	if !isWebAddress || u.User != nil || strings.ContainsAny(given, "?#") {
 		return "", &ConfigError{field, "want an address such as https://tickets.example.com, without a user, a query or a fragment"}
 	}
 	return u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/"), nil
@@ -108,6 +110,8 @@ func (c *Config) server(from string) (*server, error) {
 	}
 	s.host, err = idna.ToASCII(strings.ToLower(u.Hostname()))
 	s.loopback = s.host == "localhost" || net.ParseIP(s.host).IsLoopback()
+
+	// Check the host and the port, and that a user has exactly one password: from the URL, or from Config.Password.
 	password, _ := u.User.Password()
 	switch port, _ := strconv.Atoi(s.port); {
 	case err != nil || port < 1 || port > 65535:

@@ -54,13 +54,16 @@ var (
 	anyAddress = regexp.MustCompile(`\S*@\S*`)
 )
 
-// explain returns the error of a step as mail.Sender specifies it. to is empty before there is a recipient.
+// explain turns the error of a step into the error that a mail.Sender must return: a *mail.RejectedError if the server has rejected
+// only this message, and otherwise a plain error. to is the recipient, or empty before there is one.
 func (c *connection) explain(ctx context.Context, at step, err error, to string) error {
 	reply, replied := errors.AsType[*textproto.Error](err)
 	_, garbled := errors.AsType[textproto.ProtocolError](err)
 	switch {
 	case replied && (at == stepRecipient || at == stepData) && isAboutMessage(reply):
-		explained := at == stepRecipient && recipientFault.MatchString(reply.Msg) // after the data, Microsoft 365 means the sender's mailbox
+		// The reply blames the recipient only if it responds to RCPT TO. After the data, Microsoft 365 uses the same codes for the
+		// sender's mailbox.
+		explained := at == stepRecipient && recipientFault.MatchString(reply.Msg)
 		return &mail.RejectedError{Code: reply.Code, Reason: c.redact(reply.Msg, to), Unexplained: !explained}
 	case replied:
 		err = fmt.Errorf("%d %s", reply.Code, c.redact(reply.Msg, to))
@@ -72,6 +75,7 @@ func (c *connection) explain(ctx context.Context, at step, err error, to string)
 	return fmt.Errorf("mail server: %s: %w", at, err)
 }
 
+// isAboutMessage reports whether a reply rejects only the current message, and not the session or the account.
 func isAboutMessage(reply *textproto.Error) bool {
 	return reply.Code >= 400 && reply.Code <= 599 && !slices.Contains(sessionCodes, reply.Code) &&
 		!accountFault.MatchString(anyAddress.ReplaceAllString(reply.Msg, "@"))
@@ -90,7 +94,8 @@ func (c *connection) redact(reply, to string) string {
 	reply = anyAddress.ReplaceAllString(reply, "[address]")
 	if user, domain, ok := strings.Cut(to, "@"); ok {
 		addressPieces := regexp.MustCompile(`(?i)(^|[^\pL\d])(?:` + regexp.QuoteMeta(domain) + `|` + regexp.QuoteMeta(user) + `)($|[^\pL\d])`)
-		for range 2 { // neighbors share a separator
+		// A match consumes the separator after it, which hides a match that follows directly. The second round finds that match.
+		for range 2 {
 			reply = addressPieces.ReplaceAllString(reply, "${1}[address]${2}")
 		}
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/usherhq/usher/transport/mailer/internal/letter"
 )
 
-// encode writes a message, and returns it in MIME format, as it is sent.
+// encode composes a message's subject, text and HTML with package letter, and returns the mail in MIME format, as it is sent.
 func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, error) {
-	l, err := letter.Write(msg, m.site, now)
+	content, err := letter.Write(msg, m.site, now)
 	if err != nil {
 		return nil, err
 	}
@@ -30,17 +30,17 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	if contact, ok := mail.ParseAddress(msg.Venue.ContactEmail); ok && isASCII(contact) {
 		out.ReplyToMailAddress(named(msg.Venue.Name, contact))
 	}
-	out.Subject(headerText(l.Subject))
+	out.Subject(headerText(content.Subject))
 	out.SetDateWithValue(now)
 	out.SetMessageIDWithValue(url.QueryEscape(cmp.Or(msg.ID, rand.Text())) + "@" + domainOf(m.from.Address))
 	out.SetGenHeader("Auto-Submitted", "auto-generated")
 	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
-	out.SetGenHeader(gomail.HeaderContentLang, l.Language)
+	out.SetGenHeader(gomail.HeaderContentLang, content.Language)
 
 	// Add the text, the HTML with its images, and the calendar entry.
-	out.SetBodyString(gomail.TypeTextPlain, l.Text)
-	out.AddAlternativeString(gomail.TypeTextHTML, l.HTML)
-	for _, image := range l.Images {
+	out.SetBodyString(gomail.TypeTextPlain, content.Text)
+	out.AddAlternativeString(gomail.TypeTextHTML, content.HTML)
+	for _, image := range content.Images {
 		out.EmbedReadSeeker(image.Name, bytes.NewReader(image.Data),
 			gomail.WithFileContentType(gomail.ContentType(image.Type)), gomail.WithFileContentID("<"+image.ID+">"))
 	}
@@ -52,7 +52,8 @@ func (m *Mailer) encode(msg *mail.Message, to string, now time.Time) ([]byte, er
 	return encoded.Bytes(), err
 }
 
-// named drops backslashes, which an encoded name must not have (RFC 2047, section 5).
+// named returns an address with a display name that is safe in a header. It drops backslashes, which an encoded name must not have
+// (RFC 2047, section 5).
 func named(name, address string) *netmail.Address {
 	return &netmail.Address{Name: headerText(strings.ReplaceAll(letter.Line(name), `\`, "")), Address: address}
 }

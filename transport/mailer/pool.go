@@ -37,6 +37,8 @@ func (p *pool) deliver(ctx context.Context, to string, message []byte) (err erro
 		return err
 	}
 	defer p.release()
+
+	// The loop runs at most twice: with an idle connection if there is one, and then with a new connection.
 	for c := p.take(); ; c = nil {
 		reused := c != nil
 		if !reused {
@@ -45,13 +47,15 @@ func (p *pool) deliver(ctx context.Context, to string, message []byte) (err erro
 				return err
 			}
 		}
-		at, err := c.send(ctx, p.server.from, to, message)
+		lastStep, err := c.send(ctx, p.server.from, to, message)
 		if err == nil || isRejection(err) {
 			p.put(c)
 			return err
 		}
-		// Servers close connections that are idle, or have carried many messages. Retry once, unless that could send it twice.
-		if !reused || at == stepData || ctx.Err() != nil {
+
+		// Servers close connections that are idle, or have carried many messages, so a reused connection gets one retry. After the
+		// DATA step the server may have the message already, and a retry could send it twice.
+		if !reused || lastStep == stepData || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -98,6 +102,7 @@ func (p *pool) take() *connection {
 	return last.connection
 }
 
+// put returns a connection to the pool, which ends it after idleTimeout without use. A closed pool closes it at once.
 func (p *pool) put(c *connection) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -114,7 +119,7 @@ func (p *pool) put(c *connection) {
 	p.idle = append(p.idle, idle)
 }
 
-// remove returns false if the connection has been taken meanwhile.
+// remove takes an expired connection out of the pool. It returns false if the connection has been taken meanwhile.
 func (p *pool) remove(c *idleConnection) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -29,8 +29,8 @@ const (
 // server is a mail server, and the account there.
 type server struct {
 	host, port  string
-	implicitTLS bool
-	loopback    bool
+	implicitTLS bool // TLS begins with the connection (smtps://), and not with STARTTLS
+	loopback    bool // host is localhost or a loopback address
 	roots       *x509.CertPool
 	user        string
 	password    func() string
@@ -44,6 +44,7 @@ type connection struct {
 	secrets []string // the password, in each form in which it was sent
 }
 
+// connect opens a connection and logs in. The end of ctx closes the socket, which interrupts the command in flight.
 func (s *server) connect(ctx context.Context) (*connection, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
@@ -79,14 +80,16 @@ func (c *connection) open(s *server) (_ step, err error) {
 		return stepGreeting, err
 	}
 	if !s.implicitTLS {
-		// A resolver may return any address for localhost.
-		if err := c.startTLS(config, s.loopback && c.tcp.RemoteAddr().(*net.TCPAddr).IP.IsLoopback()); err != nil {
+		// Check the peer's real address too, because a resolver may return any address for localhost.
+		local := s.loopback && c.tcp.RemoteAddr().(*net.TCPAddr).IP.IsLoopback()
+		if err := c.startTLS(config, local); err != nil {
 			return stepTLS, err
 		}
 	}
 	return stepLogin, c.login(s)
 }
 
+// startTLS upgrades the connection to TLS. Only a local server, which is on this machine, may do without.
 func (c *connection) startTLS(config *tls.Config, local bool) error {
 	switch offered, _ := c.client.Extension("STARTTLS"); {
 	case offered:
@@ -107,12 +110,13 @@ func (c *connection) login(s *server) error {
 	}
 	password := s.password()
 	c.secrets = passwordForms(s.user, password)
+	const allowUnencrypted = true // open has already refused a remote server without TLS
 	_, list := c.client.Extension("AUTH")
 	switch offered := strings.Fields(strings.ToUpper(list)); {
 	case slices.Contains(offered, "PLAIN"):
-		return c.client.Auth(smtp.PlainAuth("", s.user, password, s.host, true))
+		return c.client.Auth(smtp.PlainAuth("", s.user, password, s.host, allowUnencrypted))
 	case slices.Contains(offered, "LOGIN"):
-		return c.client.Auth(smtp.LoginAuth(s.user, password, s.host, true))
+		return c.client.Auth(smtp.LoginAuth(s.user, password, s.host, allowUnencrypted))
 	case slices.Contains(offered, "SCRAM-SHA-256"):
 		return c.client.Auth(smtp.ScramSHA256Auth(s.user, password))
 	case slices.Contains(offered, "CRAM-MD5"):
@@ -121,8 +125,8 @@ func (c *connection) login(s *server) error {
 	return fmt.Errorf("it offers no supported mechanism (AUTH %q)", list)
 }
 
-// send returns the last step that it began. The server may have the message only if that is stepData. After an error other than a
-// *mail.RejectedError, the connection is closed.
+// send sends one message, and returns the last step that it began. The server may have the message only if that is stepData. After
+// an error other than a *mail.RejectedError, the connection is closed.
 func (c *connection) send(ctx context.Context, from, to string, message []byte) (step, error) {
 	if offered, _ := c.client.Extension("SMTPUTF8"); !offered && !isASCII(to) {
 		return stepRecipient, &mail.RejectedError{Code: codeBadAddress, Reason: "the address needs SMTPUTF8, which the mail server does not offer"}
@@ -134,7 +138,10 @@ func (c *connection) send(ctx context.Context, from, to string, message []byte) 
 	if err == nil {
 		return at, nil
 	}
-	if err = c.explain(ctx, at, err, to); !isRejection(err) || c.client.Reset() != nil {
+
+	// After a rejection, the connection stays usable if the server accepts a reset.
+	err = c.explain(ctx, at, err, to)
+	if !isRejection(err) || c.client.Reset() != nil {
 		c.abort()
 	}
 	return at, err

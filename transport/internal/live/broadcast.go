@@ -6,7 +6,8 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// A broadcast is one message about seats, a snapshot or a delta, on its way to many subscriptions. Clients speak JSON or
+// A broadcast is one message about seats on its way to many subscriptions: a snapshot, which is the whole seat map, or a
+// delta, which lists the changes between two versions. Clients speak JSON or
 // a binary protocol, and some frames contain the subscription's id, so the message has several encodings. Each is built
 // when the first subscription needs it, and then shared. Only the goroutine of the event's hub uses a broadcast.
 type broadcast struct {
@@ -104,7 +105,7 @@ func (b *broadcast) sendEncoding(s *seatSub, key encoding, build func() frame) {
 	if !built {
 		f = build()
 		f.seats = true
-		f.fresh = b.isSnapshot && !key.areas
+		f.fresh = b.isSnapshot && !key.areas // only the frame with the seats makes up for dropped frames
 		f.deferred = b.deferred
 		b.frames[key] = f
 	}

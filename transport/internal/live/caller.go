@@ -17,6 +17,9 @@ import (
 // A websocket outlives the token with which it was opened, so its client can send a new token at any time. This file keeps track of
 // the connection's caller. Subscriptions to a buyer's own holds, holder, waiting list entries and queue tickets are private: they
 // end when the token does, or when the client becomes somebody else.
+//
+// The caller is the identity that the client has proved, and a holder is a buyer as the shop identifies them. The reader is the
+// goroutine that handles the client's frames. The mutex conn.following guards the connection's subscriptions.
 
 // Callers authenticates and authorizes the clients of websockets. Its methods are safe for concurrent use.
 type Callers interface {
@@ -41,8 +44,8 @@ func (c *conn) authenticate(req clientFrame) error {
 		return err
 	}
 
-	// Each caller may have only a limited number of websockets, so move this one to the new caller's count. If the new caller
-	// has too many, move it back.
+	// Each caller may have only a limited number of websockets, so move this websocket to the new caller's count. c.uncount is the
+	// function that removes it from its current count. If the new caller has too many, move it back.
 	previous := engine.CallerFrom(c.ctx)
 	c.uncount()
 	c.uncount, err = c.server.callers.Count(caller)
@@ -80,7 +83,8 @@ func (c *conn) become(caller engine.Caller) {
 	c.watchToken()
 }
 
-// keepsScope reports whether a caller's scope covers all holds and queue tickets that the previous caller's did.
+// keepsScope reports whether the identity now may see all holds and queue tickets that the identity before could see. An identity's
+// scope is the set of objects that it may touch.
 func keepsScope(before, now *access.Identity) bool {
 	if now == nil {
 		return true // a caller without an identity is trusted with everything
@@ -124,8 +128,8 @@ func (c *conn) refreshCaller() context.Context {
 	return c.ctx
 }
 
-// tokenEnded tells the client that its token has expired, and ends the subscriptions that needed it. The caller holds
-// following.
+// tokenEnded tells the client that its token has expired, and ends the subscriptions that needed it. c.following
+// must be held.
 func (c *conn) tokenEnded(why error) {
 	c.server.tokens.forget(c)
 	c.send(authFrame(AuthBody{Status: "ended", Reason: errorBody(why).Message}))
@@ -135,7 +139,7 @@ func (c *conn) tokenEnded(why error) {
 	}
 }
 
-// endPrivate ends the private subscriptions with an error. The caller holds c.following.
+// endPrivate ends the private subscriptions with an error. c.following must be held.
 func (c *conn) endPrivate(why error) {
 	for _, s := range c.subs {
 		if s.common().subject.isPrivate() {
@@ -144,7 +148,7 @@ func (c *conn) endPrivate(why error) {
 	}
 }
 
-// followsPrivate reports whether the connection has a private subscription. The caller holds c.following.
+// followsPrivate reports whether the connection has a private subscription. c.following must be held.
 func (c *conn) followsPrivate() bool {
 	for _, s := range c.subs {
 		if s.common().subject.isPrivate() {

@@ -14,7 +14,8 @@ import (
 )
 
 // A call is an API request that a client sends in a websocket frame; see package calls. Calls run concurrently, and their responses
-// may come in any order. This file admits and starts them, on the connection's reader. responses.go sends the results.
+// may come in any order. This file admits and starts them, on the connection's reader, the goroutine that handles the
+// client's frames. responses.go sends the results.
 //
 // Claims, the requests for seats, are held back until the reader has nothing more to read, and go to the engine in one batch. Every
 // other call gets a goroutine of its own.
@@ -23,7 +24,7 @@ import (
 func (c *conn) takeCall(body *request.Fields, size int) {
 	state := c.callsOf()
 	call := calls.ReadCall(body, c.opened)
-	call.Base = c.base
+	call.Base = c.base // like its holder, the call inherits its base path from the request that opened the websocket
 
 	// Any other kind of call ends the current batch of claims.
 	isClaim := c.server.calls.IsClaim(call)
@@ -57,19 +58,21 @@ type connCalls struct {
 	caller context.Context // carries the caller who made those claims
 
 	room chan struct{} // wakes the reader when a call ends or responses are sent; its capacity is 1
-	free atomic.Int64  // the bytes of calls in flight outside of the budget; only the reader adds to it
+	free atomic.Int64  // the bytes of small calls in flight, which the server's memory budget does not count; only the reader adds to it
 
-	// conn.mu guards the remaining fields.
+	// conn.mu guards the remaining fields. The first group describes the calls in flight.
 	inFlight      map[uint64]int // the size of each call in flight, by id
 	inFlightBytes int            // the sum of those sizes
 	stuck         bool           // a wait for room has timed out, and no call has ended since
 	waits         bool           // the reader waits for room
 
+	// These fields describe the responses that the client has not been sent.
 	responses   []queuedResponse // the responses that the writer has not taken yet
 	drained     chan struct{}    // closed when unsentBytes falls below callBytes; nil if no call waits for that
 	unsent      int              // how many responses are queued or being written
 	unsentBytes int              // the size of those responses
 
+	// These fields close the connection gracefully.
 	closing *closeFrame // if set, the connection ends when all calls in flight have a response
 	closed  bool        // closing is set and all calls have a response, so no more responses are queued
 }

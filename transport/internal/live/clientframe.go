@@ -22,7 +22,7 @@ type clientFrame struct {
 
 	// What the request is about. At most one of eventID, holdID, entryID and ticket is set.
 	eventID  string  // an event's ID or, if nights is set, the name of the combined seat map
-	nights   *nights // the span or package whose nights are combined; nil for a single event
+	nights   *nights // the events whose seat maps are combined, such as the nights of a hotel stay; nil for a single event
 	topic    topic   // what the client follows of the event
 	holderID string  // the holder of topicHolder, as the client wrote it
 	holdID   string
@@ -39,7 +39,7 @@ type clientFrame struct {
 	token    string        // a key's secret or a buyer's token
 
 	text       []byte // the frame itself, which is valid only while the request is handled
-	handedOver bool   // a gateway wrote the request, to continue a subscription upstream from the client's version
+	handedOver bool   // a gateway, not the client, wrote the request, to move a subscription to the node that it mirrors
 }
 
 // topic is what a subscription to an event is about.

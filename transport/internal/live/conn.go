@@ -32,13 +32,13 @@ type conn struct {
 	server *Server
 	ws     *websocket.Conn
 	socket *socket         // the network connection below ws
-	sink   sink            // takes the frames of a connection without a websocket; otherwise nil
+	sink   sink            // takes the frames instead of ws if a gateway relays this client; otherwise nil
 	slot   *limits.Grant   // the connection's unit of the server's limit on websockets
 	binary bool            // the client gets seats in binary frames
 	life   context.Context // ends when the connection does
 	cancel func()          // ends life
-	opened []string        // the holder that the opening HTTP request names; see calls.Inherited
-	base   string          // the base path of that request
+	opened []string        // the holder header of the opening HTTP request; API calls act for that buyer
+	base   string          // the path below which that request reached Usher
 
 	// recognise authenticates a token that the client sends.
 	recognise func(ctx context.Context, token string) (engine.Caller, error)
@@ -46,32 +46,36 @@ type conn struct {
 	// following guards the subscriptions.
 	following sync.Mutex
 	subs      map[string]subscription // by clientFrame.key
-	seatSubs  []*seatSub              // the subscriptions to seats; changing the slice takes both locks, reading it either
+	seatSubs  []*seatSub              // the subscriptions to seats; a change needs both following and mu, a read either lock
 	indexedAs string                  // the holder under which Server.watchers lists the connection
 
-	// Only the reader uses these fields.
-	uncount        func()                        // removes the websocket from its caller's count; see Callers.Count
-	ctx            context.Context               // life, with the current caller
-	viewers        map[string]backend.HeatViewer // the client's focus in each event that it looks at
-	malformed      int                           // how many malformed frames the client has sent
-	pace           *rate.Limiter                 // limits the rate of requests other than API calls
-	readBy         time.Time                     // the read deadline
-	limited        io.LimitedReader              // reused by readFrame, to save an allocation
-	memory         *limits.Grant                 // the budget for a long frame, while it is read and handled
-	inFrame        bool                          // the rest of a frame is being read
-	onBodyDeadline bool                          // the read deadline is request.BodyTimeout, for the rest of that frame
-	begun          bool                          // the first frame has arrived
-	linger         time.Duration                 // how long the reader waits for a frame before it gives up its goroutine
+	// Only the reader uses the next two groups of fields. The first group describes the client.
+	uncount   func()                        // removes the websocket from the number that its caller has open
+	ctx       context.Context               // life, with the current caller
+	viewers   map[string]backend.HeatViewer // by event, the engine's handle for the seats that the client is looking at
+	malformed int                           // how many malformed frames the client has sent
+	pace      *rate.Limiter                 // limits the rate of requests other than API calls
 
-	// mu guards the queue and the state of the writer.
-	mu            sync.Mutex
-	writer        writerState
-	flushAgain    bool          // the writer was woken while it was busy
-	opening       bool          // the first responses are held back, to share one write; only the reader sets it
-	pingDue       bool          // the next flush must send a ping
-	readerEnded   bool          // the reader has handled its last frame
-	farewell      chan struct{} // closed when the reader ends; nil unless the writer waits for that
-	ping          *time.Timer   // fires when the next ping is due
+	// The second group is the state of reading frames.
+	readBy         time.Time        // the read deadline
+	limited        io.LimitedReader // reused by readFrame, to save an allocation
+	memory         *limits.Grant    // the budget for a long frame, while it is read and handled
+	inFrame        bool             // the rest of a frame is being read
+	onBodyDeadline bool             // the read deadline is request.BodyTimeout, for the rest of that frame
+	begun          bool             // the first frame has arrived
+	linger         time.Duration    // how long the reader waits for a frame before it gives up its goroutine
+
+	// mu guards all remaining fields. They begin with the state of the writer.
+	mu          sync.Mutex
+	writer      writerState
+	flushAgain  bool          // the writer was woken while it was busy
+	opening     bool          // the first responses are held back, to share one write; only the reader sets it
+	pingDue     bool          // the next flush must send a ping
+	readerEnded bool          // the reader has handled its last frame
+	farewell    chan struct{} // closed when the reader ends; nil unless the writer waits for that
+	ping        *time.Timer   // fires when the next ping is due
+
+	// These fields hold what waits to be sent.
 	queue         []frame
 	bytes         int         // the size of the queue and of the frames being written; at most QueueBytes, or one larger frame
 	needSnapshots []*seatSub  // subscriptions that lost frames, and get a snapshot when the queue is empty

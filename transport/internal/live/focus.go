@@ -17,7 +17,7 @@ import (
 // focus sets what the client looks at in an event. A connection has one focus for each event. The response follows all
 // frames about the old focus.
 func (c *conn) focus(req clientFrame) error {
-	// If a gateway has forwarded the subscription to the event, it forwards the focus too.
+	// A gateway, a server that mirrors a node, may have forwarded the subscription to that node. It then forwards the focus too.
 	if forwarded, ok := c.subs[req.key()].(*tunnelSub); ok {
 		return forwarded.Send(req.text)
 	}
@@ -40,7 +40,8 @@ func (c *conn) focus(req clientFrame) error {
 		c.unfocus(req.eventID)
 	}
 
-	// If the client follows the heat, the event's hub responds, since it sends the frames about the old focus too.
+	// If the client follows the heat, the event's hub, the goroutine that sends the heat, gets the new focus and responds. That
+	// keeps the response behind the frames about the old focus.
 	if s, ok := c.subs[req.key()].(*seatSub); ok && s.heat != nil {
 		s.hub.post(op{verb: look, sub: s, focus: focus, hasFocus: req.hasFocus(), id: req.id})
 	} else {

@@ -14,10 +14,11 @@ import (
 // once, and then its changes in rounds, about one a second. A client can also name a focus, the seats or the section that it is
 // looking at, and then gets a "look": how contested exactly that focus is.
 //
-// The methods of heatFeed run on the event's hub, the goroutine that serves its subscribers.
+// The methods of heatFeed run on the event's hub, the goroutine that serves its subscribers. The hub works in ticks, which are
+// much more frequent than rounds. A gateway is a server that gets the heat, with a delay, from a node: its upstream.
 
 // heatFeed serves the subscriptions to seats that have asked for heat. Between ticks, a subscription that is upToDate, and has not
-// missed a frame since, has been sent everything that frames has returned.
+// missed a frame since, has been sent all changes that the feed has read.
 type heatFeed struct {
 	subs    map[*seatSub]struct{}
 	waiting map[*seatSub]struct{} // the members of subs that have joined, or have a new focus, and have not been served yet
@@ -25,8 +26,11 @@ type heatFeed struct {
 	// These fields are set while there are subscriptions.
 	frames  backend.HeatFrames // reads the heat and its changes
 	ticker  *time.Ticker
-	viewers int       // how many clients look at the event, as last sent
-	asOf    time.Time // on a gateway, whose heat is delayed, the time of the last round's data; a later focus waits for the next round
+	viewers int // how many clients look at the event, as last sent
+
+	// asOf is set only on a gateway, and is the time of the last round's data. That data says nothing about a focus that was set
+	// later, so such a focus waits for the next round.
+	asOf time.Time
 
 	due bool // a round is due
 }
@@ -38,9 +42,9 @@ type heatFollow struct {
 	hasFocus bool      // the client looks at something
 	focusAt  time.Time // when the hub learned of focus
 
-	upToDate   bool // the client was sent all of the heat and each change since
-	lookSent   bool // the client was sent look
-	look       engine.HeatLook
+	upToDate   bool            // the client was sent all of the heat and each change since
+	lookSent   bool            // the client has the look for its current focus
+	look       engine.HeatLook // the last look that was sent
 	lookSentAt time.Time
 }
 
@@ -96,7 +100,8 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	f.viewers = viewers
 	f.sendWholeHeat(h, everybody)
 
-	// Send the looks. If any frames were deferred, start a round of turns, which writes them.
+	// Send the looks. If any frames were deferred, tell the hub that all subscribers are due for a turn, in which the frames are
+	// written.
 	looks.deferred = deferred
 	sentLooks := looks.send(h.eventID)
 	if deferred && (changed || sentLooks) {

@@ -34,7 +34,7 @@ func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 		return err
 	}
 	if c.server.Tunnels != nil {
-		return c.followUpstream(ctx, req) // a gateway knows no holders
+		return c.followUpstream(ctx, req) // this server is a gateway, which knows no holders, so a node must serve the subscription
 	}
 	eventHub, err := c.server.attachAtCurrentVersion(ctx, req.eventID)
 	if err != nil {
@@ -42,7 +42,7 @@ func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 	}
 	s := &holderSub{sub: c.newSub(req), hub: eventHub, holderID: holderID}
 	c.add(req.key(), s)
-	c.watchIfTokenless()
+	c.watchIfTokenless() // ends the subscription if a client without a token loses its access
 	eventHub.post(op{verb: join, sub: s})
 	return nil
 }
@@ -64,7 +64,9 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	if behindProxy || !canWatch {
 		return "", problem.BadField("subscribe.topic", "is not available on this server: list the holder's holds, bookings and entries instead")
 	}
-	if scope.Of(ctx).IsRenewalLink() { // all followers get the same frame, and subscribers may share a holder
+
+	// The token in a link to renew a season ticket may see only that renewal, but the frame lists everything that the holder has.
+	if scope.Of(ctx).IsRenewalLink() {
 		return "", problem.BadField("subscribe.topic", "is not available for a renewal link: list its holds and bookings instead")
 	}
 
@@ -77,8 +79,8 @@ func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, e
 	return holder, cmp.Or(err, scope.CheckHolder(caller.Identity, holder), scope.CheckEvents(caller.Identity, req.eventID))
 }
 
-// holderFeed serves an event's holderSubs. Only the hub's goroutine uses it. It polls on a timer, because the event's watcher is
-// not signalled for all changes: a booking of several events may be changed in another of them.
+// holderFeed serves an event's holderSubs. Only the hub's goroutine uses it. It polls on a timer, because the event's own change
+// signal misses some changes: a booking that covers several events may be changed through one of the other events.
 type holderFeed struct {
 	watcher *engine.HolderWatcher   // nil without subscriptions
 	subs    map[string][]*holderSub // by holder
@@ -129,7 +131,9 @@ func (f *holderFeed) sendUpdates(h *hub) error {
 	}
 	start := time.Now()
 	changed, err := f.watcher.Poll(h.ctx)
-	pause := max(ticksPerHolderPoll*h.server.limits.Tick, min(holderPollShare*time.Since(start), maxHolderPause))
+	pauseForCost := min(holderPollShare*time.Since(start), maxHolderPause)
+	pause := max(ticksPerHolderPoll*h.server.limits.Tick, pauseForCost)
+
 	for _, holdings := range changed {
 		for _, s := range f.subs[holdings.HolderID] {
 			s.send(holderFrame(s.id, h.eventID, &holdings))

@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file lets a buyer's page follow one hold, so that it learns when the hold expires, is extended or is paid for. The
-// hub of the hold's event reads the hold again after each change of the event; see holdSweep.
+// This file lets a buyer's page follow one hold, so that it learns when the hold expires, is extended or is paid for. The event's
+// hub, the goroutine that serves the event's subscribers, calls refresh after each change of the event. A gateway is a server that
+// mirrors only a node's public data, so it forwards these subscriptions to that node.
 
 // holdSub is a subscription to one hold.
 type holdSub struct {
@@ -41,7 +42,7 @@ func (c *conn) subscribeHold(ctx context.Context, req clientFrame) error {
 	}
 	s := &holdSub{sub: c.newSub(req), hub: eventHub, holdID: req.holdID}
 	c.add(req.key(), s)
-	c.watchIfTokenless()
+	c.watchIfTokenless() // ends the subscription if a client without a token loses its access
 
 	// Respond before the hub learns of the subscription, so that later changes follow the response.
 	s.noteSent(hold)
@@ -98,8 +99,8 @@ func (c *conn) followableHold(ctx context.Context, holdID string) (engine.Hold, 
 	return hold, err
 }
 
-// mayFollowHolds returns an error unless the caller may read their own holds. The token of a renewal link may too, because
-// the engine hides the holder's other holds from it.
+// mayFollowHolds returns an error unless the caller may read their own holds. The token in a link to renew a season ticket is
+// accepted without that permission, because the engine shows it only the renewal's hold.
 func (c *conn) mayFollowHolds(ctx context.Context) error {
 	err := c.server.callers.May(ctx, access.ReadOwn)
 	if scope.Of(ctx).IsRenewalLink() {

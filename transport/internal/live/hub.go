@@ -14,7 +14,8 @@ import (
 // watch. It works in ticks: something wakes it, it sends all that is due, and it pauses. Other goroutines never touch its
 // state. They post requests (op) to its inbox.
 
-// hub serves the subscriptions to one event, or to the combined seat map of several nights (a span or a package).
+// hub serves the subscriptions to one event, or to the combined seat map of several events that are sold together, such
+// as the nights of a hotel stay.
 //
 // A follower is a subscription to seats that has had its first seat map. Between ticks, each follower has been sent the
 // seats up to exactly its own version, and turns.backlog holds all changes from there to the hub's version.
@@ -31,10 +32,10 @@ type hub struct {
 	inbox[op] // the hub also wakes itself through the inbox, for work that a tick has left over
 
 	// The seats. Only the hub's goroutine uses the fields from here on.
-	epoch     string                // the scope of version; a restore changes it
+	epoch     string                // versions are comparable only within one epoch; a restore from a backup changes it
 	version   uint64                // up to which the hub has read the seat changes
 	areas     []engine.AreaFree     // the free places of all standing areas at version; nil while unknown
-	turns     turns                 // the followers
+	turns     turns                 // the followers, which take turns at getting deltas (changes of seats) under load
 	deltas    map[uint64]*broadcast // cached deltas that end at version, by the version at which they begin
 	newcomers []*seatSub            // not followers yet: they need a snapshot, or the changes since their version
 

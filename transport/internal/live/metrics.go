@@ -57,12 +57,12 @@ func newMetrics(registry prometheus.Registerer) (*metrics, error) {
 			Help:    "Time to read an event's changes and queue them for all its subscribers.",
 			Buckets: tickBuckets,
 		}),
+		roomTick: prometheus.NewHistogram(prometheus.HistogramOpts{
+			Name:    "usher_live_room_tick_duration_seconds",
+			Help:    "Time to read a waiting room and queue its changes for all subscribers of its tickets.",
+			Buckets: tickBuckets,
+		}),
 	}
-	m.roomTick = prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name:    "usher_live_room_tick_duration_seconds",
-		Help:    "Time to read a waiting room and queue its changes for all subscribers of its tickets.",
-		Buckets: tickBuckets,
-	})
 
 	// Create the counter for each kind of frame in advance. A frame's label must be one of these.
 	frames := prometheus.NewCounterVec(prometheus.CounterOpts{

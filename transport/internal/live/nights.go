@@ -17,6 +17,9 @@ import (
 // event has, and the same frames. They carry the map's name instead of an event's ID.
 //
 // This file starts subscriptions to combined maps, on the connection's reader. nightshub.go has the hub's side.
+//
+// A gateway is a server that mirrors a node, its upstream. A visitor is a caller without credentials. A map's feed supplies its
+// current state. Slots are the unit in which the server limits how many combined maps are open.
 
 // subscribeNights starts a subscription to a combined map. The client always gets a snapshot, whatever version it has. The caller
 // holds c.following.
@@ -67,12 +70,14 @@ func (l *Server) attachNights(ctx context.Context, subject *nights) (*hub, error
 	// Only the feed knows how large the map is, and so how many further slots it takes.
 	first, err := combined.feed.Poll(ctx)
 	if err == nil {
-		err = slots.grant.Grow(slotsOf(first.Seats) - 1)
+		err = slots.grant.Grow(slotsOf(first.Seats) - 1) // the first slot is taken already
 	}
 	if err != nil {
 		combined.Close()
 		return nil, err
 	}
+
+	// The combined map stands in for the engine: it signals the changes to the hub, and supplies the seats.
 	h := newHub(l, subject.name(), engine.Cursor{}, combined)
 	h.seats = combined
 	h.nights = combined

@@ -9,9 +9,13 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file is one tick of the hub of a combined seat map: that of a span or a package, which has the same seat on several nights.
-// It runs on the hub's goroutine. The engine keeps no history of such a map, so the hub reads the whole map in each tick, and
-// nightsMap finds the changes by comparing two reads. An epoch is the scope of the map's versions.
+// This file is one tick of the hub of a combined seat map. Such a map shows which seats are free on all of several events, its
+// nights: a span of consecutive events, or a package of chosen ones. The hub is the goroutine that serves the map's subscribers. The
+// engine keeps no history of such a map, so the hub reads the whole map in each tick, and nightsMap finds the changes by comparing
+// two reads.
+//
+// The map's versions are comparable only within one epoch. A gateway is a server that gets the map from a node, its upstream, as a
+// visitor: a caller without credentials. The hub's subscribers are h.newcomers, which wait for their first map, and h.turns.
 
 // tickNights reads the map, and sends its changes. If the map is gone, it ends all subscriptions, and the last of them ends the hub.
 func (h *hub) tickNights() error {

@@ -24,7 +24,8 @@ type nightsMap struct {
 	last    engine.Delta   // the changes that led to current
 }
 
-// set takes a newer read. If nothing differs, the map keeps its version, so that sales which do not affect it cause no frames.
+// set makes a newer read the current map, and records the delta that leads to it. If no seat or area differs, the map keeps its
+// version, so that sales which do not affect it cause no frames.
 func (n *nightsMap) set(read *engine.SeatMap) {
 	// Versions are comparable only within an epoch. In a new epoch all subscribers get a snapshot, and need no delta.
 	if read.Epoch == n.current.Epoch {
@@ -66,6 +67,7 @@ func difference(from, to *engine.SeatMap) engine.Delta {
 	return delta
 }
 
+// SeatVersion returns the current map's version. Like the next methods, it ignores the event ID, since there is only one map.
 func (n *nightsMap) SeatVersion(context.Context, string) (engine.Cursor, error) {
 	return engine.Cursor{Epoch: n.current.Epoch, Version: n.current.Version}, nil
 }

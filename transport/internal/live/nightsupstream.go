@@ -15,6 +15,9 @@ import (
 // A gateway is a server that mirrors the seats of a node, its upstream. Its mirrors do not know which events make up a span or a
 // package, so it cannot combine their seat maps itself. Instead it subscribes to the combined map upstream, once for all its clients
 // and as a visitor, and keeps a copy that it updates from the JSON frames.
+//
+// A span or a package is a set of events that is sold with the same seat in each. A visitor is a caller without credentials. The hub
+// is the goroutine that serves the map's subscribers on the gateway.
 
 // upstreamFeed is a gateway's nightsFeed. The tunnel to the upstream calls receive and ended, and the map's hub calls the exported
 // methods, from different goroutines.
@@ -178,6 +181,7 @@ func (f *upstreamFeed) Poll(context.Context) (*engine.SeatMap, error) {
 	return &seatMap, f.err
 }
 
+// Stale returns for how long the upstream has had no leader, or 0 if it has one.
 func (f *upstreamFeed) Stale(context.Context, string) (time.Duration, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -2,16 +2,18 @@ package live
 
 import "time"
 
-// Under load, the subscribers to a seat map take turns at getting deltas. Buyers must still see their own changes, and the
-// seats that they lost, at once. So a subscription can be "prompt": for a short time it does not wait for its turn. This
-// begins when its client gets the response to an API call, when its holder writes over HTTP, and when a hold or holder that
-// the client follows changes.
+// Under load, the followers of a seat map, the subscriptions that get its changes as deltas, take turns at being served. Buyers must
+// still see their own changes, and the seats that they lost, at once. So a follower can be "prompt": for a short time it does not
+// wait for its turn. This begins when its client gets the response to an API call, when its buyer writes over HTTP, and when a hold
+// or holder that the client follows changes.
 //
-// Any goroutine may ask for this with hurry. The methods of turns and hub run on the hub's goroutine.
+// Any goroutine may ask for this with hurry. The methods of turns and hub run on the event's hub, the goroutine that serves its
+// subscribers in ticks.
 
 // hurry asks the hub to make a subscription prompt. It does not wake the hub: a hub with anything to send is awake, and an empty
 // tick would delay the change that is about to come.
 func (s *seatSub) hurry() {
+	// hurriedAt is nonzero while a request is in the hub's inbox. A further call only updates the time.
 	alreadyPosted := s.hurriedAt.Swap(time.Now().UnixNano()) != 0
 	if !alreadyPosted {
 		s.hub.postQuietly(op{verb: hurry, sub: s})
@@ -19,8 +21,9 @@ func (s *seatSub) hurry() {
 }
 
 const (
-	// promptDeltas is how many of the hub's next versions a prompt follower gets at once. On a gateway, a write may only be in the
-	// third: the mirror may have one that the hub has not read, and another may be in flight.
+	// promptDeltas is how many of the hub's next deltas a prompt follower gets at once. On a gateway, a server that mirrors a node,
+	// the buyer's change may arrive only with the third delta: the mirror may hold one delta that the hub has not read yet, and a
+	// second may be on its way from the node.
 	promptDeltas = 3
 	// promptFor is how long a follower stays prompt if fewer versions come.
 	promptFor = 2 * time.Second
@@ -43,11 +46,12 @@ func (t *turns) makePrompt(s *seatSub) {
 // countDelta counts a new version of the hub against all prompt followers.
 func (t *turns) countDelta() {
 	for s, left := range t.prompt {
-		t.prompt[s] = prompt{left.deltas - 1, left.until}
+		t.prompt[s] = prompt{deltas: left.deltas - 1, until: left.until}
 	}
 }
 
-// sendPrompt serves the prompt followers, outside of the budget and ahead of all other writes.
+// sendPrompt sends the prompt followers the changes that they lack, outside of the server's budget for frames and ahead of all other
+// writes. It then ends the promptness that has run out.
 func (h *hub) sendPrompt(now time.Time) {
 	for s, left := range h.turns.prompt {
 		expired := now.After(left.until)

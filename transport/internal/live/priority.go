@@ -4,6 +4,8 @@ import "github.com/usherhq/usher/transport/internal/request"
 
 // When an event has too many subscribers to serve in every tick, they take turns at getting its seat changes. A page can say
 // that it needs them less urgently, and so leave more turns to the buyers who are choosing seats.
+//
+// The event's hub, the goroutine that serves its subscribers, keeps one queue of subscriptions for each priority, called a lane.
 
 // priority says how urgently a client needs seat changes.
 type priority uint8

@@ -62,13 +62,14 @@ func (c *conn) readFrames() (parked bool) {
 		}
 
 		// Handle the frame, and give back its memory.
-		rateLimited := false
+		rateLimited := false // the frame counts against the rate limit of requests
 		switch {
 		case c.ended(): // read on until the client acknowledges the close frame
 		case kind != websocket.TextMessage:
 			c.close(CloseMisuse, "requests must be text frames")
 		default:
-			rateLimited = !c.takeFrame(frame.Bytes()) // API calls have their own limits
+			isCall := c.takeFrame(frame.Bytes())
+			rateLimited = !isCall // API calls have their own limits
 		}
 		c.releaseFrame()
 		if frame.Cap() <= maxPooledFrame {
@@ -108,7 +109,8 @@ func (c *conn) awaitFrame() (parked bool, err error) {
 		case !lingeredInVain: // a frame has begun, or the read has failed
 			return false, err
 		case !c.socket.HasInput(): // not even the first byte of a frame has arrived
-			c.beforeWait() // the read has not called it if the deadline passed before the read began
+			// A read calls beforeWait before it blocks, but not if its deadline had already passed. So call it here too.
+			c.beforeWait()
 			c.linger = linger
 			if poller.Park(c.socket, c.readBy, c.read) {
 				return true, nil
@@ -245,7 +247,7 @@ func (c *conn) extendRead() {
 	_ = c.ws.SetReadDeadline(c.readBy)
 }
 
-// awaitCloseRead gives the client time to read the close frame that gorilla sent because a frame was too large. Closing
+// awaitCloseRead gives the client time to read the close frame that the websocket library sent because a frame was too large. Closing
 // a socket with unread input resets the connection, and the close frame would be lost.
 func (c *conn) awaitCloseRead(err error) {
 	if !errors.Is(err, websocket.ErrReadLimit) {

@@ -12,6 +12,9 @@ import (
 // This file starts and ends subscriptions to queue tickets. The subscribers of one waiting room's queue (a backend.Line) share
 // a roomHub, the goroutine that polls that queue. Each subscription holds a reference to the hub: the first reference starts
 // it, and releasing the last one stops it. Server.mu guards the map of hubs and their reference counts.
+//
+// A gateway is a server that only mirrors a node. Backend.Line finds a ticket's queue and the ticket's number in it, and Line.Place
+// reads a ticket's status.
 
 // subscribeTicket starts a subscription to a queue ticket, and replaces an earlier one. The ticket is its holder's secret:
 // anyone who knows it gets its admission token. The connection's reader calls it, and holds c.following.
@@ -28,8 +31,9 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 
-	// The stamp tells the hub whether the ticket has changed. Read it before the status, so that a change in between is
-	// sent. If it cannot be read, the worst result is that the status is sent twice.
+	// A ticket's stamp is a number that changes with its details, such as its request for seats. The hub compares stamps to find
+	// such changes. Read the stamp before the status, so that a change in between is sent. If it cannot be read, the worst result is
+	// that the status is sent twice.
 	var stamp uint64
 	_ = line.View(func(view backend.LineView) { stamp = stampOf(view, number) })
 	status, err := line.Place(engine.WithConsistency(ctx, engine.Local), number)
@@ -58,6 +62,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 
 	// Respond before the hub learns of the subscription, so that later changes follow the response.
 	c.send(queueFrame(&s.id, status, noMilestone))
+
+	// A ticket that has ended cannot change any more, so the hub need not follow it.
 	if !ended(status.State) {
 		s.hub.post(roomOp{sub: s})
 	}

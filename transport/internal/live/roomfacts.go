@@ -11,6 +11,9 @@ import (
 // is paused. This file calls them facts. The waiting room's hub reads them from one ticket, and tells all followers, the
 // subscriptions to tickets, when they change. Before the draw, tickets are in the lobby and have no position, so their
 // followers all share one frame. All code here runs on the hub's goroutine.
+//
+// The hub is the goroutine that polls the waiting room. Its sweep is the check of every follower's ticket after a change. Line.Place
+// reads a ticket's status.
 
 // roomFacts is the hub's record of one event's facts, and of what the lobby has been told.
 type roomFacts struct {
@@ -39,7 +42,8 @@ type commonFacts struct {
 func (h *roomHub) readFacts() error {
 	for eventID, s := range h.oneOfEachEvent() {
 		if mirror, ok := h.line.(mirroredLine); ok && mirror.Ahead(s.number) {
-			continue // on a gateway this ticket may be newer than the others, whose frames would lack these facts
+			// A gateway's copy of this ticket may be newer than its other copies, whose frames would then lack these facts.
+			continue
 		}
 		status, err := h.line.Place(h.ctx, s.number)
 		if errors.Is(err, engine.ErrUnknownTicket) {
@@ -148,7 +152,9 @@ func (h *roomHub) compareFacts(s *ticketSub) {
 		h.facts[s.eventID] = facts
 	case facts.commonFacts == s.first: // the follower is up to date
 		s.factsRevision = facts.revision
-	case s.state == engine.QueueLobby: // a waiting follower needs no case: its factsRevision stays 0, so it gets a frame
+	case s.state == engine.QueueLobby:
+		// The follower has other facts, so the lobby needs a new frame. A follower with a position needs no such step: its
+		// factsRevision stays 0, which makes the sweep send it a frame.
 		facts.lobbyBehind = true
 	}
 }

@@ -11,7 +11,8 @@ import (
 
 // A roomHub is the goroutine that serves all subscribers to the queue tickets of one waiting room. It polls the waiting room
 // several times a second; each poll is a tick. After a change it must check every follower's ticket, which in a large crowd
-// takes several ticks. A follower that has not been checked since the last change is called dirty.
+// takes several ticks. A follower is a subscription to one ticket. It is dirty if it has not been checked since the last
+// change, and checking the dirty followers is called a sweep. A gateway is a server that mirrors a node's waiting room.
 
 // roomHub tells the followers of one waiting room how their tickets stand. Between ticks, a follower that has not been sent
 // everything up to version is either dirty, or its update is not due yet and deferred is true.
@@ -24,9 +25,9 @@ type roomHub struct {
 
 	admissions <-chan struct{} // on a gateway, signals that followed tickets have been admitted; nil on a node
 
-	inbox[roomOp] // read before the hub sends anything, so requests need not wake it
+	inbox[roomOp] // followers that join or leave; the hub empties it before it sends anything, and ignores its wake-ups
 
-	// Only the hub's goroutine uses these fields.
+	// Only the hub's goroutine uses the remaining fields. A sweep works through the dirty followers, in a ring.
 	subs     []*ticketSub          // the followers whose ticket may still change
 	next     int                   // the index in subs of the first dirty follower; the others follow it, and wrap around
 	dirty    int                   // how many followers are dirty; at most len(subs)
@@ -127,7 +128,8 @@ func (h *roomHub) add(s *ticketSub) {
 	s.tick = h.tick
 	h.compareFacts(s)
 
-	// The follower's admission may have been signalled before it joined. Behind many dirty followers, it would wait long.
+	// The follower's admission may have been signalled before it joined. If more followers are dirty than one tick can serve, the
+	// sweep would reach it late, so ask for a search for admitted followers.
 	if h.dirty > statusReadsPerTick {
 		h.admissionsLeft = true
 	}

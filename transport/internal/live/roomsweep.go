@@ -11,6 +11,9 @@ import (
 // This file is one tick of a waiting room's hub, and runs on the hub's goroutine. When the waiting room changes, all
 // followers (subscriptions to queue tickets) become dirty, and the hub sweeps over them. It checks each ticket's state and
 // position, which is cheap. Only if a frame is due does it read the ticket's whole status, which is not.
+//
+// The hub is the goroutine that serves the followers. A ticket is admitted when its buyer's turn has come. A gateway is a server
+// that mirrors a node's waiting room, and h.admissions signals the admissions that its mirror has seen.
 
 // advance is one tick: it polls the waiting room and sends what has changed.
 func (h *roomHub) advance() error {
@@ -56,11 +59,11 @@ func (h *roomHub) advance() error {
 func (h *roomHub) sweep(unmarkedChange bool) error {
 	readsLeft := statusReadsPerTick
 
-	// Newly admitted buyers must not wait until a sweep reaches them, so search for them first. On a gateway the mirror
-	// signals admissions, and the hub searches only for the ones that it has left over.
+	// Newly admitted buyers must not wait until a sweep reaches them, so search for them first if this sweep might miss them. A
+	// gateway is signalled each admission, so it searches only if an earlier search was not completed.
 	isSignalled := h.admissions != nil
 	mayMissAdmissions := unmarkedChange || h.dirty > readsLeft
-	if h.admissionsLeft || !isSignalled && mayMissAdmissions {
+	if h.admissionsLeft || (!isSignalled && mayMissAdmissions) {
 		sent, err := h.sendAdmissions()
 		readsLeft -= sent
 		if err != nil {
@@ -130,22 +133,22 @@ type admissionLister interface {
 // of them, it sets admissionsLeft.
 func (h *roomHub) sendAdmissions() (sent int, err error) {
 	// Collect the tickets that are admitted, and whose buyers have not begun to shop.
-	unused := map[uint32]bool{}
+	notStarted := map[uint32]bool{}
 	err = h.line.View(func(view backend.LineView) {
 		if lister, ok := view.(admissionLister); ok {
 			lister.Admitted(func(number uint32, _ int64, started bool) {
 				if !started {
-					unused[number] = true
+					notStarted[number] = true
 				}
 			})
 		}
 	})
 
 	// Find their followers. The loop runs backwards, because update may replace a follower with the last one.
-	if len(unused) > 0 {
+	if len(notStarted) > 0 {
 		for i := len(h.subs) - 1; i >= 0 && sent < statusReadsPerTick && err == nil; i-- {
 			s := h.subs[i]
-			if unused[s.number] && s.state != engine.QueueAdmitted {
+			if notStarted[s.number] && s.state != engine.QueueAdmitted {
 				_, err = h.update(ticketStatus{sub: s, state: engine.QueueAdmitted})
 				sent++
 			}
@@ -165,7 +168,7 @@ func (h *roomHub) checkNext(count int) error {
 			}
 			s := h.subs[h.next]
 			state, position := view.At(s.number)
-			h.statuses = append(h.statuses, ticketStatus{s, state, position, stampOf(view, s.number)})
+			h.statuses = append(h.statuses, ticketStatus{sub: s, state: state, position: position, stamp: stampOf(view, s.number)})
 			h.next++
 		}
 	})

@@ -19,6 +19,9 @@ import (
 // This file tells pages when an event's settings change: its prices or its date, its cancellation, or the status of a ticket
 // type that has a limit. A revision identifies a state of the settings. A frame carries either the whole event, or only the
 // revision, and the client then reads the event itself. The event's hub, the goroutine that serves its subscribers, sends them.
+//
+// A gateway is a server that mirrors a node, its upstream. It responds to a subscription from its mirror at once, whereas on a node
+// the hub responds.
 
 // settingsSub is a subscription to an event's settings.
 type settingsSub struct {
@@ -79,16 +82,18 @@ func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend
 }
 
 // settingsFeed serves an event's settingsSubs. Only the hub's goroutine uses it. Between ticks, every subscription in subs has been
-// sent revision and, unless limitedUnsent is set, limited.
+// sent the current revision. It has also been sent the current status of the limited ticket types, unless limitedUnsent is set.
 type settingsFeed struct {
 	subs     settingsSubs
 	pending  settingsSubs // new subscriptions, which the hub has not served yet
 	revision engine.EventRevision
 	due      bool // the settings may have changed
 
-	limited       backend.LimitedTypes // the status of the ticket types that have a limit
-	limitedUnsent bool                 // limited has changed; stays set if it changes back, since newcomers got the state in between
-	sendAt        time.Time            // the earliest time for the next frame that is only about limited
+	limited backend.LimitedTypes // the status of the ticket types that have a limit
+	// limitedUnsent says that limited has changed since the last frame. It stays set if the status changes back, because new
+	// subscribers may have been sent the status in between.
+	limitedUnsent bool
+	sendAt        time.Time // the earliest time for the next frame that is only about limited
 }
 
 type settingsSubs map[*settingsSub]struct{}
@@ -120,6 +125,8 @@ func (f *settingsFeed) sendUpdates(h *hub) error {
 	if err != nil {
 		return err
 	}
+
+	// Note a change of the limited types, if any subscriber has their old status.
 	f.limitedUnsent = len(f.subs) > 0 && (f.limitedUnsent || !maps.Equal(current.Limited, f.limited))
 	f.due = false
 	f.limited = current.Limited

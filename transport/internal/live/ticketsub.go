@@ -28,12 +28,14 @@ type ticketSub struct {
 	expires        time.Time
 	token          string // the admission token
 	holdID         string
-	stamp          uint64      // see stampOf
-	crossedSoFar   int         // how many milestones the client has reached
-	tick           uint64      // the hub's tick at the last frame
-	version        uint64      // the waiting room's version at the last frame
-	factsRevision  uint64      // the roomFacts.revision that the client has; 0 if it has other facts
-	first          commonFacts // the facts, such as a pause, in the client's first frame
+	stamp          uint64 // a number that changes with the ticket's details, such as its request for seats
+	crossedSoFar   int    // how many milestones, such as "next_100", the client has reached
+
+	// How things stood in the hub when the client was last sent a frame. Facts are what all tickets share, such as a pause.
+	tick          uint64      // the hub's tick at the last frame
+	version       uint64      // the waiting room's version at the last frame
+	factsRevision uint64      // the roomFacts.revision that the client has; 0 if it has other facts
+	first         commonFacts // the facts, such as a pause, in the client's first frame
 }
 
 // notInHub is the index of a subscription that its hub has not added yet, or has removed.
@@ -64,7 +66,7 @@ func (s *ticketSub) compare(state engine.QueueState, position int, factsRevision
 		return s.whenDue(sendIfDifferent, tick, everySecond)
 
 	// In the remaining cases the ticket is waiting.
-	case s.position == 0 && position > 0: // the ticket was deferred, and now has a position
+	case s.position == 0 && position > 0: // the ticket was held back without a position, and has now been given one
 		return sendNow
 	case factsRevision != s.factsRevision || milestonesAt(position) > s.crossedSoFar:
 		return sendNow

@@ -14,6 +14,9 @@ import (
 // A websocket stays open longer than its client's token is valid. This file warns clients shortly before their token expires, and
 // ends their private subscriptions, such as those to holds, once it has expired or its key has been revoked. One goroutine checks
 // all tokens once a second, so fifty thousand tokens need no timer each. It checks them in groups, so that most need no check.
+//
+// Callers.Now is the check: it returns an error if the caller in a context is no longer authenticated. The mutex conn.following
+// guards a connection's subscriptions.
 
 // tokenWatch tracks the tokens of a Server's connections.
 type tokenWatch struct {
@@ -39,7 +42,7 @@ type tokenGroup struct {
 type tokenKind struct {
 	trusted     bool // the caller has no token, and is trusted only while the server has no keys
 	role        access.Role
-	keyID, page string
+	keyID, page string // the caller's key, and the web page that it calls from if only some venues allow that page
 	venues      string // the venues, joined; set only with a page
 	expires     int64  // Unix time, in units of groupSeconds
 }
@@ -129,7 +132,8 @@ func (c *conn) watchToken() {
 	token := &heldToken{ctx: c.ctx}
 	if identity != nil && !identity.Expires.IsZero() {
 		token.expires = identity.Expires
-		token.warn = identity.Expires.Add(-min(warnBefore, time.Until(identity.Expires)/5))
+		lead := min(warnBefore, time.Until(identity.Expires)/5)
+		token.warn = identity.Expires.Add(-lead)
 	}
 
 	w.mu.Lock()

@@ -100,7 +100,8 @@ type TunnelFrame struct {
 // reasonUpstream is the close reason when a tunnel ends. The client subscribes again, as when its node stops.
 const reasonUpstream = "the gateway has lost its node"
 
-// mayExistUpstream reports whether an event that a gateway's mirror does not have may be an unpublished one that the caller sees.
+// mayExistUpstream reports whether this is a gateway whose upstream may have an event that the gateway's own lookup, with the error
+// err, did not find. The mirror lacks unpublished events, which staff may see.
 func (c *conn) mayExistUpstream(ctx context.Context, eventID string, err error) bool {
 	return c.server.Tunnels != nil && errors.Is(err, engine.ErrUnknownEvent) && engine.CallerFrom(ctx).Identity.IsStaffOf(eventID)
 }
@@ -166,7 +167,7 @@ func (t *tunnelSub) receive(from TunnelFrame) {
 		}
 	}
 
-	// Any other frame shows that the subscription was accepted.
+	// Any other frame shows that the subscription was accepted. Relay it, or keep it until subscribeUpstream lets frames through.
 	build := textFrame
 	if from.Binary {
 		build = binaryFrame
@@ -177,7 +178,7 @@ func (t *tunnelSub) receive(from TunnelFrame) {
 	defer t.mu.Unlock()
 	isResponse := t.reportResult(nil)
 	switch {
-	case isResponse && t.silent && from.Label == "recovered": // the client does not expect this confirmation
+	case isResponse && t.silent && from.Label == "recovered": // the client did not ask to resume, so it expects no confirmation
 	case t.flowing:
 		c.send(f)
 	default:
@@ -220,7 +221,7 @@ func (t *tunnelSub) end(why error, cause endCause) {
 		c.following.Lock()
 		defer c.following.Unlock()
 		switch {
-		case !c.stillHas(&t.sub):
+		case !c.stillHas(&t.sub): // the client has ended or replaced the subscription meanwhile
 		case neverAccepted:
 			c.endWithError(&t.sub, why)
 		case cause == tunnelBroke && t.subject == subjectHolder:

@@ -14,12 +14,16 @@ import (
 // A write to a socket costs about the same whatever its size. So when an event has more followers than its share of
 // Limits.Frames can serve in every tick, they take turns. A turn is one write, with all that has changed since the follower's
 // last turn.
+//
+// Followers wait in lanes, one queue for each priority. A lane's debt counts the turns that it has taken, and the event's share of
+// the budget pays the debt off over time. A round begins whenever there is something new for all followers. A prompt follower, whose
+// buyer has just acted, is served without waiting for its turn.
 
 // sendTurns serves the prompt followers, and as many others as the budget allows.
 func (h *hub) sendTurns() {
-	t := &h.turns
+	turns := &h.turns
 	serverLimits := &h.server.limits
-	due := t.due()
+	due := turns.due()
 	if due == 0 {
 		return
 	}
@@ -28,37 +32,38 @@ func (h *hub) sendTurns() {
 
 	// From each lane, take the followers that have waited longest, as far as the event's share of the budget allows.
 	rate := h.server.frames.share(serverLimits.Frames, h.eventID, due, now)
-	t.pay(rate, serverLimits.Tick, now)
-	for i := range t.lanes {
-		l := &t.lanes[i]
-		for l.isBehind(t.round) && l.canAffordTurn() {
-			s := l.first()
-			t.batch = append(t.batch, s)
-			t.requeue(s)
-			l.debt++
+	turns.pay(rate, serverLimits.Tick, now)
+	for i := range turns.lanes {
+		lane := &turns.lanes[i]
+		for lane.isBehind(turns.round) && lane.canAffordTurn() {
+			s := lane.first()
+			turns.batch = append(turns.batch, s)
+			turns.requeue(s)
+			lane.debt++
 		}
 	}
 
 	// Serve them, in reverse order every other time, so that nobody is always the last to learn of a change.
-	t.backwards = !t.backwards
-	if t.backwards {
-		slices.Reverse(t.batch)
+	turns.backwards = !turns.backwards
+	if turns.backwards {
+		slices.Reverse(turns.batch)
 	}
-	for _, s := range t.batch {
-		// A turn without a write costs nothing. A round of heat has nothing for most followers.
+	for _, s := range turns.batch {
+		// A turn without a write is refunded. That is common in a round that began only for heat (how contested the seats are),
+		// which has nothing new for most followers.
 		if wrote := h.sendBacklog(s, withBroadcast); !wrote {
-			t.lanes[s.priority].debt--
+			turns.lanes[s.priority].debt--
 		}
 	}
-	clear(t.batch)
-	t.batch = t.batch[:0]
+	clear(turns.batch)
+	turns.batch = turns.batch[:0]
 
 	// If followers still wait, ask for another tick. Otherwise nobody needs the old changes any more.
-	if t.due() > 0 {
+	if turns.due() > 0 {
 		h.server.metrics.throttled.Inc()
 		h.wake()
 	} else {
-		t.backlog = backlog{}
+		turns.backlog = backlog{}
 		clear(h.deltas)
 	}
 }
@@ -193,7 +198,8 @@ func (t *turns) pay(rate float64, tick time.Duration, now time.Time) {
 	for i, laneRate := range [priorities]float64{normal: normalRate, low: rate - normalRate} {
 		l := &t.lanes[i]
 		size := float64(l.queue.Len())
-		l.debt = max(0, min(l.debt, size)-laneRate*now.Sub(t.paidAt).Seconds())
+		earned := laneRate * now.Sub(t.paidAt).Seconds()
+		l.debt = max(0, min(l.debt, size)-earned)
 
 		// A lane whose rate covers all its followers in every tick is never throttled, whatever the jitter of the ticks.
 		const roundingError = 1e-6

@@ -16,6 +16,8 @@ func (h *hub) dropOutsiders() error {
 	if published, err := h.server.backend.Published(h.ctx, h.eventID); published || err != nil {
 		return err
 	}
+
+	// Check the subscriptions to seats: the newcomers, which wait for their first seat map, and the followers, which have one.
 	for _, s := range slices.Concat(h.newcomers, h.turns.all()) {
 		from := resumePoint{wantsHeat: s.heat != nil}
 		if s.isFollower() {
@@ -25,6 +27,8 @@ func (h *hub) dropOutsiders() error {
 			return err
 		}
 	}
+
+	// Check the subscriptions to settings.
 	for _, s := range h.settings.all() {
 		if err := h.dropIfOutsider(s, &s.eventSub, resumePoint{}); err != nil {
 			return err
@@ -42,6 +46,8 @@ type resumePoint struct {
 // dropIfOutsider ends the subscription s if the event is hidden from its caller. event is the eventSub that s embeds.
 func (h *hub) dropIfOutsider(s subscription, event *eventSub, from resumePoint) error {
 	ctx, _ := h.server.callers.Now(event.caller) // after an error, ctx carries a caller without a key
+
+	// Ask as the subscriber. To a caller who may not see the event, it is unknown.
 	_, err := h.server.backend.Published(engine.WithCaller(h.ctx, engine.CallerFrom(ctx)), h.eventID)
 	if !errors.Is(err, engine.ErrUnknownEvent) {
 		return err

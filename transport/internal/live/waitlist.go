@@ -10,8 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file lets a buyer's page follow its entry in an event's waiting list. The event's hub reads the entry again after
-// each change of the event (see holdSweep), and sends it when its status has changed.
+// This file lets a buyer's page follow its entry in an event's waiting list. The event's hub, the goroutine that serves the event's
+// subscribers, calls refresh after each change of the event. A gateway is a server that mirrors only a node's public data, so it
+// forwards these subscriptions to that node.
 
 // entrySub is a subscription to one entry of a waiting list.
 type entrySub struct {
@@ -41,7 +42,7 @@ func (c *conn) subscribeEntry(ctx context.Context, req clientFrame) error {
 	}
 	s := &entrySub{sub: c.newSub(req), hub: eventHub, entryID: req.entryID, lastStatus: entry.Status}
 	c.add(req.key(), s)
-	c.watchIfTokenless()
+	c.watchIfTokenless() // ends the subscription if a client without a token loses its access
 
 	// Respond before the hub learns of the subscription, so that later changes follow the response.
 	c.send(waitlistFrame(&s.id, entry))

@@ -11,11 +11,11 @@ import (
 
 // Under load, the subscribers to a seat map take turns at getting its changes. A buyer who has just claimed seats over HTTP must
 // not wait for a turn. This file keeps the index that leads from a holder, the buyer as the shop identifies them, to their
-// websockets.
+// websockets. The reader is the goroutine that handles a client's frames, and conn.following is the mutex of its subscriptions.
 
 // watchers indexes the websockets that follow seats by their holder.
 type watchers struct {
-	count atomic.Int64 // all subscriptions to seats, including those without a holder
+	count atomic.Int64 // the server's subscriptions to seats, including those without a holder; Crowded reads it
 
 	mu       sync.RWMutex // guards byHolder; taken after conn.following and before conn.mu
 	byHolder map[string][]*conn

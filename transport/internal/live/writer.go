@@ -81,7 +81,7 @@ func (c *conn) flush() bool {
 type writerState uint8
 
 const (
-	writerBusy   writerState = iota // a goroutine is writing; also the state before the start and after the end, when none may
+	writerBusy   writerState = iota // a goroutine is writing, or the writer has not started or has ended; no other goroutine may write
 	writerIdle                      // there is nothing to write
 	writerQueued                    // the connection waits for one of the shared goroutines
 )
@@ -90,7 +90,8 @@ const (
 func (c *conn) startWriter() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.ping = time.AfterFunc(c.server.Timing.Ping-rand.N(c.server.Timing.Ping/2), c.sendPing) // jitter spreads the pings
+	firstPing := c.server.Timing.Ping - rand.N(c.server.Timing.Ping/2) // jitter spreads the pings
+	c.ping = time.AfterFunc(firstPing, c.sendPing)
 	c.writer = writerIdle
 	if c.flushAgain {
 		c.wakeWriter()
@@ -99,7 +100,7 @@ func (c *conn) startWriter() {
 
 // sendPing asks the writer for a ping, and schedules the next one. It runs on the timer's goroutine.
 func (c *conn) sendPing() {
-	// A node that reports ErrOtherCluster would leave the subscriptions silent, so make the client reconnect.
+	// A node that has yielded to another cluster would leave the subscriptions silent, so make the client reconnect.
 	if core := c.server.backend.Core; core != nil && errors.Is(core.Ready(), engine.ErrOtherCluster) {
 		c.close(CloseRestart, reasonClosing)
 	}

@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file checks and generates request IDs, which connect a response with its log line and its trace. A caller may choose the ID.
+// Otherwise the server makes a random ID, which it cuts from a block of many IDs to save allocations.
+
 // IDHeader is the header that carries the request ID, in requests and in responses.
 const IDHeader = "X-Request-Id"
 
@@ -41,7 +44,8 @@ func IsID(text string) bool {
 	return text != "" && len(text) <= MaxID
 }
 
-// inID is a table because comparisons would be mispredicted for a random id, which each relayed call has.
+// inID marks the bytes that an ID may contain. It is a table because the CPU would mispredict comparisons on a random ID, and every
+// call that a gateway relays has such an ID.
 var inID = func() (in [256]bool) {
 	for _, c := range "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.:+/=" {
 		in[c] = true
@@ -49,7 +53,8 @@ var inID = func() (in [256]bool) {
 	return in
 }()
 
-// OnlyID returns a header with the id of a response, for a websocket's handshake, which ignores w's header.
+// OnlyID returns a header that holds only the request ID of the response w. A websocket's handshake needs it, because the handshake
+// ignores w's own header.
 func OnlyID(w http.ResponseWriter) http.Header { return http.Header{IDHeader: w.Header()[IDHeader]} }
 
 const (
@@ -59,6 +64,7 @@ const (
 	alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
 )
 
+// blocks pools strings of random characters. Each string is the unused rest of a block.
 var blocks = sync.Pool{New: func() any { return new(string) }}
 
 // NewID returns a random id. It is no secret.
@@ -73,9 +79,14 @@ func NewID() string {
 	return id
 }
 
+// newBlock returns the characters of blockIDs random IDs. It is not inlined, so that its buffer does not grow the stack of every
+// request.
+//
 //go:noinline
-func newBlock() string { // not inlined, so that its buffer does not grow the stack of every request
+func newBlock() string {
 	var text [blockIDs * idLength]byte
+
+	// Each random number yields eight characters, of five bits each.
 	for i := 0; i < len(text); i += 8 {
 		bits := rand.Uint64()
 		chunk := text[i : i+8]

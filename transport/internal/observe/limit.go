@@ -10,6 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
+// This file bounds the rate of the request log, so that an overload does not flood it. Each reason for logging a request has a limit
+// of its own. The table lines gives each reason's name and log level.
+
 // At most linesInWindow lines are written for one reason in each window.
 const (
 	window        = time.Second
@@ -21,7 +24,7 @@ const (
 type limit struct {
 	why              reason
 	log              *slog.Logger
-	written, leftOut prometheus.Counter
+	written, leftOut prometheus.Counter // count the lines for the metric
 
 	count atomic.Int64 // the requests in the current window; 0 if no window is open
 
@@ -32,7 +35,8 @@ type limit struct {
 func (l *limit) init(why reason, log *slog.Logger, metric *prometheus.CounterVec) {
 	l.why = why
 	l.log = log
-	l.written, l.leftOut = metric.WithLabelValues(lines[why].name, "written"), metric.WithLabelValues(lines[why].name, "left_out")
+	l.written = metric.WithLabelValues(lines[why].name, "written")
+	l.leftOut = metric.WithLabelValues(lines[why].name, "left_out")
 }
 
 // admit reports whether a line may be written now.
@@ -51,13 +55,14 @@ func (l *limit) admit() bool {
 	return true
 }
 
+// endWindow closes the current window, and logs how many of its lines were left out, if any.
 func (l *limit) endWindow() {
 	l.mu.Lock()
 	defer l.mu.Unlock() // so that Close waits for the timer's line
 	if l.timer != nil {
 		l.timer.Stop()
 	}
-	if n := l.count.Swap(0) - linesInWindow; n > 0 {
-		l.log.Log(context.Background(), lines[l.why].level, "requests were left out of the log", "reason", lines[l.why].name, "left_out", n)
+	if leftOut := l.count.Swap(0) - linesInWindow; leftOut > 0 {
+		l.log.Log(context.Background(), lines[l.why].level, "requests were left out of the log", "reason", lines[l.why].name, "left_out", leftOut)
 	}
 }

@@ -23,14 +23,14 @@ import (
 
 // Observer logs and traces requests. Its methods are safe for concurrent use. A nil Observer does neither.
 type Observer struct {
-	// Requests is a metric.
+	// Requests counts the requests that qualified for the log, by reason and by whether their line was written.
 	Requests *prometheus.CounterVec
 
 	log      *slog.Logger
-	slow     time.Duration
-	rejected bool         // the log takes lines of level Debug
-	tracer   trace.Tracer // nil if tracing is off
-	limits   [reasons]limit
+	slow     time.Duration  // a request that takes this long is logged as slow
+	rejected bool           // rejected requests (4xx) are logged, because the log accepts the level Debug
+	tracer   trace.Tracer   // nil if tracing is off
+	limits   [reasons]limit // bounds the rate of lines for each reason
 }
 
 // reason is why a request is logged. Each has its own limit, so that an overload does not hide a panic.
@@ -44,6 +44,7 @@ const (
 	reasons // the number of reasons
 )
 
+// lines describes the log line for each reason. name is the reason's label in the metric.
 var lines = [reasons]struct {
 	name    string
 	level   slog.Level
@@ -71,7 +72,7 @@ func New(log *slog.Logger, slow time.Duration, traces trace.TracerProvider) *Obs
 	return o
 }
 
-// Close logs how many lines have been left out since the last such count. No timer is left.
+// Close logs how many lines have been left out and not reported yet, and stops all timers.
 func (o *Observer) Close() {
 	for why := range reasons {
 		o.limits[why].endWindow()
@@ -89,7 +90,7 @@ type Request struct {
 	Cause error
 	// Abandoned says that the client has gone. That is no failure, whatever the status is.
 	Abandoned bool
-	Times     *timing.Context // may be nil
+	Times     *timing.Context // the time spent in each stage of the request; may be nil
 	// Details returns further attributes. It is called only for a line that is written, and may be nil.
 	Details func() []slog.Attr
 }
@@ -131,6 +132,7 @@ func (o *Observer) Log(r *Request) {
 	o.log.LogAttrs(context.Background(), lines[why].level, message, attrs...)
 }
 
+// reasonFor returns the most serious reason for logging a request. It returns false if the request is not to be logged.
 func (o *Observer) reasonFor(r *Request) (_ reason, ok bool) {
 	switch {
 	case r.Cause != nil || r.Status == http.StatusInternalServerError:
@@ -143,7 +145,8 @@ func (o *Observer) reasonFor(r *Request) (_ reason, ok bool) {
 	return rejected, o.rejected && r.Status >= http.StatusBadRequest && !r.Abandoned
 }
 
-// milliseconds returns a number, which reads the same in text and in JSON. slog would write nanoseconds in JSON.
+// milliseconds returns a duration as an attribute in milliseconds, with one decimal. A number reads the same in text and in JSON,
+// whereas slog would write a time.Duration as nanoseconds in JSON.
 func milliseconds(name string, d time.Duration) slog.Attr {
 	return slog.Float64(name+"_ms", float64(d.Round(100*time.Microsecond).Microseconds())/1000)
 }

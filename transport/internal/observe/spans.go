@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file starts and ends the OpenTelemetry spans of requests, and reads and writes the headers that link them to a caller's
+// trace. A gateway is a server that forwards calls to a node, its upstream.
+
 // The headers of W3C Trace Context, in canonical form.
 const (
 	ParentHeader = "Traceparent"
@@ -67,8 +70,9 @@ func TraceID(span trace.Span, h request.Header) string {
 	return ""
 }
 
-// StartUpstream starts the span of a gateway's call to its upstream, and returns the traceparent for that call. So a node follows the
-// gateway's decision, also the one not to sample. If the request has no span, the results are nil and "".
+// StartUpstream starts the span of a gateway's call to its upstream, as a child of the request's span, and returns the traceparent
+// header for that call. Through the header, the node follows the gateway's decision whether to sample. The new span is nil unless
+// the request's span is recording. If the request has no span, the header is empty too.
 func StartUpstream(request trace.Span) (span trace.Span, traceparent string) {
 	if request == nil {
 		return nil, ""
@@ -82,6 +86,8 @@ func StartUpstream(request trace.Span) (span trace.Span, traceparent string) {
 	return span, c.parent
 }
 
+// extract returns ctx with the caller's trace context from the headers. It returns ctx unchanged unless there is exactly one
+// traceparent.
 func extract(ctx context.Context, h request.Header) context.Context {
 	parent := h.Values(ParentHeader)
 	if len(parent) != 1 {

@@ -13,8 +13,11 @@ const backupType = "application/octet-stream"
 // backup streams a backup to an operator, and records that in the audit log. If it fails before the first byte, it responds with
 // 503. If it fails later, it drops the connection, so that the client sees that the backup is incomplete.
 func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
+	// The stream ends as soon as the caller's key is no longer valid.
 	body := response.NewStream(w, backupType, nil)
 	body.Allowed = func() error { return o.backend.Keys.StillValid(engine.CallerFrom(r.Context()).Identity) }
+
+	// Open an entry in the audit log, and then write the backup. Keys.End completes the entry with the response's status.
 	entry, err := o.beginAudit(r, "")
 	if err == nil {
 		err = o.backend.Engine.Backup(r.Context(), body)
@@ -27,9 +30,9 @@ func (o *Ops) backup(w http.ResponseWriter, r *http.Request) {
 		body.BreakOff(o.log, r, "usher: a backup was not completed", err)
 	default:
 		o.log.Warn("usher: a backup failed", "err", err)
-		p := problem.Unavailable(err)
-		o.backend.Keys.End(entry, p.Status, "")
-		p.Detail = problem.Trimmed(err) // operators may see every error
-		p.Write(w, "")
+		failure := problem.Unavailable(err)
+		o.backend.Keys.End(entry, failure.Status, "")
+		failure.Detail = problem.Trimmed(err) // operators may see every error
+		failure.Write(w, "")
 	}
 }

@@ -35,9 +35,11 @@ func (o *Ops) clusterRoutes(mux *http.ServeMux) {
 	}
 }
 
-// skip makes the handler that skips a command. Its group, entry and position are in the query, so that the audit log has them.
+// skip makes the handler that skips a command in a Raft group's log. The query names the group, the log entry and the command's
+// position in that entry, so that the audit log, which records the URL, shows them.
 func (o *Ops) skip(skip func(context.Context, engine.SkipRequest) (*engine.SkippedCommand, error)) http.HandlerFunc {
 	return o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
+		// number parses a parameter that must fit into the given number of bits. It keeps the first error in err.
 		number := func(name string, bits int) uint64 {
 			n, bad := strconv.ParseUint(r.URL.Query().Get(name), 10, bits)
 			if bad != nil && err == nil {
@@ -45,39 +47,40 @@ func (o *Ops) skip(skip func(context.Context, engine.SkipRequest) (*engine.Skipp
 			}
 			return n
 		}
-		s := engine.SkipRequest{Group: int(number("group", 31)), Entry: number("entry", 63), Command: int(number("command", 31))}
-		return action{do: func(ctx context.Context) (any, error) { return skip(ctx, s) }}, err
+		target := engine.SkipRequest{Group: int(number("group", 31)), Entry: number("entry", 63), Command: int(number("command", 31))}
+		return action{do: func(ctx context.Context) (any, error) { return skip(ctx, target) }}, err
 	})
 }
 
 // changeNode makes a handler that changes a node. The query may have during_sales=true and force=true.
 func (o *Ops) changeNode(change func(context.Context, engine.NodeChange) error) http.HandlerFunc {
 	return o.write(clusterWait, func(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
-		c := engine.NodeChange{NodeID: r.PathValue("node_id")}
-		for name, flag := range map[string]*bool{"during_sales": &c.DuringSales, "force": &c.Force} {
+		nodeChange := engine.NodeChange{NodeID: r.PathValue("node_id")}
+		for name, flag := range map[string]*bool{"during_sales": &nodeChange.DuringSales, "force": &nodeChange.Force} {
 			*flag, err = strconv.ParseBool(cmp.Or(r.URL.Query().Get(name), "false"))
 			if err != nil {
 				return action{}, &engine.InvalidError{Field: name, Problem: "must be true or false"}
 			}
 		}
 		return action{do: func(ctx context.Context) (any, error) {
-			return map[string]string{"node_id": c.NodeID, "status": "ok"}, change(ctx, c)
+			return map[string]string{"node_id": nodeChange.NodeID, "status": "ok"}, change(ctx, nodeChange)
 		}}, nil
 	})
 }
 
 // transfer moves the leadership of groups. The query has group=N or from=NODE, and may have to=NODE.
 func (o *Ops) transfer(_ http.ResponseWriter, r *http.Request) (_ action, err error) {
-	q := r.URL.Query()
-	group := -1 // -1: no group is named
-	if text := q.Get("group"); text != "" {
+	query := r.URL.Query()
+	const noGroup = -1
+	group := noGroup
+	if text := query.Get("group"); text != "" {
 		group, err = strconv.Atoi(text)
 		if err != nil || group < 0 {
 			return action{}, &engine.InvalidError{Field: "group", Problem: "must be the number of a group"}
 		}
 	}
 	return action{do: func(ctx context.Context) (any, error) {
-		moved, err := o.backend.Engine.TransferLead(ctx, group, q.Get("from"), q.Get("to"))
+		moved, err := o.backend.Engine.TransferLead(ctx, group, query.Get("from"), query.Get("to"))
 		return map[string][]int{"groups": response.NeverNull(moved)}, err
 	}}, nil
 }

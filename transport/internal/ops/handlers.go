@@ -44,8 +44,11 @@ func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (
 	}
 }
 
-// fail sends an error as a problem document. done says that the engine's method had succeeded. A change of the cluster has many
-// steps, so an error without a code of its own counts as internal when the outcome of the write is determined.
+// fail sends an error as a problem document. For a write, the document also gives the outcome: whether the change was applied. done
+// says that the engine's method had succeeded, and only the response has failed.
+//
+// The client sees the status from problemOf, but the outcome is derived from the error's original status. A change of the cluster
+// has many steps, so an error without a code of its own must count as internal there.
 func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
 	problemOf(err).Write(w, dispatch.Outcome(r.Method, done, problem.Of(err).Status, err))
 }
@@ -58,6 +61,8 @@ func list[Query engine.PaymentQuery | engine.FailedMessageQuery, Page any](page 
 		if err := q.Done(); err != nil {
 			return nil, err
 		}
+
+		// Both query types have the same fields, so one converts to the other.
 		return page(ctx, Query(engine.PaymentQuery{After: after, Limit: limit}))
 	})
 }
@@ -74,36 +79,43 @@ type action struct {
 // write makes a handler that requires OperatorHeader, and records in the audit log who asked for what, why, and how it ended.
 func (o *Ops) write(timeout time.Duration, decode func(http.ResponseWriter, *http.Request) (action, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		var a action
+		// Check and decode the request. A request that fails here is not audited.
+		var change action
 		err := CheckHeader(r)
 		if err == nil {
-			a, err = decode(w, r)
+			change, err = decode(w, r)
 		}
 		if err != nil {
-			fail(w, r, false, err)
+			const done = false
+			fail(w, r, done, err)
 			return
 		}
-		read(timeout, func(ctx context.Context, r *http.Request) (any, error) {
-			entry, err := o.beginAudit(r, a.reason)
+
+		// Run the action between the beginning and the end of its audit entry, and respond as to a read.
+		audited := func(ctx context.Context, r *http.Request) (any, error) {
+			entry, err := o.beginAudit(r, change.reason)
 			if err != nil {
 				return nil, err
 			}
-			result, err := a.do(ctx)
+			result, err := change.do(ctx)
 			status := http.StatusOK
 			if err != nil {
 				status = problemOf(err).Status
 			}
 			o.backend.Keys.End(entry, status, "")
 			return result, err
-		})(w, r)
+		}
+		read(timeout, audited)(w, r)
 	}
 }
 
+// beginAudit records a request in the audit log, and returns the entry's number, with which Keys.End adds the result.
 func (o *Ops) beginAudit(r *http.Request, reason string) (entry uint32, err error) {
 	return dispatch.BeginAudit(r.Context(), o.backend.Keys, r.Header, access.AuditEntry{Action: r.Method + " " + r.URL.RequestURI(), Reason: reason})
 }
 
-// jsonBody returns the JSON object of a request without a query. Its Done returns any error.
+// jsonBody reads the JSON object in a request's body. The request must have no query. Any error is returned later, by the object's
+// Done method.
 func jsonBody(w http.ResponseWriter, r *http.Request) *request.Fields {
 	_, badKey := request.IdempotencyKey(r.Header)
 	if err := cmp.Or(request.NoQuery(r), badKey, request.CheckContentType(r.Header, response.TypeJSON)); err != nil {

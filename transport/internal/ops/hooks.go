@@ -35,7 +35,8 @@ func counted(change messageChange[int]) messageChange[map[string]int] {
 	}
 }
 
-// changeMessages makes the handler of a change. A retry changes nothing.
+// changeMessages makes the handler that applies change to the messages which the request's body selects. Sending the same request
+// again changes nothing more.
 func (o *Ops) changeMessages(change messageChange[int]) http.HandlerFunc {
 	return o.write(writeTimeout, func(w http.ResponseWriter, r *http.Request) (action, error) {
 		body := jsonBody(w, r)

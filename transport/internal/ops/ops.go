@@ -120,8 +120,8 @@ func Starting(why func() string, rest http.Handler) http.Handler {
 	return mux
 }
 
-// roomKeys reads a request for the keys by which shops verify admissions themselves. Anyone who has a key can make admissions,
-// so it is audited like a write.
+// roomKeys decodes a request for the keys of a waiting room, with which shops verify admission tokens themselves. Anyone who has
+// such a key can also forge admissions, so this read goes through Ops.write, which records it in the audit log.
 func (o *Ops) roomKeys(_ http.ResponseWriter, r *http.Request) (action, error) {
 	return action{do: func(ctx context.Context) (any, error) {
 		keys, err := o.backend.Engine.RoomKeys(ctx, r.PathValue("event_id"))

@@ -27,6 +27,7 @@ func (o *Ops) paymentRoutes(mux *http.ServeMux) {
 	}
 }
 
+// mismatchQuery reads the query of a request for mismatches: the required time since, and the optional cursor after.
 func mismatchQuery(r *http.Request) (ledger.MismatchQuery, error) {
 	q := request.ParseQuery(r.URL.RawQuery)
 	since, err := time.Parse(time.RFC3339, q.Text("since"))
@@ -36,13 +37,16 @@ func mismatchQuery(r *http.Request) (ledger.MismatchQuery, error) {
 	return ledger.MismatchQuery{Since: since, After: q.TextOrEmpty("after")}, q.Done()
 }
 
+// endPaymentIn reads which checkout is to be ended, by whom and why. The caller checks body.Done for errors.
 func endPaymentIn(body *request.Fields) engine.EndPaymentRequest {
 	return engine.EndPaymentRequest{CheckoutID: body.Text("checkout_id"), By: body.Text("by"), Reason: body.Text("reason")}
 }
 
-// endPayment resolves a payment manually. A retry changes nothing.
+// endPayment decodes a request to resolve a payment manually, and returns the action that Ops.write runs and audits. A retry changes
+// nothing.
 func (o *Ops) endPayment(w http.ResponseWriter, r *http.Request) (action, error) {
 	body := jsonBody(w, r)
 	end := endPaymentIn(body)
-	return action{func(ctx context.Context) (any, error) { return o.backend.Engine.EndPayment(ctx, end) }, end.Reason}, body.Done()
+	do := func(ctx context.Context) (any, error) { return o.backend.Engine.EndPayment(ctx, end) }
+	return action{do: do, reason: end.Reason}, body.Done()
 }

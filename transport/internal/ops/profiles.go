@@ -43,7 +43,7 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 		n, _ := strconv.Atoi(r.FormValue(parameter)) // anything else counts as 0
 		return n
 	}
-	p := pprof.Lookup(name)
+	named := pprof.Lookup(name)
 	debug := number("debug")
 	seconds := number("seconds")
 
@@ -51,7 +51,7 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case name == "":
 		listProfiles(w)
-	case p == nil:
+	case named == nil:
 		profileError(w, http.StatusNotFound, "unknown profile")
 	case r.FormValue("seconds") == "":
 		if name == "heap" && number("gc") > 0 {
@@ -60,11 +60,11 @@ func namedProfile(w http.ResponseWriter, r *http.Request) {
 		if debug == 0 {
 			asDownload(w, name)
 		}
-		_ = p.WriteTo(w, debug) // the caller may have left
+		_ = named.WriteTo(w, debug) // the caller may have left
 	case seconds <= 0 || debug != 0:
 		profileError(w, http.StatusBadRequest, "seconds must be a positive integer, and cannot be combined with debug")
 	default:
-		change, err := changeOf(p, waiter(w, r, float64(seconds)))
+		change, err := changeOf(named, waiter(w, r, float64(seconds)))
 		if err = cmp.Or(err, r.Context().Err()); err != nil {
 			profileError(w, http.StatusInternalServerError, err.Error())
 			return
@@ -99,6 +99,8 @@ func changeOf(p *pprof.Profile, wait func()) (*profile.Profile, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Subtract the first profile from the second, by merging its negation.
 	before.Scale(-1)
 	change, err := profile.Merge([]*profile.Profile{before, after})
 	if err == nil {
@@ -108,6 +110,7 @@ func changeOf(p *pprof.Profile, wait func()) (*profile.Profile, error) {
 	return change, err
 }
 
+// parsed returns the current state of a profile, in a form that can be merged.
 func parsed(p *pprof.Profile) (*profile.Profile, error) {
 	var data bytes.Buffer
 	if err := p.WriteTo(&data, 0); err != nil {
@@ -116,7 +119,8 @@ func parsed(p *pprof.Profile) (*profile.Profile, error) {
 	return profile.Parse(&data)
 }
 
-// recording serves what the runtime writes between start and stop, for ?seconds= or else for usualSeconds.
+// recording makes the handler of a CPU profile or an execution trace. It serves what the runtime writes between start and stop. The
+// recording lasts as long as the parameter seconds says, or else usualSeconds.
 func recording(name string, usualSeconds float64, start func(io.Writer) error, stop func()) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		seconds, err := strconv.ParseFloat(r.FormValue("seconds"), 64)

@@ -13,6 +13,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file offers some of the operator's requests on the public API, to admins. dispatch.Define builds a route from a method, a
+// path, the permission that it needs (access.Govern is an admin's), a further check of the caller, and three functions: one decodes
+// the request, one does the work, and one encodes the result. If makes a route conditional. Long marks a route that streams, and
+// Costly one that takes much CPU.
+
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
 // left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil. trustsCallers says that
 // callers without a key have full access.
@@ -45,6 +50,7 @@ func Routes(b *backend.Backend, log *slog.Logger, checkup func(context.Context) 
 // statusTimeout bounds the wait for the status of other nodes.
 const statusTimeout = 10 * time.Second
 
+// forAdmins defines a route below /v1/admin that decodes its request with read, and responds with the result of call.
 func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In, call func(context.Context, In) (Out, error)) dispatch.Route {
 	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, dispatch.OK)
 }
@@ -57,8 +63,9 @@ func notForBuyers[In any](r *dispatch.Request, _ In) error {
 	return nil
 }
 
-// guardBackup demands a credential, because a backup has the keys that sign tickets and tokens. Where callers are trusted, anybody can
-// create one, so the route is refused to everybody.
+// guardBackup returns the check for the backup route. It demands a credential, because a backup contains the keys that sign tickets
+// and tokens. On a server that trusts callers without a key, anybody can create a credential, so there the route is refused to
+// everybody.
 func guardBackup(trustsCallers bool) func(*dispatch.Request, dispatch.None) error {
 	return func(r *dispatch.Request, _ dispatch.None) error {
 		switch {
@@ -95,6 +102,6 @@ func readEndPayment(c *dispatch.Request) engine.EndPaymentRequest {
 }
 
 func readMessageChoice(c *dispatch.Request) engine.FailedMessageChoice {
-	c.IdempotencyKey() // as above
+	c.IdempotencyKey() // checked, but not used: a retry changes nothing
 	return messageChoiceIn(c.Body())
 }

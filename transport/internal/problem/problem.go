@@ -1,18 +1,14 @@
 // Package problem turns errors into problem documents (RFC 9457): a status, a code, and whether to retry. Start at [Of]. This file
-// holds the table of all codes. refusal.go adds the details of typed errors, such as the seats that are taken.
+// holds the table of all codes. refusal.go adds the details of typed errors, such as the seats that are taken, and
+// document.go writes the response.
 package problem
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"math"
 	"net/http"
 	"runtime/debug"
-	"strconv"
 	"time"
 
 	"github.com/usherhq/usher/engine"
@@ -76,6 +72,7 @@ func Of(err error) *Problem {
 	for i := range kinds {
 		if errors.Is(err, kinds[i].err) {
 			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
+			// An error that is remembered under the idempotency key would be the response to every retry.
 			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
 			if errors.Is(err, guest.ErrNetworkLimit) {
 				p.RetryAfter = networkRetry
@@ -272,7 +269,8 @@ type redacted interface {
 	Redacted() string
 }
 
-// networkRetry is how long a guest should wait for the others in the same network. It suits holds, which end all the time.
+// networkRetry is how long a guest, a buyer without an account, should wait when the guests of the same IP network have used up
+// their limit. It suits the limit on holds, since holds end all the time.
 const networkRetry = 10 * time.Second
 
 // Sentinel returns the first of the engine's errors that has this code, or nil if there is none.
@@ -322,97 +320,17 @@ func Trimmed(err error) string {
 	return text
 }
 
-// OutcomeOf says whether a failed write was applied. If only the end of its context is known, the outcome is unknown.
+// OutcomeOf says whether a failed write was applied. The outcome is unknown, rather than "not applied", if the write's context has
+// ended or if earlier steps of the write have taken effect.
 func OutcomeOf(err error) engine.Outcome {
 	outcome := engine.OutcomeOf(err)
 	ended := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	p, _ := errors.AsType[*Problem](err)
-	if (ended || p != nil && p.Partial) && outcome == engine.OutcomeNotApplied {
+	partial := p != nil && p.Partial
+	if (ended || partial) && outcome == engine.OutcomeNotApplied {
 		return engine.OutcomeUnknown
 	}
 	return outcome
-}
-
-// NextHeader is the header with the position of the feed's next page, for bodies that have no room for it.
-const NextHeader = "Usher-Next"
-
-// Help is the address of the page that explains the errors, up to the code.
-const Help = "/docs/api/errors#"
-
-// HelpBelow returns JSON that has a problem document, with a base path before its help. It does not modify document.
-func HelpBelow(base string, document []byte) []byte {
-	if base == "" {
-		return document
-	}
-	const member = `"help":"` // within a string, the quotes would be escaped
-	return bytes.Replace(document, []byte(member+Help), []byte(member+base+Help), 1)
-}
-
-// json returns the problem's JSON.
-func (p *Problem) json(outcome engine.Outcome) []byte {
-	body := map[string]any{
-		"type":      "about:blank",
-		"title":     p.Title,
-		"status":    p.Status,
-		"detail":    p.Detail,
-		"code":      p.Code,
-		"help":      Help + p.Code,
-		"retryable": p.Retryable,
-	}
-	if outcome != "" {
-		body["outcome"] = outcome
-	}
-	for name, value := range p.Extra {
-		body[name] = value
-	}
-	data, err := json.Marshal(body)
-	if err != nil { // a bug in Extra, but the client must get a response
-		data = []byte(`{"type":"about:blank","title":"Internal Server Error","status":500,"code":"internal","help":"` + Help + `internal","retryable":false}`)
-	}
-	return data
-}
-
-// Type is the content type of problem documents.
-const Type = "application/problem+json"
-
-// Body returns the problem document. outcome is empty for a read.
-func (p *Problem) Body(outcome engine.Outcome) []byte {
-	data := p.Document
-	if data == nil {
-		data = p.json(outcome)
-	}
-	return append(data, '\n') // like all other responses, so that a terminal's prompt begins on a new line
-}
-
-// Header returns the headers that only some problems have. It is nil for most.
-func (p *Problem) Header() http.Header {
-	switch {
-	case p.Status == http.StatusServiceUnavailable || p.RetryAfter > 0:
-		return http.Header{"Retry-After": {strconv.Itoa(max(1, int(math.Ceil(p.RetryAfter.Seconds()))))}}
-	case p.Status == http.StatusUnauthorized:
-		return http.Header{"Www-Authenticate": {"Bearer"}}
-	}
-	return nil
-}
-
-// ResetHeader removes the headers of a response that has failed, and forbids caching.
-func ResetHeader(h http.Header) {
-	for _, name := range [...]string{"Etag", "Content-Encoding", "Location", "Usher-Version", "Usher-Epoch", NextHeader, "Link"} {
-		delete(h, name)
-	}
-	h["Cache-Control"] = []string{"no-store"}
-}
-
-// Write sends the problem, for handlers outside of package dispatch.
-func (p *Problem) Write(w http.ResponseWriter, outcome engine.Outcome) {
-	data := p.Body(outcome)
-	h := w.Header()
-	ResetHeader(h)
-	maps.Copy(h, p.Header())
-	h.Set("Content-Type", Type)
-	h.Set("Content-Length", strconv.Itoa(len(data)))
-	w.WriteHeader(p.Status)
-	_, _ = w.Write(data) // an error means that the client has gone
 }
 
 // Unavailable returns an error's problem as a 503, for clients that should retry whatever the cause.

@@ -32,7 +32,7 @@ func withExtra(p *Problem) *Problem {
 	var missing *engine.TicketsMissingError
 	var ticketType *engine.TicketTypeError
 	var checkedIn *engine.CheckedInError
-	var pass *engine.PassError
+	var passRefused *engine.PassError
 	var exceeded *quota.Error
 	var booked *engine.AlreadyBookedError
 	switch err := p.Cause; {
@@ -45,8 +45,8 @@ func withExtra(p *Problem) *Problem {
 		p.Detail += ": send holder_id to POST /v1/reservations/{hold_id}/accept, or with the booking"
 	case errors.As(err, &booked):
 		p.Extra = map[string]any{"booking_id": booked.BookingID}
-	case errors.As(err, &pass):
-		p.Extra = map[string]any{"reason": pass.Reason}
+	case errors.As(err, &passRefused):
+		p.Extra = map[string]any{"reason": passRefused.Reason}
 	case errors.As(err, &checkedIn):
 		p.Extra = map[string]any{"checkin_id": checkedIn.Checkin.CheckinID, "event_id": checkedIn.Checkin.EventID, "checked_in_at": checkedIn.Checkin.CheckedInAt.UTC(), "door": checkedIn.Checkin.Door}
 	case errors.As(err, &taken):
@@ -85,9 +85,9 @@ func withExtra(p *Problem) *Problem {
 	case errors.As(err, &due):
 		p.Extra = map[string]any{"amount": due.Amount}
 	case errors.As(err, &amount):
-		due := amount.Due
-		due.Currency = cmp.Or(due.Currency, amount.Paid.Currency) // a due sum of nothing has no currency
-		p.Extra = map[string]any{"paid": amount.Paid, "due": due}
+		owed := amount.Due
+		owed.Currency = cmp.Or(owed.Currency, amount.Paid.Currency) // a due sum of nothing has no currency
+		p.Extra = map[string]any{"paid": amount.Paid, "due": owed}
 		p.Detail = Trimmed(amount)
 	case errors.As(err, &waiting):
 		p.Extra = map[string]any{"event_id": waiting.EventID, "entry_id": waiting.EntryID}
@@ -124,6 +124,8 @@ func withExtra(p *Problem) *Problem {
 	return p
 }
 
+// ticketTypeFields returns the members that say why a ticket type is unavailable: when its sale begins or ended, or how many tickets
+// are left.
 func ticketTypeFields(e *engine.TicketTypeError) map[string]any {
 	extra := map[string]any{"event_id": e.EventID, "ticket_type": e.TicketType}
 	switch e.Status {
@@ -137,6 +139,7 @@ func ticketTypeFields(e *engine.TicketTypeError) map[string]any {
 	return extra
 }
 
+// unavailable returns the members that list the seats and areas which are taken, and the seats that are suggested instead.
 func unavailable(e *engine.SeatsUnavailableError) map[string]any {
 	extra := map[string]any{"event_id": e.EventID, "version": e.Version, "conflicts": Conflicts(e.Conflicts)}
 	if len(e.Areas) > 0 {

@@ -40,7 +40,7 @@ func ClientAddr(r *http.Request, trusted []netip.Prefix) (addr netip.Addr, known
 func ClientAddrOfPeer(peer net.Addr, header func(name string) []string, trusted []netip.Prefix) (addr netip.Addr, known bool) {
 	tcp, _ := peer.(*net.TCPAddr)
 	from := tcp.AddrPort()
-	if tcp == nil && peer != nil { // of an application's listener
+	if tcp == nil && peer != nil { // an application's listener may have its own type of address
 		from, _ = netip.ParseAddrPort(peer.String())
 	}
 	addr = plain(from.Addr())
@@ -122,7 +122,7 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 		lines = forwarded
 		read = forwardedElement
 	}
-	skipped := false // the last entry was the public address of the proxy at addr
+	justSkipped := false // the previous element was the public address of the Google Front End at addr
 	for i := len(lines) - 1; i >= 0; i-- {
 		for rest, more := lines[i], true; more; {
 			// Cut the last element off the line.
@@ -138,10 +138,14 @@ func walk(addr netip.Addr, trusted []netip.Prefix, forwardedFor, forwarded []str
 			if !ok {
 				return addr, false
 			}
-			// An operator can replace Google's header with one that has only the client, so the first entry is never skipped.
+
+			// A Google Front End appends its own public address after the client's, so skip one element of X-Forwarded-For behind
+			// it. An operator can replace Google's header with a header that lists only the client, so the first entry is never
+			// skipped.
 			isFirstEntry := !more && i == 0
-			skipped = !skipped && !isFirstEntry && len(forwardedFor) > 0 && Within(googleFrontEnds, addr)
-			if skipped {
+			isFrontEndsOwn := !justSkipped && !isFirstEntry && len(forwardedFor) > 0 && Within(googleFrontEnds, addr)
+			justSkipped = isFrontEndsOwn
+			if isFrontEndsOwn {
 				continue
 			}
 			addr = sender
@@ -168,8 +172,11 @@ func address(s string) (netip.Addr, bool) {
 	return netip.Addr{}, false
 }
 
-// forwardedElement reads an element of Forwarded, such as for="[2001:db8::1]:4711";proto=https. Elements are cut at each
-// comma, also at one within quotes. What is left of those is never a valid element, so nobody can hide one in a quoted text.
+// forwardedElement returns the address in an element of Forwarded, such as for="[2001:db8::1]:4711";proto=https. It returns false
+// unless the element has exactly one valid "for".
+//
+// walk cuts the header at each comma, even within quotes. A piece of a quoted text then has an unmatched quote and is rejected here,
+// so nobody can hide a forged element inside quotes.
 func forwardedElement(s string) (addr netip.Addr, ok bool) {
 	for more := true; more; {
 		var pair string
@@ -182,7 +189,7 @@ func forwardedElement(s string) (addr netip.Addr, ok bool) {
 			return netip.Addr{}, false
 		}
 		if strings.EqualFold(name, "for") {
-			if ok { // a second one
+			if ok { // the element has a second "for"
 				return netip.Addr{}, false
 			}
 			addr, ok = address(value)
@@ -194,7 +201,7 @@ func forwardedElement(s string) (addr netip.Addr, ok bool) {
 	return addr, ok
 }
 
-// plain returns an address in its shortest form, since one client must not have two.
+// plain returns an address without an IPv6 zone, and an IPv4-mapped address as IPv4, so that each client has only one address.
 func plain(a netip.Addr) netip.Addr { return a.Unmap().WithZone("") }
 
 // Within reports whether an address is in one of the networks.

@@ -18,8 +18,8 @@ const quietZone = 4
 
 // Code is a QR code that can be drawn in any size.
 type Code struct {
-	side int // modules, with the border
-	dark func(x, y int) bool
+	side int                 // modules, with the border
+	dark func(x, y int) bool // reports whether a module is black; false in and beyond the border
 }
 
 // New returns the code of a text. 15 % of it may be dirty or torn.
@@ -45,6 +45,7 @@ func (c *Code) SVG() []byte {
 	var path strings.Builder
 	for y := range c.side {
 		for x := 0; x < c.side; x++ {
+			// Draw each run of dark modules in the row as one rectangle. The white border ends the last run.
 			from := x
 			for c.dark(x, y) {
 				x++
@@ -66,29 +67,35 @@ func (c *Code) SVG() []byte {
 func (c *Code) PNG(size int) []byte {
 	moduleSize := max(1, size/c.side)
 	side := c.side * moduleSize
-	// Each row begins with its filter type.
+
+	// Each row of pixels begins with a byte for its filter type, which is 0 for a plain row. A row that repeats the row above is
+	// stored as its difference from that row, which is all zeros.
 	row := make([]byte, 1+(side+7)/8)
 	repeatedRow := make([]byte, 1+(side+7)/8)
 	repeatedRow[0] = filterUp
 
 	// Compress the rows of pixels.
 	var pixels bytes.Buffer
-	z := pngCompressors.Get().(*zlib.Writer)
-	defer pngCompressors.Put(z)
-	z.Reset(&pixels)
+	compressor := pngCompressors.Get().(*zlib.Writer)
+	defer pngCompressors.Put(compressor)
+	compressor.Reset(&pixels)
 	for y := range c.side {
 		clear(row)
 		for x := range c.side {
-			for at, dark := x*moduleSize, c.dark(x, y); dark && at < (x+1)*moduleSize; at++ {
-				row[1+at/8] |= 0x80 >> (at % 8)
+			if !c.dark(x, y) {
+				continue
+			}
+			// A pixel is one bit, and the leftmost pixel of a byte is its highest bit.
+			for pixel := x * moduleSize; pixel < (x+1)*moduleSize; pixel++ {
+				row[1+pixel/8] |= 0x80 >> (pixel % 8)
 			}
 		}
-		_, _ = z.Write(row) // into memory: cannot fail
+		_, _ = compressor.Write(row) // into memory: cannot fail
 		for range moduleSize - 1 {
-			_, _ = z.Write(repeatedRow)
+			_, _ = compressor.Write(repeatedRow)
 		}
 	}
-	_ = z.Close()
+	_ = compressor.Close()
 
 	// Wrap them in the chunks of a PNG file: header, palette of white and black, data, end.
 	head := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, uint32(side)), uint32(side))

@@ -33,7 +33,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 		Strategy:    Choice(body, "strategy", modes...),
 		Orphans:     Choice(body, "orphans", orphanPolicies...),
 	}
-	spec.OnsaleAt, spec.OffsaleAt = body.TimeIn("onsale_at", spec.Timezone), body.TimeIn("offsale_at", spec.Timezone)
+	spec.OnsaleAt = body.TimeIn("onsale_at", spec.Timezone)
+	spec.OffsaleAt = body.TimeIn("offsale_at", spec.Timezone)
 	if body.Has("offsale_before_seconds") {
 		spec.OffsaleBeforeSeconds = new(int(body.Integer("offsale_before_seconds", engine.MinOffsaleBeforeSeconds, engine.MaxOffsaleBeforeSeconds)))
 	}
@@ -45,7 +46,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 	spec.PairCompanions = body.Flag("pair_companions", false)
 	spec.CancelOnDispute = Choice(body, "cancel_on_dispute", payment.DisputeOpen, payment.DisputeLost)
 	spec.Resale = Choice(body, "resale", engine.ResaleAlways, engine.ResaleWhenSoldOut, engine.ResaleOff)
-	spec.GuestCheckout, spec.ConfirmEmail = body.Flag("guest_checkout", false), body.Flag("confirm_email", false)
+	spec.GuestCheckout = body.Flag("guest_checkout", false)
+	spec.ConfirmEmail = body.Flag("confirm_email", false)
 	spec.MailTo = Choice(body, "mail_to", engine.MailToGuests, engine.MailToEveryone, engine.MailToNobody)
 	if body.Has("checkout") {
 		spec.Checkout = readCheckout(body.Object("checkout"))
@@ -53,6 +55,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 	if body.Has("limits") {
 		spec.Limits = readLimits(body.Object("limits"))
 	}
+
+	// named reads an object that maps names of the sender's choice to objects.
 	spec.Channels = named(body, "channels", readChannel)
 	if body.Has("waiting_room") {
 		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
@@ -60,7 +64,8 @@ func EventSpec(body *Fields) engine.EventSpec {
 	return spec
 }
 
-// readChartID leaves it to the engine whether an event with a waiting room needs a chart. A standalone one does not.
+// readChartID reads chart_id, which is required unless the event has a waiting room. A standalone waiting room needs no chart, so in
+// that case the engine decides whether the ID may be missing.
 func readChartID(body *Fields) string {
 	if body.Has("waiting_room") {
 		return body.TextOrEmpty("chart_id")
@@ -68,6 +73,7 @@ func readChartID(body *Fields) string {
 	return body.Text("chart_id")
 }
 
+// readCheckout reads which details a buyer is asked for at checkout, and the address of the terms.
 func readCheckout(body *Fields) *engine.Checkout {
 	ask := func(name string) engine.Ask { return Choice(body, name, engine.Optional, engine.Required) }
 	c := &engine.Checkout{Email: ask("email"), Name: ask("name"), TicketNames: ask("ticket_names"), TermsURL: body.OptionalText("terms_url")}
@@ -87,32 +93,35 @@ func readLimits(body *Fields) *engine.Limits {
 	return limits
 }
 
+// readChannel reads a sales channel: its key, the seats or sections that it sells, and its presale.
 func readChannel(body *Fields) engine.Channel {
-	c := engine.Channel{Key: body.OptionalText("key")}
+	channel := engine.Channel{Key: body.OptionalText("key")}
 	if body.Has("seat_ids") {
-		c.SeatIDs = body.Texts("seat_ids")
+		channel.SeatIDs = body.Texts("seat_ids")
 	}
 	if body.Has("sections") {
-		c.Sections = body.Texts("sections")
+		channel.Sections = body.Texts("sections")
 	}
 	if body.Has("presale") {
-		p := body.Object("presale")
-		c.Presale = &engine.Presale{From: p.Text("from"), Until: p.OptionalText("until"), AllSeats: p.Flag("all_seats", false)}
-		_ = p.Done()
+		presale := body.Object("presale")
+		channel.Presale = &engine.Presale{From: presale.Text("from"), Until: presale.OptionalText("until"), AllSeats: presale.Flag("all_seats", false)}
+		_ = presale.Done()
 	}
-	return c
+	return channel
 }
 
 func readRoom(body *Fields) *engine.WaitingRoom {
 	standalone := body.Flag("standalone", false)
-	limit := body.Integer
+
+	// The two limits on admissions are required, unless the room is standalone.
+	readLimit := body.Integer
 	if standalone {
-		limit = body.OptionalInteger
+		readLimit = body.OptionalInteger
 	}
 	room := &engine.WaitingRoom{
 		Standalone:      standalone,
-		MaxActive:       int(limit("max_active", 1, MaxRoom)),
-		NewPerMinute:    int(limit("new_per_minute", 1, MaxRoom)),
+		MaxActive:       int(readLimit("max_active", 1, MaxRoom)),
+		NewPerMinute:    int(readLimit("new_per_minute", 1, MaxRoom)),
 		PerHolder:       int(body.OptionalInteger("per_holder", 1, maxPerHolder)),
 		Guarantee:       body.Flag("guarantee", false),
 		SessionSeconds:  int(body.OptionalInteger("session_seconds", 1, maxSession)),

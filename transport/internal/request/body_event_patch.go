@@ -23,6 +23,63 @@ var settingNames = strings.Fields(`venue_id event_date show_time timezone chart_
 // EventDocument is a JSON object whose numbers are json.Number, so that they stay exact.
 type EventDocument map[string]any
 
+// EventPatch reads the settings in a merge patch. It leaves other fields unread, so that they are refused even if they are null.
+func EventPatch(body *Fields) EventDocument {
+	patch := EventDocument{}
+	for _, name := range settingNames {
+		if value, given := body.Value(name); given {
+			patch[name] = value
+		}
+	}
+	return patch
+}
+
+// Apply applies the patch d to an event's settings. Only the settings that the patch names are decoded and checked again, because an
+// application may have given the event more than a request can.
+func (d EventDocument) Apply(spec *engine.EventSpec) error {
+	if err := d.checkChannels(); err != nil {
+		return err
+	}
+	settings, err := eventDocumentOf(spec)
+	if err != nil {
+		return err
+	}
+
+	// Build a body for a new event from the required settings and those that the patch names.
+	toCheck := EventDocument{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
+	if spec.ChartID == "" {
+		toCheck["waiting_room"] = settings["waiting_room"] // it says that the event needs no chart
+	}
+	for name := range d {
+		if value, has := settings[name]; has {
+			toCheck[name] = value
+		}
+	}
+
+	// Merge the patch into that body, and decode it.
+	body := ReadObject(EventDocument(merge(toCheck, d.withCodesOf(spec))).Text())
+	decoded := EventSpec(body)
+	if err := body.Done(); err != nil {
+		return err
+	}
+
+	// Copy the decoded settings over the event's own.
+	changed, err := eventDocumentOf(&decoded)
+	if err != nil {
+		return err
+	}
+	for name := range d {
+		settings[name] = changed[name]
+	}
+	*spec = engine.EventSpec{}
+	if err := json.Unmarshal(settings.Text(), spec); err != nil {
+		return err
+	}
+	d.removePresales(spec)
+	d.replaceSaleEnd(spec)
+	return nil
+}
+
 // Text returns the same JSON for equal documents, whatever order and spaces they came with.
 func (d EventDocument) Text() []byte {
 	text, _ := json.Marshal(d) // cannot fail: all values come from JSON
@@ -56,64 +113,8 @@ func fillNulls(object map[string]any) {
 	}
 }
 
-// EventPatch reads the settings in a merge patch. It leaves other fields unread, so that they are refused even if they are null.
-func EventPatch(body *Fields) EventDocument {
-	patch := EventDocument{}
-	for _, name := range settingNames {
-		if value, given := body.Value(name); given {
-			patch[name] = value
-		}
-	}
-	return patch
-}
-
-// Apply applies the patch d to an event's settings. Only the settings that the patch names are decoded and checked again, because an
-// application may have given the event more than a request can.
-func (d EventDocument) Apply(spec *engine.EventSpec) error {
-	if err := d.checkChannels(); err != nil {
-		return err
-	}
-	all, err := eventDocumentOf(spec)
-	if err != nil {
-		return err
-	}
-
-	// Build a body for a new event from the required settings and those that the patch names.
-	named := EventDocument{"venue_id": spec.VenueID, "event_date": spec.EventDate, "chart_id": spec.ChartID, "timezone": spec.Timezone}
-	if spec.ChartID == "" {
-		named["waiting_room"] = all["waiting_room"] // it says that the event needs no chart
-	}
-	for name := range d {
-		if value, has := all[name]; has {
-			named[name] = value
-		}
-	}
-
-	// Merge the patch into that body, and decode it.
-	body := ReadObject(EventDocument(merge(named, d.withCodesOf(spec))).Text())
-	read := EventSpec(body)
-	if err := body.Done(); err != nil {
-		return err
-	}
-
-	// Copy the decoded settings over the event's own.
-	changed, err := eventDocumentOf(&read)
-	if err != nil {
-		return err
-	}
-	for name := range d {
-		all[name] = changed[name]
-	}
-	*spec = engine.EventSpec{}
-	if err := json.Unmarshal(all.Text(), spec); err != nil {
-		return err
-	}
-	d.removePresales(spec)
-	d.replaceSaleEnd(spec)
-	return nil
-}
-
-// replaceSaleEnd removes the event's other kind of end of sale if the patch sets one kind. The engine rejects a patch that sets both.
+// replaceSaleEnd keeps an event from having two ends of its sale: a fixed time, and a time relative to its start. If the patch sets
+// one of them, the other is removed. The engine rejects a patch that sets both.
 func (d EventDocument) replaceSaleEnd(spec *engine.EventSpec) {
 	fixed := d["offsale_at"] != nil
 	relative := d["offsale_before_seconds"] != nil
@@ -164,7 +165,8 @@ func (d EventDocument) VoucherCodes() []string {
 	return slices.Sorted(maps.Keys(vouchers))
 }
 
-// withCodesOf returns the patch with the event's vouchers spelled as they are stored, because case does not count in a code.
+// withCodesOf returns the patch with its voucher codes spelled as the event stores them, in upper case. Codes are case-insensitive,
+// but merge compares names exactly.
 func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
 	vouchers, ok := d["vouchers"].(map[string]any)
 	if !ok {
@@ -174,6 +176,8 @@ func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
 	for _, code := range slices.Sorted(maps.Keys(vouchers)) {
 		stored := strings.ToUpper(strings.TrimSpace(code))
 		_, known := spec.Vouchers[stored]
+
+		// A new code keeps the sender's spelling, and so does a second spelling of the same code.
 		if _, twice := spelled[stored]; !known || twice {
 			stored = code
 		}
@@ -184,14 +188,16 @@ func (d EventDocument) withCodesOf(spec *engine.EventSpec) EventDocument {
 	return out
 }
 
-// checkChannels refuses null for a channel's key or seats. The merge would take it for a field that was left out, which stays.
+// checkChannels refuses a patch that sets the key, the seats or the sections of a sales channel to null. The merge would delete the
+// field, and the engine keeps the old value of a field that is left out, so the null would silently do nothing.
 func (d EventDocument) checkChannels() error {
 	channels, _ := d["channels"].(map[string]any)
 	for _, name := range slices.Sorted(maps.Keys(channels)) {
-		c, _ := channels[name].(map[string]any)
+		channel, _ := channels[name].(map[string]any)
 		for _, field := range []string{"key", "seat_ids", "sections"} {
-			replaced := field != "key" && (c["seat_ids"] != nil || c["sections"] != nil)
-			if value, named := c[field]; named && value == nil && !replaced {
+			// Seats and sections are two ways to say the same, so either may be null if the patch gives the other.
+			replaced := field != "key" && (channel["seat_ids"] != nil || channel["sections"] != nil)
+			if value, named := channel[field]; named && value == nil && !replaced {
 				return problem.BadField("channels."+name+"."+field, "cannot be removed: set the whole channel to null to remove it, or seat_ids to an empty list to remove its seats")
 			}
 		}

@@ -13,28 +13,30 @@ func SeatRequest(body *Fields) *engine.SeatRequest {
 	return &r
 }
 
-// Party reads the criteria that waiting rooms and waiting lists share, without the ticket types. Responses have apart in the place of
-// adjacent, so both are accepted.
+// Party reads the criteria that waiting rooms and waiting lists share, without the ticket types.
 func Party(body *Fields, maxQuantity int64) engine.SeatRequest {
-	r := engine.SeatRequest{
+	wanted := engine.SeatRequest{
 		Quantity:   int(body.Integer("quantity", 1, maxQuantity)),
 		Accessible: int(body.OptionalInteger("accessible", 0, maxQuantity)),
 		Companion:  int(body.OptionalInteger("companion", 0, maxQuantity)),
 	}
-	both := body.Has("adjacent") && body.Has("apart")
+
+	// Requests say "adjacent", and responses say the opposite, "apart". Both are accepted, so that a client can send a response
+	// back, but they must agree. By default the seats are adjacent.
+	hasBoth := body.Has("adjacent") && body.Has("apart")
 	adjacent := body.Flag("adjacent", true)
-	r.Apart = body.Flag("apart", !adjacent)
-	if both && r.Apart == adjacent {
+	wanted.Apart = body.Flag("apart", !adjacent)
+	if hasBoth && wanted.Apart == adjacent {
 		body.Refuse("apart", "contradicts adjacent: give only one of them")
 	}
 	if body.Has("categories") {
 		body.AtMost("categories", engine.MaxRequestCategories)
-		r.Categories = body.Texts("categories")
+		wanted.Categories = body.Texts("categories")
 	}
 	if body.Has("max_price") {
 		price := body.Object("max_price")
-		r.MaxPrice = new(Money(price))
+		wanted.MaxPrice = new(Money(price))
 		_ = price.Done()
 	}
-	return r
+	return wanted
 }

@@ -16,7 +16,7 @@ import (
 // and in a claim. A Fields is a JSON object whose fields are read by name. It records the first error instead of returning it, so
 // these functions read straight through, and the caller checks once with Done.
 
-// MaxUses is how many holds and bookings, or tickets, a voucher can be limited to.
+// MaxUses is the highest limit that a voucher may have, both on its uses (holds and bookings) and on its tickets.
 const MaxUses = 10_000
 
 // readPriceSettings reads the settings of an event that decide what its places cost, besides prices.
@@ -113,6 +113,8 @@ func Voucher(body *Fields) engine.Voucher {
 	return v
 }
 
+// readAmountOrPercent reads the size of a fee or a discount, which is either a fixed amount or a percentage. The other result is
+// zero.
 func readAmountOrPercent(body *Fields) (*engine.Money, engine.Percent) {
 	if body.Has("amount") {
 		body.Forbid("cannot be used with amount", "percent")
@@ -164,16 +166,17 @@ func readReservedType(body *Fields) (r engine.ReservedType) {
 	return r
 }
 
-// readSeats reads seats with their ticket types.
-func readSeats(body *Fields, it *engine.ItemRequest) {
+// readSeats reads a list of seats, each with an optional ticket type, into item. All seats go into item.SeatIDs, and the seats that
+// have a type also into item.Tickets.
+func readSeats(body *Fields, item *engine.ItemRequest) {
 	seats := Objects(body, "seats", readSeat)
-	it.SeatIDs = make([]string, len(seats))
+	item.SeatIDs = make([]string, len(seats))
 	for i := range seats {
-		it.SeatIDs[i] = seats[i].SeatID
+		item.SeatIDs[i] = seats[i].SeatID
 	}
 	seats = slices.DeleteFunc(seats, func(s engine.TicketRequest) bool { return s.Type == "" })
 	if len(seats) > 0 {
-		it.Tickets = seats
+		item.Tickets = seats
 	}
 }
 
@@ -197,7 +200,9 @@ func readTypeCounts(body *Fields) (counts map[string]int) {
 	return counts
 }
 
-// readTicketTypes reads how many places of an area, of the best seats, or of either, are of which ticket type.
+// readTicketTypes reads ticket_types, an object that maps each ticket type to a number of places. areaID is the standing area that
+// those places are in. It is empty if the counts are for the best available seats, or for the request as a whole. Types with a count
+// of 0 are left out.
 func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketRequest) {
 	if !body.Has("ticket_types") {
 		return nil
@@ -211,7 +216,8 @@ func readTicketTypes(body *Fields, areaID string) (tickets []engine.TicketReques
 	return tickets
 }
 
-// AreaByType reads the ticket types of some places in an area. As in a claim, the remaining places are those without a type.
+// AreaByType reads the ticket types of the places that are wanted in a standing area. If the counts add up to less than the area's
+// quantity, a last entry without a type covers the remaining places.
 func AreaByType(body *Fields, a engine.AreaRequest) []engine.TicketRequest {
 	tickets := readTicketTypes(body, a.AreaID)
 	rest := a.Quantity

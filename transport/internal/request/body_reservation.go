@@ -10,6 +10,9 @@ import (
 // This file decodes the JSON of a claim, of a quote (a claim that is only priced), and of a change to a hold. A claim is for one
 // event, or has a list of items, one for each event. A Fields is a JSON object whose fields are read by name. It records the first
 // error instead of returning it, and the caller checks once with Done.
+//
+// Instead of items, a claim may name a package (a set of events of one series that is sold together) or, with "through", a span
+// (consecutive events, such as the nights of a hotel stay).
 
 // MaxTTLSeconds is the longest that a hold may last. The engine grants more than an hour only to operators.
 const MaxTTLSeconds = int64(engine.MaxLongHold / time.Second)
@@ -35,16 +38,16 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 		req.SameSeats = body.Flag("same_seats", false)
 	} else {
 		body.Forbid("is for requests with items only", "any_of", "same_seats")
-		it := readItem(body)
-		req.EventID = it.EventID
-		req.SeatIDs = it.SeatIDs
-		req.Areas = it.Areas
-		req.Best = it.Best
-		req.Expected = it.Expected
-		req.IfVersion = it.IfVersion
-		req.ChannelKey = it.ChannelKey
-		req.Tickets = it.Tickets
-		req.Voucher = it.Voucher
+		item := readItem(body)
+		req.EventID = item.EventID
+		req.SeatIDs = item.SeatIDs
+		req.Areas = item.Areas
+		req.Best = item.Best
+		req.Expected = item.Expected
+		req.IfVersion = item.IfVersion
+		req.ChannelKey = item.ChannelKey
+		req.Tickets = item.Tickets
+		req.Voucher = item.Voucher
 		req.Package = body.OptionalText("package")
 		req.Through = body.OptionalText("through")
 	}
@@ -60,53 +63,59 @@ func Reservation(body *Fields, claimant func() string) engine.HoldRequest {
 // Quote reads a claim for one event, a package or a span that is only to be priced. A voucher may come alone.
 func Quote(body *Fields) engine.QuoteRequest {
 	body.Forbid("is not for a quote, which prices the places of one event, a package or a span", "items", "expected", "if_version")
-	var it engine.ItemRequest
-	if body.Has("voucher") && !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas"}, body.Has) {
-		it.EventID, it.Voucher = body.Text("event_id"), body.Text("voucher")
+	var item engine.ItemRequest
+	onlyVoucher := body.Has("voucher") && !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas"}, body.Has)
+	if onlyVoucher {
+		item.EventID, item.Voucher = body.Text("event_id"), body.Text("voucher")
 	} else {
-		it = readItem(body)
+		item = readItem(body)
 	}
 	return engine.QuoteRequest{
-		EventID: it.EventID, SeatIDs: it.SeatIDs, Areas: it.Areas, Best: it.Best, Tickets: it.Tickets, Voucher: it.Voucher, ChannelKey: it.ChannelKey,
+		EventID: item.EventID, SeatIDs: item.SeatIDs, Areas: item.Areas, Best: item.Best, Tickets: item.Tickets, Voucher: item.Voucher, ChannelKey: item.ChannelKey,
 		Orphans: Choice(body, "orphans", orphanPolicies...), Package: body.OptionalText("package"), Through: body.OptionalText("through"),
 	}
 }
 
 // HoldChange reads a change of a hold. An empty list or code removes what the hold has.
-func HoldChange(body *Fields) (r engine.HoldChange) {
-	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice", "waive_fees"}, body.Has) { // the counter's route reads the last
+func HoldChange(body *Fields) (change engine.HoldChange) {
+	// The request must change something. waive_fees counts as a change, although only the route for sales at the counter reads it.
+	if !slices.ContainsFunc([]string{"seat_ids", "seats", "best", "areas", "voucher", "reprice", "waive_fees"}, body.Has) {
 		body.Refuse("seat_ids", "is missing: a change needs seat_ids, seats, best, areas, voucher or reprice")
 	}
 	switch {
 	case body.Has("seats"):
 		body.Forbid("cannot be combined with seats", "seat_ids")
-		r.Tickets = objectsOrNone(body, "seats", readSeat)
-		r.SeatIDs = new(make([]string, len(r.Tickets)))
-		for i, seat := range r.Tickets {
-			(*r.SeatIDs)[i] = seat.SeatID
+
+		// Unlike seat_ids, seats can give each seat a ticket type.
+		change.Tickets = objectsOrNone(body, "seats", readSeat)
+		change.SeatIDs = new(make([]string, len(change.Tickets)))
+		for i, seat := range change.Tickets {
+			(*change.SeatIDs)[i] = seat.SeatID
 		}
 	case body.Has("seat_ids"):
-		r.SeatIDs = new(body.Texts("seat_ids"))
+		change.SeatIDs = new(body.Texts("seat_ids"))
 	}
+
+	// The ticket types of areas and of the best seats go into the same list as the types of named seats.
 	if body.Has("areas") {
-		r.Areas = new(objectsOrNone(body, "areas", func(area *Fields) engine.AreaRequest {
+		change.Areas = new(objectsOrNone(body, "areas", func(area *Fields) engine.AreaRequest {
 			a := Area(area)
-			r.Tickets = append(r.Tickets, readTicketTypes(area, a.AreaID)...)
+			change.Tickets = append(change.Tickets, readTicketTypes(area, a.AreaID)...)
 			return a
 		}))
 	}
 	if body.Has("best") {
 		best := body.Object("best")
-		r.Tickets = append(r.Tickets, readTicketTypes(best, "")...)
-		r.Best = Best(best)
+		change.Tickets = append(change.Tickets, readTicketTypes(best, "")...)
+		change.Best = Best(best)
 	}
 	if body.Has("voucher") {
-		r.Voucher = new(body.TextOrEmpty("voucher"))
+		change.Voucher = new(body.TextOrEmpty("voucher"))
 	}
-	r.Reprice = body.Flag("reprice", false)
-	r.ChannelKey = body.OptionalText("channel_key")
-	r.FencingToken = uint64(body.OptionalInteger("fencing_token", 1, MaxExact))
-	return r
+	change.Reprice = body.Flag("reprice", false)
+	change.ChannelKey = body.OptionalText("channel_key")
+	change.FencingToken = uint64(body.OptionalInteger("fencing_token", 1, MaxExact))
+	return change
 }
 
 // objectsOrNone reads a list of objects, each with read. Unlike Objects, it accepts an empty list.
@@ -120,32 +129,32 @@ func objectsOrNone[T any](body *Fields, name string, read func(*Fields) T) []T {
 // readItem reads what is wanted of one event: seats by id or the best free ones, with or without places in areas, or
 // only places in areas.
 func readItem(body *Fields) engine.ItemRequest {
-	it := engine.ItemRequest{EventID: body.Text("event_id")}
+	item := engine.ItemRequest{EventID: body.Text("event_id")}
 	switch {
 	case body.Has("best"):
 		body.Forbid("cannot be used with best", "seat_ids", "seats", "expected")
 		best := body.Object("best")
-		it.Tickets = readTicketTypes(best, "")
-		it.Best = Best(best)
+		item.Tickets = readTicketTypes(best, "")
+		item.Best = Best(best)
 	case body.Has("seats"):
 		if body.Has("seat_ids") {
 			body.Refuse("seats", "cannot be combined with seat_ids")
 		}
-		readSeats(body, &it)
+		readSeats(body, &item)
 	case body.Has("seat_ids") || !body.Has("areas"):
-		it.SeatIDs = body.Texts("seat_ids")
+		item.SeatIDs = body.Texts("seat_ids")
 	}
-	it.Areas = OptionalObjects(body, "areas", func(area *Fields) engine.AreaRequest {
+	item.Areas = OptionalObjects(body, "areas", func(area *Fields) engine.AreaRequest {
 		a := Area(area)
-		it.Tickets = append(it.Tickets, readTicketTypes(area, a.AreaID)...)
+		item.Tickets = append(item.Tickets, readTicketTypes(area, a.AreaID)...)
 		return a
 	})
-	it.Tickets = append(it.Tickets, readTicketTypes(body, "")...)
-	it.Voucher = body.OptionalText("voucher")
-	it.Expected = OptionalObjects(body, "expected", readExpected)
-	it.IfVersion = body.OptionalVersion("if_version")
-	it.ChannelKey = body.OptionalText("channel_key")
-	return it
+	item.Tickets = append(item.Tickets, readTicketTypes(body, "")...)
+	item.Voucher = body.OptionalText("voucher")
+	item.Expected = OptionalObjects(body, "expected", readExpected)
+	item.IfVersion = body.OptionalVersion("if_version")
+	item.ChannelKey = body.OptionalText("channel_key")
+	return item
 }
 
 // Area reads a number of places in a standing area.

@@ -39,11 +39,15 @@ type Fields struct {
 // noIndex is the index of a value that is not in a list.
 const noIndex = -1
 
+// member is one name and value of an object. The value is still JSON text.
 type member struct {
 	name string
 	raw  string // one JSON value, trimmed; "" once it has been read
 
-	firstEnd, ends uint16 // for a list, document.ends[firstEnd:][:ends] says where its first elements end
+	// If the value is a list, document.ends records where its elements end, as offsets in raw. A long list may have only its
+	// first elements recorded.
+	firstEnd uint16 // the index in document.ends of the first element's entry
+	ends     uint16 // how many elements are recorded
 }
 
 // nameBit returns the bit of a name in a 64-bit Bloom filter, from the name's length and first byte.
@@ -51,14 +55,17 @@ func nameBit(name string) uint64 { return 1 << ((uint(len(name))*5 + uint(scan.B
 
 // document is what the objects of one body share.
 type document struct {
-	err     error
-	size    int  // of the text
-	shared  bool // see Share
+	err    error // the first error in any of the objects
+	size   int   // the length of the body, in bytes
+	shared bool  // the strings that are read may point into the body's text; Share sets it
+
+	// These arrays are the storage for all objects of the body. They are pooled, so a short body needs few allocations.
 	objects []Fields
 	members []member
 	ends    []int // where elements end in their lists, so that reading a list need not scan it again; at most maxEnds
 
-	untypedFields, untypedElements int // what Value has decoded so far
+	// Fields.Value decodes JSON without a schema, which takes much memory. These count what it has decoded, to limit that.
+	untypedFields, untypedElements int
 }
 
 var documents = sync.Pool{New: func() any { return new(document) }}
@@ -81,6 +88,7 @@ func ReadObject[T string | []byte](text T) *Fields {
 	return f
 }
 
+// object adds an empty object to the document. parent, name and index say where the object is, for error messages.
 func (d *document) object(parent *Fields, name string, index int) *Fields {
 	d.objects = append(d.objects, Fields{doc: d, parent: parent, name: name, index: index})
 	return &d.objects[len(d.objects)-1]
@@ -115,6 +123,7 @@ func (f *Fields) keep(piece string) string {
 	return strings.Clone(piece)
 }
 
+// wellFormed returns an error for the client unless text is valid UTF-8 and valid JSON.
 func wellFormed(text []byte) error {
 	if !utf8.Valid(text) {
 		return problem.BadField("body", "is not valid UTF-8")
@@ -138,17 +147,18 @@ func (f *Fields) split(text string, at int) int {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))
 		return scan.Malformed
 	}
-	d := f.doc
+	doc := f.doc
 	first := len(f.doc.members)
 	at, more := scan.First(text, at, '}')
 	for more {
 		// Find the member's name and the extent of its value.
 		nameEnd := scan.String(text, at)
-		value := scan.Colon(text, nameEnd)
-		firstEnd := len(d.ends)
-		end := d.skipValue(text, value)
+		valueStart := scan.Colon(text, nameEnd)
+		firstEnd := len(doc.ends)
+		end := doc.skipValue(text, valueStart)
 		if end == scan.Malformed {
-			if scan.Value(text, value, scan.MaxDepth) != scan.Malformed {
+			// If the value can be scanned with a higher limit on depth, its only fault is its nesting.
+			if scan.Value(text, valueStart, scan.MaxDepth) != scan.Malformed {
 				f.Refuse(scan.Unquote(text[at:nameEnd]), fmt.Sprintf("is nested too deeply: a body may have %d levels", MaxDepth))
 			}
 			return scan.Malformed
@@ -159,9 +169,9 @@ func (f *Fields) split(text string, at int) int {
 		if len(f.members) < fewMembers && f.Has(name) {
 			f.Refuse(name, "is given twice")
 		}
-		d.members = append(d.members, member{name, text[value:end], uint16(firstEnd), uint16(len(d.ends) - firstEnd)})
+		doc.members = append(doc.members, member{name: name, raw: text[valueStart:end], firstEnd: uint16(firstEnd), ends: uint16(len(doc.ends) - firstEnd)})
 		f.names |= nameBit(name)
-		f.members = d.members[first:]
+		f.members = doc.members[first:]
 		if len(f.members) > maxMembers {
 			f.fail(f.path(), fmt.Sprintf("has more than %d fields", maxMembers))
 			return scan.Malformed
@@ -174,10 +184,11 @@ func (f *Fields) split(text string, at int) int {
 	return at
 }
 
-// maxEnds is enough for the calls of a batch.
+// maxEnds bounds document.ends. It is enough for the longest list that is common, the API calls in one batch request.
 const maxEnds = 1024
 
 // skipValue returns the position after the value of a member. If the value is a list, it records in d.ends where the elements end.
+// The enclosing object, and then the list, each use up one level of MaxDepth.
 func (d *document) skipValue(text string, start int) int {
 	if scan.ByteAt(text, start) != '[' {
 		return scan.Value(text, start, MaxDepth-1)
@@ -258,7 +269,17 @@ func (f *Fields) find(name string) *member {
 	return nil
 }
 
-// take returns a member's value, once. It returns "" if there is no such member, or after an error.
+// The values of take's argument required, and of string's argument allowEmpty.
+const (
+	fieldRequired = true
+	fieldOptional = false
+
+	emptyAllowed = true
+	emptyRefused = false
+)
+
+// take returns a member's JSON text, and marks it as read.
+// It returns "" if there is no such member, or after an error.
 func (f *Fields) take(name string, required bool) string {
 	if f.doc.err != nil {
 		return ""
@@ -290,24 +311,27 @@ func (f *Fields) Failed() error { return f.doc.err }
 func (f *Fields) Has(name string) bool { return f.find(name) != nil }
 
 // Text returns a string field that must be given and not be empty.
-func (f *Fields) Text(name string) string { return f.string(name, noIndex, f.take(name, true), false) }
+func (f *Fields) Text(name string) string {
+	return f.string(name, noIndex, f.take(name, fieldRequired), emptyRefused)
+}
 
 // OptionalText returns a string field, "" if it is not given. If given, it must not be empty.
 func (f *Fields) OptionalText(name string) string {
-	return f.string(name, noIndex, f.take(name, false), false)
+	return f.string(name, noIndex, f.take(name, fieldOptional), emptyRefused)
 }
 
 // TextOrEmpty returns a string field that may be empty or absent, for text that people read.
 func (f *Fields) TextOrEmpty(name string) string {
-	return f.string(name, noIndex, f.take(name, false), true)
+	return f.string(name, noIndex, f.take(name, fieldOptional), emptyAllowed)
 }
 
-func (f *Fields) string(name string, index int, raw string, empty bool) string {
+// string decodes raw, the JSON text of a field or of a list's element. An empty raw means that the field is absent.
+func (f *Fields) string(name string, index int, raw string, allowEmpty bool) string {
 	switch {
 	case raw == "":
 	case raw[0] != '"':
 		f.fail(f.pathOf(name, index), "must be a string, not "+jsonread.Kind(raw[0]))
-	case raw == `""` && !empty:
+	case raw == `""` && !allowEmpty:
 		f.Refuse(name, "must not be empty")
 	default:
 		return f.keep(scan.Unquote(raw))
@@ -323,7 +347,7 @@ func (f *Fields) Texts(name string) []string {
 	}
 	list := make([]string, 0, size)
 	for i, raw := range f.list(name, "strings") {
-		list = append(list, f.string(name, i, raw, true))
+		list = append(list, f.string(name, i, raw, emptyAllowed))
 	}
 	if f.doc.err != nil {
 		return nil
@@ -333,14 +357,15 @@ func (f *Fields) Texts(name string) []string {
 
 // Integer returns an integer min ≤ n ≤ max that must be given.
 func (f *Fields) Integer(name string, min, max int64) int64 {
-	return f.integer(name, f.take(name, true), min, max)
+	return f.integer(name, f.take(name, fieldRequired), min, max)
 }
 
 // OptionalInteger returns an integer min ≤ n ≤ max, 0 if it is not given.
 func (f *Fields) OptionalInteger(name string, min, max int64) int64 {
-	return f.integer(name, f.take(name, false), min, max)
+	return f.integer(name, f.take(name, fieldOptional), min, max)
 }
 
+// integer decodes raw, the JSON text of a field, and checks its range. An empty raw means that the field is absent.
 func (f *Fields) integer(name string, raw string, min, max int64) int64 {
 	if raw == "" {
 		return 0
@@ -373,7 +398,9 @@ func (f *Fields) TimeIn(name, timezone string) *time.Time {
 }
 
 // Object returns an object that must be given.
-func (f *Fields) Object(name string) *Fields { return f.inner(name, noIndex, f.take(name, true)) }
+func (f *Fields) Object(name string) *Fields {
+	return f.inner(name, noIndex, f.take(name, fieldRequired))
+}
 
 // Inner reads raw, which Raw or Any has returned, as the object in field name of f. If raw is nil, the object is empty.
 func (f *Fields) Inner(name string, raw []byte) *Fields { return f.inner(name, noIndex, string(raw)) }
@@ -388,7 +415,7 @@ func (f *Fields) inner(name string, index int, raw string) *Fields {
 
 // Raw returns the JSON text of an object that must be given.
 func (f *Fields) Raw(name string) []byte {
-	raw := append([]byte(nil), f.take(name, true)...)
+	raw := append([]byte(nil), f.take(name, fieldRequired)...)
 	if raw != nil && raw[0] != '{' {
 		f.Refuse(name, "must be an object, not "+jsonread.Kind(raw[0]))
 		return nil

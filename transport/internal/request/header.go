@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file reads a request's headers. Requests also arrive in websocket frames and in batches, where an http.Header would cost too
+// much, so the code works on the Header interface.
+
 const (
 	idempotencyHeader = "Idempotency-Key"
 	MaxKey            = 128 // characters
@@ -32,13 +35,13 @@ func First(values []string) string {
 // HeaderList is a Header that is much cheaper than an [http.Header] while it has only a few lines. It must not be copied.
 type HeaderList struct {
 	lines []headerLine
-	room  [3]headerLine // for the usual headers of a frame
+	room  [3]headerLine // the initial array of lines, so that the usual headers need no allocation
 	names uint64        // a Bloom filter of the names, because most lookups are for absent headers
 }
 
 type headerLine struct {
 	name  string
-	value [1]string
+	value [1]string // an array, so that Values can return a slice without allocating
 }
 
 // Add adds a line. Here and in Values, name must be in canonical form.
@@ -81,6 +84,8 @@ func HTTPHeader(h Header) http.Header {
 		return h.(http.Header)
 	}
 	all := make(http.Header, len(list.lines))
+
+	// All headers share one array for their first values. Each gets a capacity of 1, so a second value is appended to a copy.
 	values := make([]string, len(list.lines))
 	for i, line := range list.lines {
 		name := http.CanonicalHeaderKey(line.name)
@@ -97,7 +102,10 @@ func HTTPHeader(h Header) http.Header {
 func Lines(h Header) iter.Seq2[string, string] {
 	return func(yield func(name, value string) bool) {
 		if list, ok := h.(*HeaderList); ok {
-			for i := 0; i < len(list.lines) && yield(list.lines[i].name, list.lines[i].value[0]); i++ {
+			for i := 0; i < len(list.lines); i++ {
+				if !yield(list.lines[i].name, list.lines[i].value[0]) {
+					return
+				}
 			}
 			return
 		}
@@ -142,9 +150,10 @@ func HeaderText(h Header, name string, max int) (string, error) {
 func Printable(s string) bool {
 	// Check eight bytes at a time. Subtracting a space sets the top bit of a control character, and adding 1 sets that of DEL.
 	// One of the two also leaves the top bit of a byte beyond ASCII set.
-	const each = 0x0101010101010101
+	const each = 0x0101010101010101 // multiplying by this repeats a byte eight times
 	for ; len(s) >= 8; s = s[8:] {
-		if w := binary.LittleEndian.Uint64([]byte(s[:8])); ((w-' '*each)|(w+each))&(0x80*each) != 0 {
+		word := binary.LittleEndian.Uint64([]byte(s[:8]))
+		if ((word-' '*each)|(word+each))&(0x80*each) != 0 {
 			return false
 		}
 	}

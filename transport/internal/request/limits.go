@@ -45,13 +45,14 @@ func (f *Fields) AtMost(name string, limit int) {
 	}
 }
 
-// admitUntyped counts a field's well-formed JSON against the limits of [Fields.Value], and refuses the field if it exceeds them.
+// admitUntyped counts a field's well-formed JSON against the limits of [Fields.Value], the getter that decodes any JSON into maps
+// and slices. It refuses the field if the body exceeds them, and reports whether the body is still free of errors.
 func (f *Fields) admitUntyped(name, raw string) bool {
 	d := f.doc
 	for at := 0; at < len(raw); at++ {
 		switch raw[at] {
 		case '"':
-			at = scan.String(raw, at) - 1
+			at = scan.String(raw, at) - 1 // skip the string, whose punctuation does not count
 		case '{', '[', ':':
 			d.untypedFields++
 		case ',':

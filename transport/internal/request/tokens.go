@@ -9,7 +9,8 @@ import (
 // A hold of several events has one fencing token for each event. A request to change the hold has either the first
 // event's token as fencing_token, or the tokens of all events as fencing_tokens, by event id.
 
-// FencingTokens reads either form. If required is true, one of them must be given.
+// FencingTokens reads either form from a JSON body. It returns the single token or the map, and the other result is zero. If
+// required is true, one of them must be given. Errors are recorded in f, whose Done returns them.
 func (f *Fields) FencingTokens(required bool) (uint64, map[string]uint64) {
 	if !f.Has("fencing_tokens") {
 		return uint64(f.integer("fencing_token", f.take("fencing_token", required), 1, MaxExact)), nil

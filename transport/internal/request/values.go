@@ -27,14 +27,17 @@ const usualList = 2
 // It ends at the first error.
 func (f *Fields) list(name, of string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
+		// An element takes at least two bytes, so only a large body can have too many.
 		if f.doc.size > 2*maxElements {
 			f.AtMost(name, maxElements)
 		}
+
+		// Copy the member before take erases its text. The copy lets skipElement find where each element ends.
 		var list member
 		if m := f.find(name); m != nil {
 			list = *m
 		}
-		raw := f.take(name, true)
+		raw := f.take(name, fieldRequired)
 		if raw == "" {
 			return
 		}
@@ -58,13 +61,16 @@ func Objects[T any](f *Fields, name string, read func(*Fields) T) []T {
 	list := make([]T, 0, usualList)
 	for i, raw := range f.list(name, "objects") {
 		d := f.doc
-		objects, members := len(d.objects), len(d.members)
+		objectsBefore := len(d.objects)
+		membersBefore := len(d.members)
 		inner := f.inner(name, i, raw)
 		list = append(list, read(inner))
-		_ = inner.Done()        // f's Done returns this error too
-		if d.size > maxShared { // the next element reuses the memory; that of a short body is cleared by Free
-			d.objects = d.objects[:objects]
-			d.members = d.members[:members]
+		_ = inner.Done() // f's Done returns this error too
+
+		// In a long body, the next element reuses this element's storage. A short body keeps all of it, so that Free can clear it.
+		if d.size > maxShared {
+			d.objects = d.objects[:objectsBefore]
+			d.members = d.members[:membersBefore]
 		}
 	}
 	if len(list) == 0 {
@@ -80,7 +86,7 @@ func (f *Fields) TakeEmptyList(name string) bool {
 		return false
 	}
 	_, more := scan.First(m.raw, 0, ']')
-	return !more && f.take(name, true) != ""
+	return !more && f.take(name, fieldRequired) != ""
 }
 
 // OptionalObjects is like Objects, but returns nil if the list is not given.
@@ -111,7 +117,7 @@ func Joined[T ~string](list []T) string {
 
 // Flag returns a boolean field, fallback if it is not given.
 func (f *Fields) Flag(name string, fallback bool) bool {
-	raw := f.take(name, false)
+	raw := f.take(name, fieldOptional)
 	switch {
 	case raw == "":
 		return fallback
@@ -132,7 +138,7 @@ func (f *Fields) OptionalVersion(name string) *uint64 {
 
 // Number returns a number that must be given.
 func (f *Fields) Number(name string) float64 {
-	raw := f.take(name, true)
+	raw := f.take(name, fieldRequired)
 	if raw == "" {
 		return 0
 	}
@@ -172,16 +178,16 @@ func (f *Fields) OptionalCount(name string, max int64) *int {
 }
 
 // Any returns the JSON text of a field of any kind, nil if it is not given.
-func (f *Fields) Any(name string) []byte { return append([]byte(nil), f.take(name, false)...) }
+func (f *Fields) Any(name string) []byte { return append([]byte(nil), f.take(name, fieldOptional)...) }
 
 // AnyText is like Any, but returns a string.
-func (f *Fields) AnyText(name string) string { return f.keep(f.take(name, false)) }
+func (f *Fields) AnyText(name string) string { return f.keep(f.take(name, fieldOptional)) }
 
 // Scalar returns a string, a boolean, a json.Number or nil. An object or a list is not decoded: it is a json.RawMessage.
 func (f *Fields) Scalar(name string) any {
-	raw := f.take(name, false)
+	raw := f.take(name, fieldOptional)
 	switch scan.ByteAt(raw, 0) {
-	case 0, 'n':
+	case 0, 'n': // absent, or null
 		return nil
 	case '"':
 		return f.keep(scan.Unquote(raw))

@@ -18,25 +18,27 @@ import (
 // Cache stores the latest response for each representation of a resource. Its size in bytes is bounded, and the least
 // recently used response is evicted first.
 type Cache struct {
-	renders chan struct{} // one element for each long body that is being made, since each may take 10 MB
+	renders chan struct{} // a semaphore for the rendering of long bodies, each of which may take 10 MB
 
 	mu      sync.Mutex
-	max     int
-	used    int // sum of the sizes of the entries, <= max after every call
-	entries map[string]*Entry
-	recent  *list.List // of *Entry, most recently used first
+	max     int               // bytes
+	used    int               // sum of the sizes of the entries, <= max after every call
+	entries map[string]*Entry // by Wanted.Name
+	recent  *list.List        // of *Entry, most recently used first
 }
 
 // Entry is the response with one representation, at one state of the resource.
 type Entry struct {
 	cache *Cache
 	want  *Wanted
-	at    State
-	head  http.Header // of all forms, without those of the body; never changes
-	plain *Form
-	tried atomic.Bool // whether the response was asked for in a coding
-	coded [len(codings)]atomic.Pointer[Form]
-	code  sync.Mutex // held while a coding is made
+	at    State       // the state of the resource that the response shows
+	head  http.Header // the headers that all forms share, without those that describe the body; never changes
+	plain *Form       // the uncompressed response
+
+	// The compressed forms are made on demand.
+	tried atomic.Bool                        // a client has asked for a compressed form before
+	coded [len(codings)]atomic.Pointer[Form] // by index in codings; nil until the form is made
+	code  sync.Mutex                         // held while the body is compressed
 
 	// Guarded by cache.mu.
 	size    int
@@ -96,6 +98,7 @@ func (c *Cache) get(ctx context.Context, want *Wanted, now State) (*Entry, error
 
 const headerSize = 1 << 10 // bytes, about, of a form's headers in memory
 
+// keep adds an entry to the cache, and drops the older entry for the same representation.
 func (c *Cache) keep(e *Entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -113,11 +116,13 @@ func (c *Cache) grow(e *Entry, n int) {
 		return
 	}
 	e.size += n
-	for c.used += n; c.used > c.max; {
+	c.used += n
+	for c.used > c.max {
 		c.drop(c.recent.Back().Value.(*Entry))
 	}
 }
 
+// drop removes an entry from the cache. The caller holds mu.
 func (c *Cache) drop(e *Entry) {
 	c.recent.Remove(e.element)
 	delete(c.entries, e.want.Name)
@@ -139,8 +144,10 @@ func (e *Entry) in(coding string) *Form {
 	if f := e.coded[i].Load(); f != nil {
 		return f
 	}
-	if !e.want.Long && !e.tried.Swap(true) {
-		return e.plain
+	if !e.want.Long {
+		if askedBefore := e.tried.Swap(true); !askedBefore {
+			return e.plain
+		}
 	}
 
 	// Compress the body once, however many callers ask at the same time. Keep the result only if it is smaller.

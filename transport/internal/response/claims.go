@@ -19,46 +19,46 @@ const UsualSize = 1024
 // the first item. FuzzGranted compares it with encoding/json, and fails for a field of Hold or Price that is forgotten here.
 func AppendGranted(to []byte, h *engine.Hold) []byte { return appendGranted(to, h, h.Price()) }
 
-func appendGranted(to []byte, h *engine.Hold, price *engine.Price) []byte {
-	to = AppendString(to, `{"hold_id":`, h.HoldID)
-	to = AppendString(to, `,"event_id":`, h.EventID)
-	to = appendPlaces(to, h.SeatIDs, h.Areas)
-	to = AppendString(to, `,"holder_id":`, h.HolderID)
-	to = AppendString(to, `,"status":`, string(h.Status))
-	to = AppendUint(to, `,"fencing_token":`, h.FencingToken)
-	to = appendTime(to, `,"expires_at":`, h.ExpiresAt)
-	if !h.ExtendableUntil.IsZero() {
-		to = appendTime(to, `,"extendable_until":`, h.ExtendableUntil)
+func appendGranted(to []byte, hold *engine.Hold, price *engine.Price) []byte {
+	to = AppendString(to, `{"hold_id":`, hold.HoldID)
+	to = AppendString(to, `,"event_id":`, hold.EventID)
+	to = appendPlaces(to, hold.SeatIDs, hold.Areas)
+	to = AppendString(to, `,"holder_id":`, hold.HolderID)
+	to = AppendString(to, `,"status":`, string(hold.Status))
+	to = AppendUint(to, `,"fencing_token":`, hold.FencingToken)
+	to = appendTime(to, `,"expires_at":`, hold.ExpiresAt)
+	if !hold.ExtendableUntil.IsZero() {
+		to = appendTime(to, `,"extendable_until":`, hold.ExtendableUntil)
 	}
-	to = appendTime(to, `,"server_time":`, h.ServerTime)
-	to = AppendUint(to, `,"version":`, h.Version)
-	if h.Amount != (engine.Money{}) {
-		to = appendMoney(append(to, `,"amount":`...), h.Amount)
+	to = appendTime(to, `,"server_time":`, hold.ServerTime)
+	to = AppendUint(to, `,"version":`, hold.Version)
+	if hold.Amount != (engine.Money{}) {
+		to = appendMoney(append(to, `,"amount":`...), hold.Amount)
 	}
 	if price != nil {
 		to = appendPrice(append(to, `,"price":`...), price)
 	}
-	if h.Mode != "" {
-		to = AppendString(to, `,"mode":`, string(h.Mode))
+	if hold.Mode != "" {
+		to = AppendString(to, `,"mode":`, string(hold.Mode))
 	}
-	if h.Package != "" {
-		to = AppendString(to, `,"package":`, h.Package)
+	if hold.Package != "" {
+		to = AppendString(to, `,"package":`, hold.Package)
 	}
-	if h.Through != "" {
-		to = AppendString(to, `,"through":`, h.Through)
+	if hold.Through != "" {
+		to = AppendString(to, `,"through":`, hold.Through)
 	}
-	if len(h.Items) > 0 {
-		to = appendItems(append(to, `,"items":`...), h.Items)
+	if len(hold.Items) > 0 {
+		to = appendItems(append(to, `,"items":`...), hold.Items)
 	}
-	if len(h.Substituted) > 0 {
-		to = AppendValue(to, `,"substituted":`, h.Substituted)
+	if len(hold.Substituted) > 0 {
+		to = AppendValue(to, `,"substituted":`, hold.Substituted)
 	}
-	if r := h.Routing; r != nil {
+	if r := hold.Routing; r != nil {
 		to = AppendString(to, `,"routing":{"pattern":`, string(r.Pattern))
 		to = append(AppendString(to, `,"because":`, r.Because), '}')
 	}
-	if len(h.Warnings) > 0 {
-		to = AppendValue(to, `,"warnings":`, h.Warnings)
+	if len(hold.Warnings) > 0 {
+		to = AppendValue(to, `,"warnings":`, hold.Warnings)
 	}
 	return append(to, '}')
 }
@@ -84,43 +84,48 @@ func appendPlaces(to []byte, seatIDs []string, areas []engine.AreaRequest) []byt
 func appendItems(to []byte, items []engine.HoldItem) []byte {
 	to = append(to, '[')
 	for i := range items {
-		it := &items[i]
-		to = AppendString(to, `{"event_id":`, it.EventID)
-		to = appendPlaces(to, it.SeatIDs, it.Areas)
-		to = AppendUint(to, `,"fencing_token":`, it.FencingToken)
-		to = AppendUint(to, `,"version":`, it.Version)
-		if len(it.Substituted) > 0 {
-			to = AppendValue(to, `,"substituted":`, it.Substituted)
+		item := &items[i]
+		to = AppendString(to, `{"event_id":`, item.EventID)
+		to = appendPlaces(to, item.SeatIDs, item.Areas)
+		to = AppendUint(to, `,"fencing_token":`, item.FencingToken)
+		to = AppendUint(to, `,"version":`, item.Version)
+		if len(item.Substituted) > 0 {
+			to = AppendValue(to, `,"substituted":`, item.Substituted)
 		}
-		if it.Status != "" {
-			to = AppendString(to, `,"status":`, string(it.Status))
+		if item.Status != "" {
+			to = AppendString(to, `,"status":`, string(item.Status))
 		}
 		to = append(to, "},"...)
 	}
 	return CloseList(to)
 }
 
+// appendPrice appends the breakdown of a price: its places, fees, discounts and tax. A price without a list of places is left to
+// encoding/json.
 func appendPrice(to []byte, price *engine.Price) []byte {
 	if price.Places == nil {
 		return AppendValue(to, "", price)
 	}
 	to = append(to, `{"places":[`...)
 	for i := range price.Places {
-		p := &price.Places[i]
-		to = appendOptional(append(to, '{'), `"event_id":`, p.EventID)
-		to = appendOptional(to, `"seat_id":`, p.SeatID)
-		to = appendOptional(to, `"area_id":`, p.AreaID)
-		to = appendOptional(to, `"ticket_type":`, p.TicketType)
-		to = append(appendNonzero(appendMoney(append(to, `"price":`...), p.Price), `,"tax_amount":`, p.TaxAmount), "},"...)
+		place := &price.Places[i]
+		to = appendOptional(append(to, '{'), `"event_id":`, place.EventID)
+		to = appendOptional(to, `"seat_id":`, place.SeatID)
+		to = appendOptional(to, `"area_id":`, place.AreaID)
+		to = appendOptional(to, `"ticket_type":`, place.TicketType)
+		to = appendMoney(append(to, `"price":`...), place.Price)
+		to = appendNonzero(to, `,"tax_amount":`, place.TaxAmount)
+		to = append(to, "},"...)
 	}
 
-	// Each further list closes the list before it.
+	// One list is always open here. If there are fees or discounts, close the open list and open theirs. The CloseList at the end
+	// closes whichever list is the last.
 	if len(price.Fees) > 0 {
 		to = append(CloseList(to), `,"fees":[`...)
 	}
-	for _, f := range price.Fees {
-		to = appendNonzero(appendAmount(to, f.EventID, `"name":`, f.Name, f.Amount), `,"tax_amount":`, f.TaxAmount)
-		if f.Waived {
+	for _, fee := range price.Fees {
+		to = appendNonzero(appendAmount(to, fee.EventID, `"name":`, fee.Name, fee.Amount), `,"tax_amount":`, fee.TaxAmount)
+		if fee.Waived {
 			to = append(to, `,"waived":true`...)
 		}
 		to = append(to, "},"...)
@@ -128,8 +133,8 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 	if len(price.Discounts) > 0 {
 		to = append(CloseList(to), `,"discounts":[`...)
 	}
-	for _, d := range price.Discounts {
-		to = append(appendAmount(to, d.EventID, `"voucher":`, d.Voucher, d.Amount), "},"...)
+	for _, discount := range price.Discounts {
+		to = append(appendAmount(to, discount.EventID, `"voucher":`, discount.Voucher, discount.Amount), "},"...)
 	}
 	to = CloseList(to)
 	if price.Tax != nil {
@@ -138,21 +143,21 @@ func appendPrice(to []byte, price *engine.Price) []byte {
 	return append(to, '}')
 }
 
-func appendTax(to []byte, b *tax.Breakdown) []byte {
-	to = AppendInt(AppendInt(AppendInt(to, `{"net":`, b.Net), `,"amount":`, b.Amount), `,"gross":`, b.Gross)
-	to = appendNonzero(to, `,"untaxed":`, b.Untaxed)
-	if len(b.Rates) == 0 {
+func appendTax(to []byte, breakdown *tax.Breakdown) []byte {
+	to = AppendInt(AppendInt(AppendInt(to, `{"net":`, breakdown.Net), `,"amount":`, breakdown.Amount), `,"gross":`, breakdown.Gross)
+	to = appendNonzero(to, `,"untaxed":`, breakdown.Untaxed)
+	if len(breakdown.Rates) == 0 {
 		return append(to, '}')
 	}
 	to = append(to, `,"rates":[`...)
-	for i := range b.Rates {
-		it := &b.Rates[i]
-		to = it.Percent.Append(append(AppendString(to, `{"name":`, it.Name), `,"percent":`...))
-		to = strconv.AppendBool(append(to, `,"included":`...), it.Included)
-		if it.RoundTax {
+	for i := range breakdown.Rates {
+		rate := &breakdown.Rates[i]
+		to = rate.Percent.Append(append(AppendString(to, `{"name":`, rate.Name), `,"percent":`...))
+		to = strconv.AppendBool(append(to, `,"included":`...), rate.Included)
+		if rate.RoundTax {
 			to = append(to, `,"round_tax":true`...)
 		}
-		to = append(AppendInt(AppendInt(to, `,"base":`, it.Base), `,"amount":`, it.Amount), "},"...)
+		to = append(AppendInt(AppendInt(to, `,"base":`, rate.Base), `,"amount":`, rate.Amount), "},"...)
 	}
 	return append(CloseList(to), '}')
 }
@@ -188,7 +193,7 @@ func appendMoney(to []byte, m engine.Money) []byte {
 // false for all other errors. It writes the same bytes as package problem, in a tenth of the time: during an on-sale
 // most claims get this response.
 func AppendTaken(to []byte, err error) ([]byte, bool) {
-	taken, ok := err.(*engine.SeatsUnavailableError) // an error around it may have another outcome
+	taken, ok := err.(*engine.SeatsUnavailableError) // not errors.As: a wrapping error may mean that the write had an effect
 	if !ok || len(taken.Areas) > 0 || len(taken.Suggested) > 0 {
 		return to, false
 	}

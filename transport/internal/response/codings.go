@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/reuse"
 )
 
+// This file compresses the bodies of cached responses.
+
 // The values of Content-Encoding. For seat lists and charts, Zstandard needs a quarter of gzip's bytes, and no more time. It does
 // not shrink packed seat maps, but gzip does.
 const (
@@ -22,6 +24,7 @@ var codings = [...]struct {
 	encode func([]byte) []byte
 }{{Zstd, zstdEncode}, {Gzip, gzipEncode}}
 
+// codingIndex returns the index of a content encoding in codings, or -1 if it is not supported.
 func codingIndex(name string) int {
 	for i := range codings {
 		if codings[i].name == name {
@@ -41,7 +44,10 @@ func newZstdEncoder() *zstd.Encoder {
 	return e
 }
 
+// zstdEncode compresses a body. The result is cloned, so that the cache does not keep a buffer's spare capacity.
 func zstdEncode(body []byte) []byte {
+	// All calls share one encoder. A test that may run in a synctest bubble stops that reuse, because the encoder's channels must
+	// not leave the bubble.
 	encoder := zstdEncoder
 	if reuse.Stopped() {
 		encoder = newZstdEncoder

@@ -21,8 +21,8 @@ func Hold(h engine.Hold) engine.Hold {
 	return h
 }
 
-// Payment returns a hold's payment. next is the next step for the buyer's page; only the response to the buyer who pays
-// may contain it. It is left out unless the payment is pending.
+// Payment returns a copy of a hold's payment, or nil for nil. next tells the buyer's page how to continue paying. Only the response
+// to the buyer who pays may contain it, so other callers give nil. It is left out unless the payment is pending.
 func Payment(p *engine.HoldPayment, next []byte) *engine.HoldPayment {
 	if p == nil {
 		return nil

@@ -10,54 +10,54 @@ import (
 // AppendPosition appends the JSON of a queue ticket's position. It is written by hand because it is too frequent for encoding/json.
 // Each helper appends a literal prefix and then the value, and the optional helpers append nothing for a zero value. FuzzPosition
 // compares the result with encoding/json, and fails for a field that is forgotten here.
-func AppendPosition(to []byte, p *engine.Place) []byte {
-	to = AppendString(to, `{"ticket":`, p.Ticket)
-	to = AppendString(to, `,"event_id":`, p.EventID)
-	to = optionalTexts(to, `,"events":[`, p.Events)
-	to = AppendString(to, `,"state":`, string(p.State))
-	to = optionalText(to, `,"reason":`, p.Reason)
-	to = optionalText(to, `,"tier":`, p.Tier)
-	to = optionalText(to, `,"channel":`, p.Channel)
-	to = optionalText(to, `,"line_id":`, p.LineID)
-	if p.Request != nil {
-		to = appendRequest(to, p.Request)
+func AppendPosition(to []byte, status *engine.Place) []byte {
+	to = AppendString(to, `{"ticket":`, status.Ticket)
+	to = AppendString(to, `,"event_id":`, status.EventID)
+	to = optionalTexts(to, `,"events":[`, status.Events)
+	to = AppendString(to, `,"state":`, string(status.State))
+	to = optionalText(to, `,"reason":`, status.Reason)
+	to = optionalText(to, `,"tier":`, status.Tier)
+	to = optionalText(to, `,"channel":`, status.Channel)
+	to = optionalText(to, `,"line_id":`, status.LineID)
+	if status.Request != nil {
+		to = appendRequest(to, status.Request)
 	}
-	to = optionalText(to, `,"hold_id":`, p.HoldID)
-	to = optionalText(to, `,"no_hold_reason":`, string(p.NoHold))
-	to = optionalFlag(to, `,"types_dropped":`, p.TypesDropped)
-	to = optionalFlag(to, `,"has_email":`, p.HasEmail)
-	if p.Position != nil {
-		to = AppendInt(to, `,"position":`, *p.Position)
+	to = optionalText(to, `,"hold_id":`, status.HoldID)
+	to = optionalText(to, `,"no_hold_reason":`, string(status.NoHold))
+	to = optionalFlag(to, `,"types_dropped":`, status.TypesDropped)
+	to = optionalFlag(to, `,"has_email":`, status.HasEmail)
+	if status.Position != nil {
+		to = AppendInt(to, `,"position":`, *status.Position)
 	}
-	if p.Ahead != nil {
-		to = AppendInt(to, `,"ahead":`, *p.Ahead)
+	if status.Ahead != nil {
+		to = AppendInt(to, `,"ahead":`, *status.Ahead)
 	}
-	if p.ETA != nil {
-		to = append(AppendInt(AppendInt(to, `,"eta_seconds":{"low":`, p.ETA.Low), `,"high":`, p.ETA.High), '}')
+	if status.ETA != nil {
+		to = append(AppendInt(AppendInt(to, `,"eta_seconds":{"low":`, status.ETA.Low), `,"high":`, status.ETA.High), '}')
 	}
-	to = AppendInt(to, `,"rate_per_minute":`, p.RatePerMinute)
-	to = AppendString(to, `,"entrant":`, p.Entrant)
-	to = optionalCount(to, `,"drawn_place":`, p.Drawn)
-	if p.OpensAt != nil {
-		to = appendTime(to, `,"opens_at":`, *p.OpensAt)
+	to = AppendInt(to, `,"rate_per_minute":`, status.RatePerMinute)
+	to = AppendString(to, `,"entrant":`, status.Entrant)
+	to = optionalCount(to, `,"drawn_place":`, status.Drawn)
+	if status.OpensAt != nil {
+		to = appendTime(to, `,"opens_at":`, *status.OpensAt)
 	}
-	to = AppendString(to, `,"phase":`, p.Phase)
-	to = optionalFlag(to, `,"paused":`, p.Paused)
-	to = optionalText(to, `,"paused_reason":`, p.PausedReason)
-	to = optionalText(to, `,"message":`, p.Message)
-	to = optionalFlag(to, `,"nothing_left":`, p.NothingLeft)
-	to = optionalFlag(to, `,"sale_over":`, p.SaleOver)
-	to = optionalCount(to, `,"in_lobby":`, p.InLobby)
-	to = optionalText(to, `,"epoch":`, p.Epoch)
-	to = optionalText(to, `,"admission_token":`, p.AdmissionToken)
-	if p.ExpiresAt != nil {
-		to = appendTime(to, `,"expires_at":`, *p.ExpiresAt)
+	to = AppendString(to, `,"phase":`, status.Phase)
+	to = optionalFlag(to, `,"paused":`, status.Paused)
+	to = optionalText(to, `,"paused_reason":`, status.PausedReason)
+	to = optionalText(to, `,"message":`, status.Message)
+	to = optionalFlag(to, `,"nothing_left":`, status.NothingLeft)
+	to = optionalFlag(to, `,"sale_over":`, status.SaleOver)
+	to = optionalCount(to, `,"in_lobby":`, status.InLobby)
+	to = optionalText(to, `,"epoch":`, status.Epoch)
+	to = optionalText(to, `,"admission_token":`, status.AdmissionToken)
+	if status.ExpiresAt != nil {
+		to = appendTime(to, `,"expires_at":`, *status.ExpiresAt)
 	}
-	to = optionalFlag(to, `,"session_started":`, p.SessionStarted)
-	if p.Guaranteed != nil {
-		to = AppendInt(to, `,"guaranteed":`, *p.Guaranteed)
+	to = optionalFlag(to, `,"session_started":`, status.SessionStarted)
+	if status.Guaranteed != nil {
+		to = AppendInt(to, `,"guaranteed":`, *status.Guaranteed)
 	}
-	return append(appendTime(to, `,"server_time":`, p.ServerTime), '}')
+	return append(appendTime(to, `,"server_time":`, status.ServerTime), '}')
 }
 
 func appendRequest(to []byte, r *engine.SeatRequest) []byte {

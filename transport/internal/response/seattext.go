@@ -7,6 +7,49 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file renders a seat map as a JSON list of seats. Only a seat's status changes, so the rest of each seat's JSON is prepared
+// once for a chart, and shared by all events on that chart.
+
+// SeatTexts keeps the texts of the charts that were used last.
+type SeatTexts struct {
+	mu   sync.Mutex
+	list []chartText // most recently used first, at most maxTexts
+}
+
+type chartText struct {
+	chart *chart.Index
+	text  func() *seatText // prepares the text on the first call, outside of SeatTexts.mu
+}
+
+// maxTexts bounds the charts kept. The texts of eight stadiums take less than 100 MB.
+const maxTexts = 8
+
+// Render returns the JSON of the seats from ≤ i < to. If areas is true, it adds the event's standing areas.
+func (t *SeatTexts) Render(seatMap *engine.SeatMap, from, to uint32, areas bool) []byte {
+	return t.forChart(seatMap.Chart).render(seatMap, from, to, areas)
+}
+
+// forChart returns a chart's text. The first call for a chart renders it.
+func (t *SeatTexts) forChart(index *chart.Index) *seatText {
+	t.mu.Lock()
+	at := 0
+	for at < len(t.list) && t.list[at].chart != index {
+		at++
+	}
+	if at == len(t.list) {
+		found := chartText{index, sync.OnceValue(func() *seatText { return newSeatText(index) })}
+		t.list = append(t.list, found)
+	}
+
+	// Move the chart to the front, and forget the least recently used charts.
+	found := t.list[at]
+	copy(t.list[1:at+1], t.list[:at])
+	t.list[0] = found
+	t.list = t.list[:min(len(t.list), maxTexts)]
+	t.mu.Unlock()
+	return found.text()
+}
+
 // seatText is the JSON of a chart's seats without their status, the only part that changes. Seat i's text before its
 // status is text[ends[i-1]:ends[i]]. Rendering a seat map then takes two copies for each seat. The text of 90,000 seats
 // takes about 9 MB.
@@ -18,13 +61,14 @@ type seatText struct {
 // statusText is the rest of a seat's JSON, by status.
 var statusText = [4]string{`available"},`, `held"},`, `booked"},`, `blocked"},`}
 
-func newSeatText(x *chart.Index) *seatText {
-	t := &seatText{text: make([]byte, 0, 104*x.Len()), ends: make([]uint32, 0, x.Len())}
-	for i := range uint32(x.Len()) {
-		seat := x.Seat(i)
+func newSeatText(index *chart.Index) *seatText {
+	const usualSeatSize = 104 // bytes
+	t := &seatText{text: make([]byte, 0, usualSeatSize*index.Len()), ends: make([]uint32, 0, index.Len())}
+	for i := range uint32(index.Len()) {
+		seat := index.Seat(i)
 		t.text = AppendString(t.text, `{"seat_id":`, seat.SeatID)
-		t.text = AppendString(t.text, `,"section":`, x.Section(i))
-		t.text = AppendString(t.text, `,"row":`, x.Row(i))
+		t.text = AppendString(t.text, `,"section":`, index.Section(i))
+		t.text = AppendString(t.text, `,"row":`, index.Row(i))
 		t.text = AppendString(t.text, `,"number":`, seat.Number)
 		t.text = AppendString(t.text, `,"category":`, seat.Category)
 		t.text = append(t.text, `,"status":"`...)
@@ -34,23 +78,24 @@ func newSeatText(x *chart.Index) *seatText {
 }
 
 // render returns the JSON of the seats from ≤ i < to, with the event's standing areas if areas is true.
-func (t *seatText) render(m *engine.SeatMap, from, to uint32, areas bool) []byte {
+func (t *seatText) render(seatMap *engine.SeatMap, from, to uint32, areas bool) []byte {
 	// Estimate the size, so that the buffer need not grow.
 	start := uint32(0)
 	if from > 0 {
 		start = t.ends[from-1]
 	}
-	size := 220 + int(to-from)*len(statusText[0])
+	const envelopeSize = 220 // bytes of JSON around the list of seats
+	size := envelopeSize + int(to-from)*len(statusText[0])
 	if to > from {
 		size += int(t.ends[to-1] - start)
 	}
-	if m.Versions != nil {
+	if seatMap.Versions != nil {
 		size += int(to-from) * len(`,"version":1234567`)
 	}
-	b := AppendString(make([]byte, 0, size), `{"event_id":`, m.EventID)
-	b = AppendString(b, `,"epoch":`, m.Epoch)
-	b = AppendUint(b, `,"version":`, m.Version)
-	if m.Stale > 0 {
+	b := AppendString(make([]byte, 0, size), `{"event_id":`, seatMap.EventID)
+	b = AppendString(b, `,"epoch":`, seatMap.Epoch)
+	b = AppendUint(b, `,"version":`, seatMap.Version)
+	if seatMap.Stale > 0 {
 		b = append(b, `,"stale":true`...)
 	}
 	b = append(b, `,"seats":[`...)
@@ -58,15 +103,15 @@ func (t *seatText) render(m *engine.SeatMap, from, to uint32, areas bool) []byte
 	// Each seat is its prepared text, followed by its status. A version goes before the closing brace.
 	for i := from; i < to; i++ {
 		b = append(b, t.text[start:t.ends[i]]...)
-		b = append(b, statusText[m.Status(int(i))]...)
-		if m.Versions != nil {
-			b = append(AppendUint(b[:len(b)-len(`},`)], `,"version":`, m.Versions[i]), `},`...)
+		b = append(b, statusText[seatMap.Status(int(i))]...)
+		if seatMap.Versions != nil {
+			b = append(AppendUint(b[:len(b)-len(`},`)], `,"version":`, seatMap.Versions[i]), `},`...)
 		}
 		start = t.ends[i]
 	}
 	b = CloseList(b)
-	if areas && len(m.Areas) > 0 {
-		b = AppendValue(b, `,"areas":`, areasOf(m))
+	if areas && len(seatMap.Areas) > 0 {
+		b = AppendValue(b, `,"areas":`, areasOf(seatMap))
 	}
 	return append(b, '}')
 }
@@ -84,54 +129,14 @@ type areaText struct {
 	Version  *uint64 `json:"version,omitempty"`
 }
 
-func areasOf(m *engine.SeatMap) []areaText {
-	list := make([]areaText, len(m.Areas))
-	for i, a := range m.Areas {
-		c := m.Chart.Areas()[i]
+func areasOf(seatMap *engine.SeatMap) []areaText {
+	list := make([]areaText, len(seatMap.Areas))
+	for i, a := range seatMap.Areas {
+		c := seatMap.Chart.Areas()[i]
 		list[i] = areaText{a.AreaID, c.Name, c.Category, a.Capacity, a.Free, a.Held, a.Booked, a.Blocked, nil}
-		if m.AreaVersions != nil {
-			list[i].Version = &m.AreaVersions[i]
+		if seatMap.AreaVersions != nil {
+			list[i].Version = &seatMap.AreaVersions[i]
 		}
 	}
 	return list
-}
-
-// SeatTexts keeps the texts of the charts that were used last.
-type SeatTexts struct {
-	mu   sync.Mutex
-	list []chartText // most recently used first, at most maxTexts
-}
-
-type chartText struct {
-	chart *chart.Index
-	text  func() *seatText
-}
-
-// maxTexts bounds the charts kept. The texts of eight stadiums take less than 100 MB.
-const maxTexts = 8
-
-// Render returns the JSON of the seats from ≤ i < to. If areas is true, it adds the event's standing areas.
-func (t *SeatTexts) Render(m *engine.SeatMap, from, to uint32, areas bool) []byte {
-	return t.forChart(m.Chart).render(m, from, to, areas)
-}
-
-// forChart returns a chart's text. The first call for a chart renders it.
-func (t *SeatTexts) forChart(x *chart.Index) *seatText {
-	t.mu.Lock()
-	at := 0
-	for at < len(t.list) && t.list[at].chart != x {
-		at++
-	}
-	if at == len(t.list) {
-		found := chartText{x, sync.OnceValue(func() *seatText { return newSeatText(x) })}
-		t.list = append(t.list, found)
-	}
-
-	// Move the chart to the front, and forget the least recently used charts.
-	found := t.list[at]
-	copy(t.list[1:at+1], t.list[:at])
-	t.list[0] = found
-	t.list = t.list[:min(len(t.list), maxTexts)]
-	t.mu.Unlock()
-	return found.text()
 }

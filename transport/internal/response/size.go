@@ -15,6 +15,8 @@ const (
 // Size estimates the length of Marshal(v), without building it. v must have no cycle.
 func Size(v any) int { return sizeOf(reflect.ValueOf(v)) }
 
+// sizeOf estimates the length of a value's JSON. It adds a byte for each comma and colon, and two for the brackets around a list or
+// an object.
 func sizeOf(v reflect.Value) (n int) {
 	switch v.Kind() {
 	case reflect.String:

@@ -16,9 +16,11 @@ type Stream struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
 	kind    string      // Content-Type
-	header  http.Header // further ones; may be nil
-	Bytes   int64
-	// Allowed is called before each write, which fails with its error, so that a stream ends with its caller's key. It may be nil.
+	header  http.Header // further headers; may be nil
+	Bytes   int64       // how much of the body has been written
+
+	// Allowed, if it is not nil, is called before each write. If it returns an error, the write fails. This ends a stream when its
+	// caller's key is no longer valid.
 	Allowed func() error
 }
 
@@ -33,7 +35,7 @@ func (s *Stream) Write(data []byte) (int, error) {
 			return 0, err
 		}
 	}
-	// The whole answer may take any time, as long as each write succeeds in time.
+	// The whole response may take any time, as long as each write succeeds in time.
 	if err := s.control.SetWriteDeadline(time.Now().Add(streamStall)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return 0, err
 	}

@@ -17,17 +17,19 @@ import (
 func Of(ctx context.Context) *access.Identity { return engine.CallerFrom(ctx).Identity }
 
 // Unlimited reports whether all holds and bookings are in scope, so that none has to be read.
-func Unlimited(i *access.Identity) bool { return i == nil || i.Role != access.Buyer && !i.Limited() }
+func Unlimited(caller *access.Identity) bool {
+	return caller == nil || caller.Role != access.Buyer && !caller.Limited()
+}
 
 // Covers reports whether a hold, a booking or an entry of a waiting list is in scope.
-func Covers(i *access.Identity, holderID, eventID string, items []engine.HoldItem) bool {
-	return engine.InScope(i, holderID, eventID, items)
+func Covers(caller *access.Identity, holderID, eventID string, items []engine.HoldItem) bool {
+	return engine.InScope(caller, holderID, eventID, items)
 }
 
 // CheckEvents returns ErrUnknownEvent if one of the events is out of scope.
-func CheckEvents(i *access.Identity, eventIDs ...string) error {
+func CheckEvents(caller *access.Identity, eventIDs ...string) error {
 	for _, id := range eventIDs {
-		if !i.Reaches(id) {
+		if !caller.Reaches(id) {
 			return fmt.Errorf("%w: %s", engine.ErrUnknownEvent, id)
 		}
 	}
@@ -35,9 +37,9 @@ func CheckEvents(i *access.Identity, eventIDs ...string) error {
 }
 
 // CheckVenues returns ErrForbidden if one of the venues is out of scope.
-func CheckVenues(i *access.Identity, venueIDs ...string) error {
+func CheckVenues(caller *access.Identity, venueIDs ...string) error {
 	for _, id := range venueIDs {
-		if !i.Reaches(id) {
+		if !caller.Reaches(id) {
 			return fmt.Errorf("%w: the key is not for the venue %q", engine.ErrForbidden, id)
 		}
 	}
@@ -45,43 +47,45 @@ func CheckVenues(i *access.Identity, venueIDs ...string) error {
 }
 
 // CheckFilter checks an optional event ID, such as a list's filter. It returns ErrUnknownEvent if the ID is given and out of scope.
-func CheckFilter(i *access.Identity, eventID string) error {
+func CheckFilter(caller *access.Identity, eventID string) error {
 	if eventID == "" {
 		return nil
 	}
-	return CheckEvents(i, eventID)
+	return CheckEvents(caller, eventID)
 }
 
 // CheckHolder returns ErrForbidden if the caller may not act for the holder.
-func CheckHolder(i *access.Identity, holderID string) error {
-	if i.ActsFor(holderID) {
+func CheckHolder(caller *access.Identity, holderID string) error {
+	if caller.ActsFor(holderID) {
 		return nil
 	}
-	if id, err := engine.CanonicalHolderID(holderID); err == nil && i.ActsFor(id) {
+	if id, err := engine.CanonicalHolderID(holderID); err == nil && caller.ActsFor(id) {
 		return nil
 	}
 	return fmt.Errorf("%w: the token is for another holder", engine.ErrForbidden)
 }
 
-// Tier returns the tier in which a caller joins or claims: the one that the request names, or else that of a buyer's token.
-func Tier(i *access.Identity, named string) string {
-	if named == "" && i != nil && i.Role == access.Buyer {
-		return i.Tier
+// Tier returns the tier, a class of buyers that a waiting room may prefer, in which a caller joins a waiting room or claims seats.
+// It is the tier that the request names, or else the tier in a buyer's token.
+func Tier(caller *access.Identity, named string) string {
+	if named == "" && caller != nil && caller.Role == access.Buyer {
+		return caller.Tier
 	}
 	return named
 }
 
 // CheckTier returns ErrForbidden if a buyer's token does not name the tier.
-func CheckTier(i *access.Identity, tier string) error {
-	if i != nil && i.Role == access.Buyer && tier != i.Tier {
+func CheckTier(caller *access.Identity, tier string) error {
+	if caller != nil && caller.Role == access.Buyer && tier != caller.Tier {
 		return fmt.Errorf("%w: the token does not name the tier %q", engine.ErrForbidden, tier)
 	}
 	return nil
 }
 
-// CheckChannel returns ErrForbidden unless the caller may use a channel without its key: its token names it, or it may sell at the counter.
-func CheckChannel(i *access.Identity, channel string) error {
-	if channel != "" && i != nil && !i.May(access.Run) && !slices.Contains(i.Channels, channel) {
+// CheckChannel returns ErrForbidden unless the caller may use a sales channel without the channel's key. That is allowed if the
+// caller's token names the channel, or if the caller has the permission access.Run, as staff who sell at the counter do.
+func CheckChannel(caller *access.Identity, channel string) error {
+	if channel != "" && caller != nil && !caller.May(access.Run) && !slices.Contains(caller.Channels, channel) {
 		return fmt.Errorf("%w: the credentials do not name the channel %q: send its channel_key instead", engine.ErrForbidden, channel)
 	}
 	return nil

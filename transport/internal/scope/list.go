@@ -36,11 +36,12 @@ func (l List[T]) Page(ctx context.Context, after string, limit int) (items []T, 
 	return items, next, err
 }
 
-// Fill reads until it has limit items, or the list ends. The last read asks only for what is missing, so next follows an item of
-// the caller.
+// Fill reads pages until it has limit items in the caller's scope, or the list ends. A limit of 0 means defaultLimit. Each further
+// read asks only for the number of items that are missing, so the cursor next never skips an item that was not returned.
 func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, next string, err error) {
 	items = []T{}
-	for want := cmp.Or(limit, defaultLimit); ; after, limit = next, want-len(items) {
+	want := cmp.Or(limit, defaultLimit)
+	for {
 		var got []T
 		got, next, err = l.Read(after, limit)
 		if err != nil {
@@ -57,32 +58,39 @@ func (l List[T]) Fill(ctx context.Context, after string, limit int) (items []T, 
 		if err := ctx.Err(); err != nil {
 			return nil, "", err
 		}
+		after = next
+		limit = want - len(items)
 	}
 }
 
 // Feed returns a page of the feed of changed bookings, with only the items in q.Scope. It reads on past pages that hold only other
 // items, so those neither produce a response nor end a long poll.
 func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (engine.FeedPage, error), q engine.FeedQuery) (engine.FeedPage, error) {
-	start := q.After
-	end := time.Now().Add(q.Wait)
-	for dropped := false; ; {
+	callersCursor := q.After
+	deadline := time.Now().Add(q.Wait)
+	dropped := false // some page had items, but none in the caller's scope
+	for {
 		page, err := read(ctx, q)
 		if err != nil || Unlimited(q.Scope) {
 			return page, err
 		}
-		all := len(page.Items)
+		unfiltered := len(page.Items)
 		page.Items = slices.DeleteFunc(slices.Clone(page.Items), func(it engine.FeedItem) bool { return !it.InScope(q.Scope) })
-		// Return the page if it has items for the caller, or if there is nothing to skip. An empty page with More is skipped too: it
-		// can be due to anybody's change that a later change has replaced.
-		dropped = dropped || all > 0
-		if len(page.Items) > 0 || !dropped && !page.More {
+
+		// Return the page if it has items for the caller, or if the feed had nothing to offer at all. An empty page with More set is
+		// skipped, because it can result from anybody's change that a later change has replaced.
+		dropped = dropped || unfiltered > 0
+		nothingToSkip := !dropped && !page.More
+		if len(page.Items) > 0 || nothingToSkip {
 			return page, nil
 		}
 
 		// Read on, unless the feed has ended and the time is up. An empty result keeps the caller's own cursor, if they gave one.
-		q.Wait = max(time.Until(end), 0)
-		if page.Next == q.After || !page.More && q.Wait == 0 {
-			return engine.FeedPage{Next: cmp.Or(start, page.Next)}, nil
+		q.Wait = max(time.Until(deadline), 0)
+		noProgress := page.Next == q.After
+		timeIsUp := !page.More && q.Wait == 0
+		if noProgress || timeIsUp {
+			return engine.FeedPage{Next: cmp.Or(callersCursor, page.Next)}, nil
 		}
 		q.After = page.Next
 		if ctx.Err() != nil {

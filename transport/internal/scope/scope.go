@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
+// Each check has the signature that a route needs: it gets the request and the route's decoded input, of type In, which these checks
+// ignore. A name in braces, such as {event_id}, is a wildcard of the route's path.
+
 // None is for a route whose permission alone decides: its subject is public, belongs to no event and no holder, or is a list
 // that the engine limits to the caller (list.go).
 func None[In any](*dispatch.Request, In) error { return nil }
@@ -39,8 +42,10 @@ func checkChart(r *dispatch.Request) error {
 // Hold checks {hold_id}.
 func Hold[In any](r *dispatch.Request, _ In) error { return HoldByID(r, r.Path("hold_id")) }
 
-// HoldByID returns ErrUnknownHold if a hold is out of scope. Its events never change, and its holder only when a waiting room's hold is
-// accepted, which this read does for its buyer. So the check cannot race with the call that follows.
+// HoldByID returns ErrUnknownHold if a hold is out of scope.
+//
+// The check cannot race with the call that follows it. A hold's events never change. Its holder changes only when a buyer accepts a
+// hold that a waiting room has made for them, and for that buyer this very read accepts the hold.
 func HoldByID(r *dispatch.Request, holdID string) error {
 	if Unlimited(r.Caller.Identity) {
 		return nil
@@ -50,7 +55,8 @@ func HoldByID(r *dispatch.Request, holdID string) error {
 		return engine.ErrUnknownHold
 	}
 	if h.Status == engine.HoldBooked {
-		r.Limiter.Booked(holdID) // a payment can end without a call
+		// A payment can complete without an API call, so the limiter may not have learned yet that the hold was booked.
+		r.Limiter.Booked(holdID)
 	}
 	return err
 }
@@ -69,7 +75,7 @@ func checkBooking(r *dispatch.Request) error {
 	return err
 }
 
-// WaitlistEntry checks {entry_id}, as Booking does.
+// WaitlistEntry checks {entry_id}. A request that acts for a holder finds only that holder's entries.
 func WaitlistEntry[In any](r *dispatch.Request, _ In) error { return checkWaitlistEntry(r) }
 
 func checkWaitlistEntry(r *dispatch.Request) error {
@@ -96,6 +102,7 @@ func checkQueueTicket(r *dispatch.Request, ticket string) error {
 	return err
 }
 
+// actsFor reports whether the request may touch a holder's objects: it acts for that holder, or for no holder in particular.
 func actsFor(r *dispatch.Request, holderID string) bool {
 	return r.Caller.Holder == "" || r.Caller.Holder == holderID
 }

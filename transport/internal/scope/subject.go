@@ -10,6 +10,23 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// A request's subject is the object that its path names, such as an event or a hold. A caller's scope is the set of objects that the
+// caller may see.
+
+// Subject returns an error if what the request's path names does not exist, or is out of scope. The pipeline calls it before
+// it reads a body. Any other failure is left to the route, whose response says whether a write was applied.
+func Subject(r *dispatch.Request) error {
+	for _, name := range r.Resource.Params {
+		if check := subjects[name]; check != nil {
+			err := check(r, r.Path(name))
+			if isForbiddenOrMissing(err) {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // subjects maps each wildcard of a route's path, such as {event_id}, to a check that the object it names exists and is in the
 // caller's scope.
 var subjects = map[string]func(r *dispatch.Request, id string) error{
@@ -42,16 +59,6 @@ var subjects = map[string]func(r *dispatch.Request, id string) error{
 	"ticket":   checkQueueTicket,
 }
 
-// Subject returns an error if what the request's path names does not exist, or is out of scope. The pipeline calls it before
-// it reads a body. Any other failure is left to the route, whose response says whether a write was applied.
-func Subject(r *dispatch.Request) error {
-	for _, name := range r.Resource.Params {
-		if check := subjects[name]; check != nil {
-			err := check(r, r.Path(name))
-			if errors.Is(err, engine.ErrForbidden) || err != nil && problem.Of(err).Status == http.StatusNotFound {
-				return err
-			}
-		}
-	}
-	return nil
+func isForbiddenOrMissing(err error) bool {
+	return errors.Is(err, engine.ErrForbidden) || err != nil && problem.Of(err).Status == http.StatusNotFound
 }

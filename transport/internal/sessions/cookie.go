@@ -56,7 +56,10 @@ func Named(r *http.Request, isSocket bool) string {
 func Secret(h request.Header, id string) (string, error) {
 	secret, signedInAt, _ := strings.Cut(cookieValue(h, cookiePrefix+id), "|")
 	site, origin := header(h, "Sec-Fetch-Site"), header(h, "Origin")
-	isSocket := h.Values(Header) == nil // CORS does not protect it, but browsers always send its origin
+
+	// A request that names its session without the header is a websocket's handshake. CORS does not protect a handshake, but
+	// browsers always send its origin, so the origin is required.
+	isSocket := h.Values(Header) == nil
 	crossSite := site != "" && site != "same-origin"
 	otherOrigin := secret != "" && origin != "" && origin != signedInAt
 	switch {
@@ -86,7 +89,8 @@ func cookieValue(h request.Header, name string) string {
 func checkOwnPage(c *dispatch.Request) error {
 	site, origin := header(c.Header, "Sec-Fetch-Site"), header(c.Header, "Origin")
 	u, err := url.Parse(origin)
-	if site == "same-origin" || site == "" && (origin == "" || err == nil && u.Host != "" && strings.EqualFold(u.Host, HostOf(c))) {
+	originIsOwnHost := err == nil && u.Host != "" && strings.EqualFold(u.Host, HostOf(c))
+	if site == "same-origin" || site == "" && (origin == "" || originIsOwnHost) {
 		return nil
 	}
 	return &problem.Problem{Kind: problem.OriginRefused, Detail: fmt.Sprintf("pages of %q may not sign in or out: only this server's own may", origin)}
@@ -95,11 +99,12 @@ func checkOwnPage(c *dispatch.Request) error {
 // browser is the sender of a request to sign in or out.
 type browser struct {
 	origin  string
-	base    string // see proxy.BasePath
+	base    string // the path below which Usher is served; empty at the root
 	headers request.Header
-	set     http.Header // of the response
+	set     http.Header // the response's headers, in which cookies are set
 }
 
+// readBrowser decodes a request to sign in or out. It rejects the request if it comes from another origin's page.
 func (s *Service) readBrowser(c *dispatch.Request) browser {
 	c.Reject(checkOwnPage(c))
 	c.IdempotencyKey() // checked, but not used: a secret is never stored, so no response can be repeated
@@ -115,8 +120,10 @@ func (b browser) setCookie(name, value string, ttl time.Duration) {
 	if strings.HasPrefix(name, hostOnly) {
 		path = "/"
 	}
+	const removeNow = -1                                  // as http.Cookie.MaxAge
+	seconds := int((ttl + time.Second - 1) / time.Second) // rounded up
 	b.set.Add("Set-Cookie", (&http.Cookie{
-		Name: name, Value: value, Path: path, MaxAge: cmp.Or(int((ttl+time.Second-1)/time.Second), -1),
+		Name: name, Value: value, Path: path, MaxAge: cmp.Or(seconds, removeNow),
 		HttpOnly: true, SameSite: http.SameSiteStrictMode, Secure: b.secure(),
 	}).String())
 }

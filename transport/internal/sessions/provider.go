@@ -23,7 +23,8 @@ const (
 	attemptLife   = 15 * time.Minute
 )
 
-// attemptCookie returns the name of the cookie that has an attempt's secret.
+// attemptCookie returns the name of the cookie that holds the secret of the attempt with the given OAuth state. Over HTTPS, the
+// name's prefix keeps other hosts from setting the cookie.
 func (b browser) attemptCookie(state string) string {
 	if b.secure() {
 		return hostOnly + attemptPrefix + state
@@ -46,33 +47,37 @@ type redirect struct {
 	URL string `json:"url"`
 }
 
+// begin starts an attempt to sign in. It stores a new secret in the browser's cookie, and returns the provider's page to go to.
 func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 	if s.Provider == nil {
 		return redirect{}, errNoProvider
 	}
 	secret := rand.Text()
-	a := b.attemptOf(secret)
-	address, err := s.Provider.URL(ctx, a)
+	attempt := b.attemptOf(secret)
+	address, err := s.Provider.URL(ctx, attempt)
 	if err != nil {
 		return redirect{}, providerError(err)
 	}
-	b.setCookie(b.attemptCookie(a.State), secret, attemptLife)
+	b.setCookie(b.attemptCookie(attempt.State), secret, attemptLife)
 	return redirect{address}, nil
 }
 
+// identify completes an attempt. It checks that the state which the provider sent back belongs to the secret in this browser's
+// cookie, and then exchanges the code for the person.
 func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person, error) {
 	if s.Provider == nil {
 		return access.Person{}, errNoProvider
 	}
 	secret := cookieValue(r.headers, r.attemptCookie(r.state))
-	a := r.attemptOf(secret)
-	if secret == "" || a.State != r.state {
+	attempt := r.attemptOf(secret)
+	if secret == "" || attempt.State != r.state {
 		return access.Person{}, fmt.Errorf("%w: this sign-in took too long, or began in another browser: try again", access.ErrUnauthenticated)
 	}
-	person, err := s.Provider.Identify(ctx, a, r.code)
+	person, err := s.Provider.Identify(ctx, attempt, r.code)
 	return person, providerError(err)
 }
 
+// providerError reports an error as a failure of the identity provider, unless it says that the person was refused.
 func providerError(err error) error {
 	if err == nil || errors.Is(err, access.ErrUnauthenticated) || errors.Is(err, engine.ErrForbidden) {
 		return err

@@ -28,6 +28,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
+// This file defines the Service, and the routes with which admins list sessions, revoke them and make one-time sign-in links.
+// dispatch.Define builds a route from a method, a path, a permission, a check of the caller's scope, and three functions: one
+// decodes the request, one does the work, and one encodes the result.
+
 // pagePath is the console's screen that takes a link's token, and the response of an identity provider.
 const pagePath = "/console/sign-in"
 
@@ -37,9 +41,9 @@ type Service struct {
 	Length     time.Duration     // how long a session lasts; 0 means the default
 	Provider   identity.Provider // nil if there is no identity provider
 	URL        string            // the origin and base path at which people reach the console; "" if that is not configured
-	RequireURL bool              // URL is never guessed
+	RequireURL bool              // if URL is empty, the address is not guessed from the request
 	TLS        bool              // the main listener speaks HTTPS
-	Limiter    *limits.Limiter   // of links by mail
+	Limiter    *limits.Limiter   // limits the requests for sign-in links by mail
 	// Keyless says what callers without a key may do: one of the constants below.
 	Keyless func() (string, error)
 }
@@ -112,7 +116,7 @@ func IsURL(text string) bool {
 
 type linkRequest struct {
 	access.NewLink
-	origin string
+	origin string // the address that precedes /console in the link
 }
 
 // readLink decodes a request for a one-time sign-in link. guessed is the console's address if neither the request nor the
@@ -133,16 +137,18 @@ func (s *Service) readLink(c *dispatch.Request, guessed string) linkRequest {
 	} else if !IsURL(r.origin) {
 		body.Refuse("origin", "must be the address that precedes /console, such as https://tickets.example.com")
 	}
-	c.IdempotencyKey()
+	c.IdempotencyKey() // checked, but not used
 	return r
 }
 
+// link is the response with a new sign-in link, as a URL and as a QR code.
 type link struct {
 	access.Link
 	URL string `json:"url"`
 	QR  string `json:"qr_svg"`
 }
 
+// createLink makes a one-time sign-in link on behalf of the admin in ctx.
 func (s *Service) createLink(ctx context.Context, r linkRequest) (link, error) {
 	r.By = engine.CallerFrom(ctx).Identity
 	made, err := s.Access.CreateLink(ctx, r.NewLink)

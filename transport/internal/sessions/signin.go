@@ -12,8 +12,14 @@ import (
 
 // This file signs staff in and out of the console. A person signs in with an API key, a one-time link, or the code from an identity
 // provider. The browser then holds the session's secret in a cookie.
+//
+// dispatch.Define builds a route from a method, a path, a permission, a check of the caller's scope, and three functions: one
+// decodes the request, one does the work, and one encodes the result.
 
 const signInPath = "/v1/sign-in"
+
+// removeCookie is the lifetime with which setCookie removes a cookie.
+const removeCookie = 0
 
 // BrowserRoutes returns the routes for signing in and out. A server that waits for its first key serves them too, so that an admin
 // with a link can create that key in the console.
@@ -25,12 +31,16 @@ func (s *Service) BrowserRoutes() []dispatch.Route {
 		dispatch.Define("POST", signInPath+"/mail", access.See, scope.None, s.readLinkByMail, ifAvailable(s, s.mailLink), dispatch.AsIs),
 		dispatch.Define("POST", signInPath+"/oidc", access.See, scope.None, s.readBrowser, ifAvailable(s, s.begin), dispatch.OK),
 	}
-	for i, t := range routes {
-		routes[i] = t.Long().EvenIfClosed() // cookies need an HTTP request of their own
+
+	// Cookies need an HTTP request of their own, so Long restricts these routes to the main listener. EvenIfClosed serves them while
+	// the server waits for its first key.
+	for i, route := range routes {
+		routes[i] = route.Long().EvenIfClosed()
 	}
 	return routes
 }
 
+// options tells the sign-in page which ways of signing in the server offers, and what callers without a key may do.
 type options struct {
 	Sessions bool   `json:"sessions"`
 	Keyless  string `json:"keyless"`
@@ -48,6 +58,7 @@ func (s *Service) options(context.Context, dispatch.None) (o options, err error)
 	return o, err
 }
 
+// signInRequest holds one of three credentials: a one-time link's token, an API key, or an identity provider's code and state.
 type signInRequest struct {
 	browser
 	link, key   string
@@ -70,13 +81,15 @@ func (s *Service) readSignIn(c *dispatch.Request) signInRequest {
 	return r
 }
 
+// signIn starts a session, records that in the audit log, and gives the browser the session's secret in a cookie.
 func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, error) {
 	caller := engine.Caller{Address: engine.CallerFrom(ctx).Address} // drops the identity of whoever was signed in before
 	started, err := s.start(engine.WithCaller(ctx, caller), r)
 	if err != nil {
 		return access.Session{}, err
 	}
-	// Only now is it known who signs in. Without the entry, the browser does not get the secret.
+
+	// Write the audit entry, now that it is known who signs in. If that fails, the browser does not get the secret.
 	caller.Identity = &access.Identity{Role: started.Role, KeyID: started.SessionID, Name: started.Name}
 	entry, err := dispatch.BeginAudit(engine.WithCaller(ctx, caller), s.Access, r.headers, access.AuditEntry{Action: "POST " + signInPath, Privilege: dispatch.SignIn})
 	if err != nil {
@@ -87,12 +100,13 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 	// Replace the browser's earlier session, and remove the cookie of the sign-in attempt.
 	_ = s.signOut(ctx, r.browser) // if that fails, the earlier session ends by itself
 	if r.state != "" {
-		r.setCookie(r.attemptCookie(r.state), "", 0)
+		r.setCookie(r.attemptCookie(r.state), "", removeCookie)
 	}
 	r.setCookie(cookiePrefix+started.SessionID, started.Secret+"|"+r.origin, started.Left)
 	return started.Session, nil
 }
 
+// start checks the request's credential, and starts a session for its owner.
 func (s *Service) start(ctx context.Context, r signInRequest) (access.Started, error) {
 	switch {
 	case r.key != "":
@@ -121,6 +135,6 @@ func (s *Service) signOut(ctx context.Context, b browser) error {
 	if err := s.Access.SignOut(ctx, secret); err != nil {
 		return err
 	}
-	b.setCookie(cookiePrefix+id, "", 0)
+	b.setCookie(cookiePrefix+id, "", removeCookie)
 	return nil
 }

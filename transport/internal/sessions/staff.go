@@ -14,6 +14,8 @@ import (
 // This file serves the staff list, which admins manage: the people who may sign in to the console, each with a role and optionally
 // limited to some venues. It also lets a member of staff ask for a sign-in link by mail.
 
+// staffRoutes returns the routes that list, add, change and remove members of staff. They need an admin's permission, access.Govern.
+// Each names a function that decodes the request, one that does the work, and one that encodes the result.
 func (s *Service) staffRoutes() []dispatch.Route {
 	const all, one = "/v1/staff", "/v1/staff/{staff_id}"
 	list := func(ctx context.Context, _ dispatch.None) ([]access.Staff, error) { return s.Access.Staff(ctx) }
@@ -26,7 +28,7 @@ func (s *Service) staffRoutes() []dispatch.Route {
 	}
 }
 
-// readVenues returns nil for all venues.
+// readVenues reads the venues to which a person is limited. It returns nil, which means all venues, if the list is absent or empty.
 func readVenues(body *request.Fields) []string {
 	if !body.Has("venues") || body.TakeEmptyList("venues") {
 		return nil
@@ -69,6 +71,7 @@ func (s *Service) readLinkByMail(c *dispatch.Request) access.LinkByMail {
 	return access.LinkByMail{Email: body.Text("email"), Language: body.TextOrEmpty("language"), SessionLength: s.Length}
 }
 
+// mailLink asks for a sign-in link to be mailed, within the limiter's bounds on such mails, and responds with 202.
 func (s *Service) mailLink(ctx context.Context, r access.LinkByMail) (dispatch.Response, error) {
 	err := s.Limiter.MailLink(engine.CallerFrom(ctx), "the console", r.Email, func() error { return s.Access.MailLink(ctx, r) })
 	return dispatch.Response{Status: http.StatusAccepted, Value: struct{}{}}, err
