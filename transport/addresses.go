@@ -7,6 +7,9 @@ import (
 	"sync/atomic"
 )
 
+// A server can have two public listeners: the main listener, and an API-only listener for clients that make many short calls. This
+// file works out the origin (scheme, host and port) at which a client of either listener finds the other.
+
 // listenerAddresses holds the addresses of the main listener and of the API-only listener, so that each can refer clients to the other.
 // An address is nil while its listener is not served.
 type listenerAddresses struct {

@@ -17,6 +17,9 @@ import (
 
 // Besides its main listener, a server can have an API-only listener, for clients that make many short calls. It serves no streams, so
 // every call can take the fast path that bypasses net/http (listener.Front). net/http gets only the requests that the fast path declines.
+//
+// The "page" is the web page for buyers, which only the main listener serves. A gateway is a server without an engine, which relays
+// calls to this server. The pipeline (package dispatch) serves a request once a frontConn or an httpConn has adapted it.
 
 // ServeAPI serves the API on l, over HTTP/1.1, until ctx ends or l fails. All short calls take the fast path that Serve has for
 // writes and for the most frequent reads, even with Config.Callers.
@@ -30,7 +33,7 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 	if l == nil {
 		return errors.New("transport: ServeAPI: l is nil: it needs a listener")
 	}
-	if s.mirrors != nil {
+	if isGateway := s.mirrors != nil; isGateway {
 		return errors.New("transport: ServeAPI: a gateway has one port: use Serve")
 	}
 
@@ -65,38 +68,38 @@ func (s *Server) ServeAPI(ctx context.Context, l net.Listener) error {
 
 // serveAPIFront serves a request on the fast path. If it sends no response, the request goes to serveAPIHTTP.
 func (s *Server) serveAPIFront(exchange *listener.Exchange) {
-	f := s.newFrontConn(exchange)
-	defer f.free()
-	f.apiOnly = true
-	if f.match() && f.readHeader() {
-		f.pageOrigin = s.addresses.mainFor(f.host) // the server's own page is on the main listener, which is another origin
-		f.serve()
+	conn := s.newFrontConn(exchange)
+	defer conn.free()
+	conn.apiOnly = true
+	if conn.match() && conn.readHeader() {
+		conn.pageOrigin = s.addresses.mainFor(conn.host) // the server's own page is on the main listener, which is another origin
+		conn.serve()
 	}
 }
 
 // serveAPIHTTP serves the requests that the fast path has left to net/http.
 func (s *Server) serveAPIHTTP(w http.ResponseWriter, r *http.Request) {
 	delete(r.Header, link.ClientHeader) // gateways use the main listener
-	c := newHTTPConn(w, r, s.authenticateOnAPIPort)
-	c.server = s
-	c.apiOnly = true
+	conn := newHTTPConn(w, r, s.authenticateOnAPIPort)
+	conn.server = s
+	conn.apiOnly = true
 
 	// A path outside the API belongs to the page, whose route refuses this listener and names the main one.
-	if s.pipeline.Match(&c.Request) {
-		s.callers.describe(r, &c.Request)
-	} else if outsideAPI(&c.Request) {
-		c.Resource = s.page
+	if s.pipeline.Match(&conn.Request) {
+		s.callers.describe(r, &conn.Request)
+	} else if outsideAPI(&conn.Request) {
+		conn.Resource = s.page
 	}
 
-	if isPreflight := s.cors(&c.Request, s.addresses.mainFor(r.Host), c.addHeader); isPreflight {
+	if isPreflight := s.cors(&conn.Request, s.addresses.mainFor(r.Host), conn.addHeader); isPreflight {
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
 
 	// Authentication may replace the body, so it gets a copy of the request. net/http must find its own Body in r, to know whether the
 	// client still waits for 100 Continue.
-	c.r = new(*r)
-	c.serve(s.pipeline)
+	conn.r = new(*r)
+	conn.serve(s.pipeline)
 }
 
 // authenticateOnAPIPort authenticates a request. An application's own check, Config.Callers, may read the body. The bytes that it

@@ -81,7 +81,7 @@ func (r *binReader) take(n uint64) []byte {
 func (r *binReader) snapshot(f *BinFrame) {
 	f.Version = r.uvarint()
 	seats := r.uvarint()
-	if seats > seatsPerByte*uint64(len(r.data)) {
+	if seats > seatsPerByte*uint64(len(r.data)) { // the frame is too short for that many seats
 		r.bad = true
 		return
 	}
@@ -101,10 +101,11 @@ func (r *binReader) delta(f *BinFrame) {
 
 	// The changes are sorted by seat. Each is one integer: the number of seats skipped since the previous change, followed by the new status.
 	d.Seats = make([]engine.SeatChange, 0, count)
-	next := uint64(0)
+	next := uint64(0) // the index after that of the previous change
 	for range count {
 		change := r.uvarint()
-		index := next + change>>statusBits
+		skipped := change >> statusBits
+		index := next + skipped
 		if r.bad || index > maxSeatIndex {
 			r.bad = true
 			return

@@ -48,6 +48,8 @@ type Verifier struct {
 	Hostnames []string
 }
 
+// validate returns an error that names an invalid field. hasKeys says whether the engine has the service that manages keys, which also
+// supplies the secrets for challenges.
 func (p PeopleCheck) validate(hasKeys bool) error {
 	v := p.Verifier
 	if v.URL != "" {
@@ -71,9 +73,10 @@ func (p PeopleCheck) validate(hasKeys bool) error {
 // newBotChecker returns the bot protection checker. Its metric exists even if it is disabled.
 func newBotChecker(cfg *Config, b *backend.Backend, log *slog.Logger) (*botcheck.Checker, error) {
 	people := cfg.People
-	challenged := slices.DeleteFunc(slices.Clone(botcheck.Actions), func(action botcheck.Action) bool {
+	isExempt := func(action botcheck.Action) bool {
 		return action == botcheck.Join && !people.Join || action == botcheck.Hold && !people.Hold
-	})
+	}
+	challenged := slices.DeleteFunc(slices.Clone(botcheck.Actions), isExempt)
 
 	var verifier *botcheck.Verifier
 	if v := people.Verifier; v.URL != "" {

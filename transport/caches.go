@@ -26,7 +26,7 @@ func (s *Server) guardCaching(r *dispatch.Request, cacheControl string, set func
 	case cacheControl == "" || strings.Contains(cacheControl, "no-store"):
 		set("Cache-Control", neverStored)
 		set("Vary", "*")
-	case cacheControl == response.Unshared:
+	case cacheControl == response.Unshared: // only the client itself may keep the response
 		set("Vary", "*")
 	case !strings.HasPrefix(cacheControl, "private") && s.sharedAcrossOrigins(r, cacheControl):
 		// The response is public, so let pages of every origin read the cached copy.
@@ -42,7 +42,7 @@ func (s *Server) sharedAcrossOrigins(r *dispatch.Request, cacheControl string) b
 		return false
 	}
 	// An immutable response may stay cached until an origin is allowed, even if none is now.
-	someOriginAllowed, _ := s.origins.judge("", "")
+	someOriginAllowed, _ := s.origins.judge(noOrigin, noOrigin)
 	return someOriginAllowed || strings.HasSuffix(cacheControl, "immutable")
 }
 

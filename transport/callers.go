@@ -22,6 +22,9 @@ import (
 // This file finds out who makes a request: its caller. Normally an API key or a buyer's token in the Authorization header gives the caller
 // an Identity with a role. Two callers are special: the role Nobody is an anonymous visitor, and a caller without an Identity is trusted
 // with everything, as every caller is until the first key exists. An application can replace all this with its own Config.Callers.
+//
+// A node is a server with an engine. A gateway is a server without one, which relays its clients' calls to an upstream server. A
+// holder is the buyer for whom seats are held.
 
 // callers authenticates requests. Nothing else in this package does.
 type callers struct {
@@ -29,8 +32,8 @@ type callers struct {
 	access  *access.Access                             // nil if the engine has no keys
 	check   func(*http.Request) (engine.Caller, error) // Config.Callers; may be nil
 	origins *origins
-	trust   bool               // Config.TrustCallers
-	closed  bool               // Config.ClosedWithoutKeys
+	trust   bool               // Config.TrustCallers: callers without a key stay trusted after keys exist
+	closed  bool               // Config.ClosedWithoutKeys: nobody is accepted until a key exists
 	proxies []netip.Prefix     // whose forwarded addresses count
 	keyless prometheus.Counter // of the calls without a key that were trusted although there are keys
 
@@ -63,7 +66,8 @@ func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 	if fromGateway := r.Header[link.ClientHeader] != nil; fromGateway {
 		return relayedCallers{c}.ofRequest(r)
 	}
-	return c.authenticateDirect(r, "")
+	const sameOrigin = "" // the server's own page is on this listener
+	return c.authenticateDirect(r, sameOrigin)
 }
 
 // authenticateDirect authenticates a request that no gateway has relayed. pageOrigin is the origin of the server's own page if that
@@ -108,6 +112,7 @@ func (c *callers) of(r *http.Request) (engine.Caller, error) {
 	}
 	caller, err := c.with(r.Context(), r.Header.Get("Authorization"), r.Header.Get("Origin"))
 	if err == nil {
+		// An application's middleware may have put a more restricted caller into the context.
 		caller, err = c.narrowed(caller, engine.CallerFrom(r.Context()))
 	}
 	if addr, known := proxy.ClientAddr(r, c.proxies); known {
@@ -156,8 +161,16 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	if identity.Origin != "" && origin != "" && canonicalOrigin(origin) != canonicalOrigin(identity.Origin) {
 		return engine.Caller{}, fmt.Errorf("%w: the token is for pages of %s, not of %q", access.ErrUnauthenticated, identity.Origin, origin)
 	}
+
+	// The caller's name keeps its idempotency keys apart from those of other callers. While a shop changes over to keys, a request
+	// may be the retry of a request that was first sent without a key, and must then get the original response.
 	followsKeyless, err := c.access.FollowsKeyless()
-	return engine.Caller{Name: identity.Scope(), Holder: identity.Holder, Identity: identity, MayRepeatKeyless: followsKeyless || c.trust}, err
+	return engine.Caller{
+		Name:             identity.Scope(),
+		Holder:           identity.Holder,
+		Identity:         identity,
+		MayRepeatKeyless: followsKeyless || c.trust,
+	}, err
 }
 
 // refusalBeforeFirstKey returns nil if a server that has no key trusts every caller, and otherwise the error for the client.

@@ -23,6 +23,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
+// This file defines the configuration of a Server, with its defaults and its validation. An organizer is a tenant, with its own
+// venues. A visitor is an anonymous caller. A gateway is a Server without an engine, which relays calls to other servers. "Heat" shows
+// where on the seat map buyers compete, and the feed is the ordered list of changes that backends follow.
+
 // Config configures a Server. Only Engine is required.
 type Config struct {
 	// Engine handles the requests. View creates one from an [engine.Engine]. A wrapper around that keeps the engine's API
@@ -155,23 +159,23 @@ const (
 
 // withDefaults returns c with defaults in place of zero values.
 func (c Config) withDefaults() Config {
-	d := DefaultLimits()
+	defaults := DefaultLimits()
 	if files := c.Limits.OpenFiles; files > 0 { // websockets leave an eighth of the files to HTTP calls
-		d.Connections = min(d.Connections, files-files/8)
+		defaults.Connections = min(defaults.Connections, files-files/8)
 	}
-	c.Limits.Connections = cmp.Or(c.Limits.Connections, d.Connections)
-	c.Limits.Subscriptions = cmp.Or(c.Limits.Subscriptions, d.Subscriptions)
-	c.Limits.QueueBytes = cmp.Or(c.Limits.QueueBytes, d.QueueBytes)
-	c.Limits.Tick = cmp.Or(c.Limits.Tick, d.Tick)
-	c.Limits.LiveFrames = cmp.Or(c.Limits.LiveFrames, d.LiveFrames)
-	c.Limits.CacheBytes = cmp.Or(c.Limits.CacheBytes, d.CacheBytes)
-	c.Limits.RequestBytes = cmp.Or(c.Limits.RequestBytes, d.RequestBytes)
-	c.Limits.ResponseBytes = cmp.Or(c.Limits.ResponseBytes, d.ResponseBytes)
-	c.Limits.ChartUploads = cmp.Or(c.Limits.ChartUploads, d.ChartUploads)
-	c.Limits.Exports = cmp.Or(c.Limits.Exports, d.Exports)
-	c.Limits.FeedWaits = cmp.Or(c.Limits.FeedWaits, d.FeedWaits)
-	c.Limits.Drain = cmp.Or(c.Limits.Drain, d.Drain)
-	c.Limits.VersionWait = cmp.Or(c.Limits.VersionWait, d.VersionWait)
+	c.Limits.Connections = cmp.Or(c.Limits.Connections, defaults.Connections)
+	c.Limits.Subscriptions = cmp.Or(c.Limits.Subscriptions, defaults.Subscriptions)
+	c.Limits.QueueBytes = cmp.Or(c.Limits.QueueBytes, defaults.QueueBytes)
+	c.Limits.Tick = cmp.Or(c.Limits.Tick, defaults.Tick)
+	c.Limits.LiveFrames = cmp.Or(c.Limits.LiveFrames, defaults.LiveFrames)
+	c.Limits.CacheBytes = cmp.Or(c.Limits.CacheBytes, defaults.CacheBytes)
+	c.Limits.RequestBytes = cmp.Or(c.Limits.RequestBytes, defaults.RequestBytes)
+	c.Limits.ResponseBytes = cmp.Or(c.Limits.ResponseBytes, defaults.ResponseBytes)
+	c.Limits.ChartUploads = cmp.Or(c.Limits.ChartUploads, defaults.ChartUploads)
+	c.Limits.Exports = cmp.Or(c.Limits.Exports, defaults.Exports)
+	c.Limits.FeedWaits = cmp.Or(c.Limits.FeedWaits, defaults.FeedWaits)
+	c.Limits.Drain = cmp.Or(c.Limits.Drain, defaults.Drain)
+	c.Limits.VersionWait = cmp.Or(c.Limits.VersionWait, defaults.VersionWait)
 	c.SlowRequest = cmp.Or(c.SlowRequest, time.Second)
 	if c.SlowRequest < 0 {
 		c.SlowRequest = math.MaxInt64
@@ -241,6 +245,8 @@ func (c Config) validateOptions() error {
 			return errors.New("transport: Config.TrustedProxies has an invalid prefix")
 		}
 	}
+
+	// No limit may be negative, except for those in Limits.Callers.
 	l := c.Limits
 	for name, v := range map[string]int64{
 		"Connections": int64(l.Connections), "Subscriptions": int64(l.Subscriptions), "QueueBytes": int64(l.QueueBytes),

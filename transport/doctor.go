@@ -7,6 +7,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/response"
 )
 
+// The go-live checks tell an operator whether a node is ready to face the public. The application runs them, in Config.Checkup. This
+// file defines their result, and serves it at /doctor.
+
 // Checkup is the result of a node's go-live checks. See Config.Checkup.
 type Checkup struct {
 	// Fit is false if a required finding is open.

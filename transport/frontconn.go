@@ -22,6 +22,10 @@ import (
 // The front (listener.Front) is a fast path that parses simple HTTP/1.1 requests itself, at about half the cost of net/http. It offers
 // each request to this file, which either serves the request through the API's pipeline, or sends nothing and so leaves it to
 // net/http. A client must not be able to tell the difference, so this file mirrors onMainPort and httpconn.go.
+//
+// The pipeline (package dispatch) authenticates, limits and routes every API request, whatever has carried it. A listener.Exchange is
+// one request and its response on the front. The API-only listener is a second port that has no streams. A gateway is a server without
+// an engine, which relays calls to this server.
 
 // serveFront is offered the requests of the main listener. It serves writes, the most frequent reads, and websocket handshakes. Wherever
 // it returns without a response, net/http gets the request.
@@ -41,7 +45,7 @@ func (s *Server) serveFront(exchange *listener.Exchange) {
 	}
 	pattern := f.Resource.Pattern
 	isRareRead := f.Method == http.MethodGet && !hotReads[pattern]
-	needsReadURL := pattern == "/v1/events" // only serveHTTP adds the header of announceReadURL
+	needsReadURL := pattern == "/v1/events" // its response tells the page where to read, in a header that only serveHTTP adds
 	if isRareRead || needsReadURL {
 		return
 	}
@@ -85,7 +89,7 @@ func (s *Server) newFrontConn(exchange *listener.Exchange) *frontConn {
 	f.Conn = f
 	f.Method = exchange.Method
 	f.Header = &f.header
-	f.WritesFirst = true
+	f.WritesFirst = true // Send writes what it can at once, and itself counts what the client has yet to read
 	return f
 }
 

@@ -18,6 +18,10 @@ import (
 
 // This file connects net/http to the API's pipeline (package dispatch), which also serves batches, websocket frames and the fast path,
 // and so knows nothing of net/http's types.
+//
+// An httpConn adapts one request: the pipeline calls its methods to authenticate the caller, read the body and send the response. A
+// gateway is a server without an engine, which relays requests and describes their senders in link.ClientHeader. The base path is the
+// prefix under which a proxy or an application has mounted this server.
 
 // serveHTTP serves a request that net/http has read on the main listener, or that an application has given to Handler.
 func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
@@ -37,7 +41,8 @@ func (s *Server) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 
 	// A browser's CORS preflight gets only headers, and does not enter the pipeline.
-	if isPreflight := s.cors(&c.Request, "", c.addHeader); isPreflight {
+	const sameOrigin = "" // the server's own page is on this listener
+	if isPreflight := s.cors(&c.Request, sameOrigin, c.addHeader); isPreflight {
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
@@ -99,8 +104,9 @@ func (c *httpConn) Base() string {
 
 // Authenticate returns the request's context with its caller.
 func (c *httpConn) Authenticate() (context.Context, error) {
-	// A gateway may say that a read needs no rate limit here. A request that names a client is authenticated only if it really comes
-	// from a gateway, so it is believed only then.
+	// A gateway can mark a read as already counted, which exempts the read from the rate limit here. Any client could send that
+	// header. But a request with link.ClientHeader passes authentication only if it comes from a gateway, so the mark counts only
+	// if authentication succeeds.
 	namesClient := c.r.Header[link.ClientHeader] != nil
 	saysCounted := namesClient && c.Method == http.MethodGet && c.r.Header[link.CountedHeader] != nil
 	ctx, err := c.authenticate(c.r)
@@ -152,13 +158,14 @@ func (c *httpConn) Send() error {
 	return err
 }
 
+// write sends the status, the headers and the body, or runs the stream. Only a stream can cause an error.
 func (c *httpConn) write() error {
 	res := &c.Response
 	if res.Stream != nil && c.apiOnly {
 		return c.CanStream()
 	}
 
-	// Set the headers.
+	// Set the headers, with the base path in front of the response's URLs.
 	res.MoveBelow(c.Base())
 	if res.Type == problem.Type {
 		problem.ResetHeader(c.w.Header())

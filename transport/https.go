@@ -65,7 +65,7 @@ func respondToPlainHTTP(r *http.Request) *http.Response {
 		return &http.Response{StatusCode: http.StatusTemporaryRedirect, Header: header, Body: http.NoBody}
 	}
 	p := &problem.Problem{Kind: problem.BadRequest, Detail: "this port speaks HTTPS: use https://" + r.Host}
-	const applied = false
+	const applied = false // tells the client that a write has not taken effect
 	body := p.Body(dispatch.Outcome(r.Method, applied, p.Status, p))
 	header.Set("Content-Type", problem.Type)
 	return &http.Response{StatusCode: p.Status, Header: header, ContentLength: int64(len(body)), Body: io.NopCloser(bytes.NewReader(body))}

@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/limits"
 )
 
+// This file defines the rate limits for callers. A limit's name says what is counted together: a Holder is one buyer, an Address is a
+// client's network address, a Key is an API key, and a Recipient is a mailbox.
+
 // CallerLimits sets the rate limits per caller, so that a few callers cannot starve the rest. Zero means the default,
 // and a negative value means no limit. The limits are per process. Fully trusted callers are not limited.
 //

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/listener"
 )
 
+// This file runs a Server's listeners and shuts them down. The main listener is for the public, and the operations listener is for
+// operators. A listener.Tracker knows the open connections of a listener, and its method Shed closes some of them to make room for new
+// clients.
+
 // Serve serves requests on l, and those of operators on ops unless that is nil, until ctx ends or a listener fails. It
 // then stops accepting connections, closes the websockets, and waits up to Limits.Drain for the requests in flight.
 // When it returns, the listeners are closed and all goroutines have ended. It returns nil if ctx ended, otherwise the
@@ -26,11 +30,12 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 	// Set up the main listener. The front, a fast path that bypasses net/http, is left out with Config.Callers, because that function may
 	// look at anything in an http.Request.
 	l = s.bounded(s.accepting("the listener", l))
-	defer watchConns(s.conns)()
+	stopWatching := watchConns(s.conns)
+	defer stopWatching()
 	public := s.httpServer(s.onMainPort(s.public), writeTimeout)
 	public.ConnState = trackConns(s.conns)
 	servers := []portServer{public}
-	if s.callers.check == nil {
+	if usesOwnKeys := s.callers.check == nil; usesOwnKeys {
 		servers[0] = listener.NewFront(public, s.conns, s.serveFront)
 	}
 	listeners := []net.Listener{s.secured(l, "h2", "http/1.1")}
@@ -40,7 +45,8 @@ func (s *Server) Serve(ctx context.Context, l, ops net.Listener) error {
 		// A profile takes as long as the operator asks, and is sent only at its end.
 		private := s.httpServer(s.ops, 5*time.Minute)
 		operators := &listener.Tracker{Most: maxOpsConns}
-		defer watchConns(operators)()
+		stopWatchingOps := watchConns(operators)
+		defer stopWatchingOps()
 		private.ConnState = trackConns(operators)
 		servers = append(servers, private)
 		listeners = append(listeners, boundedOps(s.accepting("the operations listener", ops), operators))
@@ -85,7 +91,7 @@ func (s *Server) drain(servers []portServer) {
 	}
 	s.closeSockets() // http.Server does not close hijacked connections
 	ending.Wait()
-	s.mirrors.Close()
+	s.mirrors.Close() // a gateway's copies of its upstream's state; nil on a node
 	s.pipeline.Observer.Close()
 }
 

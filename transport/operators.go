@@ -19,13 +19,16 @@ import (
 
 // The operations listener is a separate port for operators: probes, metrics, backups, profiles and the management of keys. This file
 // decides who may use it.
+//
+// A request from this machine counts as an admin's. A request from elsewhere needs the permission access.Govern. A gateway, which is a
+// server without an engine, cannot verify keys, and so accepts operators only from its own machine.
 
 // forOperators wraps the handler of the operations listener. Operators may use all of h. Everybody else gets only the probes and the
 // metrics, without the names of nodes.
 func (s *Server) forOperators(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		start := time.Now()
-		pattern := ""
+		pattern := "" // serve sets this to the route that has matched, for the log
 		serve := func(w http.ResponseWriter, r *http.Request) (err error) {
 			pattern, err = s.serveOperation(h, w, r)
 			return err
@@ -96,6 +99,8 @@ func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 	if err := c.knowsKeys(); err != nil {
 		return engine.Caller{}, err
 	}
+
+	// Authenticate as on the API, but without Config.TrustCallers.
 	strict := *c
 	strict.trust = false
 	return strict.of(r)
@@ -131,20 +136,20 @@ func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	unlimited := s.pipeline.Config
 	unlimited.Limiter = nil
 	unlimited.Budget = limits.Budget{}
-	keys := dispatch.New(unlimited)
-	keys.Add(s.api.KeyRoutes()...)
-	keys.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
+	keyPipeline := dispatch.New(unlimited)
+	keyPipeline.Add(s.api.KeyRoutes()...)
+	keyPipeline.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
 
 	// forOperators has authenticated the caller already. It remains to check that a write has OperatorHeader.
-	operator := func(r *http.Request) (context.Context, error) {
+	checkOperator := func(r *http.Request) (context.Context, error) {
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {
 			return r.Context(), nil
 		}
 		return r.Context(), ops.CheckHeader(r)
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if c := newHTTPConn(w, r, operator); keys.Match(&c.Request) {
-			c.serve(keys)
+		if c := newHTTPConn(w, r, checkOperator); keyPipeline.Match(&c.Request) {
+			c.serve(keyPipeline)
 		} else {
 			h.ServeHTTP(w, r)
 		}

@@ -24,6 +24,9 @@ type origins struct {
 	venues func(origin string) (venues []string, anyOrigin bool) // nil if the engine has no such settings
 }
 
+// noOrigin is the origin of a request that no web page has sent.
+const noOrigin = ""
+
 func newOrigins(list []string, venues *integration.Service) *origins {
 	o := &origins{listed: map[string]bool{}}
 	if venues != nil {
@@ -43,8 +46,8 @@ func (o *origins) venuesOf(origin string) (venues []string, anyOrigin bool) {
 	return o.venues(origin)
 }
 
-// allow reports whether a request's origin is accepted. A request without an origin is accepted, because no page sent
-// it.
+// allow reports whether a request may open a websocket, judging by its origin. A request without an origin is accepted, because no web
+// page has sent it.
 func (o *origins) allow(r *http.Request) bool {
 	if o.trusts(r.Header, r.Host) {
 		return true
@@ -54,8 +57,23 @@ func (o *origins) allow(r *http.Request) bool {
 	// origin after the caller was authenticated, and so too late to confine that caller.
 	identity := engine.CallerFrom(r.Context()).Identity
 	venues, _ := o.venuesOf(r.Header.Get("Origin"))
+	// confine sets identity.Page, and access.Nobody is the role of an anonymous visitor.
 	isHarmless := identity != nil && (identity.Page != "" || identity.Role == access.Nobody)
 	return len(venues) > 0 && isHarmless
+}
+
+// judge reports whether pages of an origin may call the API. origin is "" for a request without one. pageOrigin is the origin of the
+// server's own page if that differs from the request's host, and otherwise "". matters is false if no other origin is allowed at all,
+// so that the response is the same for every origin.
+func (o *origins) judge(origin, pageOrigin string) (matters, allowed bool) {
+	venues, someVenueHasOrigins := o.venuesOf(origin)
+	if len(o.listed) == 0 && pageOrigin == "" && !someVenueHasOrigins {
+		return false, false
+	}
+	if origin == noOrigin {
+		return true, false
+	}
+	return true, origin == pageOrigin || len(venues) > 0 || o.listed[canonicalOrigin(origin)]
 }
 
 // trusts reports whether a request comes from a trusted page, or from no page at all.
@@ -141,17 +159,3 @@ func hostWithoutDefaultPort(host string) string {
 }
 
 func canonicalOrigin(origin string) string { return integration.CanonicalOrigin(origin) }
-
-// judge reports whether pages of an origin may call the API. origin is "" for a request without one. pageOrigin is the origin of the
-// server's own page if that differs from the request's host, and otherwise "". matters is false if no other origin is allowed at all,
-// so that the response is the same for every origin.
-func (o *origins) judge(origin, pageOrigin string) (matters, allowed bool) {
-	venues, someVenueHasOrigins := o.venuesOf(origin)
-	if len(o.listed) == 0 && pageOrigin == "" && !someVenueHasOrigins {
-		return false, false
-	}
-	if origin == "" {
-		return true, false
-	}
-	return true, origin == pageOrigin || len(venues) > 0 || o.listed[canonicalOrigin(origin)]
-}

@@ -18,6 +18,10 @@ import (
 
 // This file normalizes the results of an application's own authentication (Config.Callers, or a middleware). It fills in a
 // buyer's missing fields, and keeps the text of the application's errors from clients.
+//
+// A caller without an Identity is trusted with everything, and the role Nobody is an anonymous visitor. A holder is the ID under which
+// a buyer holds seats. An organizer is a tenant, with its own share of the limits. A caller's Name keeps its idempotency keys apart
+// from those of other callers.
 
 // ownCheck wraps Config.Callers, so that its callers are completed and its errors are logged and hidden. It returns nil if check is nil.
 func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger) func(*http.Request) (engine.Caller, error) {
@@ -98,7 +102,8 @@ func canonical(caller engine.Caller) engine.Caller {
 		switch {
 		case identity.Holder == "":
 			identity.Role = access.Nobody
-		case caller.Name == "": // release 0.1.0 stores such a buyer's idempotency keys without a name
+		case caller.Name == "":
+			// Release 0.1.0 stores such a buyer's idempotency keys without a name. MayRepeatKeyless lets a retry still find them.
 			caller.Name = identity.Holder
 			caller.MayRepeatKeyless = true
 		}

@@ -17,6 +17,7 @@ import (
 // noteWrite is called after each response. If the request has changed seats, or has lost them to somebody else, noteWrite lets its
 // holder's websockets skip the delay.
 func (s *Server) noteWrite(r *dispatch.Request) {
+	// There is a delay only while the websockets are crowded. A nested call is inside a batch or a websocket frame.
 	if !s.live.Crowded() || r.Nested || !mayChangeSeats(r) {
 		return
 	}
@@ -26,7 +27,8 @@ func (s *Server) noteWrite(r *dispatch.Request) {
 		return
 	}
 
-	// A gateway cannot verify a token, and so does not know the holder. But the node has accepted the token, so its content is true.
+	// A gateway, which only relays calls to a node, cannot verify a token, and so does not know the holder. But the node has
+	// accepted the token, so the subject that it names is true.
 	holder := r.Caller.Holder
 	if isGateway := s.mirrors != nil; holder == "" && isGateway {
 		named := subjectOf(request.BearerToken(request.First(r.Header.Values("Authorization"))))

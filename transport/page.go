@@ -15,19 +15,20 @@ import (
 
 // servePage returns the handler for the page and its files.
 func (s *Server) servePage(page http.Handler) handler {
-	eager, _ := page.(eagerPage)
-	reading, _ := page.(readingPage)
+	// Both abilities are optional, so either variable may be nil.
+	asEager, _ := page.(eagerPage)
+	asReading, _ := page.(readingPage)
 	return func(w http.ResponseWriter, r *http.Request) error {
 		serve := page
 		readOrigin := ""
-		if reading != nil {
+		if asReading != nil {
 			readOrigin = s.readURL(r)
 		}
 		if readOrigin != "" {
-			serve = reading.ReadingFrom(readOrigin)
+			serve = asReading.ReadingFrom(readOrigin)
 		}
-		if eager != nil && r.URL.Path == "/" {
-			s.addPreloadLinks(w, r, eager, readOrigin)
+		if asEager != nil && r.URL.Path == "/" {
+			s.addPreloadLinks(w, r, asEager, readOrigin)
 		}
 		serve.ServeHTTP(w, r)
 		return nil

@@ -23,15 +23,22 @@ import (
 // [link.Client], and the upstream authenticates that description.
 //
 // This file is the gateway's end, and the opening of a link. relay_callers.go is the upstream's authentication.
+//
+// Mirrors are a gateway's local copies of seat maps and waiting rooms. s.mirrors is nil on a node, which is a server with an engine.
 
 // forwarder returns the component that serves a gateway's routes, from its mirrors or by forwarding the calls.
 func (s *Server) forwarder() *upstream.Forwarder {
-	own := s.api.Routes()
+	// The gateway serves seat maps itself, with the ordinary route, which reads from the mirrors.
+	routes := s.api.Routes()
+	seatsRoute := slices.IndexFunc(routes, func(route dispatch.Route) bool { return route.Pattern == api.SeatsPath })
+
 	return &upstream.Forwarder{
-		Mirrors: s.mirrors, Budget: s.pipeline.Budget,
-		Seats: own[slices.IndexFunc(own, func(t dispatch.Route) bool { return t.Pattern == api.SeatsPath })],
+		Mirrors: s.mirrors,
+		Budget:  s.pipeline.Budget,
+		Seats:   routes[seatsRoute],
 		Client: func(r *dispatch.Request) link.Client {
-			return s.callers.clientOf(r.Header, r.Conn.(interface{ Host() string }).Host(), r.Caller.Address)
+			host := r.Conn.(interface{ Host() string }).Host()
+			return s.callers.clientOf(r.Header, host, r.Caller.Address)
 		},
 	}
 }
@@ -57,11 +64,11 @@ func (s *Server) identified(h handler) handler {
 		return h
 	}
 	return func(w http.ResponseWriter, r *http.Request) (err error) {
-		u := s.mirrors.Upstream
+		source := s.mirrors.Upstream
 		caller := engine.CallerFrom(r.Context())
 		client := s.callers.clientOf(r.Header, r.Host, caller.Address)
-		if client.Authorization != "" || u.Policy().OwnAuth {
-			caller, err = u.Identify(r.Context(), client)
+		if client.Authorization != "" || source.Policy().OwnAuth {
+			caller, err = source.Identify(r.Context(), client)
 			if err != nil {
 				return err
 			}
@@ -76,23 +83,27 @@ func (s *Server) identified(h handler) handler {
 
 // newRelay returns the component that serves the gateways in front of this server.
 func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
+	// Decide who may act as a gateway. With Config.NoCalls, nobody may.
 	callers := relayedCallers{s.callers}
 	callers.gateway = callers.checkGateway
 	if cfg.NoCalls {
 		callers.gateway = func(context.Context) error { return errNoGateway }
 	}
-	c := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
-	if m := s.mirrors; m != nil {
-		c.Lines = m.Lines
-		c.CatchUp = func(ctx context.Context) error {
-			defer m.Upstream.Writes.Invalidate()
-			_, err := upstream.Ask(ctx, m.Upstream, link.CatchUp, struct{}{})
+
+	// A gateway that serves further gateways takes the waiting rooms from its mirrors, and forwards a request to catch up to its own
+	// upstream.
+	config := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
+	if mirrors := s.mirrors; mirrors != nil {
+		config.Lines = mirrors.Lines
+		config.CatchUp = func(ctx context.Context) error {
+			defer mirrors.Upstream.Writes.Invalidate()
+			_, err := upstream.Ask(ctx, mirrors.Upstream, link.CatchUp, struct{}{})
 			return err
 		}
 	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
-		c.Batches = s.api // only with Usher's own authentication and an unwrapped engine
+		config.Batches = s.api // only with Usher's own authentication and an unwrapped engine
 	}
-	return relay.New(c)
+	return relay.New(config)
 }
 
 var errNoGateway = &problem.Problem{Kind: problem.Forbidden, Detail: "only a gateway may relay calls: give it a key from usher key create --role gateway"}

@@ -26,6 +26,9 @@ import (
 //
 // Two cases recur. If an application authenticates callers itself (Config.Callers, here c.check), the client's HTTP request is rebuilt
 // for it. And if this server is a gateway too (c.upstream is set), it forwards the question to its own upstream.
+//
+// A link is the long-lived connection over which a gateway sends most calls. A holder is the buyer for whom a call acts. A caller
+// without an Identity has full access.
 
 // relayedCallers authenticates gateways and their clients. It implements [relay.Callers].
 type relayedCallers struct{ *callers }
@@ -44,6 +47,8 @@ func (c relayedCallers) checkGateway(ctx context.Context) error {
 		}
 		return errNoGateway
 	}
+
+	// A link lives as long as a websocket, so the gateway's key may have been revoked since the link was opened.
 	return socketCallers{callers: c.callers}.still(ctx)
 }
 
@@ -51,16 +56,16 @@ func (c relayedCallers) checkGateway(ctx context.Context) error {
 // the gateway's client as the caller.
 func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 	// Authenticate the gateway, as if it had asked to open a link with its key.
-	own := r.Clone(r.Context())
-	own.Method = http.MethodGet
-	own.URL = &url.URL{Path: link.Path}
-	own.Pattern = link.Path
-	own.Body = http.NoBody
-	own.ContentLength = 0
-	own.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
-	caller, err := c.of(own)
+	asGateway := r.Clone(r.Context())
+	asGateway.Method = http.MethodGet
+	asGateway.URL = &url.URL{Path: link.Path}
+	asGateway.Pattern = link.Path
+	asGateway.Body = http.NoBody
+	asGateway.ContentLength = 0
+	asGateway.Header.Set("Authorization", "Bearer "+r.Header.Get(link.KeyHeader))
+	caller, err := c.of(asGateway)
 	if c.upstream != nil && c.ownAuth() { // nothing can be presumed of an application's keys
-		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: own.Header.Get("Authorization"), Address: caller.Address})
+		caller, err = c.upstream.Identify(r.Context(), link.Client{Authorization: asGateway.Header.Get("Authorization"), Address: caller.Address})
 	}
 	if err == nil {
 		err = c.gateway(engine.WithCaller(r.Context(), caller))
@@ -203,7 +208,8 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		return c.upstream.PolicyFor(ctx, r)
 	}
 
-	// Compare the histories of restores, from which this node may learn that its cluster has been replaced.
+	// A lineage is the history of a cluster's restores from backup. The gateway sends the lineages that it knows. If one of them shows
+	// that a restored cluster has replaced this cluster, the engine stops selling, and the policy reports that.
 	var lineage engine.Lineage
 	if c.backend.Core != nil {
 		lineage = c.backend.Core.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)
@@ -212,24 +218,25 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		}
 	}
 
+	// Describe how this server authenticates, and which origins its venues allow.
 	if err := c.knowsKeys(); err != nil {
 		return link.Policy{}, err
 	}
-	p := link.Policy{Lineage: &lineage, OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
+	policy := link.Policy{Lineage: &lineage, OwnAuth: c.ownAuth(), Trusting: !c.ownAuth(), NotReady: relay.NotReady(c.backend), InvalidKeys: map[string]string{}}
 	if venues := c.backend.Integrations; venues != nil {
-		p.Origins = venues.AllOrigins()
+		policy.Origins = venues.AllOrigins()
 	}
-	if c.access == nil || p.OwnAuth {
-		return p, nil
+	if c.access == nil || policy.OwnAuth {
+		return policy, nil
 	}
 
 	// Report on Usher's own keys.
 	for _, id := range r.KeyIDs[:min(len(r.KeyIDs), link.MaxKeyIDs)] {
 		if err := c.access.CheckKey(id); errors.Is(err, access.ErrUnauthenticated) {
-			p.InvalidKeys[id] = problem.Trimmed(err)
+			policy.InvalidKeys[id] = problem.Trimmed(err)
 		}
 	}
-	has, err := c.access.HasKeys()
-	p.Trusting = !has || c.trust
-	return p, err
+	hasKeys, err := c.access.HasKeys()
+	policy.Trusting = !hasKeys || c.trust
+	return policy, err
 }

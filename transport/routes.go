@@ -16,6 +16,9 @@ import (
 
 // This file puts together what the server serves: the API's routes from package api, batches, websockets, the buyers' page, the console
 // and the documentation.
+//
+// A node is a server with an engine. A gateway has none, and forwards calls to an upstream server over a connection called a link. The
+// console is the web application for staff. Each route names the permission that it needs, such as access.See or access.Ask.
 
 // addRoutes gives the pipeline the routes of the API, and those for websockets, batches and gateways.
 func (s *Server) addRoutes(page, console http.Handler) {
@@ -54,14 +57,14 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		page = apidocs.Handler()
 	}
 	s.page = dispatch.NewResource(takeover("page", access.See, s.servePage(page)))
-	if console != nil { // a closed server serves it too, since its first key can be made there
+	if console != nil { // a server that rejects all calls until it has a key serves it too, since that key can be made there
 		s.console = dispatch.NewResource(takeover("page", access.See, func(w http.ResponseWriter, r *http.Request) error {
 			console.ServeHTTP(w, r)
 			return nil
 		}).EvenIfClosed())
 	}
 
-	// Dashboards need the time series of claims before the first one.
+	// Create the metrics of the route for claims now, for each class of status, so that dashboards have them before the first claim.
 	claim := dispatch.Request{URL: url.URL{Path: api.ClaimPath}}
 	s.pipeline.Match(&claim)
 	for status := http.StatusOK; status < 600; status += 100 {

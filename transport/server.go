@@ -30,65 +30,75 @@ import (
 	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
+// This file creates a Server and wires its components together. A Server is either a node, which has an engine, or a gateway, which
+// has none and relays calls to an upstream server. A backend.Backend is the resolved form of Config.Engine: Core is the engine itself,
+// if it could be found behind an application's wrapper, and Keys manages its API keys.
+
 // Server serves one engine over the network. Call Serve. Or mount Handler and OpsHandler in a server of your own, and
 // Close the Server afterwards.
 type Server struct {
-	reader    backend.Reader    // reads events, for the page
-	mirrors   *upstream.Mirrors // a gateway's copies of seats and waiting rooms; nil on a node
-	relay     *relay.Server     // serves the gateways in front of this server
-	limits    Limits
-	log       *slog.Logger
-	guard     *guard.Guard       // catches panics in the application's functions
-	pipeline  *dispatch.Pipeline // serves every API request
-	live      *live.Server       // serves the websockets
-	calls     *calls.Server      // serves the calls in batches and websocket frames; nil with Config.NoCalls
-	origins   *origins           // knows which web pages may call the API
-	callers   *callers           // authenticates requests
-	sessions  *sessions.Service  // signs staff in to the console
-	api       *api.API           // the routes under /v1
+	reader   backend.Reader    // reads events, for the page
+	mirrors  *upstream.Mirrors // a gateway's copies of seats and waiting rooms; nil on a node
+	relay    *relay.Server     // serves the gateways in front of this server
+	limits   Limits
+	log      *slog.Logger
+	guard    *guard.Guard       // catches panics in the application's functions
+	pipeline *dispatch.Pipeline // serves every API request
+	live     *live.Server       // serves the websockets
+	calls    *calls.Server      // serves the calls in batches and websocket frames; nil with Config.NoCalls
+	origins  *origins           // knows which web pages may call the API
+	callers  *callers           // authenticates requests
+	sessions *sessions.Service  // signs staff in to the console
+	api      *api.API           // the routes under /v1
+
+	// These fields belong to the listeners.
 	addresses listenerAddresses
 	conns     *listener.Tracker   // the connections of the public listeners
 	files     *listener.FileLimit // nil without Limits.OpenFiles
 	discards  *rate.Limiter       // limits how fast the bodies of rejected requests are discarded
 
+	// These fields say how clients reach the server.
 	givenReadURL string // Config.ReadURL
 	tls          *tls.Config
 	trusted      []netip.Prefix // Config.TrustedProxies
 	proxyNoted   atomic.Bool    // an untrusted proxy has been logged
-	unlisted     *unlistedProxy
+	unlisted     *unlistedProxy // detects a proxy that is missing from trusted
 
 	authenticate func(*http.Request) (context.Context, error) // callers.authenticate, bound once
-	page         *dispatch.Resource
-	onlyDocs     bool               // Config.Page is nil
-	console      *dispatch.Resource // nil without Config.Console
-	public, ops  http.Handler
-	stopping     chan struct{} // closed when the Server starts to stop
-	stop         func()        // closes stopping, once
+	page         *dispatch.Resource                           // the buyers' page, or else the documentation
+	onlyDocs     bool                                         // Config.Page is nil
+	console      *dispatch.Resource                           // nil without Config.Console
+	public, ops  http.Handler                                 // of the main listener and of the operations listener
+	stopping     chan struct{}                                // closed when the Server starts to stop
+	stop         func()                                       // closes stopping, once
 }
 
 // New returns a Server for an engine, which starts no goroutine yet. The errors are those of Config.Validate and of the Registerer.
 func New(cfg Config) (*Server, error) {
-	b, err := cfg.resolve() // b is nil on a gateway
+	resolved, err := cfg.resolve() // nil on a gateway
 	if err != nil {
 		return nil, err
 	}
-	if b != nil {
-		for _, e := range b.Engines() {
+
+	// Warn of setups that are unsafe in production.
+	if resolved != nil {
+		for _, e := range resolved.Engines() {
 			e.WarnOfDefaultSandbox(cfg.Logger)
 		}
 	}
 	cfg = cfg.withDefaults()
 	cfg.Logger = guard.Logger(cfg.Logger)
-	if b != nil && b.Keys == nil && b.Core == nil && cfg.Callers == nil {
+	if resolved != nil && resolved.Keys == nil && resolved.Core == nil && cfg.Callers == nil {
 		cfg.Logger.Warn("Config.Engine has no API keys and Config.Callers is not set: every caller may do everything")
 	}
 
-	g := guard.New(cfg.Logger, func() {})
+	// Create the server with its settings and its limits on connections.
+	panicGuard := guard.New(cfg.Logger, func() {})
 	s := &Server{
 		discards: rate.NewLimiter(discardRate, discardStep),
 		limits:   cfg.Limits,
 		log:      cfg.Logger,
-		guard:    g,
+		guard:    panicGuard,
 		stopping: make(chan struct{}),
 
 		givenReadURL: cfg.ReadURL,
@@ -104,7 +114,7 @@ func New(cfg Config) (*Server, error) {
 	}
 
 	// The components register their metrics, and an application's Registerer may panic.
-	if err := g.Run("Config", "Registerer", func() error { return s.assemble(&cfg, b) }); err != nil {
+	if err := panicGuard.Run("Config", "Registerer", func() error { return s.assemble(&cfg, resolved) }); err != nil {
 		s.mirrors.Close()
 		return nil, fmt.Errorf("transport: metrics: %w", err)
 	}
@@ -138,7 +148,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if err != nil {
 		return err
 	}
-	shared, err := limits.NewBudget(limits.BudgetSizes{
+	budget, err := limits.NewBudget(limits.BudgetSizes{
 		RequestBytes: s.limits.RequestBytes, ResponseBytes: s.limits.ResponseBytes,
 		Uploads: s.limits.ChartUploads, Exports: s.limits.Exports, FeedWaits: s.limits.FeedWaits, Sockets: s.limits.Connections,
 	}, s.log, cfg.Registerer)
@@ -151,7 +161,7 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 
 	// Create the pipeline, and the API whose routes it serves.
 	s.pipeline = dispatch.New(dispatch.Config{
-		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: shared, Closed: s.callers.isClosed, Subject: scope.Subject,
+		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: budget, Closed: s.callers.isClosed, Subject: scope.Subject,
 		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite,
 	})
 	s.api = api.New(api.Config{
@@ -166,9 +176,9 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	if !cfg.NoCalls {
 		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed}
 	}
-	ofEngine := s.guard
+	wrapperGuard := s.guard
 	if s.mirrors != nil || cfg.Engine == View(b.Core) {
-		ofEngine = nil // there is no application's wrapper, and Usher's own panics should be noticed
+		wrapperGuard = nil // there is no application's wrapper, and Usher's own panics should be noticed
 	}
 	s.live, err = live.New(b, s.calls, onSockets, live.Limits{
 		Subscriptions: s.limits.Subscriptions,
@@ -176,8 +186,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		Tick:          s.limits.Tick,
 		Frames:        s.limits.LiveFrames,
 		Drain:         s.limits.Drain,
-		Budget:        shared,
-	}, s.log, ofEngine, cfg.Registerer)
+		Budget:        budget,
+	}, s.log, wrapperGuard, cfg.Registerer)
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/transport/internal/sessions"
 )
 
+// Staff sign in to the console, the back office, and then have a session. This file configures sessions, and authenticates the
+// requests that name one. In the methods of callers, access manages the API keys, check is Config.Callers, trust is
+// Config.TrustCallers, and closed is Config.ClosedWithoutKeys.
+
 // SessionHeader names the session whose cookie authenticates a request. Without it, the cookie is ignored.
 const SessionHeader = sessions.Header // "Usher-Session"
 
@@ -55,20 +59,21 @@ func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Ser
 	return s
 }
 
+// hasSessions reports whether staff can sign in. That needs Usher's own authentication.
 func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
 
-// inSession returns the caller of a request that names a session. A session counts on a server that trusts everybody too, so that
-// the audit names the person, and on one that is closed. The caller has no address yet.
+// inSession returns the caller of a request that names a session, without an address. A session is honored even while the server has
+// no keys, and so trusts or rejects everybody else. That way the audit log names the person.
 func (c *callers) inSession(ctx context.Context, h request.Header, id string) (engine.Caller, error) {
 	secret, err := sessions.Secret(h, id)
 	if err != nil {
 		return engine.Caller{}, err
 	}
-	i, err := c.access.RecogniseSession(ctx, secret)
+	staff, err := c.access.RecogniseSession(ctx, secret)
 	if err != nil {
 		return engine.Caller{}, err
 	}
-	return engine.Caller{Name: i.Scope(), Identity: i}, nil
+	return engine.Caller{Name: staff.Scope(), Identity: staff}, nil
 }
 
 // keylessMay returns what callers without a key may do, for [sessions.Service.Keyless].

@@ -14,6 +14,11 @@ import (
 	"github.com/usherhq/usher/transport/internal/proxy"
 )
 
+// This file authenticates the callers of websockets. Three setups recur. c.upstream is set on a gateway, a server without an engine,
+// which asks its upstream server. c.check is set if an application authenticates callers itself (Config.Callers). Otherwise c.access
+// verifies Usher's own keys and tokens. c.trust is Config.TrustCallers, which leaves callers without a key trusted even after keys
+// exist.
+
 // socketCallers authenticates the callers of websockets; it implements live.Callers. A websocket can outlast its caller's token, so the
 // caller is checked again and again, and can send a new token. A caller without an Identity is trusted with everything. A confined caller
 // is on a web page whose origin only some venues allow, and may act only at those venues.
@@ -52,6 +57,7 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 	if c.check != nil {
 		opening := r.Clone(context.WithoutCancel(r.Context())) // the check may need what a middleware has put there
 		return func(ctx context.Context, token string) (engine.Caller, error) {
+			// The check's context has the values of the opening request, and ends with ctx.
 			withValues, cancel := context.WithCancel(opening.Context())
 			defer cancel()
 			defer context.AfterFunc(ctx, cancel)()
@@ -138,12 +144,15 @@ func (c socketCallers) checkIdentity(ctx context.Context, identity *access.Ident
 	return nil
 }
 
+// noAuthorization is the Authorization header of a caller who sends no credentials.
+const noAuthorization = ""
+
 // checkStillTrusted returns an error if a caller who was trusted without a key has lost that trust, because keys have been created since.
 func (c socketCallers) checkStillTrusted(ctx context.Context) error {
 	if c.ownAuth() || c.trust {
 		return nil
 	}
-	now, err := c.with(ctx, "", "")
+	now, err := c.with(ctx, noAuthorization, noOrigin)
 	if err == nil && now.Identity != nil {
 		err = fmt.Errorf("%w: API keys now exist: send one, or a buyer's token", access.ErrUnauthenticated)
 	}
@@ -156,9 +165,10 @@ func (c socketCallers) May(ctx context.Context, needs access.Right) error {
 	return dispatch.Authorize(ctx, engine.CallerFrom(ctx).Identity, needs)
 }
 
-// resumed counts a call without a key over a websocket or in a batch, if there are keys.
+// resumed is told of each call over a websocket or in a batch. Such calls are not authenticated one by one, so resumed adds a call
+// that is trusted without a key to the metric of keyless calls.
 func (c socketCallers) resumed(ctx context.Context) {
 	if c.trust && c.check == nil && engine.CallerFrom(ctx).Identity == nil {
-		_, _ = c.with(ctx, "", "") // called only for its side effect of counting the call
+		_, _ = c.with(ctx, noAuthorization, noOrigin) // called only for its side effect of counting the call
 	}
 }

@@ -17,7 +17,7 @@ func Starting(why func() string) (api, ops http.Handler) {
 	starting := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p := *problem.Of(engine.ErrStarting)
 		p.Detail = why()
-		const applied = false
+		const applied = false // tells the client that a write has not taken effect
 		p.Write(w, dispatch.Outcome(r.Method, applied, p.Status, engine.ErrStarting))
 	})
 	return withRequestID(besideDocumentation(starting)), withRequestID(withDocumentation(operators.Starting(why, starting)))

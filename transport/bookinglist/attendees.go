@@ -13,6 +13,9 @@ import (
 // This file collects the attendees of a booking while a spreadsheet of bookings is read. An order stores only the buyer's e-mail
 // address. The addresses and names of its other attendees become metadata, so that a request to erase personal data can find their
 // tickets: see engine.AttendeeKey.
+//
+// Metadata is the set of free key-value fields of a booking, and a draft is a booking whose lines are still being read. noteAttendee
+// runs for each line, and listAttendees once for each finished draft.
 
 const (
 	maxAttendeeFields = 40                         // leaves room for the shop's own fields
@@ -35,10 +38,12 @@ type attendee struct {
 
 // noteAttendee adds to booking b the e-mail addresses in a row that are not the buyer's.
 func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
+	const certain = "" // the uncertainColumn of an address that is known to be an attendee's
 	note := func(at int, uncertainColumn string) {
 		for _, email := range address.FindAllString(row.Cell(at), maxAttendeeFields) {
 			if !strings.EqualFold(email, b.Email) && len(b.attendees) < maxAttendees {
-				b.attendees = append(b.attendees, attendee{strings.TrimSpace(spreadsheet.Clip(r.name(row), maxValue) + " <" + email + ">"), uncertainColumn})
+				entry := strings.TrimSpace(spreadsheet.Clip(r.name(row), maxValue) + " <" + email + ">")
+				b.attendees = append(b.attendees, attendee{entry: entry, uncertainColumn: uncertainColumn})
 			}
 		}
 	}
@@ -46,20 +51,23 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 	// Search the columns that are known to hold e-mail addresses.
 	for _, at := range r.All(colEmail) {
 		if row.Cell(at) != b.Email {
-			note(at, "")
+			note(at, certain)
 		}
 	}
 
 	// Search the columns that become metadata. Unless the header speaks of attendees, it is uncertain whose address a cell holds.
-	for _, c := range r.kept {
-		switch cell := row.Cell(c.at); {
-		case !strings.Contains(cell, "@") || r.Columns[c.at].Field == colEmail:
-		case attendeeHeader.MatchString(c.key):
-			note(c.at, "")
+	for _, column := range r.kept {
+		switch cell := row.Cell(column.at); {
+		case !strings.Contains(cell, "@") || r.Columns[column.at].Field == colEmail:
+			// The cell has no address, or has been searched above.
+		case attendeeHeader.MatchString(column.key):
+			note(column.at, certain)
 		default:
-			note(c.at, c.key)
-			if b.Metadata[c.key] != cell && !slices.Contains(b.varying, c.key) {
-				b.varying = append(b.varying, c.key)
+			note(column.at, column.key)
+
+			// The metadata holds the column's first value in this booking, so another value shows that the lines differ.
+			if b.Metadata[column.key] != cell && !slices.Contains(b.varying, column.key) {
+				b.varying = append(b.varying, column.key)
 			}
 		}
 	}
@@ -67,9 +75,11 @@ func (r *reader) noteAttendee(row spreadsheet.Row, b *draft) {
 
 // listAttendees writes the booking's attendees into its metadata, one to a field. In a large order, several attendees share a field.
 func (r *reader) listAttendees(b *draft) {
+	// Keep each attendee once. Leave out the addresses of an uncertain column that is the same on all lines.
 	var entries []string
 	for _, a := range b.attendees {
-		if (a.uncertainColumn == "" || slices.Contains(b.varying, a.uncertainColumn)) && !slices.Contains(entries, a.entry) {
+		isAttendee := a.uncertainColumn == "" || slices.Contains(b.varying, a.uncertainColumn)
+		if isAttendee && !slices.Contains(entries, a.entry) {
 			entries = append(entries, a.entry)
 		}
 	}
@@ -78,12 +88,13 @@ func (r *reader) listAttendees(b *draft) {
 	}
 
 	// Spread the attendees over the fields that are still free. Stop with a warning at the engine's limits.
-	room := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata)))
+	freeFields := max(1, min(maxAttendeeFields, maxFields-len(b.Metadata)))
 	size := b.sizeOfDetails()
-	n := 0
-	for some := range slices.Chunk(entries, (len(entries)+room-1)/room) {
-		n++
-		key := fmt.Sprint(engine.AttendeeKey, n)
+	fieldNumber := 0
+	perField := (len(entries) + freeFields - 1) / freeFields // rounded up
+	for some := range slices.Chunk(entries, perField) {
+		fieldNumber++
+		key := fmt.Sprint(engine.AttendeeKey, fieldNumber)
 		text := strings.Join(some, ", ")
 		size += len(key) + len(text)
 		if size > maxDetails || len(text) > maxValue || len(b.Metadata) >= maxFields {

@@ -53,8 +53,9 @@ const (
 	columns // the number of fields above
 )
 
-// fields lists the headers by which each field is recognized. A header in Weak counts only if no other column has the field. Twice
-// says what happens if several columns have the field.
+// fields describes how each field is recognized. Name and Words are its headers, and a header in Weak counts only if no other column
+// has the field. Fits confirms a header by the column's first cell. EvenEmpty accepts a column without any text, and Money lets a
+// currency follow the header, as in price_usd. Twice says what happens if several columns have the field.
 var fields = [columns]spreadsheet.Field{
 	colOrder: {Name: "order_reference", Twice: spreadsheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
@@ -131,12 +132,21 @@ var layout = &spreadsheet.Layout{
 		"seat name, seat label, Sitzbezeichnung, price category, price tier, price level, Preiskategorie",
 }
 
+// header compiles a pattern for column headers.
 func header(words string) *regexp.Regexp { return regexp.MustCompile(words) }
 
 // isValid matches the headers of columns in which a yes means that a ticket is valid.
 var isValid = header(`\b(valid|active|paid|confirmed|approved|attending|gultig|bezahlt|aktiv|valide|paye|pagado)$`)
 
-// risks describes unrecognized columns that could change the import. Such a column stops it until the user maps the column.
+// statusBytesLimit is the length from which a cell is too long to be a status.
+const statusBytesLimit = 40
+
+// risks describes unrecognized columns that could change the import. A column is a risk if its header matches Header, Matters returns
+// true for one of its cells, and the file has none of the fields in Unless. The import then stops, and tells the user what the column
+// Could do and which Fields it may be mapped to. The second argument of Matters is the column's first cell with text.
+//
+// The word sets valid, ended and doubtful (status.go) hold the statuses of valid tickets, of invalid tickets, and the ambiguous
+// statuses.
 var risks = []spreadsheet.Risk{
 	{
 		Header:  header(`status|statut|cancel|refund|void|revok|invalid|delet|expired|chargeback|disput|transferred|exchanged|returned|\btest\b|storn|erstatt|annul|anula|rembours|reembols`),
@@ -155,12 +165,12 @@ var risks = []spreadsheet.Risk{
 		Could:   "mean that lines without it are not valid",
 	},
 	{
-		Matters: func(cell, _ string) bool { return len(cell) < 40 && ended[spreadsheet.Word(cell)] },
+		Matters: func(cell, _ string) bool { return len(cell) < statusBytesLimit && ended[spreadsheet.Word(cell)] },
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
 	{
 		Header:  header(``), // any but the harmless ones
-		Matters: func(cell, _ string) bool { return len(cell) < 40 && doubtful[spreadsheet.Word(cell)] },
+		Matters: func(cell, _ string) bool { return len(cell) < statusBytesLimit && doubtful[spreadsheet.Word(cell)] },
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
 	{ // A state may be part of an address, where OK is Oklahoma.
@@ -202,7 +212,8 @@ var risks = []spreadsheet.Risk{
 	},
 }
 
-// presets lists the column mappings for exports of known systems whose headers would otherwise be misread.
+// presets lists the column mappings for exports of known systems whose headers would otherwise be misread. A preset applies to a file
+// that has all the headers in When.
 var presets = []spreadsheet.Preset{
 	{ // Usher. Its price is in minor units, and its ledger totals include the money of cancelled tickets.
 		When: []string{"booking_id", "price_text"},

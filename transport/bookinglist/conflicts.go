@@ -11,6 +11,10 @@ import (
 
 // The import assumes that each line has its own tickets, with their current status. That is wrong for a list of transactions, where
 // a refund cancels another line's ticket, and for a file that gives an order's status only once. This file detects both.
+//
+// The file is scanned twice. The first scan calls noteStatus and checkTicketNumber, and the second calls checkStillValid. A doubt
+// becomes a question for the user (r.Ask), which stops the import. A "performance" is an event as the file names it. A variable named
+// at is a column index, and the col constants are the meanings that a column can have.
 
 var (
 	ticketNumber = header(`^((barcode|qr code)( no| number)?|(ticket|attendee) (no|number|id|code|reference)|ticket ?(nummer|nr)|ticketcode)$`)
@@ -34,6 +38,7 @@ type invalidLines struct {
 	statuses map[int]int    // by column: a line whose status may apply to the whole order
 }
 
+// newConflicts prepares the comparison. It finds the columns whose headers suggest a ticket number, unless the user has mapped them.
 func newConflicts(s *spreadsheet.Sheet) conflicts {
 	c := conflicts{invalidLines: map[string]*invalidLines{}, numbers: map[cellKey]int{}, optional: map[int]bool{}}
 	for at := range s.Columns {
@@ -50,7 +55,8 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 	reference := r.Text(row, colOrder)
 	c := &r.conflicts
 
-	// A status column that is empty in the first line of an order is not one that gives the status once for the whole order.
+	// A file that gives an order's status only once does so in the order's first line. If a status column is empty in such a line,
+	// the column is merely optional, and its empty cells are no cause for doubt.
 	beginsOrder := reference != c.previous
 	if beginsOrder {
 		c.previous = strings.Clone(reference)
@@ -63,24 +69,24 @@ func (r *reader) noteStatus(row spreadsheet.Row, performance string, invalidated
 	}
 
 	// Remember the seats of the invalid line. A line without seats that has a negative number may reverse any ticket of the order.
-	e := c.invalidLines[reference]
-	if e == nil {
-		e = &invalidLines{seats: map[string]int{}, statuses: map[int]int{}}
-		c.invalidLines[c.previous] = e
+	invalid := c.invalidLines[reference]
+	if invalid == nil {
+		invalid = &invalidLines{seats: map[string]int{}, statuses: map[int]int{}}
+		c.invalidLines[c.previous] = invalid
 	}
 	seats := r.seatKeys(row, performance)
 	for _, seat := range seats {
-		e.seats[seat] = row.Number
+		invalid.seats[seat] = row.Number
 	}
 	isNegative := func(field int) bool { return negative.MatchString(r.Text(row, field)) }
 	if seats == nil && slices.ContainsFunc([]int{colQuantity, colUnitPrice, colPrice, colLineTotal, colTotal}, isNegative) {
-		e.reversal = row.Number
+		invalid.reversal = row.Number
 	}
 
 	// Remember a status that may be meant for the whole order.
 	isOpeningStatus := beginsOrder && r.Columns[invalidatedBy].Field == colStatus
 	if isOpeningStatus || r.isAboutOrder(invalidatedBy) {
-		e.statuses[invalidatedBy] = row.Number
+		invalid.statuses[invalidatedBy] = row.Number
 	}
 }
 
@@ -103,15 +109,15 @@ func (r *reader) seatKeys(row spreadsheet.Row, performance string) (keys []strin
 // checkStillValid asks the user about a valid line that another line of its order may have cancelled.
 func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 	reference := r.Text(row, colOrder)
-	e := r.conflicts.invalidLines[reference]
-	if e == nil {
+	invalid := r.conflicts.invalidLines[reference]
+	if invalid == nil {
 		return
 	}
 
 	// Another line may cancel one of this line's seats, or reverse a ticket without naming a seat.
-	reversal := e.reversal
+	reversal := invalid.reversal
 	for _, seat := range r.seatKeys(row, performance) {
-		reversal = cmp.Or(e.seats[seat], reversal)
+		reversal = cmp.Or(invalid.seats[seat], reversal)
 	}
 	if reversal != 0 {
 		r.Ask(row.Number, "", "", "%s may cancel this line of order %s. Export the tickets and not the transactions, or keep only the lines of valid tickets",
@@ -121,7 +127,9 @@ func (r *reader) checkStillValid(row spreadsheet.Row, performance string) {
 
 	// This line's status may be empty only because another line gives the status of the whole order.
 	for _, at := range slices.Concat(r.All(colStatus), r.All(colVoid)) {
-		if line := e.statuses[at]; line != 0 && row.Cell(at) == "" && (!r.conflicts.optional[at] || r.isAboutOrder(at)) {
+		line := invalid.statuses[at]
+		isGivenElsewhere := line != 0 && row.Cell(at) == ""
+		if isGivenElsewhere && (!r.conflicts.optional[at] || r.isAboutOrder(at)) {
 			r.Ask(row.Number, "", "", "column %s is empty, but in %s it may end the whole of order %s. Fill it in on each line of the order",
 				spreadsheet.Quote(r.Columns[at].Header), r.Location(line), spreadsheet.Quote(reference))
 		}
@@ -134,6 +142,8 @@ func (r *reader) checkTicketNumber(row spreadsheet.Row, performance string) {
 		if spreadsheet.IsBlank(row.Cell(at)) || r.Text(row, colSeat)+r.Text(row, colNumber) != "" {
 			continue
 		}
+
+		// Two lines are the same ticket if they agree in order, event, product and ticket number.
 		key := cellKey{at, strings.Join([]string{r.Text(row, colOrder), performance, r.Text(row, colProduct), row.Cell(at)}, "\n")}
 		if line, name := r.conflicts.numbers[key], r.Columns[at].Header; line != 0 {
 			r.Ask(row.Number, "column", name, "column %s has %s, as in %s. Keep one line for each valid ticket, or choose %s if these are different tickets",

@@ -31,17 +31,20 @@ func (r *reader) findCurrencies() {
 
 // currenciesOf returns what is known about the currency of a line's amounts, apart from their headers.
 func (r *reader) currenciesOf(row spreadsheet.Row) spreadsheet.Currencies {
-	c := spreadsheet.Currencies{Line: r.Text(row, colCurrency), Chosen: r.currency}
+	clues := spreadsheet.Currencies{Line: r.Text(row, colCurrency), Chosen: r.currency}
+
+	// Add the currency of the line's event. A performance is an event as the file names it, and has no event if its lines are left out.
 	name, _ := r.performanceOf(row)
-	if p := r.performances[name]; p != nil && p.event != nil {
-		c.Event = p.event.currency
-	} else if e := r.events[r.o.EventID]; e != nil { // the line is left out, but its order's total may include it
-		c.Event = e.currency
+	if performance := r.performances[name]; performance != nil && performance.event != nil {
+		clues.Event = performance.event.currency
+	} else if chosenEvent := r.events[r.o.EventID]; chosenEvent != nil { // the line is left out, but its order's total may include it
+		clues.Event = chosenEvent.currency
 	}
-	return c
+	return clues
 }
 
-// learnAmounts detects the file's decimal mark for each currency. matchEvents must have run.
+// learnAmounts shows every amount to r.amounts, which detects the file's decimal mark for each currency. The lines must already be
+// matched to their events, because an event's currency is one of the clues.
 func (r *reader) learnAmounts() {
 	if len(r.currencies) == 0 {
 		return
@@ -50,10 +53,10 @@ func (r *reader) learnAmounts() {
 		if row.Flaw != "" {
 			continue
 		}
-		c := r.currenciesOf(row)
+		clues := r.currenciesOf(row)
 		for at, header := range r.currencies {
-			c.Header = header
-			r.amounts.Learn(row, at, c)
+			clues.Header = header
+			r.amounts.Learn(row, at, clues)
 		}
 	}
 }

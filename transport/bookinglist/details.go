@@ -15,6 +15,9 @@ import (
 
 // This file copies the details of a spreadsheet's line into its booking: names, the buyer, the order's date, and metadata. Columns
 // that Usher has no field for are "kept" as metadata.
+//
+// The col constants are fields, that is, meanings that a column can have, and r.All returns the indexes of the columns with a field. A
+// draft is a booking whose lines are still being read.
 
 // The engine's limits for a booking's metadata and ticket types. Excess text is cut, so that the order can still be imported.
 const (
@@ -44,10 +47,13 @@ func (r *reader) name(row spreadsheet.Row) string {
 	// A weak header, such as "Buyer name", gives the buyer's name, which only stands in for the attendee's.
 	isBuyerColumn := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
 	onlySplitNameIsAttendees := first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName)
+
+	// Choose between the full name and the split name. If only first names have a column, the column "name" may hold last names.
+	containsFirst := strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first)
 	switch {
 	case name == "" || onlySplitNameIsAttendees:
 		return strings.TrimSpace(first + " " + last)
-	case r.Has(colLastName) || isBuyerColumn(colFirstName) || strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first):
+	case r.Has(colLastName) || isBuyerColumn(colFirstName) || containsFirst:
 		return strings.Clone(name)
 	}
 	return strings.TrimSpace(first + " " + name) // next to a column of first names, the one called "name" has last names
@@ -55,17 +61,17 @@ func (r *reader) name(row spreadsheet.Row) string {
 
 // addBuyer adds the buyer's details. An order's later lines may omit what its first line says.
 func (r *reader) addBuyer(row spreadsheet.Row, b *draft) error {
-	for _, f := range []struct {
+	for _, detail := range []struct {
 		field int
 		to    *string
 	}{{colHolder, &b.HolderID}, {colEmail, &b.Email}, {colBuyerName, &b.BuyerName}, {colPayment, &b.PaymentID}} {
-		text := r.personal(row, f.field)
+		text := r.personal(row, detail.field)
 		switch {
-		case text == "" || text == *f.to:
-		case *f.to == "":
-			*f.to = strings.Clone(text)
-		case f.field != colEmail: // attendees may have their own addresses; the first is the buyer's
-			return fmt.Errorf("order %s has two values in column %s: %s and %s", b.OrderReference, r.Columns[r.At(f.field)].Header, *f.to, text)
+		case text == "" || text == *detail.to:
+		case *detail.to == "":
+			*detail.to = strings.Clone(text)
+		case detail.field != colEmail: // attendees may have their own addresses; the first is the buyer's
+			return fmt.Errorf("order %s has two values in column %s: %s and %s", b.OrderReference, r.Columns[r.At(detail.field)].Header, *detail.to, text)
 		}
 	}
 	return nil
@@ -93,17 +99,17 @@ func (r *reader) addDate(row spreadsheet.Row, b *draft, e *event) error {
 
 // A keptColumn becomes metadata.
 type keptColumn struct {
-	at  int
-	key string
+	at  int    // the column's index
+	key string // its key in the metadata
 }
 
 // findKept finds the columns that become metadata: those without a field, statuses, and event titles.
 func (r *reader) findKept() {
 	used := map[string]int{}
-	for at, c := range r.Columns {
-		isTitle := c.Field == colEvent && !eventIDForm.MatchString(c.First)
-		isKept := c.Extra || c.Field == colStatus || isTitle
-		words := strings.Fields(strings.ReplaceAll(c.Header, ":", ""))
+	for at, column := range r.Columns {
+		isTitle := column.Field == colEvent && !eventIDForm.MatchString(column.First)
+		isKept := column.Extra || column.Field == colStatus || isTitle
+		words := strings.Fields(strings.ReplaceAll(column.Header, ":", ""))
 		key := spreadsheet.Clip(strings.Join(words, " "), maxKey-4) // leaves room for the number that tells equal keys apart
 		if key != "" && isKept {
 			used[key]++
@@ -120,9 +126,9 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	// Take the JSON metadata of the first line that has any. Fields that the booking already has take precedence.
 	if text := r.Text(row, colJSON); text != "" && !b.hasJSON {
 		var all map[string]any
-		d := json.NewDecoder(bytes.NewReader([]byte(text)))
-		d.UseNumber()
-		if d.Decode(&all) != nil || all == nil {
+		decoder := json.NewDecoder(bytes.NewReader([]byte(text)))
+		decoder.UseNumber()
+		if decoder.Decode(&all) != nil || all == nil {
 			return fmt.Errorf("the metadata %s is not a JSON object", spreadsheet.Quote(text))
 		}
 		maps.Copy(all, b.Metadata)
@@ -131,12 +137,12 @@ func (r *reader) addKept(row spreadsheet.Row, b *draft) error {
 	}
 
 	// Add the kept columns. If the lines of an order differ, the first value stays, and the column is noted for a warning.
-	for _, c := range r.kept {
-		text := spreadsheet.UnescapeFormula(row.Cell(c.at))
-		if first, has := b.Metadata[c.key]; !has {
-			r.addMetadata(b, c.key, text)
-		} else if text != "" && len(text) <= maxValue && first != text && !slices.Contains(r.differ, c.key) {
-			r.differ = append(r.differ, c.key)
+	for _, column := range r.kept {
+		text := spreadsheet.UnescapeFormula(row.Cell(column.at))
+		if first, has := b.Metadata[column.key]; !has {
+			r.addMetadata(b, column.key, text)
+		} else if text != "" && len(text) <= maxValue && first != text && !slices.Contains(r.differ, column.key) {
+			r.differ = append(r.differ, column.key)
 			r.firstDiffer = cmp.Or(r.firstDiffer, row.Number)
 		}
 	}

@@ -17,6 +17,10 @@ import (
 
 // This file decides which of Usher's events each line of a spreadsheet of bookings is for. A "performance" is an event as the file
 // names it, by a title, a date or both. Where the match is not certain, the user is asked.
+//
+// The main function is matchEvents. r.o holds the caller's Options, in which EventID is the "chosen event": the event for lines that
+// name none. The user can also map a performance to an event, or to Skip, which leaves its lines out. A question (r.Ask) stops the
+// import until the user answers it.
 
 // Engine is the part of *engine.Engine that [EventsOf] uses.
 type Engine interface {
@@ -47,7 +51,7 @@ type event struct {
 	date, time string // as in engine.Event; may be empty
 	currency   string // empty if it has no prices
 	zone       *time.Location
-	places     *placeIndex
+	places     *placeIndex // finds its seats and standing areas by name
 }
 
 // A performance is an event as the file names it, such as "Hamlet 2 June 2030". It must be matched to one of Usher's events.
@@ -61,6 +65,7 @@ type performance struct {
 	elsewhere bool // the file names an event other than Options.EventID, and the user has not mapped it
 }
 
+// eventIDForm matches the id of one of Usher's events, such as club:2030-05-01:19:30. Its groups are the date and the optional time.
 var eventIDForm = regexp.MustCompile(`^[^: ]+:(\d{4}-\d\d-\d\d)(?::(\d\d:\d\d))?(?:_\d\d?)?$`)
 
 // maxPerformances is how many events a file can name.
@@ -142,7 +147,8 @@ func (r *reader) matchEvents(names []string) error {
 	return nil
 }
 
-// eventNamed returns the id of a performance's event, or Skip, if the user's mapping or the file gives it. Otherwise it returns "".
+// eventNamed returns the id of a performance's event, or Skip, if the user's mapping or the file gives it. Otherwise it returns "". If
+// the file names an event other than the chosen event, eventNamed warns and sets p.elsewhere.
 func (r *reader) eventNamed(name string, p *performance) string {
 	day, _, _ := strings.Cut(p.date, " ")
 	for _, text := range slices.Concat([]string{name, p.date, day}, p.cells) {
@@ -177,15 +183,18 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 	if e.date == "" {
 		return undecided
 	}
-	byTime := undecided
-	for _, text := range slices.Backward(p.cells) { // a column "Performance" may have the date
+
+	// Examine the cells from the last, which is the date if the file has one. Any other cell, such as a title, may contain a date too. A
+	// time of day without a date can rule the event out at once, but accepts it only if no other cell decides.
+	byClock := undecided
+	for _, text := range slices.Backward(p.cells) {
 		switch {
 		case text == p.date && !p.onlyTime:
 			return r.compareTime(text, e)
 		case text == p.date && e.time != "":
-			byTime = r.compareTime(spreadsheet.WithClock(e.date, text), e)
-			if byTime != accepted {
-				return byTime
+			byClock = r.compareTime(spreadsheet.WithClock(e.date, text), e)
+			if byClock != accepted {
+				return byClock
 			}
 		case text == p.date, spreadsheet.IsAmount(text): // a number may be the event's id
 		default:
@@ -196,7 +205,7 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 			}
 		}
 	}
-	return byTime
+	return byClock
 }
 
 // compareTime compares the date and time in one cell with the event's, and returns accepted, ruledOut or unreadable. An ambiguous date
@@ -223,6 +232,7 @@ func (r *reader) compareTime(text string, e *event) verdict {
 	return v
 }
 
+// askWhichEvent asks the user for the event of the performance with this name. why completes a sentence that begins with the name.
 func (r *reader) askWhichEvent(name, why string) {
 	if row := r.performances[name].row; name == "" {
 		r.Ask(row, "event", "", "names no event, and no event was chosen")
@@ -239,12 +249,16 @@ func (r *reader) event(id string) (*event, error) {
 	}
 	e := &event{id: id, zone: time.UTC, places: indexPlaces(nil, nil)}
 	r.events[id] = e
+
+	// The id itself gives the date and the time, in case the event cannot be looked up.
 	if groups := eventIDForm.FindStringSubmatch(id); groups != nil {
 		e.date, e.time = groups[1], groups[2]
 	}
+
+	// Look up the event with its chart or, failing that, only its seats.
 	switch {
 	case r.o.Event != nil:
-		info, c, err := r.o.Event(id)
+		info, seatChart, err := r.o.Event(id)
 		if errors.Is(err, engine.ErrUnknownEvent) && id != r.o.EventID {
 			return e, nil // the import rejects each of its bookings
 		} else if err != nil {
@@ -254,10 +268,10 @@ func (r *reader) event(id string) (*event, error) {
 		if err != nil {
 			return nil, fmt.Errorf("the time zone of %s: %w", id, err)
 		}
-		if r.charts[c] == nil {
-			r.charts[c] = indexChart(c)
+		if r.charts[seatChart] == nil {
+			r.charts[seatChart] = indexChart(seatChart)
 		}
-		e.places = r.charts[c]
+		e.places = r.charts[seatChart]
 		e.currency = info.Currency()
 		e.date = info.EventDate
 		e.time = info.ShowTime

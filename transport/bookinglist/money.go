@@ -18,6 +18,10 @@ import (
 //
 // Headers are often ambiguous: "Price" may be for one ticket or for the line, and "Total" for the line or for the order. The other
 // lines are used as evidence. If they do not decide, the user is asked (r.Ask), and nothing is imported.
+//
+// An order is all lines with one order number. It has one booking, a draft, for each of its events. A line is "left out" if it is
+// cancelled or not wanted: it then belongs to no booking, but the order's total may still include it. The col constants are fields,
+// that is, meanings that a column can have. r.reject omits one booking and reports why.
 
 const (
 	none      = -1        // in place of an amount that the line does not have
@@ -28,17 +32,24 @@ var moneyFields = []int{colUnitPrice, colPrice, colLineTotal, colTotal, colFee, 
 
 // A charge is what a line says about money, in minor units.
 type charge struct {
-	row            int
-	booking        *draft // nil if the line is left out
-	first, tickets int    // the index of its first ticket in the booking, and their number; 0 tickets for an Extra
-	count          int    // the line's quantity
-	what           string // product and area, to compare the prices of lines that sell the same
-	currency       string
-	price, total   int64 // or none
-	from           int   // the field that price is from
-	change, refund int64 // fees less discounts; refunds
-	orderRefund    int64 // the refund of the whole order
-	fee            int64 // for the booking, not for a ticket
+	row int // the line's number in the file
+
+	// These fields say what the line sells.
+	booking *draft // nil if the line is left out
+	first   int    // the index of the line's first ticket in the booking
+	tickets int    // the number of its tickets; 0 for a product that admits nobody, such as a programme
+	count   int    // the line's quantity
+	what    string // the product and area, which identify lines whose prices can be compared
+
+	// These fields hold the line's amounts.
+	currency    string
+	price       int64 // the price as the file gives it, until settlePrices makes it the whole line's; may be none
+	total       int64 // the amount in the column of totals; may be none
+	from        int   // the field that price was read from
+	change      int64 // the fees less the discounts
+	refund      int64 // the refund of this line
+	orderRefund int64 // the refund of the whole order
+	fee         int64 // the fee for the booking, not for a ticket
 }
 
 // readCharge reads the amounts of a line.
@@ -105,6 +116,35 @@ func (r *reader) readBookingFee(row spreadsheet.Row, c *charge) (err error) {
 	return err
 }
 
+// settle gives the bookings and their tickets their amounts.
+func (r *reader) settle() {
+	// Resolve the ambiguous columns, with the whole file as evidence.
+	r.settlePrices()
+	forLines := r.totalsAreForLines()
+	r.takeTotalsFromOtherSheet()
+	r.checkRefunds(forLines)
+
+	// Settle each booking. A total that belongs to a line takes the place of that line's price.
+	for _, o := range r.orders {
+		if forLines {
+			for i := range o.charges {
+				if c := &o.charges[i]; c.total != none {
+					c.price = c.total
+					c.total = none
+				}
+			}
+		}
+		for _, b := range o.bookings {
+			if b.rejected {
+				continue
+			}
+			if row, err := r.settleBooking(o, b); err != nil {
+				r.reject(b, row, err)
+			}
+		}
+	}
+}
+
 // checkPaid asks about a column "Paid" that has only 1 and 0, which may be yes and no.
 func (r *reader) checkPaid() {
 	at := r.At(colTotal)
@@ -130,8 +170,9 @@ type evidence struct {
 
 func (e evidence) isClear() bool { return e.perItem != e.forWhole && !e.neither }
 
-// decide reports whether a column's amounts are per item. Without evidence of that, a column with Usher's own header is read as for
-// the whole, with a warning that quotes rule. ok is false if the user must be asked.
+// decide reports whether a field's amounts are per item. Clear evidence decides. Otherwise, if the column has the header that Usher
+// documents and no line suggests amounts per item, the documented meaning applies: the amounts are for the whole. The user is then
+// warned at row, with rule as the description of that meaning. In all other cases ok is false, and the user must be asked.
 func (r *reader) decide(field int, e evidence, row int, rule string) (perItem, ok bool) {
 	if e.isClear() {
 		return e.perItem, true
@@ -149,15 +190,16 @@ func (r *reader) isExplicit(field int) bool {
 	return !r.Has(field) || r.Columns[r.At(field)].Mapped() || explicit[spreadsheet.Word(r.Columns[r.At(field)].Header)]
 }
 
+// explicit lists the headers that say clearly what their amounts are for.
 var explicit = spreadsheet.WordSet("order total, booking total, Bestellsumme, amount, Betrag, montant, importe")
 
 // settlePrices converts each price to that of its whole line, with fees and discounts. "Price" may be that of one ticket.
 func (r *reader) settlePrices() {
-	each := !r.isExplicit(colPrice) && r.pricesAreForEach()
+	priceIsPerTicket := !r.isExplicit(colPrice) && r.pricesAreForEach()
 	for _, o := range r.orders {
 		for i := range o.charges {
 			c := &o.charges[i]
-			if c.price > 0 && (c.from == colUnitPrice || c.from == colPrice && each) {
+			if c.price > 0 && (c.from == colUnitPrice || c.from == colPrice && priceIsPerTicket) {
 				c.price = min(c.price, maxAmount) * int64(c.count) // cannot overflow: 53 bits times 10 bits
 			}
 			if c.price != none {
@@ -170,9 +212,10 @@ func (r *reader) settlePrices() {
 	}
 }
 
-// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line.
+// pricesAreForEach reports whether the price column gives the price of each ticket, rather than of the whole line. It drops the
+// ambiguous price of an order's only line if that line has a total.
 func (r *reader) pricesAreForEach() bool {
-	var e evidence
+	var found evidence
 	var ambiguous []*charge
 	seen := map[string]charge{} // the first line that sells each product
 	for _, o := range r.orders {
@@ -188,17 +231,17 @@ func (r *reader) pricesAreForEach() bool {
 			} else if c.what != "" {
 				same := c.price == other.price
 				grows := c.price*int64(other.count) == other.price*int64(c.count)
-				e.perItem = e.perItem || same && !grows
-				e.forWhole = e.forWhole || grows && !same
-				e.neither = e.neither || !same && !grows
+				found.perItem = found.perItem || same && !grows
+				found.forWhole = found.forWhole || grows && !same
+				found.neither = found.neither || !same && !grows
 			}
 
 			// The question matters only for a line of several tickets whose price does not follow from the order's total.
 			switch {
 			case c.count == 1:
 			case len(o.charges) == 1 && c.total != none: // the total is all that is needed
-				e.perItem = e.perItem || c.price*int64(c.count) == c.total
-				e.forWhole = e.forWhole || c.price == c.total
+				found.perItem = found.perItem || c.price*int64(c.count) == c.total
+				found.forWhole = found.forWhole || c.price == c.total
 				c.price = none
 			default:
 				ambiguous = append(ambiguous, c)
@@ -213,17 +256,17 @@ func (r *reader) pricesAreForEach() bool {
 	c := ambiguous[0]
 	header := r.Columns[r.At(colPrice)].Header
 	const ofLine = "the price of the whole line, not of each ticket"
-	each, ok := r.decide(colPrice, e, c.row, ofLine)
+	perTicket, ok := r.decide(colPrice, found, c.row, ofLine)
 	switch {
-	case each:
+	case perTicket:
 		r.Warn(c.row, "column %s was read as the price of each ticket, as the other lines suggest", spreadsheet.Quote(header))
-	case e.isClear():
+	case found.isClear():
 		r.Warn(c.row, "column %s was read as %s, as the other lines suggest", spreadsheet.Quote(header), ofLine)
 	case !ok:
 		r.Ask(c.row, "column", header, "column %s may be the price of each of the %d tickets, or of all together. Choose %s for each, or %s for all",
 			spreadsheet.Quote(header), c.count, spreadsheet.Choice("unit_price"), spreadsheet.Choice("price"))
 	}
-	return each
+	return perTicket
 }
 
 // totalsAreForLines reports whether the total column gives the total of each line, rather than the order's total repeated on each
@@ -232,22 +275,24 @@ func (r *reader) totalsAreForLines() bool {
 	if r.isExplicit(colTotal) {
 		return false
 	}
-	var e evidence
+	var found evidence
 	ambiguousRow := 0
 	for _, o := range r.orders {
 		if len(o.charges) < 2 {
 			continue
 		}
+
+		// Compare the order's totals with each other, and with the prices of their lines.
 		totals := 0
 		differ := false
-		asPriced := true
+		equalPrices := true
 		total := o.total()
 		for _, c := range o.charges {
 			if c.total != none {
 				totals++
 				differ = differ || c.total != total
 			}
-			asPriced = asPriced && c.price == c.total
+			equalPrices = equalPrices && c.price == c.total
 		}
 		if totals < 2 || !differ && total == 0 {
 			continue // both readings give the same sum
@@ -255,14 +300,16 @@ func (r *reader) totalsAreForLines() bool {
 
 		// Totals that differ, or that equal the lines' prices, belong to the lines. A repeated sum of the prices belongs to the order.
 		ambiguousRow = cmp.Or(ambiguousRow, o.charges[1].row)
-		e.perItem = e.perItem || differ || asPriced
-		e.forWhole = e.forWhole || !differ && !asPriced && sum(o.charges, nil) == total
+		found.perItem = found.perItem || differ || equalPrices
+		found.forWhole = found.forWhole || !differ && !equalPrices && sum(o.charges, nil) == total
 	}
 	if ambiguousRow == 0 {
 		return false
 	}
+
+	// Decide by the evidence, or else ask the user.
 	header := r.Columns[r.At(colTotal)].Header
-	lines, ok := r.decide(colTotal, e, ambiguousRow, "the total of the whole order, repeated on each of its lines")
+	lines, ok := r.decide(colTotal, found, ambiguousRow, "the total of the whole order, repeated on each of its lines")
 	if !ok {
 		r.Ask(ambiguousRow, "column", header, "column %s may be the amount of each line, or that of the order, repeated on its lines. Choose %s for the line's, or %s for the order's",
 			spreadsheet.Quote(header), spreadsheet.Choice("line_total"), spreadsheet.Choice("total"))
@@ -320,32 +367,6 @@ func sum(charges []charge, b *draft) (n int64) {
 	return n
 }
 
-// settle gives the bookings and their tickets their amounts.
-func (r *reader) settle() {
-	r.settlePrices()
-	forLines := r.totalsAreForLines()
-	r.takeTotalsFromOtherSheet()
-	r.checkRefunds(forLines)
-	for _, o := range r.orders {
-		if forLines {
-			for i := range o.charges {
-				if c := &o.charges[i]; c.total != none {
-					c.price = c.total
-					c.total = none
-				}
-			}
-		}
-		for _, b := range o.bookings {
-			if b.rejected {
-				continue
-			}
-			if row, err := r.settleBooking(o, b); err != nil {
-				r.reject(b, row, err)
-			}
-		}
-	}
-}
-
 // settleBooking sets a booking's amount: the order's total if that covers only this booking, otherwise the sum of its lines. With an
 // error, it returns the row to blame.
 func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
@@ -353,8 +374,8 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 	currency := ""
 	refund := int64(0)
 	fee := int64(0)
-	hasOtherLines := false
-	unpriced := 0
+	hasOtherLines := false // the total also covers lines that are not this booking's
+	unpriced := 0          // the number of a line without a price, or 0
 	var orderRefund int64
 
 	// Check that the lines agree, and collect their refunds and fees. An order's total covers all its lines. Without a total, only
@@ -404,8 +425,10 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 			r.free.Add(unpriced, fmt.Sprintf("it has no price, although other lines of order %s do: it counts as free", b.OrderReference))
 		}
 	case !hasOtherLines || refund > 0 && total-refund == amount:
+		// The total is for this booking alone, or the refund accounts for the other lines.
 		amount = total - refund
 	case amount == none || total != amount && total != sum(o.charges, nil):
+		// The total covers other lines too. The booking's own prices can stand in only if the prices explain the total.
 		return b.row, spreadsheet.NeedsMapping(r.totalHeader, "the total of order %s includes lines that are left out or are for another event, and its prices do not add up to it. To go by the prices, choose %s for the column of totals",
 			b.OrderReference, spreadsheet.Choice(spreadsheet.Metadata))
 	}
@@ -419,29 +442,31 @@ func (r *reader) settleBooking(o *order, b *draft) (row int, _ error) {
 
 // priceTickets spreads each line's price over its tickets. If the order cost less than its lines, all get the same discount.
 func (r *reader) priceTickets(o *order, b *draft) {
-	var listed uint64
+	var sumOfPrices uint64
 	for _, c := range o.charges {
 		if c.booking == b && c.price > 0 {
-			listed = min(listed+uint64(c.price), 1<<63)
+			sumOfPrices = min(sumOfPrices+uint64(c.price), 1<<63)
 		}
 	}
-	paid := min(uint64(b.Amount.Amount), listed)
-	if paid < listed {
+	paid := min(uint64(b.Amount.Amount), sumOfPrices)
+	if paid < sumOfPrices {
 		r.reduced.Add(b.row, fmt.Sprintf("order %s cost less than its prices add up to, so they were reduced in proportion", b.OrderReference))
 	}
 
-	// Each line gets its share of what is still undistributed, price × paid / listed, so that rounding loses nothing.
+	// Each line gets its share of what is still undistributed, price × paid / sumOfPrices, so that rounding loses nothing.
 	for _, c := range o.charges {
 		if c.booking != b || c.price == none {
 			continue
 		}
 		var share uint64
-		if c.price > 0 && uint64(c.price) <= listed {
+		if c.price > 0 && uint64(c.price) <= sumOfPrices {
 			hi, lo := bits.Mul64(uint64(c.price), paid)
-			share, _ = bits.Div64(hi, lo, listed)
-			listed -= uint64(c.price)
+			share, _ = bits.Div64(hi, lo, sumOfPrices)
+			sumOfPrices -= uint64(c.price)
 			paid -= share
 		}
+
+		// Divide the line's share among its tickets in the same way.
 		for i := range c.tickets {
 			each := share / uint64(c.tickets-i)
 			b.Tickets[c.first+i].Amount = &engine.Money{Amount: int64(each), Currency: b.Amount.Currency}
@@ -457,44 +482,46 @@ func (r *reader) takeTotalsFromOtherSheet() {
 		r.totalHeader = r.Columns[r.At(colTotal)].Header
 		return
 	}
-	i := slices.IndexFunc(r.Others, func(s *spreadsheet.Sheet) bool { return s.Has(colTotal) })
+	i := slices.IndexFunc(r.Others, func(sheet *spreadsheet.Sheet) bool { return sheet.Has(colTotal) })
 	if i < 0 {
 		return
 	}
-	s := r.Others[i]
-	at := s.At(colTotal)
-	r.totalHeader = s.Columns[at].Header
+	sheet := r.Others[i]
+	at := sheet.At(colTotal)
+	r.totalHeader = sheet.Columns[at].Header
 	amounts := spreadsheet.Amounts{Decimal: r.o.Decimal}
-	header := s.Currency(at)
+	headerCurrency := sheet.Currency(at)
+
+	// orderOf returns the order that a row of the other sheet is about, or nil, and the clues to the currency of its total.
 	orderOf := func(row spreadsheet.Row) (*order, spreadsheet.Currencies) {
-		o := r.byReference[s.Text(row, colOrder)]
+		o := r.byReference[sheet.Text(row, colOrder)]
 		if o == nil || len(o.bookings) == 0 {
 			return nil, spreadsheet.Currencies{Chosen: r.currency}
 		}
-		return o, spreadsheet.Currencies{Line: s.Text(row, colCurrency), Header: header, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
+		return o, spreadsheet.Currencies{Line: sheet.Text(row, colCurrency), Header: headerCurrency, Chosen: cmp.Or(o.charges[0].currency, r.currency), Event: r.events[o.bookings[0].EventID].currency}
 	}
 
 	// Learn the sheet's decimal mark, and then store each total in the first line of its order.
-	for row := range s.Lines() {
+	for row := range sheet.Lines() {
 		_, known := orderOf(row)
 		amounts.Learn(row, at, known)
 	}
-	for row := range s.Lines() {
+	for row := range sheet.Lines() {
 		if o, known := orderOf(row); o != nil && row.Cell(at) != "" {
 			c := &o.charges[0]
-			m, err := amounts.Read(row, at, known)
-			c.currency = cmp.Or(c.currency, m.Currency)
-			if err != nil || c.total != none || c.currency != m.Currency {
+			total, err := amounts.Read(row, at, known)
+			c.currency = cmp.Or(c.currency, total.Currency)
+			if err != nil || c.total != none || c.currency != total.Currency {
 				r.Ask(r.Header.Number, "sheet", r.Sheet.Sheet, "%s of order %s cannot be used, or is given twice. To go by the prices, choose the sheet %s",
-					s.Cell(row.Number, at), s.Text(row, colOrder), spreadsheet.Quote(r.Sheet.Sheet))
+					sheet.Cell(row.Number, at), sheet.Text(row, colOrder), spreadsheet.Quote(r.Sheet.Sheet))
 			}
-			c.total = m.Amount
+			c.total = total.Amount
 		}
 	}
 
 	// Of the other sheet's warnings, only those about its amounts concern the user.
-	s.Warnings = nil
-	s.Report(amounts.Notes()...)
-	r.Warnings = append(r.Warnings, s.Warnings...)
-	r.Warn(r.Header.Number, "the orders' totals are from column %s of sheet %s", spreadsheet.Quote(r.totalHeader), spreadsheet.Quote(s.Sheet))
+	sheet.Warnings = nil
+	sheet.Report(amounts.Notes()...)
+	r.Warnings = append(r.Warnings, sheet.Warnings...)
+	r.Warn(r.Header.Number, "the orders' totals are from column %s of sheet %s", spreadsheet.Quote(r.totalHeader), spreadsheet.Quote(sheet.Sheet))
 }

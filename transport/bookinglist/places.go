@@ -14,6 +14,11 @@ import (
 
 // This file decides what a line in a spreadsheet of bookings sells: named seats, places in a standing area, or an "extra" such as a
 // programme, which admits nobody. It then adds the tickets to the line's booking. Where the file leaves a doubt, the user is asked.
+//
+// A place is room for one person. A placeIndex lists the seats and areas of an event's chart. Where an area's id is expected, two
+// special values may stand: Extra for a product without a ticket, and Skip for a line that is left out. r.products is the user's
+// mapping from a product to such a value, and r.seated holds the products that have a seat on some line. The col constants are the
+// meanings that a column can have.
 
 // goods is what a line sells: seats, places in an area, or an extra.
 type goods struct {
@@ -25,14 +30,14 @@ type goods struct {
 // errAsked means that a question about the line was recorded for the user. Any question stops the import.
 var errAsked = errors.New("asked")
 
-// goodsOf returns what a line sells. x lists the seats and areas of the line's event.
-func (r *reader) goodsOf(row spreadsheet.Row, x *placeIndex) (g goods, err error) {
+// goodsOf returns what a line sells. places lists the seats and areas of the line's event.
+func (r *reader) goodsOf(row spreadsheet.Row, places *placeIndex) (g goods, err error) {
 	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
 	}
-	g.seats, err = r.seatsOf(row, x)
+	g.seats, err = r.seatsOf(row, places)
 	if err == nil && g.seats == nil {
-		g.area, err = r.areaOf(row, x)
+		g.area, err = r.areaOf(row, places)
 	}
 	g.count = max(1, len(g.seats))
 	if err != nil {
@@ -68,7 +73,7 @@ func (r *reader) quantity(row spreadsheet.Row) (sum int, _ error) {
 
 // seatsOf returns the ids of a line's seats. An id that is not in the chart is taken for the other system's internal id, and the
 // seat is looked up by row and number instead.
-func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ error) {
+func (r *reader) seatsOf(row spreadsheet.Row, places *placeIndex) (ids []string, _ error) {
 	for id := range strings.FieldsFuncSeq(r.Text(row, colSeat), separatesSeats) {
 		ids = append(ids, strings.Clone(strings.TrimSpace(id)))
 		if len(ids) > engine.MaxSeatsPerHold {
@@ -81,14 +86,15 @@ func (r *reader) seatsOf(row spreadsheet.Row, x *placeIndex) (ids []string, _ er
 	if number == "" && ids == nil && r.Text(row, colRow) != "" {
 		return nil, errors.New("it has a row, but no seat")
 	}
-	if number == "" || len(ids) > 1 || len(ids) == 1 && len(x.ids) == 0 {
+	cannotCompare := len(ids) > 1 || len(ids) == 1 && len(places.ids) == 0 // there are several ids, or no known seats
+	if number == "" || cannotCompare {
 		return ids, nil
 	}
 
 	// Look that seat up. If the line also has an id that is in the chart, the two must agree.
-	id, err := x.find(cmp.Or(r.Text(row, colSection), r.Text(row, colArea)), r.Text(row, colRow), number)
+	id, err := places.find(cmp.Or(r.Text(row, colSection), r.Text(row, colArea)), r.Text(row, colRow), number)
 	switch {
-	case ids == nil || !x.ids[ids[0]]:
+	case ids == nil || !places.ids[ids[0]]:
 		return []string{id}, err
 	case err == nil && id != ids[0]:
 		header := r.Columns[r.At(colSeat)].Header
@@ -115,25 +121,27 @@ var (
 )
 
 // areaOf returns the area of a line without a seat, or Extra.
-func (r *reader) areaOf(row spreadsheet.Row, x *placeIndex) (string, error) {
+func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error) {
 	product, section := r.Text(row, colProduct), r.Text(row, colSection)
 	name := cmp.Or(r.Text(row, colArea), section, product)
-	key := [3]string{r.Text(row, colArea), section, product}
-	if id := r.areas[areaKey{x, key}]; id != "" {
+	area := r.Text(row, colArea)
+
+	// Many lines name the same area, so the results are cached.
+	if id := r.areas[areaKey{places, [3]string{area, section, product}}]; id != "" {
 		return id, nil
 	}
-	id := r.findArea(x, key[0], section, product)
+	id := r.findArea(places, area, section, product)
 	switch {
 	case id != "":
-		r.areas[areaKey{x, [3]string{strings.Clone(key[0]), strings.Clone(section), strings.Clone(product)}}] = id
+		r.areas[areaKey{places, [3]string{strings.Clone(area), strings.Clone(section), strings.Clone(product)}}] = id
 		return id, nil
-	case r.seated[product] || name == "" && len(x.areas) == 0:
+	case r.seated[product] || name == "" && len(places.areas) == 0:
 		return "", errors.New("it has no seat")
 	case name == "":
-		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, choose their area: %s", x.areaList())
+		r.Ask(row.Number, "area", "", "it has no seat. If such lines are standing room, choose their area: %s", places.areaList())
 	default:
 		r.Ask(row.Number, "product", name, "%s has no seat, and is not one of the standing areas (%s). Choose %s if it is standing room, %s if it is not a ticket, or %s to leave it out",
-			spreadsheet.Quote(name), x.areaList(), spreadsheet.AnyArea, spreadsheet.Choice(Extra), spreadsheet.Choice(Skip))
+			spreadsheet.Quote(name), places.areaList(), spreadsheet.AnyArea, spreadsheet.Choice(Extra), spreadsheet.Choice(Skip))
 	}
 	return "", errAsked
 }
@@ -145,35 +153,35 @@ type areaKey struct {
 }
 
 // findArea returns the id of an area, Extra or Skip, or "" if the names leave a doubt.
-func (r *reader) findArea(x *placeIndex, area, section, product string) string {
+func (r *reader) findArea(places *placeIndex, area, section, product string) string {
 	// The user's mapping comes first.
 	for _, name := range []string{product, area, section} {
 		if mapped := r.products[spreadsheet.Key(name)]; mapped == Extra || mapped == Skip {
 			return mapped
 		} else if mapped != "" {
-			return cmp.Or(x.area(mapped), mapped)
+			return cmp.Or(places.area(mapped), mapped)
 		}
 	}
 
 	// Next, the line may name one of the chart's areas.
 	location := cmp.Or(area, section)
-	if id := x.area(cmp.Or(location, product)); id != "" {
+	if id := places.area(cmp.Or(location, product)); id != "" {
 		return id
 	}
 
 	// Otherwise go by the product's name, the user's default area, or the chart's only area.
 	onlyUnseatedProduct := location == "" && !r.seated[product]
 	switch {
-	case area != "" && !x.known:
+	case area != "" && !places.known: // without a chart, the name is taken for an id
 		return strings.Clone(area)
 	case onlyUnseatedProduct && extras.MatchString(spreadsheet.Phrase(product)):
 		return Extra
 	case onlyUnseatedProduct && mayBeExtra.MatchString(spreadsheet.Phrase(product)):
 		return ""
 	case r.o.AreaID != "" && area == "":
-		return cmp.Or(x.area(r.o.AreaID), r.o.AreaID)
-	case len(x.areas) == 1 && (standing.MatchString(spreadsheet.Phrase(cmp.Or(location, product))) || location+product == "" && len(x.ids) == 0):
-		return x.areas[0].AreaID
+		return cmp.Or(places.area(r.o.AreaID), r.o.AreaID)
+	case len(places.areas) == 1 && (standing.MatchString(spreadsheet.Phrase(cmp.Or(location, product))) || location+product == "" && len(places.ids) == 0):
+		return places.areas[0].AreaID
 	}
 	return ""
 }
@@ -197,7 +205,8 @@ func (r *reader) addSeats(row spreadsheet.Row, b *draft, seats []string) error {
 			return fmt.Errorf("seat %s is also in %s", id, r.Location(other))
 		}
 		r.seats[key] = row.Number
-		b.SeatIDs, b.Tickets = append(b.SeatIDs, id), append(b.Tickets, engine.ImportTicket{SeatID: id, TicketType: kind})
+		b.SeatIDs = append(b.SeatIDs, id)
+		b.Tickets = append(b.Tickets, engine.ImportTicket{SeatID: id, TicketType: kind})
 		if name != "" {
 			if b.Names == nil {
 				b.Names = make(map[string]string)

@@ -19,6 +19,10 @@ import (
 // This file drives the import of a spreadsheet of bookings. The reader scans the lines to learn about the file as a whole (survey),
 // and again to add each line to a draft of its booking. Trouble is of three kinds: a question (r.Ask) stops the whole import until the
 // user answers it, a problem (r.reject) leaves out one booking, and a warning only informs.
+//
+// A row of the sheet is called a line. The col constants are fields, that is, meanings that a column can have. A "performance" is an
+// event as the file names it, a charge is what a line says about money, and an Extra is a product that admits nobody, such as a
+// programme.
 
 // Read reads a file. Lines with the same order and event are one booking. An error means that nothing may be imported. If the
 // file is the reason, it is an *UnclearError, and the list has only the sheets and the columns, if the file is a table. Without a
@@ -42,12 +46,9 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 			spreadsheet.Choice("order_reference"))
 		return describe(s.Likely(o.Columns)), s.Err()
 	}
-	r := &reader{
-		Sheet: s, o: &o, dates: s.Dates(o.Dates), statuses: spreadsheet.Keyed(o.Statuses), products: spreadsheet.Keyed(o.Products), eventIDs: spreadsheet.Keyed(o.Performances),
-		verdicts: map[cellKey]verdict{}, performances: map[string]*performance{}, events: map[string]*event{}, charts: map[*chart.Chart]*placeIndex{}, zones: map[string]*time.Location{},
-		seated: map[string]bool{}, areas: map[areaKey]string{}, currencies: map[int]string{}, byReference: map[string]*order{}, seats: map[[2]string]int{},
-		conflicts: newConflicts(s), amounts: spreadsheet.Amounts{Decimal: o.Decimal},
-	}
+
+	// Read the lines. If that raises a question, the list has no bookings.
+	r := newReader(s, &o)
 	if err := cmp.Or(r.read(), ctx.Err()); err != nil {
 		return nil, err
 	}
@@ -60,6 +61,30 @@ func ReadContext(ctx context.Context, data []byte, o Options) (*List, error) {
 	list.Problems, list.Grouped = r.listProblems()
 	list.Warnings = s.Warnings
 	return list, nil
+}
+
+// newReader returns a reader for a sheet whose header has been found.
+func newReader(s *spreadsheet.Sheet, o *Options) *reader {
+	return &reader{
+		Sheet:        s,
+		o:            o,
+		dates:        s.Dates(o.Dates),
+		statuses:     spreadsheet.Keyed(o.Statuses),
+		products:     spreadsheet.Keyed(o.Products),
+		eventIDs:     spreadsheet.Keyed(o.Performances),
+		verdicts:     map[cellKey]verdict{},
+		performances: map[string]*performance{},
+		events:       map[string]*event{},
+		charts:       map[*chart.Chart]*placeIndex{},
+		zones:        map[string]*time.Location{},
+		seated:       map[string]bool{},
+		areas:        map[areaKey]string{},
+		currencies:   map[int]string{},
+		byReference:  map[string]*order{},
+		seats:        map[[2]string]int{},
+		conflicts:    newConflicts(s),
+		amounts:      spreadsheet.Amounts{Decimal: o.Decimal},
+	}
 }
 
 // describe returns a list that only says how a sheet is read.
@@ -79,10 +104,10 @@ type reader struct {
 	statuses, products, eventIDs map[string]string // the mappings of o, with keys as spreadsheet.Key returns them
 
 	// From the header:
-	kept        []keptColumn
+	kept        []keptColumn   // the columns that become metadata
 	currencies  map[int]string // the sign or code in the header of each column with amounts
 	currency    string         // the user's choice, or else the first one in a header
-	totalHeader string
+	totalHeader string         // the header of the column with the orders' totals
 	datesInUTC  bool
 
 	// From survey, the first scan of the lines:
@@ -110,9 +135,17 @@ type reader struct {
 	problems    []lineProblem
 
 	// Warnings that may apply to many lines, and are reported once at the end:
-	ended, skipped, extras, cut, reduced, free, foreign, unlisted, unmailable spreadsheet.Repeated
-	differ                                                                    []string // metadata keys whose values differ within an order
-	firstDiffer                                                               int
+	ended       spreadsheet.Repeated // lines with a status such as cancelled
+	skipped     spreadsheet.Repeated // lines whose event or product is not wanted
+	extras      spreadsheet.Repeated // lines that sell no ticket
+	cut         spreadsheet.Repeated // metadata that was cut or dropped
+	reduced     spreadsheet.Repeated // orders that cost less than their prices
+	free        spreadsheet.Repeated // lines without a price
+	foreign     spreadsheet.Repeated // orders in another currency than their event's
+	unlisted    spreadsheet.Repeated // orders without room for all attendees' addresses
+	unmailable  spreadsheet.Repeated // invalid e-mail addresses
+	differ      []string             // metadata keys whose values differ within an order
+	firstDiffer int                  // the first line with such a difference
 }
 
 // An order holds all lines with one order number.
@@ -125,11 +158,12 @@ type order struct {
 // A draft is a booking whose lines are being read.
 type draft struct {
 	Booking
-	row               int // its first line
-	rejected, hasJSON bool
-	extra             string // its first product that was taken for an Extra by its name alone, without a mapping
-	attendees         []attendee
-	varying           []string // the keys of unknown columns in which its lines have different addresses
+	row       int    // its first line
+	rejected  bool   // it has a problem, and is omitted
+	hasJSON   bool   // a line has supplied its JSON metadata
+	extra     string // its first product that was taken for an Extra by its name alone, without a mapping
+	attendees []attendee
+	varying   []string // the keys of unknown columns in which its lines have different addresses
 	// quantity is the quantity in line quantityRow, if that differs from the line's number of seats. It must then equal the number
 	// of tickets in the whole booking.
 	quantity, quantityRow int
@@ -232,7 +266,7 @@ func (r *reader) survey() error {
 
 		// Collect the performances, which are the events as the file names them, from the valid lines.
 		name, p := r.performanceOf(row)
-		invalidatedBy := r.invalidatedBy(row)
+		invalidatedBy := r.invalidatedBy(row) // the column that cancels the line, or −1
 		r.noteStatus(row, name, invalidatedBy)
 		r.checkTicketNumber(row, name)
 		if r.performances[name] == nil && invalidatedBy < 0 {
@@ -250,7 +284,8 @@ func (r *reader) survey() error {
 // isHeading reports whether a line has only one filled cell, and that cell holds several words.
 func isHeading(row spreadsheet.Row) bool { return strings.Contains(spreadsheet.Only(row), " ") }
 
-// line adds a line to its booking.
+// line adds a line to its booking. A line that may be a heading or a total stops the import (r.Refuse), and a line without a usable
+// order number is a problem.
 func (r *reader) line(row spreadsheet.Row) {
 	reference := r.Text(row, colOrder)
 	switch {
@@ -279,13 +314,13 @@ func (r *reader) line(row spreadsheet.Row) {
 	}
 }
 
-// addLine adds a line's tickets and details, but not its money, to its booking. It sets c.booking, unless the line is left out.
-func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
+// addLine adds a line's tickets and details, but not its money, to its booking. It sets lineCharge.booking, unless the line is left out.
+func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) error {
 	// Leave the line out if it is cancelled, or if its event or its product is not wanted.
 	if at := r.invalidatedBy(row); at >= 0 {
 		r.ended.Add(row.Number, "")
 		if n, _ := r.quantity(row); n > 0 {
-			c.count = n
+			lineCharge.count = n
 		}
 		return nil
 	}
@@ -295,8 +330,8 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 		r.skipped.Add(row.Number, spreadsheet.Quote(name)+" was left out")
 		return nil
 	}
-	g, err := r.goodsOf(row, p.event.places)
-	if g.area == Skip {
+	sold, err := r.goodsOf(row, p.event.places)
+	if sold.area == Skip {
 		r.skipped.Add(row.Number, spreadsheet.Quote(cmp.Or(r.Text(row, colProduct), r.Text(row, colArea), r.Text(row, colSection)))+" was left out")
 		return nil
 	}
@@ -304,44 +339,45 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, c *charge) error {
 	// Find the booking before returning an error about the goods, so that the caller can reject that booking.
 	r.checkStillValid(row, name)
 	b := r.draft(o, row, p.event.id)
-	c.booking = b
+	lineCharge.booking = b
 	if err != nil {
 		return err
 	}
 
 	// Add the tickets, and note in the charge which of the booking's tickets belong to this line.
-	c.first = len(b.Tickets)
-	c.count = g.count
-	if product := r.Text(row, colProduct); product+g.area != "" {
-		c.what = product + "\n" + g.area
+	lineCharge.first = len(b.Tickets)
+	lineCharge.count = sold.count
+	if product := r.Text(row, colProduct); product+sold.area != "" {
+		lineCharge.what = product + "\n" + sold.area
 	}
 	switch {
-	case g.area == Extra:
+	case sold.area == Extra:
 		if product := r.Text(row, colProduct); b.extra == "" && r.products[spreadsheet.Key(product)] == "" && extras.MatchString(spreadsheet.Phrase(product)) {
 			b.extra = strings.Clone(product)
 		}
 		r.extras.Add(row.Number, spreadsheet.Quote(r.Text(row, colProduct))+" is not a ticket; its price counts towards its order's amount")
-	case g.area != "":
-		err = r.addPlaces(row, b, g.area, g.count)
+	case sold.area != "":
+		err = r.addPlaces(row, b, sold.area, sold.count)
 	default:
-		c.count = len(g.seats)
-		if g.count != c.count {
-			b.quantity = g.count
+		lineCharge.count = len(sold.seats)
+		if sold.count != lineCharge.count {
+			b.quantity = sold.count
 			b.quantityRow = row.Number
 		}
-		err = r.addSeats(row, b, g.seats)
+		err = r.addSeats(row, b, sold.seats)
 	}
-	c.tickets = len(b.Tickets) - c.first
-	r.tickets += c.tickets
+	lineCharge.tickets = len(b.Tickets) - lineCharge.first
+	r.tickets += lineCharge.tickets
 
 	// Add the buyer, the date, the metadata and the attendees.
 	err = cmp.Or(err, r.addBuyer(row, b), r.addDate(row, b, p.event), r.addKept(row, b))
-	if c.tickets > 0 {
+	if lineCharge.tickets > 0 {
 		r.noteAttendee(row, b)
 	}
 	return err
 }
 
+// order returns the order with this number, and adds it if it is new.
 func (r *reader) order(reference string) *order {
 	o := r.byReference[reference]
 	if o == nil {
@@ -361,7 +397,8 @@ func (r *reader) draft(o *order, row spreadsheet.Row, eventID string) *draft {
 	b.Where = r.Location(row.Number)
 	b.EventID = eventID
 	b.OrderReference = strings.Clone(r.Text(row, colOrder))
-	o.bookings, r.drafts = append(o.bookings, b), append(r.drafts, b)
+	o.bookings = append(o.bookings, b)
+	r.drafts = append(r.drafts, b)
 	return b
 }
 
@@ -382,11 +419,16 @@ func (r *reader) rejectUnknown(row spreadsheet.Row, reference, text string) {
 		for _, b := range o.bookings {
 			b.rejected = true
 		}
-	} else if r.last != nil && !r.last.rejected && (row.Flaw != "" || r.Text(row, colSeat)+r.Text(row, colNumber)+r.Text(row, colArea)+r.Text(row, colProduct) != "") {
+	} else if r.last != nil && !r.last.rejected && r.maySell(row) {
 		r.last.rejected = true
 		text += fmt.Sprintf("; it may belong to order %s above, which is left out too", r.last.OrderReference)
 	}
 	r.reject(nil, row.Number, errors.New(text))
+}
+
+// maySell reports whether a line names a seat, an area or a product, or is too malformed to tell.
+func (r *reader) maySell(row spreadsheet.Row) bool {
+	return row.Flaw != "" || r.Text(row, colSeat)+r.Text(row, colNumber)+r.Text(row, colArea)+r.Text(row, colProduct) != ""
 }
 
 // result returns the bookings that have no problem, and adds the last warnings.
@@ -404,6 +446,8 @@ func (r *reader) result() (bookings []Booking) {
 			r.checkEmail(b)
 			r.listAttendees(b)
 			b.Tickets = slices.Clip(b.Tickets)
+
+			// The list of tickets is needed only if it gives a type, a name or an amount.
 			if !slices.ContainsFunc(b.Tickets, func(t engine.ImportTicket) bool { return t.TicketType+t.Name != "" || t.Amount != nil }) {
 				b.Tickets = nil
 			}
@@ -422,6 +466,7 @@ func (r *reader) result() (bookings []Booking) {
 	return bookings
 }
 
+// listProblems returns the problems in the order of their lines: once in full, and once with similar problems merged.
 func (r *reader) listProblems() (all []chart.Problem, grouped []Question) {
 	slices.SortStableFunc(r.problems, func(a, b lineProblem) int { return a.row - b.row })
 	var groups unclear.Groups

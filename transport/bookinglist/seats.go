@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file finds the seats and standing areas that a spreadsheet of bookings names. Other systems write a seat as section, row and
+// number, in many spellings, so both sides are normalized before they are compared.
+
 // Seat is a seat of an event, as it is printed on a ticket.
 type Seat struct {
 	SeatID  string `json:"seat_id"`
@@ -22,41 +25,46 @@ type Seat struct {
 
 // placeIndex finds an event's seats and areas by what is printed on tickets. Other systems do not know Usher's ids.
 type placeIndex struct {
-	known    bool // the index has the whole chart; otherwise it has no areas, and perhaps no seats
-	ids      map[string]bool
+	known    bool                  // the index has the whole chart; otherwise it has no areas, and perhaps no seats
+	ids      map[string]bool       // the ids of all seats
 	byNumber map[[2]string][]*Seat // by row and number, as label returns them
 	areas    []chart.Area
 	byName   map[string][]string // the ids of areas, by their names as spreadsheet.Phrase returns them
 }
 
+// indexChart indexes all seats and areas of a chart.
 func indexChart(c *chart.Chart) *placeIndex {
 	seats := make([]Seat, 0, c.Seats())
-	seated := map[string]bool{}
+	categoriesOfSeats := map[string]bool{}
 	for _, section := range c.Sections {
 		for _, row := range section.Rows {
 			for i := range row.Seats {
 				seats = append(seats, Seat{row.Seats[i].SeatID, section.Name, row.Name, row.Seats[i].Number})
-				seated[row.Seats[i].Category] = true
+				categoriesOfSeats[row.Seats[i].Category] = true
 			}
 		}
 	}
-	x := indexPlaces(seats, c.Areas)
+	index := indexPlaces(seats, c.Areas)
+
+	// An area is known by its id, its name and, if no seat shares it, its category. Two areas under one name are enough to show that the
+	// name is ambiguous.
 	for _, a := range c.Areas {
 		names := []string{a.AreaID, a.Name}
-		if !seated[a.Category] {
+		if !categoriesOfSeats[a.Category] {
 			names = append(names, a.Category)
 		}
 		for _, name := range names {
 			name = spreadsheet.Phrase(name)
-			if name != "" && !slices.Contains(x.byName[name], a.AreaID) && len(x.byName[name]) < 2 {
-				x.byName[name] = append(x.byName[name], a.AreaID)
+			if name != "" && !slices.Contains(index.byName[name], a.AreaID) && len(index.byName[name]) < 2 {
+				index.byName[name] = append(index.byName[name], a.AreaID)
 			}
 		}
 	}
-	x.known = true
-	return x
+	index.known = true
+	return index
 }
 
+// indexPlaces indexes seats by id, and by row and number. It stores the areas, but does not index their names.
 func indexPlaces(seats []Seat, areas []chart.Area) *placeIndex {
 	x := &placeIndex{ids: make(map[string]bool, len(seats)), byNumber: make(map[[2]string][]*Seat, len(seats)), areas: areas, byName: map[string][]string{}}
 	for i := range seats {

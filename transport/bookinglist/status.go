@@ -9,6 +9,9 @@ import (
 
 // This file decides from its status whether a line in a spreadsheet of bookings is imported. A status column holds words such as
 // "paid" or "cancelled". A void column answers the question "is it cancelled?", with a yes or a date.
+//
+// The main function is invalidatedBy. A variable named at is a column's index. The user can map a status to Import or Skip
+// (r.statuses), and a question (r.Ask) stops the import until it is answered.
 
 // The statuses of valid tickets, and of tickets whose validity has ended. The user is asked about any other status, such as pending
 // or transferred, since it is valid in some systems and not in others.
@@ -26,32 +29,6 @@ var (
 		"Warteliste, impayé, en attente, remboursement, annulation, pendiente, impagado, reembolso, devolución")
 )
 
-// isInvalidStatus reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
-func isInvalidStatus(status string) bool {
-	for word := range strings.SplitSeq(status, "/") {
-		if !ended[spreadsheet.Word(word)] {
-			return false
-		}
-	}
-	return true
-}
-
-// A verdict is the result of checking a cell: whether a status is valid, or whether a date is the event's.
-type verdict int
-
-const (
-	accepted verdict = iota + 1
-	ruledOut
-	undecided
-	unreadable // only of dates
-)
-
-// cellKey is a text in a column.
-type cellKey struct {
-	at   int
-	text string
-}
-
 // invalidatedBy returns the column whose status excludes a line from the import, or −1 if no column does. If no column excludes the
 // line but one has an unknown status, it asks the user about that status.
 func (r *reader) invalidatedBy(row spreadsheet.Row) int {
@@ -66,6 +43,8 @@ func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 			}
 		}
 	}
+
+	// No column excludes the line. Ask about a column whose text was not understood.
 	switch status := row.Cell(unclearColumn); {
 	case unclearColumn < 0:
 	case r.Columns[unclearColumn].Field == colVoid && spreadsheet.IsAmount(status):
@@ -77,6 +56,32 @@ func (r *reader) invalidatedBy(row spreadsheet.Row) int {
 			spreadsheet.Quote(r.Columns[unclearColumn].Header), spreadsheet.Quote(status), spreadsheet.Choice(Import), spreadsheet.Choice(Skip))
 	}
 	return -1
+}
+
+// isInvalidStatus reports whether a status means that the tickets are not valid. It may have several words: Refunded/Canceled.
+func isInvalidStatus(status string) bool {
+	for word := range strings.SplitSeq(status, "/") {
+		if !ended[spreadsheet.Word(word)] {
+			return false
+		}
+	}
+	return true
+}
+
+// A verdict is the result of checking a cell: whether a status is valid, or whether a date is the event's.
+type verdict int
+
+const (
+	accepted   verdict = iota + 1 // the zero value means that no verdict is cached
+	ruledOut                      // the status is invalid, or the date is another
+	undecided                     // the cell does not say
+	unreadable                    // only of dates
+)
+
+// cellKey is a text in a column.
+type cellKey struct {
+	at   int
+	text string
 }
 
 // verdictOn says whether a text in column at, whose field is colStatus or colVoid, leaves the line valid. It caches the result of
@@ -93,8 +98,10 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 	return v
 }
 
+// judge decides whether a text in column at leaves the line valid. It returns accepted, ruledOut, or undecided for an unknown text.
 func (r *reader) judge(field, at int, text string) verdict {
-	// These come before the user's mapping, which is for all columns: 1 may mean active in one, and cancelled in another.
+	// In a void column, a blank, a yes or a date decides before the user's mapping does. That mapping applies to all columns, but
+	// "1" may mean active in a status column and cancelled in a void column.
 	if field == colVoid && spreadsheet.IsBlank(text) {
 		return accepted
 	} else if field == colVoid && (spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text)) {

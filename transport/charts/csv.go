@@ -15,6 +15,10 @@ import (
 
 // This file reads a seat map from a spreadsheet, line by line. The files csv_*.go hold the details. The reader does not stop at the
 // first error: it collects problems, which reject the chart, and warnings, which do not, each with its line.
+//
+// A "line" is a row of the spreadsheet (a spreadsheet.Row), and a "row" in comments is a row of seats unless it says otherwise. A
+// label is the text that names a section, a row or a seat. The col constants are the meanings that a column can have. The result is a
+// draft: a chart that has not been validated yet.
 
 // defaultSection is the section of seats for which the document names none. Seat ids leave it out.
 const defaultSection = "Main"
@@ -30,12 +34,12 @@ const defaultCategory = "Standard"
 // colours from the palette. readTable records in *as how the file was interpreted, even if it has problems.
 func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft, error) {
 	_, params, _ := mime.ParseMediaType(o.ContentType)
-	t, err := openSheet(ctx, data, spreadsheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
+	table, err := openSheet(ctx, data, spreadsheet.Options{Charset: params["charset"], Sheet: o.Sheet, Columns: o.Columns})
 	if err != nil {
 		return nil, err
 	}
 	in := &sheetReader{
-		table: t, options: o, chart: new(chart.Chart),
+		table: table, options: o, chart: new(chart.Chart),
 		made: map[string]int{}, numbersSeen: map[string]string{}, categories: map[string]string{}, folded: map[string]string{}, sections: map[string]int{},
 		floors: sheetFloors{names: map[string]string{}}, views: map[string]chart.View{},
 	}
@@ -43,7 +47,7 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 		in.read()
 	}
 	*as = in.readAs()
-	t.Discard() // frees the rows: the draft keeps the reader alive, for the locations in messages
+	table.Discard() // frees the rows: the draft keeps the reader alive, for the locations in messages
 	in.made = nil
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -57,8 +61,8 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 	in.settleFloors()
 	shareViews(in.chart)
 	in.present()
-	t.Report(in.filled, in.partly, in.unexpanded, in.unplaced, in.unnamed, in.unordered, in.spelled, t.Totals, in.skipped, in.viewless, in.shown.ignored, in.floors.fromAbove)
-	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: t.Warnings, lines: true}
+	table.Report(in.filled, in.partly, in.unexpanded, in.unplaced, in.unnamed, in.unordered, in.spelled, table.Totals, in.skipped, in.viewless, in.shown.ignored, in.floors.fromAbove)
+	d := &draft{chart: in.chart, name: in.name, problems: in.problems, warnings: table.Warnings, lines: true}
 	if in.at[colSeatID] < 0 {
 		d.ids = idsMade
 	}
@@ -69,7 +73,7 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 type sheetReader struct {
 	table    *spreadsheet.Sheet
 	options  Options
-	choices  []Choice
+	choices  []Choice // how ambiguous cells were read, for ReadAs
 	disputed []string // the headers that questions are about, such as the second for one field
 	chart    *chart.Chart
 
@@ -95,15 +99,15 @@ type sheetReader struct {
 	section             int               // index of the last seat's section
 	row                 int               // index of the last seat's row
 	counts              int               // how many lines name a single seat, but have a seat count above 1
-	size                tally
-	firstLines          map[string]int  // the first line of each category; firstLineOf fills it on demand
-	made                map[string]int  // the line of each seat or area, by the id that was made for it
-	lines               [][][]int       // the line of each seat, by section, row and seat
-	areas               []int           // the line of each area
-	headings            []heading       // lines without a seat since the last line with one
-	plain               [columns]string // the last label of each column that needed no correction
-	guesses             guesses
-	partlyNamed         bool // of the columns that name the current section, one was empty
+	size                tally             // the chart's size so far, for the limits
+	firstLines          map[string]int    // the first line of each category; firstLineOf fills it on demand
+	made                map[string]int    // the line of each seat or area, by the id that was made for it
+	lines               [][][]int         // the line of each seat, by section, row and seat
+	areas               []int             // the line of each area
+	headings            []heading         // lines without a seat since the last line with one
+	plain               [columns]string   // the last label of each column that needed no correction
+	guesses             guesses           // what has been inferred from whole columns
+	partlyNamed         bool              // of the columns that name the current section, one was empty
 	floors              sheetFloors
 	shown               displayNames
 	views               map[string]chart.View // by their addresses
@@ -161,18 +165,29 @@ func (in *sheetReader) read() {
 // cell returns a cell of the row, "" if the row is too short.
 func (in *sheetReader) cell(row spreadsheet.Row, c column) string { return row.Cell(in.at[c]) }
 
-// line reads the seats of a row.
+// line adds the seat, or the range of seats, that a line describes.
 func (in *sheetReader) line(row spreadsheet.Row) {
-	section, name, number := in.labelsOf(row)
+	section, rowName, number := in.labelsOf(row)
+
+	// numbers is nil if the line is a single seat.
 	numbers := in.numbers(row, number)
+
+	// Make the line's section and row current, and read what all its seats have in common.
 	floor := in.floorOf(row, section)
 	in.enterSection(section, floor)
 	in.checkFloor(row.Number, floor)
-	in.enterRow(name)
-	seat := chart.Seat{SeatID: strings.Clone(in.label(row.Number, colSeatID, in.cell(row, colSeatID))), Number: in.intern(number), Category: in.category(row), View: in.viewOf(row)}
+	in.enterRow(rowName)
+	seat := chart.Seat{
+		SeatID:   strings.Clone(in.label(row.Number, colSeatID, in.cell(row, colSeatID))),
+		Number:   in.intern(number),
+		Category: in.category(row),
+		View:     in.viewOf(row),
+	}
 	in.mark(row, &seat)
 	in.noteDisplayName(row, colSectionShown, in.chart.Sections[in.section].Name)
 	in.noteDisplayName(row, colCategoryShown, seat.Category)
+
+	// Add the single seat with its coordinates, or a copy of it for each number of the range.
 	if numbers == nil {
 		seat.X, seat.Y = in.coordinate(row, colX), in.coordinate(row, colY)
 		in.seat(row.Number, seat)
@@ -188,12 +203,12 @@ func (in *sheetReader) line(row spreadsheet.Row) {
 
 // labelsOf returns the section, row and number that a row names. When a spreadsheet is saved as text, merged cells are
 // empty except for the first, so an empty cell takes the value above it.
-func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, name, number string) {
+func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, rowName, number string) {
 	section = in.sectionOf(row)
-	name = in.label(row.Number, colRow, in.cell(row, colRow))
+	rowName = in.label(row.Number, colRow, in.cell(row, colRow))
 	number = in.label(row.Number, colNumber, in.cell(row, colNumber))
-	if strings.IndexByte(name, ' ') > 0 {
-		name = withoutLeadingWord(name, rowWords)
+	if strings.IndexByte(rowName, ' ') > 0 {
+		rowName = withoutLeadingWord(rowName, rowWords)
 	}
 	if strings.IndexByte(number, ' ') > 0 {
 		number = withoutLeadingWord(number, seatWords)
@@ -205,7 +220,7 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, name, number stri
 		if !ok && number != "" {
 			in.noteCell(row.Number, in.at[colNumber], "number %s does not name one row and its seats, as A12 and A1-A12 do: correct it, or add a row column", spreadsheet.Quote(number))
 		}
-		name = seat.row
+		rowName = seat.row
 		number = cmp.Or(seat.number, number)
 		if seat.section != "" && len(in.sectionAt) == 0 {
 			section = seat.section
@@ -214,21 +229,22 @@ func (in *sheetReader) labelsOf(row spreadsheet.Row) (section, name, number stri
 
 	// Fill empty labels from the line above, if there is one.
 	if len(in.lines) == 0 {
-		return section, name, number
+		return section, rowName, number
 	}
 	last := &in.chart.Sections[in.section]
 	if section == "" {
 		section = last.Name
 		in.filled.Add(row.Number, fmt.Sprintf("the section is empty: %s was copied from the line above", spreadsheet.Quote(section)))
 	}
-	if above := last.Rows[in.row].Name; name == "" && section == last.Name && above != "" {
-		name = above
-		in.filled.Add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", spreadsheet.Quote(name)))
+	if above := last.Rows[in.row].Name; rowName == "" && section == last.Name && above != "" {
+		rowName = above
+		in.filled.Add(row.Number, fmt.Sprintf("the row is empty: %s was copied from the line above", spreadsheet.Quote(rowName)))
 	}
-	return section, name, number
+	return section, rowName, number
 }
 
-// sectionOf joins the values of all columns that name the section, without repeating any. It sets partlyNamed.
+// sectionOf returns a line's section name, which joins the cells of all columns that name the section. It records in partlyNamed
+// whether one of these cells was empty.
 func (in *sheetReader) sectionOf(row spreadsheet.Row) string {
 	if len(in.sectionAt) == 0 {
 		return in.current
@@ -268,30 +284,32 @@ func (in *sheetReader) warn(line int, format string, args ...any) {
 }
 
 // name returns the location in the table of an element of the chart, for messages. For a seat that is its line, for a section or row
-// the line of its first seat, and for the chart the header. For a category it is the line of its first seat or area. If p names a
+// the line of its first seat, and for the chart the header. For a category it is the line of its first seat or area. If element names a
 // field, the location includes that field's column.
-func (in *sheetReader) name(p chart.Place) string {
+func (in *sheetReader) name(element chart.Place) string {
 	line := in.table.Header.Number
-	c := slices.Index(columnNames[:], p.Field)
-	switch p.Kind {
+	field := slices.Index(columnNames[:], element.Field)
+
+	// I, J and K index the element in the chart: for a seat, they are its section, its row and the seat.
+	switch element.Kind {
 	case chart.ASeat:
-		line = in.lines[p.I][p.J][p.K]
+		line = in.lines[element.I][element.J][element.K]
 	case chart.ARow:
-		line = in.lines[p.I][p.J][0]
-		c = colRow
+		line = in.lines[element.I][element.J][0]
+		field = colRow
 	case chart.ASection:
-		line = in.lines[p.I][0][0]
-		c = colSection
+		line = in.lines[element.I][0][0]
+		field = colSection
 	case chart.AnArea:
-		line = in.areas[p.I]
+		line = in.areas[element.I]
 	case chart.ACategory:
-		line = in.firstLineOf(in.chart.Categories[p.I].Name)
-		c = colCategory
+		line = in.firstLineOf(in.chart.Categories[element.I].Name)
+		field = colCategory
 	}
-	if p.Field == "" || c < 0 || in.at[c] < 0 {
+	if element.Field == "" || field < 0 || in.at[field] < 0 {
 		return in.table.Location(line)
 	}
-	return in.table.Cell(line, in.at[c])
+	return in.table.Cell(line, in.at[field])
 }
 
 // firstLineOf returns the line of a category's first seat or, if it has none, of its first area.

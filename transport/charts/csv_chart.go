@@ -11,6 +11,9 @@ import (
 // This file adds what a spreadsheet's lines describe to the chart: seats, standing areas, sections, rows and categories. The reader
 // has a current section and row, to which seats are added. Cells are cloned before they are stored, so that the chart does not keep
 // the file's text in memory.
+//
+// in.at maps each meaning of a column (a col constant) to the column's index, which is negative if the sheet has no such column.
+// in.lines parallels the chart, and holds the line number of each seat for messages.
 
 // mergedCells is the usual cause of an empty cell.
 const mergedCells = "merged cells are empty in CSV, but not in .xlsx"
@@ -19,6 +22,8 @@ const mergedCells = "merged cells are empty in CSV, but not in .xlsx"
 func (in *sheetReader) seat(line int, seat chart.Seat) {
 	section := &in.chart.Sections[in.section]
 	row := &section.Rows[in.row]
+
+	// Without an id column, the id is made from the labels. It leaves out a section name that is only the default.
 	if in.at[colSeatID] < 0 {
 		name := section.Name
 		if in.at[colSection] < 0 && !in.underHeading && !in.sectionInNumber {
@@ -97,7 +102,7 @@ func (in *sheetReader) enterSection(name, floor string) {
 	}
 	in.sectionsInterleaved = in.sectionsInterleaved || known
 	in.section = at
-	in.row = -1
+	in.row = -1 // no row is current until enterRow is called
 }
 
 // enterRow makes the named row of the current section the current row, and adds it if it is new.
@@ -111,16 +116,18 @@ func (in *sheetReader) enterRow(name string) {
 		in.rowsInterleaved[in.section][at] = true
 		return
 	}
-	size := 0 // probably as many as in the row before
+
+	// Add the row, with capacity for as many seats as the previous row has.
+	capacity := 0
 	if n := len(section.Rows); n > 0 {
-		size = min(len(section.Rows[n-1].Seats), maxRange)
+		capacity = min(len(section.Rows[n-1].Seats), maxRange)
 	}
 	name = strings.Clone(name)
 	in.size.row(section.Name, name)
 	in.row = len(section.Rows)
 	in.rows[in.section][name] = in.row
-	section.Rows = append(section.Rows, chart.Row{Name: name, Seats: make([]chart.Seat, 0, size)})
-	in.lines[in.section] = append(in.lines[in.section], make([]int, 0, size))
+	section.Rows = append(section.Rows, chart.Row{Name: name, Seats: make([]chart.Seat, 0, capacity)})
+	in.lines[in.section] = append(in.lines[in.section], make([]int, 0, capacity))
 	in.rowsInterleaved[in.section] = append(in.rowsInterleaved[in.section], false)
 }
 
@@ -138,6 +145,8 @@ func (in *sheetReader) category(row spreadsheet.Row) string {
 	if known, ok := in.categories[cell]; ok {
 		return known
 	}
+
+	// This spelling is new. It is either a new category, or an earlier category in another letter case.
 	cell = strings.Clone(cell)
 	name, ok := in.folded[strings.ToLower(cell)]
 	if !ok {

@@ -11,6 +11,46 @@ import (
 // This file guesses the meaning of spreadsheet columns that the list of known headers (csv_words.go) does not cover. A field is such a
 // meaning: section, row, seat number and so on. The guesses come from the headers and from the cells, and form a mapping from header
 // to field, like the one that a user can give. Columns are identified by index, and −1 means no column.
+//
+// A column is "mapped" if the user has given its field. A "weak" column has a header, such as "zone", that counts only if no other
+// column has the field. A column whose Field is negative is unrecognized, and First is its first cell with text. The main function is
+// guessColumns.
+
+// guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
+func guessColumns(t *spreadsheet.Sheet) map[string]string {
+	g := columnGuess{Sheet: t, mapping: map[string]string{}}
+	g.complete = g.isRecognized(colNumber) && (g.isRecognized(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
+	g.pairs()
+	g.marks()
+
+	// Find the columns for the seat's number and row. The row column is not needed if seat numbers such as A12 name the row.
+	number := g.best(colNumber)
+	row := g.best(colRow)
+	if row >= 0 && number >= 0 && !g.isRecognized(colRow) {
+		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == rankKey) {
+			g.set(row, spreadsheet.Ignore) // the seats name their rows
+		}
+	}
+
+	// Find the end of a range of seats, the category, and further columns that name the section.
+	g.best(colLast)
+	if !g.complete || !t.Has(colKind) {
+		g.best(colCategory)
+	}
+	if number >= 0 {
+		g.locations(row, number)
+	}
+	return g.mapping
+}
+
+// A columnGuess finds meanings for the columns that a sheet's layout has left unused.
+type columnGuess struct {
+	*spreadsheet.Sheet
+	mapping map[string]string // as Options.Columns
+	// complete is set if row and seat were recognized without guessing. Then no column is replaced, and a section column is added
+	// only on evidence from its cells, because that changes the ids of seats that may be on sale.
+	complete bool
+}
 
 // A compound is the meaning of a database-style header such as seat_row_no: a noun, with an optional prefix and suffix.
 type compound struct {
@@ -30,6 +70,7 @@ const (
 // compounds maps each header, normalized by spreadsheet.Word, to its meaning.
 var compounds = func() map[string]compound {
 	all := map[string]compound{}
+	const definite, vague = false, true
 	add := func(field column, vague bool, nouns string) {
 		for noun := range spreadsheet.WordSet(nouns) {
 			for rank, endings := range []string{rankName: ",name,label,letter,char,title", rankNumber: "no,nr,num,nbr,number,nummer,code", rankKey: "id,key,index,idx"} {
@@ -41,51 +82,18 @@ var compounds = func() map[string]compound {
 			}
 		}
 	}
-	add(colSection, false, "section, sec, sect, subsection, block, stand, sector, area, tribune, Sektor, Bereich")
-	add(colSection, true, "zone, tier, hall, room, screen, auditorium, side, wing, ring, deck, bay, box, location, Saal, Raum, Seite, Loge, côté, lado")
-	add(colFloor, false, "floor, level")
-	add(colRow, false, "row, rows, table, Reihe, Tisch")
-	add(colNumber, false, "seat, chair, place, col, column, seat range, seat list, seat in row, number in row, position in row")
-	add(colLast, false, "last seat, end seat, seat end")
-	add(colNumber, false, "first seat, start seat, seat start")
-	add(colCategory, false, "category, cat, class, price category, price level, price zone")
+	add(colSection, definite, "section, sec, sect, subsection, block, stand, sector, area, tribune, Sektor, Bereich")
+	add(colSection, vague, "zone, tier, hall, room, screen, auditorium, side, wing, ring, deck, bay, box, location, Saal, Raum, Seite, Loge, côté, lado")
+	add(colFloor, definite, "floor, level")
+	add(colRow, definite, "row, rows, table, Reihe, Tisch")
+	add(colNumber, definite, "seat, chair, place, col, column, seat range, seat list, seat in row, number in row, position in row")
+	add(colLast, definite, "last seat, end seat, seat end")
+	add(colNumber, definite, "first seat, start seat, seat start")
+	add(colCategory, definite, "category, cat, class, price category, price level, price zone")
 	return all
 }()
 
-// A columnGuess finds meanings for the columns that a sheet's layout has left unused.
-type columnGuess struct {
-	*spreadsheet.Sheet
-	mapping map[string]string // as Options.Columns
-	// complete is set if row and seat were recognized without guessing. Then no column is replaced, and a section column is added
-	// only on evidence from its cells, because that changes the ids of seats that may be on sale.
-	complete bool
-}
-
-// guessColumns returns a mapping for columns that the user has not mapped. For most files it is empty.
-func guessColumns(t *spreadsheet.Sheet) map[string]string {
-	g := columnGuess{Sheet: t, mapping: map[string]string{}}
-	g.complete = g.isRecognized(colNumber) && (g.isRecognized(colRow) || namesRow(t.Columns[t.At(colNumber)].First))
-	g.pairs()
-	g.marks()
-
-	// Find the columns for the seat's number and row. The row column is not needed if seat numbers such as A12 name the row.
-	number := g.best(colNumber)
-	row := g.best(colRow)
-	if row >= 0 && number >= 0 && !g.isRecognized(colRow) {
-		if seat, ok := splitSeat(t.Columns[number].First); ok && (seat.row == t.Columns[row].First || g.compound(row).rank == rankKey) {
-			g.set(row, spreadsheet.Ignore) // the seats name their rows
-		}
-	}
-	g.best(colLast)
-	if !g.complete || !t.Has(colKind) {
-		g.best(colCategory)
-	}
-	if number >= 0 {
-		g.locations(row, number)
-	}
-	return g.mapping
-}
-
+// compound returns the meaning of a column's header, or the zero value if the header is not a compound.
 func (g *columnGuess) compound(at int) compound {
 	return compounds[spreadsheet.Word(shortened(g.Columns[at].Header))]
 }
@@ -153,13 +161,14 @@ func (g *columnGuess) pairs() {
 	}
 	for _, pair := range usualPairs {
 		a, b := find(pair[0]), find(pair[1])
-		if a >= 0 && b >= 0 && slices.ContainsFunc(g.Questions, func(q spreadsheet.Question) bool { return q.Key == g.Columns[max(a, b)].Header }) {
+		isAboutLater := func(q spreadsheet.Question) bool { return q.Key == g.Columns[max(a, b)].Header }
+		if a >= 0 && b >= 0 && slices.ContainsFunc(g.Questions, isAboutLater) {
 			g.set(b, spreadsheet.Ignore)
 		}
 	}
 }
 
-// marks maps columns such as is_accessible.
+// marks maps yes-or-no columns such as is_accessible to the seat flag that their header names.
 func (g *columnGuess) marks() {
 	for at, c := range g.Columns {
 		rest, found := strings.CutPrefix(spreadsheet.Word(shortened(c.Header)), "is")
@@ -201,7 +210,9 @@ func (g *columnGuess) locations(row, number int) {
 	// Take a doubtful column only if it tells seats apart that would otherwise be duplicates.
 	seats := func(more ...int) int { return countDistinct(g.Sheet, number, slices.Concat(used, more, []int{row})...) }
 	for _, at := range doubtful {
-		if with := seats(at); 20*(with-seats()) >= max(with, 1) { // the column tells at least 5% of the seats apart
+		with := seats(at)
+		toldApart := with - seats()
+		if 20*toldApart >= max(with, 1) { // the column tells at least 5% of the seats apart
 			used = append(used, at)
 		}
 	}

@@ -21,27 +21,27 @@ type sheetFloors struct {
 
 // floorOf returns the floor of a line whose section or area has this name. An empty cell takes the value above it, as merged cells need.
 func (in *sheetReader) floorOf(row spreadsheet.Row, section string) string {
-	f := &in.floors
-	if f.at < 0 {
+	floors := &in.floors
+	if floors.at < 0 {
 		return ""
 	}
-	switch cell := row.Cell(f.at); {
+	switch cell := row.Cell(floors.at); {
 	case cell != "":
 		if whole, ok := withoutZeroDecimals(cell); ok {
 			cell = whole
 		}
 		folded := strings.ToLower(cell)
-		if f.names[folded] == "" {
-			f.names[strings.Clone(folded)] = strings.Clone(cell)
+		if floors.names[folded] == "" {
+			floors.names[strings.Clone(folded)] = strings.Clone(cell)
 		}
-		f.current = f.names[folded]
-	case f.current == "":
-		f.dropped.Add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
-	case in.partlyNamed:
-		f.fromAbove.Add(row.Number, fmt.Sprintf("the floor is empty: %s was copied from the line above, but is not part of the name of section %s. Write it into each line (%s)",
-			spreadsheet.Quote(f.current), spreadsheet.Quote(section), mergedCells))
+		floors.current = floors.names[folded]
+	case floors.current == "":
+		floors.dropped.Add(row.Number, "the floor is empty, so the chart has no floors: write it into each line")
+	case in.partlyNamed: // the floor's cell normally goes into the section's name, which now lacks it
+		floors.fromAbove.Add(row.Number, fmt.Sprintf("the floor is empty: %s was copied from the line above, but is not part of the name of section %s. Write it into each line (%s)",
+			spreadsheet.Quote(floors.current), spreadsheet.Quote(section), mergedCells))
 	}
-	return f.current
+	return floors.current
 }
 
 // checkFloor notes a line that continues the current section on another floor. The seat map would show its seats on the wrong one.
@@ -54,7 +54,7 @@ func (in *sheetReader) checkFloor(line int, floor string) {
 // settleFloors takes the floors out of the chart again, unless there are several and each section is on exactly one.
 func (in *sheetReader) settleFloors() {
 	switch f := &in.floors; {
-	case len(f.names) < 2:
+	case len(f.names) < 2: // a single floor is removed without a warning
 	case f.dropped.Count > 0:
 		in.warn(f.dropped.Line, "%s", f.dropped.Text)
 	default:

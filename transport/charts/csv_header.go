@@ -11,33 +11,36 @@ import (
 
 // This file interprets the header of a spreadsheet of seats: it records which column has which field, and reports columns that are
 // missing. A column index of −1 means that the sheet has no such column.
+//
+// A field is the meaning of a column, one of the col constants, and in.at holds the column index of each. A problem rejects the chart,
+// and a warning does not.
 
 // header takes the columns from the sheet. It reports whether the rows below can be understood.
 func (in *sheetReader) header() bool {
-	t := in.table
-	if t.Header.Number == 0 {
+	table := in.table
+	if table.Header.Number == 0 {
 		in.noHeader()
 		return false
 	}
 
 	// Record the column of each field. A mark, such as accessible, may have several columns.
 	for c := range columns {
-		in.at[c] = t.At(c)
-		if c >= colAccessible {
-			for _, at := range t.All(c) {
+		in.at[c] = table.At(c)
+		if isMark := c >= colAccessible; isMark {
+			for _, at := range table.All(c) {
 				in.marksAt = append(in.marksAt, markColumn{at: at, meaning: c})
 			}
 		}
 	}
 
 	// Ids such as A12 serve as seat numbers if no column gives numbers or counts.
-	if id := in.at[colSeatID]; id >= 0 && !t.Has(colNumber, colCount) && namesRow(t.Columns[id].First) {
+	if id := in.at[colSeatID]; id >= 0 && !table.Has(colNumber, colCount) && namesRow(table.Columns[id].First) {
 		in.at[colNumber] = id
 	}
 
 	// Keep a few of the unrecognized headers, for hints in messages.
 	var ignored []string
-	for _, c := range t.Columns {
+	for _, c := range table.Columns {
 		if c.Extra && len(ignored) < maxExamples {
 			ignored = append(ignored, spreadsheet.Quote(c.Header))
 		}
@@ -47,7 +50,7 @@ func (in *sheetReader) header() bool {
 	// Find the remaining columns, and check that the set is usable.
 	in.findSections()
 	in.viewAt = in.findView()
-	in.shown = displayNames{at: map[column]int{colSectionShown: t.At(colSectionShown), colCategoryShown: t.At(colCategoryShown)}, names: map[displayKey]string{}}
+	in.shown = displayNames{at: map[column]int{colSectionShown: table.At(colSectionShown), colCategoryShown: table.At(colCategoryShown)}, names: map[displayKey]string{}}
 	in.takeQuestions()
 	in.checkColumns()
 	return len(in.problems) == 0
@@ -68,11 +71,15 @@ func (in *sheetReader) findSections() {
 	t := in.table
 	in.sectionAt = locationColumns(t)
 	in.floors.at = -1
+
+	// A column with a vague header, such as "zone", is ignored if there is a floor column.
 	if at := t.At(colSection); at >= 0 && !slices.Contains(in.sectionAt, at) {
 		in.warn(t.Header.Number, "unrecognized columns were ignored: %s", spreadsheet.Quote(t.Columns[at].Header))
 	} else if at >= 0 {
 		in.floors.at = t.At(colFloor)
 	}
+
+	// The first of the columns stands for the section in messages. No other may have the same header.
 	for i, at := range in.sectionAt {
 		if header := t.Columns[at].Header; i == 0 {
 			in.at[colSection] = at
@@ -102,6 +109,8 @@ func (in *sheetReader) checkColumns() {
 	} else if kind >= 0 {
 		in.warn(line, "column %s marks accessible, companion and restricted-view seats; other types were ignored", spreadsheet.Quote(in.table.Columns[kind].Header))
 	}
+
+	// Seats need numbers: a count of seats is not enough. Without a row column, the numbers may name the rows.
 	switch {
 	case in.at[colNumber] < 0 && in.at[colCount] >= 0:
 		in.noteCount(in.at[colCount])

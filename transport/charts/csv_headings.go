@@ -7,31 +7,38 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// Some spreadsheets of seats have no section column, and instead put a heading such as "Stalls" above each section's seats. This file
+// recognizes such headings. The header, by contrast, is the one line that names the columns.
+
 // findHeadings detects whether a table without a section column names its sections in headings. A heading is a line
 // with a single cell and seats below it. The first heading may be above the header.
 func (in *sheetReader) findHeadings() {
 	in.current = defaultSection
-	above := ""
+	aboveHeader := ""
 	heading := spreadsheet.Row{}
 	for row := range in.table.Rows() {
 		switch {
 		case row.Number < in.table.Header.Number: // of the lines above the header, only the last can be a heading
-			above = ""
+			aboveHeader = ""
 			if filledCells(row) == 1 {
-				above = sectionIn(row)
+				aboveHeader = sectionIn(row)
 			}
 		case row.Number == in.table.Header.Number, slices.Equal(row.Cells, in.table.Header.Cells):
+			// Skip the header and its repetitions.
 		case in.isHeading(row) && !slices.ContainsFunc(row.Cells, spreadsheet.IsTotal):
 			heading = spreadsheet.Row{Number: row.Number, Cells: slices.Clone(row.Cells)}
 		case heading.Number > 0: // an ordinary line follows a heading, which settles the question
-			in.underHeading = in.choose("headings", in.options.Headings, true, sectionIn(heading))
+			const guess = true // applies unless the user has set Options.Headings
+			in.underHeading = in.choose("headings", in.options.Headings, guess, sectionIn(heading))
 			if !in.underHeading {
 				return
 			}
-			if above != "" {
-				in.current = above
+
+			// The seats before the first heading belong to the heading above the header, or else to an unnamed section.
+			if aboveHeader != "" {
+				in.current = aboveHeader
 			}
-			in.shown.firstUnnamed = above == ""
+			in.shown.firstUnnamed = aboveHeader == ""
 			in.warn(heading.Number, "there is no section column: headings such as %s were used as sections", spreadsheet.Quote(sectionIn(heading)))
 			return
 		}

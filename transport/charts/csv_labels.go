@@ -12,8 +12,8 @@ import (
 // Spreadsheet applications change labels that look like numbers or dates: row 1 becomes 1.0, and seat 1-2 becomes 1-Feb. This file
 // restores such labels of sections, rows and seats where it can, and reports a problem where it cannot.
 
-// label reads a cell with a printed name or number. Spreadsheets interpret some labels as numbers or dates, and save
-// the converted text.
+// label returns the label in a cell of column c, as it was typed. If a spreadsheet has changed the label beyond repair, label records
+// a problem for the line and returns the cell as it is. in.plain remembers the last unchanged label of each column.
 func (in *sheetReader) label(line int, c column, cell string) string {
 	// Most labels are untouched, and many repeat the label above.
 	if cell == in.plain[c] {
@@ -31,6 +31,8 @@ func (in *sheetReader) label(line int, c column, cell string) string {
 	if digits := norm.NFKC.String(cell); isDigits(digits) {
 		return digits // the digits were full-width
 	}
+
+	// Report the changes that have lost the label.
 	switch {
 	case isDate(cell):
 		in.noteCell(line, in.at[c], "%s %s is a date; spreadsheets convert labels such as 1-2 to dates: format the column as text and enter the label again", columnNames[c], spreadsheet.Quote(cell))
@@ -151,20 +153,20 @@ func isDate(s string) bool {
 	if len(fields) < 2 || len(fields) > 3 {
 		return false
 	}
-	letters := 0
+	months := 0
 	years := 0
-	for _, p := range fields {
+	for _, field := range fields {
 		switch {
-		case isDigits(p) && len(p) <= 2:
-		case isDigits(p) && len(p) == 4 && (p[:2] == "19" || p[:2] == "20"):
+		case isDigits(field) && len(field) <= 2:
+		case isDigits(field) && len(field) == 4 && (field[:2] == "19" || field[:2] == "20"):
 			years++
-		case len(p) >= 3 && len(p) <= 5 && (isMonth(spreadsheet.Word(p)) || longerMonths[spreadsheet.Word(p)]):
-			letters++
+		case len(field) >= 3 && len(field) <= 5 && (isMonth(spreadsheet.Word(field)) || longerMonths[spreadsheet.Word(field)]):
+			months++
 		default:
 			return false
 		}
 	}
-	return letters == 1 || letters == 0 && years == 1 && len(fields) == 3
+	return months == 1 || months == 0 && years == 1 && len(fields) == 3
 }
 
 // isExponential reports whether s is a number such as 1.23E+12. A label such as 1E3 is not one.
@@ -180,6 +182,8 @@ func shownWhole(s string) (string, bool) {
 	digits := strings.NewReplacer(",", "", ".", "").Replace(mantissa)
 	end, err := strconv.Atoi(power)
 	end++
+
+	// The whole number is the first end digits of the mantissa. These digits must all be there, and only zeros may follow them.
 	if err != nil || end > len(digits) || strings.Trim(digits[end:], "0") != "" || end > 1 && digits[end-1] == '0' {
 		return "", false
 	}

@@ -11,6 +11,9 @@ import (
 
 // This file recognizes the lines of a spreadsheet of seats that cannot be read as seats: headings, remarks, units, and lines that are
 // malformed. Each is skipped, becomes a warning, or is recorded as a problem that rejects the chart.
+//
+// in.at maps each meaning of a column (a col constant) to the column's index. in.headings holds the lines without a seat since the
+// last seat, and in.current is the section that the latest heading has named.
 
 // maxHeadings is how many lines without a seat are reported one by one.
 const maxHeadings = 100
@@ -34,7 +37,8 @@ func (in *sheetReader) checkRows() {
 // hasOtherWidth reports whether a line of text has more cells than the header or too few for a seat, and notes the problem.
 func (in *sheetReader) hasOtherWidth(row spreadsheet.Row) bool {
 	n, width := len(row.Cells), len(in.table.Header.Cells)
-	if in.table.Sheet != "" || n == width {
+	isWorkbook := in.table.Sheet != ""
+	if isWorkbook || n == width {
 		return false
 	}
 	if flaw := in.table.Overflow(row); flaw != "" {
@@ -51,7 +55,9 @@ func (in *sheetReader) hasOtherWidth(row spreadsheet.Row) bool {
 // hasLongLabel reports whether a line has a name or an id that is too long to repeat for each of its seats, and notes the problem.
 func (in *sheetReader) hasLongLabel(row spreadsheet.Row) bool {
 	long := func(at int) bool { return len(row.Cell(at)) > maxLabel }
-	for _, columns := range [...][]int{in.at[:colX], in.at[colLast : colLast+1], in.sectionAt} {
+	labelColumns := in.at[:colX] // id, section, row, number and category
+	lastSeatColumn := in.at[colLast : colLast+1]
+	for _, columns := range [...][]int{labelColumns, lastSeatColumn, in.sectionAt} {
 		if i := slices.IndexFunc(columns, long); i >= 0 {
 			in.noteCell(row.Number, columns[i], "%s %s", spreadsheet.Quote(row.Cells[columns[i]]), longLabel)
 			return true
@@ -76,6 +82,8 @@ func hasContent(cell string) bool {
 // numberOf returns a line's seat number. It returns "" for a heading or remark, which may be in that column if it is the first.
 func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	cell := in.cell(row, colNumber)
+
+	// Only a longer text that stands alone in the first column can be a heading, and only if the user lets cells be interpreted.
 	if len(cell) < 4 || in.at[colNumber] > 0 || filledCells(row) > 1 || isFalse(in.options.Split) {
 		return cell
 	}
@@ -88,6 +96,7 @@ func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	return cell
 }
 
+// isFalse reports whether the user has turned an option off. A nil option is left to a guess.
 func isFalse(option *bool) bool { return option != nil && !*option }
 
 // rejoined restores a list of seats such as 1,3,5 in a table with one column, which the CSV reader has split at its commas.
@@ -106,10 +115,14 @@ func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	id := in.cell(row, colSeatID)
 	number := in.numberOf(row)
 	category := in.cell(row, colCategory)
+
+	// A line with a category is always a seat or an area.
 	if category != "" {
 		in.underHeadings(row)
 		return false
 	}
+
+	// Skip a line of units or dashes. A line without a seat number is a heading or a remark, unless it has an id and further cells.
 	filled := spreadsheet.QuoteAll(row.Cells)
 	switch {
 	case !slices.ContainsFunc(row.Cells, hasContent):

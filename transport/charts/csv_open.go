@@ -10,36 +10,41 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file opens a spreadsheet of seats. A layout tells package spreadsheet which headers name which columns, and a mapping assigns
+// meanings to columns by header. A sheet whose Header.Number is 0 has no recognized header. Its method Likely then returns a copy with
+// the most plausible line as the header.
+
 // openSheet finds a spreadsheet's header and the meanings of its columns. It tries the strict layout first, and looseLayout only if
 // that finds no header, so that a cover sheet with the cell "Name" is not taken for a list of seats.
-func openSheet(ctx context.Context, data []byte, o spreadsheet.Options) (*spreadsheet.Sheet, error) {
-	l := layout
-	t, err := spreadsheet.Open(ctx, data, l, o)
-	if err == nil && t.Header.Number == 0 {
-		l = looseLayout
-		t, err = spreadsheet.Open(ctx, data, l, o)
+func openSheet(ctx context.Context, data []byte, options spreadsheet.Options) (*spreadsheet.Sheet, error) {
+	usedLayout := layout
+	sheet, err := spreadsheet.Open(ctx, data, usedLayout, options)
+	if err == nil && sheet.Header.Number == 0 {
+		usedLayout = looseLayout
+		sheet, err = spreadsheet.Open(ctx, data, usedLayout, options)
 	}
 	if err != nil {
 		return nil, err
 	}
-	if t.Header.Number == 0 {
-		return withoutHeader(t, o.Columns), nil
+	if sheet.Header.Number == 0 {
+		return withoutHeader(sheet, options.Columns), nil
 	}
 
 	// Guess the columns that the layout left unused, and open the sheet again with those guesses. The user's mapping overrides them.
-	guessed := guessColumns(t)
+	guessed := guessColumns(sheet)
 	if len(guessed) == 0 {
-		return t, nil
+		return sheet, nil
 	}
-	maps.Copy(guessed, o.Columns)
-	o.Columns = guessed
-	return spreadsheet.Open(ctx, data, l, o)
+	maps.Copy(guessed, options.Columns)
+	options.Columns = guessed
+	return spreadsheet.Open(ctx, data, usedLayout, options)
 }
 
-// withoutHeader names the columns of a sheet "column A" and so on, if it begins with a seat or the mapping has such names. The sheet
-// has a header once a column is mapped. A single column of seats such as A12 needs no mapping.
-func withoutHeader(t *spreadsheet.Sheet, mapping map[string]string) *spreadsheet.Sheet {
-	first := t.Likely(nil).Header
+// withoutHeader handles a sheet without a recognized header. It gives the columns the names "column A", "column B" and so on, if the
+// sheet begins with a seat or the user's mapping uses such names. These names become the header once a column is mapped. A single
+// column of seats such as A12 is mapped automatically.
+func withoutHeader(sheet *spreadsheet.Sheet, mapping map[string]string) *spreadsheet.Sheet {
+	first := sheet.Likely(nil).Header
 	letters := make([]string, len(first.Cells))
 	keyed := spreadsheet.Keyed(mapping)
 	for i := range letters {
@@ -53,15 +58,15 @@ func withoutHeader(t *spreadsheet.Sheet, mapping map[string]string) *spreadsheet
 		mapped = true
 	}
 	if mapped || slices.ContainsFunc(first.Cells, func(cell string) bool { return isNumbers(cell) || namesRow(cell) }) {
-		t.Prepend(letters)
+		sheet.Prepend(letters)
 	}
 	if !mapped {
-		return t
+		return sheet
 	}
 	for _, name := range letters { // ignore unmapped columns: "column A" would match the Spanish header "columna"
 		keyed[spreadsheet.Key(name)] = cmp.Or(keyed[spreadsheet.Key(name)], spreadsheet.Ignore)
 	}
-	return t.Likely(keyed)
+	return sheet.Likely(keyed)
 }
 
 // looseLayout accepts any line with a seat column as the header, and also knows database-style names such as seat_row_no.

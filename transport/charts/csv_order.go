@@ -21,11 +21,13 @@ func (in *sheetReader) order() {
 	for i := range names {
 		names[i] = in.chart.Sections[i].Name
 	}
-	if o := orders([]sequence{{names: names, interleaved: in.sectionsInterleaved}})[0]; o != nil {
-		in.chart.Sections, in.lines = permuted(in.chart.Sections, o), permuted(in.lines, o)
+	if newOrder := orders([]sequence{{names: names, interleaved: in.sectionsInterleaved}})[0]; newOrder != nil {
+		in.chart.Sections = permuted(in.chart.Sections, newOrder)
+		in.lines = permuted(in.lines, newOrder)
 	}
 }
 
+// orderRows sorts the rows of each section, where their order is an accident.
 func (in *sheetReader) orderRows() {
 	all := make([]sequence, len(in.lines))
 	for i := range all {
@@ -36,13 +38,15 @@ func (in *sheetReader) orderRows() {
 		}
 		all[i] = sequence{names: names, interleaved: slices.Contains(in.rowsInterleaved[i], true)}
 	}
-	for i, o := range orders(all) {
-		if section := &in.chart.Sections[i]; o != nil {
-			section.Rows, in.lines[i] = permuted(section.Rows, o), permuted(in.lines[i], o)
+	for i, newOrder := range orders(all) {
+		if section := &in.chart.Sections[i]; newOrder != nil {
+			section.Rows = permuted(section.Rows, newOrder)
+			in.lines[i] = permuted(in.lines[i], newOrder)
 		}
 	}
 }
 
+// orderSeats sorts the seats of each row, where their order is an accident.
 func (in *sheetReader) orderSeats() {
 	if in.seatsAreInOrder() {
 		return
@@ -60,19 +64,20 @@ func (in *sheetReader) orderSeats() {
 			all = append(all, sequence{names: numbers, interleaved: in.rowsInterleaved[i][j], fixed: len(seats) > 0 && seats[0].X != nil})
 		}
 	}
-	found := orders(all)
+	newOrders := orders(all)
 
 	// Walk the rows again in the same order, and take each row's result from the front of the lists.
 	for i := range in.chart.Sections {
 		for j := range in.chart.Sections[i].Rows {
 			row := &in.chart.Sections[i].Rows[j]
-			s := all[0]
-			o := found[0]
+			seq := all[0]
+			newOrder := newOrders[0]
 			all = all[1:]
-			found = found[1:]
-			if o != nil {
-				row.Seats, in.lines[i][j] = permuted(row.Seats, o), permuted(in.lines[i][j], o)
-			} else if s.interleaved && !s.fixed && !s.allCountable() {
+			newOrders = newOrders[1:]
+			if newOrder != nil {
+				row.Seats = permuted(row.Seats, newOrder)
+				in.lines[i][j] = permuted(in.lines[i][j], newOrder)
+			} else if seq.interleaved && !seq.fixed && !seq.allCountable() {
 				in.unordered.Add(in.lines[i][j][0], fmt.Sprintf("the seats of row %s are interleaved with other rows, and have no numbers to sort by: they are kept in file order", spreadsheet.Quote(row.Name)))
 			}
 		}
@@ -101,6 +106,7 @@ type sequence struct {
 	fixed       bool // positions give the order, not names
 }
 
+// allCountable reports whether all names have a natural order: each has a digit, or is one or two letters.
 func (s *sequence) allCountable() bool {
 	return !slices.ContainsFunc(s.names, func(name string) bool { return !countable(name) })
 }
@@ -163,6 +169,7 @@ func (s *sequence) hasSides() bool {
 	return changes == 1 && len(s.names) > 3
 }
 
+// byNumber returns the indexes of the names, sorted in natural order: 2 before 10.
 func (s *sequence) byNumber() []int {
 	indexes := make([]int, len(s.names))
 	for i := range indexes {
@@ -172,6 +179,7 @@ func (s *sequence) byNumber() []int {
 	return indexes
 }
 
+// permuted returns a copy of old in which element i is old[indexes[i]].
 func permuted[T any](old []T, indexes []int) []T {
 	all := make([]T, len(old))
 	for i, from := range indexes {

@@ -12,92 +12,9 @@ import (
 
 // In a spreadsheet of seats, one cell can stand for many seats: "1-24", "A1–A12", "1-11 odd" or "1-6, 9". This file parses such ranges
 // and lists, and expands them to seat numbers and ids. sheetReader.numbers is the entry point.
-
-// maxRange is how many seats one cell can stand for. No row has as many.
-const maxRange = 2000
-
-// rangeForm matches ranges such as 1-12, A1–A12, 1 bis 12 and 1-11 odd.
-var rangeForm = regexp.MustCompile(`(?i)^([^\d]*?)(\d{1,6})(?: ?(?:[-‐‑‒–—−－~～〜]|\.\.+|…) ?| (?:to|through|thru|bis|à|au|al?|hasta) )([^\d]*?)(\d{1,6}) ?\(?([\p{L} ]*)\)?$`)
-
-var (
-	odd  = spreadsheet.WordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
-	even = spreadsheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
-)
-
-// A seatRange is one range of seats in a cell, such as 1, 3 and 5 for "1–5 odd".
-type seatRange struct {
-	prefix      string
-	first, last int // last is less than first if the numbers go down
-	step        int
-	digits      int // the minimum number of digits, padded with zeros
-}
-
-// parseRange parses a single range. It returns false if s is anything else.
-func parseRange(s string) (seatRange, bool) {
-	m := rangeForm.FindStringSubmatch(s)
-	if m == nil {
-		return seatRange{}, false
-	}
-	prefix := m[1]
-	first := m[2]
-	secondPrefix := m[3]
-	last := m[4]
-	suffix := m[5]
-	if secondPrefix != "" && secondPrefix != prefix {
-		return seatRange{}, false
-	}
-
-	r := seatRange{prefix: prefix, step: 1}
-	r.first, _ = strconv.Atoi(first) // at most six digits
-	r.last, _ = strconv.Atoi(last)
-	if about, known := layout.Meaning(r.prefix); known && about.Field == colNumber {
-		r.prefix = "" // Seats 1-12
-	}
-	if first[0] == '0' {
-		r.digits = len(first)
-	}
-
-	// The suffix "odd" or "even" selects every second number. Move each end inwards if it has the wrong parity.
-	if which := spreadsheet.Word(suffix); odd[which] || even[which] {
-		r.step = 2
-		rest := 0
-		if odd[which] {
-			rest = 1
-		}
-		up := r.direction()
-		if r.first%2 != rest {
-			r.first += up
-		}
-		if r.last%2 != rest {
-			r.last -= up
-		}
-		if (r.last-r.first)*up < 0 {
-			return seatRange{}, false // no number between them is odd, or even, as required
-		}
-	} else if which != "" {
-		return seatRange{}, false
-	}
-	return r, true
-}
-
-func (r seatRange) direction() int {
-	if r.last < r.first {
-		return -1
-	}
-	return 1
-}
-
-func (r seatRange) len() int { return (r.last-r.first)*r.direction()/r.step + 1 }
-
-func (r seatRange) name(i int) string {
-	return fmt.Sprintf("%s%0*d", r.prefix, r.digits, r.first+i*r.step*r.direction())
-}
-
-// These match cells that look like several seats or rows, but are not read so.
-var (
-	likeSeats   = regexp.MustCompile(`\d\pL? ?(?:[-–—,;]|to|bis) ?\pL?\d|^\d+[ |+]\d|^\d+/\d+/\d`)
-	letterRange = regexp.MustCompile(`^\p{Lu}{1,2}(?: ?[-–—] ?| to | bis )\p{Lu}{1,2}$`)
-)
+//
+// in.at maps each meaning of a column (a col constant) to the column's index, which is negative if there is no such column. noteCell
+// and addProblem record a problem, which rejects the chart. The Add methods collect warnings.
 
 // numbers returns the seats that a row of the table stands for: by a range or list in its cell, or by a column with the
 // last seat's number. It returns nil if the row is a single seat.
@@ -110,7 +27,7 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	// A plain number is one seat.
 	if last == "" && (isDigits(cell) || len(cell) < 3) {
 		if in.countOf(row) > 1 {
-			in.counts++
+			in.counts++ // checkNumbers later asks whether such numbers are really counts
 		}
 		return nil
 	}
@@ -165,6 +82,94 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 	return all
 }
 
+// maxRange is how many seats one cell can stand for. No row has as many.
+const maxRange = 2000
+
+// rangeForm matches ranges such as 1-12, A1–A12, 1 bis 12 and 1-11 odd. Its groups are the prefix and number of the first seat, the
+// prefix and number of the last seat, and a suffix.
+var rangeForm = regexp.MustCompile(`(?i)^([^\d]*?)(\d{1,6})(?: ?(?:[-‐‑‒–—−－~～〜]|\.\.+|…) ?| (?:to|through|thru|bis|à|au|al?|hasta) )([^\d]*?)(\d{1,6}) ?\(?([\p{L} ]*)\)?$`)
+
+var (
+	odd  = spreadsheet.WordSet("odd, odds, odd only, ungerade, impair, impairs, impares")
+	even = spreadsheet.WordSet("even, evens, even only, gerade, pair, pairs, pares")
+)
+
+// A seatRange is one range of seats in a cell, such as 1, 3 and 5 for "1–5 odd".
+type seatRange struct {
+	prefix      string
+	first, last int // last is less than first if the numbers go down
+	step        int
+	digits      int // the minimum number of digits, padded with zeros
+}
+
+// parseRange parses a single range. It returns false if s is anything else.
+func parseRange(s string) (seatRange, bool) {
+	m := rangeForm.FindStringSubmatch(s)
+	if m == nil {
+		return seatRange{}, false
+	}
+	prefix := m[1]
+	first := m[2]
+	secondPrefix := m[3]
+	last := m[4]
+	suffix := m[5]
+	if secondPrefix != "" && secondPrefix != prefix {
+		return seatRange{}, false
+	}
+
+	r := seatRange{prefix: prefix, step: 1}
+	r.first, _ = strconv.Atoi(first) // at most six digits
+	r.last, _ = strconv.Atoi(last)
+	if about, known := layout.Meaning(r.prefix); known && about.Field == colNumber {
+		r.prefix = "" // Seats 1-12
+	}
+	if first[0] == '0' {
+		r.digits = len(first)
+	}
+
+	// The suffix "odd" or "even" selects every second number. Move each end inwards if it has the wrong parity.
+	if suffixWord := spreadsheet.Word(suffix); odd[suffixWord] || even[suffixWord] {
+		r.step = 2
+		parity := 0
+		if odd[suffixWord] {
+			parity = 1
+		}
+		direction := r.direction()
+		if r.first%2 != parity {
+			r.first += direction
+		}
+		if r.last%2 != parity {
+			r.last -= direction
+		}
+		if (r.last-r.first)*direction < 0 {
+			return seatRange{}, false // no number between them is odd, or even, as required
+		}
+	} else if suffixWord != "" {
+		return seatRange{}, false
+	}
+	return r, true
+}
+
+func (r seatRange) direction() int {
+	if r.last < r.first {
+		return -1
+	}
+	return 1
+}
+
+func (r seatRange) len() int { return (r.last-r.first)*r.direction()/r.step + 1 }
+
+// name returns the number of the range's seat i, counted from 0, with its prefix and padding.
+func (r seatRange) name(i int) string {
+	return fmt.Sprintf("%s%0*d", r.prefix, r.digits, r.first+i*r.step*r.direction())
+}
+
+// These match cells that look like several seats or rows, but are not read so.
+var (
+	likeSeats   = regexp.MustCompile(`\d\pL? ?(?:[-–—,;]|to|bis) ?\pL?\d|^\d+[ |+]\d|^\d+/\d+/\d`)
+	letterRange = regexp.MustCompile(`^\p{Lu}{1,2}(?: ?[-–—] ?| to | bis )\p{Lu}{1,2}$`)
+)
+
 // countOf returns how many seats a row of the table says that it has, 0 if it does not say.
 func (in *sheetReader) countOf(row spreadsheet.Row) int {
 	if in.at[colCount] < 0 {
@@ -195,15 +200,15 @@ func parseRanges(cell string) []seatRange {
 		return nil
 	}
 	cell = andToComma.Replace(cell)
-	at := func(separators string) []seatRange {
+	splitAt := func(separators string) []seatRange {
 		return parseList(strings.FieldsFunc(cell, func(r rune) bool { return strings.ContainsRune(separators, r) }))
 	}
-	if ranges := at(",;&"); ranges != nil {
+	if ranges := splitAt(",;&"); ranges != nil {
 		return ranges
 	}
 	// 1/2 and 1+2 may name one seat, so these separate only beside a range, or in a longer list.
 	for _, separators := range []string{",;&/+|", ",;&/+| "} {
-		ranges := at(separators)
+		ranges := splitAt(separators)
 		mixed := slices.ContainsFunc(ranges, func(r seatRange) bool { return r.prefix != ranges[0].prefix })
 		if !mixed && (len(ranges) > 3 || slices.ContainsFunc(ranges, func(r seatRange) bool { return r.len() > 1 })) {
 			return ranges

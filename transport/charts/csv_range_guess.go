@@ -28,7 +28,7 @@ func (in *sheetReader) expandsRanges() bool {
 // needed: a cell such as 1-1 or 5-2, cells that count up by one, or a column of ids or positions.
 func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string) {
 	var (
-		h        maphash.Hash
+		hash     maphash.Hash
 		all      int // cells that look like a range
 		overlaps int // cells that overlap a different, earlier range of their row
 		counting int // overlapping cells that count up from the previous cell, as 5-3 does from 5-2
@@ -46,32 +46,34 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 		}
 
 		// Identify the row of seats by a hash of its heading, section and name.
-		h.Reset()
-		h.WriteString(heading)
-		hashCells(&h, row, labelColumns, above)
+		hash.Reset()
+		hash.WriteString(heading)
+		hashCells(&hash, row, labelColumns, above)
 		cell := in.cell(in.rejoined(row), colNumber)
 		if example == "" && in.isRanges(cell) {
 			line = row.Number
 			example = cell
 		}
-		r, ok := parseRange(cell)
+		current, ok := parseRange(cell)
 		if !ok {
 			continue
 		}
 
 		// Compare the cell, read as a range, with the earlier ranges of that row.
-		rowHash := h.Sum64()
+		rowHash := hash.Sum64()
 		all++
-		if slices.ContainsFunc(taken[rowHash], r.overlaps) && !slices.Contains(taken[rowHash], r) {
+		if slices.ContainsFunc(taken[rowHash], current.overlaps) && !slices.Contains(taken[rowHash], current) {
 			overlaps++
-			if r.first == previous.first && r.last == previous.last+1 {
+			if current.first == previous.first && current.last == previous.last+1 {
 				counting++
 			}
 		}
-		otherEvidence = otherEvidence || r.last <= max(r.first, 2)
-		previous = r
+
+		// A real range rarely goes down, has a single seat, or ends at seat 1 or 2.
+		otherEvidence = otherEvidence || current.last <= max(current.first, 2)
+		previous = current
 		if len(taken[rowHash]) < 10 {
-			taken[rowHash] = append(taken[rowHash], r)
+			taken[rowHash] = append(taken[rowHash], current)
 		}
 	}
 	halfOverlap := overlaps > 0 && 2*overlaps >= all
@@ -79,11 +81,13 @@ func (in *sheetReader) rangesAreLabels() (labels bool, line int, example string)
 	return halfOverlap && (otherEvidence || mostCountUp), line, example
 }
 
+// isRanges reports whether a cell looks like a range or list of seats, perhaps after the name of its row.
 func (in *sheetReader) isRanges(cell string) bool {
 	seat, _ := splitSeat(cell)
 	return parseRanges(cell) != nil || in.rowInNumber && parseRanges(seat.number) != nil
 }
 
+// overlaps reports whether two ranges can share a seat. A range of odd numbers shares none with a range of even numbers.
 func (r seatRange) overlaps(o seatRange) bool {
 	endsOverlap := min(o.first, o.last) <= max(r.first, r.last) && min(r.first, r.last) <= max(o.first, o.last)
 	paritiesMeet := o.step == 1 || r.step == 1 || (o.first-r.first)%2 == 0

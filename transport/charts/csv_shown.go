@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file reads how a spreadsheet of seats wants its chart presented: the names that buyers see for sections and categories, and
+// whether rows are tables. noteDisplayName runs for each line, and present once at the end.
+
 // displayNames holds a spreadsheet's display names, which buyers see in place of the names of sections and categories.
 type displayNames struct {
 	at           map[column]int // of colSectionShown and colCategoryShown; −1 if there is no such column
@@ -42,6 +45,7 @@ var tableWords = spreadsheet.WordSet("table, Tisch, mesa")
 // present gives the chart its display names, and its rows their kind.
 func (in *sheetReader) present() {
 	header := spreadsheet.Word(in.table.Header.Cell(in.at[colRow]))
+	// compounds knows the noun in a header such as table_no.
 	tables := tableWords[header] || tableWords[compounds[header].noun]
 	for i := range in.chart.Categories {
 		c := &in.chart.Categories[i]

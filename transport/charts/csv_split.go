@@ -26,6 +26,7 @@ var seatForms = []*regexp.Regexp{
 	regexp.MustCompile(`^(\pL[\pL ]{2,}|\d+)[ /_-](\p{Lu}{1,2})[ /_-]?(\d{1,4})$`),                                                                      // Stalls A12
 }
 
+// oneNumber matches the number of a single seat: 12, 12a or C.
 var oneNumber = regexp.MustCompile(`^(\d{1,4}\pL?|\p{Lu})$`)
 
 // splitSeat splits a cell by the first of seatForms that fits. It returns false if none does.
@@ -42,7 +43,9 @@ func splitSeat(cell string) (seatLabel, bool) {
 		if oneNumber.MatchString(seat.number) {
 			return seat, true
 		}
-		if !isDigits(seat.row) { // A1-A12 repeats the row
+
+		// A range such as A1-A12 repeats the row's name. Remove the repetition, which leaves 1-12.
+		if !isDigits(seat.row) {
 			seat.number = rowAgain.ReplaceAllStringFunc(seat.number, func(found string) string {
 				if last := len(found) - 1; strings.TrimRight(found[:last], " -") == seat.row {
 					return found[last:]
@@ -57,8 +60,10 @@ func splitSeat(cell string) (seatLabel, bool) {
 	return seatLabel{}, false
 }
 
+// rowAgain matches letters, which may be a row's name, and the first digit after them.
 var rowAgain = regexp.MustCompile(`\pL+[ -]?\d`)
 
+// namesRow reports whether a cell names a row as well as a seat.
 func namesRow(cell string) bool {
 	_, ok := splitSeat(cell)
 	return ok

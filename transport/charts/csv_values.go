@@ -32,10 +32,12 @@ func (in *sheetReader) mark(row spreadsheet.Row, seat *chart.Seat) {
 		meaning := m.meaning
 
 		// The cell may name a mark itself. Otherwise it must say yes to the column's mark.
-		if about, known := layout.Meaning(cell); known && about.Field >= colAccessible && about.Field < colKind {
+		about, known := layout.Meaning(cell)
+		namesMark := known && about.Field >= colAccessible && about.Field < colKind // accessible, companion or restricted view
+		if namesMark {
 			meaning = about.Field // "companion" in the column of accessible seats
 		} else if meaning == colKind {
-			continue
+			continue // a column of seat types has no mark of its own
 		} else if cell != "" && !spreadsheet.Yes[cell] && !spreadsheet.No[cell] {
 			in.noteCell(row.Number, m.at, "%s %s is neither yes nor no: use x, yes or 1 for yes, and an empty cell, no or 0 for no", columnNames[meaning], spreadsheet.Quote(row.Cells[m.at]))
 			continue
@@ -72,6 +74,8 @@ func (in *sheetReader) coordinate(row spreadsheet.Row, c column) *float64 {
 	if cell == "" {
 		return nil
 	}
+
+	// Most cells are plain numbers. But in a text file, which has no sheet name, the point in 1.234 may separate thousands.
 	v, err := strconv.ParseFloat(cell, 64)
 	if err == nil && (math.IsNaN(v) || math.IsInf(v, 0)) {
 		in.noteCell(row.Number, in.at[c], "%s %s is not a number", columnNames[c], spreadsheet.Quote(cell))
@@ -146,6 +150,7 @@ func (in *sheetReader) meaningOfComma() commaMeaning {
 			case comma > point && !couldBeThousands(cell, ',') && strings.Count(cell, ",") == 1:
 				return decimalComma
 			case comma >= 0 && point > comma, strings.Count(cell, ",") > 1, comma < 0 && point >= 0 && !couldBeThousands(cell, '.'):
+				// The cell is like 1,234.5 or 1,234,567, or like 1.5, where the point is the decimal mark.
 				return thousandsComma
 			}
 		}

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/boxoffice/spreadsheet"
 )
 
+// This file tells the format of an uploaded seat map from its content: a spreadsheet (a "table"), or one of three kinds of JSON. The
+// main function is detect.
+
 // Formats lists the formats that Read and Import accept.
 var Formats = []string{"usher", "csv", "tsv", "xlsx", "ods", "pretix", "seatsio"}
 
@@ -22,19 +25,6 @@ var ErrUnknownFormat = errors.New("unknown chart format")
 
 // forms describes the supported formats, for error messages.
 const forms = "Usher reads spreadsheets, pretix's seating plans, seats.io's charts and its own JSON"
-
-// reader returns the function that reads a format.
-func reader(ctx context.Context, format string, o Options, as *ReadAs) func([]byte) (*draft, error) {
-	switch format {
-	case "usher":
-		return readUsher
-	case "pretix":
-		return readPretix
-	case "seatsio":
-		return readSeatsio
-	}
-	return func(data []byte) (*draft, error) { return readTable(ctx, data, o, as) }
-}
 
 // detect returns the format of the bytes. It ignores the content type, because a wrong file name produces a wrong one.
 // named is the format that the caller requested, if any. If the bytes are definitely in another format, the error says
@@ -54,6 +44,8 @@ func detect(data []byte, named string) (string, error) {
 			return "", noChart("is " + other)
 		}
 	}
+
+	// Compare the result with the requested format. All spreadsheet formats count as one, and an uncertain result gives way.
 	switch {
 	case named == "" || isTable(found) && isTable(named):
 		return found, nil
@@ -63,6 +55,19 @@ func detect(data []byte, named string) (string, error) {
 		return "", oneProblem(fmt.Sprintf("is not JSON, but the format %q is: if this is a table, omit the format", named))
 	}
 	return "", oneProblem(fmt.Sprintf("is in the format %q, not %q: omit the format, or correct it", found, named))
+}
+
+// reader returns the function that reads a format.
+func reader(ctx context.Context, format string, o Options, as *ReadAs) func([]byte) (*draft, error) {
+	switch format {
+	case "usher":
+		return readUsher
+	case "pretix":
+		return readPretix
+	case "seatsio":
+		return readSeatsio
+	}
+	return func(data []byte) (*draft, error) { return readTable(ctx, data, o, as) }
 }
 
 func isTable(format string) bool {
@@ -83,7 +88,8 @@ func isJSON(data []byte) bool {
 // broken one, counts as Usher's own, whose reader says what is wrong. For any other kind of JSON, other says what it
 // is.
 func detectJSON(data []byte) (format string, certain bool, other string) {
-	r, problem := jsonread.New(data, true)
+	const lenient = true
+	r, problem := jsonread.New(data, lenient)
 	if problem != nil {
 		return "usher", false, ""
 	}

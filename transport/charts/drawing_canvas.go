@@ -13,6 +13,10 @@ import (
 // them on a canvas, and calls Finish once the chart has its final names and ids.
 //
 // A drawing never makes an import fail, because the seats can be sold without it. One that cannot be kept is left out, with a warning.
+//
+// A drawing is a shape, text or picture on the seat map. A path, such as zones[0].areas[2], locates an object in the JSON document.
+// The second half of this file reads such objects "aside": with jsonread.Reader.Aside, which puts the reader back afterwards and
+// returns the problems instead of rejecting the document.
 
 // A canvas collects the drawings of one document. The zero value is empty.
 type canvas struct {
@@ -90,6 +94,7 @@ func (c *canvas) Finish(to *chart.Chart) (warnings []chart.Problem) {
 	}
 	slices.SortStableFunc(c.items, func(a, b canvasItem) int { return cmp.Compare(a.layer, b.layer) })
 	for _, it := range c.items {
+		// Name the owner, now that names are final. A table belongs to a row, and so to a section too.
 		switch it.Role {
 		case chart.RoleTable:
 			it.Row = to.Sections[it.owner.Section].Rows[it.owner.Row].Name
@@ -143,6 +148,7 @@ func readDrawnList[T any](r *jsonread.Reader, readElement func(*jsonread.Reader)
 	l := drawnList[T]{drawingSource: drawingSource{path: r.Where()}}
 	problems := r.Aside(func() {
 		jsonread.List(r, func(r *jsonread.Reader, _ *struct{}) {
+			// Count has a problem only once the document has too many drawings.
 			if over := r.Aside(func() { r.Count("drawings", chart.MaxDrawings) }); len(over) > 0 {
 				l.excess++
 			} else {
@@ -165,7 +171,7 @@ func drawEach[T interface{ from() drawingSource }](c *canvas, l drawnList[T], dr
 			draw(o)
 		}
 	}
-	c.readable(l.drawingSource)
+	c.readable(l.drawingSource) // notes a problem with the list itself
 	for range l.excess {
 		c.lose("limit", l.path, "has an element that is not drawn: a chart may have %d drawings", chart.MaxDrawings)
 	}

@@ -37,7 +37,7 @@ func between(a, b chart.Point, t float64) chart.Point {
 
 // outline returns the corners of a shape. An ellipse is approximated by 48 points.
 func outline(d *chart.Drawing) (points []chart.Point) {
-	if d.X == nil {
+	if d.X == nil { // a polygon or a line has points instead of a centre
 		return d.Points
 	}
 	offsets := []chart.Point{{X: -1, Y: -1}, {X: 1, Y: -1}, {X: 1, Y: 1}, {X: -1, Y: 1}}
@@ -59,6 +59,8 @@ func rounded(corners []chart.Point, minAngle float64) (points []chart.Point) {
 	for i, p := range corners {
 		before, after := corners[(i+len(corners)-1)%len(corners)], corners[(i+1)%len(corners)]
 		u, v := minus(before, p), minus(after, p)
+
+		// The cross and dot products of the two sides give the angle between them. A sharp or nearly straight corner stays.
 		angle := math.Abs(math.Atan2(u.X*v.Y-u.Y*v.X, u.X*v.X+u.Y*v.Y)) * 180 / math.Pi
 		if angle < minAngle || angle > 179 {
 			points = append(points, p)

@@ -10,6 +10,9 @@ import (
 
 // This file converts the shapes of a pretix seating plan into a chart's drawings, and recognizes stages and tables among them. pretix
 // calls these shapes "areas". They are only pictures, unlike Usher's standing areas.
+//
+// A zone is a section of a pretix plan, and a drawingFrame is the offset of its coordinates in the chart. A canvas collects the
+// drawings, and notes with lose those that it cannot keep. The plan is read with readPretixShapes, and drawn with canvas.Areas.
 
 // A pretixShape is a drawing in a pretix plan, which pretix calls an area (src/pretix/static/seating/seating-plan.schema.json in
 // pretix/pretix). Its position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a
@@ -80,50 +83,51 @@ func (c *canvas) Areas(l pretixShapes, f drawingFrame, isStage func(text string)
 	drawEach(c, l.drawnList, func(a *pretixShape) { c.area(a, f, isStage, rows) })
 }
 
-func (c *canvas) area(a *pretixShape, f drawingFrame, isStage func(string) bool, rows *drawnRows) {
+// area converts one shape and its text, and adds them to the canvas. If the shape is a table, area also marks its row as a table.
+func (c *canvas) area(source *pretixShape, frame drawingFrame, isStage func(string) bool, rows *drawnRows) {
 	const defaultSize = 16 // by the schema
-	pivot := f.transform(a.position)
-	label := caption(a.text, rotated(pivot, a.textAt, a.rotation), cmp.Or(a.textSize, defaultSize), a.rotation)
-	label.TextColor = c.paint(a.path, a.textColour).hex
+	pivot := frame.transform(source.position)
+	label := caption(source.text, rotated(pivot, source.textAt, source.rotation), cmp.Or(source.textSize, defaultSize), source.rotation)
+	label.TextColor = c.paint(source.path, source.textColour).hex
 
 	// Convert the geometry to the chart's coordinates.
-	it := canvasItem{layer: sceneryLayer, path: a.path}
-	switch a.shape {
+	item := canvasItem{layer: sceneryLayer, path: source.path}
+	switch source.shape {
 	case "rectangle":
-		centre := rotated(pivot, chart.Point{X: a.width / 2, Y: a.height / 2}, a.rotation)
-		it.Drawing = boxed(chart.DrawRect, centre, math.Abs(a.width), math.Abs(a.height), a.rotation)
+		centre := rotated(pivot, chart.Point{X: source.width / 2, Y: source.height / 2}, source.rotation)
+		item.Drawing = boxed(chart.DrawRect, centre, math.Abs(source.width), math.Abs(source.height), source.rotation)
 	case "circle":
-		it.Drawing = boxed(chart.DrawEllipse, pivot, 2*a.radius, 2*a.radius, a.rotation)
+		item.Drawing = boxed(chart.DrawEllipse, pivot, 2*source.radius, 2*source.radius, source.rotation)
 	case "ellipse":
-		it.Drawing = boxed(chart.DrawEllipse, pivot, 2*a.radii.X, 2*a.radii.Y, a.rotation)
+		item.Drawing = boxed(chart.DrawEllipse, pivot, 2*source.radii.X, 2*source.radii.Y, source.rotation)
 	case "polygon":
-		it.Kind = chart.DrawPolygon
-		for _, p := range a.points {
-			it.Points = append(it.Points, rotated(pivot, p, a.rotation))
+		item.Kind = chart.DrawPolygon
+		for _, p := range source.points {
+			item.Points = append(item.Points, rotated(pivot, p, source.rotation))
 		}
-		if len(it.Points) == 2 { // a polygon with two points is a line
-			a.fill = "none"
+		if len(item.Points) == 2 { // a polygon with two points is a line
+			source.fill = "none"
 		}
 	case "text", "":
-		c.shape(it, paint{}, paint{}, label)
+		c.shape(item, paint{}, paint{}, label)
 		return
 	default:
-		c.lose("type", a.path, "is not drawn: Usher does not know the shape %.40q", a.shape)
+		c.lose("type", source.path, "is not drawn: Usher does not know the shape %.40q", source.shape)
 		return
 	}
 
 	// Give the shape a role if it is a stage, or a table with a row of chairs around it.
-	if isStage(a.text) {
-		it.Role = chart.RoleStage
-	} else if owner, row := rows.around(&it.Drawing); row != nil {
-		it.Role = chart.RoleTable
-		it.owner = owner
+	if isStage(source.text) {
+		item.Role = chart.RoleStage
+	} else if owner, row := rows.around(&item.Drawing); row != nil {
+		item.Role = chart.RoleTable
+		item.owner = owner
 		row.Kind = chart.RowTable
-		if a.text == row.Name { // the seat map already labels a table with its row's name
+		if source.text == row.Name { // the seat map already labels a table with its row's name
 			label.Text = ""
 		}
 	}
-	c.shape(it, c.paint(a.path, a.fill), c.paint(a.path, a.stroke), label)
+	c.shape(item, c.paint(source.path, source.fill), c.paint(source.path, source.stroke), label)
 }
 
 // drawnRows finds the rows of a chart that stand around a shape. pretix has no tables: people draw a shape, and the chairs as a row.
@@ -179,6 +183,8 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 		// The coordinates x and y are ±1 at the edges.
 		x := p.X / (d.Width / 2)
 		y := p.Y / (d.Height / 2)
+
+		// gap is the seat's distance from the edge, and is negative inside the shape.
 		gap := max(math.Abs(p.X)-d.Width/2, math.Abs(p.Y)-d.Height/2)
 		if d.Kind == chart.DrawEllipse {
 			gap = length(p) * (1 - 1/math.Hypot(x, y))
@@ -186,6 +192,8 @@ func surround(seats []chart.Point, d *chart.Drawing) bool {
 		if !(-overlap <= gap && gap <= chairReach) { // also if it is NaN
 			return false
 		}
+
+		// Note on which side of the shape the seat stands.
 		if math.Abs(x) > math.Abs(y) {
 			left = left || x < 0
 			right = right || x > 0

@@ -10,6 +10,9 @@ import (
 
 // This file converts everything that a seats.io chart draws, apart from its seats, into a chart's drawings. The tables of fields read
 // the JSON into a seatsioShape. The methods of canvas, which collects the drawings, then convert each shape.
+//
+// A drawingFrame gives the floor of a shape and the offset of its coordinates in the chart. canvas.lose records a warning about a
+// drawing that is left out, and canvas.paint converts a CSS colour.
 
 // A seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
 // admission area. seats.io publishes no schema. The fields are those of its sample charts, and those that its designer writes.
@@ -86,6 +89,7 @@ var backgroundFields = []jsonread.Field[seatsioShape]{
 // readSeatsioShape returns the appearance of the table, booth, section or area that comes next. It does not move the reader.
 func readSeatsioShape(r *jsonread.Reader) *seatsioShape { return shapeReader(seatsioShapeFields)(r) }
 
+// shapeReader returns a function that reads these fields of the next object, and leaves the reader in front of that object.
 func shapeReader(fields []jsonread.Field[seatsioShape]) func(*jsonread.Reader) *seatsioShape {
 	return func(r *jsonread.Reader) *seatsioShape {
 		o := new(seatsioShape)
@@ -136,19 +140,19 @@ func (c *canvas) Scenery(s *sceneryObjects, f drawingFrame) {
 
 // picture adds a picture whose URL is in the file. Most pictures have only a key by which seats.io's servers know them. For those, the
 // warning includes the drawing that the venue needs to add.
-func (c *canvas) picture(o *seatsioShape, f drawingFrame) {
-	scale := cmp.Or(o.scale, 100) / 100
-	d := boxed(chart.DrawImage, f.transform(o.centre), o.width*scale, o.height*scale, o.rotation)
-	d.Floor = f.Floor
-	d.Opacity = o.alpha()
-	d.URL = o.url
-	if o.url != "" {
-		c.add(canvasItem{Drawing: d, layer: backdropLayer, path: o.path})
+func (c *canvas) picture(object *seatsioShape, frame drawingFrame) {
+	scale := cmp.Or(object.scale, 100) / 100
+	d := boxed(chart.DrawImage, frame.transform(object.centre), object.width*scale, object.height*scale, object.rotation)
+	d.Floor = frame.Floor
+	d.Opacity = object.alpha()
+	d.URL = object.url
+	if object.url != "" {
+		c.add(canvasItem{Drawing: d, layer: backdropLayer, path: object.path})
 		return
 	}
 	d.URL = "https://…"
 	example, _ := d.MarshalJSON() // it never fails
-	c.lose("picture", o.path, "is not drawn: the picture is on seats.io's servers, not in the file. To show your copy, add this to the drawings of the chart in Usher's own JSON: %s", example)
+	c.lose("picture", object.path, "is not drawn: the picture is on seats.io's servers, not in the file. To show your copy, add this to the drawings of the chart in Usher's own JSON: %s", example)
 }
 
 // alpha returns the object's opacity, which seats.io writes as a fraction or in percent. It is nil if the object is opaque.
@@ -164,62 +168,62 @@ func (o *seatsioShape) alpha() *float64 {
 }
 
 // form returns the object's shape, or false if the file does not give one.
-func (c *canvas) form(o *seatsioShape, f drawingFrame) (d chart.Drawing, ok bool) {
-	if !c.readable(o.drawingSource) {
+func (c *canvas) form(object *seatsioShape, frame drawingFrame) (d chart.Drawing, ok bool) {
+	if !c.readable(object.drawingSource) {
 		return d, false
 	}
 	switch {
-	case o.kind == "circle" || o.kind == "round":
-		d = boxed(chart.DrawEllipse, f.transform(o.centre), 2*o.radiusX, 2*cmp.Or(o.radiusY, o.radiusX), o.rotation)
-	case o.kind == "rectangle" || o.kind == "rectangular" || o.kind == "" && o.width != 0:
-		d = boxed(chart.DrawRect, f.transform(o.centre), o.width, o.height, o.rotation)
-		d.CornerRadius = min(o.corner, o.width/2, o.height/2)
-	case o.kind == "polygon" || o.kind == "" && len(o.points) > 0:
+	case object.kind == "circle" || object.kind == "round":
+		d = boxed(chart.DrawEllipse, frame.transform(object.centre), 2*object.radiusX, 2*cmp.Or(object.radiusY, object.radiusX), object.rotation)
+	case object.kind == "rectangle" || object.kind == "rectangular" || object.kind == "" && object.width != 0:
+		d = boxed(chart.DrawRect, frame.transform(object.centre), object.width, object.height, object.rotation)
+		d.CornerRadius = min(object.corner, object.width/2, object.height/2)
+	case object.kind == "polygon" || object.kind == "" && len(object.points) > 0:
 		d.Kind = chart.DrawPolygon
-		for _, p := range rounded(o.points, cmp.Or(o.cutoffAngle, 180)) {
-			d.Points = append(d.Points, f.transform(p))
+		for _, p := range rounded(object.points, cmp.Or(object.cutoffAngle, 180)) {
+			d.Points = append(d.Points, frame.transform(p))
 		}
-	case o.kind == "":
+	case object.kind == "":
 		return d, false
 	default:
-		c.lose("type", o.path, "is not drawn: Usher does not know the type %.40q", o.kind)
+		c.lose("type", object.path, "is not drawn: Usher does not know the type %.40q", object.kind)
 		return d, false
 	}
-	d.Floor = f.Floor
+	d.Floor = frame.Floor
 	return d, true
 }
 
 // labelledShape adds a shape with its label and its icon, which stands above the label.
-func (c *canvas) labelledShape(o *seatsioShape, f drawingFrame) {
-	o.kind = cmp.Or(o.kind, "rectangle")
-	d, ok := c.form(o, f)
+func (c *canvas) labelledShape(object *seatsioShape, frame drawingFrame) {
+	object.kind = cmp.Or(object.kind, "rectangle")
+	d, ok := c.form(object, frame)
 	if !ok {
 		return
 	}
-	it := canvasItem{Drawing: d, layer: sceneryLayer, path: o.path}
-	if o.foreground {
+	it := canvasItem{Drawing: d, layer: sceneryLayer, path: object.path}
+	if object.foreground {
 		it.layer = signsLayer
 	}
-	size := cmp.Or(o.size, 16)
+	size := cmp.Or(object.size, 16)
 	stroke := paint{}
-	if o.strokeWidth > 0 {
-		stroke = c.paint(o.path, o.stroke)
-		it.StrokeWidth = o.strokeWidth
+	if object.strokeWidth > 0 {
+		stroke = c.paint(object.path, object.stroke)
+		it.StrokeWidth = object.strokeWidth
 	}
 
 	// Put the label and the icon in the middle. If there are both, move the icon up and the label down.
 	middle := boundsOf(outline(&d)).centre()
-	labelAt := chart.Point{X: middle.X + o.labelOffset.X, Y: middle.Y + o.labelOffset.Y}
+	labelAt := chart.Point{X: middle.X + object.labelOffset.X, Y: middle.Y + object.labelOffset.Y}
 	iconAt := labelAt
-	hasIcon := o.icon != "" && o.icon != "stage"
-	if o.icon == "stage" {
+	hasIcon := object.icon != "" && object.icon != "stage"
+	if object.icon == "stage" {
 		it.Role = chart.RoleStage
-	} else if hasIcon && o.label != "" {
+	} else if hasIcon && object.label != "" {
 		iconAt, labelAt = rotated(iconAt, chart.Point{Y: -0.6 * size}, d.Rotation), rotated(labelAt, chart.Point{Y: 0.9 * size}, d.Rotation)
 	}
-	c.shape(it, c.paint(o.path, o.fill), stroke, caption(o.label, labelAt, size, d.Rotation))
+	c.shape(it, c.paint(object.path, object.fill), stroke, caption(object.label, labelAt, size, d.Rotation))
 	if hasIcon {
-		c.icon(o, boxed(chart.DrawIcon, iconAt, 1.5*size, 1.5*size, d.Rotation), f, "")
+		c.icon(object, boxed(chart.DrawIcon, iconAt, 1.5*size, 1.5*size, d.Rotation), frame, "")
 	}
 }
 
@@ -228,6 +232,7 @@ var icons = map[string]string{
 	"emergencyExit": "exit", "restrooms-unisex": "restrooms", "foodCourt": "food", "bar-cocktail": "bar", "bar-beer": "bar",
 }
 
+// icon adds the object's icon at the position and size of d, if Usher has such an icon.
 func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour string) {
 	d.Icon = cmp.Or(icons[o.icon], o.icon)
 	if !slices.Contains(chart.Icons, d.Icon) {

@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// This file gives the seats and standing areas of an imported chart valid ids. Documents may have any text as an id, so safeIDs
+// transliterates such texts, and adds a hash where two would otherwise get the same id. A draft is the chart before validation.
+
 // An idOrigin says where a draft's ids come from. It decides what happens to a text that is not a valid id
 // (chart.IsID).
 type idOrigin uint8
@@ -46,6 +49,7 @@ func seatID(labels ...string) string {
 // safeIDs changes every text that is not a valid id to one. Valid ids stay as they are. The new ids depend on the
 // chart's texts, not on their order.
 func (d *draft) safeIDs() {
+	// Find the invalid ids, and the location of the first, for the warning.
 	var invalid []*string
 	var first chart.Place
 	eachID(d.chart, func(p chart.Place, id *string) {
@@ -60,6 +64,8 @@ func (d *draft) safeIDs() {
 	if d.ids == idsOwn || len(invalid) == 0 {
 		return
 	}
+
+	// Choose a new id for each distinct text.
 	taken := make(map[string]bool, d.chart.Seats())
 	eachID(d.chart, func(_ chart.Place, id *string) { taken[*id] = true })
 	ids := make(map[string]string, len(invalid)) // by the document's text; two Unicode forms of a text are one
@@ -68,6 +74,8 @@ func (d *draft) safeIDs() {
 		ids[*text] = ""
 	}
 	assignIDs(ids, taken)
+
+	// Replace the texts, and warn if the document itself has given them as ids.
 	before := *invalid[0]
 	for _, text := range invalid {
 		if id := ids[*text]; id != "" {
@@ -102,19 +110,21 @@ func eachID(c *chart.Chart, do func(chart.Place, *string)) {
 // as possible. If even the longest hash does not help, the text gets no id.
 func assignIDs(ids map[string]string, taken map[string]bool) {
 	letters := alphabet{}
-	left := slices.Collect(maps.Keys(ids))
-	for _, digits := range []int{0, 6, 12, 24, 48} {
-		wanted := make(map[string]int, len(left))
-		for _, text := range left {
-			ids[text] = letters.id(text, digits)
+	unsettled := slices.Collect(maps.Keys(ids))
+
+	// Each round tries a longer hash. A text is settled once its id is free and no other text wants it.
+	for _, hashDigits := range []int{0, 6, 12, 24, 48} {
+		wanted := make(map[string]int, len(unsettled))
+		for _, text := range unsettled {
+			ids[text] = letters.id(text, hashDigits)
 			wanted[ids[text]]++
 		}
-		left = slices.DeleteFunc(left, func(text string) bool { return wanted[ids[text]] == 1 && !taken[ids[text]] })
+		unsettled = slices.DeleteFunc(unsettled, func(text string) bool { return wanted[ids[text]] == 1 && !taken[ids[text]] })
 		for id := range wanted {
 			taken[id] = true
 		}
 	}
-	for _, text := range left {
+	for _, text := range unsettled {
 		ids[text] = ""
 	}
 }

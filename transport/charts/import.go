@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file is the entry to the package. Every exported function leads to readChart, which detects the format, lets that format's
+// importer make a draft, and turns the draft into a valid chart.
+
 // A Reading is the result of importing a seat map.
 type Reading struct {
 	Chart  *chart.Chart // valid; every seat has coordinates, and each row is in physical order; chart.Sum of its Encode identifies it
@@ -61,6 +64,7 @@ func Inspect(ctx context.Context, data []byte, o Options) (r *Reading, as ReadAs
 	return r, as, err
 }
 
+// readChart imports a seat map. For a spreadsheet, it records in *as how the file was interpreted.
 func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Reading, error) {
 	format := o.Format
 	if format != "" && !slices.Contains(Formats, format) {
@@ -131,6 +135,7 @@ type draft struct {
 
 // check returns an error that lists the problems found while reading, and then the further problems that validation finds.
 func (d *draft) check() error {
+	// Validation skips the locations that already have a problem, unless a location is a whole line, which may have several.
 	alreadyReported := d.problems
 	if d.lines {
 		alreadyReported = nil
@@ -162,7 +167,8 @@ func stopped(r *jsonread.Reader) error {
 
 // readJSON returns a reader for a third-party document. It skips fields that Usher does not use.
 func readJSON(data []byte) (*jsonread.Reader, error) {
-	r, p := jsonread.New(data, true)
+	const lenient = true
+	r, p := jsonread.New(data, lenient)
 	if p != nil {
 		return nil, &chart.BadChart{Problems: []chart.Problem{chart.Problem(*p)}}
 	}

@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
+// A chart.Place locates an element of the chart by its kind and its indexes: I in the list of sections, categories or areas, J for a
+// row, and K for a seat. This file translates a chart.Place into a path in the imported JSON document, so that an error can point at
+// what the user wrote.
+
 // An origin remembers where in a third-party document the elements of a chart came from, as paths in that document.
 type origin struct {
 	categories string // the path of the list of categories
@@ -33,6 +37,7 @@ type rowSource struct {
 
 // seat returns the document's path of the row's seat k.
 func (o originRow) seat(k int) string {
+	// Find the last source that begins at or before seat k.
 	i := sort.Search(len(o), func(i int) bool { return o[i].first > k }) - 1
 	if o[i].list == "" {
 		return o[i].path

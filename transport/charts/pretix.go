@@ -15,6 +15,43 @@ import (
 // This file imports a seating plan of pretix, another ticketing system. readPretix first parses the JSON into the types below, and a
 // pretixBuilder then makes the chart. In the tables of fields, jsonread.Need is a required field and jsonread.May an optional one.
 
+// readPretix reads a pretix seating plan, as exported or as the API returns it (in "layout"). Zones become sections;
+// zones with the same name become one section. The positions of zone, row and seat are added up. seat_guid becomes the
+// seat_id unchanged if it is a valid one, because tickets already sold name it. The names that people see come from
+// row_label and seat_label, as in pretix, but without a leading "Row" or "Seat", which Usher adds itself. A zone's
+// areas are drawings, not standing room. Stages among them are focal points too. Rows without seats are left
+// out, and zones without rows are not sections.
+func readPretix(data []byte) (*draft, error) {
+	r, err := readJSON(data)
+	if err != nil {
+		return nil, err
+	}
+	var plan pretixPlan
+	within := "" // the prefix of paths in messages
+	if r.Has("layout") {
+		within = "layout."
+		jsonread.Object(r, []jsonread.Field[pretixPlan]{
+			jsonread.Need("layout", func(r *jsonread.Reader, p *pretixPlan) { jsonread.Object(r, pretixPlanFields, p) }),
+		}, &plan)
+	} else {
+		jsonread.Object(r, pretixPlanFields, &plan)
+	}
+	if err := stopped(r); err != nil {
+		return nil, err
+	}
+	b := newPretixBuilder(&plan, within)
+	for i := range plan.zones {
+		b.zone(&plan.zones[i], element(within+"zones", i))
+	}
+	if err := b.size.check(b.chart); err != nil {
+		return nil, err
+	}
+	return &draft{
+		chart: b.chart, name: b.from.name, canvas: b.areas(&plan),
+		problems: chart.Problems(r.Problems()), warnings: append(b.left.warnings(), b.rows.warnings()...),
+	}, nil
+}
+
 // What Usher reads of a pretix seating plan. The schema is src/pretix/static/seating/seating-plan.schema.json in
 // pretix/pretix.
 type (
@@ -120,52 +157,15 @@ func orZero(v *float64) float64 {
 	return *v
 }
 
-// readPretix reads a pretix seating plan, as exported or as the API returns it (in "layout"). Zones become sections;
-// zones with the same name become one section. The positions of zone, row and seat are added up. seat_guid becomes the
-// seat_id unchanged if it is a valid one, because tickets already sold name it. The names that people see come from
-// row_label and seat_label, as in pretix, but without a leading "Row" or "Seat", which Usher adds itself. A zone's
-// areas are drawings, not standing room. Stages among them are focal points too. Rows without seats are left
-// out, and zones without rows are not sections.
-func readPretix(data []byte) (*draft, error) {
-	r, err := readJSON(data)
-	if err != nil {
-		return nil, err
-	}
-	var plan pretixPlan
-	within := ""
-	if r.Has("layout") {
-		within = "layout."
-		jsonread.Object(r, []jsonread.Field[pretixPlan]{
-			jsonread.Need("layout", func(r *jsonread.Reader, p *pretixPlan) { jsonread.Object(r, pretixPlanFields, p) }),
-		}, &plan)
-	} else {
-		jsonread.Object(r, pretixPlanFields, &plan)
-	}
-	if err := stopped(r); err != nil {
-		return nil, err
-	}
-	b := newPretixBuilder(&plan, within)
-	for i := range plan.zones {
-		b.zone(&plan.zones[i], element(within+"zones", i))
-	}
-	if err := b.size.check(b.chart); err != nil {
-		return nil, err
-	}
-	return &draft{
-		chart: b.chart, name: b.from.name, canvas: b.areas(&plan),
-		problems: chart.Problems(r.Problems()), warnings: append(b.left.warnings(), b.rows.warnings()...),
-	}, nil
-}
-
 // A pretixBuilder builds the chart, zone by zone.
 type pretixBuilder struct {
 	chart      *chart.Chart
-	from       *origin
+	from       *origin           // where in the document each element came from, for messages
 	categories map[string]string // the plan's categories, by name and by name in lower case
 	sections   map[string]int    // by name
-	rows       rowCollectors
-	left       leftOut
-	size       tally
+	rows       rowCollectors     // for each section; they join rows that the plan draws in pieces
+	left       leftOut           // warnings about fields that Usher ignores
+	size       tally             // the chart's size so far, for the limits
 }
 
 func newPretixBuilder(p *pretixPlan, within string) *pretixBuilder {

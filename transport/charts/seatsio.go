@@ -7,6 +7,13 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file parses the JSON of a seats.io chart ("sio") into plain structs, from which seatsio_chart.go builds Usher's chart. Each
+// struct has a table of its JSON fields: jsonread.Need is a required field, and jsonread.May an optional field.
+//
+// Some field names recur. label is seats.io's name for an object, and shown is the text that buyers see instead. path locates the
+// object in the document, for messages. look is its drawn shape, focus is the point that the audience faces, and whole means that it
+// is sold only as a whole.
+
 // The sio types hold what Usher reads of a seats.io chart as published by its API. The format has no public schema. They follow the
 // charts in the tests of seats.io's own client libraries (versions 17 to 22 of the format).
 type (

@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file builds a chart from a seats.io document, which seatsio.go has parsed into the sio types. In those types, label is
+// seats.io's name for an object, shown is the text that buyers see instead, look is its drawn shape, and path is its location in the
+// document. A "mark" is a flag on a seat, such as accessible.
+
 // readSeatsio reads a published seats.io chart.
 //
 // Sections keep their labels. A section within another is called "outer-inner". Rows outside all sections go to the
@@ -63,15 +67,15 @@ func readSeatsio(data []byte) (*draft, error) {
 // A sioBuilder builds the chart. It adds each section when the section's first row comes.
 type sioBuilder struct {
 	chart      *chart.Chart
-	from       *origin
+	from       *origin                // where in the document each element came from, for messages
 	categories map[string]sioCategory // by key
 	sections   map[string]int         // by floor, path and label, so that two sections with the same label stay two
 	labels     []string               // of the sections
 	zoneNames  map[string]string      // by key
-	canvas     canvas
-	rows       rowCollectors
-	left       leftOut
-	size       tally
+	canvas     canvas                 // collects the drawings
+	rows       rowCollectors          // for each section; they join rows that the document draws in pieces
+	left       leftOut                // warnings about fields that Usher ignores
+	size       tally                  // the chart's size so far, for the limits
 	problems   []chart.Problem
 }
 
@@ -194,58 +198,58 @@ func within(outer, name string) string {
 }
 
 // row adds a row or table.
-func (b *sioBuilder) row(w *sioRow, at sioContext) {
-	if len(w.seats) == 0 {
-		b.canvas.Owned(w.look, at.frame(), "", drawingOwner{}) // a table without chairs
+func (b *sioBuilder) row(source *sioRow, at sioContext) {
+	if len(source.seats) == 0 {
+		b.canvas.Owned(source.look, at.frame(), "", drawingOwner{}) // a table without chairs
 		return
 	}
 	if b.size.excess(b.chart) != "" {
 		return
 	}
-	at = at.ofRow(w)
-	b.notePicture(w.hasView, w.path)
-	seats := make([]chart.Seat, len(w.seats))
-	for k := range w.seats {
-		s := &w.seats[k]
-		category := b.category(s.category, at.category)
+	at = at.ofRow(source)
+	b.notePicture(source.hasView, source.path)
+	seats := make([]chart.Seat, len(source.seats))
+	for k := range source.seats {
+		seat := &source.seats[k]
+		category := b.category(seat.category, at.category)
 		seats[k] = chart.Seat{
-			SeatID: seatID(at.section, w.label, s.label), Number: cmp.Or(s.shown, s.label), Category: category.label,
-			X: plus(s.x, at.x), Y: plus(s.y, at.y),
+			SeatID: seatID(at.section, source.label, seat.label), Number: cmp.Or(seat.shown, seat.label), Category: category.label,
+			X: plus(seat.x, at.x), Y: plus(seat.y, at.y),
 			// A companion's seat may be in the category of wheelchair places, but is not one.
-			Accessible: s.accessible || category.accessible && !s.companion, Companion: s.companion, RestrictedView: s.obscured,
+			Accessible: seat.accessible || category.accessible && !seat.companion, Companion: seat.companion, RestrictedView: seat.obscured,
 		}
 		if !b.size.seat(&seats[k]) {
 			return
 		}
-		for _, mark := range s.marks {
-			b.left.note(mark, element(w.path+".seats", k), noEquivalent)
+		for _, mark := range seat.marks {
+			b.left.note(mark, element(source.path+".seats", k), noEquivalent)
 		}
-		if s.hasView {
-			b.left.note(sioView, element(w.path+".seats", k), noView)
+		if seat.hasView {
+			b.left.note(sioView, element(source.path+".seats", k), noView)
 		}
-		if s.entrance != "" {
-			b.left.note("entrance", element(w.path+".seats", k), noEquivalent)
+		if seat.entrance != "" {
+			b.left.note("entrance", element(source.path+".seats", k), noEquivalent)
 		}
 	}
-	b.addRow(at, w.look, chart.Row{Name: cmp.Or(w.shown, w.label), Kind: w.kind, Whole: w.whole, Seats: seats}, rowSource{path: w.path, list: "seats"})
+	b.addRow(at, source.look, chart.Row{Name: cmp.Or(source.shown, source.label), Kind: source.kind, Whole: source.whole, Seats: seats}, rowSource{path: source.path, list: "seats"})
 }
 
 // booth adds a booth: one seat in a row, both named by the booth's own label.
-func (b *sioBuilder) booth(w *sioRow, at sioContext) {
+func (b *sioBuilder) booth(source *sioRow, at sioContext) {
 	if b.size.excess(b.chart) != "" {
 		return
 	}
-	b.notePicture(w.hasView, w.path)
-	name := cmp.Or(w.shown, w.label)
-	category := b.category(w.category, at.category)
-	seat := chart.Seat{SeatID: seatID(at.section, w.label), Number: name, Category: category.label, Accessible: w.accessible || category.accessible}
-	for _, p := range []position{w.center, w.topLeft} {
+	b.notePicture(source.hasView, source.path)
+	name := cmp.Or(source.shown, source.label)
+	category := b.category(source.category, at.category)
+	seat := chart.Seat{SeatID: seatID(at.section, source.label), Number: name, Category: category.label, Accessible: source.accessible || category.accessible}
+	for _, p := range []position{source.center, source.topLeft} {
 		if p.given && seat.X == nil {
 			seat.X, seat.Y = pointers(p.x+at.x, p.y+at.y)
 		}
 	}
 	b.size.seat(&seat)
-	b.addRow(at, w.look, chart.Row{Name: name, Kind: w.kind, Seats: []chart.Seat{seat}}, rowSource{path: w.path})
+	b.addRow(at, source.look, chart.Row{Name: name, Kind: source.kind, Seats: []chart.Seat{seat}}, rowSource{path: source.path})
 }
 
 // ofRow returns the sioContext of a row's seats. A row may have its own category. Outside all sections, it may name a
@@ -303,6 +307,7 @@ func (b *sioBuilder) addToEqualNames(textOf func(section int) string) {
 	}
 }
 
+// area adds a standing area with its shape.
 func (b *sioBuilder) area(a *sioArea, at sioContext) {
 	if a.whole {
 		b.note(a.path+".bookAsAWhole", "seats.io sells this area only as a whole, but Usher sells it per person: if that is acceptable, set bookAsAWhole to false")
@@ -335,6 +340,7 @@ func (b *sioBuilder) category(keys ...string) sioCategory {
 	return sioCategory{}
 }
 
+// focus adds a focal point, which the audience faces, if the document gives one. y is the offset of its floor.
 func (b *sioBuilder) focus(p position, y float64) {
 	if p.given {
 		b.chart.FocalPoints = append(b.chart.FocalPoints, chart.Point{X: p.x, Y: p.y + y})

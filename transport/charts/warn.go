@@ -21,24 +21,6 @@ import (
 // maxWarnings is how many warnings about a chart are listed, once they are grouped. Further ones are only counted.
 const maxWarnings = 100
 
-// A warner collects likely errors in a valid chart.
-type warner struct {
-	list []chart.Problem
-	more int
-	name func(chart.Place) string
-
-	unnumbered int         // seats without a number
-	first      chart.Place // the first of these
-}
-
-func (w *warner) warn(p chart.Place, format string, args ...any) {
-	if len(w.list) >= jsonread.MaxProblems {
-		w.more++
-		return
-	}
-	w.list = append(w.list, chart.Problem{Where: w.name(p), Problem: fmt.Sprintf(format, args...)})
-}
-
 // allWarnings returns the importer's warnings, and those found by looking at the whole chart.
 func (d *draft) allWarnings() []chart.Problem {
 	w := warner{name: d.name, list: d.warnings}
@@ -66,6 +48,24 @@ func (d *draft) allWarnings() []chart.Problem {
 		w.list = append(w.list, chart.Problem{Where: d.name(chart.Place{}), Problem: fmt.Sprintf("has more warnings, not listed: %d", w.more)})
 	}
 	return w.list
+}
+
+// A warner collects likely errors in a valid chart.
+type warner struct {
+	list []chart.Problem
+	more int                      // how many warnings are not in the list
+	name func(chart.Place) string // returns the location of an element in the document
+
+	unnumbered int         // seats without a number
+	first      chart.Place // the first of these
+}
+
+func (w *warner) warn(p chart.Place, format string, args ...any) {
+	if len(w.list) >= jsonread.MaxProblems {
+		w.more++
+		return
+	}
+	w.list = append(w.list, chart.Problem{Where: w.name(p), Problem: fmt.Sprintf(format, args...)})
 }
 
 // maxExamples is how many different texts of one kind are shown.
@@ -159,10 +159,10 @@ func (w *warner) positions(c *chart.Chart) {
 	pairs := map[[2]int]int{} // indexes in overlaps
 	floors := map[string]map[chart.Point]chart.Place{}
 	for i := range c.Sections {
-		at := floors[c.Sections[i].Floor]
-		if at == nil {
-			at = map[chart.Point]chart.Place{}
-			floors[c.Sections[i].Floor] = at
+		occupied := floors[c.Sections[i].Floor]
+		if occupied == nil {
+			occupied = map[chart.Point]chart.Place{}
+			floors[c.Sections[i].Floor] = occupied
 		}
 		for j := range c.Sections[i].Rows {
 			for k, s := range c.Sections[i].Rows[j].Seats {
@@ -171,7 +171,7 @@ func (w *warner) positions(c *chart.Chart) {
 				}
 				p := chart.Place{Kind: chart.ASeat, I: i, J: j, K: k}
 				here := chart.Point{X: *s.X, Y: *s.Y}
-				if first, taken := at[here]; taken {
+				if first, taken := occupied[here]; taken {
 					pair := [2]int{i, first.I}
 					if _, known := pairs[pair]; !known {
 						pairs[pair] = len(overlaps)
@@ -180,7 +180,7 @@ func (w *warner) positions(c *chart.Chart) {
 					overlaps[pairs[pair]].seats++
 					continue
 				}
-				at[here] = p
+				occupied[here] = p
 			}
 			w.farSeats(i, j, c.Sections[i].Rows[j].Seats)
 		}
@@ -260,33 +260,4 @@ func isPlain(text string) bool {
 		}
 	}
 	return true
-}
-
-// leftOut counts the fields of a third-party document that Usher's charts do not have.
-type leftOut []leftField
-
-type leftField struct {
-	field, first, problem string // the field's name, the path of the first part that has it, and the warning's text
-	times                 int
-}
-
-const noEquivalent = "was ignored: Usher's charts have no equivalent"
-
-func (l *leftOut) note(field, path, problem string) {
-	i := slices.IndexFunc(*l, func(f leftField) bool { return f.field == field })
-	if i < 0 {
-		i = len(*l)
-		*l = append(*l, leftField{field: field, first: path, problem: problem})
-	}
-	(*l)[i].times++
-}
-
-func (l leftOut) warnings() (list []chart.Problem) {
-	for _, f := range l {
-		if f.times > 1 {
-			f.problem += fmt.Sprintf(" (%d times in all)", f.times)
-		}
-		list = append(list, chart.Problem{Where: f.first + "." + f.field, Problem: f.problem})
-	}
-	return list
 }

@@ -21,6 +21,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// The descriptions are trees of yaml.Nodes, which the helpers in yaml.go edit: member looks a key up, remove deletes a key and returns
+// its value, set assigns a key, object builds a mapping, and merge adds one mapping to another.
+
 // Output holds the generated files.
 type Output struct {
 	OpenAPI, AsyncAPI []byte
@@ -149,8 +152,8 @@ func extend(schemas, all *yaml.Node) error {
 
 	// A YAML mapping's Content alternates keys and values, so this visits the values.
 	for i := 1; i < len(schemas.Content); i += 2 {
-		s := schemas.Content[i]
-		name := remove(s, "x-extends")
+		derived := schemas.Content[i]
+		name := remove(derived, "x-extends")
 		if name == nil {
 			continue
 		}
@@ -159,7 +162,7 @@ func extend(schemas, all *yaml.Node) error {
 			return fmt.Errorf("line %d: cannot extend %s: it is unknown, or itself extends a schema", name.Line, name.Value)
 		}
 		var without []string
-		if list := remove(s, "x-without"); list != nil {
+		if list := remove(derived, "x-without"); list != nil {
 			if err := list.Decode(&without); err != nil {
 				return err
 			}
@@ -167,18 +170,18 @@ func extend(schemas, all *yaml.Node) error {
 
 		// Put the base's fields first, and then the schema's own.
 		for _, list := range []string{"properties", "required"} {
-			own := remove(s, list)
-			if of := member(base, list); of != nil {
-				of = copyOf(of)
+			own := remove(derived, list)
+			if inherited := member(base, list); inherited != nil {
+				inherited = copyOf(inherited)
 				for _, name := range without {
-					remove(of, name)
+					remove(inherited, name)
 				}
-				set(s, list, of)
+				set(derived, list, inherited)
 			}
 			if own == nil {
 				continue
 			}
-			if err := merge(s, object(list, own), name.Value); err != nil {
+			if err := merge(derived, object(list, own), name.Value); err != nil {
 				return err
 			}
 		}
@@ -204,14 +207,16 @@ func copyOf(n *yaml.Node) *yaml.Node {
 // their dependencies.
 func borrowSchemas(live, api *yaml.Node) error {
 	const local = "#/components/schemas/"
-	schemas := member(member(api, "components"), "schemas")
-	own := member(member(live, "components"), "schemas")
-	if own == nil {
+	apiSchemas := member(member(api, "components"), "schemas")
+	liveSchemas := member(member(live, "components"), "schemas")
+	if liveSchemas == nil {
 		return fmt.Errorf("asyncapi.yaml: components/schemas is missing")
 	}
-	if err := extend(own, schemas); err != nil {
+	if err := extend(liveSchemas, apiSchemas); err != nil {
 		return err
 	}
+
+	// Walk the tree, and make each reference local. A schema that is copied is walked too, since it may refer to further schemas.
 	var borrow func(n *yaml.Node) error
 	borrow = func(n *yaml.Node) error {
 		if ref := member(n, "$ref"); ref != nil {
@@ -219,14 +224,14 @@ func borrowSchemas(live, api *yaml.Node) error {
 			if !foreign {
 				name, _ = strings.CutPrefix(ref.Value, local)
 			}
-			found := member(schemas, name)
+			found := member(apiSchemas, name)
 			if foreign && found == nil {
 				return fmt.Errorf("asyncapi.yaml: line %d: no schema %s", ref.Line, name)
 			}
 			ref.Value = strings.TrimPrefix(ref.Value, "openapi.yaml")
-			if found != nil && member(own, name) == nil {
+			if found != nil && member(liveSchemas, name) == nil {
 				taken := copyOf(found)
-				set(own, name, taken)
+				set(liveSchemas, name, taken)
 				if err := borrow(taken); err != nil {
 					return err
 				}

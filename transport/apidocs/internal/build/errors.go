@@ -26,6 +26,7 @@ type problem struct {
 	Fields    yaml.Node // example values for the fields specific to this problem
 }
 
+// problems holds all codes of errors.yaml, in the order of that file.
 type problems Map[problem]
 
 func readErrors(sources fs.FS) (problems, error) {
@@ -55,8 +56,10 @@ func (all problems) writeOut(own *yaml.Node) error {
 		return nil
 	}
 	for i := 1; i < len(paths.Content); i += 2 {
-		for j := 1; j < len(paths.Content[i].Content); j += 2 {
-			operation := paths.Content[i].Content[j]
+		path := paths.Content[i-1].Value
+		operations := paths.Content[i].Content
+		for j := 1; j < len(operations); j += 2 {
+			operation := operations[j]
 			var codes []listed
 			if list := remove(operation, "x-errors"); list != nil {
 				if list.Value == noErrors {
@@ -66,9 +69,9 @@ func (all problems) writeOut(own *yaml.Node) error {
 					return err
 				}
 			}
-			method := paths.Content[i].Content[j-1].Value
+			method := operations[j-1].Value
 			if err := all.respond(method != "get", operation, codes); err != nil {
-				return fmt.Errorf("%s %s: %w", method, paths.Content[i-1].Value, err)
+				return fmt.Errorf("%s %s: %w", method, path, err)
 			}
 		}
 	}
@@ -89,25 +92,26 @@ func (l *listed) UnmarshalYAML(n *yaml.Node) error {
 	return n.Content[1].Decode(&l.status)
 }
 
-// respond adds a response for each status that the operation's errors have.
+// respond adds a response for each status that the operation's errors have. write says whether the operation changes something, and
+// codes is its x-errors list.
 func (all problems) respond(write bool, operation *yaml.Node, codes []listed) error {
-	for _, l := range codes {
-		if _, ok := Map[problem](all).Get(l.code); !ok {
-			return fmt.Errorf("errors.yaml has no %s", l.code)
+	for _, entry := range codes {
+		if _, ok := Map[problem](all).Get(entry.code); !ok {
+			return fmt.Errorf("errors.yaml has no %s", entry.code)
 		}
 	}
 
 	// Group the codes by status: those that the operation lists, and those that every such operation can return.
 	byStatus := map[int][]string{}
 	for _, p := range all {
-		usual := all.common(p.Value.Of, write, member(operation, "requestBody") != nil)
-		for _, l := range codes {
-			if l.code == p.Name && l.status != 0 {
-				byStatus[l.status] = append(byStatus[l.status], p.Name)
+		hasUsualStatus := all.common(p.Value.Of, write, member(operation, "requestBody") != nil)
+		for _, entry := range codes {
+			if entry.code == p.Name && entry.status != 0 {
+				byStatus[entry.status] = append(byStatus[entry.status], p.Name)
 			}
-			usual = usual || l == listed{code: p.Name}
+			hasUsualStatus = hasUsualStatus || entry == listed{code: p.Name}
 		}
-		if usual {
+		if hasUsualStatus {
 			byStatus[p.Value.Status] = append(byStatus[p.Value.Status], p.Name)
 		}
 	}
@@ -137,6 +141,7 @@ func (problems) common(of string, write, body bool) bool {
 	return of == "every" || of == "write" && write || of == "body" && body
 }
 
+// responseOf returns the OpenAPI response for a status, with an example for each of its error codes.
 func responseOf(status int, codes []string) *yaml.Node {
 	examples := object()
 	for _, code := range codes {

@@ -40,31 +40,33 @@ type message struct {
 
 // livePage returns the websocket page, with a section per operation and a subsection per message.
 func (b *book) livePage(live *yaml.Node) (string, error) {
-	var d channels
-	if err := live.Decode(&d); err != nil {
+	var description channels
+	if err := live.Decode(&description); err != nil {
 		return "", fmt.Errorf("asyncapi.yaml: %w", err)
 	}
-	l := liveLinker{b, d.Components.Schemas}
+	links := liveLinker{b, description.Components.Schemas}
+
+	// Write the introduction, the table of frames, the description's own sections, and the operations.
 	var out strings.Builder
-	intro, sections, _ := strings.Cut(strings.TrimSpace(d.Info.Description), "\n## ")
-	out.WriteString(generatedHeader + "# " + d.Info.Title + "\n\n" + intro + "\n")
-	d.list(&out)
+	intro, sections, _ := strings.Cut(strings.TrimSpace(description.Info.Description), "\n## ")
+	out.WriteString(generatedHeader + "# " + description.Info.Title + "\n\n" + intro + "\n")
+	description.list(&out)
 	out.WriteString("\n## " + sections + "\n")
-	for _, op := range d.Operations {
+	for _, op := range description.Operations {
 		fmt.Fprintf(&out, "\n## %s\n\n%s\n", op.Value.Title, strings.TrimSpace(op.Value.Description))
 		for _, ref := range op.Value.Messages {
 			name := nameOf(ref.Ref)
-			m, ok := d.Components.Messages.Get(name)
+			m, ok := description.Components.Messages.Get(name)
 			if !ok {
 				return "", fmt.Errorf("asyncapi.yaml: there is no message %s", name)
 			}
-			b.message(&out, m, l)
+			b.message(&out, m, links)
 		}
 	}
 
 	// List the objects that have no section on another page.
 	first := true
-	for _, s := range d.Components.Schemas {
+	for _, s := range description.Components.Schemas {
 		if _, elsewhere := b.schemaURLs[s.Name]; elsewhere || len(s.Value.Properties) == 0 {
 			continue
 		}
@@ -73,7 +75,7 @@ func (b *book) livePage(live *yaml.Node) (string, error) {
 			first = false
 		}
 		fmt.Fprintf(&out, "\n### %s\n\n%s\n", s.Name, strings.TrimSpace(s.Value.Description))
-		s.Value.table(&out, l)
+		s.Value.table(&out, links)
 	}
 	return out.String(), nil
 }
@@ -83,7 +85,7 @@ func (d *channels) list(out *strings.Builder) {
 	out.WriteString("\n| → sent, ← received | |\n|---|---|\n")
 	for _, op := range d.Operations {
 		way := "←"
-		if op.Value.Action == "receive" {
+		if op.Value.Action == "receive" { // the server receives what the reader sends
 			way = "→"
 		}
 		for _, ref := range op.Value.Messages {
@@ -105,6 +107,7 @@ func (m message) member() string {
 	return "binary"
 }
 
+// message writes a message's subsection: its summary, examples, fields and description.
 func (b *book) message(out *strings.Builder, m message, l linker) {
 	fmt.Fprintf(out, "\n### %s\n\n%s\n", m.Title, strings.TrimSpace(m.Summary))
 	for _, e := range m.Examples {
@@ -125,6 +128,7 @@ type liveLinker struct {
 	schemas Map[*schema]
 }
 
+// link returns a link to a schema's section, or the schema's type in words if it has no fields.
 func (l liveLinker) link(name string) string {
 	if s, own := l.schemas.Get(name); own && l.schemaURLs[name] == "" {
 		if len(s.Properties) == 0 {
@@ -135,6 +139,7 @@ func (l liveLinker) link(name string) string {
 	return l.book.link(name)
 }
 
+// about returns the text that describes a field of this schema, if the field has no description of its own.
 func (l liveLinker) about(name string) string {
 	if s, own := l.schemas.Get(name); own && l.schemaURLs[name] == "" {
 		return s.Description

@@ -15,6 +15,9 @@ import (
 // This file writes the Markdown pages of the HTTP API reference from its OpenAPI description: a page for each source file, an index,
 // and the page of errors. A call is one operation: a method with a path. Links are written as URLs of a running server, and
 // converted to repository paths at the end.
+//
+// A Map is a YAML mapping that keeps the order of its source, as a list of entries with a Name and a Value. The method words of a
+// schema describes its type in a phrase, and table writes its fields.
 
 // writePages fills out.Pages from the OpenAPI description api, the AsyncAPI description live, and the source files.
 func (out *Output) writePages(api, live *yaml.Node, pages []source, errors Map[problem]) error {
@@ -78,7 +81,7 @@ type book struct {
 	api        document
 	errors     Map[problem]
 	schemaURLs map[string]string // the URL of each schema's section, keyed by schema name
-	errs       []error
+	errs       []error           // what has gone wrong while writing; writePages returns the first
 }
 
 // document is the part of a description that the pages show.
@@ -157,6 +160,7 @@ Every error code, with its cause and what to do about it.
 // yourAddress is the placeholder for a webhook's path.
 const yourAddress = "<your URL>"
 
+// eachCall calls do for each operation of a document, and then for each webhook that Usher sends.
 func (b *book) eachCall(d *document, do func(method, address string, op *operation)) {
 	for _, p := range d.Paths {
 		for i := range p.Value {
@@ -203,6 +207,7 @@ func (b *book) page(d *document) string {
 	return out.String()
 }
 
+// object writes a schema's description, and then its table of fields or, if it has no fields, its type.
 func (b *book) object(out *strings.Builder, s *schema) {
 	if d := strings.TrimSpace(s.Description); d != "" {
 		out.WriteString(d + "\n")
@@ -247,6 +252,7 @@ func (b *book) call(out *strings.Builder, method, address string, op *operation,
 	b.example(out, method, address, op)
 }
 
+// parameters writes the table of an operation's headers and query parameters. An optional parameter has a question mark.
 func (b *book) parameters(out *strings.Builder, op *operation) {
 	locations := map[string]string{"header": "header", "query": "query parameter"}
 	first := true
@@ -285,6 +291,8 @@ func (b *book) responses(out *strings.Builder, op *operation) {
 			}
 			continue
 		}
+
+		// A successful response lists its headers and the types of its body.
 		what := strings.TrimSuffix(inLine(r.Value.Description), ".") + "."
 		for _, h := range r.Value.Headers {
 			if r.Name == "304" {
@@ -313,6 +321,7 @@ func isError(r response) bool {
 
 // example writes a request and its response. On a running server, the reader can edit and send the request.
 func (b *book) example(out *strings.Builder, method, address string, op *operation) {
+	// Put the parameters' example values into the path, the query and the headers.
 	var query []string
 	headers := ""
 	for _, p := range op.Parameters {
@@ -353,6 +362,7 @@ func (b *book) example(out *strings.Builder, method, address string, op *operati
 	}
 }
 
+// json formats an example as JSON. An error is recorded in b.errs.
 func (b *book) json(n *yaml.Node) string {
 	text, err := wideJSON(n, "")
 	if err != nil {
@@ -361,6 +371,7 @@ func (b *book) json(n *yaml.Node) string {
 	return text
 }
 
+// errorsPage returns the page that describes each error code, under the heading of its group.
 func (b *book) errorsPage() string {
 	var out strings.Builder
 	out.WriteString(generatedHeader + "# Errors\n\n")
@@ -368,18 +379,19 @@ func (b *book) errorsPage() string {
 	out.WriteString(strings.TrimSpace(problem.Description) + "\n")
 	problem.table(&out, b)
 	group := ""
-	for _, e := range b.api.Components.Examples {
-		now, _ := b.errors.Get(e.Name)
-		if now.Group != group {
-			group = now.Group
+	for _, example := range b.api.Components.Examples {
+		described, _ := b.errors.Get(example.Name)
+		if described.Group != group {
+			group = described.Group
 			out.WriteString("\n## " + group + "\n")
 		}
-		of := map[string]string{"every": ", from any request", "body": ", from any request with a body", "write": ", from any write"}[now.Of]
-		fmt.Fprintf(&out, "\n### `%s`\n\n%s%s. %s\n\n%s\n", e.Name, member(&e.Value.Value, "status").Value, of, e.Value.Summary, e.Value.Description)
+		returnedBy := map[string]string{"every": ", from any request", "body": ", from any request with a body", "write": ", from any write"}[described.Of]
+		fmt.Fprintf(&out, "\n### `%s`\n\n%s%s. %s\n\n%s\n", example.Name, member(&example.Value.Value, "status").Value, returnedBy, example.Value.Summary, example.Value.Description)
 	}
 	return out.String()
 }
 
+// about returns the description of a schema that has no section of its own, and "" for other schemas.
 func (b *book) about(name string) string {
 	if b.schemaURLs[name] != "" {
 		return ""
@@ -387,6 +399,7 @@ func (b *book) about(name string) string {
 	return b.schema(name).Description
 }
 
+// link returns a link to a schema's section or, if it has no section, its type in words.
 func (b *book) link(name string) string {
 	location, ok := b.schemaURLs[name]
 	if !ok {
@@ -395,6 +408,7 @@ func (b *book) link(name string) string {
 	return fmt.Sprintf("[%s](%s)", name, location)
 }
 
+// schema returns the schema with this name. For an unknown name it records an error, and returns an empty schema.
 func (b *book) schema(name string) *schema {
 	s, ok := b.api.Components.Schemas.Get(name)
 	if !ok {
@@ -440,8 +454,8 @@ var (
 func inRepository(page, text string) string {
 	text = descriptions.ReplaceAllString(text, "](../../transport/apidocs/$1)")
 	return linked.ReplaceAllStringFunc(text, func(link string) string {
-		m := linked.FindStringSubmatch(link)
-		name := m[1]
+		groups := linked.FindStringSubmatch(link)
+		name := groups[1]
 		if name == "" || strings.HasSuffix(name, "/") {
 			name += "README"
 		}
@@ -449,11 +463,11 @@ func inRepository(page, text string) string {
 		switch rest, inAPI := strings.CutPrefix(name, "api/"); {
 		case !inAPI:
 			name = path.Join("..", name)
-		case rest == page && m[2] != "":
+		case rest == page && groups[2] != "":
 			name = ""
 		default:
 			name = rest
 		}
-		return "](" + name + m[2] + ")"
+		return "](" + name + groups[2] + ")"
 	})
 }

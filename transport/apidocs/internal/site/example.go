@@ -54,11 +54,13 @@ func (r reader) examples(doc ast.Node) error {
 	return nil
 }
 
+// isSection reports whether a node is a heading that begins a new section.
 func isSection(n ast.Node) bool {
 	h, ok := n.(*ast.Heading)
 	return ok && h.Level <= 2
 }
 
+// describesCall reports whether a heading begins the section of a call.
 func (r reader) describesCall(n *ast.Heading) bool {
 	id, _ := n.AttributeString("id")
 	return slices.ContainsFunc(r.Headings, func(h *heading) bool { return h.Call != "" && h.ID == string(id.([]byte)) })
@@ -75,11 +77,11 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	doc.InsertBefore(doc, title, section)
 
 	// Find the section's last request, and the headers that its tables list.
-	var own ast.Node
+	var mainRequest ast.Node
 	var headers []header // that the call takes
 	for n := ast.Node(title); n != end; n = n.NextSibling() {
 		if r.language(n) == "http" {
-			own = n
+			mainRequest = n
 		}
 		if n.Kind() == tables.KindTable {
 			headers = append(headers, r.headersIn(n)...)
@@ -87,27 +89,27 @@ func (r reader) callSection(doc ast.Node, title *ast.Heading, end ast.Node) erro
 	}
 
 	// Move that request into the example, together with the JSON response that follows it.
-	if own != nil {
-		answer := own.NextSibling()
-		form, err := r.form(own, headers)
+	if mainRequest != nil {
+		response := mainRequest.NextSibling()
+		form, err := r.form(mainRequest, headers)
 		if err != nil {
 			return err
 		}
 		example.AppendChild(example, form)
-		if answer != end && r.language(answer) == "json" {
+		if response != end && r.language(response) == "json" {
 			example.AppendChild(example, &markup{open: `<p class="label">Answer</p>`})
-			move(example, answer, answer.NextSibling())
+			move(example, response, response.NextSibling())
 		}
-		doc.RemoveChild(doc, own)
+		doc.RemoveChild(doc, mainRequest)
 	}
 
 	// Divide the remaining nodes between the head and the rest.
-	words := title.NextSibling().NextSibling() // after the heading and the address
-	if words != end && words.Kind() == ast.KindParagraph {
-		words = words.NextSibling()
+	firstOfRest := title.NextSibling().NextSibling() // after the heading and the address
+	if firstOfRest != end && firstOfRest.Kind() == ast.KindParagraph {
+		firstOfRest = firstOfRest.NextSibling()
 	}
-	move(head, title, words)
-	move(rest, words, end)
+	move(head, title, firstOfRest)
+	move(rest, firstOfRest, end)
 	section.AppendChild(section, head)
 	section.AppendChild(section, example)
 	section.AppendChild(section, rest)
@@ -141,6 +143,8 @@ func (r reader) form(block ast.Node, headers []header) (*markup, error) {
 		shown.AppendChild(shown, code)
 		return shown, nil
 	}
+
+	// Fill the form with the example's headers, and add empty fields for the other headers that the call takes.
 	call := request{Method: m[1], Path: m[2], Body: strings.TrimSpace(body)}
 	for _, line := range lines[1:] {
 		name, value, _ := strings.Cut(line, ": ")

@@ -24,7 +24,7 @@ import (
 
 // read renders the Markdown file with this name and source. all is the whole documentation, for resolving links.
 func read(all fs.FS, name string, source []byte) (*page, error) {
-	r := reader{&page{Name: name, URL: urlOf(name)}, all, source, map[string]int{}}
+	r := reader{page: &page{Name: name, URL: urlOf(name)}, all: all, source: source, ids: map[string]int{}}
 	doc := markdown.Parser().Parse(text.NewReader(source))
 	r.links(doc)
 	r.headings(doc)
@@ -32,13 +32,15 @@ func read(all fs.FS, name string, source []byte) (*page, error) {
 	if err := r.examples(doc); err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	var lists []ast.Node
+
+	// Collect the tables before rewriting them, since that replaces nodes of the tree.
+	var tableNodes []ast.Node
 	r.walk(doc, func(n ast.Node) {
 		if n.Kind() == tables.KindTable {
-			lists = append(lists, n)
+			tableNodes = append(tableNodes, n)
 		}
 	})
-	for _, n := range lists {
+	for _, n := range tableNodes {
 		r.table(n)
 	}
 	var body bytes.Buffer
@@ -109,6 +111,8 @@ func (r reader) links(doc ast.Node) {
 		case *ast.Link:
 			to := r.address(string(n.Destination))
 			n.Destination = []byte(to)
+
+			// A README is an index. Record the links that begin a paragraph, cell or heading, for the navigation.
 			if n.PreviousSibling() == nil && path.Base(r.Name) == "README.md" {
 				to, _, _ = strings.Cut(to, "#")
 				r.listed = append(r.listed, listed{group, to, r.text(n)})
@@ -187,10 +191,11 @@ func (r reader) table(n ast.Node) {
 	for cell := head.FirstChild(); cell != nil; cell = cell.NextSibling() {
 		titles = append(titles, r.text(cell))
 	}
-	around := &markup{open: `<div class="table">`, end: "</div>\n"}
-	if len(titles) != 3 || titles[1]+titles[2] != "" {
-		n.Parent().ReplaceChild(n.Parent(), n, around)
-		around.AppendChild(around, n)
+	wrapper := &markup{open: `<div class="table">`, end: "</div>\n"}
+	isFieldList := len(titles) == 3 && titles[1]+titles[2] == ""
+	if !isFieldList {
+		n.Parent().ReplaceChild(n.Parent(), n, wrapper)
+		wrapper.AppendChild(wrapper, n)
 		if strings.Join(titles, "") == "" {
 			n.RemoveChild(n, head)
 		}
@@ -198,8 +203,8 @@ func (r reader) table(n ast.Node) {
 	}
 
 	// Rebuild each row as a term, with its type, and a definition.
-	around.open = `<dl class="fields">`
-	around.end = "</dl>\n"
+	wrapper.open = `<dl class="fields">`
+	wrapper.end = "</dl>\n"
 	for row := head.NextSibling(); row != nil; row = row.NextSibling() {
 		entry := &markup{open: "<div>", end: "</div>\n"}
 		name := &markup{open: "<dt>", end: "</dt>"}
@@ -218,9 +223,9 @@ func (r reader) table(n ast.Node) {
 		if what.HasChildren() {
 			entry.AppendChild(entry, what)
 		}
-		around.AppendChild(around, entry)
+		wrapper.AppendChild(wrapper, entry)
 	}
-	n.Parent().ReplaceChild(n.Parent(), n, around)
+	n.Parent().ReplaceChild(n.Parent(), n, wrapper)
 }
 
 // move moves a node and those that follow it into another one, up to the node end.

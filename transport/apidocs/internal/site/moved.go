@@ -18,7 +18,8 @@ type moves struct {
 // contains a hidden link for each alias, and site.js follows it.
 type alias struct{ ID, URL string }
 
-// parseMoves reads the format of moved.txt.
+// parseMoves reads the format of moved.txt. Each line has an old URL and a new URL, and a line that begins with "# " is a comment. An
+// old URL with an anchor becomes an alias, on the new page if an earlier line has redirected the old page.
 func parseMoves(text string) moves {
 	m := moves{redirects: map[string]string{}, aliases: map[string][]alias{}}
 	for line := range strings.Lines(text) {

@@ -1,0 +1,39 @@
+package charts
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/usherhq/usher/engine/chart"
+)
+
+// leftOut counts the fields of a third-party document that Usher's charts do not have.
+type leftOut []leftField
+
+type leftField struct {
+	field, first, problem string // the field's name, the path of the first part that has it, and the warning's text
+	times                 int
+}
+
+const noEquivalent = "was ignored: Usher's charts have no equivalent"
+
+// note counts one use of a field, by the object at path. Only the first use keeps its path and its text for the warning.
+func (l *leftOut) note(field, path, problem string) {
+	i := slices.IndexFunc(*l, func(f leftField) bool { return f.field == field })
+	if i < 0 {
+		i = len(*l)
+		*l = append(*l, leftField{field: field, first: path, problem: problem})
+	}
+	(*l)[i].times++
+}
+
+// warnings returns one warning for each field, located at its first use.
+func (l leftOut) warnings() (list []chart.Problem) {
+	for _, f := range l {
+		if f.times > 1 {
+			f.problem += fmt.Sprintf(" (%d times in all)", f.times)
+		}
+		list = append(list, chart.Problem{Where: f.first + "." + f.field, Problem: f.problem})
+	}
+	return list
+}
