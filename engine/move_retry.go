@@ -21,6 +21,9 @@ import (
 // itself, and names it by a method and a reference. Such a payment must not buy two moves. A shop may give several moves of one
 // booking the same reference, such as its order number. So a request counts as a retry only if the booking also has the tickets
 // that it asks for.
+//
+// A move exchanges tickets of a booking for other seats, ticket types or nights; a night is one event of a series. In all
+// functions, ref is this node's copy of the booking's event, and v.No is that event's number in its Raft group.
 
 var errSurchargeRefunded = fmt.Errorf("%w: the move that this payment was for could not be made, and the ledger has its refund. A new move needs another reference", ErrBookingChanged)
 
@@ -31,46 +34,48 @@ type surcharges struct {
 	refunded bool // a payment with the receipt's amount is refunded, because its move was not made
 }
 
-// movedBefore responds to a move that was rejected. If an earlier request with the same prepaid payment has made the move, the
-// response is the booking. If the payment has bought other tickets, it is an *AlreadyBookedError. Otherwise it is the rejection.
-func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, r *bookings.Change, rejection error) (Booking, error) {
-	paid := e.receiptOf(ctx, r)
+// movedBefore decides the response to a move that was rejected. If an earlier request with the same prepaid payment has made the
+// move, it returns the booking. If the payment has bought other tickets, it returns an *AlreadyBookedError. Otherwise it returns
+// rejection.
+func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *bookings.Change, rejection error) (Booking, error) {
+	paid := e.receiptOf(ctx, change)
 	if paid.Reference == "" || errors.Is(rejection, ErrIdempotencyMismatch) {
 		return Booking{}, rejection
 	}
 
 	// Let an earlier request with this payment finish, and see what the payment has bought.
-	if err := e.awaitPrepaidMove(ctx, ref, r.Booking, &paid); err != nil {
+	if err := e.awaitPrepaidMove(ctx, ref, change.Booking, &paid); err != nil {
 		return Booking{}, err
 	}
-	earlier, b, err := readSurcharges(ctx, ref, r.Booking, &paid)
+	earlier, booking, err := readSurcharges(ctx, ref, change.Booking, &paid)
 	switch {
 	case replicas.IsRejection(err):
 		return Booking{}, rejection
 	case err != nil:
 		return Booking{}, err
-	case earlier.bought && hasMoved(&b, r):
-		b, err = e.afterChange(ctx, ref, r, 0)
-		return b, replicas.Applied(err)
+	case earlier.bought && hasMoved(&booking, change):
+		const noVersion = 0 // this request has committed nothing
+		booking, err = e.afterChange(ctx, ref, change, noVersion)
+		return booking, replicas.Applied(err)
 	case earlier.used:
-		booked := &AlreadyBookedError{BookingID: b.BookingID, remembered: errors.Is(rejection, ErrRemembered)}
+		booked := &AlreadyBookedError{BookingID: booking.BookingID, remembered: errors.Is(rejection, ErrRemembered)}
 		return Booking{}, fmt.Errorf("%w: the payment %q has already bought a move, and this request was rejected: %v", booked, paid.Reference, rejection)
 	}
 	return Booking{}, rejection
 }
 
-// refuseReusedPayment rejects a planned move whose prepaid payment is used up. It must run after the planning, so that the log rejects
-// the plan if an earlier request completes later.
-func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, r *bookings.Change) error {
-	paid := e.receiptOf(ctx, r)
+// refuseReusedPayment rejects a planned move whose prepaid payment is used up. It must run after the move has been planned: if an
+// earlier request completes after this check, the plan is then out of date, and the log rejects it.
+func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
+	paid := e.receiptOf(ctx, change)
 	if paid.Reference == "" {
 		return nil
 	}
-	earlier, b, err := readSurcharges(ctx, ref, r.Booking, &paid)
+	earlier, booking, err := readSurcharges(ctx, ref, change.Booking, &paid)
 	switch {
 	case err != nil:
 		return err
-	case earlier.bought && takesFromArea(b.Tickets, r) && hasMoved(&b, r): // the retry would move another place of the area
+	case earlier.bought && takesFromArea(booking.Tickets, change) && hasMoved(&booking, change): // the retry would move another place of the area
 		return ErrAlreadyBooked
 	case earlier.refunded && !earlier.bought:
 		return errSurchargeRefunded
@@ -78,9 +83,10 @@ func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, 
 	return nil
 }
 
-// receiptOf returns what a move says about its prepaid payment. The Reference is empty if there is none to go by.
-func (e *instance) receiptOf(ctx context.Context, r *bookings.Change) checkout.Receipt {
-	return e.payments.Receipt(identityFrom(ctx), string(r.Payment.Method), r.Payment.Options)
+// receiptOf returns the method, reference and amount of a move's prepaid payment. The Reference is empty if the request names no
+// such payment.
+func (e *instance) receiptOf(ctx context.Context, change *bookings.Change) checkout.Receipt {
+	return e.payments.Receipt(identityFrom(ctx), string(change.Payment.Method), change.Payment.Options)
 }
 
 // awaitPrepaidMove waits until this replica has the outcome of every earlier request that moves booking n with this payment.
@@ -91,28 +97,28 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 
 	// Find the move of the booking that is being paid, if any.
 	var move uint32
-	var open shard.CheckoutInfo
+	var payment shard.CheckoutInfo
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		if v.Seats().BookingIsShown(v.No, n) {
 			move = v.Office.OpenMove(v.No, n)
 		}
 		info, _ := v.Office.Move(move)
-		open, _ = v.Seats().Checkout(info.Checkout)
+		payment, _ = v.Seats().Checkout(info.Checkout)
 		return nil
 	}); err != nil {
 		return err
 	}
 
 	// Wait for that move only if it uses this payment.
-	awaitsCapture := paid.Names(open.Method, open.Payment)
-	if !paid.IsPaying(&open) && !awaitsCapture {
+	awaitsCapture := paid.Names(payment.Method, payment.Payment)
+	if !paid.IsPaying(&payment) && !awaitsCapture {
 		return nil
 	}
 	return e.awaitMovePayment(ctx, ref, move)
 }
 
 // readSurcharges returns what booking n has recorded of a payment. The booking is read only if the payment has bought a move.
-func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *checkout.Receipt) (s surcharges, b Booking, err error) {
+func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *checkout.Receipt) (earlier surcharges, booking Booking, err error) {
 	money, err := txn.Get(ctx, ref, func(v txn.View) (*account.Booking, error) {
 		if !v.Seats().BookingIsShown(v.No, n) {
 			return nil, ErrUnknownBooking
@@ -120,38 +126,43 @@ func readSurcharges(ctx context.Context, ref *catalog.Event, n uint32, paid *che
 		return billing.LoadMoney(v, n)
 	})
 	if err != nil {
-		return s, b, err
+		return earlier, booking, err
 	}
 
 	// The first payment is the sale's; the others are surcharges.
-	for _, p := range money.Payments[1:] {
-		matches := paid.Matches(p.EnteredAs, p.Entry.PaymentID, *billing.Money(p.Entry.Amount, p.Currency))
-		s.used = s.used || p.Spent && paid.Names(p.EnteredAs, p.Entry.PaymentID)
-		s.bought = s.bought || p.Spent && matches
-		s.refunded = s.refunded || !p.Spent && p.Cancelled && matches
+	for _, payment := range money.Payments[1:] {
+		sameReference := paid.Names(payment.EnteredAs, payment.Entry.PaymentID)
+		sameReferenceAndAmount := paid.Matches(payment.EnteredAs, payment.Entry.PaymentID, *billing.Money(payment.Entry.Amount, payment.Currency))
+		if payment.Spent { // the payment has bought a move
+			earlier.used = earlier.used || sameReference
+			earlier.bought = earlier.bought || sameReferenceAndAmount
+		} else if payment.Cancelled && sameReferenceAndAmount {
+			earlier.refunded = true
+		}
 	}
-	if s.used {
-		b, err = readBooking(ctx, ref, n, txn.AsIs, false)
+	if earlier.used {
+		const asSold = false // the booking as it is now
+		booking, err = readBooking(ctx, ref, n, txn.AsIs, asSold)
 	}
-	return s, b, err
+	return earlier, booking, err
 }
 
 // hasMoved reports whether a booking's tickets have the night, the places and the types that a move asks for.
-func hasMoved(b *Booking, r *bookings.Change) bool {
+func hasMoved(booking *Booking, change *bookings.Change) bool {
 	// A stay must have the requested first and last night.
-	if stay := r.Stay; stay != nil && (b.Through != stay.LastID || stay.FirstID != "" && b.EventID != stay.FirstID) {
+	if stay := change.Stay; stay != nil && (booking.Through != stay.LastID || stay.FirstID != "" && booking.EventID != stay.FirstID) {
 		return false
 	}
 
 	// Collect the places and types that the booking has on the nights in question.
-	nights := r.EventIDs
-	if r.To != nil {
-		nights = []string{r.To.ID}
+	nights := change.EventIDs
+	if change.To != nil {
+		nights = []string{change.To.ID}
 	}
 	places := make(map[string]bool)
 	types := make(map[string]bool)
 	present := make(map[string]bool) // the ids of tickets and seats that the booking still has
-	for _, t := range b.Tickets {
+	for _, t := range booking.Tickets {
 		present[t.TicketID] = true
 		if len(nights) == 0 || slices.Contains(nights, t.EventID) {
 			places[t.SeatID+t.AreaID] = true // a ticket has one of the two
@@ -161,24 +172,25 @@ func hasMoved(b *Booking, r *bookings.Change) bool {
 	}
 
 	// Every target of the move must be among them.
-	done := len(places) > 0
-	for _, to := range r.Seats {
-		done = done && places[to]
+	moved := len(places) > 0
+	for _, to := range change.Seats {
+		moved = moved && places[to]
 	}
-	for _, a := range r.Areas {
-		done = done && places[a.ToAreaID]
+	for _, a := range change.Areas {
+		moved = moved && places[a.ToAreaID]
 	}
-	for _, name := range r.Types {
-		done = done && types[name]
+	for _, name := range change.Types {
+		moved = moved && types[name]
 	}
-	for _, from := range r.BestFor { // the new seats are unknown, but the old ones must be gone
-		done = done && !present[from]
+	for _, from := range change.BestFor { // the new seats are unknown, but the old ones must be gone
+		moved = moved && !present[from]
 	}
-	return done
+	return moved
 }
 
-// takesFromArea reports whether a move names places by their area, which unlike a seat or a ticket can be named twice.
-func takesFromArea(tickets []Ticket, r *bookings.Change) bool {
-	named := slices.AppendSeq(slices.Clone(r.BestFor), maps.Keys(r.Seats))
-	return len(r.Areas) > 0 || slices.ContainsFunc(tickets, func(t Ticket) bool { return t.AreaID != "" && slices.Contains(named, t.AreaID) })
+// takesFromArea reports whether a move names the places to give up by their standing area. A seat or a ticket is gone from the
+// booking after the move, but the booking may have further places in the area, so the same request could succeed twice.
+func takesFromArea(tickets []Ticket, change *bookings.Change) bool {
+	named := slices.AppendSeq(slices.Clone(change.BestFor), maps.Keys(change.Seats))
+	return len(change.Areas) > 0 || slices.ContainsFunc(tickets, func(t Ticket) bool { return t.AreaID != "" && slices.Contains(named, t.AreaID) })
 }

@@ -16,6 +16,8 @@ import (
 
 // This file has the steps that are special to a move that changes the nights of a stay. A stay is a booking of consecutive events
 // of a series, such as nights in a hotel, and MoveRequest.Through names its new last night.
+//
+// A place is a seat, or room for one person in a standing area. A span is a range of consecutive nights.
 
 // checkStayRequest rejects a request with Through that no booking could accept.
 func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
@@ -32,17 +34,18 @@ func (e *instance) checkStayRequest(ctx context.Context, r *MoveRequest) error {
 
 // nameAddedNightsInTheWay turns the refusal of a stay's new places into a *SpanUnavailableError, which lists all the added nights
 // on which they are taken. It returns any other error unchanged.
-func (e *instance) nameAddedNightsInTheWay(ctx context.Context, ref *catalog.Event, r *bookings.Change, err error) error {
+func (e *instance) nameAddedNightsInTheWay(ctx context.Context, event *catalog.Event, change *bookings.Change, err error) error {
 	taken, isRefusal := errors.AsType[*SeatsUnavailableError](err)
-	if !isRefusal || r.Stay == nil {
+	if !isRefusal || change.Stay == nil {
 		return err
 	}
 
-	// The refusal stands whatever this replica finds, so an error here only leaves the list shorter.
+	// Plan the change again on this node's replica, only to see which nights are in the way. The plan is never committed, so it
+	// needs no idempotency key. The refusal stands whatever the replica shows, so an error here only leaves the list shorter.
 	refusal := &SpanUnavailableError{EventIDs: []string{taken.EventID}, Cause: taken}
-	_ = e.replicas.AwaitWrites(ctx, ref.Group)
-	_ = r.WithNights(ctx, ref, func(v txn.View) error {
-		plan, err := bookings.PlanChange(v, r, inventory.Key{})
+	_ = e.replicas.AwaitWrites(ctx, event.Group)
+	_ = change.WithNights(ctx, event, func(v txn.View) error {
+		plan, err := bookings.PlanChange(v, change, inventory.Key{})
 		if err != nil {
 			return err
 		}

@@ -33,9 +33,9 @@ type Networks struct {
 func (eng *Engine) Networks() *Networks { return &Networks{eng} }
 
 // List returns the networks whose guests have the most of an event. Errors: ErrUnknownEvent, and read errors.
-func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList, error) {
-	e := instanceOf(n.eng)
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+func (networks *Networks) List(ctx context.Context, eventID string) (guest.NetworkList, error) {
+	e := instanceOf(networks.eng)
+	event, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {
 		return guest.NetworkList{}, err
 	}
@@ -43,8 +43,8 @@ func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList,
 	// Count the held places and the waiting list's entries.
 	var list guest.NetworkList
 	found := networkCounts{}
-	err = txn.Read(ctx, ref, func(v txn.View) error {
-		clear(found)
+	err = txn.Read(ctx, event, func(v txn.View) error {
+		clear(found) // Read may call this function a second time
 		list.Percent = int(v.Inventory().HoldLimits().Guests.SharePercent())
 		list.PlacesShare = shareOrZero(v.Inventory().NetworkShare())
 		for id, held := range v.Inventory().SeatsByNetwork() {
@@ -59,11 +59,12 @@ func (n *Networks) List(ctx context.Context, eventID string) (guest.NetworkList,
 		return guest.NetworkList{}, err
 	}
 
-	// Count the queue tickets.
-	group := e.replicas.Reader(ref.Group)
+	// Count the queue tickets, each of which stands for one buyer in the waiting room. The share that is shown is that of the
+	// first line, the general one.
+	group := e.replicas.Reader(event.Group)
 	now := group.Now()
 	err = group.ViewRooms(func(rooms *waitroom.Rooms) {
-		lines := linesInMemory(rooms, ref.No)
+		lines := linesInMemory(rooms, event.No)
 		if len(lines) > 0 {
 			list.QueueShare = shareOrZero(lines[0].NetworkShare(now))
 		}
@@ -84,8 +85,8 @@ func shareOrZero(s network.Share) int {
 	return int(s)
 }
 
-// linesInMemory returns the lines of an event's waiting room: the general queue first, then those of channels. It leaves out
-// evicted lines, which admit nobody.
+// linesInMemory returns the lines (queues) of an event's waiting room: the general line first, then the lines of channels, which
+// are for the buyers of reserved seats. It leaves out the lines that were evicted from memory, which admit nobody.
 func linesInMemory(rooms *waitroom.Rooms, event uint32) (lines []*waitroom.Room) {
 	for _, no := range rooms.Family(event) {
 		if _, evicted := rooms.Archived(no); !evicted {
@@ -105,13 +106,16 @@ func (all networkCounts) change(id network.ID, change func(*guest.Network)) {
 	all[id] = counts
 }
 
-// addTickets adds the networks that crowd one of the lines, and counts the tickets of all networks.
+// addTickets counts each network's queue tickets. A ticket is deferred if its network already had its share of the line.
 func (all networkCounts) addTickets(lines []*waitroom.Room) {
+	// A network that crowds a line is listed even if it has nothing else.
 	for _, line := range lines {
 		for _, id := range line.CrowdedNetworks() {
-			all.change(id, func(*guest.Network) {})
+			all.change(id, func(*guest.Network) {}) // only adds the network
 		}
 	}
+
+	// Add up the tickets of the listed networks over all lines.
 	for _, line := range lines {
 		for id := range all {
 			queued, deferred := line.NetworkTickets(id)
@@ -141,6 +145,7 @@ func (all networkCounts) largest() []guest.Network {
 
 const networkPrefix = "net_"
 
+// parseNetworkID parses a network's public id: networkPrefix and eight hex digits. No network has the id 0.
 func parseNetworkID(text string) (network.ID, error) {
 	digits, prefixed := strings.CutPrefix(text, networkPrefix)
 	id, err := strconv.ParseUint(digits, 16, network.IDBits)

@@ -18,6 +18,9 @@ import (
 
 // This file removes a network, such as one that runs a script, from an event. A network is an IPv4 address or an IPv6 prefix, and
 // its guests are the buyers without accounts who came from it.
+//
+// The removal has three steps. It ends the network's parties (entries of the waiting list), its queue tickets (positions in the
+// waiting room), and its holds.
 
 // Remove ends what the guests of a network have of an event: their entries on its waiting list, their positions in its waiting room, which
 // the nights of a series may share, and their unpaid holds. Bookings stay, and so do holds that are being paid for. The guests can come
@@ -32,13 +35,14 @@ func (n *Networks) Remove(ctx context.Context, r guest.NetworkRemoval) (guest.Re
 
 	// The holds come last, or their seats would be offered to the network's own parties and tickets.
 	removal := networkRemoval{e: e, ref: ref, id: id}
-	for done, step := range []func(context.Context) error{removal.endParties, removal.endTickets, removal.endHolds} {
+	steps := []func(context.Context) error{removal.endParties, removal.endTickets, removal.endHolds}
+	for stepsDone, step := range steps {
 		err := e.replicas.CatchUp(ctx, ref.Group, replicas.Linearizable)
 		if err == nil {
 			err = step(ctx)
 		}
 		if err != nil {
-			return guest.RemovedNetwork{}, replicas.AfterSteps(done, err)
+			return guest.RemovedNetwork{}, replicas.AfterSteps(stepsDone, err)
 		}
 	}
 	return removal.removed, replicas.Applied(e.replicas.AwaitWrites(ctx, ref.Group))
@@ -47,9 +51,9 @@ func (n *Networks) Remove(ctx context.Context, r guest.NetworkRemoval) (guest.Re
 // networkRemoval is the state of one call of Networks.Remove. It sends the commands that the guests could send themselves.
 type networkRemoval struct {
 	e       *instance
-	ref     *catalog.Event
-	id      network.ID
-	removed guest.RemovedNetwork
+	ref     *catalog.Event       // the event that the network is removed from
+	id      network.ID           // the network
+	removed guest.RemovedNetwork // counts what the steps have ended so far
 }
 
 const (
@@ -87,7 +91,7 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 	// A deferred ticket is one beyond its network's share. These leave first, or they would be promoted when the others leave.
 	var deferred, queued []command.Command
 	for _, line := range lines {
-		note := func(ticket uint32, state waitroom.TicketState) {
+		addLeave := func(ticket uint32, state waitroom.TicketState) {
 			leave := &waitroom.Leave{Room: line, Ticket: ticket}
 			if state == waitroom.Deferred {
 				deferred = append(deferred, leave)
@@ -97,7 +101,7 @@ func (r *networkRemoval) endTickets(ctx context.Context) error {
 		}
 		for from := uint32(1); from != 0; { // each scan returns the ticket to continue with, or 0 at the end
 			err := group.ViewRooms(func(rooms *waitroom.Rooms) {
-				from = rooms.Room(line).TicketsOfNetwork(r.id, from, ticketsPerScan, note)
+				from = rooms.Room(line).TicketsOfNetwork(r.id, from, ticketsPerScan, addLeave)
 			})
 			if err != nil {
 				return err
@@ -129,6 +133,8 @@ func (r *networkRemoval) endHolds(ctx context.Context) error {
 				releases = append(releases, release)
 			}
 		}
+
+		// Release the chunk. A hold that was booked meanwhile stays, and is not counted.
 		for _, err := range r.e.ReleaseMany(ctx, releases) {
 			if err != nil && !errors.Is(err, ErrAlreadyBooked) {
 				return err
@@ -141,13 +147,14 @@ func (r *networkRemoval) endHolds(ctx context.Context) error {
 
 // findHolds returns the numbers of the network's active holds. It scans in rounds, so that the group is never locked for long.
 func (r *networkRemoval) findHolds(ctx context.Context) (numbers []uint32, _ error) {
-	for after, more := uint32(0), true; more; {
+	// cursor is the number of the last hold that was scanned. more becomes false when no active hold follows it.
+	for cursor, more := uint32(0), true; more; {
 		err := txn.Local(ctx, r.ref, func(v txn.View) error {
 			for scanned := 0; more && scanned < holdsPerScan; scanned++ {
-				after = v.Inventory().NextHeld(after)
-				h, found := v.Inventory().Hold(after)
-				if found && h.Mark().Network() == r.id {
-					numbers = append(numbers, after)
+				cursor = v.Inventory().NextHeld(cursor)
+				hold, found := v.Inventory().Hold(cursor)
+				if found && hold.Mark().Network() == r.id {
+					numbers = append(numbers, cursor)
 				}
 				more = found
 			}
@@ -160,8 +167,9 @@ func (r *networkRemoval) findHolds(ctx context.Context) (numbers []uint32, _ err
 	return numbers, nil
 }
 
-// releaseOf returns the request that releases hold n, together with the other events of its reservation. kept means that the hold is
-// being paid for, or that its reservation is not complete yet.
+// releaseOf returns the request that releases hold n. The hold may be one part of a reservation over several events, and the
+// request then releases the whole reservation. kept is true if the hold must not be released: it is being paid for, or its
+// reservation is not complete yet.
 func (r *networkRemoval) releaseOf(ctx context.Context, n uint32) (release ReleaseRequest, kept bool, _ error) {
 	whole, err := records.WholeHold(ctx, records.Ref{Event: r.ref, Number: n})
 	if errors.Is(err, ErrUnknownHold) {

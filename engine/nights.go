@@ -9,8 +9,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file finds and reads nights of a series that are sold together. A package names its nights, and has a price of its own. A span
-// has all nights from a first through a last one, at their usual prices. Both are a catalog.Package.
+// This file finds and reads events that are sold together. A series is a set of events that belong together, and each event is a
+// night. A package names its nights, and has a price of its own. A span has all nights from a first through a last one, at their
+// usual prices. The type catalog.Package represents both. It holds this node's cached copy of each night, which is out of date
+// once the night's settings have changed.
 
 // findNights returns the package with a name or, if name is empty, the span from eventID through lastID.
 func (e *instance) findNights(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {
@@ -22,26 +24,27 @@ func (e *instance) findNights(ctx context.Context, eventID, name, lastID string)
 
 // nightsToSell finds a package or a span for a claim or a quote. All its nights must be in the caller's scope.
 func (e *instance) nightsToSell(ctx context.Context, eventID, name, lastID string) (*catalog.Package, error) {
-	p, err := e.findNights(ctx, eventID, name, lastID)
+	pkg, err := e.findNights(ctx, eventID, name, lastID)
 	if err != nil {
 		return nil, err
 	}
-	if err := p.CheckScope(ctx); err != nil {
+	if err := pkg.CheckScope(ctx); err != nil {
 		return nil, err
 	}
-	if p.IsSpan() {
+	if pkg.IsSpan() {
 		err = e.replicas.AwaitVersion(ctx, shard.SpansVersion, "spans")
 	}
-	return p, err
+	return pkg, err
 }
 
-// checkSpanIsOpen returns a *SaleOverError or an *EventCancelledError for the first event of a span that sells no more. Reads check
-// this before they look at seats, because such an event may be evicted.
-func checkSpanIsOpen(p *catalog.Package) error {
-	if p.Closed == nil {
+// checkSpanIsOpen returns a *SaleOverError or an *EventCancelledError if a night of a span sells no more; pkg.Closed is the first
+// such night. Reads check this before they look at seats, because that night may have been evicted from memory.
+func checkSpanIsOpen(pkg *catalog.Package) error {
+	if pkg.Closed == nil {
 		return nil
 	}
-	return saleOver(p.Closed, p.Closed.Replicas.Reader(p.Closed.Group).Now())
+	now := pkg.Closed.Replicas.Reader(pkg.Closed.Group).Now()
+	return saleOver(pkg.Closed, now)
 }
 
 // readNights reads from a package or a span: it calls read with the result of find. It calls both again if a night has changed in
@@ -49,22 +52,23 @@ func checkSpanIsOpen(p *catalog.Package) error {
 func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package, error), read func(*catalog.Package) error) error {
 	caughtUp := false
 	for try := 1; ; try++ {
-		p, err := find()
+		pkg, err := find()
 		if err != nil {
 			return err
 		}
-		group := p.Nights[0].Group
+		group := pkg.Nights[0].Group // all nights of a series are in one Raft group
 		if err := e.replicas.AwaitFreshness(ctx, group); err != nil {
 			return err
 		}
-		if err = checkSpanIsOpen(p); err == nil {
-			err = read(p)
+		if err = checkSpanIsOpen(pkg); err == nil {
+			err = read(pkg)
 		}
 
 		// Try again only if newer state could change the result.
 		nightHasChanged := errors.Is(err, ErrSettingsChanged) || errors.Is(err, ErrUnknownEvent)
 		mayBeStale := !caughtUp && e.replicas.MayBeBehind(ctx, err)
-		if try == txn.MaxTries || !nightHasChanged && !mayBeStale {
+		worthRetrying := nightHasChanged || mayBeStale
+		if try == txn.MaxTries || !worthRetrying {
 			return err
 		}
 		if err := e.replicas.CatchUpToReject(ctx, group); err != nil {
@@ -74,11 +78,11 @@ func (e *instance) readNights(ctx context.Context, find func() (*catalog.Package
 	}
 }
 
-// eachPackageNight calls fn with a view of each night. The error is ErrSettingsChanged if p is out of date.
-func eachPackageNight(ctx context.Context, p *catalog.Package, fn func(i int, v txn.View) error) error {
-	for i, ref := range p.Nights {
-		if err := txn.Local(ctx, ref, func(v txn.View) error {
-			if v.Version != ref.Version {
+// eachPackageNight calls fn with a view of each night. The error is ErrSettingsChanged if pkg is out of date.
+func eachPackageNight(ctx context.Context, pkg *catalog.Package, fn func(i int, v txn.View) error) error {
+	for i, night := range pkg.Nights {
+		if err := txn.Local(ctx, night, func(v txn.View) error {
+			if v.Version != night.Version {
 				return ErrSettingsChanged
 			}
 			return fn(i, v)

@@ -18,6 +18,10 @@ import (
 // This file searches this replica for seats that are free on several nights. The nights are events of one series that are sold
 // together: a package, which has a name, or a span of consecutive nights. A claim for them has one part for each night. The search
 // finds the best seats for such a claim or, after a refusal, the nights that are in the way.
+//
+// The claim's nights are c.pkg.Nights, and c.parts[i] is its part for night i. Nights may have different charts, so the search
+// works in the seat numbers of the first night. A channel is a set of seats that is reserved for buyers who have its key. The same
+// search also runs when a claim is applied from the Raft log, "the log" for short.
 
 // addBestOfNights replaces a request's Best by the best seats that are free on all nights. held lists the nights of the hold that
 // is being changed, and is nil for a new hold.
@@ -56,27 +60,27 @@ func (c *claim) addBestOfNights(ctx context.Context, r *HoldRequest, held []held
 
 // nightsSearch holds the input of a search over several nights. Seats are numbered as on the first night.
 type nightsSearch struct {
-	plan   *seating.Plan
-	best   *seating.Best
-	policy seating.Orphans   // the strictest of the request and the nights
+	plan   *seating.Plan     // the layout of the first night's seats
+	best   *seating.Best     // the request's criteria
+	policy seating.Orphans   // the rule against leaving single seats: the strictest of the request and the nights
 	free   []seating.SeatSet // by night: the seats that the caller may have
 }
 
-// askForBest gives each part of the claim the request's search and its channel, which is all that openChannels needs. It returns
-// the search, in the seat numbers of the first night.
+// askForBest converts the request's criteria for the best seats, and returns them in the seat numbers of the first night. It also
+// fills the claim's parts with the criteria and the requested channel, because openChannels reads them from there.
 func (c *claim) askForBest(r *HoldRequest) (*seating.Best, error) {
 	first := c.pkg.Nights[0]
 	best, err := (&itemBuilder{ref: first, in: ItemRequest{Best: r.Best}}).best()
 	if err != nil {
 		return nil, err
 	}
-	for i, ref := range c.pkg.Nights {
-		c.parts[i] = claimPart{ref: ref, item: inventory.Item{Best: best}, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
-		if !ref.NumbersSeatsLike(first) {
+	for i, night := range c.pkg.Nights {
+		c.parts[i] = claimPart{ref: night, item: inventory.Item{Best: best}, byChannel: len(r.Channels) > 0 && r.ChannelKey == ""}
+		if !night.NumbersSeatsLike(first) { // on another chart only the quantity keeps its meaning
 			c.parts[i].item.Best = &seating.Best{Quantity: best.Quantity}
 		}
 		if r.ChannelKey != "" {
-			c.parts[i].item.Channel = settings.ChannelHash(ref.ID, r.ChannelKey)
+			c.parts[i].item.Channel = settings.ChannelHash(night.ID, r.ChannelKey)
 		}
 	}
 	return best, nil
@@ -92,6 +96,7 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 		return nil, err
 	}
 
+	// Collect each night's free seats that the caller's channel allows, and convert them to the numbers of the first night.
 	search := &nightsSearch{best: best, policy: settings.OrphanPolicies[r.Orphans]}
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
 		ofNight := v.Inventory().FreeIn(nil, c.reach(v, &c.parts[i].item))
@@ -117,14 +122,15 @@ func (c *claim) readSearch(ctx context.Context, r *HoldRequest, held []heldNight
 	return search, nil
 }
 
-// freeOnAdjacent returns the free seats of the events just before and just after a span, as the log would use them.
+// freeOnAdjacent returns the free seats of the events just before and just after a span. The search prefers seats that are taken
+// on these events, so that long gaps stay whole for long stays.
 func (c *claim) freeOnAdjacent(ctx context.Context) (sets []seating.SeatSet, _ error) {
 	adjacent, err := c.pkg.Adjacent(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for _, ref := range adjacent {
-		if err := txn.Local(ctx, ref, func(v txn.View) error {
+	for _, night := range adjacent {
+		if err := txn.Local(ctx, night, func(v txn.View) error {
 			if v.NumbersSeatsLike(c.pkg.Nights[0]) {
 				sets = append(sets, v.Inventory().FreeIn(nil, inventory.Reach{}))
 			}
@@ -177,19 +183,20 @@ func (c *claim) nameNightsInTheWay(ctx context.Context, r *HoldRequest, err erro
 		}
 	}
 
-	// List the nights by date. The refusal's own event counts only if the refusal names seats or areas, or nothing else was found.
+	// List the nights by date. The event that the refusal names is known to be in the way only if the refusal lists seats or
+	// areas. It is also listed if no other night was found.
 	refusal := &SpanUnavailableError{Cause: taken}
 	namesItsNight := len(taken.Conflicts)+len(taken.Areas) > 0 || len(inTheWay) == 0
-	for i, ref := range c.pkg.Nights {
-		if slices.Contains(inTheWay, i) || namesItsNight && ref.ID == taken.EventID {
-			refusal.EventIDs = append(refusal.EventIDs, ref.ID)
+	for i, night := range c.pkg.Nights {
+		if slices.Contains(inTheWay, i) || namesItsNight && night.ID == taken.EventID {
+			refusal.EventIDs = append(refusal.EventIDs, night.ID)
 		}
 	}
 
-	// Otherwise make the cause name a night that is in the way.
+	// If the refusal came from the search, its event may not be in the way at all. Make it name a night that is.
 	if !namesItsNight && refusal.EventIDs[0] != taken.EventID {
 		taken.EventID = refusal.EventIDs[0]
-		taken.Version = 0 // it was that of the span's first event
+		taken.Version = 0 // the version belonged to the span's first event
 	}
 	return refusal
 }
@@ -240,7 +247,8 @@ func (s *nightsSearch) nightsInTheWay() (nights []int) {
 		return nil
 	}
 
-	// A night is in the way if the search would succeed without it, given the earlier nights in the list and all later nights.
+	// Drop each night that is not needed to make the search fail. A night must stay in the list if the search would succeed on the
+	// other nights: those that are already listed, and all later ones.
 	freeOnListed := seating.AllSeats(s.plan.Count())
 	for i, free := range s.free {
 		without := freeFrom[i+1]

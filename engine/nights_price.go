@@ -16,26 +16,33 @@ import (
 // This file prices several nights that are sold together, before they are claimed. They are a package, which has a price of its
 // own, or a span of consecutive nights at their usual prices. A claim has one part for each night, and each part has terms: what
 // determines its price, such as ticket types, voucher and channel.
+//
+// The nights are events of one series, and c.parts[i] is the part for c.pkg.Nights[i]. A place is a seat, or room for one person
+// in a standing area. A channel is a set of seats that is reserved for some buyers, and may have prices of its own. "The log" is
+// the Raft log: a committed claim is decided when it is applied from there.
 
 // quoteNights returns what a package or a span would cost now. It builds a claim, but does not commit it.
-func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (q Quote, _ error) {
+func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteRequest) (quote Quote, _ error) {
 	wanted := r.claim()
 	if err := wanted.checkNights(); err != nil {
 		return Quote{}, err
 	}
+
+	// Check the caller's admission on each night, and price the nights. readNights may run the function several times, and c is
+	// the claim of the last run.
 	var c *claim
 	find := func() (*catalog.Package, error) { return e.nightsToSell(ctx, r.EventID, r.Package, r.Through) }
-	err := e.readNights(ctx, find, func(p *catalog.Package) error {
+	err := e.readNights(ctx, find, func(pkg *catalog.Package) error {
 		c = &claim{e: e, holder: holder}
-		c.setNights(p)
-		q = Quote{EventID: p.Nights[0].ID, SeatIDs: []string{}, Package: p.Name, Through: p.Through()}
-		for _, ref := range p.Nights {
-			q.EventIDs = append(q.EventIDs, ref.ID)
-			if err := c.admitQuote(ctx, ref, r); err != nil {
+		c.setNights(pkg)
+		quote = Quote{EventID: pkg.Nights[0].ID, SeatIDs: []string{}, Package: pkg.Name, Through: pkg.Through()}
+		for _, night := range pkg.Nights {
+			quote.EventIDs = append(quote.EventIDs, night.ID)
+			if err := c.admitQuote(ctx, night, r); err != nil {
 				return err
 			}
 			if r.onlyChecksVoucher() {
-				if err := checkVoucher(ctx, ref, r.Voucher); err != nil {
+				if err := checkVoucher(ctx, night, r.Voucher); err != nil {
 					return err
 				}
 			}
@@ -43,19 +50,21 @@ func (e *instance) quoteNights(ctx context.Context, holder string, r *QuoteReque
 		if r.onlyChecksVoucher() {
 			return nil
 		}
-		return c.priceNights(ctx, wanted, &q)
+		return c.priceNights(ctx, wanted, &quote)
 	})
+
+	// If the seats are not available, say on which nights.
 	if err != nil && c != nil {
 		err = c.nameNightsInTheWay(ctx, &wanted, err)
 	}
 	if err != nil {
 		return Quote{}, err
 	}
-	return q, nil
+	return quote, nil
 }
 
 // priceNights adds the seats and the price to a quote.
-func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err error) {
+func (c *claim) priceNights(ctx context.Context, r HoldRequest, quote *Quote) (err error) {
 	if err := c.checkOneCurrency(); err != nil {
 		return err
 	}
@@ -83,8 +92,8 @@ func (c *claim) priceNights(ctx context.Context, r HoldRequest, q *Quote) (err e
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
 	}
-	q.SeatIDs, q.Areas = placesOf(c.parts[0].ref, c.parts[0].item.Seats)
-	q.Amount, q.Price, err = c.priceOfParts(ctx, nil)
+	quote.SeatIDs, quote.Areas = placesOf(c.parts[0].ref, c.parts[0].item.Seats)
+	quote.Amount, quote.Price, err = c.priceOfParts(ctx, nil)
 	return err
 }
 
@@ -109,8 +118,10 @@ func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, err
 	if best := part.item.Best; best != nil {
 		seats = slices.Concat(sampleOfBest(part.ref, best), seats)
 	}
+
+	// The channel is the one whose key the claim has, or else that of the hold being replaced.
 	channel := v.Inventory().ChannelWithKey(part.item.Channel)
-	var replaced uint32
+	var replaced uint32 // the number of the hold being replaced, or 0 for a new hold
 	if old != nil {
 		replaced = old[i].Number
 		channel = cmp.Or(channel, v.Office.PriceTerms(v.No, replaced).Channel.Name)
@@ -118,10 +129,13 @@ func (c *claim) quotePart(v txn.View, i int, old []heldNight) (billing.Sale, err
 	return billing.Quote(v, seats, part.terms.HoldTerms, channel, replaced)
 }
 
-// sampleOfBest returns seats that cost what the result of a search will, provided that canPriceBest holds. They are copies of one seat
-// of the category. There are none if the category has no seats, and the search then fails.
+// sampleOfBest returns stand-ins for the seats that a search for the best seats will find: one seat of the wanted category,
+// repeated for the wanted quantity. They cost the same as the real seats if canPriceBest is true. It returns nil if the category
+// has no seats; the search then fails anyway.
 func sampleOfBest(ref *catalog.Event, best *seating.Best) []uint32 {
-	category := ref.Chart.Chart().Categories[max(best.Category, 1)-1].Name // Category counts from 1; 0 means any, so the first will do
+	// best.Category counts from 1. The value 0 means any category, so the first will do.
+	index := max(best.Category, 1) - 1
+	category := ref.Chart.Chart().Categories[index].Name
 	for seat := range uint32(ref.Chart.Len()) {
 		if ref.Chart.Category(seat) == category {
 			return slices.Repeat([]uint32{seat}, int(best.Quantity))
@@ -130,8 +144,9 @@ func sampleOfBest(ref *catalog.Event, best *seating.Best) []uint32 {
 	return nil
 }
 
-// needsSpanTotal reports whether the price of one night of a span depends on what the other nights cost. It does with a voucher of a
-// fixed amount, which is spread over all nights, and with a fee per booking on the total. The parts have been planned.
+// needsSpanTotal reports whether the price of one night of a span depends on what the other nights cost. That is the case with a
+// voucher of a fixed amount, which is spread over all nights, and with a booking fee that depends on the total. The caller must
+// have planned the parts.
 func (c *claim) needsSpanTotal() bool {
 	if !c.pkg.IsSpan() {
 		return false
@@ -152,7 +167,8 @@ func (c *claim) canPriceBest(best *BestRequest) bool {
 		return false
 	}
 	return !slices.ContainsFunc(c.parts, func(p claimPart) bool {
-		mayHaveChannelPrices := p.item.Channel != [16]byte{} && len(p.ref.Prices.ChannelPrices) > 0
+		hasChannelKey := p.item.Channel != [16]byte{}
+		mayHaveChannelPrices := hasChannelKey && len(p.ref.Prices.ChannelPrices) > 0
 		return mayHaveChannelPrices || len(p.ref.Prices.SeatPrices) > 0
 	})
 }

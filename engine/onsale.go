@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
+// This file reports on an event's sale: OnSale returns the live numbers, and SaleSummary the revenue, demand and history. A place
+// is a seat, or room for one person in a standing area. Several events of a series may share one waiting room.
+
 // OnSale holds the live numbers of an event's sale. Package [onsale] says what each covers.
 type OnSale struct {
 	onsale.Figures
@@ -27,7 +30,7 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 	if err != nil {
 		return OnSale{}, err
 	}
-	m, err := e.SeatMap(ctx, eventID, 0)
+	seatMap, err := e.SeatMap(ctx, eventID, 0)
 	if err != nil {
 		return OnSale{}, err
 	}
@@ -38,11 +41,11 @@ func (eng *Engine) OnSale(ctx context.Context, eventID string) (OnSale, error) {
 	}
 
 	// Count the seats and standing places by category, from the seat map.
-	areas := make([]onsale.Places, len(m.Areas))
-	for i, a := range m.Areas {
+	areas := make([]onsale.Places, len(seatMap.Areas))
+	for i, a := range seatMap.Areas {
 		areas[i] = onsale.Places{Total: a.Capacity, Free: a.Free, Held: a.Held, Booked: a.Booked, Blocked: a.Capacity - a.Free - a.Held - a.Booked}
 	}
-	out.Places, out.Categories = events.FiguresByCategory(m.Chart, m.Packed, areas)
+	out.Places, out.Categories = events.FiguresByCategory(seatMap.Chart, seatMap.Packed, areas)
 
 	if ref.Settings.WaitingRoom != nil {
 		room, err := e.Room(ctx, eventID)
@@ -62,6 +65,8 @@ func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsa
 	if err = cmp.Or(err, input.InRange("minutes", q.Minutes, 0, onsale.MaxMinutes)); err != nil {
 		return onsale.Summary{}, err
 	}
+
+	// Gather the event's stock and its waiting room.
 	ctx = replicas.OneRead(ctx)
 	event, err := e.Event(ctx, ref.ID)
 	if err != nil {
@@ -73,14 +78,16 @@ func (eng *Engine) SaleSummary(ctx context.Context, q onsale.SummaryQuery) (onsa
 			return onsale.Summary{}, err
 		}
 	}
-	s, err := sale.Summary(ctx, q.Minutes)
-	if event.OffsaleAt != nil && s.SellOutSeconds > 0 {
-		untilSaleEnds := event.OffsaleAt.Sub(s.History[len(s.History)-1].At)
-		if untilSaleEnds < time.Duration(s.SellOutSeconds)*time.Second {
-			s.SellOutSeconds = 0 // the sale ends before it would sell out
+
+	// Build the summary, and drop its estimate of the time until the event sells out if the sale ends earlier.
+	summary, err := sale.Summary(ctx, q.Minutes)
+	if event.OffsaleAt != nil && summary.SellOutSeconds > 0 {
+		untilSaleEnds := event.OffsaleAt.Sub(summary.History[len(summary.History)-1].At)
+		if untilSaleEnds < time.Duration(summary.SellOutSeconds)*time.Second {
+			summary.SellOutSeconds = 0
 		}
 	}
-	return s, err
+	return summary, err
 }
 
 // addRoom adds to a sale its waiting room, the requests of those who wait, and the places left in the events that share the room.
@@ -95,10 +102,12 @@ func (e *instance) addRoom(ctx context.Context, sale *events.SummarizedSale) err
 	if err != nil {
 		return err
 	}
+
+	// Add up what is left of the events that share the room.
 	shared, err := e.Room(ctx, sale.Event.ID)
 	for _, id := range shared.Events {
 		switch event, err := e.Event(ctx, id); {
-		case errors.Is(err, ErrUnknownEvent):
+		case errors.Is(err, ErrUnknownEvent): // the event was deleted meanwhile
 		case err != nil:
 			return err
 		case !event.Unpublished || id == sale.Event.ID:

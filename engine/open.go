@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/usherhq/usher/engine/access"
 	"github.com/usherhq/usher/engine/integration"
 	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
@@ -36,6 +38,9 @@ import (
 
 // This file starts and stops an engine. Start wires the internal services together, opens the replicas of the Raft groups, and
 // starts the background jobs. Close undoes that in the opposite order.
+//
+// A group is a set of events that share one Raft log, and a replica is a node's copy of a group. An instance is the state behind
+// an Engine. It usually runs one node, but an engine without a cluster may keep several in its process.
 
 // Open starts an engine and waits until it is ready. If ctx ends first, it closes the engine and returns an error.
 // Other errors: *InvalidError for an invalid cfg, *DirInUseError, ErrDamaged, ErrNodeWiped, ErrNodeRemoved.
@@ -64,18 +69,19 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 
 	// Guard the embedder's code, such as payment providers, so that its panics do not end the process.
 	alarms := metrics.NewAlarms()
-	isolation := new(isolation)
-	g := cfg.guarded(alarms.Inc, isolation)
+	isolation := new(isolation) // keeps a restored rehearsal copy from contacting buyers, shops and providers
+	panicGuard := cfg.guarded(alarms.Inc, isolation)
 	scheduler := jobs.New(cfg.Clock)
 	if cfg.Clock == nil {
 		cfg.Clock = clock.System()
 	}
 
 	// Create the instance with its set of replicas, which is still empty.
-	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, g), guard: g, opened: make(chan struct{}), done: make(chan struct{})}
-	e.impl = e
+	e := &instance{cfg: cfg, watchers: watch.NewTable(), registered: metrics.NewRegistry(cfg.Registerer, panicGuard), guard: panicGuard, opened: make(chan struct{}), done: make(chan struct{})}
+	e.impl = e // lets instanceOf find the instance from its embedded Engine
 	e.sandboxLog.Store(sandboxLog)
-	e.replicas = replicas.New(e, cfg.Cluster == nil)
+	withoutCluster := cfg.Cluster == nil
+	e.replicas = replicas.New(e, withoutCluster)
 	isolation.replicas = e.replicas
 	e.isolation = isolation
 	e.replicas.Tracer = telemetry.NewTracer(cfg.TracerProvider)
@@ -87,39 +93,8 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	e.leaderJobs = scheduler.NewRunner(running)
 	e.stopLeading = stop
 
-	// Create the services. None of them reads a replica yet.
-	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
-	e.access.RequireAudience(cfg.TokenAudience)
-	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
-	e.erasures = &erasures.Service{Replicas: e.replicas, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
-	e.heat = newHeat()
-	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
-	e.charts = catalog.NewChartStore(e.replicas)
-	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.caughtUp, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
-	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.caughtUp, Identity: identityFrom}
-	e.warmer = catalog.NewWarmer(e.catalog, e.jobs, cfg.Clock.Wall)
-	e.catalog.CollectedByShop = func(method string) bool { return checkout.CollectedByShop(cfg.Payments, method) }
-	e.events = &events.Manager{
-		Venues:   callerVenues,
-		Replicas: e.replicas, Charts: e.charts, Catalog: e.catalog, Queues: e.queues, Bundles: e.bundles, Logger: cfg.Logger, Wall: cfg.Clock.Wall,
-		Providers: cfg.Payments,
-	}
-	e.catalog.Finish = e.events.Finish
-	e.catalog.TellGroups = e.bundles.TellGroups
-	e.payments = checkout.New(checkout.Config{
-		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
-		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
-	})
-	e.mail = e.newMailing()
-	if cfg.Mail != nil {
-		e.access.UseMail(func(compose mailing.Compose) error { return e.mail.Post("", compose) })
-		e.access.CountMail(e.countMail)
-	}
-	if t := e.replicas.Tracer; t != nil {
-		t.OnPropose = e.payments.NoteCause
-	}
-
-	// Open the data directory and the replicas.
+	// Create the services, and then open the data directory and the replicas.
+	e.createServices(alarms)
 	if err := e.open(ctx); err != nil {
 		return nil, errors.Join(err, e.Close())
 	}
@@ -132,6 +107,49 @@ func Start(ctx context.Context, cfg Config) (*Engine, error) {
 	close(e.opened)
 	e.startJobs()
 	return &e.Engine, nil
+}
+
+// createServices creates the engine's internal services and connects them. None of them reads a replica yet.
+func (e *instance) createServices(alarms prometheus.Counter) {
+	cfg := e.cfg
+
+	// These services authenticate callers, coordinate reservations over several events (bundles), erase personal data, and choose
+	// the mode in which a claim competes for seats.
+	e.access = access.New(e.ctx, e.replicas, e.check, cfg.Clock.Wall)
+	e.access.RequireAudience(cfg.TokenAudience)
+	e.bundles = claims.NewCoordinator(e.ctx, e.replicas, cfg.Logger)
+	e.erasures = &erasures.Service{Replicas: e.replicas, Within: cmp.Or(cfg.EraseWithin, raftfsm.EraseWithin), Logger: cfg.Logger}
+	e.heat = newHeat()
+	e.router = &claims.Router{Clock: cfg.Clock, Table: cfg.Router}
+
+	// These services manage charts, waiting rooms and events. The catalog caches the events, and calls back into the services that
+	// are built on it.
+	e.charts = catalog.NewChartStore(e.replicas)
+	e.queues = queue.New(e.ctx, queue.Config{Replicas: e.replicas, Ready: e.caughtUp, Logger: cfg.Logger, MaxWaiting: cfg.MaxInFlight})
+	e.catalog = &catalog.Catalog{Replicas: e.replicas, Charts: e.charts, Heat: e.heat, Logger: cfg.Logger, Ready: e.caughtUp, Identity: identityFrom}
+	e.warmer = catalog.NewWarmer(e.catalog, e.jobs, cfg.Clock.Wall)
+	e.catalog.CollectedByShop = func(method string) bool { return checkout.CollectedByShop(cfg.Payments, method) }
+	e.events = &events.Manager{
+		Venues:   callerVenues,
+		Replicas: e.replicas, Charts: e.charts, Catalog: e.catalog, Queues: e.queues, Bundles: e.bundles, Logger: cfg.Logger, Wall: cfg.Clock.Wall,
+		Providers: cfg.Payments,
+	}
+	e.catalog.Finish = e.events.Finish
+	e.catalog.TellGroups = e.bundles.TellGroups
+
+	// These services take payments and send mail.
+	e.payments = checkout.New(checkout.Config{
+		Jobs: e.jobs, Replicas: e.replicas, Bundles: e.bundles, Catalog: e.catalog, Engine: e, ReserveAgain: e.reserveAgain,
+		Providers: cfg.Payments, Logger: cfg.Logger, Wall: cfg.Clock.Wall, Alarms: alarms,
+	})
+	e.mail = e.newMailing()
+	if cfg.Mail != nil {
+		e.access.UseMail(func(compose mailing.Compose) error { return e.mail.Post("", compose) })
+		e.access.CountMail(e.countMail)
+	}
+	if t := e.replicas.Tracer; t != nil {
+		t.OnPropose = e.payments.NoteCause
+	}
 }
 
 // open registers the metrics, and opens the replicas and the outbox.
@@ -149,10 +167,10 @@ func (e *instance) open(ctx context.Context) error {
 
 	// Register the metrics.
 	var err error
-	add := e.registered.Add
+	addMetrics := e.registered.Add
 	e.metrics, err = metrics.NewCounts(e.registered, settings.ModeNames())
 	if err == nil {
-		err = errors.Join(add(heatMetrics(e.heat)...), e.payments.Register(add))
+		err = errors.Join(addMetrics(heatMetrics(e.heat)...), e.payments.Register(addMetrics))
 	}
 	if err == nil {
 		node.Metrics, err = raftfsm.NewMetrics(e.registered.OrNil())
@@ -186,7 +204,7 @@ func (e *instance) open(ctx context.Context) error {
 		outbox.Mail, outbox.RankMail = e.mail.Message, e.mail.Rank
 	}
 	e.isolation.silence(&outbox)
-	e.outbox, err = webhooks.NewOutbox(outbox, add)
+	e.outbox, err = webhooks.NewOutbox(outbox, addMetrics)
 	if err != nil {
 		return fmt.Errorf("usher: metrics: %w", err)
 	}
@@ -208,7 +226,10 @@ func (e *instance) startJobs() {
 	}
 	e.wg.Go(func() { e.heat.Run(e.ctx) })
 	e.wg.Go(func() { e.isolation.announce(e.ctx, e.cfg.Logger, e.WaitReady) })
-	if e.shipper != nil { // not a job: it follows real time, and a test that drains the engine must not wait for the store
+
+	// The shipper writes the continuous backup. It is not a job, because it follows real time, and because a test that drains the
+	// engine's jobs must not wait for the backup's store.
+	if e.shipper != nil {
 		e.wg.Go(func() { e.shipper.Run(e.ctx) })
 	}
 	e.jobs.Poll(events.PollInterval, func() time.Duration {
@@ -241,21 +262,6 @@ func (e *instance) startJobs() {
 	})
 }
 
-// init gives package testhook access to what only tests and the simulator may use.
-func init() {
-	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
-	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
-	testhook.Jobs = func(engine any) *jobs.Scheduler { return instanceOf(engine.(*Engine)).jobs.Scheduler }
-	testhook.Groups = func(engine any) (all []testhook.Group) {
-		for _, n := range instanceOf(engine.(*Engine)).replicas.Nodes() {
-			for no := range n.Groups() {
-				all = append(all, n.Group(no))
-			}
-		}
-		return all
-	}
-}
-
 // endIfStopped ends the engine if replica n stops.
 func (e *instance) endIfStopped(n *raftfsm.Node) {
 	select {
@@ -286,7 +292,8 @@ const (
 	jobsGrace  = time.Second     // for cancelled jobs, which may still commit their results
 )
 
-// leaveCluster stops a node of a cluster. Other replicas are left running, since no other process could take over.
+// leaveCluster stops this node, so that the other nodes take over its groups. It does nothing for an engine without a cluster,
+// since no other process could take over.
 func (e *instance) leaveCluster() {
 	if nodes := e.replicas.Nodes(); !e.replicas.Alone() && len(nodes) > 0 {
 		nodes[0].Stop()
@@ -295,15 +302,16 @@ func (e *instance) leaveCluster() {
 
 // close does the work of Close, once.
 func (e *instance) close() error {
-	blocked := time.AfterFunc(flushGrace, e.leaveCluster)
-	defer blocked.Stop()
+	// If one of the steps below blocks, the timer makes the node leave its cluster anyway.
+	watchdog := time.AfterFunc(flushGrace, e.leaveCluster)
+	defer watchdog.Stop()
 
 	// Flush the audit log and the continuous backup while the replicas still run.
 	e.access.AwaitEnds()
 	e.shipper.Finish()
 
 	// Stop the background work.
-	blocked.Reset(jobsGrace)
+	watchdog.Reset(jobsGrace)
 	e.end(ErrClosed)
 	e.cancel()
 	e.leaderJobs.Close()
@@ -337,4 +345,19 @@ func (e *instance) forgetEvents() {
 	e.warmer.Forgotten() // a suspended node may resume
 	e.lines.Clear()
 	e.queues.Forget()
+}
+
+// init gives package testhook access to what only tests and the simulator may use.
+func init() {
+	testhook.InMemory = func(config any) { config.(*Config).inMemory = true }
+	testhook.Tune = func(config any, t raftfsm.Tuning) { config.(*Config).tuning = &t }
+	testhook.Jobs = func(engine any) *jobs.Scheduler { return instanceOf(engine.(*Engine)).jobs.Scheduler }
+	testhook.Groups = func(engine any) (all []testhook.Group) {
+		for _, n := range instanceOf(engine.(*Engine)).replicas.Nodes() {
+			for no := range n.Groups() {
+				all = append(all, n.Group(no))
+			}
+		}
+		return all
+	}
 }

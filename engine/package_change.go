@@ -17,14 +17,18 @@ import (
 // This file plans the change of a hold on several nights: a package, or a span of consecutive events. Such a hold has one part on
 // each night, and the command has one change for each part. A change that only gives seats back is planned by shrink. Any other is
 // planned like a new claim, by plan.
+//
+// A night is an event of a series, and a package is a named set of nights with one price. A renewal is a hold that keeps a
+// subscriber's seats of last season. A part's terms are what determines its price: ticket types, voucher and channel. A channel is
+// a set of seats that is reserved for buyers who have its key.
 
-// packageChange is a planned change of the hold of a package or a span. Its slices are by index in pkg.Nights, which are those of the
-// hold's nights that stay.
+// packageChange is the planned change of a hold on several nights. The embedded claim has the nights that the hold keeps, in
+// pkg.Nights. The slices old and nights have one element for each of these nights, in the same order.
 type packageChange struct {
 	*claim
-	r      *HoldChange
+	r      *HoldChange            // the caller's request
 	old    []heldNight            // what the hold has now
-	wanted HoldRequest            // what it is to have on each night
+	wanted HoldRequest            // what the hold is to have on every night after the change
 	nights []boxoffice.ChangeHold // the commands that are being built
 }
 
@@ -37,6 +41,7 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		return nil, err
 	}
 
+	// Plan the change into cmd. readNights runs the function again if a night's settings change meanwhile.
 	c.renewal = first.Renewal
 	find := func() (*catalog.Package, error) { return c.nightsOfHold(ctx, first, held) }
 	return cmd, c.e.readNights(ctx, find, func(p *catalog.Package) error {
@@ -45,11 +50,12 @@ func (c *claim) preparePackageChange(ctx context.Context, r *HoldChange, first *
 		if err := change.read(ctx, first, held, base); err != nil {
 			return err
 		}
-		cmd.Nights = change.nights
+		cmd.Nights = change.nights // shrink and plan fill in the elements of this slice
 		if r.Best == nil && len(change.wanted.SeatIDs)+len(change.wanted.Areas) == 0 {
 			return errNoSeatsLeft
 		}
 
+		// Try the simple way first, which only gives seats back.
 		keepsAllNights := len(change.nights) == len(held)
 		if keepsAllNights && r.Best == nil && !change.sharesPrice() {
 			if done, err := change.shrink(ctx); done {
@@ -95,23 +101,23 @@ func spanOfParts(ctx context.Context, first *catalog.Event, parts []shard.Part) 
 	return span, span.CheckScope(ctx)
 }
 
-// sharesPrice reports whether the nights of a span have amounts in their terms that depend on all its seats. Giving seats back must
-// then work these amounts out again.
+// sharesPrice reports whether the terms of a span's nights contain amounts that depend on the seats of all nights: a share of a
+// voucher (Off), or the span's total. These amounts must be worked out again even if the change only gives seats back.
 func (c *packageChange) sharesPrice() bool {
 	return slices.ContainsFunc(c.old, func(night heldNight) bool { return night.terms.Package.Off != 0 || night.terms.Package.Total != 0 })
 }
 
 // checkSameNights rejects the change of a hold whose package has gained or lost nights, since the hold would then buy only some of
 // the package.
-func checkSameNights(p *catalog.Package, first *heldNight) error {
-	then, err := first.ref.PricesAt(first.Number)
-	if err != nil || len(p.Nights) == 0 {
+func checkSameNights(pkg *catalog.Package, first *heldNight) error {
+	pricesWhenHeld, err := first.ref.PricesAt(first.Number)
+	if err != nil || len(pkg.Nights) == 0 {
 		return err
 	}
 	nightsIn := func(list *catalog.PriceList) []string {
-		return slices.Sorted(slices.Values(list.Packages[p.Name].EventIDs))
+		return slices.Sorted(slices.Values(list.Packages[pkg.Name].EventIDs))
 	}
-	if !slices.Equal(nightsIn(then), nightsIn(p.Nights[0].Prices)) {
+	if !slices.Equal(nightsIn(pricesWhenHeld), nightsIn(pkg.Nights[0].Prices)) {
 		return fmt.Errorf("%w: its package has other nights now", boxoffice.ErrNotChangeable)
 	}
 	return nil
@@ -119,9 +125,10 @@ func checkSameNights(p *catalog.Package, first *heldNight) error {
 
 // read reads what the hold has on each night, and works out what it is to have.
 func (c *packageChange) read(ctx context.Context, first *heldNight, held []shard.Part, base *boxoffice.ChangeHold) error {
-	var waived []string // the nights may have different fees
+	var waived []string // the fees that were waived on any night; the nights may have different fees
 	if err := eachPackageNight(ctx, c.pkg, func(_ int, v txn.View) error {
-		hold := held[slices.IndexFunc(held, func(p shard.Part) bool { return p.Event == v.No })].Hold
+		index := slices.IndexFunc(held, func(part shard.Part) bool { return part.Event == v.No })
+		hold := held[index].Hold
 		old, err := readHeldNight(v, hold, c.r)
 		c.old = append(c.old, old)
 		waived = append(waived, old.waived...)
@@ -148,14 +155,18 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 	for i, old := range c.old {
 		seats, err := resolvePlaces(old.ref, c.wanted.SeatIDs, c.wanted.Areas)
 		if err != nil {
-			return false, nil // plan reports it
+			return false, nil // plan will report the error
 		}
-		s, ok := old.shrinkFor(c.r, &c.wanted, seats)
+		reduction, onlyGivesBack := old.shrinkFor(c.r, &c.wanted, seats)
 		nights[i].Seats = seats
-		if !ok {
+		if !onlyGivesBack {
 			return false, nil
 		}
-		if err := cmp.Or(c.pairCompanions(ctx, old.ref, &inventory.Item{Seats: seats}, old.Seats, c.r.AtCounter), s.prepare(ctx, &nights[i], c.r.AtCounter)); err != nil {
+
+		// Check the rule for companion seats on the seats that remain, and complete the night's command.
+		companionErr := c.pairCompanions(ctx, old.ref, &inventory.Item{Seats: seats}, old.Seats, c.r.AtCounter)
+		prepareErr := reduction.prepare(ctx, &nights[i], c.r.AtCounter)
+		if err := cmp.Or(companionErr, prepareErr); err != nil {
 			return true, err
 		}
 	}
@@ -167,9 +178,12 @@ func (c *packageChange) shrink(ctx context.Context) (done bool, _ error) {
 func (c *packageChange) plan(ctx context.Context) error {
 	// A change that adds seats needs the admission that a claim needs, on every night. A renewal does not.
 	seats, err := resolvePlaces(c.old[0].ref, c.wanted.SeatIDs, c.wanted.Areas)
-	if _, added := inventory.Difference(c.old[0].Seats, seats); (len(added) > 0 || c.r.Best != nil) && !c.old[0].Renewal {
-		for i, approved := 0, c.approved; err == nil && i < len(c.nights); i++ {
-			c.approved = approved // Config.Admission decides for each night
+	_, added := inventory.Difference(c.old[0].Seats, seats)
+	addsSeats := len(added) > 0 || c.r.Best != nil
+	if addsSeats && !c.old[0].Renewal {
+		approvedBefore := c.approved
+		for i := 0; err == nil && i < len(c.nights); i++ {
+			c.approved = approvedBefore // an approval by Config.Admission for one night must not count for the next
 			err = c.admitChange(ctx, c.old[i].ref, &c.wanted, &c.nights[i])
 		}
 	}
@@ -224,8 +238,8 @@ func (c *packageChange) openChannelsOfNewSeats(ctx context.Context) error {
 func (c *packageChange) refuseRise(ctx context.Context) error {
 	risen := false
 	if err := eachPackageNight(ctx, c.pkg, func(i int, v txn.View) error {
-		here, err := billing.HasRisen(v, &c.old[i].HoldInfo, &c.parts[i].terms.HoldTerms, c.r.AtCounter)
-		risen = risen || here
+		risenHere, err := billing.HasRisen(v, &c.old[i].HoldInfo, &c.parts[i].terms.HoldTerms, c.r.AtCounter)
+		risen = risen || risenHere
 		return err
 	}); err != nil || !risen {
 		return err
@@ -242,21 +256,22 @@ func (c *claim) nightOr(ref *catalog.Event, no uint32) *catalog.Event {
 	return ref
 }
 
-// readChangedHold returns the hold that a change has put in place of another.
+// readChangedHold returns the new hold with which a change has replaced the hold number old of the event ref. res is the result of
+// the change's command.
 func readChangedHold(ctx context.Context, ref *catalog.Event, old uint32, res *shard.Result) (h Hold, _ error) {
-	n := res.Number
-	home, err := txn.Get(ctx, ref, func(v txn.View) (uint32, error) {
+	newHold := res.Number
+	firstEvent, err := txn.Get(ctx, ref, func(v txn.View) (uint32, error) {
 		event, _ := v.Office.ReplacementOf(v.No, old)
 		return event, nil
 	})
 
 	// If the change has dropped the first night, the new hold belongs to another event.
-	if err == nil && home != ref.No {
-		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, home)
-		res = nil // its version is that of the night that was dropped
+	if err == nil && firstEvent != ref.No {
+		ref, err = ref.Catalog.ByNumber(ctx, ref.Group, firstEvent)
+		res = nil // the result's version is that of the night that was dropped
 	}
 	if err == nil {
-		h, _, err = readHoldAfter(ctx, ref, n, res)
+		h, _, err = readHoldAfter(ctx, ref, newHold, res)
 	}
 	return h, err
 }

@@ -17,6 +17,9 @@ import (
 
 // This file makes one seat map for several nights that are sold together: a package, or a span of consecutive events. The map shows
 // what a buyer can get on all of the nights.
+//
+// A night is an event of a series. Like the map of one event, the combined map has an epoch and a version, by which callers tell
+// that it has changed. The version is the sum of the nights' counts of seat changes, and the epoch is a hash of everything else.
 
 // PackageSeatsQuery asks which seats can be had as a package.
 type PackageSeatsQuery struct {
@@ -60,27 +63,31 @@ func (e *instance) nightsSeatMap(ctx context.Context, find func() (*catalog.Pack
 	return m, err
 }
 
-// nightsEpoch returns an epoch that changes with all that a map depends on, besides the versions of the nights' seats.
-func nightsEpoch(p *catalog.Package, reaches []inventory.Reach) string {
+// nightsEpoch returns the epoch of a combined map. It hashes each night's own epoch, the version of its settings, and its reach:
+// which seats the caller's channel allows.
+func nightsEpoch(pkg *catalog.Package, reaches []inventory.Reach) string {
 	epoch := sha256.New()
-	for i, ref := range p.Nights {
-		fmt.Fprintln(epoch, ref.Epoch, ref.Version, reaches[i].Channel, reaches[i].Only)
+	for i, night := range pkg.Nights {
+		fmt.Fprintln(epoch, night.Epoch, night.Version, reaches[i].Channel, reaches[i].Only)
 	}
 	return hex.EncodeToString(epoch.Sum(nil)[:16])
 }
 
 // packNights returns the statuses of a package's seats as in SeatMap.Packed: two bits for each seat, in chart order. free holds the
 // seats that are free on all nights.
-func packNights(p *catalog.Package, free seating.SeatSet) []byte {
-	first := p.Nights[0].Chart
-	sold := p.Seats()
-	packed := make([]byte, (first.Shown().Len()+3)/4)
-	for position := range uint32(first.Shown().Len()) {
-		seat := first.Number(position)
+func packNights(pkg *catalog.Package, free seating.SeatSet) []byte {
+	firstChart := pkg.Nights[0].Chart
+	inPackage := pkg.Seats()
+
+	// Four seats fit in a byte, and a seat whose bits stay 0 is available. position is a seat's index in the chart that callers see,
+	// and seat is the number by which the sets know it.
+	packed := make([]byte, (firstChart.Shown().Len()+3)/4)
+	for position := range uint32(firstChart.Shown().Len()) {
+		seat := firstChart.Number(position)
 		index := position / 4
 		shift := 2 * (position % 4)
 		switch {
-		case !sold.Has(seat):
+		case !inPackage.Has(seat):
 			packed[index] |= byte(SeatBlocked) << shift
 		case !free.Has(seat):
 			packed[index] |= byte(SeatBooked) << shift
@@ -99,19 +106,22 @@ type channelChoice struct {
 // reach returns which seats of a night the caller may have. Without a key it takes the first of the caller's channels that the
 // night has, beginning with the channel whose presale is next.
 func (c channelChoice) reach(caller *access.Identity, v txn.View) (inventory.Reach, error) {
-	var it inventory.Item
+	// Find the hash of the channel's key, by which a claim's item names its channel.
+	var item inventory.Item
 	switch {
 	case c.key != "":
-		it.Channel = settings.ChannelHash(v.ID, c.key)
-		if v.Inventory().ChannelWithKey(it.Channel) == "" {
+		item.Channel = settings.ChannelHash(v.ID, c.key)
+		if v.Inventory().ChannelWithKey(item.Channel) == "" {
 			return inventory.Reach{}, ErrUnknownChannel
 		}
 	case len(c.names) > 0 && caller.Reaches(v.ID): // other organizers may have channels of the same names
 		for _, name := range append([]string{v.Settings.NextPresale(c.names, v.Now)}, c.names...) {
-			it.Channel = cmp.Or(it.Channel, v.Inventory().KeyOf(name))
+			item.Channel = cmp.Or(item.Channel, v.Inventory().KeyOf(name))
 		}
 	default:
 		return inventory.Reach{}, nil
 	}
-	return new(claim).reach(v, &it), nil
+
+	// Apply the rule that a claim with this item would follow.
+	return new(claim).reach(v, &item), nil
 }

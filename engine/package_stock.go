@@ -13,39 +13,42 @@ import (
 
 // This file works out what is left of a package or a span. Both are several events of a series, the nights, that are sold together
 // with the same seat. So a seat is left only if it is free on every night.
+//
+// A place is a seat, or room for one person in a standing area. A channel is a set of places that is reserved for some buyers, and
+// the zero channelChoice means the general sale. An offer is the price of one category with one ticket type.
 
 // nightsStock is what is free on all nights of a package or a span at one moment. Seats and areas are those of the first night.
 type nightsStock struct {
 	now     int64             // log time, in unix ms
 	version uint64            // the sum of the versions of the nights' seats
 	reaches []inventory.Reach // by night: which seats the caller may have, given their channel
-	plan    *seating.Plan
-	seats   seating.SeatSet
-	areas   []AreaCount // in chart order
+	plan    *seating.Plan     // the layout of the seats; nil if the first night has none
+	seats   seating.SeatSet   // the seats that are free on every night
+	areas   []AreaCount       // in chart order
 }
 
 // readNightsStock reads all nights with one lock of their group. versionOnly leaves out the seats and areas. The error is
-// ErrSettingsChanged if p is out of date.
-func readNightsStock(ctx context.Context, p *catalog.Package, channel channelChoice, versionOnly bool) (*nightsStock, error) {
-	stock := &nightsStock{reaches: make([]inventory.Reach, len(p.Nights))}
-	seats := make([]seating.SeatSet, len(p.Nights))
-	places := make([][]uint32, len(p.Nights))
+// ErrSettingsChanged if pkg is out of date.
+func readNightsStock(ctx context.Context, pkg *catalog.Package, channel channelChoice, versionOnly bool) (*nightsStock, error) {
+	stock := &nightsStock{reaches: make([]inventory.Reach, len(pkg.Nights))}
+	seats := make([]seating.SeatSet, len(pkg.Nights))
+	places := make([][]uint32, len(pkg.Nights))
 	caller := identityFrom(ctx)
-	var closed *catalog.Event // the list of the series may not know yet that it was cancelled
+	var closed *catalog.Event // a night that turns out to be cancelled, which the cached list of the series may not know yet
 
 	// Copy each night's free seats and places while the group is locked.
-	err := txn.Local(ctx, p.Nights[0], func(v txn.View) (err error) {
+	err := txn.Local(ctx, pkg.Nights[0], func(v txn.View) (err error) {
 		stock.now = v.Now
 		stock.plan = v.Inventory().Plan()
-		for i, ref := range p.Nights {
+		for i, ref := range pkg.Nights {
 			if v.Office.SettingsVersion(ref.No) != ref.Version {
 				return ErrSettingsChanged
 			}
-			if p.IsSpan() && v.Office.IsCancelled(ref.No) {
+			if pkg.IsSpan() && v.Office.IsCancelled(ref.No) {
 				closed = ref
 				return nil
 			}
-			v.Event = ref
+			v.Event = ref // all nights are in the locked group, so the view can be pointed at each in turn
 			stock.reaches[i], err = channel.reach(caller, v)
 			if err != nil {
 				return err
@@ -66,41 +69,41 @@ func readNightsStock(ctx context.Context, p *catalog.Package, channel channelCho
 		return stock, err
 	}
 
-	// Nights with other charts take a scan, so they are combined without the lock.
-	stock.seats = p.Seats()
-	for i := range p.Nights {
-		p.Intersect(stock.seats, i, seats[i])
+	// Combine the nights. That takes a scan of all seats if their charts differ, so it is done without the lock.
+	stock.seats = pkg.Seats()
+	for i := range pkg.Nights {
+		pkg.Intersect(stock.seats, i, seats[i])
 	}
-	stock.areas = fewestPlaces(p, places)
+	stock.areas = fewestPlaces(pkg, places)
 	return stock, nil
 }
 
 // fewestPlaces returns the areas of the first night, each with the fewest free places of any night. places holds the free places by
 // night, and then by the area's number on that night.
-func fewestPlaces(p *catalog.Package, places [][]uint32) (areas []AreaCount) {
-	for _, a := range p.Nights[0].Chart.Shown().Areas() {
-		if !p.Sells("", a.AreaID) {
-			areas = append(areas, AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Blocked: a.Capacity})
+func fewestPlaces(pkg *catalog.Package, places [][]uint32) (areas []AreaCount) {
+	for _, area := range pkg.Nights[0].Chart.Shown().Areas() {
+		if !pkg.Sells("", area.AreaID) {
+			areas = append(areas, AreaCount{AreaID: area.AreaID, Capacity: area.Capacity, Blocked: area.Capacity})
 			continue
 		}
-		free := a.Capacity
-		for i, ref := range p.Nights {
-			if no, found := ref.Chart.FindArea(a.AreaID); found && no < len(places[i]) {
+		free := area.Capacity
+		for i, night := range pkg.Nights {
+			if no, found := night.Chart.FindArea(area.AreaID); found && no < len(places[i]) {
 				free = min(free, int(places[i][no]))
 			}
 		}
-		areas = append(areas, AreaCount{AreaID: a.AreaID, Capacity: a.Capacity, Free: free, Booked: a.Capacity - free})
+		areas = append(areas, AreaCount{AreaID: area.AreaID, Capacity: area.Capacity, Free: free, Booked: area.Capacity - free})
 	}
 	return areas
 }
 
 // markUnavailable marks those of a package's offers that the public cannot get now. They stay in the list, because a hold or a
 // channel may still have such places. If a night has just been changed or deleted, it marks nothing.
-func markUnavailable(ctx context.Context, p *catalog.Package, offers []PackageOffer) error {
-	types, err := typesOffSale(ctx, p)
+func markUnavailable(ctx context.Context, pkg *catalog.Package, offers []PackageOffer) error {
+	types, err := typesOffSale(ctx, pkg)
 	var left map[string]bool
 	if err == nil {
-		left, err = categoriesLeft(ctx, p)
+		left, err = categoriesLeft(ctx, pkg)
 	}
 	switch {
 	case errors.Is(err, ErrSettingsChanged), errors.Is(err, ErrUnknownEvent):
@@ -116,10 +119,10 @@ func markUnavailable(ctx context.Context, p *catalog.Package, offers []PackageOf
 }
 
 // typesOffSale returns the status of each ticket type that some night of a package does not sell now.
-func typesOffSale(ctx context.Context, p *catalog.Package) (map[string]TicketTypeStatus, error) {
-	precedence := []TicketTypeStatus{TypeSoldOut, TypeUpcoming, TypeEnded} // ascending
+func typesOffSale(ctx context.Context, pkg *catalog.Package) (map[string]TicketTypeStatus, error) {
+	precedence := []TicketTypeStatus{TypeSoldOut, TypeUpcoming, TypeEnded} // of two nights' statuses, the later in this list wins
 	types := make(map[string]TicketTypeStatus)
-	return types, eachPackageNight(ctx, p, func(_ int, v txn.View) error {
+	return types, eachPackageNight(ctx, pkg, func(_ int, v txn.View) error {
 		for name, state := range typeStates(v, v.Settings.TicketTypeInfo) {
 			if slices.Index(precedence, state.Status) > slices.Index(precedence, types[name]) {
 				types[name] = state.Status
@@ -130,9 +133,10 @@ func typesOffSale(ctx context.Context, p *catalog.Package) (map[string]TicketTyp
 }
 
 // categoriesLeft returns the categories of a package's first night that have a seat or a place on general sale on all nights.
-func categoriesLeft(ctx context.Context, p *catalog.Package) (map[string]bool, error) {
-	first := p.Nights[0].Chart
-	stock, err := readNightsStock(ctx, p, channelChoice{}, false)
+func categoriesLeft(ctx context.Context, pkg *catalog.Package) (map[string]bool, error) {
+	first := pkg.Nights[0].Chart
+	const versionOnly = false
+	stock, err := readNightsStock(ctx, pkg, channelChoice{}, versionOnly)
 	if err != nil {
 		return nil, err
 	}

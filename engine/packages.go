@@ -20,6 +20,9 @@ import (
 // This file defines, deletes and describes packages. A package is a set of events of one series, its nights, that are sold together
 // with the same seat at one price. Every night stores the definition in its own settings, and a catalog.Season gathers the
 // definitions of a whole series.
+//
+// A place is a seat, or room for one person in a standing area. A ticket type is a kind of price, such as "child". A reserved type
+// is visible only to staff and to the buyers of certain channels.
 
 // PackageSpec defines a package: events of one series that are sold together, such as a season ticket.
 type PackageSpec = eventspec.Package
@@ -99,30 +102,31 @@ type PackageChange struct {
 // *InvalidError, ErrUnknownEvent, ErrForbidden, ErrTooManyChanges, *quota.Error, and consensus errors.
 func (eng *Engine) PutPackage(ctx context.Context, r PackageChange) (Package, error) {
 	e := instanceOf(eng)
-	s, err := e.seasonToChange(ctx, PackageID{r.EventID, r.Name})
+	season, err := e.seasonToChange(ctx, PackageID{r.EventID, r.Name})
 	if err == nil {
-		err = e.events.PutPackage(ctx, s, r.Name, r.PackageSpec)
+		err = e.events.PutPackage(ctx, season, r.Name, r.PackageSpec)
 	}
 	if err != nil {
 		return Package{}, err
 	}
 
-	var p Package
-	s, err = e.catalog.Season(ctx, r.EventID)
+	// Read the package back. It is stored by now, so an error from here on is marked as applied.
+	var pkg Package
+	season, err = e.catalog.Season(ctx, r.EventID)
 	if err == nil {
-		p, err = describePackage(ctx, s, r.Name)
+		pkg, err = describePackage(ctx, season, r.Name)
 	}
-	return p, replicas.Applied(err)
+	return pkg, replicas.Applied(err)
 }
 
 // DeletePackage ends the sale of a package. Its holds and bookings stay. An unknown name is not an error. Errors: as for PutPackage.
 func (eng *Engine) DeletePackage(ctx context.Context, id PackageID) error {
 	e := instanceOf(eng)
-	s, err := e.seasonToChange(ctx, id)
+	season, err := e.seasonToChange(ctx, id)
 	if err != nil {
 		return err
 	}
-	return e.events.DeletePackage(ctx, s, id.Name)
+	return e.events.DeletePackage(ctx, season, id.Name)
 }
 
 // seasonToChange validates a package's name, and reads its series with all the writes that have been committed so far.
@@ -139,14 +143,14 @@ func (eng *Engine) Packages(ctx context.Context, eventID string) (PackageList, e
 	if err := e.check(ctx); err != nil {
 		return PackageList{}, err
 	}
-	s, err := e.catalog.Season(ctx, eventID)
+	season, err := e.catalog.Season(ctx, eventID)
 	if err != nil {
 		return PackageList{}, err
 	}
 	list := PackageList{Items: []Package{}}
-	for _, name := range input.SortedKeys(s.Packages) {
-		if p, err := describePackage(ctx, s, name); err == nil {
-			list.Items = append(list.Items, p)
+	for _, name := range input.SortedKeys(season.Packages) {
+		if pkg, err := describePackage(ctx, season, name); err == nil {
+			list.Items = append(list.Items, pkg)
 		} else if !errors.Is(err, ErrUnknownPackage) {
 			return PackageList{}, err
 		}
@@ -161,61 +165,62 @@ func (eng *Engine) PackageNights(ctx context.Context, id PackageID) ([]PackageNi
 	if err := e.check(ctx); err != nil {
 		return nil, err
 	}
-	s, err := e.catalog.Season(ctx, id.EventID)
+	season, err := e.catalog.Season(ctx, id.EventID)
 	if err != nil {
 		return nil, err
 	}
-	p, err := s.Package(ctx, id.Name)
+	pkg, err := season.Package(ctx, id.Name)
 	if err != nil {
 		return nil, err
 	}
-	return convert(p.Nights, describeNight), nil
+	return convert(pkg.Nights, describeNight), nil
 }
 
-func describeNight(ref *catalog.Event) PackageNight {
-	set := &ref.Settings
-	return PackageNight{ref.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt}
+func describeNight(night *catalog.Event) PackageNight {
+	set := &night.Settings
+	return PackageNight{night.ID, set.Name, set.EventDate, set.ShowTime, set.StartsAt}
 }
 
 // describePackage returns a package of a season as the caller may see it.
-func describePackage(ctx context.Context, s *catalog.Season, name string) (Package, error) {
-	p, err := s.Package(ctx, name)
+func describePackage(ctx context.Context, season *catalog.Season, name string) (Package, error) {
+	pkg, err := season.Package(ctx, name)
 	if err != nil {
 		return Package{}, err
 	}
 
 	// List the nights that are still to come. The package goes on sale when the last of them does.
 	out := Package{Name: name, Status: PackageOpen, Nights: []PackageNight{}, Offers: []PackageOffer{}}
-	for _, ref := range p.Nights {
-		set := &ref.Settings
-		out.Nights = append(out.Nights, describeNight(ref))
+	for _, night := range pkg.Nights {
+		set := &night.Settings
+		out.Nights = append(out.Nights, describeNight(night))
 		if set.OnsaleAt != nil && (out.OnsaleAt == nil || set.OnsaleAt.After(*out.OnsaleAt)) {
 			out.OnsaleAt = new(*set.OnsaleAt)
 		}
 	}
 
 	// Only an open package has offers.
-	spec := s.Packages[name]
-	types := commonTypes(identityFrom(ctx), p.Nights)
+	spec := season.Packages[name]
+	types := commonTypes(identityFrom(ctx), pkg.Nights)
 	switch {
-	case len(p.Nights) == 0:
+	case len(pkg.Nights) == 0:
 		out.Status = PackageEnded
-	case !p.Complete:
+	case !pkg.Complete:
 		out.Status = PackageIncomplete
 	default:
-		spec = p.Nights[0].Settings.Packages[name] // its categories may have been renamed
-		out.Offers = packageOffers(p, types)
-		if err := markUnavailable(ctx, p, out.Offers); err != nil {
+		spec = pkg.Nights[0].Settings.Packages[name] // its categories may have been renamed
+		out.Offers = packageOffers(pkg, types)
+		if err := markUnavailable(ctx, pkg, out.Offers); err != nil {
 			return Package{}, err
 		}
 	}
 
-	// Copy the definition, which is shared, without the ticket types that the caller may not see.
+	// Copy the definition, which is shared, without the ticket types that the caller may not see. Staff see all types. spec.Night
+	// is the index of the night that stores this copy of the definition.
 	out.PackageSpec = PackageSpec{DisplayName: spec.DisplayName, EventIDs: slices.Clone(spec.EventIDs), Prices: maps.Clone(spec.Prices), TicketTypes: maps.Clone(spec.TicketTypes)}
-	for name, prices := range out.TicketTypes {
-		out.TicketTypes[name] = maps.Clone(prices)
-		if !slices.Contains(types, name) && !identityFrom(ctx).IsStaffOf(spec.EventIDs[spec.Night]) {
-			delete(out.TicketTypes, name)
+	for typeName, prices := range out.TicketTypes {
+		out.TicketTypes[typeName] = maps.Clone(prices)
+		if !slices.Contains(types, typeName) && !identityFrom(ctx).IsStaffOf(spec.EventIDs[spec.Night]) {
+			delete(out.TicketTypes, typeName)
 		}
 	}
 	return out, nil
@@ -223,8 +228,8 @@ func describePackage(ctx context.Context, s *catalog.Season, name string) (Packa
 
 // commonTypes returns the ticket types that a caller may have on all nights, in order.
 func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []string) {
-	for i, ref := range nights {
-		visible := typesFor(caller, ref)
+	for i, night := range nights {
+		visible := typesFor(caller, night)
 		if i == 0 {
 			types = input.SortedKeys(visible)
 		}
@@ -238,12 +243,12 @@ func commonTypes(caller *access.Identity, nights []*catalog.Event) (types []stri
 
 // typesFor returns the ticket types of an event that a caller may see, with their prices. The result is shared, and must not be
 // changed.
-func typesFor(i *access.Identity, ref *catalog.Event) map[string]map[string]Money {
-	switch s := &ref.Settings; {
-	case len(s.ReservedTypes) == 0 || i.IsStaffOf(ref.ID):
+func typesFor(caller *access.Identity, event *catalog.Event) map[string]map[string]Money {
+	switch s := &event.Settings; {
+	case len(s.ReservedTypes) == 0 || caller.IsStaffOf(event.ID):
 		return s.TicketTypes
-	case i.Reaches(ref.ID):
-		return s.TypesFor(i.Channels).TicketTypes
+	case caller.Reaches(event.ID):
+		return s.TypesFor(caller.Channels).TicketTypes
 	default:
 		return s.TypesFor(nil).TicketTypes
 	}
@@ -251,15 +256,15 @@ func typesFor(i *access.Identity, ref *catalog.Event) map[string]map[string]Mone
 
 // packageOffers returns a package's offers without a ticket type, and those with one of the given types, which must be sorted.
 func packageOffers(p *catalog.Package, types []string) []PackageOffer {
-	prices := p.Prices(pricePackagePlaces)
+	prices := p.Prices(pricePackagePlaces) // computed once, and then cached in p
 	offers := make([]PackageOffer, 0, len(prices))
 	money := func(amount int64) Money { return Money{Amount: amount, Currency: p.Nights[0].Prices.Currency} }
-	for _, one := range prices {
-		if _, visible := slices.BinarySearch(types, one.TicketType); visible || one.TicketType == "" {
-			first := one.Price + one.Fees
+	for _, price := range prices {
+		if _, visible := slices.BinarySearch(types, price.TicketType); visible || price.TicketType == "" {
+			withFees := price.Price + price.Fees
 			offers = append(offers, PackageOffer{
-				Category: one.Category, TicketType: one.TicketType,
-				Price: money(one.Price), FirstPrice: money(first), PerOrder: money(one.PerOrder), PlusTax: one.Gross > first,
+				Category: price.Category, TicketType: price.TicketType,
+				Price: money(price.Price), FirstPrice: money(withFees), PerOrder: money(price.PerOrder), PlusTax: price.Gross > withFees,
 			})
 		}
 	}
@@ -268,7 +273,7 @@ func packageOffers(p *catalog.Package, types []string) []PackageOffer {
 
 // pricePackagePlaces prices each category with each ticket type, including the reserved ones.
 func pricePackagePlaces(p *catalog.Package) (prices []catalog.PackagePrice) {
-	types := append([]string{""}, commonTypes(nil, p.Nights)...)
+	types := append([]string{""}, commonTypes(nil, p.Nights)...) // "" stands for no type, and a nil caller sees all types
 	for _, c := range p.Nights[0].Chart.Shown().Chart().Categories {
 		if categories := p.Categories(c.Name); categories != nil {
 			for _, ticketType := range types {
@@ -282,13 +287,15 @@ func pricePackagePlaces(p *catalog.Package) (prices []catalog.PackagePrice) {
 // pricePackagePlace prices one place on all nights. categories holds the place's category on each night.
 func pricePackagePlace(p *catalog.Package, categories []string, ticketType string) catalog.PackagePrice {
 	sum := catalog.PackagePrice{Category: categories[0], TicketType: ticketType}
-	for i, ref := range p.Nights {
-		bill := billing.PriceOn(ref.Prices, []pricing.Place{{Category: categories[i], Type: ticketType}}, &boxoffice.HoldTerms{Package: p.Share(i)})
+	for i, night := range p.Nights {
+		places := []pricing.Place{{Category: categories[i], Type: ticketType}}
+		terms := &boxoffice.HoldTerms{Package: p.Share(i)} // selects this night's share of the package's price
+		bill := billing.PriceOn(night.Prices, places, terms)
 		sum.Price += bill.Places[0].Price.Amount
 		sum.Gross += bill.Amount.Amount
 		for _, fee := range bill.Fees {
 			sum.Fees += fee.Amount.Amount
-			if ref.Prices.Fees[fee.Name].Per == PerBooking {
+			if night.Prices.Fees[fee.Name].Per == PerBooking {
 				sum.PerOrder += fee.Amount.Amount
 			}
 		}

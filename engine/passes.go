@@ -17,6 +17,9 @@ import (
 // This file issues season passes and checks them in. A booking of a package or a span has a ticket for each place on each night,
 // and a pass is one code for all the tickets of one place. A pass is not stored: it is derived from the booking, the place's
 // position among the booking's tickets, and an issue number that grows when the booking is reissued.
+//
+// A package is a named set of events of a series, and a span is a range of consecutive ones; each event is a night. A place is a
+// seat, or room for one person in a standing area. The booking has one record, its part, in each night.
 
 // Pass is a season pass: one code for a place on all nights of a package. [Engine.CheckIn] takes it for that night's ticket.
 type Pass struct {
@@ -76,19 +79,6 @@ type DoorPass struct {
 	Reason   string `json:"reason,omitempty"`    // why not, as in PassError
 }
 
-// doorPasses lists a booking's passes for the event in v, each with its ticket or with the reason why it does not admit.
-func doorPasses(v txn.View, booking uint32) (all []DoorPass, _ error) {
-	night, err := tickets.NightOf(v, booking)
-	for id, p := range night.Passes {
-		listed := DoorPass{PassHash: PassHash(id), Reason: night.Refusal(p)}
-		if listed.Reason == "" {
-			listed.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, night.Ticket(p).Code)
-		}
-		all = append(all, listed)
-	}
-	return all, err
-}
-
 // Passes returns the season passes of a booking that admit to some night; none unless it is of a package or a span. Errors: as
 // BookingByID.
 func (eng *Engine) Passes(ctx context.Context, bookingID string) ([]Pass, error) {
@@ -120,7 +110,8 @@ func (eng *Engine) PassByText(ctx context.Context, text string) (found Pass, _ e
 	return found, err
 }
 
-// pass returns a target for find that locates the booking of a scanned or typed pass, and stores the pass's reference in t.
+// pass returns the catalog.Target with which e.find locates the booking of a scanned or typed pass. When the target is resolved,
+// it also stores the pass's event, booking and code in *t.
 func (e *instance) pass(text string, t *boxoffice.TicketRef) catalog.Target {
 	return func(ctx context.Context, c *catalog.Catalog) (ref *catalog.Event, _ uint32, err error) {
 		ref, *t, err = tickets.FindPass(ctx, c, e.access, text)
@@ -134,34 +125,31 @@ func (e *instance) pass(text string, t *boxoffice.TicketRef) catalog.Target {
 // passTicket is a pass's ticket on one night.
 type passTicket struct {
 	Ticket
-	event  *catalog.Event
-	weight int // in the choice of the place that the pass shows
+	event *catalog.Event
+	// weight is the ticket's vote in the choice of the place that the pass shows, in case the place differs between nights.
+	weight int
 }
 
 // passes returns the signed passes of a booking that admit to some night, and for which wanted is true. first is the booking's
 // first event. There are none unless the booking is of a package or a span.
 func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uint32, wanted func(boxoffice.Pass) bool) (all []Pass, _ error) {
-	share, err := tickets.PackageOf(ctx, first, booking)
-	if share == nil {
+	soldAs, err := tickets.PackageOf(ctx, first, booking)
+	if soldAs == nil {
 		return nil, err
 	}
 
-	// Collect, for each position, the tickets that a pass still stands for. Nights that are still on sale weigh most.
+	// Collect, for each position, the tickets that a pass still stands for.
 	byPosition := make(map[int][]passTicket)
-	var issue uint32 // the newest: nights that are long over may have an earlier one
+	var issue uint32 // the newest issue number; nights that are long over may still have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
 		night, err := tickets.NightOf(v, n)
 		issue = max(issue, night.Issue())
 		for position, t := range night.Tickets {
-			if p := (boxoffice.Pass{Position: position, Issue: t.Reissue}); boxoffice.IsPassIssue(p.Issue) && night.Refusal(p) == "" {
-				weight := 0
-				if t.Seat == boxoffice.TicketPlace(t.Key) { // the place that was sold wins a tie
-					weight++
-				}
-				if !v.Inventory().SaleOver(v.Now) {
-					weight += MaxItems
-				}
-				byPosition[position] = append(byPosition[position], passTicket{ticketAtDoor(v, n, t), v.Event, weight})
+			pass := boxoffice.Pass{Position: position, Issue: t.Reissue}
+			admitsByPass := boxoffice.IsPassIssue(pass.Issue) && night.Refusal(pass) == ""
+			if admitsByPass {
+				ticket := passTicket{Ticket: ticketAtDoor(v, n, t), event: v.Event, weight: passWeight(v, t)}
+				byPosition[position] = append(byPosition[position], ticket)
 			}
 		}
 		return err
@@ -179,44 +167,56 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 		if !wanted(pass) {
 			continue
 		}
-		if share.IsSpan() { // a stay may have gained earlier nights
+		if soldAs.IsSpan() { // a stay may have gained earlier nights
 			slices.SortFunc(byPosition[position], func(a, b passTicket) int { return catalog.ByTime(a.event, b.event) })
 		}
-		p := passFor(byPosition[position])
-		p.PassID = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code())
-		p.Package = share.Name
-		p.BookingCode = first.BookingCode(booking)
-		p.Signed, err = key.Sign(tickets.Payload{TicketID: p.PassID, EventID: tickets.PassAudience})
+		signed := passFor(byPosition[position])
+		signed.PassID = first.Ciphers.Pass(first.Group, first.No, booking, pass.Code())
+		signed.Package = soldAs.Name
+		signed.BookingCode = first.BookingCode(booking)
+		signed.Signed, err = key.Sign(tickets.Payload{TicketID: signed.PassID, EventID: tickets.PassAudience})
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, p)
+		all = append(all, signed)
 	}
 	return all, nil
 }
 
+// passWeight returns passTicket.weight for a ticket of the night in v. A night that is still on sale weighs most. Having the place
+// that was originally sold only breaks a tie.
+func passWeight(v txn.View, t *boxoffice.Ticket) (weight int) {
+	if t.Seat == boxoffice.TicketPlace(t.Key) {
+		weight++
+	}
+	if !v.Inventory().SaleOver(v.Now) {
+		weight += MaxItems
+	}
+	return weight
+}
+
 // passFor returns a pass that lists the given tickets, and shows the place whose tickets weigh most together.
-func passFor(nights []passTicket) (p Pass) {
+func passFor(nights []passTicket) (pass Pass) {
 	weights := make(map[[3]string]int)
-	most := 0
-	for _, t := range nights {
-		p.EventIDs = append(p.EventIDs, t.EventID)
-		p.TicketIDs = append(p.TicketIDs, t.TicketID)
-		p.Name = cmp.Or(p.Name, t.Name)
-		place := [...]string{t.SeatID, t.AreaID, t.TicketType}
-		weights[place] += t.weight
-		if weights[place] >= most {
-			most = weights[place]
-			p.SeatID = t.SeatID
-			p.AreaID = t.AreaID
-			p.Section = t.Section
-			p.Row = t.Row
-			p.Number = t.Number
-			p.Category = t.Category
-			p.TicketType = t.TicketType
+	bestWeight := 0
+	for _, ticket := range nights {
+		pass.EventIDs = append(pass.EventIDs, ticket.EventID)
+		pass.TicketIDs = append(pass.TicketIDs, ticket.TicketID)
+		pass.Name = cmp.Or(pass.Name, ticket.Name)
+		place := [...]string{ticket.SeatID, ticket.AreaID, ticket.TicketType}
+		weights[place] += ticket.weight
+		if weights[place] >= bestWeight {
+			bestWeight = weights[place]
+			pass.SeatID = ticket.SeatID
+			pass.AreaID = ticket.AreaID
+			pass.Section = ticket.Section
+			pass.Row = ticket.Row
+			pass.Number = ticket.Number
+			pass.Category = ticket.Category
+			pass.TicketType = ticket.TicketType
 		}
 	}
-	return p
+	return pass
 }
 
 // checkInPass finds the ticket that a season pass stands for on the night of the scan, and checks it in. cmd has its door, but no
@@ -229,32 +229,32 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 	}
 
 	// Find the night that the scan is for.
-	at := r.ScannedAt
-	if at.IsZero() {
-		at = e.cfg.Clock.Wall()
+	scannedAt := r.ScannedAt
+	if scannedAt.IsZero() {
+		scannedAt = e.cfg.Clock.Wall()
 	}
-	ref, err := tickets.NightAt(ctx, first, pass, r.EventID, at)
+	night, err := tickets.NightAt(ctx, first, pass, r.EventID, scannedAt)
 	if err != nil {
 		return Checkin{}, err
 	}
 
-	// Find the pass's ticket on that night.
+	// Find the pass's ticket on that night. resolve puts the ticket into cmd, and sets refusal if the pass does not admit.
 	var refusal string
 	resolve := func(v txn.View) (err error) {
 		cmd.Ticket, refusal, err = tickets.ResolvePass(v, pass)
 		return err
 	}
-	if err := txn.Read(ctx, ref, resolve); err != nil {
+	if err := txn.Read(ctx, night, resolve); err != nil {
 		return Checkin{}, err
 	}
 
 	// A move gives the ticket another code, which this replica may not have known. So if the ticket has ended, look it up again.
 	for range txn.MaxTries {
-		in, err := e.checkIn(ctx, ref, r, cmd)
+		in, err := e.checkIn(ctx, night, r, cmd)
 		if !errors.Is(err, ErrTicketEnded) {
 			return in, err
 		}
-		if err := txn.Read(WithConsistency(ctx, Linearizable), ref, resolve); err != nil {
+		if err := txn.Read(WithConsistency(ctx, Linearizable), night, resolve); err != nil {
 			return Checkin{}, err
 		}
 		if refusal != "" {
@@ -262,4 +262,17 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 		}
 	}
 	return Checkin{}, ErrTicketEnded
+}
+
+// doorPasses lists a booking's passes for the event in v, each with its ticket or with the reason why it does not admit.
+func doorPasses(v txn.View, booking uint32) (all []DoorPass, _ error) {
+	night, err := tickets.NightOf(v, booking)
+	for id, p := range night.Passes {
+		listed := DoorPass{PassHash: PassHash(id), Reason: night.Refusal(p)}
+		if listed.Reason == "" {
+			listed.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, night.Ticket(p).Code)
+		}
+		all = append(all, listed)
+	}
+	return all, err
 }

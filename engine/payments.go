@@ -91,18 +91,18 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 	}
 	found, next, incomplete, err := e.payments.ListOpen(ctx, checkout.PaymentQuery(q))
 	page = OpenPaymentPage{Items: make([]OpenPayment, len(found)), Next: next, Incomplete: incomplete}
-	for i, f := range found {
-		c := &f.Item.CheckoutInfo
-		p := &page.Items[i]
-		*p = OpenPayment{
-			Payment: Payment(checkout.Describe(f.Event, c)), Wants: saga.Wants(c).String(), Amount: billing.Money(c.Amount, c.Currency), Since: unixMilli(f.Item.Since),
+	for i, listed := range found {
+		info := &listed.Item.CheckoutInfo
+		item := &page.Items[i]
+		*item = OpenPayment{
+			Payment: Payment(checkout.Describe(listed.Event, info)), Wants: saga.Wants(info).String(), Amount: billing.Money(info.Amount, info.Currency), Since: unixMilli(listed.Item.Since),
 		}
-		p.Problem, p.OnItsWay = e.payments.Problem(f.Event.Group, c.Number)
-		if c.Owes() != 0 {
-			p.ToReturn = billing.Money(c.Owes(), c.Currency)
+		item.Problem, item.OnItsWay = e.payments.Problem(listed.Event.Group, info.Number)
+		if info.Owes() != 0 {
+			item.ToReturn = billing.Money(info.Owes(), info.Currency)
 		}
-		if c.Disputes.Open {
-			p.Problem = checkout.Withheld
+		if info.Disputes.Open {
+			item.Problem = checkout.Withheld
 		}
 	}
 
@@ -129,12 +129,14 @@ func (eng *Engine) EndedPayments(ctx context.Context, q PaymentQuery) (page Ende
 	}
 	found, next, incomplete, err := e.payments.ListEnded(ctx, checkout.PaymentQuery(q))
 	page = EndedPaymentPage{Items: make([]EndedPayment, len(found)), Next: next, Incomplete: incomplete}
-	for i, f := range found {
-		d := &f.Item
-		c := shard.CheckoutInfo{State: d.State, Hold: d.Hold, Booking: d.Booking, Try: d.Try, Returned: d.Step, Method: d.Method, Payment: d.Payment}
-		page.Items[i] = EndedPayment{Payment: Payment(checkout.Describe(f.Event, &c)), By: d.By, Reason: d.Reason, At: unixMilli(d.At)}
-		if d.Amount > 0 {
-			page.Items[i].Returned = billing.Money(d.Amount, d.Currency)
+	for i, listed := range found {
+		ended := &listed.Item
+
+		// Rebuild as much of the checkout as Describe needs for the payment's ids and state.
+		info := shard.CheckoutInfo{State: ended.State, Hold: ended.Hold, Booking: ended.Booking, Try: ended.Try, Returned: ended.Step, Method: ended.Method, Payment: ended.Payment}
+		page.Items[i] = EndedPayment{Payment: Payment(checkout.Describe(listed.Event, &info)), By: ended.By, Reason: ended.Reason, At: unixMilli(ended.At)}
+		if ended.Amount > 0 {
+			page.Items[i].Returned = billing.Money(ended.Amount, ended.Currency)
 		}
 	}
 	return page, err
@@ -173,13 +175,13 @@ func (eng *Engine) EndPayment(ctx context.Context, r EndPaymentRequest) (Payment
 	if err := e.check(ctx); err != nil {
 		return Payment{}, err
 	}
-	p, err := e.payments.End(ctx, checkout.EndRequest(r))
-	if err == nil && p.State == "" { // the payment was completed long ago
-		var b Booking
-		b, err = e.BookingByID(ctx, p.BookingID)
-		p.State = string(b.PaymentStatus)
+	ended, err := e.payments.End(ctx, checkout.EndRequest(r))
+	if err == nil && ended.State == "" { // the payment was completed long ago, and only its booking still knows the state
+		var booking Booking
+		booking, err = e.BookingByID(ctx, ended.BookingID)
+		ended.State = string(booking.PaymentStatus)
 	}
-	return Payment(p), err
+	return Payment(ended), err
 }
 
 // FailedRefund is a refund that the provider issued and that failed later. The buyer must be refunded some other way.

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/eventspec"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
@@ -23,9 +22,13 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file exposes prices. It quotes what a hold would cost, by taking the steps of a claim without committing it, and it manages
-// an event's vouchers, which are discount codes. Package pricing does the arithmetic. A claim's terms are what determines its
-// price: its ticket types, voucher and channel.
+// This file has the public types of prices, and quotes what a hold would cost. A quote takes the steps of a claim, a request for
+// seats, but commits nothing. So it repeats on this node's replica the checks that a real claim gets when it is applied from the
+// Raft log ("the log"). Package pricing does the arithmetic.
+//
+// A claim's terms are what determines its price: its ticket types, voucher and channel. A channel is a set of seats that is
+// reserved for buyers who have its key. A place is a seat, or room for one person in a standing area. A package or a span is
+// several events, its nights, that are sold together.
 
 // Settings of an event's prices; see the fields of EventSpec.
 type (
@@ -176,7 +179,11 @@ func (c *claim) admitQuote(ctx context.Context, ref *catalog.Event, r *QuoteRequ
 	if err := checkGuestCaller(ctx, ref); err != nil || !r.NeedsAdmission() {
 		return err
 	}
-	if ref.Gated && c.e.cfg.Admission != nil && !(r.AtCounter && identityFrom(ctx).May(access.Run)) {
+
+	// Config.Admission may accept a token only once, so a quote must not use the token up.
+	admittedByApplication := ref.Gated && c.e.cfg.Admission != nil
+	staffAtCounter := r.AtCounter && identityFrom(ctx).May(access.Run)
+	if admittedByApplication && !staffAtCounter {
 		return fmt.Errorf("%w: %s checks admissions only when seats are held", ErrAdmissionRequired, ref.ID)
 	}
 	return c.admit(ctx, ref, new(r.claim()))
@@ -194,9 +201,12 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	}
 
 	// Plan the claim: its seats, its terms and its channel.
-	p, err := c.resolveOne(ref, &wanted)
+	part, err := c.resolveOne(ref, &wanted)
 	if err == nil {
-		err = cmp.Or(c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, nil), c.pairCompanions(ctx, ref, &p.item, nil, r.AtCounter))
+		const only = 0 // the index of the claim's only event
+		termsErr := c.makeTerms(ctx, only, &wanted.items()[only], &wanted, nil)
+		companionErr := c.pairCompanions(ctx, ref, &part.item, nil, r.AtCounter)
+		err = cmp.Or(termsErr, companionErr)
 	}
 	if err == nil {
 		err = c.openChannels(ctx, r.Channels)
@@ -206,9 +216,9 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 	}
 
 	// Check the terms, and search for the best seats, as the log would.
-	terms := p.termsOrUsual()
-	seats := p.item.Seats
-	if err := checkTerms(ctx, ref, &terms, p.item.Channel); err != nil {
+	terms := part.termsOrUsual()
+	seats := part.item.Seats
+	if err := checkTerms(ctx, ref, &terms, part.item.Channel); err != nil {
 		return q, err
 	}
 	if r.Best != nil {
@@ -225,7 +235,9 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		if v.Version != ref.Version {
 			return ErrSettingsChanged
 		}
-		sale, err := billing.Quote(v, seats, terms.HoldTerms, v.Inventory().ChannelWithKey(p.item.Channel), 0)
+		const noReplacedHold = 0
+		channel := v.Inventory().ChannelWithKey(part.item.Channel)
+		sale, err := billing.Quote(v, seats, terms.HoldTerms, channel, noReplacedHold)
 		if sale.Bill != nil {
 			q.Amount = sale.Amount
 			q.Price = &sale.Price
@@ -261,15 +273,6 @@ func checkTerms(ctx context.Context, ref *catalog.Event, terms *boxoffice.EventT
 	return rejection(ref, &res, nil)
 }
 
-// VoucherUse is an event's voucher with its usage.
-type VoucherUse struct {
-	Code string `json:"code"`
-	Voucher
-	Used int `json:"used"` // the number of holds and bookings that currently use it; a use is freed when one ends
-	// TicketsUsed is the number of their tickets. A ticket is freed when it is cancelled or resold.
-	TicketsUsed int `json:"tickets_used"`
-}
-
 // HasReservedType reports whether one of these tickets is of a type in an event's ReservedTypes. It reads only this replica, and
 // is false for an event that is unknown there.
 func (eng *Engine) HasReservedType(ctx context.Context, eventID string, tickets []TicketRequest) bool {
@@ -285,123 +288,6 @@ func (eng *Engine) HasReservedType(ctx context.Context, eventID string, tickets 
 		_, reserved := ref.Settings.ReservedTypes[strings.TrimSpace(t.Type)]
 		return reserved
 	})
-}
-
-// MaxVouchers is the maximum number of an event's vouchers, besides those in its settings.
-const MaxVouchers = vouchers.Max // 200,000
-
-// ErrTooManyVouchers means that an event would have more than MaxVouchers.
-var ErrTooManyVouchers = boxoffice.ErrTooManyVouchers
-
-// Vouchers returns all vouchers of an event, ordered by code. Errors: ErrUnknownEvent, read errors.
-func (eng *Engine) Vouchers(ctx context.Context, eventID string) (list []VoucherUse, _ error) {
-	for q, more := (VoucherQuery{EventID: eventID}), true; more; more = q.After != "" {
-		page, err := eng.ListVouchers(ctx, q)
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, page.Items...)
-		q.After = page.Next
-	}
-	slices.SortFunc(list, func(a, b VoucherUse) int { return strings.Compare(a.Code, b.Code) })
-	return list, nil
-}
-
-// VoucherQuery selects a page of an event's vouchers.
-type VoucherQuery struct {
-	EventID string
-	Code    string // only the voucher with this code, case-insensitive; empty: all
-	After   string // VoucherPage.Next of the previous page; empty: the first page
-	Limit   int    // 1…1000; 0 means 1000, or all that are in the event's settings if these are more
-}
-
-// VoucherPage is a page of vouchers. Those in the event's settings come first, by code, and then the others in the order in
-// which they were added.
-type VoucherPage struct {
-	Items []VoucherUse `json:"items"`
-	Next  string       `json:"next,omitempty"` // empty: there are no more
-}
-
-// ListVouchers returns a page of an event's vouchers. Errors: *InvalidError, ErrUnknownEvent, read errors.
-func (eng *Engine) ListVouchers(ctx context.Context, q VoucherQuery) (VoucherPage, error) {
-	return read(ctx, instanceOf(eng), catalog.EventID(q.EventID), func(v txn.View, _ uint32) (page VoucherPage, err error) {
-		var list []CodedVoucher
-		if code := pricing.Code(q.Code); q.Code == "" {
-			list, page.Next, err = vouchers.Page(v, q.After, cmp.Or(q.Limit, max(1000, len(v.Settings.Vouchers))))
-		} else if one, found := vouchers.Find(v, code); found {
-			list = append(list, CodedVoucher{Code: code, Voucher: one})
-		}
-
-		// Add how often each voucher has been used.
-		page.Items = make([]VoucherUse, len(list))
-		for i, one := range list {
-			used := vouchers.Usage(v, &one)
-			page.Items[i] = VoucherUse{one.Code, one.Voucher, int(used.Uses), int(used.Tickets)}
-		}
-		return page, err
-	}, input.PageLimit(new(q.Limit)))
-}
-
-// VoucherAddition adds vouchers to an event.
-type VoucherAddition struct {
-	EventID        string
-	List           []CodedVoucher // an unguessable Code is generated for each one that has none
-	IdempotencyKey string         // as in EventSpec; a retry gets the same generated codes
-}
-
-// AddedVouchers is the result of AddVouchers.
-type AddedVouchers struct {
-	Added    int             `json:"added"`    // how many are new
-	Changed  int             `json:"changed"`  // already existed: they keep their uses, and take the new values
-	Made     []CodedVoucher  `json:"made"`     // those that got a generated code, in the order of the request; never nil
-	Warnings []chart.Problem `json:"warnings"` // about codes that are easy to guess; never nil
-}
-
-// AddVouchers adds vouchers to an event, at any time. They work like those in its settings, and use up none of its price
-// changes. Nothing is added if one is invalid. A long list takes several log entries, so after an error with OutcomeUnknown a part
-// of it may have been added: retry. Errors: *InvalidError, ErrUnknownEvent, ErrTooManyVouchers, *quota.Error, idempotency
-// errors, and consensus errors.
-func (eng *Engine) AddVouchers(ctx context.Context, r VoucherAddition) (AddedVouchers, error) {
-	e := instanceOf(eng)
-	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
-	if err != nil {
-		return AddedVouchers{}, err
-	}
-	added, made, err := vouchers.Add(ctx, ref, r.List, idempotencyKey(ctx, "add vouchers", r.IdempotencyKey), e.events.ReserveVouchers)
-	if err != nil {
-		return AddedVouchers{}, err
-	}
-	return AddedVouchers{added, len(r.List) - added, append([]CodedVoucher{}, made...), append([]chart.Problem{}, vouchers.Warnings(r.List)...)}, nil
-}
-
-// PreviewVouchers returns the warnings or the error that AddVouchers would, and adds nothing. It does not check quotas.
-func (eng *Engine) PreviewVouchers(ctx context.Context, r VoucherAddition) ([]chart.Problem, error) {
-	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
-	if err == nil {
-		_, err = vouchers.PreviewAdd(ctx, ref, r.List)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return vouchers.Warnings(r.List), nil
-}
-
-// VoucherWithdrawal withdraws vouchers of an event.
-type VoucherWithdrawal struct {
-	EventID        string
-	Codes          []string // case-insensitive; those that the event lacks are ignored
-	IdempotencyKey string   // as in EventSpec
-}
-
-// WithdrawVouchers withdraws vouchers, whether they came with the event's settings or from AddVouchers, and returns how many of
-// them the event had. No limit prevents that. Holds and bookings keep their discounts. Errors: ErrUnknownEvent, idempotency errors,
-// and consensus errors, as for AddVouchers.
-func (eng *Engine) WithdrawVouchers(ctx context.Context, r VoucherWithdrawal) (int, error) {
-	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(r.EventID))
-	if err != nil {
-		return 0, err
-	}
-	return vouchers.Withdraw(ctx, ref, r.Codes, idempotencyKey(ctx, "withdraw vouchers", r.IdempotencyKey))
 }
 
 // Money is an Amount in minor units, such as cents, of a Currency by its ISO 4217 code.

@@ -17,6 +17,10 @@ import (
 // This file describes a buyer's admission for the feed and for mail. That is needed in a ballot: a waiting room whose admissions
 // last long enough for an e-mail to be read, so that buyers need not watch the line. The log announces such an admission, a buyer's
 // turn, with an entry in the feed.
+//
+// The feed is the list of changes that shops poll. A queue ticket stands for a buyer's position. A buyer may have asked for seats
+// while waiting, and the admission then holds seats; that hold is the ticket's offer. A channel is a set of reserved seats, whose
+// buyers may have a line of their own and a presale before the general sale.
 
 // QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed has it only
 // while it lasts. It lacks the queue ticket and the admission token, since readers of the feed may have no permission to buy.
@@ -33,8 +37,9 @@ type QueueAdmission struct {
 	ExpiresAt    time.Time    `json:"expires_at"`
 }
 
-// confirmedAddress returns where to announce the turn of a guest who joins without an address: the one in their token. It returns ""
-// if no mail would be sent, so that no address is stored without need. The mail is about tickets, which a standalone room lacks.
+// confirmedAddress returns the e-mail address in the token of a guest, a buyer without an account. It is used if the guest joins
+// without giving an address. It returns "" if no mail would be sent, so that no address is stored without need. A standalone room,
+// which only queues visitors and sells no tickets, sends no such mail.
 func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, holder string) string {
 	if !guests.IsConfirmed(holder) {
 		return ""
@@ -59,24 +64,27 @@ type announcedAdmission struct {
 	mark       network.Mark // the network of a guest
 }
 
-// announced returns the admission that an entry of the feed is about, as this replica has it. It returns nil if the admission has
-// ended, or its address was erased.
+// announced returns an admission of the event ref as this replica has it. about is the number by which the feed's entry refers to
+// the admission. It returns nil if the admission has ended, or if its address was erased.
 func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint32) (*announcedAdmission, error) {
 	// Read the queue ticket and its address.
 	var ticketRef waitroom.TicketRef
 	var contact *waitroom.Contact
-	var t waitroom.TicketInfo
-	g := e.replicas.Reader(ref.Group)
-	now := g.Now()
-	if err := g.ViewRooms(func(rs *waitroom.Rooms) {
+	var ticket waitroom.TicketInfo
+	group := e.replicas.Reader(ref.Group)
+	now := group.Now()
+	if err := group.ViewRooms(func(rooms *waitroom.Rooms) {
 		var ok bool
-		ticketRef, ok = rs.Announced(ref.No, about)
-		if _, archived := rs.Archived(ticketRef.Room); ok && !archived { // nobody is admitted in an evicted room
-			contact = rs.Room(ticketRef.Room).Contact(ticketRef.Ticket)
-			t, _ = rs.Room(ticketRef.Room).Ticket(ticketRef.Ticket, now)
+		ticketRef, ok = rooms.Announced(ref.No, about)
+		if _, archived := rooms.Archived(ticketRef.Room); ok && !archived { // nobody is admitted in an evicted room
+			contact = rooms.Room(ticketRef.Room).Contact(ticketRef.Ticket)
+			ticket, _ = rooms.Room(ticketRef.Room).Ticket(ticketRef.Ticket, now)
 		}
-	}); err != nil || contact == nil || t.Deadline <= now {
+	}); err != nil {
 		return nil, err
+	}
+	if contact == nil || ticket.Deadline <= now {
+		return nil, nil
 	}
 
 	// Describe the admission.
@@ -84,18 +92,18 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	if err != nil {
 		return nil, err
 	}
-	a := &announcedAdmission{ticket: room.TicketID(ticketRef.Ticket), hold: t.Offer.Hold, guaranteed: t.Guaranteed, mark: t.Mark, QueueAdmission: QueueAdmission{
+	admission := &announcedAdmission{ticket: room.TicketID(ticketRef.Ticket), hold: ticket.Offer.Hold, guaranteed: ticket.Guaranteed, mark: ticket.Mark, QueueAdmission: QueueAdmission{
 		EventID: ref.ID, HolderID: contact.Holder, Email: contact.Email, Language: contact.Language,
-		Channel: room.Channel, NoHold: noHoldReasons[t.Offer.Miss], TypesDropped: t.Offer.TypesLost, ExpiresAt: unixMilli(t.Deadline),
+		Channel: room.Channel, NoHold: noHoldReasons[ticket.Offer.Miss], TypesDropped: ticket.Offer.TypesLost, ExpiresAt: unixMilli(ticket.Deadline),
 	}}
-	if a.hold != 0 {
-		a.HoldID = ref.HoldID(a.hold)
+	if admission.hold != 0 {
+		admission.HoldID = ref.HoldID(admission.hold)
 	}
 
 	// The admission is of no use once the sale has ended, so it expires then at the latest.
-	return a, txn.Local(ctx, ref, func(v txn.View) error {
-		if end := a.saleEnd(v); end != 0 && end < t.Deadline {
-			a.ExpiresAt = unixMilli(end)
+	return admission, txn.Local(ctx, ref, func(v txn.View) error {
+		if end := admission.saleEnd(v); end != 0 && end < ticket.Deadline {
+			admission.ExpiresAt = unixMilli(end)
 		}
 		return nil
 	})
@@ -104,10 +112,10 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 // saleEnd returns when the admission stops being of use for an event, in Unix milliseconds, or 0 for never. For a channel's buyer
 // without a hold that is the end of the presale, if the general sale has not begun by then. Otherwise it is the end of the sale.
 func (a *announcedAdmission) saleEnd(v txn.View) int64 {
-	for _, p := range v.Settings.StoredPresales() {
-		endsEarly := v.Now < p.Until && p.Until < v.Settings.Onsale()
-		if p.Channel == a.Channel && a.hold == 0 && endsEarly {
-			return p.Until
+	for _, presale := range v.Settings.StoredPresales() {
+		endsEarly := v.Now < presale.Until && presale.Until < v.Settings.Onsale()
+		if presale.Channel == a.Channel && a.hold == 0 && endsEarly {
+			return presale.Until
 		}
 	}
 	return v.Head().OffsaleAt()
@@ -116,42 +124,42 @@ func (a *announcedAdmission) saleEnd(v txn.View) int64 {
 // mailTurn returns the message that tells a buyer of their admission, or nil if the admission has ended. It implements
 // mailing.Service.Turn.
 func (e *instance) mailTurn(ctx context.Context, ref *catalog.Event, about uint32) (*mailing.Turn, error) {
-	m, err := mailing.AboutEvent(ctx, ref, mail.QueueAdmitted) // first, because it waits until the replica is current
+	message, err := mailing.AboutEvent(ctx, ref, mail.QueueAdmitted) // first, because it waits until the replica is current
 	if err != nil {
 		return nil, err
 	}
-	a, err := e.announced(ctx, ref, about)
-	if a == nil {
+	admission, err := e.announced(ctx, ref, about)
+	if admission == nil {
 		return nil, err
 	}
 
-	m.To = a.Email
-	m.Language = a.Language
-	m.NoHoldReason = string(a.NoHold)
-	m.ExpiresAt = a.ExpiresAt
-	m.Guaranteed = int(a.guaranteed)
-	if a.hold != 0 {
-		err = addHeldPlaces(ctx, m, ref, a)
+	message.To = admission.Email
+	message.Language = admission.Language
+	message.NoHoldReason = string(admission.NoHold)
+	message.ExpiresAt = admission.ExpiresAt
+	message.Guaranteed = int(admission.guaranteed)
+	if admission.hold != 0 {
+		err = addHeldPlaces(ctx, message, ref, admission)
 	}
-	m.ExpiresAt = m.ExpiresAt.In(m.Event.StartsAt.Location())
-	return &mailing.Turn{Ticket: a.ticket, Holder: a.HolderID, Mark: a.mark, Message: m}, err
+	message.ExpiresAt = message.ExpiresAt.In(message.Event.StartsAt.Location())
+	return &mailing.Turn{Ticket: admission.ticket, Holder: admission.HolderID, Mark: admission.mark, Message: message}, err
 }
 
 // addHeldPlaces adds an admission's hold to its message, unless the hold has ended.
-func addHeldPlaces(ctx context.Context, m *mail.Message, ref *catalog.Event, a *announcedAdmission) error {
-	h, seats, err := readHold(ctx, ref, a.hold)
+func addHeldPlaces(ctx context.Context, message *mail.Message, ref *catalog.Event, admission *announcedAdmission) error {
+	hold, seats, err := readHold(ctx, ref, admission.hold)
 	if errors.Is(err, ErrUnknownHold) { // it ended over a day ago
 		return nil
 	}
-	if err != nil || h.Status != HoldHeld {
+	if err != nil || hold.Status != HoldHeld {
 		return err
 	}
-	m.Event.Tickets = heldForMail(ref, seats)
-	m.Quantity = len(m.Event.Tickets)
-	m.TypesDropped = a.TypesDropped
-	m.ExpiresAt = h.ExpiresAt
-	if h.Amount.Currency != "" {
-		m.Amount = &h.Amount
+	message.Event.Tickets = heldForMail(ref, seats)
+	message.Quantity = len(message.Event.Tickets)
+	message.TypesDropped = admission.TypesDropped
+	message.ExpiresAt = hold.ExpiresAt
+	if hold.Amount.Currency != "" {
+		message.Amount = &hold.Amount
 	}
 	return nil
 }

@@ -22,6 +22,10 @@ import (
 // buyers. Besides its general line, a waiting room has a line for each channel that has a presale, or whose buyers have asked for
 // one. Each line has its own lobby, draw and limits. It admits to the channel's seats and, during a presale of all seats, to those
 // of the general sale. A night is one of the events that share a waiting room.
+//
+// A presale is a period before the general sale in which only a channel's buyers may buy. The lobby holds those who come before
+// the opening, until the draw puts them in order. In the code each line is a room of its own, so a *catalog.Room or a *queue.Room
+// is one line. ref is this node's copy of the event that a call names.
 
 // ChannelLine is the line of a channel in a waiting room.
 type ChannelLine struct {
@@ -74,10 +78,10 @@ func channelLines(ctx context.Context, ref *catalog.Event, room *catalog.Room) (
 	rooms, err := room.ChannelRooms(ctx, ref.No)
 	for _, r := range rooms {
 		err = cmp.Or(err, r.View(func(line *waitroom.Room, now int64) {
-			i := line.Info(now)
+			info := line.Info(now)
 			lines = append(lines, ChannelLine{
-				Channel: r.Channel, LineID: r.LineID, OpensAt: localtime.Optional(i.Config.OpensAt),
-				Waiting: int(i.InLobby + i.Waiting + i.Deferred), Inside: int(i.Admitted + i.InShop),
+				Channel: r.Channel, LineID: r.LineID, OpensAt: localtime.Optional(info.Config.OpensAt),
+				Waiting: int(info.InLobby + info.Waiting + info.Deferred), Inside: int(info.Admitted + info.InShop),
 			})
 		}))
 	}
@@ -94,13 +98,14 @@ func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
 func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *catalog.Room, r *JoinRequest) (*catalog.Room, error) {
 	// Find the channel: by its key, by its name, or else as the holder's channel whose presale is next.
 	channel := ""
+	askedForChannel := r.ChannelKey != "" || r.Channel != ""
 	err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
 		channel = cmp.Or(r.Channel, v.Settings.NextPresale(r.Channels, v.Now))
 		if r.ChannelKey != "" {
 			channel = ev.ChannelWithKey(settings.ChannelHash(v.ID, r.ChannelKey))
 		}
-		if r.ChannelKey+r.Channel != "" && ev.KeyOf(channel) == [16]byte{} {
+		if askedForChannel && ev.KeyOf(channel) == [16]byte{} { // only an unknown channel has no key
 			return ErrUnknownChannel
 		}
 		return nil
@@ -109,22 +114,24 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 		return general, err
 	}
 
-	// Fall back to the general line if the channel is spent on every night, unless the holder is already admitted through it.
+	// Fall back to the general line if the channel is spent (has nothing to sell) on every night, unless the holder is already
+	// admitted through the channel.
 	nights, err := e.channelNights(ctx, ref, channel, r)
 	if err != nil {
 		return nil, err
 	}
-	spent := !slices.ContainsFunc(nights, func(id string) bool {
+	mayStillSell := func(id string) bool {
 		spent, err := read(ctx, e, catalog.EventID(id), func(v txn.View, _ uint32) (bool, error) { return isSpent(v, channel), nil })
 		return err != nil || !spent
-	})
-	if spent && !general.IsInside(ref.No, channel, input.NFC(r.HolderID)) { // its own offer may have the last seats
+	}
+	spentEverywhere := !slices.ContainsFunc(nights, mayStillSell)
+	if spentEverywhere && !general.IsInside(ref.No, channel, input.NFC(r.HolderID)) { // the last seats may be held for this very holder
 		return general, nil
 	}
 
 	// Open the channel's line if this is its first buyer.
 	room, err := general.OpenChannel(ctx, ref.No, channel)
-	if errors.Is(err, ErrTooManyLines) && r.ChannelKey+r.Channel == "" { // the holder has not asked for it
+	if errors.Is(err, ErrTooManyLines) && !askedForChannel {
 		return general, nil
 	}
 	r.Nights = nights
@@ -136,10 +143,16 @@ func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *
 func isSpent(v txn.View, channel string) bool {
 	ev := v.Inventory()
 	sale := ev.SaleOf(channel, v.Now)
-	if sale.Over || v.Settings.NextPresale([]string{channel}, v.Now) != "" {
-		return sale.Over
+	if sale.Over {
+		return true
 	}
-	return ev.HasSeatsLeft() && !ev.SaleOf(channel, max(v.Now, ev.OnsaleAt(), sale.OpensAt)).Left
+	if hasPresale := v.Settings.NextPresale([]string{channel}, v.Now) != ""; hasPresale {
+		return false
+	}
+
+	// Look at the channel's seats at a time when both the general sale and the channel's sale have begun.
+	bothOpen := max(v.Now, ev.OnsaleAt(), sale.OpensAt)
+	return ev.HasSeatsLeft() && !ev.SaleOf(channel, bothOpen).Left
 }
 
 // channelNights returns the wanted events at which the holder has a channel. The channel's name alone proves nothing: at another
@@ -157,7 +170,9 @@ func (e *instance) channelNights(ctx context.Context, ref *catalog.Event, channe
 			if other.ID == ref.ID || s.Archived(other.No) || !identityFrom(ctx).Reaches(other.ID) {
 				continue
 			}
-			if key := s.Event(other.No).KeyOf(channel); key != [16]byte{} && (r.ChannelKey == "" || key == settings.ChannelHash(other.ID, r.ChannelKey)) {
+			key := s.Event(other.No).KeyOf(channel)
+			hasChannel := key != [16]byte{}
+			if hasChannel && (r.ChannelKey == "" || key == settings.ChannelHash(other.ID, r.ChannelKey)) {
 				open = append(open, other.ID)
 			}
 		}

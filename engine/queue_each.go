@@ -15,6 +15,10 @@ import (
 // This file has the batch forms of Join and QueuePlace, for servers that handle many callers at once. A call groups its items by
 // waiting room, and serves each room with few locks and commands. An item that needs more, such as a room that is not cached or a
 // request that looks invalid, takes the ordinary path alone on a worker, so that it does not delay the others.
+//
+// A queue ticket stands for a buyer's position in a room, and a Place describes that position. Several events, called nights, may
+// share a room. A guest is a buyer without an account. A joining buyer may bring a request for seats, which a requestCodec packs
+// for the Raft log.
 
 // JoinEach is Join for the requests of many callers, at a fraction of its cost. rs[i] is made by CallerFrom(callers[i]), and nothing
 // else of that context is used. Unless there is a context for each request, all requests get an *InvalidError.
@@ -64,7 +68,8 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 	})
 }
 
-// cachedRoom returns the waiting room of an event that everybody may see, or nil if the request might have to wait for more than its join.
+// cachedRoom returns the waiting room for a request that can be sent in a batch. It returns nil if the request needs the ordinary
+// Join: it has a visitor's address, an e-mail address or perhaps a channel, or its event is unpublished or not cached.
 func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.Room {
 	if r.VisitorAddress.IsValid() || r.Email != "" {
 		return nil
@@ -79,7 +84,7 @@ func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.R
 // byRoom groups a call's items by waiting room. A call has few rooms.
 type byRoom[Room comparable, Item any] struct {
 	rooms []Room
-	items [][]Item
+	items [][]Item // items[i] belongs to rooms[i]
 }
 
 func (b *byRoom[Room, Item]) add(room Room, item Item) {
@@ -92,7 +97,8 @@ func (b *byRoom[Room, Item]) add(room Room, item Item) {
 	b.items[at] = append(b.items[at], item)
 }
 
-// run serves all rooms at the same time, and waits for them and for the workers.
+// run serves all rooms at the same time, the last room on the calling goroutine. It returns when all rooms and all workers are
+// done.
 func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
 	defer w.running.Wait()
 	for at, room := range b.rooms {
@@ -108,9 +114,9 @@ func (b *byRoom[Room, Item]) run(w *workers, serve func(Room, []Item)) {
 type positionsCall struct {
 	e       *instance
 	ctx     context.Context
-	method  string
-	answer  func(i int, p Place, err error)
-	workers workers
+	method  string                          // the exported method's name, for the log message if answer panics
+	answer  func(i int, p Place, err error) // the caller's callback
+	workers workers                         // run the items that take the ordinary path
 }
 
 // queued is an item of a call whose ticket is known.
@@ -138,60 +144,62 @@ func (c *positionsCall) later(i int, result func() (Place, error)) {
 // positionsPerView is how many tickets are read under one lock, during which the group cannot apply entries.
 const positionsPerView = 128
 
-// read delivers the position of each of a room's tickets in list. If err is not nil, it delivers that error for each instead. wrap
-// adds to each error whether the call has taken effect.
+// read delivers the position of each ticket in list, all of which belong to room. err is the result of the caller's wait for the
+// replica; if it is not nil, every ticket gets that error instead. All errors go through wrap, with which JoinEach marks that the
+// join itself has taken effect.
 func (c *positionsCall) read(room *queue.Room, list []queued, err error, wrap func(error) error) {
-	var s queue.TicketView
+	var view queue.TicketView
 	var tickets [positionsPerView]waitroom.TicketInfo
 	var found [positionsPerView]bool
 	for chunk := range slices.Chunk(list, positionsPerView) {
 		// Copy the chunk's tickets with one lock of the room.
 		clear(found[:])
 		if err == nil {
-			_ = room.View(func(r *waitroom.Room, now int64) { // after an error, positionOf decides
-				s.Room = r.Info(now)
-				s.Now = now
-				for k, q := range chunk {
-					tickets[k], found[k] = r.Ticket(q.ticket, now)
+			_ = room.View(func(r *waitroom.Room, now int64) { // after an error nothing is found, so the ordinary path below reports it
+				view.Room = r.Info(now)
+				view.Now = now
+				for k, item := range chunk {
+					tickets[k], found[k] = r.Ticket(item.ticket, now)
 				}
 			})
 		}
 
-		// Build the positions without the lock. What neighbouring tickets have in common is worked out only once.
+		// Build the positions without the lock. Tickets that want the same nights share most fields of their Place. These fields
+		// are kept in common, and worked out again only when a ticket wants other nights than the one before.
 		var common Place
 		var codec *requestCodec
-		haveCommon := false // common is valid for tickets that want the same events as s.Ticket
-		for k, q := range chunk {
+		haveCommon := false // common is valid for tickets that want the same events as view.Ticket
+		for k, item := range chunk {
 			if err != nil {
-				c.deliver(q.index, Place{}, wrap(err))
+				c.deliver(item.index, Place{}, wrap(err))
 				continue
 			}
-			haveCommon = haveCommon && found[k] && tickets[k].Wanted == s.Ticket.Wanted
-			s.Ticket = tickets[k]
+			haveCommon = haveCommon && found[k] && tickets[k].Wanted == view.Ticket.Wanted
+			view.Ticket = tickets[k]
 			if found[k] && !haveCommon {
 				var commonErr error
-				common, commonErr = c.e.commonPosition(c.ctx, room, &s)
+				common, commonErr = c.e.commonPosition(c.ctx, room, &view)
 				haveCommon = commonErr == nil
 			}
 
 			// A ticket that could not be read this way takes the ordinary path, which also finds the right error.
 			if !haveCommon {
-				c.later(q.index, func() (Place, error) {
-					p, err := c.e.positionOf(c.ctx, room, q.ticket)
-					p.New = q.isNew
-					return p, wrap(err)
+				c.later(item.index, func() (Place, error) {
+					position, err := c.e.positionOf(c.ctx, room, item.ticket)
+					position.New = item.isNew
+					return position, wrap(err)
 				})
 				continue
 			}
 
-			p := common
-			p.New = q.isNew
-			setQueueTicket(&p, room, &s, q.ticket)
-			if err := c.e.setRequest(c.ctx, &p, room, &s, &codec); err != nil {
-				c.deliver(q.index, Place{}, wrap(err))
+			position := common
+			position.New = item.isNew
+			setQueueTicket(&position, room, &view, item.ticket)
+			if err := c.e.setRequest(c.ctx, &position, room, &view, &codec); err != nil {
+				c.deliver(item.index, Place{}, wrap(err))
 				continue
 			}
-			c.deliver(q.index, p, nil)
+			c.deliver(item.index, position, nil)
 		}
 	}
 }
@@ -203,7 +211,8 @@ type joinCall struct {
 	rs      []JoinRequest
 }
 
-// alone hands request i to Join, which asks the leader before it rejects anything.
+// alone runs request i through the ordinary Join, on a worker. Unlike the batch, Join catches up with the leader before it rejects
+// a request.
 func (c *joinCall) alone(i int) {
 	c.later(i, func() (Place, error) { return c.e.Join(WithCaller(c.ctx, CallerFrom(c.callers[i])), c.rs[i]) })
 }
@@ -214,9 +223,9 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	// through Join.
 	visitor := WithConsistency(WithCaller(c.ctx, BuyerCaller("")), Local)
 	batch := room.NewJoins(len(indexes))
-	sent := indexes[:0]
-	var sharing []*catalog.Event
-	var codec *requestCodec
+	sent := indexes[:0]          // sent[k] is the index of the request behind item k of the batch; it reuses the memory of indexes
+	var sharing []*catalog.Event // the events that share the room, read when first needed
+	var codec *requestCodec      // also read when first needed
 	for _, i := range indexes {
 		r := &c.rs[i]
 
@@ -238,9 +247,11 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 			continue
 		}
 
+		// Convert the request to the log's form: an entrant is the hashed holder with their wishes, and an invitee adds the
+		// invitation code. A guest's entrant also gets the mark that identifies their network.
 		var invitee waitroom.Invitee
 		entrant, err := c.e.entrant(visitor, room, r, codec)
-		if guests.IsHolder(r.HolderID) { // spares all other joins the lookup of their caller
+		if guests.IsHolder(r.HolderID) { // only a guest has a mark, so other joins skip the lookup
 			entrant.Mark = markOf(c.callers[i], c.e.replicas)
 		}
 		if err == nil {
@@ -262,10 +273,10 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 		switch {
 		case err != nil:
 			c.reject(sent[k], err)
-		case got.Ticket == 0:
+		case got.Ticket == 0: // the log has rejected the entrant
 			rejected = append(rejected, k)
 		default:
-			joined = append(joined, queued{sent[k], got.Ticket, got.New})
+			joined = append(joined, queued{index: sent[k], ticket: got.Ticket, isNew: got.New})
 			fresh += countIf(got.New)
 		}
 	})
@@ -308,6 +319,7 @@ func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Ev
 	return &r
 }
 
+// reject counts request i as a failed join, and delivers its error.
 func (c *joinCall) reject(i int, err error) {
 	c.e.metrics.Joins(1, 0, err)
 	c.deliver(i, Place{}, err)

@@ -12,6 +12,8 @@ import (
 
 // This file reports on a waiting room's guarantee, which keeps enough free places for the buyers whom the room has admitted. Staff
 // can override the guarantee, and then get a warning if too few places are left.
+//
+// A place is a seat, or room for one person in a standing area. The places that the guarantee keeps are called promised.
 
 // ReasonGuarantee is the Place.Reason of those in line while WaitingRoom.Guarantee keeps the free places for the buyers inside.
 const ReasonGuarantee = "guarantee"
@@ -61,10 +63,11 @@ func (e *instance) brokenPromises(ctx context.Context, ref *catalog.Event) ([]ch
 
 // warnOfOverride adds a warning to a hold for each of its events in which an override has left too few places for admitted buyers.
 func (e *instance) warnOfOverride(ctx context.Context, h *Hold) {
-	if len(h.Items) == 0 {
-		h.Warnings = append(h.Warnings, e.overrideWarnings(ctx, h.EventID, true)...)
+	const overridden = true
+	if len(h.Items) == 0 { // only a hold on several events has items
+		h.Warnings = append(h.Warnings, e.overrideWarnings(ctx, h.EventID, overridden)...)
 	}
 	for _, item := range h.Items {
-		h.Warnings = append(h.Warnings, e.overrideWarnings(ctx, item.EventID, true)...)
+		h.Warnings = append(h.Warnings, e.overrideWarnings(ctx, item.EventID, overridden)...)
 	}
 }

@@ -24,6 +24,10 @@ import (
 // This file lets a buyer join and leave a waiting room. The log knows a buyer as an entrant: the hash of the holder id, with the
 // tier, the wanted events (nights) and the wanted seats. An invitee is an entrant with an invitation code, which is empty unless
 // the room needs one. The log answers with a queue ticket, which stands for the buyer's position.
+//
+// "The log" is the Raft log of the event's group. A room has a general line, and may have a line for each channel, a set of
+// reserved seats. A guest is a buyer without an account; the guests of one network (an IP address or prefix) may have only a share
+// of a line. A caller's scope is the venues and events that its key or token allows.
 
 // JoinRequest asks for a position in the waiting room of an event or of its series.
 type JoinRequest struct {
@@ -62,14 +66,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 
 	// Find the line to join, and narrow the wanted nights to those at which the caller may buy.
 	ref, room, err := e.eventRoom(ctx, r.EventID)
-	if err == nil && identityFrom(ctx).IsGuest() {
-		r.Nights, err = e.guestNights(ctx, ref, identityFrom(ctx).Holder, r.Nights)
-	} else if err == nil && r.VisitorAddress.IsValid() {
-		r.Nights, err = e.guestNights(ctx, ref, "", r.Nights)
-	} else if err == nil && len(r.Nights) == 0 && identityFrom(ctx).Limited() {
-		var sharing []*catalog.Event
-		sharing, err = e.sharingRoom(ctx, ref)
-		r.Nights = nightsInScope(identityFrom(ctx), sharing)
+	if err == nil {
+		r.Nights, err = e.allowedNights(ctx, ref, &r)
 	}
 	if err == nil && mayJoinChannel(ref, &r) {
 		room, err = e.chooseLine(ctx, ref, room, &r)
@@ -128,14 +126,30 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	return p, err
 }
 
+// allowedNights returns the nights that a request may wait for. ref is the event that the request names. As in JoinRequest.Nights,
+// an empty result means all events of the room.
+func (e *instance) allowedNights(ctx context.Context, ref *catalog.Event, r *JoinRequest) ([]string, error) {
+	switch caller := identityFrom(ctx); {
+	case caller.IsGuest():
+		return e.guestNights(ctx, ref, caller.Holder, r.Nights)
+	case r.VisitorAddress.IsValid():
+		const anonymous = ""
+		return e.guestNights(ctx, ref, anonymous, r.Nights)
+	case len(r.Nights) == 0 && caller.Limited():
+		sharing, err := e.sharingRoom(ctx, ref)
+		return nightsInScope(caller, sharing), err
+	}
+	return r.Nights, nil
+}
+
 // nightsInScope returns the ids of those events in sharing that the caller may buy at. It returns nil if the caller may buy at all
 // of them.
-func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []string) {
-	if !slices.ContainsFunc(sharing, func(ref *catalog.Event) bool { return !i.Reaches(ref.ID) }) {
+func nightsInScope(caller *access.Identity, sharing []*catalog.Event) (nights []string) {
+	if !slices.ContainsFunc(sharing, func(ref *catalog.Event) bool { return !caller.Reaches(ref.ID) }) {
 		return nil
 	}
 	for _, ref := range sharing {
-		if i.Reaches(ref.ID) {
+		if caller.Reaches(ref.ID) {
 			nights = append(nights, ref.ID)
 		}
 	}
@@ -144,22 +158,22 @@ func nightsInScope(i *access.Identity, sharing []*catalog.Event) (nights []strin
 
 // contactOf validates a request's e-mail address, and returns whom to tell of the admission. It returns the zero value if there is
 // no address.
-func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinRequest) (c waitroom.Contact, err error) {
-	c.Email, err = billing.Email(r.Email)
-	if err != nil || c.Email == "" {
-		return c, err
+func (e *instance) contactOf(ctx context.Context, ref *catalog.Event, r *JoinRequest) (contact waitroom.Contact, err error) {
+	contact.Email, err = billing.Email(r.Email)
+	if err != nil || contact.Email == "" {
+		return contact, err
 	}
 	if !ref.Settings.IsBallot() {
-		return c, input.Invalid("email", "needs a waiting room with first_use_seconds above 300: a shorter admission may end before its mail is read")
+		return contact, input.Invalid("email", "needs a waiting room with first_use_seconds above 300: a shorter admission may end before its mail is read")
 	}
-	c.Language, err = input.Language(r.Language)
+	contact.Language, err = input.Language(r.Language)
 	if err == nil {
-		c.Holder, err = CanonicalHolderID(r.HolderID)
+		contact.Holder, err = CanonicalHolderID(r.HolderID)
 	}
 	if err == nil {
-		err = e.checkOwnAddress(ctx, ref, c.Holder, c.Email)
+		err = e.checkOwnAddress(ctx, ref, contact.Holder, contact.Email)
 	}
-	return c, err
+	return contact, err
 }
 
 // checkOwnAddress rejects an e-mail address other than the one that a guest has confirmed. Any other holder may give any address.
@@ -167,25 +181,26 @@ func (e *instance) checkOwnAddress(ctx context.Context, ref *catalog.Event, hold
 	if email == "" || !guests.IsConfirmed(holder) {
 		return nil
 	}
-	_, err := guests.Verify(ctx, e.replicas, input.Invalid("email", "must be the address that the guest has confirmed"), func(s *directory.GuestSecret) bool {
+	errOtherAddress := input.Invalid("email", "must be the address that the guest has confirmed")
+	_, err := guests.Verify(ctx, e.replicas, errOtherAddress, func(s *directory.GuestSecret) bool {
 		return hasConfirmed(s, ref.ID, holder, email)
 	})
 	return err
 }
 
 // checkedInvitee returns the invitee to send to the log: the entrant plus, in an invitation-only room, its checked invitation.
-func checkedInvitee(ctx context.Context, r *catalog.Room, entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
-	if !r.Invited {
+func checkedInvitee(ctx context.Context, room *catalog.Room, entrant waitroom.Entrant, request *JoinRequest) (waitroom.Invitee, error) {
+	if !room.Invited {
 		return waitroom.Invitee{Entrant: entrant}, nil
 	}
-	invitee, err := inviteeOf(entrant, q)
+	invitee, err := inviteeOf(entrant, request)
 	if err != nil {
 		return invitee, err
 	}
-	if err := checkInvitee(ctx, r, &invitee); err != nil || q.Request == nil {
+	if err := checkInvitee(ctx, room, &invitee); err != nil || request.Request == nil {
 		return invitee, err
 	}
-	return invitee, input.WithPath("request.", checkInvitedSeats(r.Room, entrant.ID, invitee.Code, q.Request))
+	return invitee, input.WithPath("request.", checkInvitedSeats(room.Room, entrant.ID, invitee.Code, request.Request))
 }
 
 // checkInvitedSeats rejects a request that the holder's invitations do not allow, so that nobody waits to be told that.
@@ -199,18 +214,18 @@ func checkInvitedSeats(room *queue.Room, entrant [16]byte, code string, r *SeatR
 }
 
 // whyNoTicket returns the error for an invitee to whom the log has given no ticket.
-func whyNoTicket(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
-	if r.Invited { // perhaps somebody else has used the code meanwhile
-		if err := checkInvitee(ctx, r, g); err != nil {
+func whyNoTicket(ctx context.Context, room *catalog.Room, invitee *waitroom.Invitee) error {
+	if room.Invited { // perhaps somebody else has used the code meanwhile
+		if err := checkInvitee(ctx, room, invitee); err != nil {
 			return err
 		}
 	}
-	return joinRejection(r, &g.Entrant)
+	return joinRejection(room, &invitee.Entrant)
 }
 
 // checkInvitee returns why an invitee's code is rejected, or nil.
-func checkInvitee(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) error {
-	err := r.CheckInvitation(ctx, g.Code, g.Holder)
+func checkInvitee(ctx context.Context, room *catalog.Room, invitee *waitroom.Invitee) error {
+	err := room.CheckInvitation(ctx, invitee.Code, invitee.Holder)
 	if errors.Is(err, ErrUnknownInvitation) {
 		return ErrInvitationInvalid
 	}
@@ -218,68 +233,60 @@ func checkInvitee(ctx context.Context, r *catalog.Room, g *waitroom.Invitee) err
 }
 
 // inviteeOf adds the invitation to an entrant.
-func inviteeOf(entrant waitroom.Entrant, q *JoinRequest) (waitroom.Invitee, error) {
-	if strings.TrimSpace(q.Invitation) == "" {
+func inviteeOf(entrant waitroom.Entrant, request *JoinRequest) (waitroom.Invitee, error) {
+	if strings.TrimSpace(request.Invitation) == "" {
 		return waitroom.Invitee{}, ErrInvitationRequired
 	}
-	code, problem := queue.CleanCode(q.Invitation)
+	code, problem := queue.CleanCode(request.Invitation)
 	if problem != "" {
 		return waitroom.Invitee{}, fmt.Errorf("%w: it %s", ErrInvitationInvalid, problem)
 	}
-	holder, err := CanonicalHolderID(q.HolderID)
+	holder, err := CanonicalHolderID(request.HolderID)
 	return waitroom.Invitee{Entrant: entrant, Code: code, Holder: holder}, err
 }
 
 // joinRejection returns the reason why the room has not taken a new entrant.
-func joinRejection(r *catalog.Room, e *waitroom.Entrant) error {
+func joinRejection(r *catalog.Room, entrant *waitroom.Entrant) error {
 	why := ErrRoomClosed
 	err := r.View(func(room *waitroom.Room, now int64) {
-		_, deferred := room.NetworkTickets(e.Mark.Network())
+		_, deferred := room.NetworkTickets(entrant.Mark.Network())
 		switch {
-		case room.SalesOver(e.Wanted, now):
+		case room.SalesOver(entrant.Wanted, now):
 			why = ErrSaleOver
-		case deferred > 0 && room.TakesEntrants():
+		case deferred > 0 && room.TakesEntrants(): // the room is open, but the network already has tickets beyond its share
 			why = network.ErrQueue
 		}
 	})
 	return cmp.Or(err, why)
 }
 
-// countIf returns 1 for true and 0 for false.
-func countIf(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
-}
-
 // entrant checks a request, and converts it to the log's form: the holder's hash, the lane, and the wanted events and seats. The
 // lane is the tier's number from 1, or 0 without a tier. codec packs the wanted seats; if it is nil, entrant gets one itself.
-func (e *instance) entrant(ctx context.Context, room *catalog.Room, q *JoinRequest, codec *requestCodec) (waitroom.Entrant, error) {
-	holder, err := CanonicalHolderID(q.HolderID)
+func (e *instance) entrant(ctx context.Context, room *catalog.Room, request *JoinRequest, codec *requestCodec) (waitroom.Entrant, error) {
+	holder, err := CanonicalHolderID(request.HolderID)
 	if err != nil {
 		return waitroom.Entrant{}, err
 	}
 	lane := 0
-	if q.Tier != "" {
-		lane = slices.Index(room.Tiers, q.Tier) + 1
+	if request.Tier != "" {
+		lane = slices.Index(room.Tiers, request.Tier) + 1
 		if lane == 0 {
-			return waitroom.Entrant{}, input.Invalid("tier", "%q is not one of %q", q.Tier, room.Tiers)
+			return waitroom.Entrant{}, input.Invalid("tier", "%q is not one of %q", request.Tier, room.Tiers)
 		}
 	}
-	nights, err := e.nights(ctx, room, q.Nights)
+	nights, err := e.nights(ctx, room, request.Nights)
 	out := waitroom.Entrant{ID: room.EntrantID(holder), Lane: uint8(lane), Wanted: nights}
 
 	// Pack the request for seats, if there is one.
 	switch {
-	case err != nil || q.Request == nil:
+	case err != nil || request.Request == nil:
 		return out, err
 	case e.cfg.Admission != nil:
 		return out, errOwnAdmission
 	case codec != nil:
-		out.Request, err = codec.pack(nights, q.Request)
+		out.Request, err = codec.pack(nights, request.Request)
 	default:
-		out.Request, err = e.packRequest(ctx, room.Room, nights, q.Request)
+		out.Request, err = e.packRequest(ctx, room.Room, nights, request.Request)
 	}
 	if err != nil {
 		err = input.WithPath("request.", err)
@@ -297,4 +304,12 @@ func (eng *Engine) LeaveQueue(ctx context.Context, ticket string) error {
 	}
 	_, err = e.replicas.Commit(ctx, room.Group, &waitroom.Leave{Room: room.No, Ticket: n})
 	return err
+}
+
+// countIf returns 1 for true and 0 for false.
+func countIf(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
 }

@@ -19,6 +19,9 @@ import (
 
 // This file joins up to a million holders to one waiting room in a single call. The requests are cut into commands of many entrants
 // each, and a few goroutines build and commit these commands in parallel.
+//
+// An entrant is a joining holder as the Raft log stores it: a hash of the holder id, with the wanted events and seats. The log
+// responds with the number of the holder's queue ticket, or with 0 if it rejects the entrant.
 
 const (
 	maxJoinMany = 1 << 20
@@ -81,31 +84,24 @@ func (eng *Engine) JoinMany(ctx context.Context, eventID string, rs []JoinReques
 
 // manyJoins is the state of one call of JoinMany.
 type manyJoins struct {
-	e            *instance
-	room         *catalog.Room
-	eventID      string
-	rs           []JoinRequest
-	positions    []Joined
-	perCommand   int           // joins in one command; fewer if they have requests for seats
-	codec        *requestCodec // packs requests for seats; nil if there are none
-	next         atomic.Int64  // number of the next command
-	sent         atomic.Int64  // how many commands were applied
-	someRejected atomic.Bool   // some holder got no position
+	// These fields are set before the workers start.
+	e          *instance
+	room       *catalog.Room
+	eventID    string
+	rs         []JoinRequest
+	positions  []Joined      // the results, by request; each worker writes only the elements of its own commands
+	perCommand int           // joins in one command; fewer if they have requests for seats
+	codec      *requestCodec // packs requests for seats; nil if there are none
+
+	// The workers share their progress in these fields.
+	next         atomic.Int64 // the number of the next command to send, from 0
+	sent         atomic.Int64 // how many commands were applied
+	someRejected atomic.Bool  // some holder got no position
+
+	// mu guards the record of failures.
 	mu           sync.Mutex
 	err          error // the first error
 	maybeApplied bool  // a failed command may have been applied
-}
-
-// rejection returns ErrRoomClosed, which is also an ErrSaleOver if the sale of all the room's events has
-// ended.
-func (m *manyJoins) rejection() error {
-	if m.room.Invited {
-		return fmt.Errorf("%w, or some invitations are unknown or used", ErrRoomClosed)
-	}
-	if why := joinRejection(m.room, new(waitroom.Entrant)); !errors.Is(why, ErrRoomClosed) {
-		return fmt.Errorf("%w: %w", ErrRoomClosed, why)
-	}
-	return ErrRoomClosed
 }
 
 // check rejects what JoinMany does not support, and lowers perCommand if any join has a request for seats.
@@ -124,6 +120,8 @@ func (m *manyJoins) check() error {
 		if r.Request != nil {
 			m.perCommand = waitroom.MaxJoinRequests
 		}
+
+		// A full check of the holder id is expensive, so here it runs only if the length is suspect. send checks every id.
 		if r.HolderID == "" || len(r.HolderID) > input.MaxHolder {
 			if _, err := CanonicalHolderID(r.HolderID); err != nil {
 				return input.WithPath(fmt.Sprintf("entrants[%d].", i), err)
@@ -139,11 +137,14 @@ func (m *manyJoins) commandsFor(joins int) int { return (joins + m.perCommand - 
 // work sends commands until none are left or one has failed.
 func (m *manyJoins) work(ctx context.Context) {
 	for ctx.Err() == nil && !m.failed() {
-		i := int(m.next.Add(1)-1) * m.perCommand
-		if i >= len(m.rs) {
+		// Take the next command that no other worker has taken, and find its range of requests.
+		commandNo := int(m.next.Add(1) - 1)
+		from := commandNo * m.perCommand
+		if from >= len(m.rs) {
 			return
 		}
-		if err := m.send(ctx, i, min(i+m.perCommand, len(m.rs))); err != nil {
+		to := min(from+m.perCommand, len(m.rs))
+		if err := m.send(ctx, from, to); err != nil {
 			m.fail(err)
 			return
 		}
@@ -244,6 +245,7 @@ func (m *manyJoins) failed() bool {
 	return m.err != nil
 }
 
+// fail records the error of a command, which makes all workers stop.
 func (m *manyJoins) fail(err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -269,4 +271,16 @@ func (m *manyJoins) result(ctx context.Context) error {
 		return replicas.MaybeApplied(err)
 	}
 	return replicas.NotApplied(err)
+}
+
+// rejection returns the error for a call in which some holders got no position. It always matches ErrRoomClosed, and also
+// ErrSaleOver if the sale of all the room's events has ended.
+func (m *manyJoins) rejection() error {
+	if m.room.Invited {
+		return fmt.Errorf("%w, or some invitations are unknown or used", ErrRoomClosed)
+	}
+	if why := joinRejection(m.room, new(waitroom.Entrant)); !errors.Is(why, ErrRoomClosed) {
+		return fmt.Errorf("%w: %w", ErrRoomClosed, why)
+	}
+	return ErrRoomClosed
 }

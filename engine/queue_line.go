@@ -11,6 +11,9 @@ import (
 
 // This file gives servers and tests direct access to a line, which is one queue of a waiting room. They refer to queue tickets by
 // their numbers in the line, and read many of them under one lock.
+//
+// A queue ticket stands for one buyer's position. Buyers who come before the opening wait in the lobby, until a random draw puts
+// them in line. An admitted buyer has a deadline to begin a session in the shop.
 
 // Line gives callers that follow many tickets of a waiting room cheap access to their positions. Each room
 // has one Line, which needs no Close.
@@ -23,8 +26,8 @@ type roomLine struct {
 	e    *instance
 	room *queue.Room
 
-	codec     atomic.Pointer[requestCodec] // the latest codec for the line's seat requests
-	preparing chan struct{}                // a lock, held while readyCodec prepares the log
+	codec     atomic.Pointer[requestCodec] // packs and unpacks the seats that buyers ask for while they wait; the latest one built
+	preparing chan struct{}                // a lock, held while readyCodec commits what the room needs to accept such requests
 }
 
 // Line returns the line of a queue ticket, and the ticket's number in it. Errors: ErrUnknownTicket, and read errors.
@@ -65,10 +68,47 @@ func (line *Line) Place(ctx context.Context, n uint32) (Place, error) {
 	return l.e.positionOf(ctx, l.room, n)
 }
 
+// LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
+func (eng *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
+	e := instanceOf(eng)
+	ctx = orBackground(ctx)
+	_, room, err := e.eventLine(ctx, eventID)
+	if err != nil {
+		return nil, err
+	}
+	return e.lineOf(room.Room), nil
+}
+
+// Number returns a queue ticket's number in this line; ok is false for a forged ticket and for one of
+// another room.
+//
+//go:noinline
+func (line *Line) Number(ticket string) (n uint32, ok bool) {
+	return line.impl.(*roomLine).room.TicketNumber(ticket)
+}
+
+// Ticket returns the id of ticket n.
+//
+//go:noinline
+func (line *Line) Ticket(n uint32) string { return line.impl.(*roomLine).room.TicketID(n) }
+
+// Replicas returns the number of the line's replicas in this process.
+//
+//go:noinline
+func (line *Line) Replicas() int { return len(line.impl.(*roomLine).e.replicas.Nodes()) }
+
+// ViewReplica is View for replica i, 0…Replicas()-1, even if that replica is behind. Tests use it to
+// compare replicas.
+func (line *Line) ViewReplica(i int, fn func(v LineView)) error {
+	l := line.impl.(*roomLine)
+	g := l.e.replicas.Nodes()[i].Group(l.room.Group)
+	return l.room.ViewIn(g, func(room *waitroom.Room, now int64) { fn(LineView{room, now}) })
+}
+
 // LineView is the state of a line at one moment.
 type LineView struct {
 	room *waitroom.Room
-	now  int64
+	now  int64 // the log's time, in Unix milliseconds
 }
 
 // Version grows with every change of the waiting room and its tickets.
@@ -93,38 +133,6 @@ func (v *LineView) At(n uint32) (state QueueState, position int) {
 
 // Stamp changes when Place.Request or Place.HasEmail of ticket n does. It takes constant time.
 func (v *LineView) Stamp(n uint32) uint64 { return v.room.Stamp(n) }
-
-// LineOf returns the line of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (eng *Engine) LineOf(ctx context.Context, eventID string) (*Line, error) {
-	e := instanceOf(eng)
-	ctx = orBackground(ctx)
-	_, room, err := e.eventLine(ctx, eventID)
-	if err != nil {
-		return nil, err
-	}
-	return e.lineOf(room.Room), nil
-}
-
-// Number returns a queue ticket's number in this line; ok is false for a forged ticket and for one of
-// another room.
-//
-//go:noinline
-func (line *Line) Number(ticket string) (n uint32, ok bool) {
-	return line.impl.(*roomLine).room.TicketNumber(ticket)
-}
-
-// Replicas returns the number of the line's replicas in this process.
-//
-//go:noinline
-func (line *Line) Replicas() int { return len(line.impl.(*roomLine).e.replicas.Nodes()) }
-
-// ViewReplica is View for replica i, 0…Replicas()-1, even if that replica is behind. Tests use it to
-// compare replicas.
-func (line *Line) ViewReplica(i int, fn func(v LineView)) error {
-	l := line.impl.(*roomLine)
-	g := l.e.replicas.Nodes()[i].Group(l.room.Group)
-	return l.room.ViewIn(g, func(room *waitroom.Room, now int64) { fn(LineView{room, now}) })
-}
 
 // Admitted calls fn for each admission that is not over, in no order. deadline, in unix ms, is the end of
 // the session if it has started, or else the latest time to start it.
@@ -153,8 +161,3 @@ func (v *LineView) ETA(n uint32) *Span {
 	}
 	return (*Span)(queue.Estimate(&queue.TicketView{Ticket: t, Room: v.room.Info(v.now), Now: v.now}))
 }
-
-// Ticket returns the id of ticket n.
-//
-//go:noinline
-func (line *Line) Ticket(n uint32) string { return line.impl.(*roomLine).room.TicketID(n) }

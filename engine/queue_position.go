@@ -21,6 +21,10 @@ import (
 // This file tells a buyer where they stand in a waiting room. A queue ticket stands for a buyer's position, and the exported type
 // Place describes it. Buyers who come before the opening wait in the lobby, until a random draw puts them in line. A waiting room
 // may be shared by several events, its nights, and each ticket wants some of them.
+//
+// A line is one queue of a room; besides the general line there may be one for each channel, a set of reserved seats. In the code
+// a *queue.Room is one line, n is a ticket's number in it, and a queue.TicketView is a copy of the ticket and the line at one
+// moment. A buyer may request seats while waiting, and the hold that the admission then makes is the ticket's offer.
 
 // QueueState is the state of a queue ticket.
 type QueueState string
@@ -119,16 +123,17 @@ func (eng *Engine) QueuePlace(ctx context.Context, ticket string) (Place, error)
 
 // positionOf returns the state of a queue ticket on this process's replica.
 func (e *instance) positionOf(ctx context.Context, room *queue.Room, n uint32) (Place, error) {
-	s, err := room.ReadTicket(ctx, n)
+	view, err := room.ReadTicket(ctx, n)
 	if err != nil {
 		return Place{}, err
 	}
-	p, err := e.commonPosition(ctx, room, &s)
-	setQueueTicket(&p, room, &s, n)
+	position, err := e.commonPosition(ctx, room, &view)
+	setQueueTicket(&position, room, &view, n)
 	if err == nil {
-		err = e.setRequest(ctx, &p, room, &s, new(*requestCodec))
+		var codec *requestCodec // no other ticket shares it
+		err = e.setRequest(ctx, &position, room, &view, &codec)
 	}
-	return p, err
+	return position, err
 }
 
 // positionAfterWrite returns the state of a ticket that the caller has just changed, once this replica has that change. Its errors
@@ -141,90 +146,95 @@ func (e *instance) positionAfterWrite(ctx context.Context, room *queue.Room, n u
 	return p, replicas.Applied(err)
 }
 
-// setRequest adds to p the seats that a ticket has requested, and the hold that the request got or the reason why it got none.
-// *codec may be nil. It caches the request codec for other tickets with the same s.Room.
-func (e *instance) setRequest(ctx context.Context, p *Place, room *queue.Room, s *queue.TicketView, codec **requestCodec) (err error) {
-	t := &s.Ticket
-	if t.Request.Quantity() == 0 {
+// setRequest adds to position the seats that a ticket has requested, and the hold that the request got or the reason why it got
+// none. The request is stored in a packed form, which a requestCodec unpacks. If *codec is nil, setRequest stores the codec there,
+// so that the caller can use it again for other tickets that were read at the same moment.
+func (e *instance) setRequest(ctx context.Context, position *Place, room *queue.Room, view *queue.TicketView, codec **requestCodec) (err error) {
+	ticket := &view.Ticket
+	if ticket.Request.Quantity() == 0 {
 		return nil
 	}
 	if *codec == nil {
-		*codec, err = e.codecOf(ctx, room, &s.Room)
+		*codec, err = e.codecOf(ctx, room, &view.Room)
 		if err != nil {
 			return err
 		}
 	}
 
-	p.Request = (*codec).unpack(t.Wanted, &t.Request)
-	p.NoHold = noHoldReasons[t.Offer.Miss]
-	p.TypesDropped = t.Offer.TypesLost
-	if night := slices.Index(s.Room.Events, t.Offer.Event); t.Offer.Hold != 0 && night >= 0 && (*codec).nights[night] != nil {
+	position.Request = (*codec).unpack(ticket.Wanted, &ticket.Request)
+	position.NoHold = noHoldReasons[ticket.Offer.Miss]
+	position.TypesDropped = ticket.Offer.TypesLost
+
+	// Name the hold, unless its event has been deleted.
+	night := slices.Index(view.Room.Events, ticket.Offer.Event)
+	hasHold := ticket.Offer.Hold != 0 && night >= 0
+	if hasHold && (*codec).nights[night] != nil {
 		ref := (*codec).nights[night]
-		p.HoldID = ref.HoldID(t.Offer.Hold)
-		p.EventID = ref.ID
+		position.HoldID = ref.HoldID(ticket.Offer.Hold)
+		position.EventID = ref.ID
 	}
 	return nil
 }
 
 // commonPosition returns what is the same for all tickets of a room that want the same nights (events of the room).
-func (e *instance) commonPosition(ctx context.Context, room *queue.Room, s *queue.TicketView) (p Place, err error) {
-	info := &s.Room
-	p = Place{
+func (e *instance) commonPosition(ctx context.Context, room *queue.Room, view *queue.TicketView) (position Place, err error) {
+	info := &view.Room
+	position = Place{
 		RatePerMinute: queue.PerMinute(info), Phase: queue.PhaseNames[info.Phase], OpensAt: localtime.Optional(info.Config.OpensAt),
-		ServerTime: unixMilli(s.Now), Channel: room.Channel, LineID: room.LineID,
+		ServerTime: unixMilli(view.Now), Channel: room.Channel, LineID: room.LineID,
 	}
 	if queue.IsPaused(info) {
-		p.Paused = true
-		p.PausedReason = info.Reason
+		position.Paused = true
+		position.PausedReason = info.Reason
 	}
-	p.EventID, p.Events, err = e.wantedNights(ctx, room, info, s.Ticket.Wanted)
+	position.EventID, position.Events, err = e.wantedNights(ctx, room, info, view.Ticket.Wanted)
 	if !room.Shared() && len(info.Events) == 1 {
-		p.Events = nil
+		position.Events = nil
 	}
-	return p, err
+	return position, err
 }
 
-// setQueueTicket adds what is particular to ticket n to p, which comes from commonPosition.
-func setQueueTicket(p *Place, room *queue.Room, s *queue.TicketView, n uint32) {
-	t := &s.Ticket
-	info := &s.Room
-	p.Ticket = room.TicketID(n)
-	p.Tier = room.Tier(t.Lane)
-	p.Entrant = hex.EncodeToString(t.Entrant[:])
-	p.Drawn = int(t.Ordinal)
-	p.NothingLeft = !t.Possible
-	p.SaleOver = t.Over
-	p.HasEmail = t.Mailed
+// setQueueTicket adds what is particular to ticket n to position, which comes from commonPosition.
+func setQueueTicket(position *Place, room *queue.Room, view *queue.TicketView, n uint32) {
+	ticket := &view.Ticket
+	info := &view.Room
+	position.Ticket = room.TicketID(n)
+	position.Tier = room.Tier(ticket.Lane)
+	position.Entrant = hex.EncodeToString(ticket.Entrant[:])
+	position.Drawn = int(ticket.Ordinal)
+	position.NothingLeft = !ticket.Possible
+	position.SaleOver = ticket.Over
+	position.HasEmail = ticket.Mailed
 
 	// Add the fields that apply to the ticket's state.
-	p.State, p.Reason = queueState(t.State)
-	switch p.State {
+	position.State, position.Reason = queueState(ticket.State)
+	switch position.State {
 	case QueueLobby:
-		p.InLobby = int(info.InLobby)
-		p.Message = info.Message
-		p.Epoch = hex.EncodeToString(info.Epoch[:])
+		position.InLobby = int(info.InLobby)
+		position.Message = info.Message
+		position.Epoch = hex.EncodeToString(info.Epoch[:])
 	case QueueWaiting:
-		p.Message = info.Message
-		if t.State != waitroom.Deferred {
-			p.Ahead = new(int(t.Position) - 1)
-			p.Position = new(int(t.Position))
+		position.Message = info.Message
+		if ticket.State != waitroom.Deferred {
+			position.Ahead = new(int(ticket.Position) - 1)
+			position.Position = new(int(ticket.Position))
 			if info.HeldByGuarantee {
-				p.Reason = ReasonGuarantee
+				position.Reason = ReasonGuarantee
 			}
 		}
-	default:
-		p.NothingLeft = false
-		p.SaleOver = false
+	default: // these two flags apply only while the holder waits
+		position.NothingLeft = false
+		position.SaleOver = false
 	}
-	p.ETA = (*Span)(queue.Estimate(s))
+	position.ETA = (*Span)(queue.Estimate(view))
 
 	// An admitted ticket gets its token and its deadline.
-	if p.State == QueueAdmitted {
-		p.ExpiresAt = new(unixMilli(t.Deadline))
-		p.SessionStarted = t.State == waitroom.InShop
-		p.AdmissionToken = room.Token(info.KeyNo, n, t.Entrant, t.Deadline)
+	if position.State == QueueAdmitted {
+		position.ExpiresAt = new(unixMilli(ticket.Deadline))
+		position.SessionStarted = ticket.State == waitroom.InShop
+		position.AdmissionToken = room.Token(info.KeyNo, n, ticket.Entrant, ticket.Deadline)
 		if info.Config.Guarantee && info.Channel == "" {
-			p.Guaranteed = new(int(t.Guaranteed))
+			position.Guaranteed = new(int(ticket.Guaranteed))
 		}
 	}
 }
@@ -291,13 +301,13 @@ func (e *instance) nights(ctx context.Context, room *catalog.Room, ids []string)
 // wantedNights returns the ids of a ticket's events in order of preference. first is the first of these events that has something
 // left, or else the first of all. Deleted and unpublished events are left out, unless no event would remain; then the ticket's
 // first event stays.
-func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, n waitroom.Nights) (first string, ids []string, err error) {
-	list := n.List(len(info.Events))
-	if len(list) == 0 {
+func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *waitroom.RoomInfo, wanted waitroom.Nights) (first string, ids []string, err error) {
+	indexes := wanted.List(len(info.Events))
+	if len(indexes) == 0 {
 		return "", nil, fmt.Errorf("%w: waiting room %s has no events", ErrDamaged, room.ID)
 	}
-	ids = make([]string, 0, len(list))
-	for _, i := range list {
+	ids = make([]string, 0, len(indexes))
+	for _, i := range indexes {
 		ref, err := e.catalog.ByNumber(ctx, room.Group, info.Events[i])
 		if err != nil && !errors.Is(err, ErrUnknownEvent) {
 			return "", nil, err
@@ -311,7 +321,7 @@ func (e *instance) wantedNights(ctx context.Context, room *queue.Room, info *wai
 		}
 	}
 	if len(ids) == 0 {
-		first, _, err = e.catalog.IDOf(ctx, room.Group, info.Events[list[0]])
+		first, _, err = e.catalog.IDOf(ctx, room.Group, info.Events[indexes[0]])
 		ids = []string{first}
 	}
 	return cmp.Or(first, ids[0]), ids, err

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -16,12 +15,14 @@ import (
 	"github.com/usherhq/usher/engine/progress"
 	"github.com/usherhq/usher/shard/inventory"
 	"github.com/usherhq/usher/shard/seating"
-	"github.com/usherhq/usher/waitroom"
 )
 
 // This file builds a waiting room's progress document, which all waiting buyers share. Besides how far the line has moved, it shows
 // each event's stock: how many places are left in each category, and at what prices. A channel is a set of reserved seats, and has
 // a line of its own with its own stock.
+//
+// A place is a seat, or room for one person in a standing area. A ticket type is a kind of price, such as an early-bird price; it
+// may have dates, and a cap on its number of tickets. A preselected type is one that pages choose by default.
 
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
@@ -68,7 +69,7 @@ func stockOf(ctx context.Context, ref *catalog.Event, channel string, at int64) 
 // scanStock works out an event's stock for a line, or nil if the event sells nothing to it. It calls visit with each category
 // instead of listing the categories in the result.
 func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64, visit func(progress.Category)) (*progress.Stock, error) {
-	if ref.Offsale != 0 && at >= ref.Offsale { // it may be archived
+	if ref.Offsale != 0 && at >= ref.Offsale { // the sale is over, so the event may be evicted from memory: do not load it
 		return nil, nil
 	}
 
@@ -78,8 +79,11 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
 		ref = v.Event
-		v.Now = at
-		if ev.Plan() != nil && !ev.SaleOver(at) && (channel == "" || !ev.SaleOf(channel, at).Over) {
+		v.Now = at // the pools and the types are wanted as of this time
+		if ev.Plan() == nil || ev.SaleOver(at) {
+			return nil
+		}
+		if channel == "" || !ev.SaleOf(channel, at).Over {
 			pools = poolsOf(v, channel)
 			types = typeStates(v, v.Settings.TicketTypeInfo)
 		}
@@ -91,7 +95,8 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 	// Find the ticket types that pages select by default, and that are on sale.
 	var preselected []string
 	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
-		if ref.Settings.TicketTypeInfo[name].Preselect && cmp.Or(types[name].Status, TypeOnSale) == TypeOnSale {
+		onSale := cmp.Or(types[name].Status, TypeOnSale) == TypeOnSale // a type without dates or a cap has no status
+		if ref.Settings.TicketTypeInfo[name].Preselect && onSale {
 			preselected = append(preselected, name)
 		}
 	}
@@ -139,7 +144,8 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 	// A channel's buyers have the channel's own pool, and the general one too unless they are limited to the channel.
 	var reach inventory.Reach
 	if channel != "" {
-		reach, _ = ev.ReachOf(v.Now, ev.KeyOf(channel), true)
+		const fromChannelLine = true
+		reach, _ = ev.ReachOf(v.Now, ev.KeyOf(channel), fromChannelLine)
 		add(channel, inventory.Reach{Channel: reach.Channel, Only: true})
 	}
 	if !reach.Only {
@@ -153,80 +159,44 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 func pricedCategory(ref *catalog.Event, name, channel string, preselected []string, free []settings.FreePlaces) progress.Category {
 	prices := ref.Prices.ByCategory()
 	shown := prices.Range(name, channel, "", free...)
-	c := progress.Category{Name: name}
-	for _, t := range preselected {
-		if _, priced := ref.Settings.TicketTypes[t][name]; priced {
-			if r := prices.Range(name, channel, t, free...); c.TicketType == "" || r.Low < shown.Low {
-				c.TicketType = t
-				shown = r
+	category := progress.Category{Name: name}
+	for _, ticketType := range preselected {
+		if _, priced := ref.Settings.TicketTypes[ticketType][name]; priced {
+			if typed := prices.Range(name, channel, ticketType, free...); category.TicketType == "" || typed.Low < shown.Low {
+				category.TicketType = ticketType
+				shown = typed
 			}
 		}
 	}
-	c.Price, c.PlusTax = shown.Low, shown.PlusTax
+	category.Price, category.PlusTax = shown.Low, shown.PlusTax
 	if shown.High > shown.Low {
-		c.MaxPrice = shown.High
+		category.MaxPrice = shown.High
 	}
-	return c
+	return category
 }
 
-// addLaterPrices says what a category costs once the cap of its ticket type is reached, if that comes before its last place is sold.
-// priced returns the category's prices while only some of the preselected types are on sale.
-func addLaterPrices(c *progress.Category, preselected []string, states map[string]TicketTypeState, priced func([]string) progress.Category) {
-	capLeft := states[c.TicketType].Left
-	if capLeft == nil || *capLeft >= c.Left {
+// addLaterPrices adds to a category what it will cost once the cap of its shown ticket type is reached. It does nothing unless
+// that happens before the category's last place is sold. priced returns the category's prices while only the given types are on
+// sale.
+func addLaterPrices(category *progress.Category, preselected []string, states map[string]TicketTypeState, priced func([]string) progress.Category) {
+	capLeft := states[category.TicketType].Left
+	if capLeft == nil || *capLeft >= category.Left {
 		return
 	}
-	c.TypeLeft = *capLeft
+	category.TypeLeft = *capLeft
 
-	// The next type may have a cap too, which other categories can use up. So the range reaches to the first type without one.
+	// The type that is shown next may have a cap too, which sales in other categories can use up. So collect the prices of one
+	// type after another, up to the first type without a cap.
 	var prices []int64
 	offered := slices.Clone(preselected)
-	for soldOut := c.TicketType; states[soldOut].Left != nil; {
+	for soldOut := category.TicketType; states[soldOut].Left != nil; {
 		offered = slices.DeleteFunc(offered, func(name string) bool { return name == soldOut })
 		next := priced(offered)
 		prices = append(prices, next.Price, max(next.Price, next.MaxPrice))
 		soldOut = next.TicketType
 	}
-	c.LaterPrice = slices.Min(prices)
-	if highest := slices.Max(prices); highest > c.LaterPrice {
-		c.LaterMaxPrice = highest
+	category.LaterPrice = slices.Min(prices)
+	if highest := slices.Max(prices); highest > category.LaterPrice {
+		category.LaterMaxPrice = highest
 	}
-}
-
-// LineUpdate lets another process keep copies of places current without reading each of them again.
-type LineUpdate struct {
-	Line       string    `json:"line"` // the same for all tickets of a waiting room, on every node
-	Version    uint64    `json:"version"`
-	ServerTime time.Time `json:"server_time"`
-	// Document gives the positions. It is shared, and may be half a second older than Version.
-	Document *progress.Document `json:"document"`
-	// Basis changes when any place may have changed in a way that neither Document nor Changed shows, for example because an event
-	// was published.
-	Basis string `json:"basis"`
-	// Changed lists the numbers of the tickets whose state, events or admission token have changed, except by the draw.
-	Changed []uint32 `json:"changed,omitempty"`
-	// Gap means that the changes are no longer known: any ticket may have changed.
-	Gap bool `json:"gap,omitempty"`
-}
-
-// updateMaxAge is the age at which Update replaces a document: just under half a second, so that polls at that interval
-// always get a new one.
-const updateMaxAge = 450 * time.Millisecond
-
-// Update returns what has happened in the line since it had a version.
-func (line *Line) Update(ctx context.Context, since uint64) (LineUpdate, error) {
-	l := line.impl.(*roomLine)
-	report, err := l.report(orBackground(ctx), updateMaxAge)
-	if err != nil {
-		return LineUpdate{}, err
-	}
-	u := LineUpdate{Line: fmt.Sprintf("%d/%d", l.room.Group, l.room.No), Document: report.Document, Basis: report.Basis}
-	err = l.room.View(func(room *waitroom.Room, now int64) {
-		changed, known := room.ChangedSince(since)
-		u.Version = room.Version()
-		u.ServerTime = unixMilli(now)
-		u.Changed = changed
-		u.Gap = !known
-	})
-	return u, err
 }

@@ -19,6 +19,10 @@ import (
 // This file lets buyers ask for seats while they wait. When such a buyer is admitted, the log holds seats for the request by
 // itself. That hold is called an offer. The waiting room knows a buyer only by a hash, so an offer is pending until the buyer
 // accepts it and becomes its holder.
+//
+// "The log" is the Raft log of the event's group, and the waiting room is a state machine behind it. A queue ticket stands for a
+// buyer's position. Several events, called nights, may share a room. A guest is a buyer without an account, and a guest's holds
+// carry a mark of their network. ref is this node's copy of an event, and n the number of a ticket or a hold.
 
 // Limits of a SeatRequest.
 const (
@@ -60,7 +64,8 @@ var noHoldReasons = [...]NoHoldReason{
 	waitroom.MissNetwork: NoHoldNetwork,
 }
 
-// errOwnAdmission keeps a request from getting seats without Config.Admission, which the log cannot ask.
+// errOwnAdmission rejects requests for seats if the application decides about admissions itself, with Config.Admission. The log
+// cannot call that function, so an offer would get seats without its approval.
 var errOwnAdmission = input.Invalid("request", "is not supported, because this application decides about admissions itself")
 
 // RequestChange replaces the request of a queue ticket.
@@ -71,23 +76,23 @@ type RequestChange struct {
 
 // SetRequest replaces or withdraws the request of a holder who waits. The holder keeps their position. It is safe to retry. Errors:
 // *InvalidError, *ClaimSizeError, *TicketsMissingError, ErrUnknownTicket, ErrNotWaiting, and consensus errors.
-func (eng *Engine) SetRequest(ctx context.Context, c RequestChange) (Place, error) {
+func (eng *Engine) SetRequest(ctx context.Context, change RequestChange) (Place, error) {
 	e := instanceOf(eng)
-	room, n, err := e.findTicket(ctx, c.Ticket)
+	room, n, err := e.findTicket(ctx, change.Ticket)
 	if err != nil {
 		return Place{}, err
 	}
-	s, err := room.ReadTicket(ctx, n)
+	view, err := room.ReadTicket(ctx, n)
 	if err != nil {
 		return Place{}, err
 	}
 	cmd := &waitroom.SetRequest{TicketRef: room.TicketRef(n)}
-	if c.Request != nil {
+	if change.Request != nil {
 		if e.cfg.Admission != nil {
 			return Place{}, errOwnAdmission
 		}
-		cmd.Request, err = e.packRequest(ctx, room, s.Ticket.Wanted, c.Request)
-		if err := cmp.Or(err, checkInvitedSeats(room, s.Ticket.Entrant, "", c.Request)); err != nil {
+		cmd.Request, err = e.packRequest(ctx, room, view.Ticket.Wanted, change.Request)
+		if err := cmp.Or(err, checkInvitedSeats(room, view.Ticket.Entrant, "", change.Request)); err != nil {
 			return Place{}, err
 		}
 	}
@@ -123,8 +128,8 @@ func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error
 	return h, replicas.Applied(err)
 }
 
-// acceptHold commits the command that gives offer n to its holder. A guest must be allowed to buy at the event, or have been when
-// the offer was made.
+// acceptHold commits the command that gives offer n to its holder. If the caller is a guest, the event must accept such guests, or
+// must have accepted them when the offer was made.
 func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
 	if err := checkGuestCaller(ctx, ref); err != nil && !offeredBeforeChange(ctx, ref, n) {
 		return err
@@ -136,39 +141,42 @@ func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string
 	return err
 }
 
-// offeredBeforeChange reports whether the log would no longer offer hold n to its guest. The offer is then older than the settings that
-// exclude the guest, who may still pay for it. The log knows neither the guests nor the settings from before cluster version 18.
+// offeredBeforeChange reports whether hold n was offered to a guest before the event's settings began to exclude such guests. The
+// guest may then still pay for it. The log makes no offer to an excluded guest, so it is enough to check that the log's current
+// rule excludes the hold's guest. Before cluster version 18, the log recorded neither the guests nor that rule.
 func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool {
-	before, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) { // after an error, the settings decide
+	before, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) { // an error counts as false, so the settings decide
 		h, found := v.Inventory().Hold(n)
 		return found && !v.Inventory().HoldLimits().Guests.Allow(h.Mark()), nil
 	})
 	return before
 }
 
-// findHold returns the event and the number of a hold. If a waiting room has offered the hold to the calling buyer, findHold
-// accepts the offer, and offered is true. An offer that has ended is not assigned to the buyer. invalid are the caller's validation
-// errors, as for find.
+// findHold returns the event and the number of a hold. If the hold is a pending offer to the calling buyer, offered is true, and
+// findHold accepts the offer unless it has ended. invalid are the validation errors of the request; the first that is not nil is
+// returned.
 func (e *instance) findHold(ctx context.Context, holdID string, invalid ...error) (ref *catalog.Event, n uint32, offered bool, err error) {
 	ref, n, err = e.find(ctx, catalog.HoldID(holdID), invalid...)
 	if err != nil {
 		return ref, n, false, err
 	}
 
+	// Only a buyer whose token covers the event can own an offer.
 	caller := identityFrom(ctx)
 	if caller == nil || caller.Holder == "" || !caller.Reaches(ref.ID) { // another organizer may have a holder of the same name
 		return ref, n, false, nil
 	}
+
 	// Find out whether the hold is a pending offer. The settings cannot rule that out: this replica may not know yet that a waiting
 	// room was added.
-	var pending inventory.HoldInfo
+	var pending inventory.HoldInfo // its Number stays 0 if the hold is no pending offer
 	if err = txn.Confirm(ctx, ref, func(current *catalog.Event) error {
 		return txn.Local(ctx, current, func(v txn.View) error {
 			if h, ok := v.Inventory().Hold(n); ok && h.Pending() {
 				pending, _ = v.Inventory().HoldInfo(n)
 				ref = v.Event
 			} else if n > v.Inventory().LastHold() {
-				return ErrUnknownHold
+				return ErrUnknownHold // makes Confirm catch up with the leader, and try again
 			}
 			return nil
 		})
@@ -212,19 +220,19 @@ func (eng *Engine) RoomDemand(ctx context.Context, eventID string) (onsale.Reque
 	}); err != nil {
 		return out, err
 	}
-	c, err := e.codecOf(ctx, room.Room, &info)
+	codec, err := e.codecOf(ctx, room.Room, &info)
 	if err != nil {
 		return out, err
 	}
 
 	out.People = int(info.InLobby + info.Waiting)
-	for _, d := range list {
-		item := onsale.RequestCount{Category: c.categoryNames[d.Category], Quantity: d.Quantity, Requests: d.Requests}
-		if d.Night > 0 && c.nights[d.Night-1] != nil { // Night counts from 1
-			item.EventID = c.nights[d.Night-1].ID
+	for _, demand := range list {
+		item := onsale.RequestCount{Category: codec.categoryNames[demand.Category], Quantity: demand.Quantity, Requests: demand.Requests}
+		if demand.Night > 0 && codec.nights[demand.Night-1] != nil { // Night counts from 1
+			item.EventID = codec.nights[demand.Night-1].ID
 		}
-		out.Tickets += d.Requests * d.Quantity
-		out.Requests += d.Requests
+		out.Tickets += demand.Requests * demand.Quantity
+		out.Requests += demand.Requests
 		out.Items = append(out.Items, item)
 	}
 	return out, nil

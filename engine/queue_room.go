@@ -1,13 +1,9 @@
 package engine
 
 import (
-	"cmp"
 	"context"
-	"encoding/csv"
 	"encoding/hex"
-	"io"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -22,44 +18,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file is the operator's interface to a waiting room: its counts and settings, the keys that sign its admission tokens, and
-// its draw. Buyers who come before the opening wait in the lobby, and the draw then puts them in a random order that anyone can
-// verify. A room has a general line, and may have one more line for each channel.
-
-// eventRoom returns the event with this id, and the general line of its waiting room.
-func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
-	if err != nil {
-		return nil, nil, err
-	}
-	return e.confirmedRoom(ctx, ref)
-}
-
-// confirmedRoom returns an event's waiting room, and the version of the event that has it. If this replica knows no room, it
-// catches up first, since the room may just have been added.
-func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*catalog.Event, *catalog.Room, error) {
-	room := ref.Room.Load()
-	if room != nil {
-		return ref, room, nil
-	}
-	err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
-		ref = current
-		room, err = e.events.Room(ctx, ref)
-		return err
-	})
-	return ref, room, err
-}
-
-// findTicket returns the line of a queue ticket, and the ticket's number there. A malformed or forged id gives ErrUnknownTicket.
-func (e *instance) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
-	if err := e.check(ctx); err != nil {
-		return nil, 0, err
-	}
-	if ticket == "" {
-		return nil, 0, input.Missing(publicid.QueueTicket.Field(), ErrUnknownTicket)
-	}
-	return e.queues.RoomOfTicket(ctx, ticket)
-}
+// This file is the operator's interface to a waiting room: its counts and settings, and the keys that sign its admission tokens.
+// Buyers who come before the opening wait in the lobby, until a random draw puts them in line. Each has a queue ticket, and an
+// admitted buyer has a session in the shop.
+//
+// A room has a general line, and may have one more line for each channel, a set of reserved seats. In the code each line is a room
+// of its own. A guest is a buyer without an account, and is deferred while their network (IP address or prefix) has its share of
+// the line.
 
 // Room holds a waiting room's counts and settings, for operators.
 // InLobby + Waiting + Admitted + InShop + Over == Joined.
@@ -146,13 +111,19 @@ func (eng *Engine) Room(ctx context.Context, eventID string) (Room, error) {
 		return Room{}, err
 	}
 	out := Room{
-		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Message: info.Message, Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
+		RoomID: room.ID, State: roomStates[info.State], Reason: info.Reason, Message: info.Message,
+		Phase: queue.PhaseNames[info.Phase], Opens: localtime.Optional(info.Config.OpensAt),
+
+		// The settings. The log stores durations in milliseconds.
 		MaxActive: int(info.Config.MaxActive), NewPerMinute: int(info.Config.NewPerMinute), Pace: int(info.Pace), PaceMode: "fixed",
 		SessionSeconds: int(info.Config.Session / 1000), FirstUseSeconds: int(info.Config.FirstUse / 1000),
 		LimitedBy: queue.LimitedBy(&info), HealthReports: queue.ReportsNames[info.Pacing.Reports],
+
+		// The counts.
 		Joined: int(info.Joined), InLobby: int(info.InLobby), Waiting: int(info.Waiting + info.Deferred), Deferred: int(info.Deferred), Possible: int(info.Possible),
 		Admitted: int(info.Admitted), InShop: int(info.InShop), Over: int(info.Over),
 		AdmittedMinute: int(info.AdmittedMinute), GaveUpMinute: int(info.GaveUpMinute), RatePerMinute: queue.PerMinute(&info),
+
 		Epoch: hex.EncodeToString(info.Epoch[:]), KeyNo: int(info.KeyNo), Version: info.Version, ServerTime: unixMilli(now),
 	}
 	if info.Config.Auto {
@@ -197,7 +168,7 @@ func (eng *Engine) SetRoom(ctx context.Context, eventID string, c RoomChange) (R
 	switch {
 	case err != nil:
 		return Room{}, err
-	case set.Mask == 0 && !set.Announce:
+	case set.Mask == 0 && !set.Announce: // the change is empty
 		return eng.Room(ctx, eventID)
 	}
 	return commit(ctx, txn.Op[Room]{
@@ -211,24 +182,24 @@ func (c *RoomChange) command(room uint32, info *waitroom.RoomInfo) (*waitroom.Se
 	set := &waitroom.Set{Room: room}
 
 	// The three numeric settings are handled alike. Mask tells the log which fields of the command are set.
-	for _, f := range []struct {
-		name string
-		v    *int
-		bit  uint8
-		to   *uint32
+	for _, setting := range []struct {
+		name    string
+		value   *int // in the change; nil leaves the setting as it is
+		maskBit uint8
+		target  *uint32 // in the command
 	}{
 		{"max_active", c.MaxActive, waitroom.SetMaxActive, &set.MaxActive},
 		{"new_per_minute", c.NewPerMinute, waitroom.SetNewPerMinute, &set.NewPerMinute},
 		{"pace", c.Pace, waitroom.SetPace, &set.Pace},
 	} {
-		if f.v == nil {
+		if setting.value == nil {
 			continue
 		}
-		if err := input.InRange(f.name, *f.v, 1, settings.MaxRoomLimit); err != nil {
+		if err := input.InRange(setting.name, *setting.value, 1, settings.MaxRoomLimit); err != nil {
 			return nil, err
 		}
-		set.Mask |= f.bit
-		*f.to = uint32(*f.v)
+		set.Mask |= setting.maskBit
+		*setting.target = uint32(*setting.value)
 	}
 	return set, c.checkRest(set, info)
 }
@@ -289,6 +260,8 @@ func (eng *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, err
 	if err != nil {
 		return nil, err
 	}
+
+	// Only the current key and the one before it are valid.
 	var keys []RoomKey
 	for no := info.KeyNo; no > 0 && len(keys) < 2; no-- {
 		keys = append(keys, RoomKey{No: int(no), Key: room.Key(no)})
@@ -296,125 +269,37 @@ func (eng *Engine) RoomKeys(ctx context.Context, eventID string) ([]RoomKey, err
 	return keys, nil
 }
 
-// Draw has the public data of a waiting room's draw, with which anyone can verify it: Commitment is SHA-256(Seed), and
-// Digest is the SHA-256 of all entrants' 16 bytes in the order of WriteEntrants. Before the draw only Commitment is
-// set.
-type Draw struct {
-	Commitment string     `json:"commitment"` // hex; public from the beginning
-	Done       bool       `json:"done"`
-	Seed       string     `json:"seed,omitempty"`   // hex
-	Digest     string     `json:"digest,omitempty"` // hex
-	Entrants   int        `json:"entrants"`         // how many took part
-	At         *time.Time `json:"at,omitempty"`     // when the draw began
+// eventRoom returns the event with this id, and the general line of its waiting room.
+func (e *instance) eventRoom(ctx context.Context, eventID string) (*catalog.Event, *catalog.Room, error) {
+	ref, _, err := e.find(ctx, catalog.EventID(eventID))
+	if err != nil {
+		return nil, nil, err
+	}
+	return e.confirmedRoom(ctx, ref)
 }
 
-// DrawOf returns the draw of an event's waiting room. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
-func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
-	e := instanceOf(eng)
-	_, room, err := e.eventLine(ctx, eventID)
-	if err != nil {
-		return Draw{}, err
+// confirmedRoom returns an event's waiting room, and the version of the event that has it. If this replica knows no room, it
+// catches up first, since the room may just have been added.
+func (e *instance) confirmedRoom(ctx context.Context, ref *catalog.Event) (*catalog.Event, *catalog.Room, error) {
+	room := ref.Room.Load()
+	if room != nil {
+		return ref, room, nil
 	}
-	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
-		return Draw{}, err
-	}
-	var info waitroom.DrawInfo
-	if err := room.View(func(r *waitroom.Room, _ int64) { info = r.Draw() }); err != nil {
-		return Draw{}, err
-	}
-	d := Draw{Commitment: hex.EncodeToString(info.Commitment[:]), Done: info.Done}
-	if info.Done {
-		at := unixMilli(info.At)
-		d.Seed = hex.EncodeToString(info.Seed[:])
-		d.Digest = hex.EncodeToString(info.Digest[:])
-		d.Entrants = int(info.Entrants)
-		d.At = &at
-	}
-	return d, nil
-}
-
-// DrawChunk returns a chunk of the draw that a progress document names, for [progress.DrawnPlace]. It never changes, and is empty if
-// the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, and
-// read errors.
-func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
-	e := instanceOf(eng)
-	ref, general, err := e.eventRoom(ctx, eventID)
-	if err != nil {
-		return nil, err
-	}
-
-	// Look for the draw in all of the room's lines. If none has it, that may be because a draw is still to come.
-	found := false
-	err = e.replicas.RetryAfterCatchUp(ctx, general.Group, func() error { // the document may be another node's
-		rooms, err := general.ChannelRooms(ctx, ref.No) // the id of a draw names its line
-		done := true
-		for _, room := range append(rooms, general.Room) {
-			err = cmp.Or(err, room.View(func(r *waitroom.Room, now int64) {
-				info := r.Info(now)
-				if id := queue.DrawID(r, info.Epoch); id != "" && id == drawID {
-					data = queue.DrawChunk(r, chunk)
-					found = true
-				} else if id == "" && (room.Channel == "" || info.Phase != waitroom.Opened) {
-					done = false
-				}
-			}))
-		}
-		if err == nil && !found && !done {
-			return ErrDrawNotDone
-		}
+	err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
+		ref = current
+		room, err = e.events.Room(ctx, ref)
 		return err
 	})
-	return data, err
+	return ref, room, err
 }
 
-// entrantsAtOnce is how many tickets are read under one lock of the room.
-const entrantsAtOnce = 4096
-
-// WriteEntrants writes the participants of the draw as CSV with a header line: entrant (hex of its 16
-// bytes), tier, place. Rows are in the order of the tickets, which is also that of the draw's digest.
-// Before the draw is done it returns ErrDrawNotDone.
-func (eng *Engine) WriteEntrants(ctx context.Context, eventID string, w io.Writer) error {
-	e := instanceOf(eng)
+// findTicket returns the line of a queue ticket, and the ticket's number there. A malformed or forged id gives ErrUnknownTicket.
+func (e *instance) findTicket(ctx context.Context, ticket string) (*queue.Room, uint32, error) {
 	if err := e.check(ctx); err != nil {
-		return err
+		return nil, 0, err
 	}
-	if w == nil {
-		return input.Invalid("w", "is nil")
+	if ticket == "" {
+		return nil, 0, input.Missing(publicid.QueueTicket.Field(), ErrUnknownTicket)
 	}
-	d, err := e.DrawOf(ctx, eventID)
-	if err != nil {
-		return err
-	}
-	if !d.Done {
-		return ErrDrawNotDone
-	}
-	_, room, err := e.eventLine(ctx, eventID)
-	if err != nil {
-		return err
-	}
-
-	// Copy the entrants in batches, so that the room is not locked while w is written. Entrants returns 0 after the last batch.
-	out := csv.NewWriter(w)
-	if err := out.Write([]string{"entrant", "tier", "place"}); err != nil {
-		return err
-	}
-	batch := make([]waitroom.DrawEntry, 0, entrantsAtOnce)
-	for next := uint32(1); next != 0; {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		batch = batch[:0]
-		if err := room.View(func(line *waitroom.Room, _ int64) {
-			next = line.Entrants(next, entrantsAtOnce, func(x waitroom.DrawEntry) { batch = append(batch, x) })
-		}); err != nil {
-			return err
-		}
-		for _, x := range batch {
-			if err := out.Write([]string{hex.EncodeToString(x.ID[:]), room.Tier(x.Lane), strconv.Itoa(int(x.Ordinal))}); err != nil {
-				return err
-			}
-		}
-	}
-	out.Flush()
-	return out.Error()
+	return e.queues.RoomOfTicket(ctx, ticket)
 }

@@ -17,6 +17,9 @@ import (
 
 // This file verifies admission tokens for shops. An admission is a buyer's permission from the waiting room to enter the shop. It
 // must be used before a deadline; its first use begins the session, which has a deadline of its own.
+//
+// An admission belongs to a queue ticket in one line of the room: the general line, or that of a channel. A channel is a set of
+// reserved seats, and its presale lets its buyers in before the general sale. Several events, called nights, may share a room.
 
 // VerifyRequest asks whether an admission token is valid. It is for shops that sell without Usher and use
 // only its waiting room.
@@ -67,78 +70,81 @@ func (eng *Engine) VerifyAdmission(ctx context.Context, r VerifyRequest) (Verifi
 }
 
 // verifyAdmission does the work of VerifyAdmission, apart from its first checks and its metric.
-func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (v VerifiedAdmission, err error) {
+func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (none VerifiedAdmission, err error) {
 	ref, general, err := e.eventRoom(ctx, r.EventID)
 	switch {
 	case err != nil:
-		return v, err
+		return none, err
 	case r.Token == "":
-		return v, ErrAdmissionRequired
+		return none, ErrAdmissionRequired
 	}
 	if r.HolderID != "" {
 		r.HolderID, err = CanonicalHolderID(r.HolderID)
 		if err != nil {
-			return v, err
+			return none, err
 		}
 	}
 
 	// Find the line that has issued the token, and check the token against the ticket's state there.
-	room, err := general.Issuer(ctx, r.Token)
+	line, err := general.Issuer(ctx, r.Token)
 	if err != nil {
-		return v, err
+		return none, err
 	}
-	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
-		return v, err
+	if err := e.replicas.AwaitFreshness(ctx, line.Group); err != nil {
+		return none, err
 	}
-	s, err := room.Read(ctx, ref.ID, r.HolderID, r.Token)
-	if err == nil && room.Channel != "" {
-		err = checkPresaleAdmission(ctx, ref, room, general.Night, s.Ticket)
+	admission, err := line.Read(ctx, ref.ID, r.HolderID, r.Token)
+	if err == nil && line.Channel != "" {
+		err = checkPresaleAdmission(ctx, ref, line, general.Night, admission.Ticket)
 	}
 	if err != nil {
-		return v, err
+		return none, err
 	}
 
 	// Begin or extend the session if the request asks for that. Otherwise only check the deadline.
-	until := s.Deadline
-	started := s.State == waitroom.InShop
+	deadline := admission.Deadline
+	started := admission.State == waitroom.InShop
 	var sessionEnd time.Time
 	switch {
 	case r.Session != "" || r.Idle != 0:
 		var lastEnd int64
-		until, lastEnd, err = room.Visit(ctx, &s, ref.No, r.Session, r.Idle.Milliseconds())
+		deadline, lastEnd, err = line.Visit(ctx, &admission, ref.No, r.Session, r.Idle.Milliseconds())
 		if err != nil {
-			return v, err
+			return none, err
 		}
 		started = true
 		sessionEnd = unixMilli(lastEnd)
-	case r.Start && !s.InSession():
-		until, err = room.Enter(ctx, s.Ticket, ref.No)
+	case r.Start && !admission.InSession():
+		deadline, err = line.Enter(ctx, admission.Ticket, ref.No)
 		if err != nil {
-			return v, err
+			return none, err
 		}
 		started = true
-	case until <= s.Now && started:
-		return v, ErrAdmissionReplayed // the log has not ended the session yet
-	case until <= s.Now:
-		return v, ErrAdmissionExpired
+	case deadline <= admission.Now && started:
+		return none, ErrAdmissionReplayed // the log has not ended the session yet
+	case deadline <= admission.Now:
+		return none, ErrAdmissionExpired
 	}
 	return VerifiedAdmission{
-		Ticket: room.TicketID(s.Ticket), EventID: ref.ID, Entrant: hex.EncodeToString(s.Entrant[:]), Tier: room.Tier(s.Lane), Channel: room.Channel,
-		SessionStarted: started, ExpiresAt: unixMilli(until), SessionEndsAt: sessionEnd, ServerTime: unixMilli(s.Now),
+		Ticket: line.TicketID(admission.Ticket), EventID: ref.ID, Entrant: hex.EncodeToString(admission.Entrant[:]), Tier: line.Tier(admission.Lane), Channel: line.Channel,
+		SessionStarted: started, ExpiresAt: unixMilli(deadline), SessionEndsAt: sessionEnd, ServerTime: unixMilli(admission.Now),
 	}, nil
 }
 
-// checkPresaleAdmission accepts an admission from a channel's line only during its presale at one of the ticket's nights. A shop with
-// its own inventory cannot keep a buyer to a channel's seats, so the line would otherwise be a way past the general one.
+// checkPresaleAdmission accepts an admission from a channel's line only if the ticket wants the event ref, and the channel's
+// presale is running there. night is the event's index in the room. A shop with its own inventory cannot limit a buyer to a
+// channel's seats, so a channel's line would otherwise be a way to skip the general line.
 func checkPresaleAdmission(ctx context.Context, ref *catalog.Event, room *queue.Room, night int, ticket uint32) error {
-	s, err := room.ReadTicket(ctx, ticket)
-	running := func(p inventory.Presale) bool {
-		return p.Channel == room.Channel && p.From <= s.Now && s.Now < ref.Settings.Onsale() && (p.Until == 0 || s.Now < p.Until)
-	}
+	view, err := room.ReadTicket(ctx, ticket)
 	if err != nil {
 		return err
 	}
-	wantsNight := s.Ticket.Wanted.Set()>>night&1 != 0 // the set has one bit for each of the room's events
+	running := func(p inventory.Presale) bool {
+		begun := p.From <= view.Now
+		ended := view.Now >= ref.Settings.Onsale() || p.Until != 0 && view.Now >= p.Until // the general sale ends every presale
+		return p.Channel == room.Channel && begun && !ended
+	}
+	wantsNight := view.Ticket.Wanted.Set()>>night&1 != 0 // the set has one bit for each of the room's events
 	if !wantsNight || !slices.ContainsFunc(ref.Settings.StoredPresales(), running) {
 		return fmt.Errorf("%w: it is from the line of a channel, and not for a presale of %s that is running", ErrAdmissionForeign, ref.ID)
 	}

@@ -18,6 +18,10 @@ import (
 
 // This file gives a booking's tickets new ids, so that the old ones no longer admit. A booking over several events has one part in
 // each. If the events are nights of one series, one command changes all parts; otherwise each part has a command of its own.
+//
+// Each event belongs to a Raft group, and a booking's events may be in different groups. The feed is the list of changed bookings
+// that shops poll. A season pass is one code for the same seat on all nights of a package, a set of nights that is sold together.
+// A txn.Op describes a write; its Fields tell a retry from another request with the same idempotency key.
 
 // ReissueRequest names tickets of a booking that get new ids. If none are given, it means all valid ones.
 type ReissueRequest struct {
@@ -46,10 +50,11 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	}
 
 	// Decide whether one command can reissue all nights at once.
-	share, err := tickets.PackageOf(ctx, ref, n)
-	atOnce := share != nil
+	soldAs, err := tickets.PackageOf(ctx, ref, n)
+	atOnce := soldAs != nil // the nights of a package are always in one series
 	if err == nil && !atOnce && ref.Settings.Series != "" && e.replicas.Supports(shard.SeasonsVersion) {
-		// Night by night, a retry would also reissue what an exchange has added since.
+		// Separate nights of one series are also reissued at once. If they were reissued one by one, a retry would also reissue
+		// the tickets that an exchange has added since the first attempt.
 		err = txn.WithNights(WithConsistency(ctx, Linearizable), ref, n, nil, func(v txn.View) error {
 			atOnce = billing.ExtentOf(v, n) == billing.OneSeries
 			return nil
@@ -73,19 +78,21 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	if err != nil {
 		return Booking{}, err
 	}
-	b, err := readBooking(ctx, ref, n, txn.AsIs, false)
-	setVersion(&b, version)
-	return b, replicas.Applied(err)
+	const asSold = false // the booking as it is now
+	booking, err := readBooking(ctx, ref, n, txn.AsIs, asSold)
+	setVersion(&booking, version)
+	return booking, replicas.Applied(err)
 }
 
-// reissueEach commits op once for each event of a booking, and returns the version of the first.
+// reissueEach commits op once for each event of a booking. It returns the version of the first event's seats after the change.
 func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (version uint64, _ error) {
 	first := op.Event
-	parts, err := tickets.ByPart(WithConsistency(ctx, Linearizable), first, booking, r.EventIDs, r.TicketIDs, false)
+	const countResales = false // a ticket that is listed for resale does not count as valid
+	parts, err := tickets.ByPart(WithConsistency(ctx, Linearizable), first, booking, r.EventIDs, r.TicketIDs, countResales)
 	if err != nil {
 		return 0, err
 	}
-	for i, p := range parts {
+	for i, part := range parts {
 		// Before the first part is changed, check that the other parts can be too.
 		var checkRest func(*catalog.Event) error
 		if i == 0 {
@@ -93,8 +100,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 				return bookings.CheckReissues(WithConsistency(ctx, Linearizable), parts[1:])
 			}
 		}
-		op.Event = p.Event
-		changed, err := changeTickets(ctx, e, bookings.Reissue(p), checkRest, op)
+		op.Event = part.Event
+		partVersion, err := changeTickets(ctx, e, bookings.Reissue(part), checkRest, op)
 		switch {
 		case err != nil && i > 0:
 			// Shops must still hear of the earlier parts. This announcement has no key, so that it does not replace that of a retry.
@@ -102,12 +109,13 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 			return 0, replicas.Applied(err)
 		case err != nil:
 			return 0, err
-		case p.Event.ID == first.ID:
-			version = changed
+		case part.Event.ID == first.ID:
+			version = partVersion
 		}
 	}
 
-	if slices.ContainsFunc(parts, func(p tickets.Part) bool { return p.Event.Group != first.Group }) {
+	// Changes in other groups do not reach the feed by themselves.
+	if slices.ContainsFunc(parts, func(part tickets.Part) bool { return part.Event.Group != first.Group }) {
 		return version, replicas.Applied(announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}
 	return version, nil

@@ -21,74 +21,82 @@ import (
 // This file makes, mails and opens the links of renewals. A renewal is a long hold of a package for a subscriber, somebody who had
 // these seats last season. A campaign is the start of all renewals of one package. The link lets the subscriber pay without an
 // account.
+//
+// A package is a set of events of a series, its nights, that are sold together. The Raft log stores each renewal as a
+// boxoffice.Renewal, which names events and holds by their numbers. Opening a link gives the browser a token, whose scope says
+// what it may reach.
 
 // renewalLink returns a subscriber's link. It names the renewal's first hold, so it survives changes of seats and of the deadline.
-// g is the number of the renewal's group.
-func (e *instance) renewalLink(ctx context.Context, g int, r *boxoffice.Renewal, p *renewals.Person) (string, error) {
-	first, err := e.catalog.ByNumber(ctx, g, r.FirstEvent)
+// groupNo is the number of the renewal's group.
+func (e *instance) renewalLink(ctx context.Context, groupNo int, stored *boxoffice.Renewal, subscriber *renewals.Person) (string, error) {
+	first, err := e.catalog.ByNumber(ctx, groupNo, stored.FirstEvent)
 	if err != nil {
 		return "", err
 	}
-	return e.mail.Link(ctx, first.HoldID(r.FirstHold), p.LinkSubject())
+	return e.mail.Link(ctx, first.HoldID(stored.FirstHold), subscriber.LinkSubject())
 }
 
 // readRenewal returns copies of the renewal that find returns and of its campaign, or guest.ErrLinkInvalid.
-func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.Office) *boxoffice.Renewal) (r boxoffice.Renewal, c boxoffice.Campaign, err error) {
+func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.Office) *boxoffice.Renewal) (stored boxoffice.Renewal, campaign boxoffice.Campaign, err error) {
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		found := find(v.Office)
 		if found == nil {
 			return guest.ErrLinkInvalid
 		}
-		r = *found
-		c = *v.Office.Campaign(found.Campaign)
+		stored = *found
+		campaign = *v.Office.Campaign(found.Campaign)
 		return nil
 	})
-	return r, c, err
+	return stored, campaign, err
 }
 
 // renewalLinkTarget returns what the link to a renewal's hold opens, or guest.ErrLinkInvalid.
-func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, hold uint32) (t linkTarget, _ error) {
+func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, hold uint32) (target linkTarget, _ error) {
 	ctx = WithCaller(ctx, Caller{}) // the browser may still have the token of another link
-	r, c, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.RenewalOfHold(ref.No, hold) })
+	stored, campaign, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.RenewalOfHold(ref.No, hold) })
 	if err != nil {
-		return t, err
+		return target, err
 	}
-	it, p, err := e.renewalItem(ctx, ref.Group, &r)
-	if err == nil && it.BookingID != "" {
-		err = e.checkStillOwn(ctx, it.BookingID, &p)
+	item, subscriber, err := e.renewalItem(ctx, ref.Group, &stored)
+	if err == nil && item.BookingID != "" {
+		err = e.checkStillOwn(ctx, item.BookingID, &subscriber)
 	}
 	if err != nil {
-		return t, err
+		return target, err
 	}
 
-	// The token reaches only this renewal, at the venues of all the series' events.
-	t.LinkToken = guest.LinkToken{HolderID: p.Holder, EventID: cmp.Or(it.EventID, ref.ID), Email: p.Email, Renewal: &renewal.Offer{
-		Status: it.Status, Package: c.Package, Deadline: cmp.Or(it.ExpiresAt, unixMilli(r.Deadline)), Places: int(r.Places),
-		HoldID: it.HoldID, BookingID: it.BookingID, BuyerName: p.BuyerName,
+	// Describe the renewal for the page that the link opens.
+	target.LinkToken = guest.LinkToken{HolderID: subscriber.Holder, EventID: cmp.Or(item.EventID, ref.ID), Email: subscriber.Email, Renewal: &renewal.Offer{
+		Status: item.Status, Package: campaign.Package, Deadline: cmp.Or(item.ExpiresAt, unixMilli(stored.Deadline)), Places: int(stored.Places),
+		HoldID: item.HoldID, BookingID: item.BookingID, BuyerName: subscriber.BuyerName,
 	}}
-	t.email = p.LinkSubject()
-	t.scope = guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
-	if r.Channel != "" && it.Status == renewal.Held {
-		t.scope.Channels = []string{r.Channel}
+	target.email = subscriber.LinkSubject()
+
+	// The token reaches only this renewal, at the venues of all the series' events. While the seats are held, it also has the
+	// renewal's channel, the set of reserved seats that the subscriber may choose from.
+	target.scope = guests.Claims{Booking: ref.HoldID(hold), Venues: []string{ref.Settings.VenueID}}
+	if stored.Channel != "" && item.Status == renewal.Held {
+		target.scope.Channels = []string{stored.Channel}
 	}
 	series, err := ref.SeriesListings(ctx)
 	for _, night := range series {
-		if venue := access.VenueOf(night.ID); !slices.Contains(t.scope.Venues, venue) {
-			t.scope.Venues = append(t.scope.Venues, venue)
+		if venue := access.VenueOf(night.ID); !slices.Contains(target.scope.Venues, venue) {
+			target.scope.Venues = append(target.scope.Venues, venue)
 		}
 	}
-	return t, err
+	return target, err
 }
 
 // checkStillOwn returns guest.ErrLinkInvalid if a renewal's booking no longer belongs to the subscriber: it was erased or reissued,
 // or has another address than the link was sent to. A new address counts only some time after the booking was made.
-func (e *instance) checkStillOwn(ctx context.Context, bookingID string, p *renewals.Person) error {
-	b, err := e.BookingByID(ctx, bookingID)
-	moved := b.Email != "" && mail.Mailbox(b.Email) != mail.Mailbox(p.Email) && e.cfg.Clock.Wall().After(b.BookedAt.Add(bookedOfferLife))
+func (e *instance) checkStillOwn(ctx context.Context, bookingID string, subscriber *renewals.Person) error {
+	booking, err := e.BookingByID(ctx, bookingID)
+	hasOtherAddress := booking.Email != "" && mail.Mailbox(booking.Email) != mail.Mailbox(subscriber.Email)
+	changedHands := hasOtherAddress && e.cfg.Clock.Wall().After(booking.BookedAt.Add(bookedOfferLife))
 	switch {
 	case err != nil:
 		return err
-	case moved || b.HolderID != p.Holder:
+	case changedHands || booking.HolderID != subscriber.Holder:
 		return guest.ErrLinkInvalid
 	}
 	return e.checkNotReissued(ctx, bookingID)
@@ -97,29 +105,29 @@ func (e *instance) checkStillOwn(ctx context.Context, bookingID string, p *renew
 // mailRenewal returns the message that offers renewal n to its subscriber, or nil if none is due. It implements
 // mailing.Service.Renewal.
 func (e *instance) mailRenewal(ctx context.Context, ref *catalog.Event, n uint32) (*mail.Message, error) {
-	r, c, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.Renewal(n) })
-	if err != nil || r.Status != boxoffice.RenewalHeld {
+	stored, campaign, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.Renewal(n) })
+	if err != nil || stored.Status != boxoffice.RenewalHeld {
 		return nil, err
 	}
-	it, p, err := e.renewalItem(ctx, ref.Group, &r)
+	item, subscriber, err := e.renewalItem(ctx, ref.Group, &stored)
 	if err == nil {
-		ref, err = e.catalog.ByNumber(ctx, ref.Group, r.Event)
+		ref, err = e.catalog.ByNumber(ctx, ref.Group, stored.Event)
 	}
-	if err != nil || p.Email == "" || it.Link == "" || ref.Settings.MailTo == MailToNobody {
+	if err != nil || subscriber.Email == "" || item.Link == "" || ref.Settings.MailTo == MailToNobody {
 		return nil, err
 	}
 
-	m, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)
-	m.To = p.Email
-	m.Name = p.BuyerName
-	m.Language = p.Language
-	m.Link = it.Link
-	m.Event.Tickets = heldForMail(ref, r.Seats)
-	m.Quantity = int(inventory.People(r.Seats))
-	m.Amount = it.Amount
-	m.Package = mailPackage(ref, c.Package)
-	m.TypesDropped = r.TypesDropped
-	m.Missed = min(len(r.Missed), int(r.Places)-m.Quantity)
-	m.ExpiresAt = unixMilli(r.Deadline).In(m.Event.StartsAt.Location())
-	return m, err
+	message, err := mailing.AboutEvent(ctx, ref, mail.RenewalOffer)
+	message.To = subscriber.Email
+	message.Name = subscriber.BuyerName
+	message.Language = subscriber.Language
+	message.Link = item.Link
+	message.Event.Tickets = heldForMail(ref, stored.Seats)
+	message.Quantity = int(inventory.People(stored.Seats))
+	message.Amount = item.Amount
+	message.Package = mailPackage(ref, campaign.Package)
+	message.TypesDropped = stored.TypesDropped
+	message.Missed = min(len(stored.Missed), int(stored.Places)-message.Quantity)
+	message.ExpiresAt = unixMilli(stored.Deadline).In(message.Event.StartsAt.Location())
+	return message, err
 }

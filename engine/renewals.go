@@ -23,6 +23,10 @@ import (
 // This file starts the renewals of a season and reports on them. A subscriber is somebody who has booked last season's package, a
 // set of nights that are sold together. A renewal holds the subscriber's seats in the new package until a deadline. The leader of
 // the package's group makes these holds in the background; package renewals has that job.
+//
+// A campaign is the start of all renewals of one package. The Raft log stores each renewal as a boxoffice.Renewal, which names
+// events, holds and bookings by their numbers in the group. A subscriber's link lets them pay without an account. In all
+// functions, ref is this node's copy of an event of the new season.
 
 // StartRenewals makes the group's leader hold last season's places for each subscriber, as a hold of a package that lasts until a
 // deadline. It returns at once, with a report without items. Another call tries again those that were not held or have expired, and
@@ -57,14 +61,14 @@ func (eng *Engine) StartRenewals(ctx context.Context, r renewal.Request) (renewa
 // previewRenewals validates a request and counts its subscribers, but starts nothing.
 func previewRenewals(ctx context.Context, ref *catalog.Event, r *renewal.Request) (renewal.Report, error) {
 	ctx = replicas.OneRead(ctx)
-	c, season, err := renewals.Check(ctx, ref, r, identityFrom(ctx))
+	campaign, season, err := renewals.Check(ctx, ref, r, identityFrom(ctx))
 	if err != nil {
 		return renewal.Report{}, err
 	}
-	all, err := season.Subscribers(ctx)
+	subscribers, err := season.Subscribers(ctx)
 	return renewal.Report{
-		Package: c.Package, Status: renewal.None, FromEventID: season.From.ID, FromPackage: c.FromPackage, Channel: c.Channel, Deadline: unixMilli(c.Deadline),
-		Counts: renewal.Counts{Total: len(all)}, Items: []renewal.Item{},
+		Package: campaign.Package, Status: renewal.None, FromEventID: season.From.ID, FromPackage: campaign.FromPackage, Channel: campaign.Channel, Deadline: unixMilli(campaign.Deadline),
+		Counts: renewal.Counts{Total: len(subscribers)}, Items: []renewal.Item{},
 	}, err
 }
 
@@ -90,71 +94,74 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 		return none, err
 	}
 	for i := range page {
-		it, person, err := e.renewalItem(ctx, ref.Group, &page[i])
+		item, person, err := e.renewalItem(ctx, ref.Group, &page[i])
 		if err = cmp.Or(err, replicas.Use(ctx, bookingBytes)); err != nil {
 			return none, err
 		}
 		if identityFrom(ctx).Reaches(person.Event.ID) {
-			report.Items = append(report.Items, it)
+			report.Items = append(report.Items, item)
 		}
 	}
 	return report, nil
 }
 
-// renewalItem describes one renewal of group g, and returns its subscriber. Only a caller with the permission access.Run gets the
+// renewalItem describes one renewal of group groupNo, and returns its subscriber. Only a caller with the permission access.Run gets the
 // subscriber's link.
-func (e *instance) renewalItem(ctx context.Context, g int, r *boxoffice.Renewal) (it renewal.Item, p renewals.Person, err error) {
-	p, err = renewals.PersonOf(ctx, e.catalog, r.From)
+func (e *instance) renewalItem(ctx context.Context, groupNo int, stored *boxoffice.Renewal) (item renewal.Item, person renewals.Person, err error) {
+	person, err = renewals.PersonOf(ctx, e.catalog, stored.From)
 	if err != nil {
-		return it, p, err
+		return item, person, err
 	}
-	it = renewal.Item{
-		FromBookingID: p.Event.BookingID(p.Number), FromCode: p.Event.BookingCode(p.Number), HolderID: p.Holder, BuyerName: p.BuyerName, Email: p.Email,
-		Status: renewals.Statuses[r.Status], SeatIDs: []string{}, TypesDropped: r.TypesDropped,
+	item = renewal.Item{
+		FromBookingID: person.Event.BookingID(person.Number), FromCode: person.Event.BookingCode(person.Number), HolderID: person.Holder, BuyerName: person.BuyerName, Email: person.Email,
+		Status: renewals.Statuses[stored.Status], SeatIDs: []string{}, TypesDropped: stored.TypesDropped,
 	}
-	it.Missed, err = renewals.Missed(ctx, e.catalog, g, r)
-	if err != nil || it.Status == renewal.NotHeld {
-		return it, p, err
+	item.Missed, err = renewals.Missed(ctx, e.catalog, groupNo, stored)
+	if err != nil || item.Status == renewal.NotHeld {
+		return item, person, err
 	}
 
-	if err = e.addRenewalHold(ctx, &it, g, r); err == nil && !p.Erased && identityFrom(ctx).May(access.Run) {
-		it.Link, err = e.renewalLink(ctx, g, r, &p)
+	err = e.addRenewalHold(ctx, &item, groupNo, stored)
+	if err == nil && !person.Erased && identityFrom(ctx).May(access.Run) {
+		item.Link, err = e.renewalLink(ctx, groupNo, stored, &person)
 	}
 	if errors.Is(err, ErrUnknownEvent) { // the night was deleted after the hold had ended
 		err = nil
 	}
-	return it, p, err
+	return item, person, err
 }
 
-// addRenewalHold adds a renewal's seats to it, and its booking or its active hold.
-func (e *instance) addRenewalHold(ctx context.Context, it *renewal.Item, g int, r *boxoffice.Renewal) error {
-	ref, err := e.catalog.ByNumber(ctx, g, r.Event)
+// addRenewalHold adds to item the renewal's seats, and either its booking or its active hold.
+func (e *instance) addRenewalHold(ctx context.Context, item *renewal.Item, groupNo int, stored *boxoffice.Renewal) error {
+	ref, err := e.catalog.ByNumber(ctx, groupNo, stored.Event)
 	if err != nil {
 		return err
 	}
-	seats, areas := placesOf(ref, r.Seats)
-	it.EventID = ref.ID
-	it.SeatIDs = append(it.SeatIDs, seats...)
+	seats, areas := placesOf(ref, stored.Seats)
+	item.EventID = ref.ID
+	item.SeatIDs = append(item.SeatIDs, seats...)
 	for _, a := range areas {
-		it.Areas = append(it.Areas, renewal.Area{AreaID: a.AreaID, Quantity: a.Quantity})
+		item.Areas = append(item.Areas, renewal.Area{AreaID: a.AreaID, Quantity: a.Quantity})
 	}
-	if r.Booking != 0 {
-		it.BookingID = ref.BookingID(r.Booking)
-	} else if it.Status == renewal.Held {
-		var h Hold
-		h, _, err = readHold(ctx, ref, r.Hold)
-		it.HoldID, it.ExpiresAt = h.HoldID, h.ExpiresAt
-		if h.Amount.Currency != "" {
-			it.Amount = &h.Amount
+	if stored.Booking != 0 {
+		item.BookingID = ref.BookingID(stored.Booking)
+	} else if item.Status == renewal.Held {
+		var hold Hold
+		hold, _, err = readHold(ctx, ref, stored.Hold)
+		item.HoldID, item.ExpiresAt = hold.HoldID, hold.ExpiresAt
+		if hold.Amount.Currency != "" {
+			item.Amount = &hold.Amount
 		}
 	}
 	return err
 }
 
-// addSubscriber completes the order for a renewal's hold with the details of last season's booking. It reads that booking from a
-// current replica, because a lagging one may still have details that were erased.
+// addSubscriber is a step of an attempt to book a hold. If the hold is a renewal, it completes the order with the subscriber's
+// details from last season's booking. It reads that booking from a current replica, because a lagging replica may still have
+// personal data that was erased.
 //
-// An erasure may still come between that read and the payment. Only cluster version 18 can tell, so nothing is copied before it.
+// The data may still be erased between that read and the payment. Only a cluster of version 18 or later detects that, so older
+// clusters copy nothing.
 func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
 	ref := a.ref
 	hold := a.cmd.Hold

@@ -16,6 +16,9 @@ import (
 
 // This file lists booked tickets for resale, and takes them back. A listed ticket no longer admits, and its seat is on sale again.
 // Its owner is refunded only when somebody else has paid for the seat.
+//
+// The record of a ticket that was put up for resale is a listing. A booking may cover several events of a series, its nights, and
+// each night stores its own listings. A place is a seat, or room for one person in a standing area.
 
 // ErrNotForResale means that the booking has not listed the seat for resale, or that it has already been sold.
 var ErrNotForResale = boxoffice.ErrNotForResale
@@ -106,6 +109,8 @@ func (e *instance) changeResale(ctx context.Context, r *ResaleRequest, operation
 	}
 	change := &bookings.Change{Action: action, Booking: n, Selection: named, Override: r.Override, EventIDs: r.EventIDs}
 	change.Resolve = resolver(&change.Selection)
+
+	// These fields tell a retry from another request with the same idempotency key.
 	fields, numbered := keyFields(r.BookingID, change)
 	return changeTickets(ctx, e, change, nil, txn.Op[Resale]{
 		Event: ref, Key: idempotencyKey(ctx, operation, r.IdempotencyKey), Fields: fields, NumberedFields: numbered,
@@ -129,54 +134,55 @@ func (eng *Engine) Resale(ctx context.Context, bookingID string) (Resale, error)
 }
 
 // readResale returns a booking's listings on all its nights.
-func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader txn.Reader) (s Resale, err error) {
+func readResale(ctx context.Context, ref *catalog.Event, booking uint32, reader txn.Reader) (resale Resale, err error) {
 	if err := reader.View(ctx, ref, func(v txn.View) error {
 		if !v.Seats().BookingIsShown(v.No, booking) {
 			return ErrUnknownBooking
 		}
 		return nil
 	}); err != nil {
-		return s, err
+		return resale, err
 	}
 	err = txn.WithNights(ctx, ref, booking, nil, func(v txn.View) error {
-		s = Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
-		for _, n := range bookings.NightsOf(v, booking) {
-			for _, r := range v.Office.Resales(n.No, n.Booking) {
-				s.Items = append(s.Items, resaleItem(n.Event, &r.Resale, n.Inventory().Booking(n.Booking)))
+		resale = Resale{BookingID: v.BookingID(booking), Items: []ResaleItem{}}
+		for _, night := range bookings.NightsOf(v, booking) {
+			for _, listed := range v.Office.Resales(night.No, night.Booking) {
+				resale.Items = append(resale.Items, resaleItem(night.Event, &listed.Resale, night.Inventory().Booking(night.Booking)))
 			}
 		}
 		return nil
 	})
-	return s, err
+	return resale, err
 }
 
-// resaleItem converts a listing of booking b. It may change r.EndedAt.
-func resaleItem(ref *catalog.Event, r *boxoffice.Resale, b *inventory.Booking) ResaleItem {
-	it := ResaleItem{Status: resaleStatus[r.Status], GivenAt: unixMilli(r.GivenAt), TicketType: r.Type}
-	if b.Bundle != 0 {
-		it.EventID = ref.ID
+// resaleItem converts a listing of a booking to the API's form. It may change listing.EndedAt.
+func resaleItem(ref *catalog.Event, listing *boxoffice.Resale, booking *inventory.Booking) ResaleItem {
+	item := ResaleItem{Status: resaleStatus[listing.Status], GivenAt: unixMilli(listing.GivenAt), TicketType: listing.Type}
+	if booking.Bundle != 0 { // the booking covers several events
+		item.EventID = ref.ID
 	}
-	if r.Ticket != 0 {
-		it.TicketID = ref.Ciphers.Ticket(ref.Group, ref.No, r.Booking, r.Code)
+	if listing.Ticket != 0 { // older listings did not record their ticket
+		item.TicketID = ref.Ciphers.Ticket(ref.Group, ref.No, listing.Booking, listing.Code)
 	}
 
 	// A listing ends with its booking, even if the log ends it only later.
-	outlivedBooking := r.Status == boxoffice.ResaleOpen || r.Status == boxoffice.ResaleCancelled && r.EndedAt > b.CancelledAt
-	if b.State == inventory.BookingCancelled && outlivedBooking {
-		it.Status = ResaleCancelled
-		r.EndedAt = b.CancelledAt
+	outlivedBooking := listing.Status == boxoffice.ResaleOpen || listing.Status == boxoffice.ResaleCancelled && listing.EndedAt > booking.CancelledAt
+	if booking.State == inventory.BookingCancelled && outlivedBooking {
+		item.Status = ResaleCancelled
+		listing.EndedAt = booking.CancelledAt
 	}
 
-	if no, _, area := inventory.SplitCode(r.Seat); area {
-		it.AreaID = ref.Chart.Areas()[no].AreaID
+	// listing.Seat is either a seat's number, or a code that stands for places in an area.
+	if areaNo, _, inArea := inventory.SplitCode(listing.Seat); inArea {
+		item.AreaID = ref.Chart.Areas()[areaNo].AreaID
 	} else {
-		it.SeatID = ref.Chart.ID(r.Seat)
+		item.SeatID = ref.Chart.ID(listing.Seat)
 	}
-	if r.Amount > 0 {
-		it.Amount = billing.Money(r.Amount, b.Currency)
+	if listing.Amount > 0 {
+		item.Amount = billing.Money(listing.Amount, booking.Currency)
 	}
-	if r.EndedAt > 0 {
-		it.EndedAt = unixMilli(r.EndedAt)
+	if listing.EndedAt > 0 {
+		item.EndedAt = unixMilli(listing.EndedAt)
 	}
-	return it
+	return item
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/raftfsm/backup"
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
-	"github.com/usherhq/usher/raftfsm/directory"
 	"github.com/usherhq/usher/raftfsm/machine"
 	"github.com/usherhq/usher/raftfsm/store"
 )
@@ -25,6 +24,10 @@ import (
 // from the directory of a stopped node (Recover). The result is a new cluster of one node. Some decisions that were made after the
 // restored moment must not be undone, so erasures of personal data, revocations of keys and changes of access are applied again
 // where a continuous backup knows of them.
+//
+// A cluster's state is divided into Raft groups, each with its own log and state machine. Group 0 is called the directory, and
+// holds the shared data, such as keys; it is not the data directory on disk. A cut is a consistent state of all groups at one
+// moment. An evicted event is one that is no longer kept in memory.
 
 // UnfinishedSale is a purchase or a paid move that was in flight in the restored data. The buyer may already have its tickets from the old
 // cluster. The new one completes or refunds it, and its tickets then have other ids: send them again.
@@ -98,40 +101,6 @@ type RestoreOptions struct {
 	Isolated bool
 }
 
-// Lineage names a cluster and those that it replaces. It has no secrets, and its JSON is meant for other nodes and gateways.
-type Lineage directory.Lineage
-
-// Replaces reports whether l is a cluster that was restored to replace the other one.
-func (l Lineage) Replaces(other Lineage) bool {
-	return directory.Lineage(l).Replaces(directory.Lineage(other))
-}
-
-// IsCopyOf reports whether l was restored from the other cluster's data, without replacing it.
-func (l Lineage) IsCopyOf(other Lineage) bool {
-	return directory.Lineage(l).IsCopyOf(directory.Lineage(other))
-}
-
-// Differs reports whether the two are known to be different clusters.
-func (l Lineage) Differs(other Lineage) bool {
-	return directory.Lineage(l).Differs(directory.Lineage(other))
-}
-
-// Meet exchanges lineages, and returns the engine's own. If one of the others replaces it, the engine first stops selling
-// permanently. Package transport calls it for gateways. They need not be trusted: it takes this cluster's backup to make such a
-// lineage.
-func (eng *Engine) Meet(others ...Lineage) Lineage {
-	e := instanceOf(eng)
-	if !e.isOpen() {
-		return Lineage{}
-	}
-	for _, n := range e.replicas.Nodes() {
-		for _, other := range others {
-			n.YieldTo(directory.Lineage(other))
-		}
-	}
-	return Lineage(e.replicas.Node().Lineage())
-}
-
 // Restore creates the data directory dir from a backup; dir must not exist or must be empty. Open then
 // finds a single node with all data of the backup. Everything in it keeps its id, and holds their fencing tokens.
 //
@@ -149,21 +118,22 @@ func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOpt
 	case backup == nil:
 		return nil, input.Invalid("backup", "is nil")
 	}
-	f, err := restoreFolder(o, dir)
+	folder, err := restoreFolder(o, dir)
 	if err != nil {
 		return nil, err
 	}
 	var facts restoredFacts
-	f.Visit = facts.add
-	r, err := backupReport(f.Restore(ctx, backup))
-	if r != nil {
-		r.Unfinished = facts.unfinished
-		r.Isolated = facts.isolated
+	folder.Visit = facts.add
+	report, err := backupReport(folder.Restore(ctx, backup))
+	if report != nil {
+		report.Unfinished = facts.unfinished
+		report.Isolated = facts.isolated
 	}
-	return r, restoreError(err)
+	return report, restoreError(err)
 }
 
-// restoreError names the option that the backup does not allow.
+// restoreError turns the refusal to replace a cluster by an isolated copy into an *InvalidError about the option Replace. It
+// returns any other error unchanged.
 func restoreError(err error) error {
 	if errors.Is(err, backup.ErrIsolatedData) {
 		return input.Invalid("Replace", "%v", backup.ErrIsolatedData)
@@ -187,7 +157,7 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	case from == "":
 		return nil, input.Invalid("from", "is required: the data directory of a stopped node")
 	}
-	f, err := restoreFolder(o, dir)
+	folder, err := restoreFolder(o, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -196,57 +166,58 @@ func RecoverWith(ctx context.Context, from, dir string, o RestoreOptions, later 
 	var reapplied erasures.Reapplied
 	var access AccessReport
 	var facts restoredFacts
-	f.Visit = facts.add
-	f.Amend = func(all []machine.Machine) (err error) {
-		s := &continuous.State{Machines: all}
-		reapplied, err = later.reapply(ctx, s)
+	folder.Visit = facts.add
+	folder.Amend = func(all []machine.Machine) (err error) {
+		state := &continuous.State{Machines: all}
+		reapplied, err = later.reapply(ctx, state)
 		if err != nil {
 			return err
 		}
-		access, err = later.repeatAccess(ctx, s, later.stores())
+		access, err = later.repeatAccess(ctx, state, later.stores())
 		return err
 	}
 
-	r, err := f.Recover(ctx, from)
-	if r == nil {
+	report, err := folder.Recover(ctx, from)
+	if report == nil {
 		return nil, ownError(err)
 	}
 	return &RecoverReport{
-		From: r.From, LogStore: LogStore(r.LogStore), Voters: r.Voters, Warnings: append(r.Warnings, reapplied.Warnings...),
+		From: report.From, LogStore: LogStore(report.LogStore), Voters: report.Voters, Warnings: append(report.Warnings, reapplied.Warnings...),
 		Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Unfinished: facts.unfinished, Access: access, Isolated: facts.isolated,
-		Groups: convert(r.Groups, func(g backup.RecoverGroup) RecoverGroup {
+		Groups: convert(report.Groups, func(g backup.RecoverGroup) RecoverGroup {
 			return RecoverGroup{groupTotals(g.GroupTotals), g.Known, g.Time}
 		}),
 	}, restoreError(ownError(err))
 }
 
 // restoreFolder validates the options, and describes the data directory to create. It writes nothing yet.
-func restoreFolder(o RestoreOptions, dir string) (f backup.NewFolder, err error) {
+func restoreFolder(o RestoreOptions, dir string) (folder backup.NewFolder, err error) {
 	if dir == "" {
-		return f, input.Invalid("Dir", "is required")
+		return folder, input.Invalid("Dir", "is required")
 	}
 	if o.Isolated && o.Replace {
-		return f, input.Invalid("Isolated", "an isolated copy cannot replace a cluster")
+		return folder, input.Invalid("Isolated", "an isolated copy cannot replace a cluster")
 	}
-	f = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace, Isolated: o.Isolated}
-	if f.NodeID == "" {
-		f.NodeID = replicas.FreshNodeID()
+	folder = backup.NewFolder{Dir: dir, NodeID: o.NodeID, LogStore: store.Kind(o.LogStore), At: time.Now(), Replace: o.Replace, Isolated: o.Isolated}
+	if folder.NodeID == "" {
+		folder.NodeID = replicas.FreshNodeID()
 	}
-	if !replicas.IsNodeID(f.NodeID) {
-		return f, input.Invalid("NodeID", "%q is not the name of a node", o.NodeID)
+	if !replicas.IsNodeID(folder.NodeID) {
+		return folder, input.Invalid("NodeID", "%q is not the name of a node", o.NodeID)
 	}
 	if o.LogStore != "" && o.LogStore != LogStoreWAL && o.LogStore != LogStoreBolt {
-		return f, input.Invalid("LogStore", "%q is neither %q nor %q", o.LogStore, LogStoreWAL, LogStoreBolt)
+		return folder, input.Invalid("LogStore", "%q is neither %q nor %q", o.LogStore, LogStoreWAL, LogStoreBolt)
 	}
 
-	// The last step of the restore saves the node's identity in the directory.
-	rand.Read(f.Seed[:])
-	name := f.NodeID
-	f.Finish = func(groups int, kind store.Kind) error {
+	rand.Read(folder.Seed[:])
+
+	// The last step of the restore saves the node's identity in the data directory.
+	name := folder.NodeID
+	folder.Finish = func(groups int, kind store.Kind) error {
 		id := &replicas.Identity{NodeIDs: []string{name}, Groups: groups, LogStore: kind}
 		return id.Save(dir)
 	}
-	return f, nil
+	return folder, nil
 }
 
 // BackupSource says which continuous backup to restore, and to which cut: a consistent state of all groups at one moment.
@@ -300,14 +271,14 @@ type RestoreReport struct {
 // [os.TempDir]. Errors: ErrNoBackup, ErrBackupEncrypted, ErrBadBackup, ErrFolderInUse, *DirInUseError, *InvalidError, and those of the
 // store, whose calls are retried for half a minute.
 func RestoreFrom(ctx context.Context, from BackupSource, dir string, o RestoreOptions) (*RestoreReport, error) {
-	f, err := restoreFolder(o, dir)
+	folder, err := restoreFolder(o, dir)
 	if err == nil {
-		err = f.Check()
+		err = folder.Check()
 	}
 	if err != nil {
 		return nil, ownError(err)
 	}
-	return from.load(ctx, func(s *continuous.State) error { return f.Create(ctx, s.Machines, s.Indexes) })
+	return from.load(ctx, func(state *continuous.State) error { return folder.Create(ctx, state.Machines, state.Indexes) })
 }
 
 // VerifyFrom rehearses RestoreFrom: it does all that does, except write the data directory. It also parses and verifies every evicted
@@ -332,7 +303,7 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 		return nil, input.Invalid("At", "must be zero with File: a backup file has one moment")
 	}
 
-	s, err := continuous.Load(ctx, continuous.Source{
+	state, err := continuous.Load(ctx, continuous.Source{
 		Store: from.Store, Decrypt: from.Decrypt, At: from.At, File: from.File, AllowPartial: from.AllowPartial, Progress: from.Progress,
 	})
 	if err != nil {
@@ -340,33 +311,33 @@ func (from BackupSource) load(ctx context.Context, use func(*continuous.State) e
 	}
 
 	// Apply again what must not be undone.
-	reapplied, err := from.reapply(ctx, s)
+	reapplied, err := from.reapply(ctx, state)
 	if err != nil {
 		return nil, err
 	}
-	r := &RestoreReport{Cut: s.Cut, Oldest: s.Oldest, Newest: s.Newest, Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Partial: s.Partial}
-	r.Warnings = append([]string{}, reapplied.Warnings...)
+	report := &RestoreReport{Cut: state.Cut, Oldest: state.Oldest, Newest: state.Newest, Erasures: reapplied.Erasures, RevokedKeys: reapplied.Keys, Partial: state.Partial}
+	report.Warnings = append([]string{}, reapplied.Warnings...)
 	later := from.stores()
-	if from.File == nil && from.At.IsZero() && !s.Partial { // the cut is the end of Store, so Store knows nothing later
+	if from.File == nil && from.At.IsZero() && !state.Partial { // the cut is the end of Store, so Store knows nothing later
 		later = later[1:]
 	}
-	r.Access, err = from.repeatAccess(ctx, s, later)
+	report.Access, err = from.repeatAccess(ctx, state, later)
 	if err != nil {
 		return nil, err
 	}
 
 	// Count the groups' contents before use gets the state.
 	var facts restoredFacts
-	for group, m := range s.Machines {
+	for group, m := range state.Machines {
 		facts.add(group, m)
-		r.Groups = append(r.Groups, GroupTotals{group, s.Indexes[group], Totals(machine.TotalsOf(m))})
+		report.Groups = append(report.Groups, GroupTotals{group, state.Indexes[group], Totals(machine.TotalsOf(m))})
 	}
-	if err := use(s); err != nil {
+	if err := use(state); err != nil {
 		return nil, restoreError(ownError(err))
 	}
-	r.Unfinished = facts.unfinished
-	r.Isolated = s.Directory().IsIsolated()
-	return r, nil
+	report.Unfinished = facts.unfinished
+	report.Isolated = state.Directory().IsIsolated()
+	return report, nil
 }
 
 // stores returns Store, unless it is nil, and then ErasuresFrom.
@@ -375,17 +346,17 @@ func (from BackupSource) stores() []objectstore.Store {
 	return slices.DeleteFunc(all, func(s objectstore.Store) bool { return s == nil })
 }
 
-// reapply applies the erasures and revocations of all stores to s. The warnings include those of s.
-func (from BackupSource) reapply(ctx context.Context, s *continuous.State) (reapplied erasures.Reapplied, err error) {
+// reapply applies the erasures and revocations of all stores to state. The warnings include those of state.
+func (from BackupSource) reapply(ctx context.Context, state *continuous.State) (reapplied erasures.Reapplied, err error) {
 	for _, store := range from.stores() {
-		if err := s.LoadRecords(ctx, continuous.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {
+		if err := state.LoadRecords(ctx, continuous.Source{Store: store, Decrypt: from.Decrypt, AllowPartial: from.AllowPartial}); err != nil {
 			return reapplied, err
 		}
 	}
-	reapplied, err = erasures.Reapply(s.Machines, s.Records)
+	reapplied, err = erasures.Reapply(state.Machines, state.Records)
 	if err != nil {
 		return reapplied, fmt.Errorf("%w: %w", ErrBadBackup, err)
 	}
-	reapplied.Warnings = slices.Concat(s.Warnings, reapplied.Warnings)
+	reapplied.Warnings = slices.Concat(state.Warnings, reapplied.Warnings)
 	return reapplied, nil
 }

@@ -12,9 +12,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// This file keeps a restore from giving access back to somebody who has lost it since the restored moment, the cut. Each store
-// holds a continuous backup. Its directory at the end is compared with an earlier one, and the differences in access are repeated
-// on the restored state.
+// This file keeps a restore from giving access back to somebody who has lost it since the restored moment, the cut. Access is
+// recorded in the directory, the Raft group that holds the cluster's shared data.
+//
+// Each store holds a continuous backup, of the restored cluster itself or of a cluster that has succeeded it. The directory at the
+// end of that backup is compared with an earlier directory, and the differences in access are repeated on the restored state. An
+// isolated copy is a cluster that was restored only for a rehearsal.
 
 // AccessReport says which later decisions about access a restore has repeated: changes of staff, rotations of the guest secret,
 // changes and deletions of the venues' webhooks, and removals of their origins. The texts are for operators.
@@ -31,8 +34,9 @@ type laterAccess struct {
 	own  bool      // the store belongs to the cluster whose data is restored
 }
 
-// compare orders stores for repeating their decisions: the restored cluster's own stores first, and otherwise by their ends. The
-// clusters that succeeded it overrule it even if it has outlived them.
+// compare gives the order in which the stores' decisions are repeated, so that the last one wins. The restored cluster's own
+// stores come first, because its successors overrule it even if it has kept running for longer than they did. Otherwise the store
+// that ends earlier comes first.
 func (a laterAccess) compare(b laterAccess) int {
 	switch {
 	case a.own == b.own:
@@ -43,30 +47,30 @@ func (a laterAccess) compare(b laterAccess) int {
 	return 1
 }
 
-// repeatAccess applies the later decisions of the stores to s. A store whose end is unreadable only gives a warning, because that
+// repeatAccess applies the later decisions of the stores to state. A store whose end is unreadable only gives a warning, because that
 // may be the very reason for restoring an earlier moment.
-func (from BackupSource) repeatAccess(ctx context.Context, s *continuous.State, stores []objectstore.Store) (r AccessReport, _ error) {
+func (from BackupSource) repeatAccess(ctx context.Context, state *continuous.State, stores []objectstore.Store) (report AccessReport, _ error) {
 	// Load what each store knows about the time after the cut.
 	var all []laterAccess
 	for _, store := range stores {
 		src := continuous.Source{Store: store, Decrypt: from.Decrypt}
 		end, err := continuous.LoadDirectory(ctx, src)
 		if err != nil {
-			r.noteUnreadable(err)
+			report.noteUnreadable(err)
 			continue
 		}
-		if end.IsIsolated() && !s.Directory().IsIsolated() {
-			return r, input.Invalid("ErasuresFrom", "has the backup of an isolated copy, whose changes were only rehearsed")
+		if end.IsIsolated() && !state.Directory().IsIsolated() {
+			return report, input.Invalid("ErasuresFrom", "has the backup of an isolated copy, whose changes were only rehearsed")
 		}
 		if end.Partial {
-			r.noteCorruptAfter(end.Cut)
+			report.noteCorruptAfter(end.Cut)
 		}
-		if end.Now() < s.Directory().Now() {
+		if end.Now() < state.Directory().Now() { // the store ends before the cut
 			continue
 		}
-		later, err := loadLaterAccess(ctx, src, s, end)
+		later, err := loadLaterAccess(ctx, src, state, end)
 		if err != nil {
-			r.noteUnreadable(err)
+			report.noteUnreadable(err)
 		}
 		all = append(all, later)
 	}
@@ -74,20 +78,21 @@ func (from BackupSource) repeatAccess(ctx context.Context, s *continuous.State, 
 	// Repeat the decisions, so that the last store wins.
 	slices.SortStableFunc(all, laterAccess.compare)
 	for _, later := range all {
-		repeated, unknown := erasures.RepeatAccess(s.Machines, later.AccessHistory)
-		r.Repeated = append(r.Repeated, repeated...)
-		r.Unknown = append(r.Unknown, unknown...)
+		repeated, unknown := erasures.RepeatAccess(state.Machines, later.AccessHistory)
+		report.Repeated = append(report.Repeated, repeated...)
+		report.Unknown = append(report.Unknown, unknown...)
 	}
-	return r, ctx.Err()
+	return report, ctx.Err()
 }
 
-// loadLaterAccess returns the two states between which a store's decisions lie. After is the store's end. Before is the restored
-// state for the cluster's own store, and otherwise the store's state at the restored time. After an error both are the end.
-func loadLaterAccess(ctx context.Context, src continuous.Source, s *continuous.State, end *continuous.DirectoryCut) (later laterAccess, _ error) {
-	restored := s.Directory()
+// loadLaterAccess returns the two states of access between which a store's decisions lie. The field After is the state at the
+// store's end. The field Before is the restored state if the store is the cluster's own, and otherwise the store's state at the
+// restored time. If that cannot be read, Before equals After, so there is no difference between them.
+func loadLaterAccess(ctx context.Context, src continuous.Source, state *continuous.State, end *continuous.DirectoryCut) (later laterAccess, _ error) {
+	restored := state.Directory()
 	later.After = end.Access()
 	later.ends = end.Cut
-	later.own = restored.Names().Overlap(end.Names())
+	later.own = restored.Names().Overlap(end.Names()) // both directories name the same cluster
 	if later.own {
 		later.Before = restored.Access()
 		return later, nil

@@ -19,9 +19,12 @@ func (eng *Engine) WarnOfDefaultSandbox(log *slog.Logger) {
 	if !e.wasOpened() {
 		return
 	}
-	if own := e.sandboxLog.Swap(nil); own != nil {
+
+	// sandboxLog is not nil only while the warning is due. Taking it makes sure that the warning is given once.
+	fallback := e.sandboxLog.Swap(nil)
+	if fallback != nil {
 		e.SetWarning("default sandbox", sandboxWarning)
-		guard.Logger(cmp.Or(log, own)).Warn(sandboxWarning)
+		guard.Logger(cmp.Or(log, fallback)).Warn(sandboxWarning)
 	}
 }
 

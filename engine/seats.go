@@ -9,7 +9,6 @@ import (
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard/inventory"
 )
@@ -17,6 +16,10 @@ import (
 // This file reads the status of an event's seats: as a whole map, or as the changes since a version. An event's version counts the
 // changes of its seats. Its epoch is the scope of that count, and changes with a restore or a new chart. The log knows a seat by a
 // number that never changes, while callers know it by its position in the current chart, so each result is converted.
+//
+// ref is this node's copy of an event. ref.Chart is indexed by the log's numbers, and ref.Chart.Shown() is the current chart.
+// Chart.Place and Chart.AreaPlace convert a number to a position, or to chart.NoSeat if the current chart lacks the seat or area;
+// Chart.Number converts back. An area is standing room, with a count of places instead of seats.
 
 // SeatStatus is a seat's status, in the two-bit code of SeatMap.Packed.
 type SeatStatus uint8
@@ -124,36 +127,36 @@ func (e *instance) seatMap(ctx context.Context, eventID string, minVersion uint6
 	}
 
 	// Copy the statuses while the group is locked, and put them in chart order afterwards.
-	var m *SeatMap
+	var result *SeatMap
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		ev := v.Inventory()
 		shown := v.Chart.Shown()
-		m = &SeatMap{
+		result = &SeatMap{
 			EventID: v.ID, Epoch: v.Epoch, Version: ev.Version(), Chart: shown, Seats: shown.Len(),
 			Packed: ev.Packed(make([]byte, 0, packedCapacity(v.Chart.Len()))), Areas: areaCounts(v.Event, ev),
 		}
 		ref = v.Event
-		readMore(ref, m, ev)
+		readMore(ref, result, ev)
 		return nil
 	}); err != nil {
 		return nil, err
 	}
-	m.Packed = ref.InChartOrder(m.Packed)
-	m.Stale = e.replicas.StaleFor(ref.Group)
-	return m, nil
+	result.Packed = ref.InChartOrder(result.Packed)
+	result.Stale = e.replicas.StaleFor(ref.Group)
+	return result, nil
 }
 
 // awaitVersion waits until the seats of an event have reached a version on this replica.
 func (e *instance) awaitVersion(ctx context.Context, ref *catalog.Event, version uint64) error {
-	w := e.watch(ref, 0)
-	defer w.close()
+	watcher := e.watch(ref, 0)
+	defer watcher.close()
 	for {
-		at, err := w.cursor()
-		if err != nil || at.Version >= version {
+		current, err := watcher.cursor()
+		if err != nil || current.Version >= version {
 			return err
 		}
-		if err := w.wait(ctx); err != nil {
-			return fmt.Errorf("usher: event %s is at version %d, but %d was requested: %w", ref.ID, at.Version, version, err)
+		if err := watcher.wait(ctx); err != nil {
+			return fmt.Errorf("usher: event %s is at version %d, but %d was requested: %w", ref.ID, current.Version, version, err)
 		}
 	}
 }
@@ -236,50 +239,6 @@ func areasSince(ref *catalog.Event, ev *inventory.Event, version uint64) []AreaF
 	}
 	slices.SortFunc(out, func(a, b AreaFree) int { return cmp.Compare(a.Index, b.Index) })
 	return out
-}
-
-// MaxAlternatives is the most groups that Alternatives returns.
-const MaxAlternatives = 10
-
-// Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
-// price category of the first wanted seat; the nearest groups come first. All were free at one moment on the local
-// replica, and none is reserved. It scans every seat, so call it when a buyer asks, not for every rejection.
-func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []string, max int) ([][]string, error) {
-	e := instanceOf(eng)
-	ref, _, err := e.find(ctx, catalog.EventID(eventID))
-	if err = cmp.Or(err, input.InRange("max", max, 1, MaxAlternatives)); err != nil {
-		return nil, err
-	}
-
-	// Find the wanted seats, and read the seat map.
-	var wanted []uint32
-	if err := txn.Confirm(ctx, ref, func(current *catalog.Event) (err error) {
-		ref = current
-		wanted, err = ref.Resolve(seatIDs, MaxSeatsPerHold)
-		return err
-	}); err != nil {
-		return nil, err
-	}
-	m, err := e.SeatMap(ctx, eventID, 0)
-	if err != nil {
-		return nil, err
-	}
-
-	// Search around the wanted seats' positions in the chart. Each result is the first seat of a group.
-	var out [][]string
-	wanted = ref.Chart.Places(wanted)
-	if len(wanted) < len(seatIDs) || ref.Chart.Shown() != m.Chart {
-		return nil, nil // the event's chart has changed a moment ago
-	}
-	free := func(seat uint32) bool { return m.Status(int(seat)) == SeatAvailable }
-	for _, first := range catalog.Neighbours(m.Chart, e.charts.Apart(m.Chart), free, wanted, max) {
-		group := make([]string, len(wanted))
-		for i := range group {
-			group[i] = m.Chart.ID(first + uint32(i))
-		}
-		out = append(out, group)
-	}
-	return out, nil
 }
 
 // seatChanges converts the log's seat numbers to indexes in chart order. They differ once an event has moved to another chart.

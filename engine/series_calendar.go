@@ -18,6 +18,9 @@ import (
 
 // This file lists the events of a series, its nights, for a calendar in which visitors choose a date. Each entry says whether the
 // night is on sale, how much is left, and the lowest price.
+//
+// A place is room for one person in a standing area, and the general sale is what is not reserved for a channel's buyers. Times of
+// the type int64 are Unix milliseconds, and an Offsale of 0 means that the sale has no end.
 
 // CalendarQuery selects a page of the events of a series.
 type CalendarQuery struct {
@@ -81,32 +84,35 @@ type CategoryCount struct {
 // Errors: ErrUnknownEvent, *InvalidError, read errors.
 func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, error) {
 	e := instanceOf(eng)
-	f := EventFilter{From: q.From, To: q.To, Limit: q.Limit, After: q.After}
-	ref, _, err := e.find(ctx, catalog.EventID(q.EventID), f.check())
+	filter := EventFilter{From: q.From, To: q.To, Limit: q.Limit, After: q.After}
+	ref, _, err := e.find(ctx, catalog.EventID(q.EventID), filter.check())
 	if err != nil {
 		return Calendar{}, err
 	}
-	all, err := e.datedNights(ctx, ref, catalog.Period{From: f.From, To: f.To, WithoutPast: f.From == ""})
+	all, err := e.datedNights(ctx, ref, catalog.Period{From: filter.From, To: filter.To, WithoutPast: filter.From == ""})
 	if err != nil {
 		return Calendar{}, err
 	}
 
+	// Fill the page. filter.check has decoded filter.After to the sort key of the previous page's last entry, and has set the
+	// default limit.
 	page := Calendar{Series: ref.Settings.Series, Items: []CalendarEntry{}}
-	last := ""
-	for _, n := range all {
-		onEarlierPage := n.Key <= f.After
-		hidden := n.past && f.From == "" || n.Unpublished && !q.Unpublished
-		if onEarlierPage || hidden || !n.between(f.From, f.To) {
+	lastKey := "" // the sort key of the page's last entry
+	for _, night := range all {
+		onEarlierPage := night.Key <= filter.After
+		hidden := night.past && filter.From == "" || night.Unpublished && !q.Unpublished
+		if onEarlierPage || hidden || !night.between(filter.From, filter.To) {
 			continue
 		}
-		if len(page.Items) == f.Limit {
-			page.Next = base64.RawURLEncoding.EncodeToString([]byte(last))
+		if len(page.Items) == filter.Limit {
+			page.Next = base64.RawURLEncoding.EncodeToString([]byte(lastKey))
 			break
 		}
-		entry, err := e.calendarEntry(ctx, n)
-		if err = cmp.Or(err, replicas.Use(ctx, 0)); err == nil {
+		entry, err := e.calendarEntry(ctx, night)
+		err = cmp.Or(err, replicas.Use(ctx, 0)) // lets other requests take their turn during a long read
+		if err == nil {
 			page.Items = append(page.Items, entry)
-			last = n.Key
+			lastKey = night.Key
 		} else if !errors.Is(err, ErrUnknownEvent) { // it may have been deleted since
 			return Calendar{}, err
 		}
@@ -116,9 +122,9 @@ func (eng *Engine) Calendar(ctx context.Context, q CalendarQuery) (Calendar, err
 
 // datedNight is an event of a series, which need not be loaded.
 type datedNight struct {
-	*catalog.Listing
-	*catalog.Summary
-	past bool // it has begun, and its sale is over
+	*catalog.Listing      // the event's id, its sort key and the end of its sale
+	*catalog.Summary      // the few settings that lists show
+	past             bool // it has begun, and its sale is over
 }
 
 // between reports whether the night's date is from from through to. Both are YYYY-MM-DD, or empty for no bound.
@@ -131,80 +137,81 @@ func (e *instance) datedNights(ctx context.Context, ref *catalog.Event, period c
 	listings, err := ref.SeriesListingsIn(ctx, period)
 	caller := identityFrom(ctx)
 	now := e.cfg.Clock.Wall()
-	for _, l := range listings {
-		s, err := e.catalog.Summary(l)
+	for _, listing := range listings {
+		summary, err := e.catalog.Summary(listing)
 		if err != nil {
 			return nil, err
 		}
-		if !s.Corrupt && (!s.Unpublished || caller.IsStaffOf(l.ID)) {
-			saleIsOver := l.Offsale != 0 && l.Offsale <= now.UnixMilli()
-			all = append(all, datedNight{Listing: l, Summary: s, past: saleIsOver && !now.Before(s.StartsAt)})
+		if !summary.Corrupt && (!summary.Unpublished || caller.IsStaffOf(listing.ID)) {
+			saleIsOver := listing.Offsale != 0 && listing.Offsale <= now.UnixMilli()
+			all = append(all, datedNight{Listing: listing, Summary: summary, past: saleIsOver && !now.Before(summary.StartsAt)})
 		}
 	}
 	return all, err
 }
 
 // calendarEntry describes one night. It does not load an event that sells no more, since that may be archived.
-func (e *instance) calendarEntry(ctx context.Context, n datedNight) (CalendarEntry, error) {
+func (e *instance) calendarEntry(ctx context.Context, night datedNight) (CalendarEntry, error) {
 	now := e.cfg.Clock.Wall().UnixMilli()
-	c := CalendarEntry{EventID: n.ID, VenueID: n.Venue(), EventDate: n.EventDate, ShowTime: n.ShowTime, StartsAt: n.StartsAt, Unpublished: n.Unpublished}
-	if n.Cancelled {
-		c.Status = CalendarCancelled
-		return c, nil
+	entry := CalendarEntry{EventID: night.ID, VenueID: night.Venue(), EventDate: night.EventDate, ShowTime: night.ShowTime, StartsAt: night.StartsAt, Unpublished: night.Unpublished}
+	if night.Cancelled {
+		entry.Status = CalendarCancelled
+		return entry, nil
 	}
-	c.Status = CalendarSaleOver
-	if n.Offsale != 0 && n.Offsale <= now {
-		return c, nil
+	entry.Status = CalendarSaleOver
+	if night.Offsale != 0 && night.Offsale <= now {
+		return entry, nil
 	}
 
 	// Count the seats and places that are left.
-	ref, err := e.catalog.Event(ctx, n.ID)
+	ref, err := e.catalog.Event(ctx, night.ID)
 	if err != nil {
-		return c, err
+		return entry, err
 	}
 	var byCategory []uint32
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
-		c.Left = int(v.Inventory().Counts().Available)
-		c.Capacity = int(v.Inventory().SeatsInChart())
+		entry.Left = int(v.Inventory().Counts().Available)
+		entry.Capacity = int(v.Inventory().SeatsInChart())
 		ref = v.Event
-		c.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
+		entry.ResaleClosed = bookings.WhyResaleIsClosed(v) != ""
 		if v.Inventory().Plan() != nil {
 			byCategory = v.Inventory().LeftByCategory(inventory.Reach{})
 		}
 		for _, a := range areaCounts(ref, v.Inventory()) {
-			c.Left += a.Free
-			c.Capacity += a.Capacity
+			entry.Left += a.Free
+			entry.Capacity += a.Capacity
 		}
 		return nil
 	}); err != nil {
-		return c, err
+		return entry, err
 	}
-	c.Categories = nameCategories(ref, byCategory)
+	entry.Categories = nameCategories(ref, byCategory)
 
 	// Work out the status from the start of the sale and those counts.
 	onsale := ref.Settings.Onsale()
-	c.Name = ref.Settings.Name
-	c.OnsaleAt = localtime.Optional(onsale)
-	c.Status = CalendarOnSale
+	entry.Name = ref.Settings.Name
+	entry.OnsaleAt = localtime.Optional(onsale)
+	entry.Status = CalendarOnSale
 	if now < onsale {
-		c.Status = CalendarUpcoming
-	} else if c.Left == 0 {
-		c.Status = CalendarSoldOut
+		entry.Status = CalendarUpcoming
+	} else if entry.Left == 0 {
+		entry.Status = CalendarSoldOut
 	}
 
 	// Find the lowest price among the categories that have something left. An upcoming night shows the prices at the start of its
 	// sale.
 	var cheapest progress.Category
-	stock, err := scanStock(ctx, ref, "", max(now, onsale), func(category progress.Category) {
+	const generalSale = "" // no channel
+	stock, err := scanStock(ctx, ref, generalSale, max(now, onsale), func(category progress.Category) {
 		if category.Left > 0 && (cheapest.Left == 0 || category.Price < cheapest.Price) {
 			cheapest = category
 		}
 	})
 	if stock != nil && stock.Currency != "" && cheapest.Left > 0 {
-		c.Price = &Money{Amount: cheapest.Price, Currency: stock.Currency}
-		c.PlusTax = cheapest.PlusTax
+		entry.Price = &Money{Amount: cheapest.Price, Currency: stock.Currency}
+		entry.PlusTax = cheapest.PlusTax
 	}
-	return c, err
+	return entry, err
 }
 
 // nameCategories gives names to counts that are indexed by category, and leaves out categories without seats or places. It returns

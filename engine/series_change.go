@@ -18,6 +18,9 @@ import (
 // This file applies one change to many events of a series, which are called its nights. It selects the nights, and runs the
 // ordinary operation on each in turn; series_steps.go has these steps. The change is not atomic, and the result reports on each
 // night.
+//
+// A caller's scope is the venues and events that its key allows. An error carries an outcome, which says whether the call has
+// taken effect. Once a night has been changed, the outcome of a failed call is unknown.
 
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
@@ -116,7 +119,9 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	if codes*nights > MaxVouchers {
 		return SeriesResult{}, fmt.Errorf("%w: %d codes on %d nights are more than %d in one request", ErrTooManyVouchers, codes, nights, MaxVouchers)
 	}
-	listed := maxPerNight * MaxSeriesChange / max(nights, MaxSeriesChange) // the length of each night's lists
+
+	// Each night may list maxPerNight differences and warnings. Beyond MaxSeriesChange nights, all nights share the same total.
+	listLimit := maxPerNight * MaxSeriesChange / max(nights, MaxSeriesChange)
 
 	// Run the step on each night. A rejection is recorded in that night's result, and any other error ends the call. So does an
 	// idempotency key that belongs to another request, if no night has been changed yet.
@@ -126,20 +131,23 @@ func (eng *Engine) ChangeSeries(ctx context.Context, r SeriesChange) (SeriesResu
 	}
 	applied := 0
 	for i := range out.Items {
-		n := &out.Items[i]
-		if n.Status == ChangeSkipped {
+		night := &out.Items[i]
+		if night.Status == ChangeSkipped {
 			continue
 		}
-		replicas.Pause(ctx) // each night takes a turn of its own, as a request for it would
+		replicas.Pause(ctx) // Pause and Resume let other requests take their turn between two nights
 		if err := cmp.Or(replicas.Resume(ctx), ctx.Err()); err != nil {
 			return SeriesResult{}, replicas.AfterSteps(applied, err)
 		}
-		switch err := e.changeOneNight(ctx, n, step, r.DryRun, listed); {
-		case err == nil && !r.DryRun:
-			applied++
+		err := e.changeOneNight(ctx, night, step, r.DryRun, listLimit)
+		keyIsOfOtherRequest := applied == 0 && errors.Is(err, ErrIdempotencyMismatch)
+		switch {
 		case err == nil:
-		case replicas.IsRejection(err) && (applied > 0 || !errors.Is(err, ErrIdempotencyMismatch)):
-			n.reject(err, listed)
+			if !r.DryRun {
+				applied++
+			}
+		case replicas.IsRejection(err) && !keyIsOfOtherRequest:
+			night.reject(err, listLimit)
 			out.Rejected++
 		case OutcomeOf(err) == OutcomeApplied: // to this night, but not to the later ones
 			return SeriesResult{}, replicas.MaybeApplied(err)
@@ -182,13 +190,13 @@ func (r *SeriesChange) check() (eventID string, codes int, err error) {
 }
 
 // selectNights returns an empty result for each night that the filter selects. Only the nights to skip have a status.
-func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *NightFilter) (selected []NightResult, _ error) {
+func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter *NightFilter) (selected []NightResult, _ error) {
 	if ref.Settings.Series == "" {
 		return nil, input.Invalid("event_id", "%s is not in a series", ref.ID)
 	}
 	// A night may just have been created through another node. A named night must be found even if the dates leave it out.
-	period := catalog.Period{From: f.From, To: f.To, WithoutPast: f.From == ""}
-	if len(f.EventIDs) > 0 {
+	period := catalog.Period{From: filter.From, To: filter.To, WithoutPast: filter.From == ""}
+	if len(filter.EventIDs) > 0 {
 		period = catalog.Period{}
 	}
 	all, err := e.datedNights(WithConsistency(ctx, Linearizable), ref, period)
@@ -199,40 +207,40 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, f *Nigh
 	// Apply the filter. found maps the id of each night that the filter names to whether the caller may use that night.
 	caller := identityFrom(ctx)
 	found := make(map[string]bool)
-	for _, id := range f.EventIDs {
+	for _, id := range filter.EventIDs {
 		found[id] = false
 	}
-	for _, n := range all {
-		if _, named := found[n.ID]; named {
-			found[n.ID] = caller.Reaches(n.ID)
-		} else if len(found) > 0 || n.past && f.From == "" {
+	for _, night := range all {
+		if _, named := found[night.ID]; named {
+			found[night.ID] = caller.Reaches(night.ID)
+		} else if len(found) > 0 || night.past && filter.From == "" {
+			continue // the filter names other nights, or does not ask for past ones
+		}
+		day, _ := time.Parse(time.DateOnly, night.EventDate)
+		wrongDay := len(filter.Weekdays) > 0 && !slices.Contains(filter.Weekdays, day.Weekday())
+		wrongTime := filter.ShowTime != "" && filter.ShowTime != night.ShowTime
+		if !night.between(filter.From, filter.To) || wrongDay || wrongTime {
 			continue
 		}
-		day, _ := time.Parse(time.DateOnly, n.EventDate)
-		wrongDay := len(f.Weekdays) > 0 && !slices.Contains(f.Weekdays, day.Weekday())
-		wrongTime := f.ShowTime != "" && f.ShowTime != n.ShowTime
-		if !n.between(f.From, f.To) || wrongDay || wrongTime {
-			continue
-		}
-		r := NightResult{EventID: n.ID, EventDate: n.EventDate, ShowTime: n.ShowTime}
+		result := NightResult{EventID: night.ID, EventDate: night.EventDate, ShowTime: night.ShowTime}
 		switch {
-		case !caller.Reaches(n.ID):
-			r.Status = ChangeSkipped
-			r.Reason = "out_of_scope"
-		case n.Cancelled:
-			r.Status = ChangeSkipped
-			r.Reason = "cancelled"
-		case n.past:
-			r.Status = ChangeSkipped
-			r.Reason = "past"
+		case !caller.Reaches(night.ID):
+			result.Status = ChangeSkipped
+			result.Reason = "out_of_scope"
+		case night.Cancelled:
+			result.Status = ChangeSkipped
+			result.Reason = "cancelled"
+		case night.past:
+			result.Status = ChangeSkipped
+			result.Reason = "past"
 		}
-		selected = append(selected, r)
+		selected = append(selected, result)
 	}
 
 	// Every named night must have been found, and at least one night selected.
-	switch missing := slices.IndexFunc(f.EventIDs, func(id string) bool { return !found[id] }); {
+	switch missing := slices.IndexFunc(filter.EventIDs, func(id string) bool { return !found[id] }); {
 	case missing >= 0:
-		return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, f.EventIDs[missing])
+		return nil, fmt.Errorf("%w: the series %s has no night %s", ErrUnknownEvent, ref.Settings.Series, filter.EventIDs[missing])
 	case len(selected) == 0:
 		return nil, input.Invalid("night", "no night of the series %s matches, except for past ones", ref.Settings.Series)
 	}
@@ -249,9 +257,9 @@ func nightsToChange(selected []NightResult) (ids []string) {
 	return ids
 }
 
-// changeOneNight runs the step on one night, and sets the night's status. listed is how many differences and warnings it keeps.
-func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seriesStep, dryRun bool, listed int) error {
-	ref, err := e.catalog.Event(ctx, n.EventID)
+// changeOneNight runs the step on one night, and sets the night's status. listLimit is how many differences and warnings it keeps.
+func (e *instance) changeOneNight(ctx context.Context, night *NightResult, step seriesStep, dryRun bool, listLimit int) error {
+	ref, err := e.catalog.Event(ctx, night.EventID)
 	if err == nil {
 		ref, err = e.catalog.Local(ctx, ref)
 	}
@@ -259,23 +267,23 @@ func (e *instance) changeOneNight(ctx context.Context, n *NightResult, step seri
 		return err
 	}
 
-	n.Status = ChangeNeedless // the step of a dry run may change this
-	err = step(ref, n)
+	night.Status = ChangeNeedless // the step of a dry run may change this
+	err = step(ref, night)
 	if !dryRun {
-		n.Status = ChangeApplied
-	} else if n.Changed > 0 {
-		n.Status = ChangePossible
+		night.Status = ChangeApplied
+	} else if night.Changed > 0 {
+		night.Status = ChangePossible
 	}
-	n.Changes, n.Warnings = firstOf(n.Changes, listed), firstOf(n.Warnings, listed)
+	night.Changes, night.Warnings = firstOf(night.Changes, listLimit), firstOf(night.Warnings, listLimit)
 	return err
 }
 
-// reject records that a night has rejected the change. listed is how many seats the error may name.
-func (n *NightResult) reject(err error, listed int) {
+// reject records that a night has rejected the change. listLimit is how many seats the error may name.
+func (n *NightResult) reject(err error, listLimit int) {
 	if taken, ok := errors.AsType[*SeatsUnavailableError](err); ok {
-		taken.Conflicts = firstOf(taken.Conflicts, listed)
+		taken.Conflicts = firstOf(taken.Conflicts, listLimit)
 	} else if unknown, ok := errors.AsType[*UnknownSeatError](err); ok {
-		err = &UnknownSeatError{SeatIDs: firstOf(unknown.SeatIDs, listed)}
+		err = &UnknownSeatError{SeatIDs: firstOf(unknown.SeatIDs, listLimit)}
 	}
 	n.Status = ChangeRejected
 	n.Err = err

@@ -16,9 +16,12 @@ import (
 
 // This file has the four operations that a SeriesChange can apply to the events of a series, its nights: a change of settings, a
 // block, and the addition and the withdrawal of vouchers. Each becomes a step, which is called once for each night.
+//
+// A block takes seats off sale, optionally until a given time. A dry run previews each night's change on this node's replica, and
+// commits nothing to the Raft log. A preview reports the rejection that the log would give in a shard.Result.
 
-// seriesStep applies the operation of a SeriesChange to one night, or previews it. All nights get the caller's idempotency key,
-// since a key's scope is one event.
+// seriesStep applies the operation of a SeriesChange to one night, or previews it, and records the effect in the night's result.
+// All nights get the caller's idempotency key. They do not collide, because each event keeps its own keys.
 type seriesStep func(*catalog.Event, *NightResult) error
 
 // stepOfSeries returns the step for a request that names the event ref. It sets out.Made.
@@ -39,11 +42,11 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 		out.Made = made
 	}
 	warnings := vouchers.Warnings(r.AddVouchers.List)
-	return func(night *catalog.Event, n *NightResult) (err error) {
-		n.Changed = len(list)
-		n.Warnings = warnings
+	return func(night *catalog.Event, result *NightResult) (err error) {
+		result.Changed = len(list)
+		result.Warnings = warnings
 		if r.DryRun {
-			n.Changed, err = vouchers.PreviewAdd(ctx, night, list)
+			result.Changed, err = vouchers.PreviewAdd(ctx, night, list)
 		} else {
 			_, err = eng.AddVouchers(ctx, VoucherAddition{EventID: night.ID, List: list, IdempotencyKey: key})
 		}
@@ -53,12 +56,12 @@ func stepOfSeries(ctx context.Context, eng *Engine, ref *catalog.Event, r *Serie
 
 // withdrawalStep returns the step that withdraws vouchers.
 func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRun bool) seriesStep {
-	return func(night *catalog.Event, n *NightResult) (err error) {
+	return func(night *catalog.Event, result *NightResult) (err error) {
 		r.EventID = night.ID
 		if dryRun {
-			n.Changed, err = vouchers.PreviewWithdraw(ctx, night, r.Codes)
+			result.Changed, err = vouchers.PreviewWithdraw(ctx, night, r.Codes)
 		} else {
-			n.Changed, err = eng.WithdrawVouchers(ctx, r)
+			result.Changed, err = eng.WithdrawVouchers(ctx, r)
 		}
 		return err
 	}
@@ -67,16 +70,18 @@ func withdrawalStep(ctx context.Context, eng *Engine, r VoucherWithdrawal, dryRu
 // settingsStep returns the step that changes a night's settings. selected are the results of all selected nights.
 func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []NightResult, dryRun bool) seriesStep {
 	nights := nightsToChange(selected)
-	return func(night *catalog.Event, n *NightResult) (err error) {
+	return func(night *catalog.Event, result *NightResult) (err error) {
 		r.EventID = night.ID
 		if !dryRun {
 			ev, err := instanceOf(eng).changeEvent(ctx, r, nights)
-			n.Warnings = ev.Warnings
+			result.Warnings = ev.Warnings
 			return err
 		}
+
 		var res shard.Result
-		n.Changes, n.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}, &res)
-		n.Changed = len(n.Changes)
+		change := events.Change{Apply: r.Change, Vouchers: r.Vouchers, Nights: nights, Override: r.Override}
+		result.Changes, result.Warnings, err = instanceOf(eng).events.PreviewChange(ctx, night, change, &res)
+		result.Changed = len(result.Changes)
 		if res.Err != nil {
 			return cmp.Or(changeRejected(night, &res), rejection(night, &res, nil))
 		}
@@ -87,44 +92,45 @@ func settingsStep(ctx context.Context, eng *Engine, r EventChange, selected []Ni
 // blockStep returns the step that blocks or unblocks seats. ref is the event for which the block's end was given.
 func blockStep(ctx context.Context, eng *Engine, ref *catalog.Event, r *SeriesChange) (seriesStep, error) {
 	end, err := blockEnd(r.Block, ref)
-	return func(night *catalog.Event, n *NightResult) error {
-		b := *r.Block
-		b.EventID = night.ID
+	return func(night *catalog.Event, result *NightResult) error {
+		block := *r.Block
+		block.EventID = night.ID
 		if r.ShiftUntil {
-			b.Until = movedWithStart(unixMilli(end), &ref.Settings.Spec, &night.Settings.Spec).Format(time.RFC3339Nano)
+			block.Until = movedWithStart(unixMilli(end), &ref.Settings.Spec, &night.Settings.Spec).Format(time.RFC3339Nano)
 		}
 		if r.DryRun {
-			return previewBlock(ctx, night, &b, n)
+			return previewBlock(ctx, night, &block, result)
 		}
-		res, err := eng.Block(ctx, b)
-		n.Changed = res.Changed
+		res, err := eng.Block(ctx, block)
+		result.Changed = res.Changed
 		if res.Warning != "" {
-			n.Warnings = []chart.Problem{{Where: "waiting_room.guarantee", Problem: res.Warning}}
+			result.Warnings = []chart.Problem{{Where: "waiting_room.guarantee", Problem: res.Warning}}
 		}
 		return err
 	}, err
 }
 
-// previewBlock records in n what a block would change on a night, or returns the error with which the log would reject it.
-func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, n *NightResult) error {
+// previewBlock records in result what a block would change on a night, or returns the error with which the log would reject it.
+func previewBlock(ctx context.Context, night *catalog.Event, r *BlockRequest, result *NightResult) error {
 	cmd, err := restriction(r, night)
 	if err != nil {
 		return err
 	}
 	var res shard.Result
-	changes, err := txn.Get(ctx, night, func(v txn.View) (bool, error) { return cmd.Preview(v.Inventory(), v.Now, &res), nil })
+	wouldChange, err := txn.Get(ctx, night, func(v txn.View) (bool, error) { return cmd.Preview(v.Inventory(), v.Now, &res), nil })
 	if res.Err != nil {
 		return cmp.Or(blockRejected(r, night, &res), rejection(night, &res, nil))
 	}
-	n.Changed = res.Changed()
-	if changes {
-		n.Status = ChangePossible
+	result.Changed = res.Changed()
+	if wouldChange {
+		result.Status = ChangePossible
 	}
 	return err
 }
 
-// movedWithStart returns the time that is as long before the start of the event to as t is before the start of the event from. It
-// goes by the venues' wall clocks, so noon of the day before stays noon across a change of daylight saving time.
+// movedWithStart shifts a time from one event to another: if t is two hours before the start of `from`, the result is two hours
+// before the start of `to`. It goes by the venues' wall clocks, so noon of the day before stays noon across a change of daylight
+// saving time.
 func movedWithStart(t time.Time, from, to *EventSpec) time.Time {
 	startMinute := func(s *EventSpec) int64 {
 		at, _ := time.Parse(time.DateOnly+"15:04", s.EventDate+cmp.Or(s.ShowTime, "00:00")) // an event's date and time are valid

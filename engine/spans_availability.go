@@ -16,6 +16,9 @@ import (
 // This file counts and prices what is left of a span: consecutive events of a series, its nights, that are sold together with the
 // same seat, such as a hotel stay. Most seats cost what their category does, so each category is priced once, and only the
 // exceptions are priced seat by seat.
+//
+// A place is a seat, or room for one person in a standing area. A catalog.Package holds the span's nights. They may have different
+// charts, so seats are numbered as on the first night.
 
 // Availability is what the public can buy of a span.
 type Availability struct {
@@ -41,7 +44,7 @@ type SpanOffer struct {
 	MaxAmount Money `json:"max_amount,omitzero"`
 }
 
-// add counts some places that each cost amount.
+// add counts some places that each cost amount, and widens the offer's range of prices to include that amount.
 func (o *SpanOffer) add(places int, amount Money) {
 	highest := cmp.Or(o.MaxAmount, o.Amount)
 	switch {
@@ -71,12 +74,14 @@ func (s *Spans) Availability(ctx context.Context, span SpanQuery) (a Availabilit
 }
 
 // spanAvailability works out the availability of a span from this replica.
-func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, error) {
-	pricer, err := newSpanPricer(p)
+func spanAvailability(ctx context.Context, span *catalog.Package) (Availability, error) {
+	pricer, err := newSpanPricer(span)
 	if err != nil {
 		return Availability{}, err
 	}
-	stock, err := readNightsStock(ctx, p, channelChoice{}, false)
+	var generalSale channelChoice
+	const versionOnly = false
+	stock, err := readNightsStock(ctx, span, generalSale, versionOnly)
 	if err != nil {
 		return Availability{}, err
 	}
@@ -85,15 +90,15 @@ func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, er
 	}
 
 	// Nothing is offered until the sale of every night has begun.
-	a := emptyAvailability(p)
+	availability := emptyAvailability(span)
 	var onsale int64
-	for _, ref := range p.Nights {
-		onsale = max(onsale, ref.Settings.Onsale())
+	for _, night := range span.Nights {
+		onsale = max(onsale, night.Settings.Onsale())
 	}
 	if stock.now < onsale {
-		a.Status = CalendarUpcoming
-		a.OnsaleAt = localtime.Optional(onsale)
-		return a, nil
+		availability.Status = CalendarUpcoming
+		availability.OnsaleAt = localtime.Optional(onsale)
+		return availability, nil
 	}
 
 	// Offer the seats with prices of their own, then the other seats by category, and then the areas.
@@ -101,67 +106,67 @@ func spanAvailability(ctx context.Context, p *catalog.Package) (Availability, er
 		o := offers[name]
 		o.add(places, amount)
 		offers[name] = o
-		a.Status = CalendarOnSale
+		availability.Status = CalendarOnSale
 	}
-	first := p.Nights[0].Chart
-	for _, seat := range takeIrregularSeats(p, stock.seats) {
-		offer(a.Categories, first.Category(seat), 1, pricer.seat(seat))
+	first := span.Nights[0].Chart
+	for _, seat := range takeIrregularSeats(span, stock.seats) {
+		offer(availability.Categories, first.Category(seat), 1, pricer.seat(seat))
 	}
 	for i, left := range stock.plan.CountByCategory(stock.seats) {
 		if left > 0 {
 			name := first.Chart().Categories[i].Name
-			offer(a.Categories, name, int(left), pricer.category(name))
+			offer(availability.Categories, name, int(left), pricer.category(name))
 		}
 	}
 	for i, area := range first.Shown().Areas() {
 		if left := stock.areas[i].Free; left > 0 {
 			amount := pricer.area(area.AreaID)
-			offer(a.Areas, area.AreaID, left, amount)
-			offer(a.Categories, area.Category, left, amount)
+			offer(availability.Areas, area.AreaID, left, amount)
+			offer(availability.Categories, area.Category, left, amount)
 		}
 	}
-	return a, nil
+	return availability, nil
 }
 
 // emptyAvailability lists the categories and areas of a span, with nothing left.
-func emptyAvailability(p *catalog.Package) Availability {
-	first := p.Nights[0]
-	a := Availability{
-		EventID: first.ID, Through: p.Through(), Events: len(p.Nights), Status: CalendarSoldOut,
+func emptyAvailability(span *catalog.Package) Availability {
+	first := span.Nights[0]
+	availability := Availability{
+		EventID: first.ID, Through: span.Through(), Events: len(span.Nights), Status: CalendarSoldOut,
 		Categories: make(map[string]SpanOffer), Areas: make(map[string]SpanOffer),
 	}
 	for _, c := range first.Chart.Chart().Categories {
 		if first.Prices.ByCategory().Has(c.Name) {
-			a.Categories[c.Name] = SpanOffer{}
+			availability.Categories[c.Name] = SpanOffer{}
 		}
 	}
 	for _, area := range first.Chart.Shown().Areas() {
-		a.Areas[area.AreaID] = SpanOffer{}
+		availability.Areas[area.AreaID] = SpanOffer{}
 	}
-	return a
+	return availability
 }
 
 // takeIrregularSeats removes from free, and returns, the seats that may not cost what their category does, because on some night
 // they have a price of their own or another category.
-func takeIrregularSeats(p *catalog.Package, free seating.SeatSet) (irregular []uint32) {
-	first := p.Nights[0]
+func takeIrregularSeats(span *catalog.Package, free seating.SeatSet) (irregular []uint32) {
+	first := span.Nights[0]
 	take := func(seat uint32) {
 		free.Remove(seat)
 		irregular = append(irregular, seat)
 	}
-	for i, ref := range p.Nights {
-		for id := range ref.Prices.SeatPrices {
+	for i, night := range span.Nights {
+		for id := range night.Prices.SeatPrices {
 			if seat, found := first.Chart.Find(id); found && free.Has(seat) {
 				take(seat)
 			}
 		}
 
 		// Categories can differ only on another chart, and each such chart is scanned once.
-		if i == 0 || slices.ContainsFunc(p.Nights[:i], ref.NumbersSeatsLike) {
+		if i == 0 || slices.ContainsFunc(span.Nights[:i], night.NumbersSeatsLike) {
 			continue
 		}
 		for seat := range uint32(first.Chart.Len()) {
-			if free.Has(seat) && categoryOfSeat(ref, first.Chart.ID(seat)) != first.Chart.Category(seat) {
+			if free.Has(seat) && categoryOfSeat(night, first.Chart.ID(seat)) != first.Chart.Category(seat) {
 				take(seat)
 			}
 		}
@@ -184,15 +189,15 @@ type spanPricer struct {
 }
 
 // newSpanPricer returns a pricer for a span. It fails if the nights have different currencies.
-func newSpanPricer(p *catalog.Package) (*spanPricer, error) {
-	s := &spanPricer{nights: p.Nights, lists: make([]*pricing.List, len(p.Nights)), places: make([]pricing.Place, len(p.Nights))}
-	for i, ref := range p.Nights {
-		own := ref.Prices.Currency
+func newSpanPricer(span *catalog.Package) (*spanPricer, error) {
+	s := &spanPricer{nights: span.Nights, lists: make([]*pricing.List, len(span.Nights)), places: make([]pricing.Place, len(span.Nights))}
+	for i, night := range span.Nights {
+		own := night.Prices.Currency
 		s.currency = cmp.Or(s.currency, own)
 		if own != "" && own != s.currency {
-			return nil, input.Invalid("through", "%s costs %s, an earlier night %s", ref.ID, own, s.currency)
+			return nil, input.Invalid("through", "%s costs %s, an earlier night %s", night.ID, own, s.currency)
 		}
-		s.lists[i] = ref.Prices.List
+		s.lists[i] = night.Prices.List
 	}
 	return s, nil
 }
@@ -223,6 +228,7 @@ func (s *spanPricer) area(id string) Money {
 	return s.total()
 }
 
+// total returns what the place in s.places costs for the whole span.
 func (s *spanPricer) total() Money {
 	return Money{Amount: pricing.SpanAmount(s.lists, s.places), Currency: s.currency}
 }

@@ -13,6 +13,9 @@ import (
 
 // This file follows the seat map of several events that are sold together, the nights of a span or a package. The watcher is
 // signalled when the seats of any night change, and by a timer. It then reads the combined map again.
+//
+// A span is a range of consecutive events of a series, and a package is a named set of them. A combined map's Epoch or Version
+// changes whenever the map does, so the two can be compared instead of the seats.
 
 // recheckNightsEvery is how often a SpanWatcher looks for what changes no seat: a new night, and the end of a sale.
 const recheckNightsEvery = 2 * time.Second
@@ -28,17 +31,19 @@ type SpanWatcher struct {
 type nightsWatcher struct {
 	e       *instance
 	find    func(context.Context) (*catalog.Package, error) // returns the current nights
-	channel channelChoice
-	signal  chan struct{} // gets a value when the map may have changed
-	closed  chan struct{}
+	channel channelChoice                                   // the reserved seats that the caller may have, if any
+	signal  chan struct{}                                   // gets a value when the map may have changed
+	closed  chan struct{}                                   // is closed with the watcher
+
 	// Only the reader uses these fields.
 	nights   *catalog.Package // of the last read
 	read     *SeatMap         // the result of the last read
 	returned *SeatMap         // the last result of Next
+
 	// mu guards the rest, which Close also uses.
 	mu       sync.Mutex
 	followed []*watch.One // one subscription for each night
-	recheck  *time.Timer
+	recheck  *time.Timer  // signals after recheckNightsEvery
 	isClosed bool
 }
 
@@ -115,18 +120,20 @@ func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 		return nil, ErrClosed
 	}
 
+	const onlyVersion, wholeMap = true, false
+
 	// Compare the versions first, which is much cheaper than reading the map.
 	find := func() (*catalog.Package, error) { return w.findAndFollow(ctx) }
 	if last := w.read; last != nil {
-		now, err := w.e.nightsSeatMap(ctx, find, w.channel, true)
+		current, err := w.e.nightsSeatMap(ctx, find, w.channel, onlyVersion)
 		if err != nil {
 			return nil, err
 		}
-		if now.Epoch == last.Epoch && now.Version == last.Version {
+		if current.Epoch == last.Epoch && current.Version == last.Version {
 			return last, nil
 		}
 	}
-	m, err := w.e.nightsSeatMap(ctx, find, w.channel, false)
+	m, err := w.e.nightsSeatMap(ctx, find, w.channel, wholeMap)
 	if err == nil {
 		w.read = m
 	}
@@ -136,11 +143,11 @@ func (w *nightsWatcher) poll(ctx context.Context) (*SeatMap, error) {
 // findAndFollow finds the nights, and follows them before their seats are read, so that no change is missed.
 func (w *nightsWatcher) findAndFollow(ctx context.Context) (*catalog.Package, error) {
 	p, err := w.find(ctx)
-	if err != nil || p.Closed != nil {
+	if err != nil || p.Closed != nil { // a night sells no more, which the read will report
 		return p, err
 	}
 	if w.nights != nil && slices.Equal(p.Nights, w.nights.Nights) {
-		return w.nights, nil // it has matched the nights' charts already
+		return w.nights, nil // the same nights; the old value has already matched the seats of their charts
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -165,6 +172,7 @@ func (w *nightsWatcher) scheduleRecheck() bool {
 	return !w.isClosed
 }
 
+// wake signals the reader, unless a signal is already pending.
 func (w *nightsWatcher) wake() {
 	select {
 	case w.signal <- struct{}{}:

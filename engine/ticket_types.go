@@ -36,12 +36,13 @@ type TicketTypeState struct {
 	Left   *int             `json:"left,omitempty"` // of TicketTypeInfo.Tickets; nil: the type has no cap
 }
 
-// typeStates returns the state of each limited type that is in visible, or nil if there is none.
+// typeStates returns the state of each limited type of the event in v that is also in visible. It returns nil if there is no such
+// type.
 func typeStates(v txn.View, visible map[string]TicketTypeInfo) (states map[string]TicketTypeState) {
 	if len(visible) == 0 {
 		return nil
 	}
-	issued := v.Office.TicketsIssued(v.No)
+	issued := v.Office.TicketsIssued(v.No) // by type, in the order of TypeLimits
 	for i, limit := range v.Head().TypeLimits() {
 		if _, ok := visible[limit.Name]; !ok {
 			continue
@@ -127,8 +128,10 @@ func (e *TicketTypeError) Unwrap() error {
 	return ErrTicketTypeNotOnSale
 }
 
-// ticketTypeError describes the log's rejection of a ticket type. res.Number is the type's index among the event's limits. The log
-// has used the same settings as ref, except for a late payment.
+// ticketTypeError builds the error for a command that was rejected because of a ticket type. In the command's result, res.Number
+// is the type's index among the event's limits, and res.Count is how many tickets are left. The index normally refers to the
+// settings that ref has. Only a payment that arrives after its hold has ended may have been checked against other settings, so the
+// index can be out of range.
 func ticketTypeError(ref *catalog.Event, res *shard.Result) error {
 	if int(res.Number) >= len(ref.Prices.TypeLimits) {
 		return res.Err

@@ -20,6 +20,10 @@ import (
 // This file describes and signs tickets. A ticket is the entitlement to one seat, or to one place in a standing area. Its QR code
 // is a signed text that a scanner can verify offline. Within a booking the log knows a ticket by a number, its code, from which the
 // public id is derived.
+//
+// A ticket gets a new code when it is moved or reissued. Its Key stays the same, and its check-in and its name are stored under
+// that key. A booking may cover several events, its nights. v is a locked view of one event, whose Ciphers turn numbers into
+// unguessable ids.
 
 // Ticket admits to one seat of a booking, or to one place in an area. Shops print it.
 type Ticket struct {
@@ -61,74 +65,6 @@ type TicketKey struct {
 	KeyID     string `json:"kid"` // matches the kid in the header of the tickets that it verifies
 	Algorithm string `json:"alg"` // EdDSA
 	Use       string `json:"use"` // sig
-}
-
-// addTickets adds the attendees' names of one night to a booking and, if listed is true, that night's tickets. index is the night's
-// index in money.Nights, and v is the view of its event.
-func addTickets(b *Booking, v txn.View, money *account.Booking, index int, order *boxoffice.Order, listed bool) {
-	if !listed && len(order.Names) == 0 {
-		return
-	}
-	night := &money.Nights[index]
-	valid := night.Valid()
-	if listed {
-		b.Tickets = slices.Grow(b.Tickets, len(valid))
-	}
-	for _, from := range valid {
-		t := ticketOf(v, night.Record, &from.Ticket)
-		if night.Currency != "" {
-			t.Price = &Money{Amount: from.Amount, Currency: night.Currency}
-			t.Tax = from.Tax()
-		}
-		t.Name = order.NameOn(index, from.Key)
-		if t.Name != "" {
-			if b.Names == nil {
-				b.Names = make(map[string]string)
-			}
-			b.Names[cmp.Or(t.SeatID, t.TicketID)] = t.Name
-		}
-		if listed {
-			b.Tickets = append(b.Tickets, t)
-		}
-	}
-}
-
-// ticketOf returns a ticket without its name and price.
-func ticketOf(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
-	out := ticketForPlace(v.Event, t.Seat)
-	out.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)
-	out.TicketType = t.Type
-	if c, in := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}); in {
-		out.CheckedInAt = new(unixMilli(c.At))
-	}
-	return out
-}
-
-// ticketForPlace returns a ticket with only its event, and its seat or area.
-func ticketForPlace(ref *catalog.Event, seat uint32) Ticket {
-	if no, _, inArea := inventory.SplitCode(seat); inArea {
-		a := &ref.Chart.Areas()[no]
-		return Ticket{EventID: ref.ID, AreaID: a.AreaID, Category: a.Category}
-	}
-	s := ref.Chart.Seat(seat)
-	return Ticket{EventID: ref.ID, SeatID: s.SeatID, Section: ref.Chart.Section(seat), Row: ref.Chart.Row(seat), Number: s.Number, Category: s.Category}
-}
-
-// ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.
-func ticketAtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
-	out := ticketOf(v, booking, t)
-	out.Name = v.Office.NameOn(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key})
-	return out
-}
-
-// ticketWithCode returns the ticket that has or had ref.Code, with its type and its name.
-func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
-	all, err := billing.Tickets(v, ref.Booking)
-	t := boxoffice.SoldTicket(ref.Code) // if it ended before the booking's tickets were listed
-	if i := all.List.Find(ref.Code); i >= 0 {
-		t = all.List[i]
-	}
-	return ticketAtDoor(v, ref.Booking, &t), err
 }
 
 // TicketKeys returns the public keys that verify an event's signed tickets. They never change. Errors: ErrUnknownEvent,
@@ -179,27 +115,28 @@ func (eng *Engine) TicketByText(ctx context.Context, text string) (SignedTicket,
 	e := instanceOf(eng)
 
 	// Find the ticket, and check that it is still valid in its event and in the other events of its booking.
-	var t boxoffice.TicketRef
+	var ticketRef boxoffice.TicketRef
 	var ref *catalog.Event
-	found, err := read(ctx, e, e.ticket(text, &t), func(v txn.View, _ uint32) (Ticket, error) {
+	found, err := read(ctx, e, e.ticket(text, &ticketRef), func(v txn.View, _ uint32) (Ticket, error) {
 		ref = v.Event
-		if err := v.Office.RefuseTicket(t); err != nil {
-			return Ticket{}, tickets.Explain(v, t, err)
+		if err := v.Office.RefuseTicket(ticketRef); err != nil {
+			return Ticket{}, tickets.Explain(v, ticketRef, err)
 		}
-		return ticketWithCode(v, t)
+		return ticketWithCode(v, ticketRef)
 	})
 	if err == nil {
-		err = checkOtherEvents(ctx, ref, t, [16]byte{})
+		var noIdempotencyKey [16]byte
+		err = checkOtherEvents(ctx, ref, ticketRef, noIdempotencyKey)
 	}
 	if err != nil {
 		return SignedTicket{}, err
 	}
 
-	code, err := records.Code(ctx, records.Ref{Event: ref, Number: t.Booking})
+	bookingCode, err := records.Code(ctx, records.Ref{Event: ref, Number: ticketRef.Booking})
 	if err != nil {
 		return SignedTicket{}, err
 	}
-	signed, err := e.sign(ctx, []Ticket{found}, code)
+	signed, err := e.sign(ctx, []Ticket{found}, bookingCode)
 	if err != nil {
 		return SignedTicket{}, err
 	}
@@ -212,4 +149,73 @@ func (e *instance) ticket(text string, t *boxoffice.TicketRef) catalog.Target {
 		ref, *t, err = tickets.Find(ctx, c, e.access, text)
 		return ref, t.Booking, err
 	}
+}
+
+// addTickets adds the attendees' names of one night to a booking and, if withTickets is true, that night's tickets. index is the night's
+// index in money.Nights, and v is the view of its event.
+func addTickets(booking *Booking, v txn.View, money *account.Booking, index int, order *boxoffice.Order, withTickets bool) {
+	if !withTickets && len(order.Names) == 0 {
+		return
+	}
+	night := &money.Nights[index]
+	valid := night.Valid()
+	if withTickets {
+		booking.Tickets = slices.Grow(booking.Tickets, len(valid))
+	}
+	for _, paid := range valid {
+		ticket := ticketOf(v, night.Record, &paid.Ticket)
+		if night.Currency != "" {
+			ticket.Price = &Money{Amount: paid.Amount, Currency: night.Currency}
+			ticket.Tax = paid.Tax()
+		}
+		ticket.Name = order.NameOn(index, paid.Key)
+		if ticket.Name != "" {
+			if booking.Names == nil {
+				booking.Names = make(map[string]string)
+			}
+			booking.Names[cmp.Or(ticket.SeatID, ticket.TicketID)] = ticket.Name
+		}
+		if withTickets {
+			booking.Tickets = append(booking.Tickets, ticket)
+		}
+	}
+}
+
+// ticketOf returns a ticket without its name and price.
+func ticketOf(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
+	out := ticketForPlace(v.Event, t.Seat)
+	out.TicketID = v.Ciphers.Ticket(v.Group, v.No, booking, t.Code)
+	out.TicketType = t.Type
+	if c, in := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}); in {
+		out.CheckedInAt = new(unixMilli(c.At))
+	}
+	return out
+}
+
+// ticketForPlace returns a ticket with only its event, and its seat or area. seat is either a seat's number, or a code that stands
+// for a place in an area.
+func ticketForPlace(ref *catalog.Event, seat uint32) Ticket {
+	if no, _, inArea := inventory.SplitCode(seat); inArea {
+		a := &ref.Chart.Areas()[no]
+		return Ticket{EventID: ref.ID, AreaID: a.AreaID, Category: a.Category}
+	}
+	s := ref.Chart.Seat(seat)
+	return Ticket{EventID: ref.ID, SeatID: s.SeatID, Section: ref.Chart.Section(seat), Row: ref.Chart.Row(seat), Number: s.Number, Category: s.Category}
+}
+
+// ticketAtDoor returns a ticket with what the staff at a door checks: its type and its name.
+func ticketAtDoor(v txn.View, booking uint32, t *boxoffice.Ticket) Ticket {
+	out := ticketOf(v, booking, t)
+	out.Name = v.Office.NameOn(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key})
+	return out
+}
+
+// ticketWithCode returns the ticket that has or had ref.Code, with its type and its name.
+func ticketWithCode(v txn.View, ref boxoffice.TicketRef) (Ticket, error) {
+	all, err := billing.Tickets(v, ref.Booking)
+	t := boxoffice.SoldTicket(ref.Code) // the fallback, for a ticket that ended before the booking began to keep a list of its tickets
+	if i := all.List.Find(ref.Code); i >= 0 {
+		t = all.List[i]
+	}
+	return ticketAtDoor(v, ref.Booking, &t), err
 }

@@ -37,7 +37,8 @@ func (e *instance) awaitProfile(ctx context.Context, venueID string) error {
 	if err := e.checkReady(ctx, input.CheckID("venue_id", venueID)); err != nil {
 		return err
 	}
-	return e.replicas.AwaitFreshness(ctx, 0)
+	const directoryGroup = 0
+	return e.replicas.AwaitFreshness(ctx, directoryGroup)
 }
 
 // SetVenueProfile replaces all of a profile but its logo, and ignores LogoSHA256. It is idempotent. Errors: *InvalidError,

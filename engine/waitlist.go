@@ -3,7 +3,6 @@ package engine
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
@@ -13,7 +12,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
-	"github.com/usherhq/usher/engine/internal/core/publicid"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/raftfsm"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -23,9 +21,13 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file manages the waiting list of a sold-out event. A party is the people of one entry. When seats that suit a party become
+// This file changes the waiting list of a sold-out event. A party is the people of one entry. When seats that suit a party become
 // free, the log holds them for it; that hold is the party's offer. A waiting list is not a waiting room, which is the queue before
 // a sale.
+//
+// "The log" is the Raft log of the event's group, with the state machine behind it. A write is described by a txn.Op: Command
+// builds the command, Rejected words a rejection, and ReadBack builds the response. Its Fields tell a retry from another request
+// with the same idempotency key. ref is this node's copy of the event, and n is a party's number in it.
 
 // Errors of waiting lists.
 var (
@@ -160,20 +162,6 @@ type WaitlistEntry struct {
 	Choices *WaitChoices `json:"choices,omitempty"`
 }
 
-// WaitlistQuery selects entries of an event's waiting list.
-type WaitlistQuery struct {
-	EventID string
-	Status  WaitStatus // empty: any
-	After   string     // WaitlistPage.Next of the previous page of the same query
-	Limit   int        // 1…1000; 0 means 100
-}
-
-// WaitlistPage is one page of a waiting list, in the order in which the parties joined.
-type WaitlistPage struct {
-	Items []WaitlistEntry `json:"items"`
-	Next  string          `json:"next,omitempty"` // empty on the last page
-}
-
 // JoinWaitlist puts a party on the waiting list of an event. When enough matching seats become free, and match no
 // earlier party, they are held for its holder for the event's HoldSeconds, at most until the sale ends. Such a hold
 // needs no admission. If the holder does not book it, the seats go to the next party.
@@ -210,8 +198,9 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		cmd.MaxPrice = new(r.Choices.MaxPrice.Amount)
 	}
 
-	// fields identifies the request under its idempotency key. The category is given either by its name or by its number.
-	w := &cmd.Wish
+	// fields returns the texts that identify the request under its idempotency key. Op.Fields has the category by name, and
+	// Op.NumberedFields by its number in the chart. NumberedFields also fills in the command's criteria.
+	criteria := &cmd.Wish
 	fields := func(category string) []string {
 		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
 		if r.Choices != nil {
@@ -230,13 +219,14 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
 		Fields: fields(strconv.Quote(r.Category)), // a retry may come after the category was renamed
 		NumberedFields: func(ref *catalog.Event) (_ []string, err error) {
-			*w, err = waitCriteria(ref, &r)
-			return fields(fmt.Sprint(w.Category)), err
+			*criteria, err = waitCriteria(ref, &r)
+			return fields(fmt.Sprint(criteria.Category)), err
 		},
-		// A wrong code costs no log entry, and a retry gets its first response even if the code was withdrawn since.
+		// With a voucher, ticket types or an invitation, the checks in Command may fail. Optimistic makes sure that a wrong code
+		// costs no log entry, and that a retry gets its first response even if the code was withdrawn since.
 		Optimistic: cmd.Invitation != "" || !r.Tickets.isEmpty(),
 		Command: func(ref *catalog.Event, key inventory.Key) (_ command.Command, err error) {
-			if err := txn.Local(ctx, ref, func(v txn.View) error { return cmp.Or(checkGuestCaller(ctx, v.Event), checkParty(v, &r, w)) }); err != nil {
+			if err := txn.Local(ctx, ref, func(v txn.View) error { return cmp.Or(checkGuestCaller(ctx, v.Event), checkParty(v, &r, criteria)) }); err != nil {
 				return nil, err
 			}
 			cmd.Key = key
@@ -260,6 +250,20 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 			return localParty(ctx, ref, res.Number)
 		},
 	})
+}
+
+// LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again
+// is not an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, consensus
+// errors.
+func (eng *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
+	ref, n, err := instanceOf(eng).find(ctx, partyID(entryID))
+	if err == nil {
+		_, err = commit(ctx, txn.Op[any]{
+			Event: ref, Command: txn.Fixed(&boxoffice.LeaveWaitlist{Event: ref.No, Party: n}),
+			ReadBack: func(*catalog.Event, *shard.Result) (any, error) { return nil, nil }, // so that even a local read sees the change
+		})
+	}
+	return err
 }
 
 // ChangeWaitlistEntry replaces the ticket types and the voucher of a party that waits or has an offer. An offer gets a new HoldID,
@@ -287,7 +291,8 @@ func (eng *Engine) ChangeWaitlistEntry(ctx context.Context, r EntryChange) (Wait
 
 func (t *OfferTickets) isEmpty() bool { return t == nil || len(t.Types) == 0 && t.Voucher == "" }
 
-// fingerprint returns the fields that tell a retry from another request. Channels are the caller's, and not the request's.
+// fingerprint returns the fields that tell a retry from another request. It leaves out Channels, which describe the caller and not
+// the request.
 func (t *OfferTickets) fingerprint() (fields []string) {
 	if t.isEmpty() {
 		return nil
@@ -299,26 +304,27 @@ func (t *OfferTickets) fingerprint() (fields []string) {
 }
 
 // offerTerms checks the tickets of a party as those of a claim for the best seats, and converts them to the log's form.
-func offerTerms(ctx context.Context, t *OfferTickets, ref *catalog.Event, quantity int) (none boxoffice.Terms, err error) {
-	if t.isEmpty() {
+func offerTerms(ctx context.Context, tickets *OfferTickets, ref *catalog.Event, quantity int) (none boxoffice.Terms, err error) {
+	if tickets.isEmpty() {
 		return none, nil
 	}
-	b := termsBuilder{
-		ref: ref, in: ItemRequest{Best: &BestRequest{Quantity: quantity}, Voucher: t.Voucher},
+	builder := termsBuilder{
+		ref: ref, in: ItemRequest{Best: &BestRequest{Quantity: quantity}, Voucher: tickets.Voucher},
 		terms: &boxoffice.EventTerms{Event: ref.No, Settings: ref.Version}, offered: ref.Prices.Settings,
 	}
-	for _, name := range input.SortedKeys(t.Types) {
-		if err := input.InRange("ticket_types."+name, t.Types[name], 0, MaxParty); err != nil {
+	for _, name := range input.SortedKeys(tickets.Types) {
+		if err := input.InRange("ticket_types."+name, tickets.Types[name], 0, MaxParty); err != nil {
 			return none, err
 		}
-		if t.Types[name] > 0 {
-			b.in.Tickets = append(b.in.Tickets, TicketRequest{Type: name, Count: t.Types[name]})
+		if tickets.Types[name] > 0 {
+			builder.in.Tickets = append(builder.in.Tickets, TicketRequest{Type: name, Count: tickets.Types[name]})
 		}
 	}
-	if err = b.hideReserved(identityFrom(ctx), t.Channels, [16]byte{}); err == nil {
-		err = withoutBest(b.build(quantity))
+	var noChannelKey [16]byte
+	if err = builder.hideReserved(identityFrom(ctx), tickets.Channels, noChannelKey); err == nil {
+		err = withoutBest(builder.build(quantity))
 	}
-	return boxoffice.Terms{Events: []boxoffice.EventTerms{*b.terms}}, err
+	return boxoffice.Terms{Events: []boxoffice.EventTerms{*builder.terms}}, err
 }
 
 // withoutBest converts an error about a claim for the best seats to one about a party, whose fields are not nested.
@@ -332,7 +338,7 @@ func withoutBest(err error) error {
 // joinThroughRoom adds to cmd what the event's waiting room must know of the party, and returns the room. It returns nil if there
 // is no room, or if some node of the cluster is too old to apply a room's rules to waiting lists.
 func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *WaitRequest, cmd *boxoffice.JoinWaitlist) (*catalog.Room, error) {
-	if ref.Settings.WaitingRoom == nil { // one may have been added since this replica's last entry
+	if ref.Settings.WaitingRoom == nil { // a room may have been added that this replica does not know yet
 		current, err := e.catalog.Current(ctx, ref)
 		if err != nil {
 			return nil, err
@@ -357,179 +363,4 @@ func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *W
 	invitee, err := inviteeOf(waitroom.Entrant{}, &JoinRequest{HolderID: r.HolderID, Invitation: r.Invitation})
 	cmd.Invitation = invitee.Code
 	return room, err
-}
-
-// WaitlistEntry returns an entry of a waiting list. Errors: ErrUnknownEntry, read errors.
-func (eng *Engine) WaitlistEntry(ctx context.Context, entryID string) (WaitlistEntry, error) {
-	return read(ctx, instanceOf(eng), partyID(entryID), partyOf)
-}
-
-// EntryQuery selects a holder's entry of an event's waiting list.
-type EntryQuery struct{ EventID, HolderID string }
-
-// WaitlistEntries returns a holder's newest entry in any state, or none: earlier ones have ended.
-// Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (eng *Engine) WaitlistEntries(ctx context.Context, q EntryQuery) ([]WaitlistEntry, error) {
-	holder, err := input.Holder(q.HolderID)
-	return read(ctx, instanceOf(eng), catalog.EventID(q.EventID), func(v txn.View, _ uint32) ([]WaitlistEntry, error) {
-		n := v.Office.PartyOf(v.No, holder)
-		if n == 0 {
-			return []WaitlistEntry{}, nil
-		}
-		w, err := partyOf(v, n)
-		return []WaitlistEntry{w}, err
-	}, err)
-}
-
-// LeaveWaitlist takes a party off its waiting list. Seats that were offered to it go to the next party. Leaving again
-// is not an error. Errors: ErrAlreadyBooked, ErrPaymentOpen while the offer is being paid, ErrUnknownEntry, consensus
-// errors.
-func (eng *Engine) LeaveWaitlist(ctx context.Context, entryID string) error {
-	ref, n, err := instanceOf(eng).find(ctx, partyID(entryID))
-	if err == nil {
-		_, err = commit(ctx, txn.Op[any]{
-			Event: ref, Command: txn.Fixed(&boxoffice.LeaveWaitlist{Event: ref.No, Party: n}),
-			ReadBack: func(*catalog.Event, *shard.Result) (any, error) { return nil, nil }, // so that even a local read sees the change
-		})
-	}
-	return err
-}
-
-// Waitlist lists the parties who wait for seats of an event, or have waited for some. Errors: ErrUnknownEvent,
-// *InvalidError, read errors.
-func (eng *Engine) Waitlist(ctx context.Context, q WaitlistQuery) (WaitlistPage, error) {
-	ref, _, err := instanceOf(eng).find(ctx, catalog.EventID(q.EventID),
-		input.PageLimit(&q.Limit), input.OneOf("status", q.Status, WaitWaiting, WaitOffered, WaitBooked, WaitLapsed, WaitLeft))
-	if err != nil {
-		return WaitlistPage{}, err
-	}
-
-	// The cursor is the number of the last party that was scanned, sealed for this query.
-	scope := []string{"waitlist", ref.ID, string(q.Status)}
-	after := uint32(0)
-	if q.After != "" {
-		b, ok := publicid.OpenPosition(q.After, scope...)
-		if !ok || len(b) != 4 {
-			return WaitlistPage{}, input.ErrCursor
-		}
-		after = binary.BigEndian.Uint32(b)
-	}
-
-	// Scan the parties in batches until the page is full. The lock is released between batches, and only the first waits for the
-	// replica to be current.
-	page := WaitlistPage{Items: []WaitlistEntry{}}
-	for more, reader := true, txn.Fresh; more && page.Next == ""; reader = txn.AsIs {
-		if err := reader.View(ctx, ref, func(v txn.View) error {
-			found := v.Office.Parties(v.No, after, input.MaxPage)
-			more = len(found) == input.MaxPage
-			for _, p := range found {
-				expireAfterSale(v, &p)
-				if q.Status == "" || waitStatus[p.Status] == q.Status {
-					if len(page.Items) == q.Limit {
-						page.Next = publicid.SealPosition(binary.BigEndian.AppendUint32(nil, after), scope...)
-						break
-					}
-					page.Items = append(page.Items, waitlistEntry(v.Event, &p))
-				}
-				after = p.Number
-			}
-			return nil
-		}); err != nil {
-			return WaitlistPage{}, err
-		}
-	}
-	return page, nil
-}
-
-// partyID returns the catalog.Target that resolves and verifies an entry's id. The log calls an entry a party.
-func partyID(id string) catalog.Target {
-	return func(ctx context.Context, c *catalog.Catalog) (*catalog.Event, uint32, error) {
-		if id == "" {
-			return nil, 0, input.Missing(publicid.Party.Field(), ErrUnknownEntry)
-		}
-		raw, ok := publicid.Parse(publicid.Party, id)
-		ref, err := c.Owner(ctx, raw.Group, raw.Event, ok, ErrUnknownEntry)
-		if err != nil {
-			return nil, 0, err
-		}
-
-		// The id must have been made with the party's own cipher, or it is forged.
-		return ref, raw.Number, txn.Read(ctx, ref, func(v txn.View) error {
-			if p, found := v.Office.Party(v.No, raw.Number); !found || !raw.MadeWith(new(v.Ciphers.At(p.FirstHold, p.Salt))) {
-				return ErrUnknownEntry
-			}
-			return nil
-		})
-	}
-}
-
-// localParty reads entry n of an event's waiting list from this replica.
-func localParty(ctx context.Context, ref *catalog.Event, n uint32) (WaitlistEntry, error) {
-	return txn.Get(ctx, ref, func(v txn.View) (WaitlistEntry, error) { return partyOf(v, n) })
-}
-
-// partyOf returns entry n of the waiting list in v, or ErrUnknownEntry.
-func partyOf(v txn.View, n uint32) (WaitlistEntry, error) {
-	p, found := v.Office.Party(v.No, n)
-	if !found {
-		return WaitlistEntry{}, ErrUnknownEntry
-	}
-	expireAfterSale(v, &p)
-	return waitlistEntry(v.Event, &p), nil
-}
-
-// expireAfterSale brings a party's status up to date. The stored status may be old, because no log entry marks the end of a sale.
-func expireAfterSale(v txn.View, p *boxoffice.Party) {
-	if p.Status == boxoffice.PartyWaiting && v.Inventory().SaleOver(v.Now) {
-		p.Status = boxoffice.PartyLapsed
-	}
-}
-
-// waitlistEntry converts the log's record of a party.
-func waitlistEntry(ref *catalog.Event, p *boxoffice.Party) WaitlistEntry {
-	ciphers := ref.Ciphers.At(p.FirstHold, p.Salt)
-	w := WaitlistEntry{
-		EntryID: ciphers.ID(publicid.Party, ref.Group, ref.No, p.Number), EventID: ref.ID, HolderID: p.Holder,
-		Quantity: int(p.Wish.Quantity), Apart: p.Wish.Apart, Accessible: int(p.Wish.Accessible), Companion: int(p.Wish.Companion),
-		Status: waitStatus[p.Status], JoinedAt: unixMilli(p.JoinedAt), Tickets: entryTickets(p), Choices: entryChoices(ref, p), Email: p.Contact.Email,
-	}
-	if p.Wish.Category > 0 {
-		w.Category = ref.Chart.Chart().Categories[p.Wish.Category-1].Name
-	}
-	if p.Status == boxoffice.PartyWaiting {
-		w.Ahead = &p.Ahead
-	}
-	if p.Hold > 0 {
-		w.HoldID = ref.HoldID(p.Hold)
-	}
-	if p.Expires > 0 {
-		w.ExpiresAt = unixMilli(p.Expires)
-	}
-	if p.Booking > 0 {
-		w.BookingID = ref.BookingID(p.Booking)
-	}
-	return w
-}
-
-// entryTickets returns a party's ticket types and the state of its voucher, or nil if it has asked for neither.
-func entryTickets(p *boxoffice.Party) *EntryTickets {
-	t := EntryTickets{TypesDropped: p.TypesLost}
-	switch {
-	case p.Terms.Voucher == "" && len(p.Terms.Types) == 0 && !p.TypesLost:
-		return nil
-	case p.Terms.Voucher == "":
-	case p.Hold == 0:
-		t.Voucher = VoucherPending
-	case p.VoucherLost:
-		t.Voucher = VoucherRejected
-	default:
-		t.Voucher = VoucherApplied
-	}
-	for _, typed := range p.Terms.Types {
-		if t.Types == nil {
-			t.Types = make(map[string]int)
-		}
-		t.Types[typed.Name] += int(typed.Count)
-	}
-	return &t
 }

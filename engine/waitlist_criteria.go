@@ -14,96 +14,104 @@ import (
 
 // This file converts between what a party on a waiting list asks for and the log's form of it, a boxoffice.Wish. A party is the
 // people of one entry. The log knows a category by its number in the chart, from 1; 0 means any.
+//
+// A party may accept several categories. The Wish then has the preferred one in Category, and the others in Fallbacks, which is
+// padded with zeros. A party may also have a maximum price.
 
 // waitCriteria converts what a party wants to the log's form.
 func waitCriteria(ref *catalog.Event, r *WaitRequest) (boxoffice.Wish, error) {
 	if err := input.InRange("quantity", r.Quantity, 1, MaxParty); err != nil {
 		return boxoffice.Wish{}, err
 	}
-	b := itemBuilder{ref: ref, in: ItemRequest{Best: &BestRequest{
+
+	// Validate the criteria as those of a claim for the best available seats, which has the same fields.
+	builder := itemBuilder{ref: ref, in: ItemRequest{Best: &BestRequest{
 		Quantity: r.Quantity, Category: r.Category, Apart: r.Apart, Accessible: r.Accessible, Companion: r.Companion,
 	}}}
-	best, err := b.best()
+	best, err := builder.best()
 	if err != nil {
 		return boxoffice.Wish{}, withoutBest(err)
 	}
-	w := boxoffice.Wish{
+	wish := boxoffice.Wish{
 		Quantity: uint32(best.Quantity), Category: uint32(best.Category), Accessible: uint32(best.Accessible), Companion: uint32(best.Companion), Apart: best.Apart,
 	}
 	if r.Choices == nil {
-		return w, nil
+		return wish, nil
 	}
-	return withChoices(ref, w, r)
+	return withChoices(ref, wish, r)
 }
 
-// withChoices adds a party's acceptable categories to w, without those that cost more than its maximum price now. It chooses them
+// withChoices adds a party's acceptable categories to wish, without those that cost more than its maximum price now. It chooses them
 // as a waiting room would for the same request.
-func withChoices(ref *catalog.Event, w boxoffice.Wish, r *WaitRequest) (boxoffice.Wish, error) {
-	q := boxoffice.QueueOffer{Party: w}
+func withChoices(ref *catalog.Event, wish boxoffice.Wish, r *WaitRequest) (boxoffice.Wish, error) {
+	offer := boxoffice.QueueOffer{Party: wish}
 	names := r.Choices.Categories
-	all := ref.Chart.Chart().Categories
+	inChart := ref.Chart.Chart().Categories
 	switch {
 	case len(names) > MaxRequestCategories:
-		return w, input.Invalid("categories", "%d categories, at most %d are allowed", len(names), MaxRequestCategories)
+		return wish, input.Invalid("categories", "%d categories, at most %d are allowed", len(names), MaxRequestCategories)
 	case r.Category != "" && len(names) > 0:
-		return w, input.Invalid("categories", "cannot be given together with category")
+		return wish, input.Invalid("categories", "cannot be given together with category")
 	case r.Category != "":
 		names = []string{r.Category}
 	}
 
 	// Convert the categories to their numbers.
 	for i, name := range names {
-		n := uint32(1 + slices.IndexFunc(all, func(c chart.Category) bool { return c.Name == name }))
-		if n == 0 {
-			return w, input.Invalid(fmt.Sprintf("categories[%d]", i), "the chart has no category %q", name)
-		} else if slices.Contains(q.Categories, n) {
-			return w, input.Invalid(fmt.Sprintf("categories[%d]", i), "%q is listed twice", name)
+		number := uint32(1 + slices.IndexFunc(inChart, func(c chart.Category) bool { return c.Name == name })) // 0 if not found
+		if number == 0 {
+			return wish, input.Invalid(fmt.Sprintf("categories[%d]", i), "the chart has no category %q", name)
+		} else if slices.Contains(offer.Categories, number) {
+			return wish, input.Invalid(fmt.Sprintf("categories[%d]", i), "%q is listed twice", name)
 		}
-		q.Categories = append(q.Categories, n)
+		offer.Categories = append(offer.Categories, number)
 	}
 
 	// What a category costs the party depends on its ticket types.
 	if price := r.Choices.MaxPrice; price != nil {
 		if err := checkMaxPrice(ref, price); err != nil {
-			return w, err
+			return wish, err
 		}
-		q.MaxPrice = &price.Amount
+		offer.MaxPrice = &price.Amount
 	}
 	for name, count := range cmp.Or(r.Tickets, new(OfferTickets)).Types {
 		if count > 0 {
-			q.Types = append(q.Types, boxoffice.TicketType{Name: name, Count: uint32(count)})
+			offer.Types = append(offer.Types, boxoffice.TicketType{Name: name, Count: uint32(count)})
 		}
 	}
-	w, ok := q.Wish(ref.Prices.OfferRules(), uint16(len(all)))
+
+	// Keep the categories that are within the maximum price.
+	wish, ok := offer.Wish(ref.Prices.OfferRules(), uint16(len(inChart)))
 	if !ok {
-		return w, input.Invalid("max_price", "is below the price of every wanted category")
+		return wish, input.Invalid("max_price", "is below the price of every wanted category")
 	}
-	return w, nil
+	return wish, nil
 }
 
 // entryChoices returns a party's categories and maximum price, or nil if it has neither several categories nor a maximum.
-func entryChoices(ref *catalog.Event, p *boxoffice.Party) *WaitChoices {
-	if p.MaxPrice == nil && p.Wish.Fallbacks[0] == 0 {
+func entryChoices(ref *catalog.Event, party *boxoffice.Party) *WaitChoices {
+	if party.MaxPrice == nil && party.Wish.Fallbacks[0] == 0 {
 		return nil
 	}
-	c := new(WaitChoices)
-	if p.MaxPrice != nil && ref.Prices.Currency != "" {
-		c.MaxPrice = &Money{Amount: *p.MaxPrice, Currency: ref.Prices.Currency}
+	choices := new(WaitChoices)
+	if party.MaxPrice != nil && ref.Prices.Currency != "" {
+		choices.MaxPrice = &Money{Amount: *party.MaxPrice, Currency: ref.Prices.Currency}
 	}
-	for _, n := range append([]uint32{p.Wish.Category}, p.Wish.Fallbacks[:]...) {
-		if n > 0 {
-			c.Categories = append(c.Categories, ref.Chart.Chart().Categories[n-1].Name)
+	for _, number := range append([]uint32{party.Wish.Category}, party.Wish.Fallbacks[:]...) {
+		if number > 0 {
+			choices.Categories = append(choices.Categories, ref.Chart.Chart().Categories[number-1].Name)
 		}
 	}
-	return c
+	return choices
 }
 
-// checkParty rejects a party that the event's limits do not allow, or that no seats of it could ever suit.
-func checkParty(v txn.View, r *WaitRequest, w *boxoffice.Wish) error {
+// checkParty rejects a party that the event's limits do not allow, or that the event could not seat even if all its seats were
+// free.
+func checkParty(v txn.View, r *WaitRequest, wish *boxoffice.Wish) error {
 	if err := cmp.Or(checkClaimSize(v.Event, r.Quantity), checkCompanions(v.Event, r.Accessible, r.Companion)); err != nil {
 		return err
 	}
-	if plan := v.Inventory().Plan(); plan == nil || w.Possible(plan) {
+	if plan := v.Inventory().Plan(); plan == nil || wish.Possible(plan) {
 		return nil
 	}
 	what := "has"

@@ -17,6 +17,7 @@
 //	keyless       calls without a key, while a shop migrates to keys
 //	event_secret  secrets that all nodes share
 //	audit         the audit log of operators' actions
+//	audit_list    reads the audit log
 //	notes         audit entries that carry data, such as the closing of a till
 //
 // [engine.Engine.Access] holds an engine's keys. Package transport consults it for each request.

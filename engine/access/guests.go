@@ -14,6 +14,10 @@ import (
 // A buyer's token is normally signed by a shop. This file covers the tokens that the cluster signs itself: for a guest, who is a buyer
 // without an account, and for a link in a mail. A guest's requests count against the quotas of an organizer, which is found through
 // the keys of the venue's shops.
+//
+// An organizer is a tenant of the cluster, named by the venues of its API key, joined by commas. A holder id names a buyer, and is
+// the token's sub claim. A renewal is a hold of a subscriber's seats for the next season. A ring is this node's copy of all API
+// keys.
 
 // IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
 // verifies nothing.
@@ -35,7 +39,8 @@ var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderP
 // applyIssuer applies the rules that depend on who signed a token. A shop's token must not use a holder id that is reserved for guests
 // or for the engine. A token that the cluster has signed gets its organizer, and its booking and email claims are accepted.
 func (r *ring) applyIssuer(i *Identity, booking, email string) error {
-	if !strings.HasPrefix(i.KeyID, guests.KeyPrefix) {
+	signedByShop := !strings.HasPrefix(i.KeyID, guests.KeyPrefix)
+	if signedByShop {
 		if guests.IsHolder(i.Holder) {
 			return errGuestSubject
 		}
@@ -50,7 +55,9 @@ func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	i.Email = email
 	i.Booking = booking
 	if booking != "" {
-		i.Name = "link to " + booking // for its own rate limits and idempotency keys: sales at the counter may share a holder
+		// A name of its own gives the link its own rate limits and idempotency keys. The holder is not enough for that, because
+		// sales at the counter may share a holder.
+		i.Name = "link to " + booking
 	}
 	return nil
 }
@@ -69,8 +76,9 @@ func shopsOf(keys []*directory.Key) map[string]venueShops {
 			continue
 		}
 		organizer := organizerOf(k.Venues)
+		expires := cmp.Or(k.Expires, math.MaxInt64) // 0 means never
 		for venue := range strings.SplitSeq(organizer, ",") {
-			shops[venue] = venueShops{organizer, max(shops[venue].until, cmp.Or(k.Expires, math.MaxInt64))}
+			shops[venue] = venueShops{organizer: organizer, until: max(shops[venue].until, expires)}
 		}
 	}
 	return shops
@@ -80,5 +88,6 @@ func shopsOf(keys []*directory.Key) map[string]venueShops {
 func (acc *Access) LacksShop(venueID string) (bool, error) {
 	a := serviceOf(acc)
 	r, err := a.currentKeys()
-	return len(r.keys) > 0 && max(r.shops[""].until, r.shops[venueID].until) <= a.now().UnixMilli(), err
+	validUntil := max(r.shops[""].until, r.shops[venueID].until)
+	return len(r.keys) > 0 && validUntil <= a.now().UnixMilli(), err
 }

@@ -7,6 +7,10 @@ import (
 	"time"
 )
 
+// This file says what an authenticated caller may do. Staff and backends have an API key or a session, whose role gives them
+// permissions. A buyer has a token that names a holder, the owner of holds and bookings; a guest is a buyer without an account. An
+// order link is a link in a mail that opens one booking. A caller's scope is the venues and events that it is limited to.
+
 // Identity is an authenticated caller. A nil Identity is trusted with everything.
 type Identity struct {
 	Role  Role

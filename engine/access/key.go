@@ -19,6 +19,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file defines an API key: how a request for one is validated, how its secrets are made, and how it is shown. A key has a
+// secret, which callers send as a bearer token. A shop's key also has a signing key for its buyers' tokens. The stored form is a
+// directory.Key, whose times are Unix milliseconds, with 0 for none.
+
 // Key describes an API key, without its secret.
 type Key struct {
 	KeyID     string    `json:"key_id"`
@@ -112,30 +116,32 @@ func (n NewKey) checked(now time.Time) (*directory.Key, error) {
 	return &directory.Key{Name: name, Role: string(role), Venues: venues}, nil
 }
 
+// newID returns the random text of an id, without a prefix.
 func newID() string { return strings.ToLower(rand.Text()[:idLength]) }
 
 // make generates a key's id and secrets. It returns the key to store, which holds only a hash of the secret, and the secrets to show
 // once.
 func (n NewKey) make(now time.Time) (*directory.Key, Created, error) {
-	k, err := n.checked(now)
+	key, err := n.checked(now)
 	if err != nil {
 		return nil, Created{}, err
 	}
 	id := newID()
-	c := Created{Secret: secretPrefix + id + "_" + rand.Text()}
-	k.ID = idPrefix + id
-	k.Secret = sha256.Sum256([]byte(c.Secret))
-	if Role(k.Role) == Shop {
+	created := Created{Secret: secretPrefix + id + "_" + rand.Text()}
+	key.ID = idPrefix + id
+	key.Secret = sha256.Sum256([]byte(created.Secret))
+	if Role(key.Role) == Shop {
 		// 52 letters have 260 random bits. JWT libraries want at least 256 for HS256.
-		c.SigningKey = signingPrefix + rand.Text() + rand.Text()
-		k.Signing = c.SigningKey
+		created.SigningKey = signingPrefix + rand.Text() + rand.Text()
+		key.Signing = created.SigningKey
 	}
 	if !n.Expires.IsZero() {
-		k.Expires = n.Expires.UnixMilli()
+		key.Expires = n.Expires.UnixMilli()
 	}
-	return k, c, nil
+	return key, created, nil
 }
 
+// isHidden reports whether a character is invisible, such as a control character.
 func isHidden(c rune) bool { return !unicode.IsGraphic(c) }
 
 func roleList(roles []Role) string {

@@ -8,6 +8,10 @@ import (
 )
 
 // While a shop migrates to API keys, it may send a request without a key and retry it with one. This file tracks that period.
+//
+// A retry must get the response of the first attempt, which is stored under an idempotency key and the caller's name. So for as
+// long as responses to calls without an API key may exist, a call with an API key must look for them too. The time of the last
+// such call is stored in the directory, the Raft group that holds the cluster's shared data.
 
 const (
 	// responsesKept is how long the log keeps the response for an idempotency key.
@@ -20,6 +24,8 @@ const (
 // not wait for that.
 func (acc *Access) NoteKeyless() {
 	a := serviceOf(acc)
+
+	// a.noted is the time of this node's last note. Of concurrent callers, only the one that replaces it writes.
 	now := a.now().UnixMilli()
 	last := a.noted.Load()
 	if now-last < noteEvery.Milliseconds() || !a.noted.CompareAndSwap(last, now) {
@@ -42,12 +48,12 @@ func (acc *Access) NoteKeyless() {
 // responses to keyless calls have expired.
 func (acc *Access) FollowsKeyless() (bool, error) {
 	a := serviceOf(acc)
-	r, err := a.currentKeys()
-	if err != nil || len(r.keys) == 0 {
+	ring, err := a.currentKeys()
+	if err != nil || len(ring.keys) == 0 {
 		return false, err
 	}
 
 	// Calls without a key were accepted until the first key was created, and may have been for up to noteEvery after the last note.
-	last := max(r.keys[0].Created, r.keyless+noteEvery.Milliseconds())
+	last := max(ring.keys[0].Created, ring.keyless+noteEvery.Milliseconds())
 	return a.now().UnixMilli() < last+responsesKept.Milliseconds(), nil
 }

@@ -37,6 +37,8 @@ type Access struct {
 // service is the implementation behind an Access.
 type service struct {
 	Access
+
+	// The engine provides these fields before the first call.
 	life      context.Context // ends when the engine is closed
 	replicas  cluster
 	ready     func(context.Context) error // returns nil while the engine is open
@@ -45,16 +47,20 @@ type service struct {
 	countMail func(ctx context.Context, to string) error // see CountMail; may be nil
 	audience  string                                     // the aud claim that buyers' tokens must have; "" accepts any
 
-	ring    atomic.Pointer[ring]
-	used    sync.Map // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id
-	tokens  tokens
-	signers signers
+	// These fields make authentication cheap.
+	ring    atomic.Pointer[ring] // the latest copy of the keys
+	used    sync.Map             // of *atomic.Int64: when callers last used a key on this node, in unix seconds, by key id
+	tokens  tokens               // the identities of secrets and tokens that were verified before
+	signers signers              // the known JWT headers, for verifying tokens without the JWT library
 
-	syncMu      sync.Mutex   // held while the replica catches up for callers whose key it does not know
-	lastSync    time.Time    // callers that arrived before this time share the last catch-up; guarded by syncMu
-	lastSyncErr error        // how it ended; guarded by syncMu
-	noted       atomic.Int64 // unix ms: when NoteKeyless last wrote
-	ending      atomic.Int64 // how many calls of End still write
+	// These fields let callers share one catch-up with the directory's leader.
+	syncMu      sync.Mutex // held while the replica catches up for callers whose key it does not know
+	lastSync    time.Time  // callers that arrived before this time share the last catch-up; guarded by syncMu
+	lastSyncErr error      // how it ended; guarded by syncMu
+
+	// These fields track writes in the background.
+	noted  atomic.Int64 // unix ms: when NoteKeyless last wrote
+	ending atomic.Int64 // how many calls of End still write
 }
 
 // serviceOf returns nil for a nil or zero Access, on which a method may still do what needs no state.
@@ -87,28 +93,28 @@ func New(life context.Context, set cluster, ready func(context.Context) error, n
 }
 
 // Create creates a key. Errors: *[FieldError], [ErrTooManyKeys], consensus errors.
-func (acc *Access) Create(ctx context.Context, n NewKey) (Created, error) {
+func (acc *Access) Create(ctx context.Context, request NewKey) (Created, error) {
 	a := serviceOf(acc)
 	if err := a.ready(ctx); err != nil {
 		return Created{}, err
 	}
-	k, made, err := n.make(a.now())
+	key, created, err := request.make(a.now())
 	if err != nil {
 		return Created{}, err
 	}
 	if err := a.awaitVersion(ctx); err != nil {
 		return Created{}, err
 	}
-	if _, err := a.propose(ctx, (*directory.PutKey)(k)); err != nil {
+	if _, err := a.propose(ctx, (*directory.PutKey)(key)); err != nil {
 		return Created{}, err
 	}
 	err = a.view(func(d *directory.Directory) {
-		if stored := d.Key(k.ID); stored != nil { // with the time of the log
-			k = stored
+		if stored := d.Key(key.ID); stored != nil { // only the stored key has its time of creation
+			key = stored
 		}
 	})
-	made.Key = describeKey(k, a.now(), time.Time{})
-	return made, replicas.Applied(err)
+	created.Key = describeKey(key, a.now(), time.Time{})
+	return created, replicas.Applied(err)
 }
 
 // Revoke permanently invalidates a key. Once it has returned without an error, no later call with the key, a token that
@@ -160,9 +166,12 @@ func (acc *Access) Keys(ctx context.Context) ([]Key, error) {
 	return out, nil
 }
 
+// directoryGroup is the number of the directory among the Raft groups.
+const directoryGroup = 0
+
 // view reads this node's copy of the directory, without waiting for it to catch up.
 func (a *service) view(read func(*directory.Directory)) error {
-	return a.replicas.Reader(0).ViewDirectory(read)
+	return a.replicas.Reader(directoryGroup).ViewDirectory(read)
 }
 
 // viewFresh reads this node's copy of the directory, once it is as recent as the consistency level of ctx demands.
@@ -170,17 +179,18 @@ func (a *service) viewFresh(ctx context.Context, read func(*directory.Directory)
 	if err := a.ready(ctx); err != nil {
 		return err
 	}
-	if err := a.replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := a.replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return err
 	}
 	return a.view(read)
 }
 
+// awaitVersion waits until all nodes run a release that supports keys.
 func (a *service) awaitVersion(ctx context.Context) error {
 	return a.replicas.AwaitVersion(ctx, raftfsm.KeysVersion, "keys")
 }
 
 // propose runs a command of the directory that is safe to retry.
 func (a *service) propose(ctx context.Context, c command.Command) (shard.Result, error) {
-	return a.replicas.Commit(ctx, 0, c)
+	return a.replicas.Commit(ctx, directoryGroup, c)
 }

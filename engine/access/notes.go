@@ -12,15 +12,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// Some actions change nothing but the audit log, such as the closing of a till. Their entries have a note with their data.
+// This file handles actions that change nothing but the audit log, such as the closing of a till. The entry of such an action has
+// a note, a JSON text with the action's data. The audit log is stored in the directory, the Raft group that holds the cluster's
+// shared data. A stored entry has two JSON texts, the action and its result, and both decode to a record.
 
 // maxNote is the size of a note as a JSON string, in bytes. It leaves room for the entry's other texts.
 const maxNote = 2048
-
-// Now returns the time by the engine's clock.
-//
-//go:noinline
-func (acc *Access) Now() time.Time { return serviceOf(acc).now() }
 
 // BeginNote records an action with its Note, and returns the entry's number as [Access.Begin] does. It waits for cluster version 16,
 // since an erasure on an older node would drop the notes. Errors: *[FieldError] if the note is too long, consensus errors.
@@ -49,14 +46,22 @@ func (acc *Access) NotesOf(ctx context.Context, action, seller string, venues []
 	if err := a.viewFresh(ctx, func(d *directory.Directory) { noted = d.AuditNotes(seller, venues) }); err != nil {
 		return nil, err
 	}
+
+	// Sort the entries by age, drop duplicates, and decode those of the wanted action. The result adds its status to the same
+	// record.
 	slices.SortFunc(noted, func(a, b *directory.AuditEntry) int { return cmp.Compare(a.Number, b.Number) })
 	var all []AuditEntry
-	for _, one := range slices.Compact(noted) {
-		var r record
-		if json.Unmarshal([]byte(one.Action), &r) == nil && r.Action == action {
-			_ = json.Unmarshal([]byte(one.Result), &r) // there may be none
-			all = append(all, AuditEntry{Number: one.Number, At: timeOf(one.At), Name: r.Name, Reason: r.Reason, Status: r.Status, Note: r.Note})
+	for _, stored := range slices.Compact(noted) {
+		var decoded record
+		if json.Unmarshal([]byte(stored.Action), &decoded) == nil && decoded.Action == action {
+			_ = json.Unmarshal([]byte(stored.Result), &decoded) // there may be none
+			all = append(all, AuditEntry{Number: stored.Number, At: timeOf(stored.At), Name: decoded.Name, Reason: decoded.Reason, Status: decoded.Status, Note: decoded.Note})
 		}
 	}
 	return all, nil
 }
+
+// Now returns the time by the engine's clock.
+//
+//go:noinline
+func (acc *Access) Now() time.Time { return serviceOf(acc).now() }

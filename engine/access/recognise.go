@@ -10,6 +10,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file authenticates a caller by its bearer token, and records when each API key was last used. A bearer token is either a
+// key's secret, or a buyer's JWT that a shop has signed with its key. The keys are read from this node's copy of the directory,
+// the cluster's shared data.
+
 // Recognise authenticates a key's secret or a buyer's token. Errors: [ErrUnauthenticated], read errors.
 func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, error) {
 	a := serviceOf(acc)
@@ -18,8 +22,8 @@ func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, erro
 	}
 
 	// A secret that was verified before is cached, but its key may have been revoked since.
-	if i := a.tokens.get(token); i != nil {
-		return i, a.StillValid(i)
+	if identity := a.tokens.get(token); identity != nil {
+		return identity, a.StillValid(identity)
 	}
 
 	// A secret contains its key's id. Find that key, and compare the secret with the key's hash.
@@ -27,19 +31,19 @@ func (acc *Access) Recognise(ctx context.Context, token string) (*Identity, erro
 	if !ok {
 		return nil, fmt.Errorf("%w: the secret is incomplete", ErrUnauthenticated)
 	}
-	k, err := a.key(ctx, idPrefix+id)
+	key, err := a.key(ctx, idPrefix+id)
 	if err != nil {
 		return nil, err
 	}
-	if k == nil || !hasSecret(k, token) {
+	if key == nil || !hasSecret(key, token) {
 		return nil, fmt.Errorf("%w: no key has this secret", ErrUnauthenticated)
 	}
-	if err := a.use(k); err != nil {
+	if err := a.use(key); err != nil {
 		return nil, err
 	}
-	i := &Identity{Role: Role(k.Role), KeyID: k.ID, Name: k.Name, Venues: k.Venues, Organizer: organizerOf(k.Venues), Expires: timeOf(k.Expires)}
-	a.tokens.put(strings.Clone(token), i)
-	return i, nil
+	identity := &Identity{Role: Role(key.Role), KeyID: key.ID, Name: key.Name, Venues: key.Venues, Organizer: organizerOf(key.Venues), Expires: timeOf(key.Expires)}
+	a.tokens.put(strings.Clone(token), identity)
+	return identity, nil
 }
 
 // StillValid returns an error if the caller is no longer authenticated: its key or session is revoked or has expired. It is for
@@ -75,6 +79,7 @@ func (acc *Access) CheckKey(id string) error {
 	return validAt(k, a.now())
 }
 
+// existingKey returns the key with this id from this node's copy, even if the key is revoked or has expired.
 func (a *service) existingKey(id string) (*directory.Key, error) {
 	r, err := a.currentKeys()
 	if err != nil {
@@ -86,6 +91,7 @@ func (a *service) existingKey(id string) (*directory.Key, error) {
 	return nil, fmt.Errorf("%w: the key %s no longer exists", ErrUnauthenticated, id)
 }
 
+// validAt returns an error if a key is revoked, or has expired by now.
 func validAt(k *directory.Key, now time.Time) error {
 	switch {
 	case k.Revoked > 0:
@@ -114,6 +120,7 @@ func (a *service) use(k *directory.Key) error {
 	return nil
 }
 
+// lastUse returns when a key was last used on this node, or the zero time if it was not.
 func (a *service) lastUse(keyID string) time.Time {
 	if at, ok := a.used.Load(keyID); ok {
 		return time.Unix(at.(*atomic.Int64).Load(), 0).UTC()

@@ -17,12 +17,12 @@ import (
 
 // ring is the key ring: an immutable copy of the API keys, which callers read without a lock.
 type ring struct {
-	applied uint64 // the last log entry that this copy includes
-	keys    []*directory.Key
-	secret  *directory.GuestSecret
+	applied uint64                    // the last log entry that this copy includes
+	keys    []*directory.Key          // in order of creation, including revoked keys
+	secret  *directory.GuestSecret    // from which the cluster derives the keys for the tokens that it signs itself
 	byID    map[string]*directory.Key // also includes the cluster's own signing keys (guests.Keys), which are not API keys
-	shops   map[string]venueShops
-	keyless int64 // when a call without a key was last recorded, in unix ms
+	shops   map[string]venueShops     // by venue: a summary of the keys that sign buyers' tokens
+	keyless int64                     // when a call without a key was last recorded, in unix ms
 }
 
 // HasKeys reports whether there has ever been a key.
@@ -36,10 +36,10 @@ func (acc *Access) HasKeys() (bool, error) {
 // KnowsKeys returns an ErrStarting while the engine is starting, and may not have read all keys that are in its log.
 func (acc *Access) KnowsKeys() error {
 	a := serviceOf(acc)
-	if _, ready := a.replicas.Reader(0).Inherited(); ready {
+	if _, ready := a.replicas.Reader(directoryGroup).Inherited(); ready {
 		return nil
 	}
-	if err := a.replicas.Reader(0).Replaced(); err != nil { // a restored cluster has replaced this one, so it will never be ready
+	if err := a.replicas.Reader(directoryGroup).Replaced(); err != nil { // a restored cluster has replaced this one, so it will never be ready
 		return err
 	}
 	return fmt.Errorf("%w: this node has not loaded the API keys yet", outcome.ErrStarting)
@@ -62,7 +62,7 @@ func (a *service) key(ctx context.Context, id string) (*directory.Key, error) {
 // currentKeys returns the keys currently on this replica.
 func (a *service) currentKeys() (*ring, error) {
 	old := a.ring.Load()
-	applied := a.replicas.Reader(0).Applied()
+	applied := a.replicas.Reader(directoryGroup).Applied()
 	if old != nil && old.applied == applied {
 		return old, nil
 	}
@@ -75,7 +75,7 @@ func (a *service) currentKeys() (*ring, error) {
 		r.secret = d.GuestSecret()
 	}); err != nil {
 		if old != nil {
-			return old, nil // a replica that has stopped still serves the callers that it knew from memory
+			return old, nil // the replica has stopped; the callers that it knew can still be authenticated
 		}
 		return r, err
 	}
@@ -114,7 +114,8 @@ func (a *service) catchUp(ctx context.Context) error {
 	}
 }
 
-// catchUpTogether asks the leader, unless a request that began after this call has ended while it waited for the lock.
+// catchUpTogether catches up with the leader, one caller at a time. If another caller began a catch-up after this call arrived,
+// that catch-up is recent enough, and its result is returned instead.
 func (a *service) catchUpTogether() error {
 	arrivedAt := time.Now()
 	a.syncMu.Lock()
@@ -123,7 +124,7 @@ func (a *service) catchUpTogether() error {
 		return a.lastSyncErr
 	}
 	startedAt := time.Now()
-	a.lastSyncErr = a.replicas.CatchUp(a.life, 0, replicas.Linearizable)
+	a.lastSyncErr = a.replicas.CatchUp(a.life, directoryGroup, replicas.Linearizable)
 	a.lastSync = startedAt
 	if a.lastSyncErr != nil {
 		a.lastSync = time.Now() // callers that arrived meanwhile had no leader either

@@ -14,6 +14,9 @@ import (
 
 // A session is a member of staff's sign-in: a secret that authenticates them for a limited time. It is started with a one-time link,
 // an API key or an identity provider. This file defines sessions and authenticates their secrets; sessions.go starts and ends them.
+//
+// Sessions are stored as directory.Session values in the cluster's shared data, which has only the hash of a secret. Their times
+// are Unix milliseconds, with 0 for none. A one-time link is stored as a session that has not started.
 
 // How long sessions last, and how long a one-time link can be used.
 const (
@@ -80,6 +83,8 @@ func (p Person) session(now time.Time) (*directory.Session, error) {
 	case role == Admin && len(p.Venues) > 0:
 		return nil, &FieldError{"venues", "cannot restrict an admin: use the shop role"}
 	}
+
+	// The name and the venues follow the same rules as those of an API key.
 	k, err := NewKey{Name: p.Name, Role: role, Venues: p.Venues}.checked(now)
 	if err != nil {
 		return nil, err
@@ -154,10 +159,12 @@ func (a *service) checkSession(id string) error {
 	return err
 }
 
+// isLive reports whether a session exists, and is neither revoked nor expired.
 func (a *service) isLive(s *directory.Session) bool {
 	return s != nil && s.Revoked == 0 && a.now().UnixMilli() < s.Expires
 }
 
+// session returns the session with this id from this node's replica, or nil if there is none.
 func (a *service) session(id string) (s *directory.Session, err error) {
 	err = a.view(func(d *directory.Directory) { s = d.Session(id) })
 	return s, err
@@ -172,7 +179,10 @@ func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*dire
 		return nil, nil
 	}
 	sum := sha256.Sum256([]byte(secret))
-	for caughtUp := a.replicas.Alone() && a.KnowsKeys() == nil; ; caughtUp = true {
+
+	// An engine without a cluster has nobody to catch up with, once it has read its own log.
+	caughtUp := a.replicas.Alone() && a.KnowsKeys() == nil
+	for ; ; caughtUp = true {
 		s, err := a.session(sessionPrefix + id)
 		if s != nil && subtle.ConstantTimeCompare(sum[:], s.Secret[:]) == 1 {
 			return s, nil

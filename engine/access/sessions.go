@@ -53,29 +53,30 @@ type Link struct {
 }
 
 // CreateLink creates a one-time link. Errors: *[FieldError], [ErrTooManySessions], consensus errors.
-func (acc *Access) CreateLink(ctx context.Context, n NewLink) (Link, error) {
+func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error) {
 	a := serviceOf(acc)
-	s, err := n.session(a.now())
-	if err = cmp.Or(err, checkLength("valid_seconds", n.Validity, MaxLinkValidity), checkLength("session_seconds", n.Length, MaxSessionLength)); err != nil {
+	session, err := request.session(a.now())
+	if err = cmp.Or(err, checkLength("valid_seconds", request.Validity, MaxLinkValidity), checkLength("session_seconds", request.Length, MaxSessionLength)); err != nil {
 		return Link{}, err
 	}
 
 	// Tie the link to the key or the member of staff behind its maker, so that it ends with them.
-	s.KeyID, err = a.keyBehind(n.By)
+	session.KeyID, err = a.keyBehind(request.By)
 	if err != nil {
 		return Link{}, err
 	}
-	if maker, _ := a.session(n.By.SessionID()); maker != nil && maker.Link { // without a directory, the proposal fails too
-		s.Subject = cmp.Or(maker.Subject, s.Subject) // or else an admin could outlast their removal
+	if maker, _ := a.session(request.By.SessionID()); maker != nil && maker.Link { // if the directory cannot be read, the write below fails too
+		session.Subject = cmp.Or(maker.Subject, session.Subject) // otherwise an admin could make a link that outlasts their own removal
 	}
-	token := makeLink(s, n.Length)
-	if err := a.putSession(ctx, s, cmp.Or(n.Validity, DefaultLinkValidity)); err != nil {
+	token := makeLink(session, request.Length)
+	if err := a.putSession(ctx, session, cmp.Or(request.Validity, DefaultLinkValidity)); err != nil {
 		return Link{}, err
 	}
-	return Link{describeSession(s), token}, nil
+	return Link{describeSession(session), token}, nil
 }
 
-// makeLink turns a new session into an unused link.
+// makeLink turns a new session into an unused link, and returns the link's token. length is how long the session lasts once the
+// link is opened; 0 means the default.
 func makeLink(s *directory.Session, length time.Duration) (token string) {
 	token, s.Secret = newSecret(linkPrefix, s.ID)
 	s.Link = true
@@ -118,6 +119,7 @@ func (a *service) putSession(ctx context.Context, s *directory.Session, life tim
 	return err
 }
 
+// awaitSessions checks that the engine is open, and waits until all nodes run a release that supports sessions.
 func (a *service) awaitSessions(ctx context.Context) error {
 	if err := a.ready(ctx); err != nil {
 		return err
@@ -138,29 +140,30 @@ func (acc *Access) SignInWithKey(ctx context.Context, secret string, length time
 	if !IsSecret(secret) {
 		return Started{}, fmt.Errorf("%w: this is not a key: keys begin with %s", ErrUnauthenticated, secretPrefix)
 	}
-	i, err := acc.Recognise(ctx, secret)
+	identity, err := acc.Recognise(ctx, secret)
 	if err != nil {
 		return Started{}, cmp.Or(acc.KnowsKeys(), err)
 	}
-	if i.Role == Gateway {
+	if identity.Role == Gateway {
 		return Started{}, fmt.Errorf("%w: a gateway's key cannot sign in", ErrForbidden)
 	}
-	return serviceOf(acc).start(ctx, Person{Name: i.Name, Role: i.Role, Venues: i.Venues}, i.KeyID, length)
+	return serviceOf(acc).start(ctx, Person{Name: identity.Name, Role: identity.Role, Venues: identity.Venues}, identity.KeyID, length)
 }
 
+// start stores a session that begins at once. keyID names the API key with which the session ends, or is empty.
 func (a *service) start(ctx context.Context, p Person, keyID string, length time.Duration) (Started, error) {
-	s, err := p.session(a.now())
+	session, err := p.session(a.now())
 	if err = cmp.Or(err, checkLength("session_seconds", length, MaxSessionLength)); err != nil {
 		return Started{}, err
 	}
 	var secret string
-	secret, s.Secret = newSecret(sessionSecretPrefix, s.ID)
-	s.KeyID = keyID
-	s.Started = s.Created
-	if err := a.putSession(ctx, s, cmp.Or(length, DefaultSessionLength)); err != nil {
+	secret, session.Secret = newSecret(sessionSecretPrefix, session.ID)
+	session.KeyID = keyID
+	session.Started = session.Created
+	if err := a.putSession(ctx, session, cmp.Or(length, DefaultSessionLength)); err != nil {
 		return Started{}, err
 	}
-	return a.started(s, secret), nil
+	return a.started(session, secret), nil
 }
 
 // SignInWithLink starts the session of a link's token. That succeeds once, on whichever node. Errors: [ErrUnauthenticated],
@@ -206,13 +209,15 @@ func (acc *Access) RevokeSession(ctx context.Context, sessionID string) error {
 	if err := a.awaitSessions(ctx); err != nil {
 		return err
 	}
-	// Whoever has an ended session's cookie can retry forever, so only the missing steps are logged.
-	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // without a directory, the proposal fails too
+	// Anyone with the cookie of an ended session can repeat this call forever, so skip the write if the session is already
+	// revoked.
+	if s, _ := a.session(sessionID); s == nil || s.Revoked == 0 { // if the directory cannot be read, the write below fails too
 		if _, err := a.propose(ctx, &directory.RevokeSession{ID: sessionID}); err != nil {
 			return err
 		}
 	}
-	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.ID == sessionID }))
+	err := a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return s.ID == sessionID })
+	return replicas.AfterSteps(1, err) // one step, the directory's, has already taken effect
 }
 
 // revokeSessionsInGroups makes the shard groups reject the commands of sessions that the directory has just revoked.
@@ -226,9 +231,9 @@ func (a *service) revokeSessionsInGroups(ctx context.Context, matches func(*dire
 	}
 
 	// Select the sessions that have started, and that the groups would not forget at once.
-	var ended []apikey.Expiring
 	// A group forgets a revocation once both the wall clock and the log's clock have passed ForgetAt.
-	now := min(a.now().UnixMilli(), a.replicas.Reader(0).Now())
+	var ended []apikey.Expiring
+	now := min(a.now().UnixMilli(), a.replicas.Reader(directoryGroup).Now())
 	for _, s := range all {
 		if s.Started != 0 && matches(s) && now < s.ForgetAt() {
 			ended = append(ended, apikey.Expiring{Key: apikey.Of(s.ID), Until: s.ForgetAt()})

@@ -88,6 +88,7 @@ func normalizeStaff(p *directory.Staff) (err error) {
 	return err
 }
 
+// staffFields returns the fields that a request can set, for comparing and hashing.
 func staffFields(p *directory.Staff) []string {
 	return append([]string{p.Email, p.Name, p.Role}, p.Venues...)
 }
@@ -99,15 +100,15 @@ type staffState struct {
 }
 
 // latestStaff reads the staff list and the sessions, including changes that were just made through other nodes.
-func (a *service) latestStaff(ctx context.Context) (x staffState, err error) {
+func (a *service) latestStaff(ctx context.Context) (state staffState, err error) {
 	if err := a.ready(ctx); err != nil {
-		return x, err
+		return state, err
 	}
 	if err := a.catchUp(ctx); err != nil {
-		return x, err
+		return state, err
 	}
-	err = a.view(func(d *directory.Directory) { x = staffState{d.Staff(), d.Sessions()} })
-	return x, err
+	err = a.view(func(d *directory.Directory) { state = staffState{d.Staff(), d.Sessions()} })
+	return state, err
 }
 
 func (x staffState) find(matches func(*directory.Staff) bool) *directory.Staff {
@@ -143,42 +144,43 @@ func (acc *Access) Staff(ctx context.Context) ([]Staff, error) {
 // AddStaff adds a person and, if the engine sends mail, sends them a link that is valid for [MaxLinkValidity]. A retry returns the
 // person as they are now. If they were removed, it returns [ErrUnknownStaff]. Other errors:
 // *[FieldError], *engine.InvalidError, [ErrStaffExists], [ErrTooManyStaff], engine.ErrIdempotencyMismatch, consensus errors.
-func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
+func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error) {
 	a := serviceOf(acc)
-	p := &directory.Staff{Email: n.Email, Name: n.Name, Role: string(n.Role), Venues: n.Venues, Created: a.now().UnixMilli(), Revision: 1}
-	invalid := normalizeStaff(p)
-	err := cmp.Or(invalid, input.CheckRecipient("email", p.Email), input.CheckOptionalText("Idempotency-Key", n.IdempotencyKey), checkLength("session_seconds", n.SessionLength, MaxSessionLength))
+	person := &directory.Staff{Email: request.Email, Name: request.Name, Role: string(request.Role), Venues: request.Venues, Created: a.now().UnixMilli(), Revision: 1}
+	invalid := normalizeStaff(person)
+	err := cmp.Or(invalid, input.CheckRecipient("email", person.Email), input.CheckOptionalText("Idempotency-Key", request.IdempotencyKey), checkLength("session_seconds", request.SessionLength, MaxSessionLength))
 	if err != nil {
 		return Staff{}, err
 	}
+
 	// The id consists of a hash of the idempotency key and a hash of the request. So it identifies a retry even after the person has
 	// changed, and shows if the key is reused for another request.
-	key := cmp.Or(n.IdempotencyKey, rand.Text())
-	ofKey := fmt.Sprintf("stf_%.8x", input.Fingerprint(n.By.Scope(), "add staff", key))
-	p.ID = fmt.Sprintf("%s%.4x", ofKey, input.Fingerprint(append(staffFields(p), key)...))
+	key := cmp.Or(request.IdempotencyKey, rand.Text())
+	idPrefixOfKey := fmt.Sprintf("stf_%.8x", input.Fingerprint(request.By.Scope(), "add staff", key))
+	person.ID = fmt.Sprintf("%s%.4x", idPrefixOfKey, input.Fingerprint(append(staffFields(person), key)...))
 
 	// Add the person, unless an earlier request with this key has done so.
-	x, err := a.latestStaff(ctx)
-	switch earlier := x.find(func(p *directory.Staff) bool { return strings.HasPrefix(p.ID, ofKey) }); {
-	case err != nil:
-	case earlier != nil && earlier.ID != p.ID:
+	state, err := a.latestStaff(ctx)
+	switch earlier := state.find(func(person *directory.Staff) bool { return strings.HasPrefix(person.ID, idPrefixOfKey) }); {
+	case err != nil: // returned below
+	case earlier != nil && earlier.ID != person.ID:
 		err = inventory.ErrIdempotencyMismatch
 	case earlier != nil:
-		p = earlier
+		person = earlier
 	default:
 		if err = a.replicas.AwaitVersion(ctx, shard.GuestVersion, "staff lists"); err == nil {
-			_, err = a.propose(ctx, &directory.PutStaff{Staff: *p})
+			_, err = a.propose(ctx, &directory.PutStaff{Staff: *person})
 		}
 	}
-	if err != nil && !errors.Is(err, directory.ErrConflict) { // only the same request can conflict
+	if err != nil && !errors.Is(err, directory.ErrConflict) { // a conflict means that a concurrent retry has added the same person
 		return Staff{}, err
 	}
 
 	// Send the first link, unless an earlier attempt has stored it.
-	if !x.hasSessions(p.ID) {
-		a.sendFirstLink(ctx, p, n.SessionLength)
+	if !state.hasSessions(person.ID) {
+		a.sendFirstLink(ctx, person, request.SessionLength)
 	}
-	return describeStaff(p), nil
+	return describeStaff(person), nil
 }
 
 // ChangeStaff changes a person. A new address, role or list of venues ends their sessions as [Access.RemoveStaff] does. It is
@@ -186,7 +188,10 @@ func (acc *Access) AddStaff(ctx context.Context, n NewStaff) (Staff, error) {
 // errors.
 func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error) {
 	a := serviceOf(acc)
-	for conflicts := 0; ; conflicts++ { // a write whose result was lost can conflict with itself
+
+	// Try again after each conflict. A write whose result was lost can conflict with itself, so after a conflict the change may
+	// already have taken effect, and AfterSteps marks any error accordingly.
+	for conflicts := 0; ; conflicts++ {
 		switch p, err := a.tryStaffChange(ctx, c); {
 		case err == nil:
 			return describeStaff(p), a.revokeStaffInGroups(ctx, p)
@@ -198,34 +203,36 @@ func (acc *Access) ChangeStaff(ctx context.Context, c StaffChange) (Staff, error
 
 // tryStaffChange reads a person, applies the change and writes the result. It returns directory.ErrConflict if another change came
 // between its read and its write.
-func (a *service) tryStaffChange(ctx context.Context, c StaffChange) (*directory.Staff, error) {
-	x, err := a.latestStaff(ctx)
-	was := x.byID(c.StaffID)
-	if was == nil {
+func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*directory.Staff, error) {
+	state, err := a.latestStaff(ctx)
+	old := state.byID(change.StaffID)
+	if old == nil {
 		return nil, cmp.Or(err, ErrUnknownStaff)
 	}
-	p := &directory.Staff{
-		ID: was.ID, Created: was.Created, Revision: was.Revision + 1, Email: *cmp.Or(c.Email, &was.Email), Name: *cmp.Or(c.Name, &was.Name),
-		Role: *cmp.Or((*string)(c.Role), &was.Role), Venues: *cmp.Or(c.Venues, &was.Venues),
+
+	// Take each field from the change if it is given there, and otherwise from the stored person.
+	changed := &directory.Staff{
+		ID: old.ID, Created: old.Created, Revision: old.Revision + 1, Email: *cmp.Or(change.Email, &old.Email), Name: *cmp.Or(change.Name, &old.Name),
+		Role: *cmp.Or((*string)(change.Role), &old.Role), Venues: *cmp.Or(change.Venues, &old.Venues),
 	}
-	if err := normalizeStaff(p); err != nil || slices.Equal(staffFields(p), staffFields(was)) {
-		return was, err
+	if err := normalizeStaff(changed); err != nil || slices.Equal(staffFields(changed), staffFields(old)) {
+		return old, err
 	}
-	if err := input.CheckRecipient("email", p.Email); err != nil && p.Email != was.Email {
-		return was, err
+	if err := input.CheckRecipient("email", changed.Email); err != nil && changed.Email != old.Email {
+		return old, err
 	}
-	_, err = a.propose(ctx, &directory.PutStaff{Staff: *p, Replaces: was.Revision})
-	return p, err
+	_, err = a.propose(ctx, &directory.PutStaff{Staff: *changed, Replaces: old.Revision})
+	return changed, err
 }
 
 // RemoveStaff removes a person. It ends their sessions and unused links, and those that they have made as an admin, with the
 // guarantee of [Access.Revoke]. Retry it after a consensus error. [ErrUnknownStaff] means that no session is left to end.
 func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
 	a := serviceOf(acc)
-	x, err := a.latestStaff(ctx)
-	if x.byID(staffID) != nil {
+	state, err := a.latestStaff(ctx)
+	if state.byID(staffID) != nil {
 		_, err = a.propose(ctx, &directory.RemoveStaff{ID: staffID})
-	} else if !x.hasSessions(staffID) {
+	} else if !state.hasSessions(staffID) {
 		err = cmp.Or(err, ErrUnknownStaff)
 	}
 	if err != nil {
@@ -234,7 +241,8 @@ func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
 	return a.revokeStaffInGroups(ctx, &directory.Staff{ID: staffID})
 }
 
-// revokeStaffInGroups finishes a change that the directory has applied. It spares the sessions that the person has started since.
+// revokeStaffInGroups tells the Raft groups that hold the seats about the person's sessions that the directory has just revoked.
+// Sessions that the person has started since are not affected.
 func (a *service) revokeStaffInGroups(ctx context.Context, p *directory.Staff) error {
 	return replicas.AfterSteps(1, a.revokeSessionsInGroups(ctx, func(s *directory.Session) bool { return p.Owns(s) && s.Revoked != 0 }))
 }

@@ -63,12 +63,12 @@ func (acc *Access) MailLink(ctx context.Context, r LinkByMail) error {
 		}
 	}
 	return a.post(func(ctx context.Context) (*mail.Message, error) {
-		x, err := a.latestStaff(ctx)
-		p := x.find(func(p *directory.Staff) bool { return p.Email == address })
-		if p == nil {
+		state, err := a.latestStaff(ctx)
+		person := state.find(func(person *directory.Staff) bool { return person.Email == address })
+		if person == nil {
 			return nil, err
 		}
-		return a.staffLink(ctx, p, a.now().Add(MailedLinkValidity), r.SessionLength, language)
+		return a.staffLink(ctx, person, a.now().Add(MailedLinkValidity), r.SessionLength, language)
 	})
 }
 
@@ -82,15 +82,15 @@ func (a *service) sendFirstLink(ctx context.Context, p *directory.Staff, length 
 }
 
 // staffLink stores a link, and returns the message with its token.
-func (a *service) staffLink(ctx context.Context, p *directory.Staff, expires time.Time, length time.Duration, language string) (*mail.Message, error) {
-	s, err := personOf(p).session(a.now())
+func (a *service) staffLink(ctx context.Context, person *directory.Staff, expires time.Time, length time.Duration, language string) (*mail.Message, error) {
+	link, err := personOf(person).session(a.now())
 	if err != nil {
 		return nil, err
 	}
-	token := makeLink(s, length)
-	s.Expires = expires.UnixMilli()
-	if _, err := a.propose(ctx, &directory.PutStaffLink{Session: *s, Revision: p.Revision}); err != nil {
+	token := makeLink(link, length)
+	link.Expires = expires.UnixMilli()
+	if _, err := a.propose(ctx, &directory.PutStaffLink{Session: *link, Revision: person.Revision}); err != nil {
 		return nil, err
 	}
-	return &mail.Message{Kind: mail.StaffSignIn, To: p.Email, Name: p.Name, Language: language, Link: token, ExpiresAt: timeOf(s.Expires)}, nil
+	return &mail.Message{Kind: mail.StaffSignIn, To: person.Email, Name: person.Name, Language: language, Link: token, ExpiresAt: timeOf(link.Expires)}, nil
 }

@@ -33,10 +33,10 @@ const (
 func (acc *Access) RequireAudience(audience string) { serviceOf(acc).audience = audience }
 
 // tokens caches the identities of key secrets, and of tokens that the JWT library has verified. Tokens that verifyFast accepts are
-// cheaper to verify again than to cache. The cache has two generations: when now is full, it replaces old.
+// cheaper to verify again than to cache. The cache has two generations: when current is full, it replaces old.
 type tokens struct {
-	mu       sync.RWMutex
-	now, old map[string]*Identity
+	mu           sync.RWMutex
+	current, old map[string]*Identity
 }
 
 const tokensKept = 16_384 // in each generation
@@ -44,7 +44,7 @@ const tokensKept = 16_384 // in each generation
 func (t *tokens) get(token string) *Identity {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	if i := t.now[token]; i != nil {
+	if i := t.current[token]; i != nil {
 		return i
 	}
 	return t.old[token]
@@ -53,31 +53,31 @@ func (t *tokens) get(token string) *Identity {
 func (t *tokens) put(token string, i *Identity) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.now == nil || len(t.now) >= tokensKept {
-		t.old = t.now
-		t.now = map[string]*Identity{}
+	if t.current == nil || len(t.current) >= tokensKept {
+		t.old = t.current
+		t.current = map[string]*Identity{}
 	}
-	t.now[token] = i
+	t.current[token] = i
 }
 
 // buyer authenticates the buyer for whom a shop, or the cluster, has signed a token.
 func (a *service) buyer(ctx context.Context, token string) (*Identity, error) {
-	i := a.verifyFast(token)
-	if i == nil {
-		i = a.tokens.get(token)
+	identity := a.verifyFast(token)
+	if identity == nil {
+		identity = a.tokens.get(token)
 	}
-	if i == nil {
+	if identity == nil {
 		var err error
-		i, err = a.verify(ctx, token)
+		identity, err = a.verify(ctx, token)
 		if err != nil {
 			return nil, err
 		}
-		a.tokens.put(strings.Clone(token), i)
+		a.tokens.put(strings.Clone(token), identity)
 	}
-	if err := a.StillValid(i); err != nil {
+	if err := a.StillValid(identity); err != nil {
 		return nil, err
 	}
-	return i, nil
+	return identity, nil
 }
 
 // verify checks a token's signature and what it says.
@@ -88,7 +88,7 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 
 	// Check the signature and the times. The library calls back for the signing key, once it has parsed the header.
 	var parsed claims
-	var k *directory.Key
+	var key *directory.Key
 	var lookupErr error // why the key could not be looked up
 	parser := jwt.NewParser(jwt.WithValidMethods([]string{"HS256"}), jwt.WithExpirationRequired(), jwt.WithLeeway(clockSkew), jwt.WithTimeFunc(a.now))
 	_, err := parser.ParseWithClaims(token, &parsed, func(t *jwt.Token) (any, error) {
@@ -99,14 +99,14 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 		if id == "" {
 			return nil, errors.New("its header has no kid, which must be the key_id")
 		}
-		k, lookupErr = a.key(ctx, id)
+		key, lookupErr = a.key(ctx, id)
 		if lookupErr != nil {
 			return nil, lookupErr
 		}
-		if k == nil || k.Signing == "" {
+		if key == nil || key.Signing == "" {
 			return nil, errors.New("its kid is not the key_id of a key that signs tokens")
 		}
-		return []byte(k.Signing), nil
+		return []byte(key.Signing), nil
 	})
 	if lookupErr != nil {
 		return nil, lookupErr
@@ -116,15 +116,15 @@ func (a *service) verify(ctx context.Context, token string) (*Identity, error) {
 	}
 
 	// Turn the claims into an identity, and let the fast path know this header for the next token.
-	r, err := a.currentKeys()
+	ring, err := a.currentKeys()
 	if err != nil {
 		return nil, err
 	}
-	identity, err := parsed.identity(r, k, a.audience, a.now())
+	identity, err := parsed.identity(ring, key, a.audience, a.now())
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnauthenticated, err)
 	}
-	a.signers.learn(token, k)
+	a.signers.learn(token, key)
 	return identity, nil
 }
 
@@ -170,6 +170,8 @@ func SeesOnlyPublic(token string) bool {
 	if len(segments) < 3 {
 		return token == ""
 	}
+
+	// A buyer's token shows more only if it names channels, which are sets of reserved seats.
 	var c struct {
 		Channels texts `json:"channels"`
 	}

@@ -14,6 +14,10 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
+// This file decodes the claims of a buyer's JWT, and turns them into an Identity. Here a claim is a field of the JWT, not a
+// request for seats. The subject is the holder, the shop's id for the buyer. Events and venues are the buyer's scope, the tier is
+// their priority in a waiting room, and channels are the sets of reserved seats that they may buy from.
+
 // claims is the payload of a buyer's token. A claim that is null counts as absent.
 type claims struct {
 	jwt.RegisteredClaims
@@ -70,8 +74,9 @@ func malformed(err error) string {
 	return fmt.Sprintf("the token's %s must be %s", name, want)
 }
 
-// identity returns the buyer whom the claims describe. A buyer never has more access than the signing key.
-func (c *claims) identity(r *ring, k *directory.Key, audience string, now time.Time) (*Identity, error) {
+// identity returns the buyer whom the claims describe. key has signed the token, and the buyer never has more access than that
+// key. keys is this node's copy of all API keys. If audience is not empty, the token must name it.
+func (c *claims) identity(keys *ring, key *directory.Key, audience string, now time.Time) (*Identity, error) {
 	switch {
 	case c.Subject == "":
 		return nil, errors.New("the token has no sub, which names the holder")
@@ -86,26 +91,26 @@ func (c *claims) identity(r *ring, k *directory.Key, audience string, now time.T
 	case max(len(c.Events), len(c.Venues), len(c.Channels)) > maxScope:
 		return nil, fmt.Errorf("the token has a list of more than %d events, venues or channels", maxScope)
 	}
-	i := &Identity{
-		Role: Buyer, KeyID: k.ID, Name: k.Name, Events: c.Events, Venues: c.Venues, Organizer: organizerOf(k.Venues),
+	buyer := &Identity{
+		Role: Buyer, KeyID: key.ID, Name: key.Name, Events: c.Events, Venues: c.Venues, Organizer: organizerOf(key.Venues),
 		Holder: norm.NFC.String(string(c.Subject)), // as the engine stores and compares it
 		Tier:   c.Tier, Channels: c.Channels, Origin: strings.TrimSuffix(c.Origin, "/"), Expires: c.ExpiresAt.Time,
 	}
 
 	// Narrow the token's venues to those of the key that signed it.
-	if len(k.Venues) > 0 {
-		isForeign := func(venue string) bool { return !slices.Contains(k.Venues, venue) }
-		if len(i.Venues) == 0 {
-			i.Venues = k.Venues
+	if len(key.Venues) > 0 {
+		isForeign := func(venue string) bool { return !slices.Contains(key.Venues, venue) }
+		if len(buyer.Venues) == 0 {
+			buyer.Venues = key.Venues
 		} else {
-			i.Venues = slices.DeleteFunc(slices.Clone(i.Venues), isForeign)
+			buyer.Venues = slices.DeleteFunc(slices.Clone(buyer.Venues), isForeign)
 		}
-		if len(i.Venues) == 0 {
+		if len(buyer.Venues) == 0 {
 			return nil, errors.New("the token names venues outside its key's scope")
 		}
 	}
-	if err := r.applyIssuer(i, c.Booking, c.Email); err != nil {
+	if err := keys.applyIssuer(buyer, c.Booking, c.Email); err != nil {
 		return nil, err
 	}
-	return i, nil
+	return buyer, nil
 }

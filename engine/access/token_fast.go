@@ -23,7 +23,7 @@ import (
 
 // signer is a JWT header with which the library has verified a token. All tokens of a shop have the same header, byte for byte.
 type signer struct {
-	keyID, signing string
+	keyID, signing string    // the API key that the header names, and its HMAC key
 	verifiers      sync.Pool // of *verifier
 }
 
@@ -62,9 +62,9 @@ func (s *signers) learn(token string, k *directory.Key) {
 	if old := s.byHeader.Load(); old != nil && len(*old) < signersKept {
 		all = maps.Clone(*old)
 	}
-	n := &signer{keyID: k.ID, signing: k.Signing}
-	n.verifiers.New = func() any { return &verifier{mac: hmac.New(sha256.New, []byte(n.signing))} }
-	all[strings.Clone(header)] = n
+	learned := &signer{keyID: k.ID, signing: k.Signing}
+	learned.verifiers.New = func() any { return &verifier{mac: hmac.New(sha256.New, []byte(learned.signing))} }
+	all[strings.Clone(header)] = learned
 	s.byHeader.Store(&all)
 }
 
@@ -76,33 +76,35 @@ func (a *service) verifyFast(token string) *Identity {
 	if s == nil || len(token) > MaxToken {
 		return nil
 	}
-	r, _ := a.currentKeys() // without keys, verify returns the error
-	k := r.byID[s.keyID]
-	if k == nil || k.Signing != s.signing {
+	ring, _ := a.currentKeys() // without keys, verify returns the error
+	key := ring.byID[s.keyID]
+	if key == nil || key.Signing != s.signing {
 		return nil
 	}
 
 	// Check the signature, and read the claims. A bad signature gives an empty payload, which fails to parse.
 	var parsed claims
-	p := payload{text: s.signedPayload(token, len(header))}
-	exp, nbf, ok := p.read(&parsed)
+	reader := payload{text: s.signedPayload(token, len(header))}
+	exp, nbf, ok := reader.read(&parsed)
 	now := a.now()
 	if !ok || now.Before(nbf.Add(-clockSkew)) {
 		return nil
 	}
 	parsed.ExpiresAt = &jwt.NumericDate{Time: exp}
-	i, _ := parsed.identity(r, k, a.audience, now) // verify returns the error
-	return i
+	identity, _ := parsed.identity(ring, key, a.audience, now) // verify returns the error
+	return identity
 }
 
-// signedPayload verifies a token's signature, and returns its decoded payload. header is the length of the token's encoded header. It
+// signedPayload verifies a token's signature, and returns its decoded payload. headerLen is the length of the token's encoded header. It
 // returns "" if the signature is not valid.
-func (s *signer) signedPayload(token string, header int) string {
+func (s *signer) signedPayload(token string, headerLen int) string {
 	v := s.verifiers.Get().(*verifier)
 	defer s.verifiers.Put(v)
 	text := append(v.token[:0], token...)
+
+	// A token is headerLen.payload.signature. The signature has a fixed length, which gives the index of the second dot.
 	dot := len(token) - len(v.signature) - 1
-	if dot <= header || text[dot] != '.' {
+	if dot <= headerLen || text[dot] != '.' {
 		return ""
 	}
 	v.mac.Reset()
@@ -111,7 +113,7 @@ func (s *signer) signedPayload(token string, header int) string {
 	if !hmac.Equal(v.signature[:], text[dot+1:]) {
 		return ""
 	}
-	n, err := base64.RawURLEncoding.Decode(v.payload[:], text[header+1:dot])
+	n, err := base64.RawURLEncoding.Decode(v.payload[:], text[headerLen+1:dot])
 	if err != nil {
 		return ""
 	}
@@ -119,7 +121,8 @@ func (s *signer) signedPayload(token string, header int) string {
 }
 
 // payload reads the JSON that JWT libraries write for a buyer: a flat object of strings without escapes, lists of them, whole
-// numbers, booleans and null. After anything else, text is empty and all further steps fail.
+// numbers, booleans and null. text is the input that remains. The methods return no errors. A method that meets anything
+// unexpected sets text to "", so that all further steps fail, and read finds no closing brace.
 type payload struct{ text string }
 
 // read parses the payload. It returns the times exp and nbf, and stores in c the other claims that an identity needs. nbf is zero if
@@ -187,12 +190,14 @@ func (p *payload) skip(token string) (found bool) {
 	return found
 }
 
+// need steps past a token that must come next.
 func (p *payload) need(token string) {
 	if !p.skip(token) {
 		p.text = ""
 	}
 }
 
+// string reads a quoted string. It fails on an escape or a control character.
 func (p *payload) string() string {
 	p.need(`"`)
 	end := 0
@@ -216,6 +221,7 @@ func (p *payload) stringOr(old string) string {
 	return p.string()
 }
 
+// subject reads the sub claim: a string, or a whole number.
 func (p *payload) subject() subject {
 	if p.atDigit() {
 		return subject(p.digits())
@@ -223,6 +229,7 @@ func (p *payload) subject() subject {
 	return subject(p.string())
 }
 
+// texts reads a list of strings, a single string, or null.
 func (p *payload) texts() texts {
 	if !p.skip("[") {
 		if p.skip("null") {
