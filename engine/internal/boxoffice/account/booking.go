@@ -26,6 +26,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file defines Booking and its accessors. A "night" is the booking's share in one event. Several nights are sold together as a
+// "package", at one price, or as a "span" of consecutive events, which makes the booking a "stay". After the sale, a "move" gives a
+// ticket another place or type, and an "exchange" takes it to another night. If the new ticket costs more, the buyer makes a further
+// payment, a "surcharge". Money is "kept" if the organizer does not refund it at a cancellation.
+
 // Booking holds the facts about a booking's money at one moment. It shares no memory that the state changes, so it can be used after
 // the group's lock is released.
 type Booking struct {
@@ -41,7 +46,7 @@ type Booking struct {
 // Night is a booking's share in one event.
 type Night struct {
 	EventID string // empty if the event is in another group, and the night was not loaded
-	Group   int
+	Group   int    // the Raft group that stores the event
 	Event   uint32 // the event's number in its group
 	Record  uint32 // the number of the booking's record in that event
 
@@ -49,7 +54,7 @@ type Night struct {
 	Share int64 // how much of the sale's payment was for this night
 	// PackageFees is the share of Share that is refunded only with the whole booking: the fees per booking of a package.
 	PackageFees int64
-	End         shard.NightEnd
+	End         shard.NightEnd // why the night has ended; 0 if it has not
 
 	// Detail is nil if the night was not loaded, so that a reader of one night need not load an evicted event. The night's ledger
 	// entries then have no tax.
@@ -72,18 +77,19 @@ type Detail struct {
 
 // Payment is the payment for the sale, or for a move to more expensive tickets.
 type Payment struct {
-	Number    uint32       // the number of the payment's booking record, by which the journal refers to it
-	Entry     ledger.Entry // without a voucher and tax
-	Currency  [3]byte      // zero if nothing has a price
-	Money     inventory.MoneyState
-	EnteredAs string // the method before staff have corrected it
-	Voucher   string // of the sale's first night
-	ByShop    bool   // a shop or its counter has collected the money, and so makes the refunds
-	Spent     bool   // the payment has bought something; false for a surcharge whose move was not made
+	Number    uint32               // the number of the payment's booking record, by which the journal refers to it
+	Entry     ledger.Entry         // without a voucher and tax
+	Currency  [3]byte              // zero if nothing has a price
+	Money     inventory.MoneyState // where the money is, such as reserved, taken or returned
+	EnteredAs string               // the method before staff have corrected it
+	Voucher   string               // of the sale's first night
+	ByShop    bool                 // a shop or its counter has collected the money, and so makes the refunds
+	Spent     bool                 // the payment has bought something; false for a surcharge whose move was not made
 
 	Cancelled   bool
 	CancelledAt int64
 
+	// These fields say how much of the payment has gone back to the buyer, and how much still can.
 	Refunded   int64 // by the provider, or handed to the shop or the earlier system to pay out
 	Refunding  int64 // what the provider has yet to refund
 	Refused    bool  // the provider keeps refusing these refunds
@@ -136,7 +142,7 @@ func (b *Booking) IsStay() bool {
 	return slices.ContainsFunc(b.Nights, func(n Night) bool { return n.Detail != nil && n.InSpan })
 }
 
-// namesNights reports whether the booking has several nights, and its journal says whose money each record is about.
+// namesNights reports whether the booking has several nights, and each record of its journal says which night it belongs to.
 func (b *Booking) namesNights() bool { return len(b.Nights) > 1 && !b.Pooled }
 
 // spentPayments yields the sale, and the surcharges of the moves that were made.
@@ -183,6 +189,7 @@ func (b *Booking) Journaled(p *Payment) (refunded, kept int64) {
 	return refunded, kept
 }
 
+// imported reports whether the payment was made in another ticketing system, from which the booking was imported.
 func (p *Payment) imported() bool { return p.Money == inventory.MoneyElsewhere }
 
 // byHand reports whether staff or a shop must pay the payment's refunds out, because no provider has the money.

@@ -11,6 +11,10 @@ import (
 
 // This file converts between a ticket's price and what the buyer paid for it. The "price" is net of the discount, and excludes fees
 // and added taxes. The "amount" includes them. A "night" is the share of a booking in one event.
+//
+// An "exchange" ends a ticket on one night and gives it a successor on another. A "stay" is a booking of consecutive nights, which can
+// gain nights later. A ticket that came to its night in either way has "arrived". A ticket's Off is how much higher its amount would
+// be without its discount.
 
 // Charges are the fees and taxes of a sale. A ticket keeps the charges of its sale, so the log need only store amounts: the price can
 // be computed from the amount.
@@ -21,11 +25,14 @@ var NoCharges = Charges{new(pricing.Settings).List()}
 
 // AmountOf returns the amount of a ticket with a price.
 func (c Charges) AmountOf(price int64, ticketType string) int64 {
-	return c.Gross(c.TicketLines(make([]pricing.Line, 0, 4), price, ticketType)...)
+	items := c.TicketLines(make([]pricing.Line, 0, 4), price, ticketType)
+	return c.Gross(items...)
 }
 
-// priceIn returns the price of a ticket with the given amount: it inverts AmountOf by binary search. An amount grows at least as fast
-// as its price, so the error of each guess bounds the result from both sides.
+// priceIn returns the price of a ticket with the given amount. It inverts AmountOf by binary search.
+//
+// Raising a price by 1 raises the amount by at least 1. So if the amount of a guess is off by n, the price is at most n away from that
+// guess, and each step can narrow the range from both sides.
 func (c Charges) priceIn(amount int64, ticketType string) int64 {
 	low := int64(0)
 	high := amount
@@ -43,8 +50,9 @@ func (c Charges) priceIn(amount int64, ticketType string) int64 {
 	return low
 }
 
-// bookingItems returns the fees per booking on a night's tickets. Tickets that have ended count, because these fees were not
-// refunded with them. Tickets from other nights do not, because they count on the night of their sale.
+// bookingItems returns the fees that are charged once per booking, computed from the prices of a night's tickets. Tickets that have
+// ended count, because these fees were not refunded with the tickets. Tickets that have arrived from other nights do not count here,
+// but on the night of their sale.
 func (c Charges) bookingItems(tickets []Ticket) []pricing.Line {
 	sum := int64(0)
 	for i := range tickets {
@@ -65,8 +73,8 @@ type Ticket struct {
 	// Charges, Voucher and Channel belong to the sale, and follow the ticket through exchanges. The exception is the taxes in Charges,
 	// which are those of the ticket's present night.
 	Charges Charges
-	Voucher string // empty: none
-	Channel string // empty: general sale
+	Voucher string // the code; empty if the ticket had no voucher
+	Channel string // the sales channel, such as a presale; empty for general sale
 
 	// SoldOn is the index of the night that has sold the ticket, and SoldAs the ticket's index in that night. SoldAs is -1 if a
 	// change of a stay has added the ticket, or if an exchange of an earlier release has not recorded it.

@@ -68,29 +68,31 @@ type Correction struct {
 
 // Corrections returns the corrections of a payment, the oldest first.
 func (b *Booking) Corrections(p *Payment) (all []Correction) {
-	for _, r := range b.journalOf(p) {
-		if r.Kind == shard.JournalTender {
-			all = append(all, Correction{tenders[r.Reason], r.By, r.At})
+	for _, record := range b.journalOf(p) {
+		if record.Kind == shard.JournalTender {
+			all = append(all, Correction{Method: tenders[record.Reason], By: record.By, At: record.At})
 		}
 	}
 	return all
 }
 
 // PlanTender returns the record that changes a payment's method. It returns no record if the payment already has that method.
-func (b *Booking) PlanTender(r *ledger.TenderCorrection, by string) ([]shard.JournalEntry, error) {
-	tender, err := Tender(r.Method)
+func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]shard.JournalEntry, error) {
+	tender, err := Tender(correction.Method)
 	if err != nil || tender == 0 {
-		return nil, input.Invalid("method", "%q is not cash or card", r.Method)
+		return nil, input.Invalid("method", "%q is not cash or card", correction.Method)
 	}
 	for i := range b.Payments {
 		p := &b.Payments[i]
-		if r.PaymentID != "" && r.PaymentID != p.Entry.PaymentID {
+
+		// Without a PaymentID, the correction is for the first payment, which is the sale.
+		if correction.PaymentID != "" && correction.PaymentID != p.Entry.PaymentID {
 			continue
 		}
 		switch {
 		case !p.ByShop || !IsTender(p.EnteredAs) || p.Entry.Amount == 0:
 			return nil, input.Invalid("method", "can be corrected only for money that was taken at the counter")
-		case p.Entry.Method == r.Method:
+		case p.Entry.Method == correction.Method:
 			return nil, nil
 		case len(b.Corrections(p)) >= maxCorrections:
 			return nil, input.Invalid("method", "was corrected %d times, which is the limit", maxCorrections)
@@ -98,19 +100,19 @@ func (b *Booking) PlanTender(r *ledger.TenderCorrection, by string) ([]shard.Jou
 			return []shard.JournalEntry{{Payment: p.Number, Kind: shard.JournalTender, Reason: tender, Amount: p.Entry.Amount, By: by}}, nil
 		}
 	}
-	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", r.PaymentID)
+	return nil, input.Invalid("payment_id", "%q is not a payment of this booking", correction.PaymentID)
 }
 
 // PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set the From
 // field of each record.
 func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
-	k := b.keepBooks()
-	if slices.ContainsFunc(k.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
+	current := b.keepBooks()
+	if slices.ContainsFunc(current.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
 		return nil, input.Invalid("amount", "cannot be refunded while a chargeback is open")
 	}
 
 	// Decide how much to refund.
-	kept := payment.Money{Amount: figuresOfRows(k.rows).Kept, Currency: b.Currency()}
+	kept := payment.Money{Amount: figuresOfRows(current.rows).Kept, Currency: b.Currency()}
 	left := kept.Amount
 	if amount != nil {
 		if amount.Amount <= 0 || amount.Amount > kept.Amount || amount.Currency != kept.Currency {
@@ -128,9 +130,14 @@ func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, e
 		if share == 0 {
 			continue
 		}
+
+		// A chargeback has already given the buyer money back, and so cancels refunds up to its amount. If the existing refunds have
+		// not used that amount up, the new refund would be cancelled too.
 		if sums.ChargedBack > replacedRefunds(rows) {
 			return nil, input.Invalid("amount", "cannot be refunded, because a lost chargeback would replace the refund")
 		}
+
+		// A provider cannot refund every amount, but staff can pay any amount out by hand.
 		if err := checkRefundable("amount", share, payment.Money{Amount: sums.Kept, Currency: kept.Currency}); err != nil && !p.byHand() {
 			return nil, err
 		}

@@ -11,6 +11,9 @@ import (
 // This file adds chargebacks to the rows of a booking's ledger. In a chargeback, or dispute, the buyer's bank takes a payment back.
 // The buyer then already has the money, so a chargeback "replaces" (cancels) refunds that are still to be made. A dispute that the
 // organizer wins is followed by a reversal. If the booking has several nights (events), the chargebacks are divided among them.
+//
+// The methods belong to books, a ledger under construction: k.rows holds one row for each movement of money. Money is "kept" if the
+// organizer did not refund it at a cancellation.
 
 // addDisputes adds rows for the chargebacks of a payment, and offsets them against its outstanding refunds in r. New rows are copied
 // from template, which is a row of the payment. It returns the amount that the bank has taken and not given back.
@@ -18,7 +21,7 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
 
 	// Add a row for each chargeback, and a second row for its reversal if the dispute was won.
-	toOffset := int64(0) // what the bank has taken, less the refunds that the log has replaced already
+	toOffset := int64(0) // what the bank has taken, less d.Covered: the refunds already recorded as replaced
 	isOpen := false
 	for _, d := range p.Disputes {
 		k.Disputes = append(k.Disputes, d)
@@ -55,11 +58,14 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 		if share := min(toOffset, entry.Amount); share > 0 {
 			toOffset -= share
 			replaced += share
-			last := r.split(i, entry.Amount-share)
-			r.rows[last].State = ledger.Cancelled
+			replacedRow := r.split(i, entry.Amount-share)
+			r.rows[replacedRow].State = ledger.Cancelled
 		}
 	}
-	r.returned -= max(replaced-p.Refunding, 0) // a shop's refund is complete for the checkout before the shop has paid it
+
+	// Replaced refunds come out of what is still being refunded. Any excess had already counted as returned, because a shop's refund
+	// is complete for the checkout before the shop has paid it out.
+	r.returned -= max(replaced-p.Refunding, 0)
 	return chargedBack
 }
 
@@ -76,7 +82,7 @@ func (k *books) limitKeptToNet() {
 // divideChargebacks gives each night its share of the chargebacks. A chargeback that was reversed stays with the first night, like
 // its reversal.
 func (k *books) divideChargebacks() {
-	if !k.namesNights() {
+	if !k.namesNights() { // there is only one night, or dividePooled divides the rows
 		return
 	}
 	limits := k.chargebackLimits()
@@ -110,9 +116,9 @@ func (k *books) divideChargebacks() {
 	k.rows = divided
 }
 
-// chargebackLimits returns rising limits for each night's share of the chargebacks. All nights reach one limit before any night
-// exceeds it. So a chargeback takes the refunds that it has replaced, then the money for valid tickets, then what was kept, and
-// last what was refunded: the buyer has got that money twice.
+// chargebackLimits returns four rising limits for each night's share of the chargebacks, indexed by limit and then by night. All
+// nights reach one limit before any night exceeds it. So a chargeback takes first the refunds that it has replaced, then the money for
+// valid tickets, then what was kept. Last it takes what was refunded, which the buyer has then got back twice.
 func (k *books) chargebackLimits() [][]int64 {
 	n := len(k.Nights)
 	replaced := make([]int64, n)
@@ -160,9 +166,9 @@ func pairReversals(rows []*row) (pairs map[int]int) {
 		if pairs == nil {
 			pairs = make(map[int]int)
 		}
-		for i, l := range rows {
+		for i, candidate := range rows {
 			_, isPaired := pairs[i]
-			matches := l.Type == ledger.Chargeback && l.Amount == reversal.Amount && l.PaymentID == reversal.PaymentID
+			matches := candidate.Type == ledger.Chargeback && candidate.Amount == reversal.Amount && candidate.PaymentID == reversal.PaymentID
 			if matches && !isPaired {
 				pairs[i] = j
 				break

@@ -2,11 +2,15 @@ package account
 
 import "github.com/usherhq/usher/engine/ledger"
 
-// Figures are the money totals of a booking's ledger, or one night's or ticket's share of them, in minor units. Owed is the share of
-// Refunded that must still be paid out by hand. Kept is what the organizer kept of cancelled tickets. Transferred is what exchanges
-// moved in from other nights, less what they moved out.
+// Figures are the money totals of a booking's ledger, or the share of one night (one event of the booking) or of one ticket. All are
+// in minor units.
 type Figures struct {
-	Paid, Refunded, ChargedBack, Owed, Kept, Transferred int64
+	Paid        int64 // what the buyer paid
+	Refunded    int64 // what was refunded, or is yet to be
+	ChargedBack int64 // what the buyer's bank took back, less reversals
+	Owed        int64 // the share of Refunded that must still be paid out by hand
+	Kept        int64 // what the organizer kept of cancelled tickets
+	Transferred int64 // what exchanges of tickets moved in from other nights, less what they moved out
 }
 
 // FiguresOf returns the totals of a ledger.

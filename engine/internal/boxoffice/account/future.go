@@ -19,11 +19,16 @@ import (
 // Each method mirrors a function in package shard or boxoffice, which its comment names, and must change with that function. A "night"
 // is the booking's share in one event, and a "surcharge" is an extra payment for a move to more expensive tickets. A "tax note"
 // records how a change alters the booking's tax.
+//
+// A "dispute" is a chargeback by the buyer's bank. The buyer then has the money already, so a lost dispute "covers" (replaces) refunds
+// that are still to be made. Money is "kept" if the organizer does not refund it. The methods take a night as its index in
+// Booking.Nights, so 0 is the first night, and the only night of an ordinary booking.
 
 const (
 	later       = 1 << 46        // the time of a planned change, which is after that of any real record
 	nextPayment = math.MaxUint32 // the number of a planned surcharge
-	everyNight  = -1             // in place of a night: the money is that of the whole booking
+	everyNight  = -1             // instead of the index of a night: the money belongs to the whole booking
+	noNote      = ""             // the tax note of a record that does not change the tax
 )
 
 // future is a copy of a booking to which a planned change is applied.
@@ -33,15 +38,23 @@ type future struct {
 	givenBack int64 // what it refunds or keeps, before chargebacks replace any of that
 }
 
+// future returns a copy of the booking that can be changed. The journal is shared, but clipped, so that an append copies it.
 func (b *Booking) future() *future {
-	f := &future{Booking: Booking{slices.Clone(b.Nights), slices.Clone(b.Payments), slices.Clip(b.Journal), b.Pooled}}
+	f := &future{Booking: Booking{
+		Nights:   slices.Clone(b.Nights),
+		Payments: slices.Clone(b.Payments),
+		Journal:  slices.Clip(b.Journal),
+		Pooled:   b.Pooled,
+	}}
 	for i := range f.Payments {
 		f.Payments[i].Disputes = slices.Clone(f.Payments[i].Disputes)
 	}
 	return f
 }
 
-// settle lets lost disputes replace the refunds that wait, as the checkout's driver will, and returns the rows of the ledger.
+// settle finishes the simulation, and returns the rows of the resulting ledger. It first lets lost disputes cover the refunds that are
+// still to be made, as the checkout will after the real change. A payment with an open dispute is skipped, because its refunds wait
+// for the outcome.
 func (f *future) settle() []row {
 	for p := range f.spentPayments() {
 		if slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
@@ -130,7 +143,7 @@ func (f *future) exchange(leave *boxoffice.ChangeTickets, to *boxoffice.Arrival)
 	f.credit(shard.JournalShare, nextPayment, target, to.Night.Payment.Amount, to.Night.Tax)
 	transfer := min(to.Transfer, f.refundableFor(source))
 	f.noteTax(sale, source, leave.Tax)
-	f.credit(shard.JournalTransferOut, sale, source, transfer, "")
+	f.credit(shard.JournalTransferOut, sale, source, transfer, noNote)
 	f.credit(shard.JournalTransferIn, sale, target, transfer, to.Tax)
 	f.refund(source, leave.Refund, shard.RefundForExchange)
 }
@@ -143,7 +156,7 @@ func (f *future) changeStay(c *boxoffice.ChangeNights) {
 	for i, change := range c.Nights {
 		if night := f.NightOf(change.Event); change.Action == boxoffice.ActionCancel {
 			f.noteTax(sale, night, change.Tax)
-			f.credit(shard.JournalTransferOut, sale, night, c.Stay.Transfers[i], "")
+			f.credit(shard.JournalTransferOut, sale, night, c.Stay.Transfers[i], noNote)
 			f.refund(night, change.Refund, shard.RefundForExchange)
 		}
 	}
@@ -184,6 +197,7 @@ func (f *future) endNight(night int) {
 	f.Nights[night].End = shard.NightCancelled
 }
 
+// cancelIfEmpty cancels the whole booking if all its nights have ended. The organizer keeps the amount keep.
 func (f *future) cancelIfEmpty(keep int64) {
 	if f.NightsLeft() == 0 {
 		f.cancelAll(keep, nil)
@@ -229,7 +243,8 @@ func (f *future) refund(night int, amount int64, why shard.RefundReason) {
 	own, others := f.paymentsFor(night)
 	payments := append(others, own...)
 	slices.Reverse(payments)
-	for i, share := range apportion(payments, min(amount, f.refundableFor(night)), true) {
+	const disputedFirst = true
+	for i, share := range apportion(payments, min(amount, f.refundableFor(night)), disputedFirst) {
 		f.giveBack(payments[i], shard.JournalRefund, why, night, share)
 	}
 }
@@ -238,12 +253,14 @@ func (f *future) refund(night int, amount int64, why shard.RefundReason) {
 // shard.State.keep.
 func (f *future) keep(night int, amount int64) {
 	payments := slices.Concat(f.paymentsFor(night))
-	for i, share := range apportion(payments, amount, false) {
+	const disputedFirst = false
+	for i, share := range apportion(payments, amount, disputedFirst) {
 		f.giveBack(payments[i], shard.JournalKept, shard.RefundForCancellation, night, share)
 	}
 }
 
-// paymentsFor returns the sale and a night's own surcharges, and apart from them the surcharges of other nights.
+// paymentsFor sorts the booking's payments in two lists. own holds the sale and the surcharges that were paid for the night, and
+// others holds the surcharges of other nights. For everyNight, all payments are in own.
 func (f *future) paymentsFor(night int) (own, others []*Payment) {
 	for p := range f.spentPayments() {
 		hasShares := false
@@ -270,6 +287,7 @@ func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
 	first := make([]int64, len(payments)) // by payment: the money that is taken first
 	all := make([]int64, len(payments))
 	for i, p := range payments {
+		// The disputed money is what the bank has taken, less the refunds that this has covered already or is about to cover.
 		disputed := -p.Refunding
 		for _, d := range p.Disputes {
 			if d.Status != dispute.Won {
@@ -282,6 +300,8 @@ func apportion(payments []*Payment, amount int64, disputedFirst bool) []int64 {
 			first[i] = p.Refundable - first[i]
 		}
 	}
+
+	// Take the preferred money of every payment, and then whatever else is refundable.
 	shares := make([]int64, len(payments))
 	rest := fill(shares, first, amount)
 	fill(shares, all, rest)
@@ -298,8 +318,8 @@ func (f *future) giveBack(p *Payment, kind shard.JournalKind, why shard.RefundRe
 	f.givenBack += amount
 	p.Refundable -= amount
 	switch {
-	case kind == shard.JournalKept:
-	case p.imported():
+	case kind == shard.JournalKept: // nothing goes back to the buyer
+	case p.imported(): // no provider is involved, so the refund is complete at once
 		p.Refunded += amount
 	default:
 		p.Refunding += amount
@@ -314,6 +334,9 @@ func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
 		shares[max(night, 0)] = amount
 		return shares
 	}
+
+	// Work out how much of this payment each night still has: its share, less what was refunded or kept, and at most the night's
+	// balance.
 	own := make([]int64, len(f.Nights))
 	balances := f.balances()
 	for _, r := range f.journalOf(p) {
@@ -327,6 +350,8 @@ func (f *future) sharesOf(p *Payment, night int, amount int64) []int64 {
 	for i := range own {
 		own[i] = min(own[i], balances[i])
 	}
+
+	// Take that money first, and then any balance. The first night gives what remains.
 	amount = fill(shares, own, amount)
 	amount = fill(shares, balances, amount)
 	shares[0] += amount
@@ -347,11 +372,13 @@ func (f *future) noteTax(payment uint32, night int, note string) {
 	}
 }
 
+// record appends a record to the journal, with the time of the planned change.
 func (f *future) record(r Record) {
 	r.At = later
 	f.Journal = append(f.Journal, r)
 }
 
+// plannedNote decodes a tax note of the planned command.
 func plannedNote(note string) Pool {
 	p, _ := ParseNote(note) // this package has just written it
 	return p

@@ -11,16 +11,22 @@ import (
 // This file divides a booking's money among its nights, which are its shares in several events. Payments and nights are independent: a
 // night has a balance, and any payment of the booking can refund it. The input is the booking's journal, the stored list of refunds,
 // kept money and transfers between nights. The output is rows of its ledger.
+//
+// The sale is the first payment, and a "surcharge" is a later payment for more expensive tickets. Money is "kept" if the organizer did
+// not refund it at a cancellation. A night is "loaded" if its Detail, which holds its tickets, was read. A night's PackageFees are
+// refunded only with the whole booking.
 
 // addShares lists a payment, with one row for each night that it has paid for.
 func (k *books) addShares(p *Payment) {
-	first := len(k.rows)
+	rowsBefore := len(k.rows)
 	add := func(night int, amount int64) {
-		l := row{Entry: p.Entry, night: night, payment: p, source: k.taxes.ofPayment(night, p)}
-		l.Amount = amount
-		l.Voucher = p.Voucher
-		k.rows = append(k.rows, l)
+		entry := row{Entry: p.Entry, night: night, payment: p, source: k.taxes.ofPayment(night, p)}
+		entry.Amount = amount
+		entry.Voucher = p.Voucher
+		k.rows = append(k.rows, entry)
 	}
+
+	// The nights store their shares of the sale, and the journal stores their shares of a surcharge.
 	if p == k.Sale() {
 		for i := range k.Nights {
 			if k.Nights[i].Sold {
@@ -28,12 +34,12 @@ func (k *books) addShares(p *Payment) {
 			}
 		}
 	}
-	for _, r := range k.journalOf(p) {
-		if r.Kind == shard.JournalShare {
-			add(int(r.Night), r.Amount)
+	for _, record := range k.journalOf(p) {
+		if record.Kind == shard.JournalShare {
+			add(int(record.Night), record.Amount)
 		}
 	}
-	if len(k.rows) == first { // a surcharge from the time when the booking had only one night
+	if len(k.rows) == rowsBefore { // a surcharge from the time when the booking had only one night
 		add(0, p.Entry.Amount)
 	}
 }
@@ -43,18 +49,18 @@ var transferTypes = map[shard.JournalKind]ledger.Type{shard.JournalTransferOut: 
 // addTransfers lists the money that exchanges have moved between nights.
 func (k *books) addTransfers() {
 	sale := k.Sale()
-	for i, r := range k.journalOf(sale) {
-		kind, isTransfer := transferTypes[r.Kind]
+	for i, record := range k.journalOf(sale) {
+		kind, isTransfer := transferTypes[record.Kind]
 		if !isTransfer {
 			continue
 		}
-		l := row{Entry: sale.Entry, night: int(r.Night), payment: sale, source: k.taxes.ofRecord(i)}
-		l.Type = kind
-		l.Reason = ledger.Move
-		l.State = ledger.Succeeded
-		l.Amount = r.Amount
-		l.At = localtime.FromLog(r.At)
-		k.rows = append(k.rows, l)
+		entry := row{Entry: sale.Entry, night: int(record.Night), payment: sale, source: k.taxes.ofRecord(i)}
+		entry.Type = kind
+		entry.Reason = ledger.Move
+		entry.State = ledger.Succeeded
+		entry.Amount = record.Amount
+		entry.At = localtime.FromLog(record.At)
+		k.rows = append(k.rows, entry)
 	}
 }
 
@@ -63,21 +69,21 @@ func (b *Booking) balances() []int64 {
 	// Add up what the journal has moved into and out of each night.
 	left := make([]int64, len(b.Nights))
 	for i := range b.Journal {
-		r := &b.Journal[i]
-		if !b.isSpent(r.Payment) {
+		record := &b.Journal[i]
+		if !b.isSpent(record.Payment) {
 			continue
 		}
-		isRefund := r.Kind == shard.JournalRefund && r.Reason != shard.RefundOfKept
+		isRefund := record.Kind == shard.JournalRefund && record.Reason != shard.RefundOfKept
 		switch {
-		case r.Kind == shard.JournalShare, r.Kind == shard.JournalTransferIn:
-			left[r.Night] += r.Amount
-		case r.Kind == shard.JournalTransferOut, r.Kind == shard.JournalKept, isRefund:
-			left[r.Night] -= r.Amount
+		case record.Kind == shard.JournalShare, record.Kind == shard.JournalTransferIn:
+			left[record.Night] += record.Amount
+		case record.Kind == shard.JournalTransferOut, record.Kind == shard.JournalKept, isRefund:
+			left[record.Night] -= record.Amount
 		}
 	}
 
-	// Add the later nights' shares of the sale. The first night gets whatever else is refundable, because the journal lacks the
-	// refunds of early releases.
+	// Add the later nights' shares of the sale. The first night's sum is discarded, because the journal lacks the refunds that early
+	// releases of Usher made. That night instead gets all that is refundable, less the balances of the other nights.
 	left[0] = 0
 	for p := range b.spentPayments() {
 		left[0] += p.Refundable
@@ -103,7 +109,8 @@ func (b *Booking) WorthOf(night int) (amount int64) {
 }
 
 // Discounts returns what the voucher has taken off the prices on all nights, which must be loaded. Cancelled tickets count, so that
-// their share is not granted again. Tickets that have made way for other nights do not.
+// their share of the voucher is not granted again. A ticket that was exchanged for another night does not count, because its successor
+// does.
 func (b *Booking) Discounts() (sum int64) {
 	for _, night := range b.Nights {
 		for i := range night.Tickets {
@@ -139,7 +146,8 @@ func (k *books) dividePooled() {
 		shares[i] = k.Nights[i].Share
 	}
 
-	// A cancellation may have said which nights keep money. The other rows get what that leaves.
+	// A cancellation may have said which nights keep money. The rows of kept money then have their nights already, and use up those
+	// nights' shares before any other row does.
 	used := make([]int64, len(shares))
 	keptIsDivided := slices.ContainsFunc(k.rows, func(entry row) bool { return entry.Type == ledger.Kept && entry.night > 0 })
 	for i := range k.rows {
@@ -176,7 +184,7 @@ func (k *books) dividePooled() {
 // taken, and is updated. A chargeback of money that was already refunded exceeds the shares. It then uses them up a second time, and
 // the last night gets any remainder.
 func useUp(used, shares []int64, amount int64) []int64 {
-	amounts := slices.Clone(used)
+	usedBefore := slices.Clone(used)
 	twice := make([]int64, len(shares))
 	for i, share := range shares {
 		twice[i] = 2 * share
@@ -184,8 +192,10 @@ func useUp(used, shares []int64, amount int64) []int64 {
 	amount = fill(used, shares, amount)
 	amount = fill(used, twice, amount)
 	used[len(used)-1] += amount
-	for i := range amounts {
-		amounts[i] = used[i] - amounts[i]
+
+	portions := make([]int64, len(used))
+	for i := range portions {
+		portions[i] = used[i] - usedBefore[i]
 	}
-	return amounts
+	return portions
 }

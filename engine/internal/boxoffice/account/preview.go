@@ -10,8 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// A preview has no rules of its own. It applies the planned command to a copy of the booking (see future.go), builds the ledger of
-// that copy, and reports how it differs from today's.
+// This file previews what a change would do to a booking's money. A preview has no rules of its own. It applies the planned command to
+// a "future", which is a copy of the booking, builds the ledger rows of that copy, and reports how they differ from today's rows.
+//
+// A "night" is the booking's share in one event. Money is "kept" if the organizer does not refund it. A refund is "covered" if a
+// chargeback has already returned the money to the buyer.
 
 // Preview returns what a command would add to the ledger, without its Fees. The command is a *shard.CancelSeats for the whole
 // booking, a *boxoffice.ChangeTickets or a *boxoffice.ChangeNights.
@@ -29,30 +32,33 @@ func (b *Booking) Preview(command any) ledger.Preview {
 	after := planned.settle()
 	totalsBefore, totalsAfter := figuresOfRows(before), figuresOfRows(after)
 
-	p := ledger.Preview{Currency: b.Currency(), Due: planned.due}
-	p.Refund = max(totalsAfter.Refunded-totalsBefore.Refunded, 0)
-	p.Kept = max(totalsAfter.Kept-totalsBefore.Kept, 0)
-	p.Covered = max(planned.givenBack-p.Refund-p.Kept, 0)
-	if p.Due > 0 { // one night may be refunded while another is paid for
-		p.Tax = addedTax(before, after, ledger.Payment, p.Due)
-	} else if p.Refund > 0 {
-		p.Tax = addedTax(before, after, ledger.Refund, p.Refund)
+	// Report the differences. What the change gives back, and the ledger shows as neither refunded nor kept, was covered.
+	preview := ledger.Preview{Currency: b.Currency(), Due: planned.due}
+	preview.Refund = max(totalsAfter.Refunded-totalsBefore.Refunded, 0)
+	preview.Kept = max(totalsAfter.Kept-totalsBefore.Kept, 0)
+	preview.Covered = max(planned.givenBack-preview.Refund-preview.Kept, 0)
+	if preview.Due > 0 { // one night may be refunded while another is paid for
+		preview.Tax = addedTax(before, after, ledger.Payment, preview.Due)
+	} else if preview.Refund > 0 {
+		preview.Tax = addedTax(before, after, ledger.Refund, preview.Refund)
 	}
-	return p
+	return preview
 }
 
 // addedTax returns the tax in an amount that a change adds to the rows of one type; nil if the new rows have no tax.
 func addedTax(before, after []row, kind ledger.Type, amount int64) *tax.Breakdown {
-	then := localtime.FromLog(later)
-	isNewAndTaxed := func(l row) bool { return l.Type == kind && l.Tax != nil && l.At.Equal(then) }
+	plannedAt := localtime.FromLog(later) // the time that marks the rows of the planned change
+	isNewAndTaxed := func(entry row) bool { return entry.Type == kind && entry.Tax != nil && entry.At.Equal(plannedAt) }
 	if !slices.ContainsFunc(after, isNewAndTaxed) {
 		return nil
 	}
+
+	// Subtract the tax of the rows before the change from the tax of the rows after it.
 	added := new(tax.Breakdown)
 	add := func(rows []row, sign int64) {
 		for i := range rows {
-			if l := &rows[i]; l.counts(kind) && l.Tax != nil {
-				added.Add(l.Tax, sign)
+			if entry := &rows[i]; entry.counts(kind) && entry.Tax != nil {
+				added.Add(entry.Tax, sign)
 			}
 		}
 	}
@@ -63,16 +69,20 @@ func addedTax(before, after []row, kind ledger.Type, amount int64) *tax.Breakdow
 
 // Refunds is what the cancellation of an event would add to the refunds of a booking.
 type Refunds struct {
-	Currency           string
-	ByProvider, ByHand int64
+	Currency   string
+	ByProvider int64 // what a payment provider would refund
+	ByHand     int64 // what staff or a shop would have to pay out
 }
+
+// keepNothing is the amount that the organizer keeps when it cancels an event.
+const keepNothing = 0
 
 // RefundsOfNight returns the refunds if one night were called off. The last night takes the whole booking with it.
 func (b *Booking) RefundsOfNight(night int) Refunds {
 	f := b.future()
 	f.splitNights()
 	f.endNight(night)
-	f.cancelIfEmpty(0)
+	f.cancelIfEmpty(keepNothing)
 	return b.addedRefunds(f, nil)
 }
 
@@ -80,30 +90,30 @@ func (b *Booking) RefundsOfNight(night int) Refunds {
 // means all nights.
 func (b *Booking) RefundsOfAll(counted []bool) Refunds {
 	f := b.future()
-	f.cancelAll(0, nil)
+	f.cancelAll(keepNothing, nil)
 	return b.addedRefunds(f, counted)
 }
 
-// addedRefunds returns how much more the simulated booking f refunds than b does, on the counted nights.
-func (b *Booking) addedRefunds(f *future, counted []bool) Refunds {
-	r := Refunds{Currency: b.Currency()}
+// addedRefunds returns how much more the simulated booking, planned, refunds than b does, on the counted nights.
+func (b *Booking) addedRefunds(planned *future, counted []bool) Refunds {
+	added := Refunds{Currency: b.Currency()}
 	add := func(rows []row, sign int64) {
 		for i := range rows {
-			switch l := &rows[i]; {
-			case !l.counts(ledger.Refund), counted != nil && !counted[l.night]:
+			switch entry := &rows[i]; {
+			case !entry.counts(ledger.Refund), counted != nil && !counted[entry.night]:
 				// The row is not a refund, or its night is not counted.
-			case l.payment.byHand():
-				r.ByHand += sign * l.Amount
+			case entry.payment.byHand():
+				added.ByHand += sign * entry.Amount
 			default:
-				r.ByProvider += sign * l.Amount
+				added.ByProvider += sign * entry.Amount
 			}
 		}
 	}
-	add(f.settle(), 1)
+	add(planned.settle(), 1)
 	add(b.keepBooks().rows, -1)
-	r.ByHand = max(r.ByHand, 0)
-	r.ByProvider = max(r.ByProvider, 0)
-	return r
+	added.ByHand = max(added.ByHand, 0)
+	added.ByProvider = max(added.ByProvider, 0)
+	return added
 }
 
 // forResale returns, for each night, what will be refunded once its listed tickets are resold. That is less than their amounts if a
@@ -125,15 +135,15 @@ func (b *Booking) forResale() (byNight []int64) {
 
 	// Simulate the resales night by night, so that each night sees only the chargebacks that the earlier nights have not used up. That
 	// builds a ledger for each night. Dropping the details avoids computing tax, which is most of a ledger's cost.
-	f := b.future()
-	for night := range f.Nights {
-		f.Nights[night].Detail = nil
+	planned := b.future()
+	for night := range planned.Nights {
+		planned.Nights[night].Detail = nil
 	}
-	before := figuresOfRows(f.keepBooks().rows).Refunded
+	before := figuresOfRows(planned.keepBooks().rows).Refunded
 	for night, listed := range byNight {
 		if listed > 0 {
-			f.refund(night, listed, shard.RefundForResale)
-			after := figuresOfRows(f.settle()).Refunded
+			planned.refund(night, listed, shard.RefundForResale)
+			after := figuresOfRows(planned.settle()).Refunded
 			byNight[night] = max(after-before, 0)
 			before = after
 		}

@@ -26,8 +26,8 @@ type Sum struct {
 	Tax    *tax.Breakdown // nil if there is none
 }
 
-// ReceiptOf sums up the ledger of a whole booking. A move to another tax rate, within a night or between nights, changes the tax of
-// money that was paid earlier.
+// ReceiptOf sums up the ledger of a whole booking. When tickets move to another tax rate, within one event or between events, the tax
+// of money that was paid earlier changes. Such entries therefore count towards Paid.
 func ReceiptOf(l *ledger.Ledger) Receipt {
 	var r Receipt
 	for i := range l.Entries {
@@ -44,6 +44,7 @@ func ReceiptOf(l *ledger.Ledger) Receipt {
 	return r
 }
 
+// add adds an entry's amount and tax to the sum (sign 1), or subtracts them (sign -1).
 func (s *Sum) add(e *ledger.Entry, sign int64) {
 	s.Amount += sign * e.Amount
 	s.Tax = tax.Sum(s.Amount, s.Tax, signedTax(e, sign))
@@ -71,7 +72,7 @@ func (s *Statement) Tax() *tax.Breakdown {
 	}
 	var paid Sum
 	for i := range s.Ledger.Entries {
-		// Amount includes a sale that was never collected, and so does its tax.
+		// Cancelled entries are not skipped here, because s.Amount includes a sale that was never collected.
 		if e := &s.Ledger.Entries[i]; e.Type == ledger.TransferOut {
 			paid.add(e, -1)
 		} else if e.Type == ledger.Payment || onlyMovesTax(e) {
@@ -95,21 +96,24 @@ type Taking struct {
 func Takings(l *ledger.Ledger) iter.Seq[Taking] {
 	return func(yield func(Taking) bool) {
 		for i := range l.Entries {
-			e := &l.Entries[i]
-			t := Taking{Entry: e, Person: e.Seller, When: e.At, With: e.Method}
+			entry := &l.Entries[i]
+			taking := Taking{Entry: entry, Person: entry.Seller, When: entry.At, With: entry.Method}
 			switch {
-			case e.State == ledger.Cancelled:
+			case entry.State == ledger.Cancelled:
 				continue
-			case e.Type == ledger.Payment:
-				t.Sum = Sum{e.Amount, signedTax(e, 1)}
-			case e.Type == ledger.Refund && !e.PaidOutAt.IsZero():
-				t = Taking{e, e.PaidOutBy, e.PaidOutAt, cmp.Or(e.PaidOutWith, e.Method), Sum{-e.Amount, signedTax(e, -1)}}
-			case onlyMovesTax(e) && e.Tax != nil:
-				t.Sum = Sum{0, tax.Sum(0, signedTax(e, e.Sign()))}
+			case entry.Type == ledger.Payment:
+				taking.Sum = Sum{Amount: entry.Amount, Tax: signedTax(entry, 1)}
+			case entry.Type == ledger.Refund && !entry.PaidOutAt.IsZero():
+				taking.Person = entry.PaidOutBy
+				taking.When = entry.PaidOutAt
+				taking.With = cmp.Or(entry.PaidOutWith, entry.Method)
+				taking.Sum = Sum{Amount: -entry.Amount, Tax: signedTax(entry, -1)}
+			case onlyMovesTax(entry) && entry.Tax != nil:
+				taking.Sum = Sum{Tax: tax.Sum(0, signedTax(entry, entry.Sign()))}
 			default:
 				continue
 			}
-			if !yield(t) {
+			if !yield(taking) {
 				return
 			}
 		}

@@ -10,16 +10,24 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists the refunds of a payment, each with its state. The journal stores their amounts but not their states, so that it
-// cannot disagree with the checkout. A provider makes refunds in order, so the checkout's totals tell which are done.
+// This file lists the refunds of a payment as ledger rows, each with its state. The booking's journal stores the amount of each refund
+// but not its state, so that the journal cannot disagree with the checkout, which talks to the payment provider. The checkout only has
+// two totals: refunded, and still being refunded. A provider makes refunds in order, so the refunds are laid end to end, and the
+// totals tell which of them are done. An offset ("from") is a position in that sequence, in minor units.
+//
+// A refund is Succeeded, Pending at the provider, Owed if it must be paid out by hand, or Cancelled. A chargeback "covers" (replaces)
+// a refund, because the buyer's bank has already returned the money. Money is "kept" if the organizer did not refund it at a
+// cancellation.
 
 // refunds builds the rows for the refunds and the kept money of one payment.
 type refunds struct {
 	rows     []row
 	returned int64 // how much the checkout has refunded
 
-	done, pending int64     // how much of the checkout's totals is not listed yet
-	covered       []covered // the refunds that chargebacks have replaced, and that are not listed yet
+	// These fields hold what no row accounts for yet. They shrink as rows are added.
+	done    int64     // of the total that was refunded
+	pending int64     // of the total that is still being refunded
+	covered []covered // of the refunds that chargebacks have replaced
 }
 
 // covered is a refund that a chargeback has replaced. from is how much had been refunded before it.
@@ -32,6 +40,8 @@ func (b *Booking) newRefunds(earlier row) refunds {
 	r := refunds{returned: p.Refunded, done: p.Refunded, pending: p.Refunding, covered: b.coveredRefunds(p)}
 	journaled, _ := b.Journaled(p)
 
+	// Whatever the checkout's totals have beyond the journal was refunded without a record. Its reason and time are known only if it
+	// was the cancellation of the whole payment.
 	earlier.Amount = p.Refunded + p.Refunding - journaled
 	earlier.Reason = ""
 	earlier.At = time.Time{}
@@ -46,14 +56,14 @@ func (b *Booking) newRefunds(earlier row) refunds {
 
 // coveredRefunds returns the refunds of a payment that chargebacks have replaced, less those whose chargeback was reversed.
 func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
-	left := int64(0)
+	stillCovered := int64(0)
 	for i := range p.Disputes {
-		left += p.Disputes[i].Covered
+		stillCovered += p.Disputes[i].Covered
 	}
-	for _, r := range b.journalOf(p) {
-		if r.Kind == shard.JournalCovered && left > 0 {
-			all = append(all, covered{r.From, min(r.Amount, left)})
-			left -= r.Amount
+	for _, record := range b.journalOf(p) {
+		if record.Kind == shard.JournalCovered && stillCovered > 0 {
+			all = append(all, covered{from: record.From, amount: min(record.Amount, stillCovered)})
+			stillCovered -= record.Amount
 		}
 	}
 	return all
@@ -63,7 +73,9 @@ func (b *Booking) coveredRefunds(p *Payment) (all []covered) {
 func (r *refunds) add(refund row, byHand bool) {
 	rest := refund.Amount
 	refund.Type = ledger.Refund
-	// list gives up to limit of the rest a state, and returns how much that was.
+
+	// list adds a row with the given state for the next piece of the refund, of at most limit. It takes the piece off rest, and
+	// returns its amount, which may be 0.
 	list := func(state ledger.State, limit int64) int64 {
 		refund.State = state
 		refund.Refused = state == ledger.Pending && refund.payment.Refused
@@ -79,17 +91,20 @@ func (r *refunds) add(refund row, byHand bool) {
 		made = ledger.Owed
 	}
 
-	// The pieces that chargebacks have replaced lie between the pieces that were made.
+	// Covered pieces lie between pieces that were made. List what was made up to the offset of the next covered piece, and then that
+	// piece.
 	for len(r.covered) > 0 && rest > 0 {
 		next := &r.covered[0]
-		listed := r.returned - r.done
-		r.done -= list(made, min(next.from-listed, r.done))
+		offset := r.returned - r.done
+		r.done -= list(made, min(next.from-offset, r.done))
 		next.amount -= list(ledger.Cancelled, next.amount)
 		if next.amount == 0 {
 			r.covered = r.covered[1:]
 		}
 	}
 
+	// List the remainder against the checkout's totals, using up done before pending. A refund by hand is owed whichever total it is in,
+	// until payOut marks it as paid.
 	if byHand {
 		owed := list(ledger.Owed, r.done+r.pending)
 		r.pending -= max(owed-r.done, 0)
@@ -98,21 +113,23 @@ func (r *refunds) add(refund row, byHand bool) {
 		r.done -= list(ledger.Succeeded, r.done)
 		r.pending -= list(ledger.Pending, r.pending)
 	}
+
+	// What exceeds both totals will not be refunded.
 	list(ledger.Cancelled, rest)
 }
 
-// each yields the refunds that are not cancelled, each with the sum of those before it.
-func (r *refunds) each(yield func(from int64, l *row) bool) {
+// each yields the refunds that are not cancelled, each with its offset: the sum of the refunds before it.
+func (r *refunds) each(yield func(from int64, refund *row) bool) {
 	from := int64(0)
 	for i := range r.rows {
-		l := &r.rows[i]
-		if !l.counts(ledger.Refund) {
+		refund := &r.rows[i]
+		if !refund.counts(ledger.Refund) {
 			continue
 		}
-		if !yield(from, l) {
+		if !yield(from, refund) {
 			return
 		}
-		from += l.Amount
+		from += refund.Amount
 	}
 }
 
@@ -131,9 +148,11 @@ func (r *refunds) split(i int, amount int64) int {
 // limitKept cancels the rows of kept money that has since been refunded or charged back. kept is the journal's sum, and left is
 // what was paid less the chargebacks.
 func (r *refunds) limitKept(kept, left int64) {
-	for _, l := range r.each {
-		left -= l.Amount
+	for _, refund := range r.each {
+		left -= refund.Amount
 	}
+
+	// No more can be kept than the refunds have left. The oldest rows of kept money stay up to that amount, and the rest is cancelled.
 	kept = max(min(kept, left), 0)
 	for i := 0; i < len(r.rows); i++ {
 		if !r.rows[i].counts(ledger.Kept) {
@@ -161,7 +180,8 @@ func (r *refunds) cancelKept(night int, amount int64) {
 	}
 }
 
-// payOut marks the refunds that a payout settles. method is the one that their payment had at the time.
+// payOut marks the refunds that a payout by hand settles, which are those between the offsets payout.From and
+// payout.From+payout.Amount. method is the payment's method at the time of the payout; staff may have corrected it since.
 func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
 	end := payout.From + payout.Amount
 	from := int64(0)
@@ -172,27 +192,28 @@ func (r *refunds) payOut(payout *shard.JournalEntry, method string) {
 		if r.rows[i].Amount > end-from { // a chargeback had lowered what was owed
 			r.split(i, end-from)
 		}
-		l := &r.rows[i]
+		refund := &r.rows[i]
 		if payout.From <= from {
-			l.State = ledger.Succeeded
-			l.PaidOutAt = localtime.FromLog(payout.At)
-			l.PaidOutBy = payout.By
-			l.PaidOutWith = tenders[payout.Reason]
-			if method != l.Method {
-				l.PaidOutWith = cmp.Or(l.PaidOutWith, method)
+			refund.State = ledger.Succeeded
+			refund.PaidOutAt = localtime.FromLog(payout.At)
+			refund.PaidOutBy = payout.By
+			refund.PaidOutWith = tenders[payout.Reason]
+			if method != refund.Method {
+				refund.PaidOutWith = cmp.Or(refund.PaidOutWith, method)
 			}
 		}
-		from += l.Amount
+		from += refund.Amount
 	}
 }
 
-// debt returns the payout that would settle the refunds that are owed. They are always the last ones.
+// debt returns the payout that would settle the refunds that are owed. Owed refunds are always the last refunds, so they form one
+// range of offsets.
 func (r *refunds) debt(payment uint32) shard.JournalEntry {
 	payout := shard.JournalEntry{Payment: payment, Kind: shard.JournalPayout}
-	for from, l := range r.each {
-		if l.State == ledger.Owed {
+	for from, refund := range r.each {
+		if refund.State == ledger.Owed {
 			payout.From = from - payout.Amount
-			payout.Amount += l.Amount
+			payout.Amount += refund.Amount
 		}
 	}
 	return payout

@@ -14,15 +14,19 @@ import (
 // This file builds a booking's ledger from its payments, its disputes and its journal, the stored list of refunds, kept money and
 // transfers. keepBooks does the work: it makes a "row" for each movement of money, assigns the row to a night (the booking's share in
 // one event), and adds its tax.
+//
+// The sale is the booking's first payment. A "surcharge" is a later payment for a move to more expensive tickets, and is "spent" if
+// that move was made. Money is "kept" if the organizer did not refund it at a cancellation. A refund is paid "by hand" if no payment
+// provider has the money. A night is "loaded" if its Detail was read.
 
 // Statement is all that callers are told about a booking's money.
 type Statement struct {
 	Ledger *ledger.Ledger // nil if nothing has a price
 
-	// Amount is the sale plus the surcharges of later moves. Refunded is what has been returned of the payments that were collected in
-	// the same way as the sale. ToReturn is what is still owed by hand on the other payments and on imports.
-	Amount, Refunded, ToReturn int64
-	State                      inventory.MoneyState
+	Amount   int64                // the sale plus the surcharges of later moves
+	Refunded int64                // what has been returned of the payments that were collected like the sale: by a shop, or by a provider
+	ToReturn int64                // what is still owed by hand on the other payments and on imports
+	State    inventory.MoneyState // of all payments together
 
 	Debts    []Debt
 	Disputes []dispute.Record
@@ -58,66 +62,13 @@ func (b *Booking) Statement() Statement {
 		}
 	}
 
-	// A shop's backend need not record its payouts, so only the counter's debts keep a payment from counting as refunded.
+	// The money does not count as returned while the counter still owes a refund in cash or by card. Other debts are ignored, because
+	// a shop's backend need not record its payouts.
 	counterOwes := slices.ContainsFunc(k.Debts, func(d Debt) bool { return IsTender(d.Method) })
 	if k.State == inventory.MoneyReturned && counterOwes {
 		k.State = inventory.MoneyReturning
 	}
 	return k.Statement
-}
-
-// terms returns the voucher and the remaining fees per booking of each loaded night that has either.
-func (b *Booking) terms() (all []ledger.Terms) {
-	for i := range b.Nights {
-		n := &b.Nights[i]
-		if n.Detail == nil {
-			continue
-		}
-		t := ledger.Terms{EventID: n.EventID, Voucher: n.Voucher}
-		hasUnknownPrices := n.Currency == "" && len(n.Valid()) > 0 // as an import may have
-		if !b.Sale().Cancelled && !hasUnknownPrices {
-			t.BookingFees = b.OwnFees(i) + n.PackageFees
-		}
-		if t.Voucher != "" || t.BookingFees != 0 {
-			all = append(all, t)
-		}
-	}
-	return all
-}
-
-// LedgerOf returns one night's share of the ledger; nil if nothing has a price.
-func (b *Booking) LedgerOf(night int) *ledger.Ledger {
-	currency := b.Currency()
-	if currency == "" {
-		return nil
-	}
-	rows := slices.DeleteFunc(b.keepBooks().rows, func(l row) bool { return l.night != night })
-	share := ledgerOf(currency, rows)
-	if forResale := b.forResale(); forResale != nil {
-		share.ForResale = forResale[night]
-	}
-	return share
-}
-
-// row is a ledger entry with what is needed to complete it.
-type row struct {
-	ledger.Entry
-	night   int
-	payment *Payment
-	// source is the money that the entry takes its tax from; nil if it has no tax. The pieces of an entry that is split share one
-	// source. If the source is empty, the entry takes a share of the tax that the night's other entries leave.
-	source *Pool
-}
-
-// counts reports whether the row is of the given type, and is included in the ledger's totals.
-func (l *row) counts(kind ledger.Type) bool { return l.Type == kind && l.State != ledger.Cancelled }
-
-func ledgerOf(currency string, rows []row) *ledger.Ledger {
-	entries := make([]ledger.Entry, len(rows))
-	for i := range rows {
-		entries[i] = rows[i].Entry
-	}
-	return ledger.New(currency, entries)
 }
 
 // books holds a statement while it is being built.
@@ -127,6 +78,19 @@ type books struct {
 	rows  []row
 	taxes taxes
 }
+
+// row is a ledger entry with what is needed to complete it.
+type row struct {
+	ledger.Entry
+	night   int      // the index in Booking.Nights
+	payment *Payment // the payment that the entry is about
+	// source is the money that the entry takes its tax from; nil if it has no tax. The pieces of an entry that is split share one
+	// source. If the source is empty, the entry takes a share of the tax that the night's other entries leave.
+	source *Pool
+}
+
+// counts reports whether the row is of the given type, and is included in the ledger's totals.
+func (l *row) counts(kind ledger.Type) bool { return l.Type == kind && l.State != ledger.Cancelled }
 
 // keepBooks lists the booking's money, with the night and the tax of each row.
 func (b *Booking) keepBooks() books {
@@ -169,6 +133,47 @@ func (b *Booking) keepBooks() books {
 	return k
 }
 
+// terms returns the voucher and the remaining fees per booking of each loaded night that has either.
+func (b *Booking) terms() (all []ledger.Terms) {
+	for i := range b.Nights {
+		night := &b.Nights[i]
+		if night.Detail == nil {
+			continue
+		}
+		terms := ledger.Terms{EventID: night.EventID, Voucher: night.Voucher}
+		hasUnknownPrices := night.Currency == "" && len(night.Valid()) > 0 // as an import may have
+		if !b.Sale().Cancelled && !hasUnknownPrices {
+			terms.BookingFees = b.OwnFees(i) + night.PackageFees
+		}
+		if terms.Voucher != "" || terms.BookingFees != 0 {
+			all = append(all, terms)
+		}
+	}
+	return all
+}
+
+// LedgerOf returns one night's share of the ledger; nil if nothing has a price.
+func (b *Booking) LedgerOf(night int) *ledger.Ledger {
+	currency := b.Currency()
+	if currency == "" {
+		return nil
+	}
+	rows := slices.DeleteFunc(b.keepBooks().rows, func(l row) bool { return l.night != night })
+	share := ledgerOf(currency, rows)
+	if forResale := b.forResale(); forResale != nil {
+		share.ForResale = forResale[night]
+	}
+	return share
+}
+
+func ledgerOf(currency string, rows []row) *ledger.Ledger {
+	entries := make([]ledger.Entry, len(rows))
+	for i := range rows {
+		entries[i] = rows[i].Entry
+	}
+	return ledger.New(currency, entries)
+}
+
 // forgetNights reduces a booking whose sale was never collected to its first night. No night has had money to transfer, so only the
 // surcharges and their refunds are left to list. They go to the first night, without tax.
 func (k *books) forgetNights() {
@@ -195,7 +200,9 @@ func (k *books) sortByTime() {
 		return 1
 	}
 	slices.SortStableFunc(k.rows, func(x, y row) int {
-		return cmp.Or(cmp.Or(x.At, soldAt).Compare(cmp.Or(y.At, soldAt)), rank(&x)-rank(&y))
+		// A row without a time counts as made at the sale.
+		byTime := cmp.Or(x.At, soldAt).Compare(cmp.Or(y.At, soldAt))
+		return cmp.Or(byTime, rank(&x)-rank(&y))
 	})
 }
 
@@ -209,6 +216,7 @@ func combinedState(a, b inventory.MoneyState) inventory.MoneyState {
 	return a
 }
 
+// reasons maps the journal's reasons for a refund to the ledger's.
 var reasons = map[shard.RefundReason]ledger.Reason{
 	shard.RefundForCancellation: ledger.Cancellation,
 	shard.RefundForMove:         ledger.Move,
@@ -219,7 +227,7 @@ var reasons = map[shard.RefundReason]ledger.Reason{
 
 // addPayment lists a payment, with all that was refunded, kept and charged back of it.
 func (k *books) addPayment(p *Payment) {
-	if p.Currency == [3]byte{} {
+	if p.Currency == [3]byte{} { // nothing has a price
 		return
 	}
 	k.addShares(p)
@@ -227,47 +235,48 @@ func (k *books) addPayment(p *Payment) {
 		return
 	}
 
-	// Replay the payment's journal records. Chargebacks, and refunds that the journal lacks, are copied from the row unjournaled.
+	// Replay the payment's journal records. The row unjournaled is the template for the rows that have no record: chargebacks, and the
+	// refunds of early releases.
 	unjournaled := row{Entry: p.Entry, payment: p, source: k.taxes.ofUnjournaled(p)}
-	r := k.newRefunds(unjournaled)
-	methodThen := p.EnteredAs
+	refundList := k.newRefunds(unjournaled)
+	methodThen := p.EnteredAs // the payment's method at the time of each record; JournalTender corrects it
 	for i, record := range k.journalOf(p) {
-		next := row{Entry: p.Entry, night: int(record.Night), payment: p, source: k.taxes.ofRecord(i)}
-		next.Reason = reasons[record.Reason]
-		next.Amount = record.Amount
-		next.At = localtime.FromLog(record.At)
+		entry := row{Entry: p.Entry, night: int(record.Night), payment: p, source: k.taxes.ofRecord(i)}
+		entry.Reason = reasons[record.Reason]
+		entry.Amount = record.Amount
+		entry.At = localtime.FromLog(record.At)
 
 		switch record.Kind {
 		case shard.JournalKept:
-			next.Type = ledger.Kept
-			next.State = ledger.Succeeded
-			r.rows = append(r.rows, next)
+			entry.Type = ledger.Kept
+			entry.State = ledger.Succeeded
+			refundList.rows = append(refundList.rows, entry)
 		case shard.JournalRefund:
 			if record.Reason == shard.RefundOfKept && k.namesNights() {
-				r.cancelKept(next.night, next.Amount)
+				refundList.cancelKept(entry.night, entry.Amount)
 			}
-			r.add(next, p.byHand())
+			refundList.add(entry, p.byHand())
 		case shard.JournalTender:
 			methodThen = tenders[record.Reason]
 		case shard.JournalPayout:
-			r.payOut(&record.JournalEntry, methodThen)
+			refundList.payOut(&record.JournalEntry, methodThen)
 		}
 	}
 
 	// Offset the chargebacks against the refunds and the kept money.
-	chargedBack := k.addDisputes(unjournaled, &r)
+	chargedBack := k.addDisputes(unjournaled, &refundList)
 	_, kept := k.Journaled(p)
-	r.limitKept(kept, p.Entry.Amount-chargedBack)
-	k.rows = append(k.rows, r.rows...)
+	refundList.limitKept(kept, p.Entry.Amount-chargedBack)
+	k.rows = append(k.rows, refundList.rows...)
 
 	// Note what must still be paid out by hand.
-	debt := r.debt(p.Number)
+	debt := refundList.debt(p.Number)
 	if debt.Amount > 0 {
 		k.Debts = append(k.Debts, Debt{p.Entry.Method, debt})
 	}
 	// A shop that has collected the sale pays Refunded back, so that sum must not include what a provider has refunded.
 	if p.Spent && !p.imported() && p.ByShop == k.Sale().ByShop {
-		k.Refunded += r.returned
+		k.Refunded += refundList.returned
 	} else {
 		k.ToReturn += debt.Amount
 	}
@@ -282,12 +291,12 @@ func (b *Booking) isUntouched(p *Payment) bool {
 func (k *books) addTaxAdjustments() {
 	for night := range k.taxes.trails {
 		for _, adjustment := range k.taxes.trails[night].adjustments {
-			l := row{Entry: k.Sale().Entry, night: night, payment: k.Sale(), source: &adjustment.change}
-			l.Type = ledger.TaxAdjustment
-			l.Reason = ledger.Move
-			l.Amount = 0
-			l.At = localtime.FromLog(adjustment.at)
-			k.rows = append(k.rows, l)
+			entry := row{Entry: k.Sale().Entry, night: night, payment: k.Sale(), source: &adjustment.change}
+			entry.Type = ledger.TaxAdjustment
+			entry.Reason = ledger.Move
+			entry.Amount = 0
+			entry.At = localtime.FromLog(adjustment.at)
+			k.rows = append(k.rows, entry)
 		}
 	}
 }

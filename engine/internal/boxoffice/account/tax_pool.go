@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file has the arithmetic of money that carries tax. In a tax.Breakdown, Gross is Net plus Amount, the tax. "Fees" are charged on
+// top of tickets' prices, per ticket or per booking. A "night" is a booking's share in one event, and a "note" is a Pool encoded for a
+// command.
+
 // Pool is a sum of money together with the tax that was charged on it. Money that is taken from a pool carries its proportional share
 // of that tax. A refund therefore never recomputes tax from a rate, and no tax is left once a pool is empty. The JSON of a pool is
 // stored in the log.
@@ -20,6 +24,7 @@ type bucket struct {
 	tax.Breakdown
 }
 
+// isLike reports whether two buckets can be merged: both hold fees or both hold tickets, and they have the same tax rates.
 func (b *bucket) isLike(other *bucket) bool {
 	return b.Fee == other.Fee && slices.EqualFunc(b.Rates, other.Rates, func(x, y tax.Item) bool { return x.Key == y.Key })
 }
@@ -27,7 +32,7 @@ func (b *bucket) isLike(other *bucket) bool {
 // addItems adds items of a price list.
 func (p *Pool) addItems(c Charges, items []pricing.Line) {
 	for _, item := range items {
-		p.add(Pool{{item.IsFee(), c.Total(item)}}, 1)
+		p.add(Pool{{Fee: item.IsFee(), Breakdown: c.Total(item)}}, 1)
 	}
 }
 
@@ -61,6 +66,8 @@ func (p *Pool) add(other Pool, sign int64) {
 		}
 		(*p)[i].Add(&from.Breakdown, sign)
 	}
+
+	// Drop the buckets that have become empty.
 	*p = slices.DeleteFunc(*p, func(b bucket) bool { return b.Gross == 0 && len(b.Rates) == 0 })
 }
 
@@ -70,6 +77,7 @@ func (p Pool) times(sign int64) (out Pool) {
 	return out
 }
 
+// gross returns the pool's money, including its tax.
 func (p Pool) gross() (sum int64) {
 	for i := range p {
 		sum += p[i].Gross
@@ -87,31 +95,31 @@ func (p *Pool) take(amount int64) (taken Pool) {
 	}
 
 	// shareOf returns amount/whole of a value, and carries the rounding error over to the next call.
-	var seen, given int64
+	var sumOfValues, sumOfShares int64
 	shareOf := func(value int64) int64 {
-		seen += value
-		share := decimal.Round(seen, amount, whole, 1) - given
-		given += share
+		sumOfValues += value
+		share := decimal.Round(sumOfValues, amount, whole, 1) - sumOfShares
+		sumOfShares += share
 		return share
 	}
 
 	// Take that share of each tax and of each net amount.
 	for _, from := range *p {
-		b := bucket{Fee: from.Fee}
+		piece := bucket{Fee: from.Fee}
 		for _, rate := range from.Rates {
 			rate.Amount = shareOf(rate.Amount)
-			b.Rates = append(b.Rates, rate)
-			b.Amount += rate.Amount
+			piece.Rates = append(piece.Rates, rate)
+			piece.Amount += rate.Amount
 		}
-		b.Net = shareOf(from.Net)
-		b.Gross = b.Net + b.Amount
-		if len(b.Rates) == 0 {
-			b.Untaxed = b.Net
+		piece.Net = shareOf(from.Net)
+		piece.Gross = piece.Net + piece.Amount
+		if len(piece.Rates) == 0 {
+			piece.Untaxed = piece.Net
 		}
-		for i := range b.Rates {
-			b.Rates[i].Base = b.Net
+		for i := range piece.Rates {
+			piece.Rates[i].Base = piece.Net
 		}
-		taken = append(taken, b)
+		taken = append(taken, piece)
 	}
 	p.add(taken, -1)
 	return taken
@@ -120,7 +128,8 @@ func (p *Pool) take(amount int64) (taken Pool) {
 // takeFeesFirst removes up to amount and returns it. It takes the fees first, and only the rest from the tickets, as suits money that
 // the organizer keeps.
 func (p *Pool) takeFeesFirst(amount int64) Pool {
-	fees := slices.DeleteFunc(slices.Clone(*p), func(b bucket) bool { return !b.Fee || b.Gross <= 0 }).times(1)
+	feeBuckets := slices.DeleteFunc(slices.Clone(*p), func(b bucket) bool { return !b.Fee || b.Gross <= 0 })
+	fees := feeBuckets.times(1) // a deep copy, because take changes the buckets' rates
 	taken := fees.take(min(amount, max(p.gross(), 0)))
 	p.add(taken, -1)
 	if rest := amount - taken.gross(); rest > 0 {
@@ -129,7 +138,7 @@ func (p *Pool) takeFeesFirst(amount int64) Pool {
 	return taken
 }
 
-// breakdown returns the tax in amount, which consists of the pool's money. Any excess over the pool counts as untaxed.
+// breakdown returns the pool's tax as the breakdown of amount. If amount is more than the pool holds, the excess counts as untaxed.
 func (p Pool) breakdown(amount int64) *tax.Breakdown {
 	sum := new(tax.Breakdown)
 	for i := range p {

@@ -10,6 +10,44 @@ import (
 //
 // A nil source means no tax. An empty source means a share of the tax that the night's other rows leave. A "trail" tracks the tax of
 // one night, which is the booking's share in one event.
+//
+// The "journal" is the stored list of the booking's refunds, kept money and transfers. A booking is "pooled" if it has several nights
+// and its journal does not say which night a record is for. In the type taxes, trails is nil if the booking has no tax, and a trail's
+// payments is nil if its night has none.
+
+// addTax sets the Tax of all rows that have a source.
+func (k *books) addTax() {
+	if k.taxes.trails == nil {
+		return
+	}
+	if k.Pooled {
+		k.followPooled()
+	}
+	var rows []*row
+	for night := range k.taxes.trails {
+		nightTrail := &k.taxes.trails[night]
+		if nightTrail.payments == nil {
+			continue
+		}
+
+		// Collect the rows that belong to this trail.
+		rows = rows[:0]
+		for i := range k.rows {
+			entry := &k.rows[i]
+			isOnTrail := entry.night == night || k.taxes.oneTrail
+			if entry.source == nil || !isOnTrail {
+				continue
+			}
+			// When kept money is refunded after all, the ledger cancels the newest rows of kept money, whichever money it was. The
+			// remaining rows therefore share what is still kept.
+			if nightTrail.waived && entry.counts(ledger.Kept) {
+				entry.source = &nightTrail.kept
+			}
+			rows = append(rows, entry)
+		}
+		takeTax(rows)
+	}
+}
 
 // ofPayment returns the source for a night's share of a payment.
 func (x *taxes) ofPayment(night int, p *Payment) *Pool {
@@ -51,55 +89,21 @@ func (x *taxes) forgetJournal() {
 	}
 }
 
-// addTax sets the Tax of all rows that have a source.
-func (k *books) addTax() {
-	if k.taxes.trails == nil {
-		return
-	}
-	if k.Pooled {
-		k.followPooled()
-	}
-	var rows []*row
-	for night := range k.taxes.trails {
-		nightTrail := &k.taxes.trails[night]
-		if nightTrail.payments == nil {
-			continue
-		}
-
-		// Collect the rows that belong to this trail.
-		rows = rows[:0]
-		for i := range k.rows {
-			entry := &k.rows[i]
-			isOnTrail := entry.night == night || k.taxes.oneTrail
-			if entry.source == nil || !isOnTrail {
-				continue
-			}
-			// When kept money is refunded after all, the ledger cancels the newest rows of kept money, whichever money it was. The
-			// remaining rows therefore share what is still kept.
-			if nightTrail.waived && entry.counts(ledger.Kept) {
-				entry.source = &nightTrail.kept
-			}
-			rows = append(rows, entry)
-		}
-		takeTax(rows)
-	}
-}
-
 // followPooled gives sources to the rows of a pooled booking. Its journal names no nights, so each night's trail follows the rows.
 func (k *books) followPooled() {
 	for i := range k.rows {
-		l := &k.rows[i]
-		t := k.taxes.trailOf(l.night)
+		entry := &k.rows[i]
+		nightTrail := k.taxes.trailOf(entry.night)
 		switch {
-		case l.Type == ledger.Payment:
-		case t.payments == nil, l.State == ledger.Cancelled: // the night of a cancelled row is arbitrary
-			l.source = nil
-		case l.Type == ledger.Kept:
-			l.source = new(t.keep(l.Amount))
-		case l.Type == ledger.Refund:
-			l.source = new(t.open.take(l.Amount))
+		case entry.Type == ledger.Payment: // a payment has its source already
+		case nightTrail.payments == nil, entry.State == ledger.Cancelled: // the night of a cancelled row is arbitrary
+			entry.source = nil
+		case entry.Type == ledger.Kept:
+			entry.source = new(nightTrail.keep(entry.Amount))
+		case entry.Type == ledger.Refund:
+			entry.source = new(nightTrail.open.take(entry.Amount))
 		default:
-			l.source = new(Pool)
+			entry.source = new(Pool)
 		}
 	}
 }
@@ -114,7 +118,8 @@ func takeTax(rows []*row) {
 	var replaced Pool // the refunds that chargebacks have replaced
 	for i, entry := range rows {
 		if reversal, isReversed := reversalOf[i]; isReversed {
-			taken[i] = new(left.times(1)).take(entry.Amount)
+			scratch := left.times(1) // a copy, so that left stays as it is
+			taken[i] = scratch.take(entry.Amount)
 			taken[reversal] = taken[i]
 			continue
 		}
@@ -128,7 +133,8 @@ func takeTax(rows []*row) {
 		}
 	}
 
-	// Chargebacks have empty sources. They take the tax of the refunds that they have replaced, and then a share of what is left.
+	// Chargebacks have empty sources, so they still lack their tax. They take the tax of the refunds that they have replaced, and then
+	// a share of what is left. trail.end takes money in that order: first from ending, and then from open.
 	rest := trail{open: left, ending: replaced}
 	lastOutflow := -1
 	for i, entry := range rows {
@@ -142,7 +148,10 @@ func takeTax(rows []*row) {
 			taken[i].add(rest.end(lacking, (*Pool).take), 1)
 		}
 	}
-	if lastOutflow >= 0 && rest.open.gross() == 0 { // no tax may outlast the money, as it would if a sale was voided after a move
+
+	// If no money is left, no tax may be left either. Some would be if a sale was voided after its tickets had moved to another rate,
+	// so the last outflow takes it.
+	if lastOutflow >= 0 && rest.open.gross() == 0 {
 		taken[lastOutflow].add(rest.open, 1)
 	}
 

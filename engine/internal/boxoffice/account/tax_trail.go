@@ -12,6 +12,10 @@ import (
 // tax. Any other refund takes its proportional share of the tax that is left.
 //
 // A Pool is money with its tax, and a "night" is the booking's share in one event.
+//
+// Money is "kept" if the organizer does not refund it, and "waived" if it is refunded after all. An exchange of tickets for another
+// night "transfers" their money there, and a "surcharge" pays for more expensive tickets. pool.add(x, -1) subtracts x, pool.times(1)
+// is a copy, and pool.times(-1) is a negated copy.
 
 // taxes holds the money, with its tax, that each payment and each journal record has moved. The zero value means no tax.
 type taxes struct {
@@ -44,27 +48,29 @@ func (b *Booking) followTax() taxes {
 	if !b.hasTax() {
 		return taxes{}
 	}
-	// The tax of an import belongs to its surcharges, and not to tickets that could take it to another night.
-	x := taxes{trails: make([]trail, len(b.Nights)), oneTrail: b.Imported()}
+
+	// Start each taxed night's trail with its share of the sale. An imported booking has a single trail: its tax belongs to its
+	// surcharges, and not to tickets that could take the tax to another night.
+	result := taxes{trails: make([]trail, len(b.Nights)), oneTrail: b.Imported()}
 	for i := range b.Nights {
 		if n := &b.Nights[i]; n.Detail != nil && n.Charges.Taxed() {
-			x.trails[i].begin(b.Sale(), n)
+			result.trails[i].begin(b.Sale(), n)
 		}
 	}
-	if b.Pooled { // its rows get their tax once they have their nights: see followPooled
-		return x
+	if b.Pooled { // the journal names no nights, so followPooled adds the tax once the rows are divided among them
+		return result
 	}
 
 	// Replay the journal.
-	x.byRecord = make([]*Pool, len(b.Journal))
+	result.byRecord = make([]*Pool, len(b.Journal))
 	journal := balanceExchanges(b.Journal)
 	for i := range journal {
-		r := &journal[i]
-		if x.oneTrail || b.Nights[r.Night].Detail != nil {
-			x.byRecord[i] = x.trailOf(int(r.Night)).follow(b, r)
+		record := &journal[i]
+		if result.oneTrail || b.Nights[record.Night].Detail != nil {
+			result.byRecord[i] = result.trailOf(int(record.Night)).follow(b, record)
 		}
 	}
-	return x
+	return result
 }
 
 // hasTax reports whether a night that is loaded may have tax. A booking that was sold without tax can gain some through a move.
@@ -106,40 +112,46 @@ func (t *trail) begin(sale *Payment, n *Night) {
 }
 
 // follow applies a record of the journal. It returns the money that the record moves; nil if it moves none that has tax.
-func (t *trail) follow(b *Booking, r *Record) *Pool {
-	night := &b.Nights[r.Night]
-	if r.Resold != 0 && night.Detail != nil {
-		t.ending = poolOf(night.Tickets[r.Resold-1 : r.Resold])
+func (t *trail) follow(b *Booking, record *Record) *Pool {
+	night := &b.Nights[record.Night]
+
+	// A note moves no money itself, but announces the tax of the records that follow. For a resale, the note is the resold ticket,
+	// whose index is Resold-1.
+	if record.Resold != 0 && night.Detail != nil {
+		t.ending = poolOf(night.Tickets[record.Resold-1 : record.Resold])
 		return nil
 	}
-	if r.Kind == shard.JournalTax || r.Kind == shard.JournalShare && len(r.Tax) > 0 {
-		t.change(r)
+	if record.Kind == shard.JournalTax || record.Kind == shard.JournalShare && len(record.Tax) > 0 {
+		t.change(record)
 		return nil
 	}
 
-	// A night's refund has that night's tax, even if it draws on a surcharge that was paid for another night.
-	_, hasTax := t.payments[r.Payment]
+	// Skip a record whose payment has no tax. A taxed night's refund does have that night's tax, even if it draws on a surcharge that
+	// was paid for another night.
+	_, hasTax := t.payments[record.Payment]
 	isTaxedNight := b.namesNights() && night.Detail != nil && night.Charges.Taxed()
-	if !hasTax && !(isTaxedNight && b.isSpent(r.Payment)) {
+	if !hasTax && !(isTaxedNight && b.isSpent(record.Payment)) {
 		return nil
 	}
+
+	// Move the record's money out of the open pool, or into it.
 	switch {
-	case r.Kind == shard.JournalKept:
-		if sale := b.Sale(); sale.Cancelled && r.At == sale.CancelledAt && night.End == 0 {
+	case record.Kind == shard.JournalKept:
+		if sale := b.Sale(); sale.Cancelled && record.At == sale.CancelledAt && night.End == 0 {
 			t.packageFees = nil // the whole booking is being cancelled, so these fees can be kept too
 		}
-		return new(t.keep(r.Amount))
-	case r.Kind == shard.JournalRefund && r.Reason == shard.RefundOfKept:
-		return new(t.waive(r.Amount))
-	case r.Kind == shard.JournalTransferOut && len(r.Tax) > 0: // balanceExchanges has set its tax
-		t.open.add(r.Tax, -1)
-		t.ending.add(r.Tax, -1)
-		return new(r.Tax.times(1))
-	case r.Kind == shard.JournalRefund, r.Kind == shard.JournalTransferOut:
-		return new(t.end(r.Amount, (*Pool).take))
-	case r.Kind == shard.JournalTransferIn:
-		t.open.add(r.Tax, 1)
-		return new(r.Tax.times(1))
+		return new(t.keep(record.Amount))
+	case record.Kind == shard.JournalRefund && record.Reason == shard.RefundOfKept:
+		return new(t.waive(record.Amount))
+	case record.Kind == shard.JournalTransferOut && len(record.Tax) > 0: // balanceExchanges has set its tax
+		t.open.add(record.Tax, -1)
+		t.ending.add(record.Tax, -1)
+		return new(record.Tax.times(1))
+	case record.Kind == shard.JournalRefund, record.Kind == shard.JournalTransferOut:
+		return new(t.end(record.Amount, (*Pool).take))
+	case record.Kind == shard.JournalTransferIn:
+		t.open.add(record.Tax, 1)
+		return new(record.Tax.times(1))
 	}
 	return nil
 }
@@ -174,6 +186,7 @@ func balanceExchanges(journal []Record) []Record {
 		case hasRefund:
 			out.Tax = in.Tax
 		case hasSurcharge:
+			// The transfer gets the tax of the old tickets, and the surcharge gets the rest of the tax of the new tickets.
 			surcharge := &journal[i-2]
 			surcharge.Tax = surcharge.Tax.times(1)
 			surcharge.Tax.add(in.Tax, 1)
@@ -184,20 +197,21 @@ func balanceExchanges(journal []Record) []Record {
 	return journal
 }
 
-// change applies the tax note of a change of tickets. The change costs more, ends money that the next records refund or keep, or
-// alters only the tax.
-func (t *trail) change(r *Record) {
-	switch more := r.Tax.gross(); {
-	case more > 0:
-		t.pay(r.Payment, r.Tax)
-	case more < 0:
-		t.ending = r.Tax.times(-1)
+// change applies the tax note of a change of tickets. A positive note is a payment for more expensive tickets. A negative note is the
+// money that the next records will refund or keep. A note that sums to zero alters only the tax.
+func (t *trail) change(record *Record) {
+	switch added := record.Tax.gross(); {
+	case added > 0:
+		t.pay(record.Payment, record.Tax)
+	case added < 0:
+		t.ending = record.Tax.times(-1)
 	default:
-		t.adjustments = append(t.adjustments, adjustment{r.At, r.Tax.times(1)})
-		t.open.add(r.Tax, 1)
+		t.adjustments = append(t.adjustments, adjustment{record.At, record.Tax.times(1)})
+		t.open.add(record.Tax, 1)
 	}
 }
 
+// pay adds the night's share of a payment to the open money.
 func (t *trail) pay(payment uint32, money Pool) {
 	if t.payments == nil {
 		t.payments = make(map[uint32]*Pool, 1)
@@ -209,13 +223,15 @@ func (t *trail) pay(payment uint32, money Pool) {
 	t.open.add(money, 1)
 }
 
+// keep moves an amount from the open money to the kept money, fees first, and returns what it has moved.
 func (t *trail) keep(amount int64) Pool {
 	taken := t.end(amount, (*Pool).takeFeesFirst)
 	t.kept.add(taken, 1)
 	return taken
 }
 
-// waive removes an amount from the kept money. What stays counts as fees first, as if only that had been kept.
+// waive removes an amount from the kept money, and returns it. It works backwards: it takes out what stays kept, fees first, as if
+// only that much had been kept. The remainder is the refund.
 func (t *trail) waive(amount int64) Pool {
 	refunded := t.kept
 	t.kept = refunded.takeFeesFirst(max(refunded.gross()-amount, 0))
@@ -223,13 +239,16 @@ func (t *trail) waive(amount int64) Pool {
 	return refunded
 }
 
-// end removes up to amount from the open money, beginning with that of the current change.
+// end removes up to amount from the open money, and returns it. It begins with t.ending, the money of the current change. take is the
+// rule by which a pool gives money: Pool.take or Pool.takeFeesFirst.
 func (t *trail) end(amount int64, take func(*Pool, int64) Pool) (taken Pool) {
 	// A change without a note ends the whole night. The fees of a package go last, since they outlast the night.
 	if t.packageFees != nil && len(t.ending) == 0 && t.open.gross() > t.packageFees.gross() {
 		t.ending = t.open.times(1)
 		t.ending.add(t.packageFees, -1)
 	}
+
+	// t.ending is a share of t.open, so what it gives must leave both pools. If all open money goes, the order does not matter.
 	if amount < t.open.gross() {
 		taken = take(&t.ending, amount)
 		t.open.add(taken, -1)

@@ -12,6 +12,12 @@ import (
 // This file divides the money of a night, which is a booking's share in one event, among its tickets, for reports. A ledger does not
 // say which ticket an entry is for, so the shares are inferred from each ticket's amount and state, and from each refund's reason.
 // docs/reference/reports.md lists these rules.
+//
+// A "move" changes a ticket's place or type within its night. An "exchange" takes it to another night: the old ticket has "departed",
+// the new ticket has "arrived", and their money is "transferred". Money is "kept" if the organizer did not refund it.
+//
+// Every step has the same form: divide(amount, weight, give) splits an amount in proportion to each ticket's weight, and calls give
+// with each ticket's share. divideUpTo also treats the weight as a limit, and returns what is left over.
 
 // TicketFigures is one ticket's share of its night's money.
 type TicketFigures struct {
@@ -55,6 +61,8 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 			f.Discount = t.Off
 		}
 	}
+
+	// Add each ticket's share of the fees per booking, and of the ledger's totals.
 	all.ofSale().divide(b.feesPerBooking(night), byAmount, func(f *TicketFigures, share int64) { f.Fees += share })
 	if share != nil {
 		all.divideLedger(share, b.refundedByExchanges(night))
@@ -137,30 +145,43 @@ func (d division) divideLedger(l *ledger.Ledger, forExchanges int64) {
 	forExchanges = min(forExchanges, forMoves)
 	forMoves -= forExchanges
 
-	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money. Tickets from other
-	// nights get their amounts. The rest of what came in, which includes the fees per booking, goes to the sale's tickets in proportion.
+	// Divide what came in. Tickets from other nights get their amounts. The rest, which includes the fees per booking, goes to the
+	// sale's tickets in proportion.
 	pay := func(f *TicketFigures, share int64) { f.Paid += share }
 	sold := d.ofSale()
-	rest := d[len(sold):].divideUpTo(l.Paid+transferredIn-forMoves, byAmount, pay)
+	arrived := d[len(sold):]
+	rest := arrived.divideUpTo(l.Paid+transferredIn-forMoves, byAmount, pay)
 	sold.divide(rest, byAmount, pay)
-	d.divide(forMoves, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }, func(f *TicketFigures, share int64) {
+
+	// The tickets' amounts do not include what moves have refunded, so the tickets that have moved share that money evenly. It counts
+	// as both paid and refunded.
+	moved := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Moved, 1) }
+	payAndRefund := func(f *TicketFigures, share int64) {
 		f.Paid += share
 		f.Refunded = share
 		f.forMoves = share
-	})
+	}
+	d.divide(forMoves, moved, payAndRefund)
 
-	// A resale refunds its own ticket, and an exchange takes the money of the tickets that it has ended. All other money that has left
-	// the night is taken back from any tickets that have ended.
+	// A resale refunds its own ticket.
 	refund := func(f *TicketFigures, share int64) { f.Refunded += share }
-	excess := d.divideUpTo(forResales, func(f *TicketFigures) int64 { return onlyIf(f.ticket.Resale == Resold, f.ticket.Amount) }, refund)
+	resold := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Resale == Resold, f.ticket.Amount) }
+	excess := d.divideUpTo(forResales, resold, refund)
+
+	// An exchange transfers or refunds the money of the tickets that it has ended.
 	transferOut := func(f *TicketFigures, share int64) { f.Transferred -= share }
 	departed := func(f *TicketFigures) int64 { return onlyIf(f.ticket.Departed, f.amountLeft()) }
 	transferredOut = d.divideUpTo(transferredOut, departed, transferOut)
 	excess += d.divideUpTo(forExchanges, departed, refund)
+
+	// All other money that has left the night, and the excess of the steps above, is taken back from any tickets, the cancelled
+	// tickets first.
 	d.takeBack(l.Refunded-forMoves-forExchanges-forResales+excess, refund)
 	d.takeBack(transferredOut, transferOut)
 	d.takeBack(l.Kept, func(f *TicketFigures, share int64) { f.Kept += share })
 	d.takeBack(l.ChargedBack, func(f *TicketFigures, share int64) { f.ChargedBack += share })
+
+	// What is still to be paid out by hand follows the refunds.
 	d.divide(l.Owed, func(f *TicketFigures) int64 { return f.Refunded }, func(f *TicketFigures, share int64) { f.Owed += share })
 
 	// So far, money from other nights has counted as paid. It belongs to the tickets that have arrived with it.
@@ -208,6 +229,7 @@ func (d division) divide(amount int64, weight weigher, give giver) {
 	d.spread(amount, sum, give)
 }
 
+// weigh sets each ticket's weight, counting a negative weight as 0, and returns the sum of the weights.
 func (d division) weigh(weight weigher) (sum int64) {
 	for i := range d {
 		d[i].weight = max(weight(&d[i]), 0)
@@ -226,13 +248,15 @@ func (d division) spread(amount, sum int64, give giver) {
 	if amount < 0 {
 		sign = -1
 	}
-	var weighed, given int64
+	var weightSoFar, given int64
 	for i := range d {
-		weighed += d[i].weight
-		high, low := bits.Mul64(uint64(weighed), uint64(sign*amount)) // two large amounts overflow 64 bits
-		until, _ := bits.Div64(high, low, uint64(sum))
-		give(&d[i], sign*(int64(until)-given))
-		given = int64(until)
+		weightSoFar += d[i].weight
+
+		// Compute weightSoFar * |amount| / sum in 128 bits, because the product of two large amounts overflows 64 bits.
+		high, low := bits.Mul64(uint64(weightSoFar), uint64(sign*amount))
+		dueSoFar, _ := bits.Div64(high, low, uint64(sum))
+		give(&d[i], sign*(int64(dueSoFar)-given))
+		given = int64(dueSoFar)
 	}
 }
 

@@ -21,67 +21,72 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file prices a hold. A "place" is room for one person: a seat, or one unit of a standing area. A hold's "seats" are codes in
+// ascending order: the numbers of its seats, and then one code for each area, which packs the area's number with a count of places. A
+// hold in several events has one "part" in each. Such events may be sold as a "package", at one price, or as a "span" of consecutive
+// events.
+
 // Sale is the price of some places.
 type Sale struct {
-	codes []uint32 // one code for each place; see eachPlace
+	codes []uint32 // one code for each place, so an area has several
 	*pricing.Bill
-	share *boxoffice.PackageShare
+	share *boxoffice.PackageShare // set if the places are one event's share of a package or a span
 }
 
 // Compute works out the price of a hold's seats. The Bill is nil if nothing costs anything.
-func Compute(ref *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (Sale, error) {
-	list, err := ref.PricesAt(terms.Hold)
+func Compute(event *catalog.Event, seats []uint32, terms *boxoffice.PriceTerms) (Sale, error) {
+	list, err := event.PricesAt(terms.Hold)
 	if err != nil {
 		return Sale{}, err
 	}
-	s := Sale{codes: eachPlace(seats), share: terms.Package}
+	sale := Sale{codes: eachPlace(seats), share: terms.Package}
 	if list.Currency == "" && len(terms.Types) == 0 {
-		return s, nil
+		return sale, nil
 	}
 
 	// Give each place its channel and ticket type, and price the places.
-	places := AppendPlaces(make([]pricing.Place, 0, 6), list.Chart, s.codes)
-	for i, code := range s.codes {
+	places := AppendPlaces(make([]pricing.Place, 0, 6), list.Chart, sale.codes)
+	for i, code := range sale.codes {
 		if _, inChannel := slices.BinarySearch(terms.Channel.Seats, code); inChannel {
 			places[i].Channel = terms.Channel.Name
 		}
 	}
-	assignTypes(places, s.codes, terms.Types)
-	s.Bill = PriceOn(list, places, &terms.HoldTerms)
-	if list.Chart != ref.Chart { // the chart has changed since the hold, so report the current ids
-		for i, code := range s.codes {
-			if no, _, ok := inventory.SplitCode(code); ok {
-				s.Places[i].AreaID = ref.Chart.Areas()[no].AreaID
+	assignTypes(places, sale.codes, terms.Types)
+	sale.Bill = PriceOn(list, places, &terms.HoldTerms)
+	if list.Chart != event.Chart { // the chart has changed since the hold, so report the current ids
+		for i, code := range sale.codes {
+			if area, _, ok := inventory.SplitCode(code); ok {
+				sale.Places[i].AreaID = event.Chart.Areas()[area].AreaID
 			} else {
-				s.Places[i].SeatID = ref.Chart.ID(code)
+				sale.Places[i].SeatID = event.Chart.ID(code)
 			}
 		}
 	}
-	return s, nil
+	return sale, nil
 }
 
 // PriceOn returns the price of places with a hold's terms.
-func PriceOn(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.Bill {
-	return listFor(list, places, t).PriceWith(places, VoucherOf(list.Settings, t))
+func PriceOn(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.HoldTerms) *pricing.Bill {
+	return listFor(list, places, terms).PriceWith(places, VoucherOf(list.Settings, terms))
 }
 
 // listFor returns the list with the fees of a hold of these places, and with its share of a package or a span.
-func listFor(list *catalog.PriceList, places []pricing.Place, t *boxoffice.HoldTerms) *pricing.List {
-	if t.Package.IsSpan() {
-		return list.ForSpan(t)
+func listFor(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.HoldTerms) *pricing.List {
+	if terms.Package.IsSpan() {
+		return list.ForSpan(terms)
 	}
-	if p := t.Package; p != nil {
-		return list.For(t).InPackage(pricing.PackageSale{Name: p.Name, Nights: p.Nights, First: p.First, Places: slices.Clone(places), Voucher: VoucherOf(list.Settings, t).Voucher})
+	if share := terms.Package; share != nil {
+		return list.For(terms).InPackage(pricing.PackageSale{Name: share.Name, Nights: share.Nights, First: share.First, Places: slices.Clone(places), Voucher: VoucherOf(list.Settings, terms).Voucher})
 	}
-	return list.For(t)
+	return list.For(terms)
 }
 
 // VoucherOf returns the voucher that a hold's terms name, or the zero value if they name none.
-func VoucherOf(s *pricing.Settings, t *boxoffice.HoldTerms) pricing.CodedVoucher {
-	if t.Discount.Listed {
-		return listedVoucher(t)
-	} else if v, known := s.Vouchers[t.Voucher]; known {
-		return pricing.CodedVoucher{Code: t.Voucher, Voucher: v}
+func VoucherOf(s *pricing.Settings, terms *boxoffice.HoldTerms) pricing.CodedVoucher {
+	if terms.Discount.Listed { // the voucher is from a list of codes outside the event's settings
+		return listedVoucher(terms)
+	} else if v, known := s.Vouchers[terms.Voucher]; known {
+		return pricing.CodedVoucher{Code: terms.Voucher, Voucher: v}
 	}
 	return pricing.CodedVoucher{}
 }
@@ -96,8 +101,8 @@ func listedVoucher(t *boxoffice.HoldTerms) pricing.CodedVoucher {
 }
 
 // OfHold returns the price of a hold, given its seats.
-func OfHold(ctx context.Context, ref *catalog.Event, hold uint32, seats []uint32) (s Sale, err error) {
-	err = txn.Local(ctx, ref, func(v txn.View) (err error) {
+func OfHold(ctx context.Context, event *catalog.Event, hold uint32, seats []uint32) (s Sale, err error) {
+	err = txn.Local(ctx, event, func(v txn.View) (err error) {
 		terms := v.Office.PriceTerms(v.No, hold)
 		s, err = Compute(v.Event, seats, &terms)
 		return err
@@ -109,18 +114,18 @@ func OfHold(ctx context.Context, ref *catalog.Event, hold uint32, seats []uint32
 // amount. The error is ErrUnknownHold if a part ended so long ago that its seats are unknown.
 func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, price *pricing.Price, amounts []int64, err error) {
 	amounts = make([]int64, len(parts))
-	for i, p := range parts {
-		if len(p.Seats) == 0 {
+	for i, part := range parts {
+		if len(part.Seats) == 0 {
 			return payment.Money{}, nil, nil, inventory.ErrUnknownHold
 		}
-		s, err := OfHold(ctx, p.Event, p.Hold, p.Seats)
+		sale, err := OfHold(ctx, part.Event, part.Hold, part.Seats)
 		if err != nil {
 			return payment.Money{}, nil, nil, err
 		}
-		if s.Bill != nil {
-			amounts[i] = s.Amount.Amount
-			total, price = Add(total, price, p.Event.ID, s)
-			if fees := s.packageFees(); fees > 0 {
+		if sale.Bill != nil {
+			amounts[i] = sale.Amount.Amount
+			total, price = Add(total, price, part.Event.ID, sale)
+			if fees := sale.packageFees(); fees > 0 {
 				amounts[i] -= fees
 				amounts = append(amounts, fees)
 			}
@@ -130,14 +135,14 @@ func OfParts(ctx context.Context, parts []records.Part) (total payment.Money, pr
 }
 
 // AppendPlaces appends the places of a chart with these codes, which eachPlace has returned. It leaves their channels empty.
-func AppendPlaces(places []pricing.Place, x *chart.Index, codes []uint32) []pricing.Place {
+func AppendPlaces(places []pricing.Place, index *chart.Index, codes []uint32) []pricing.Place {
 	for _, code := range codes {
-		if no, _, ok := inventory.SplitCode(code); ok {
-			a := &x.Areas()[no]
+		if area, _, ok := inventory.SplitCode(code); ok {
+			a := &index.Areas()[area]
 			places = append(places, pricing.Place{AreaID: a.AreaID, Category: a.Category})
 			continue
 		}
-		places = append(places, pricing.Place{SeatID: x.ID(code), Category: x.Category(code)})
+		places = append(places, pricing.Place{SeatID: index.ID(code), Category: index.Category(code)})
 	}
 	return places
 }
@@ -147,26 +152,26 @@ func AppendPlaces(places []pricing.Place, x *chart.Index, codes []uint32) []pric
 func assignTypes(places []pricing.Place, codes []uint32, types []boxoffice.TicketType) {
 	// Assign the types that name one of the seats.
 	rest := make([]boxoffice.TicketType, 0, 4)
-	for _, t := range types {
-		i, ok := slices.BinarySearch(codes, t.Seat)
-		if t.OfSeat && ok {
-			places[i].Type = t.Name
+	for _, ticketType := range types {
+		i, ok := slices.BinarySearch(codes, ticketType.Seat)
+		if ticketType.OfSeat && ok {
+			places[i].Type = ticketType.Name
 			continue
 		}
-		rest = append(rest, t)
+		rest = append(rest, ticketType)
 	}
 
 	// Assign the other types from the last place backwards, first to seats and then to places in areas.
-	for _, t := range rest {
-		area, _, typeNamesArea := inventory.SplitCode(t.Seat)
-		left := t.Count
+	for _, ticketType := range rest {
+		area, _, typeNamesArea := inventory.SplitCode(ticketType.Seat)
+		left := ticketType.Count
 		for _, fillAreas := range []bool{false, true} {
 			for i := len(places) - 1; i >= 0 && left > 0; i-- {
 				placeArea, _, inArea := inventory.SplitCode(codes[i])
-				isForOneArea := t.OfSeat && typeNamesArea
+				isForOneArea := ticketType.OfSeat && typeNamesArea
 				typeFits := !isForOneArea || inArea && placeArea == area
 				if places[i].Type == "" && inArea == fillAreas && typeFits {
-					places[i].Type = t.Name
+					places[i].Type = ticketType.Name
 					left--
 				}
 			}
@@ -194,7 +199,7 @@ func eachPlace(codes []uint32) []uint32 {
 	return out
 }
 
-// SeatsOf returns the codes without those of areas, which come last.
+// SeatsOf returns the codes that are numbers of seats. It cuts off the codes of areas, which come last.
 func SeatsOf(codes []uint32) []uint32 {
 	for i, c := range codes {
 		if _, _, area := inventory.SplitCode(c); area {
@@ -204,29 +209,29 @@ func SeatsOf(codes []uint32) []uint32 {
 	return codes
 }
 
-// Add adds the sale b of one event to the total and the itemized price of a hold's other events, and returns both. price may be nil.
-func Add(total payment.Money, price *pricing.Price, eventID string, b Sale) (payment.Money, *pricing.Price) {
+// Add adds the sale of one event to the total and the itemized price of a hold's other events, and returns both. price may be nil.
+func Add(total payment.Money, price *pricing.Price, eventID string, sale Sale) (payment.Money, *pricing.Price) {
 	if price == nil {
 		price = new(pricing.Price)
 	}
-	total.Amount += b.Amount.Amount
-	price.Tax = tax.Sum(total.Amount, price.Tax, b.Tax)
-	if b.Amount.Currency != "" {
-		total.Currency = b.Amount.Currency
+	total.Amount += sale.Amount.Amount
+	price.Tax = tax.Sum(total.Amount, price.Tax, sale.Tax)
+	if sale.Amount.Currency != "" {
+		total.Currency = sale.Amount.Currency
 	}
-	if b.share != nil {
-		addNight(price, &b.Price)
+	if sale.share != nil {
+		addNight(price, &sale.Price)
 		return total, price
 	}
-	for _, p := range b.Places {
+	for _, p := range sale.Places {
 		p.EventID = eventID
 		price.Places = append(price.Places, p)
 	}
-	for _, f := range b.Fees {
+	for _, f := range sale.Fees {
 		f.EventID = eventID
 		price.Fees = append(price.Fees, f)
 	}
-	for _, d := range b.Discounts {
+	for _, d := range sale.Discounts {
 		d.EventID = eventID
 		price.Discounts = append(price.Discounts, d)
 	}
@@ -235,9 +240,11 @@ func Add(total payment.Money, price *pricing.Price, eventID string, b Sale) (pay
 
 // TermsForLatePayment copies the pricing terms of an expired hold, for the hold that replaces it when its payment arrives
 // late. The result is nil if the new hold needs none.
-func TermsForLatePayment(ctx context.Context, ref *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
-	err = txn.Local(ctx, ref, func(v txn.View) error {
+func TermsForLatePayment(ctx context.Context, event *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
+	err = txn.Local(ctx, event, func(v txn.View) error {
 		was := v.Office.PriceTerms(v.No, expired)
+		// The new hold needs terms if the expired hold had any, if the event requires them, or if the event's settings have changed,
+		// so that its prices may differ from those of the expired hold.
 		hasOwnTerms := len(was.Types) > 0 || was.Voucher != "" || was.Package != nil
 		if hasOwnTerms || v.Prices.NeedsTerms || v.Version > 1 {
 			terms = &boxoffice.EventTerms{Event: v.No, HoldTerms: was.HoldTerms, Instead: was.Hold}

@@ -20,14 +20,14 @@ type ImportedTicket struct {
 	Amount                           *payment.Money
 }
 
-// ImportTickets adds the types, names and amounts of the tickets to b, whose Seats and Order must be set. total is the amount of the
+// ImportTickets adds the types, names and amounts of the tickets to booking, whose Seats and Order must be set. total is the amount of the
 // whole booking, or nil if that is unknown. It returns total, or else the sum of the tickets' amounts.
-func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.Money, b *boxoffice.ImportedBooking) (*payment.Money, error) {
+func ImportTickets(event *catalog.Event, tickets []ImportedTicket, total *payment.Money, booking *boxoffice.ImportedBooking) (*payment.Money, error) {
 	if len(tickets) == 0 && total == nil {
 		return nil, nil
 	}
-	codes := eachPlace(b.Seats)
-	b.Places = make([]boxoffice.Place, len(codes))
+	codes := eachPlace(booking.Seats)
+	booking.Places = make([]boxoffice.Place, len(codes))
 	hasTicket := make([]bool, len(codes))
 	priced := make([]bool, len(codes))
 	var sum payment.Money
@@ -36,29 +36,29 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 	}
 
 	// Match each ticket with a place, and copy its type, name and amount.
-	for n, t := range tickets {
+	for n, ticket := range tickets {
 		field := fmt.Sprintf("tickets[%d]", n)
-		i := t.find(ref, codes, hasTicket)
+		i := ticket.find(event, codes, hasTicket)
 		switch {
 		case i < 0:
 			return nil, input.Invalid(field, "must have the seat_id or the area_id of one of the item's places that no other ticket has")
-		case !input.Printable(t.TicketType, boxoffice.MaxTypeName):
+		case !input.Printable(ticket.TicketType, boxoffice.MaxTypeName):
 			return nil, input.Invalid(field+".ticket_type", "is longer than %d bytes, or has characters that cannot be printed", boxoffice.MaxTypeName)
 		}
 		hasTicket[i] = true
-		b.Places[i].Type = input.NFC(t.TicketType)
-		if err := setName(&b.Order, field+".name", codes[i], t.Name); err != nil {
+		booking.Places[i].Type = input.NFC(ticket.TicketType)
+		if err := setName(&booking.Order, field+".name", codes[i], ticket.Name); err != nil {
 			return nil, err
 		}
-		if a := t.Amount; a != nil {
-			isInRange := a.Amount >= 0 && a.Amount <= pricing.MaxAmount
-			isOtherCurrency := sum.Currency != "" && a.Currency != sum.Currency
-			if !isInRange || !payment.IsCurrency(a.Currency) || isOtherCurrency {
-				return nil, input.Invalid(field+".amount", "%d %s is not 0 to %d minor units of the item's currency", a.Amount, a.Currency, int64(pricing.MaxAmount))
+		if amount := ticket.Amount; amount != nil {
+			isInRange := amount.Amount >= 0 && amount.Amount <= pricing.MaxAmount
+			isOtherCurrency := sum.Currency != "" && amount.Currency != sum.Currency
+			if !isInRange || !payment.IsCurrency(amount.Currency) || isOtherCurrency {
+				return nil, input.Invalid(field+".amount", "%d %s is not 0 to %d minor units of the item's currency", amount.Amount, amount.Currency, int64(pricing.MaxAmount))
 			}
 			priced[i] = true
-			sum = payment.Money{Amount: sum.Amount + a.Amount, Currency: a.Currency}
-			b.Places[i].Amount = a.Amount
+			sum = payment.Money{Amount: sum.Amount + amount.Amount, Currency: amount.Currency}
+			booking.Places[i].Amount = amount.Amount
 		}
 	}
 	if total == nil && sum.Currency != "" {
@@ -78,14 +78,16 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 			return nil, input.Invalid("amount", "%v is less than the %v of its tickets", *total, sum)
 		}
 	}
+
+	// Each such place takes an even share of what is left, so the last place gets any remainder of the rounding.
 	for i, code := range codes {
-		b.Places[i].Seat = code
+		booking.Places[i].Seat = code
 		if !priced[i] {
-			b.Places[i].Amount = rest / unpriced
+			booking.Places[i].Amount = rest / unpriced
 			if unpriced > 1 { // round down to a chargeable amount, for the surcharge of a later move
-				b.Places[i].Amount -= b.Places[i].Amount % payment.Step(sum.Currency)
+				booking.Places[i].Amount -= booking.Places[i].Amount % payment.Step(sum.Currency)
 			}
-			rest -= b.Places[i].Amount
+			rest -= booking.Places[i].Amount
 			unpriced--
 		}
 	}
@@ -94,9 +96,9 @@ func ImportTickets(ref *catalog.Event, tickets []ImportedTicket, total *payment.
 
 // find returns the index in codes of the ticket's place, skipping the places that are marked as taken. It returns -1 if there is no
 // such place.
-func (t *ImportedTicket) find(ref *catalog.Event, codes []uint32, taken []bool) int {
-	seat, isSeat := ref.Chart.Find(t.SeatID)
-	area, isArea := ref.Chart.FindArea(t.AreaID)
+func (t *ImportedTicket) find(event *catalog.Event, codes []uint32, taken []bool) int {
+	seat, isSeat := event.Chart.Find(t.SeatID)
+	area, isArea := event.Chart.FindArea(t.AreaID)
 	if t.SeatID != "" && t.AreaID != "" {
 		return -1
 	}

@@ -22,6 +22,10 @@ import (
 //   - A split bundle, whose nights change alone and whose journal names them: see shard/nights.go.
 //
 // The load_ files turn each shape into an account.Booking, so that no other code for money needs to know them.
+//
+// A "night" is a booking's share in one event. A "surcharge" is a later payment for more expensive tickets, and has a booking record
+// of its own. The "journal" lists the refunds, kept money and transfers of the payments. v is a locked view of one event and its
+// group's state: v.No is the event's number, v.Seats() holds the group's bookings, and v.Office holds the terms of their sales.
 
 // Load returns the booking that record n belongs to, with the details of the nights that v has loaded: its own event, or all events
 // if it is from txn.WithNights. The booking's payments must be in v's group.
@@ -66,9 +70,10 @@ func LoadMoney(v txn.View, n uint32) (*account.Booking, error) {
 	sale.Entry.Reason = ledger.Sale
 	sale.Voucher = v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Voucher
 	sale.Spent = true
-	spent := v.Seats().ExtraPayments(v.No, n)
+	spent := v.Seats().ExtraPayments(v.No, n) // the surcharges whose moves were made
+	noBundle := new(shard.BundleInfo)
 	for _, number := range surcharges {
-		surcharge := loadPayment(v, b, number, new(shard.BundleInfo))
+		surcharge := loadPayment(v, b, number, noBundle)
 		surcharge.Entry.Reason = ledger.Move
 		surcharge.Spent = slices.Contains(spent, number)
 		b.Payments = append(b.Payments, surcharge)
@@ -92,80 +97,83 @@ func newBooking() *account.Booking {
 
 // addNights lists the nights of a booking whose first event is that of v.
 func addNights(v txn.View, b *account.Booking, bundle *shard.BundleInfo) {
-	if bundle.Number == 0 {
+	if bundle.Number == 0 { // the booking is not a bundle
 		sale := b.Sale()
 		b.Nights = append(b.Nights, account.Night{EventID: v.ID, Group: v.Group, Event: v.No, Record: sale.Number, Sold: true, Share: sale.Entry.Amount})
 		return
 	}
 	sold := len(bundle.AsSold().Parts)
 	b.Nights = make([]account.Night, len(bundle.Parts))
-	for i, p := range bundle.Parts {
+	for i, part := range bundle.Parts {
 		night := &b.Nights[i]
-		*night = account.Night{Group: int(p.Group), Event: p.Event, Record: p.Booking, Sold: i < sold, Share: p.Amount, End: p.End}
-		if p.Group == 0 { // the group that stores the bundle
+		*night = account.Night{Group: int(part.Group), Event: part.Event, Record: part.Booking, Sold: i < sold, Share: part.Amount, End: part.End}
+		if part.Group == 0 { // in a part, 0 means the group that stores the bundle
 			night.Group = v.Group
-			night.EventID = v.Seats().Facts(p.Event).ID
+			night.EventID = v.Seats().Facts(part.Event).ID
 		}
 	}
 	b.Nights[0].PackageFees = bundle.Split.Fees
 	b.Pooled = !bundle.IsSplit()
 }
 
-// loadPayment reads the record of a sale or a surcharge. b must have its journal. bundle is that of the record.
+// loadPayment reads the payment in booking record n, which is a sale or a surcharge. The journal of b must be loaded already. bundle
+// describes the bundle that the record belongs to, and is zero if there is none.
 func loadPayment(v txn.View, b *account.Booking, n uint32, bundle *shard.BundleInfo) account.Payment {
-	s := v.Seats()
+	state := v.Seats()
 	record := v.Inventory().Booking(n)
-	p := account.Payment{
+	payment := account.Payment{
 		Number: n, Currency: record.Currency, Money: record.Money,
 		Cancelled: record.State == inventory.BookingCancelled, CancelledAt: record.CancelledAt,
-		Refunding: s.Refunding(record), Refundable: s.RefundableOf(v.No, n),
+		Refunding: state.Refunding(record), Refundable: state.RefundableOf(v.No, n),
 	}
-	disputes := s.Disputes().Totals(dispute.Payment{Event: v.No, Booking: n})
-	for _, d := range s.Disputes().Of(dispute.Payment{Event: v.No, Booking: n}) {
-		p.Disputes = append(p.Disputes, *d)
+	disputes := state.Disputes().Totals(dispute.Payment{Event: v.No, Booking: n})
+	for _, d := range state.Disputes().Of(dispute.Payment{Event: v.No, Booking: n}) {
+		payment.Disputes = append(payment.Disputes, *d)
 	}
-	checkout, _ := s.Checkout(record.Checkout)
-	p.Refused = checkout.RefundRefused && !disputes.Withholds()
+	checkout, _ := state.Checkout(record.Checkout)
+	payment.Refused = checkout.RefundRefused && !disputes.Withholds()
 
 	// Describe the payment as a ledger entry. The record stores its method and id as "METHOD:ID".
-	p.Entry = ledger.Entry{
-		Type: ledger.Payment, State: ledger.Succeeded, Amount: s.PaidAmount(record), At: localtime.FromLog(record.BookedAt),
+	payment.Entry = ledger.Entry{
+		Type: ledger.Payment, State: ledger.Succeeded, Amount: state.PaidAmount(record), At: localtime.FromLog(record.BookedAt),
 		EventID: v.ID, Seller: v.Office.Seller(v.No, n),
 	}
-	p.EnteredAs, p.Entry.PaymentID, _ = strings.Cut(string(v.Inventory().BookingPayment(n)), ":")
-	p.ByShop = v.Catalog.CollectedByShop(p.EnteredAs)
-	p.Entry.Method = p.EnteredAs
-	for _, correction := range b.Corrections(&p) {
-		p.Entry.Method = correction.Method
+	payment.EnteredAs, payment.Entry.PaymentID, _ = strings.Cut(string(v.Inventory().BookingPayment(n)), ":")
+	payment.ByShop = v.Catalog.CollectedByShop(payment.EnteredAs)
+	payment.Entry.Method = payment.EnteredAs
+	for _, correction := range b.Corrections(&payment) {
+		payment.Entry.Method = correction.Method
 	}
 
-	// Work out whether the money was actually collected.
-	wasVoided := record.Money == inventory.MoneyReturned && s.Refunded(record) == 0 && record.Amount > 0 && disputes.Covered == 0
+	// Work out whether the money was actually collected. A payment is voided if it was authorized and then released without being
+	// taken. MoneyElsewhere marks a booking that was imported from another system.
+	wasVoided := record.Money == inventory.MoneyReturned && state.Refunded(record) == 0 && record.Amount > 0 && disputes.Covered == 0
 	awaitsVoid := checkout.State == shard.CheckoutUnwinding && !checkout.Taken
 	switch {
 	case record.Money == inventory.MoneyElsewhere:
-		p.Entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
+		payment.Entry.At = localtime.FromLog(v.Office.Order(v.No, n).BookedAt)
 	case record.Money == inventory.MoneyUncollected || wasVoided:
-		p.Entry.State = ledger.Cancelled
+		payment.Entry.State = ledger.Cancelled
 	case record.Money == inventory.MoneyReserved || awaitsVoid:
-		p.Entry.State = ledger.Pending
+		payment.Entry.State = ledger.Pending
 	}
 
 	// Work out how much was refunded. The record's own total is exact for most payments. But an import has no such total, and in an
-	// unsplit bundle the total is capped at the first night's share.
-	journaled, kept := b.Journaled(&p)
+	// unsplit bundle the total is capped at the first night's share. Refunds that a lost chargeback has replaced (Covered) were never
+	// made.
+	journaled, kept := b.Journaled(&payment)
 	isCapped := bundle.Number != 0 && !bundle.IsSplit()
 	switch {
-	case record.Money == inventory.MoneyElsewhere && p.Cancelled:
-		p.Refunded = p.Entry.Amount - kept
+	case record.Money == inventory.MoneyElsewhere && payment.Cancelled:
+		payment.Refunded = payment.Entry.Amount - kept
 	case record.Money == inventory.MoneyElsewhere:
-		p.Refunded = journaled
+		payment.Refunded = journaled
 	case isCapped && record.Money == inventory.MoneyReturned:
-		p.Refunded = max(p.Entry.Amount-disputes.Covered, 0)
+		payment.Refunded = max(payment.Entry.Amount-disputes.Covered, 0)
 	case isCapped && record.Refunded == record.Amount:
-		p.Refunded = max(journaled-p.Refunding-disputes.Covered, 0)
+		payment.Refunded = max(journaled-payment.Refunding-disputes.Covered, 0)
 	default:
-		p.Refunded = s.Refunded(record)
+		payment.Refunded = state.Refunded(record)
 	}
-	return p
+	return payment
 }

@@ -19,10 +19,11 @@ const (
 	UnrelatedEvents               // it can only be cancelled as a whole
 )
 
-// ExtentOf returns the extent of the booking that record n belongs to. For OneSeries, v must be from txn.WithNights.
+// ExtentOf returns the extent of the booking that record n of v's event belongs to. The result can be OneSeries only if all the
+// booking's events are loaded in v, as txn.WithNights ensures.
 func ExtentOf(v txn.View, n uint32) Extent {
 	bundle := v.Bundle(n)
-	if bundle.Number == 0 {
+	if bundle.Number == 0 { // the record belongs to no bundle
 		return OneEvent
 	}
 	if !bundle.InOneGroup() {

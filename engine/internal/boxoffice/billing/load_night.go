@@ -17,6 +17,11 @@ import (
 // This file loads the tickets of one "night", which is a booking's record in one event. The state stores little more than each
 // ticket's place and amount. The fees, taxes, voucher and sales channel are recovered here from the "terms" that were stored with the
 // hold of the sale. A ticket has "arrived" if an exchange or a change of a stay brought it to this night.
+//
+// A ticket's Seat is its present place, and its Key is the place that it was sold with. A "code" identifies a place: a seat's number,
+// or a standing area with an ordinal. A "channel" reserves places for buyers who know its key. MoneyElsewhere marks a booking that was
+// imported from another system. v is a locked view of one event and its group's state: v.No is the event's number, v.Seats() holds the
+// group's bookings, and v.Office holds the terms of their sales.
 
 // loadDetail reads one night of a booking from its record n in v's event. It needs the settings of no other event.
 func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
@@ -28,7 +33,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	// Find the terms, the fees and the taxes of the sale.
 	record := v.Inventory().Booking(n)
 	terms := v.Office.PriceTerms(v.No, stored.SoldAs)
-	d := &account.Detail{
+	detail := &account.Detail{
 		Charges: account.NoCharges, Voucher: terms.Voucher, Tickets: make([]account.Ticket, len(stored.List)),
 		Cancelled: record.State == inventory.BookingCancelled, EventCancelled: v.Office.IsCancelled(v.No), InSpan: terms.Package.IsSpan(),
 	}
@@ -37,9 +42,9 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 		return nil, err
 	}
 	if record.Money != inventory.MoneyElsewhere {
-		d.Charges = chargesOfSale(prices, &terms)
+		detail.Charges = chargesOfSale(prices, &terms)
 	}
-	d.Currency, err = currencyOfTickets(v, record, stored.List)
+	detail.Currency, err = currencyOfTickets(v, record, stored.List)
 	if err != nil {
 		return nil, err
 	}
@@ -47,30 +52,30 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	// Assume that each ticket was sold on this night, and then correct that for the tickets that have changed.
 	night := int(v.Seats().NightOf(v.No, n).Index)
 	for i, t := range stored.List {
-		d.Tickets[i] = account.Ticket{Ticket: t, Charges: d.Charges, Voucher: terms.Voucher, SoldOn: night, SoldAs: i}
+		detail.Tickets[i] = account.Ticket{Ticket: t, Charges: detail.Charges, Voucher: terms.Voucher, SoldOn: night, SoldAs: i}
 	}
-	addChannels(v.Inventory(), record.Hold, &terms, d.Tickets)
+	addChannels(v.Inventory(), record.Hold, &terms, detail.Tickets)
 
 	// Only a booking whose tickets have changed has a stored list.
 	if stored.Revision != 0 {
-		addMoves(record, &terms, d.Tickets)
-		if err := addOrigins(v, n, d); err != nil {
+		addMoves(record, &terms, detail.Tickets)
+		if err := addOrigins(v, n, detail); err != nil {
 			return nil, err
 		}
 	}
-	addListings(v.Office.Resales(v.No, n), d)
+	addListings(v.Office.Resales(v.No, n), detail)
 
 	// Tax is traced from the sale onwards, so a taxed night also needs its tickets as they were sold.
-	if d.Charges.Taxed() {
+	if detail.Charges.Taxed() {
 		_, hasPlaces := v.Office.Places(v.No, n)
 		hasChanged := stored.Revision != 0 || hasPlaces || slices.ContainsFunc(stored.List, func(t boxoffice.Ticket) bool { return t.Ended })
 		if !hasChanged {
-			d.AsSold = d.Tickets
-			return d, nil
+			detail.AsSold = detail.Tickets
+			return detail, nil
 		}
-		d.AsSold, err = ticketsOfSale(v, &terms, d)
+		detail.AsSold, err = ticketsOfSale(v, &terms, detail)
 	}
-	return d, err
+	return detail, err
 }
 
 // currencyOfTickets returns the currency of a night's tickets, or "" if they have no prices. There are three special cases. A move
@@ -94,7 +99,7 @@ func currencyOfTickets(v txn.View, record *inventory.Booking, tickets boxoffice.
 // chargesOfSale returns the fees and taxes of a sale with these terms. list holds the prices at the time of its hold.
 func chargesOfSale(list *catalog.PriceList, terms *boxoffice.PriceTerms) account.Charges {
 	var places []pricing.Place
-	if terms.Package.IsNamed() { // its fees per booking follow from all that was sold
+	if terms.Package.IsNamed() { // a package's fees per booking depend on all the places that were sold
 		codes := eachPlace(terms.Seats)
 		places = AppendPlaces(nil, list.Chart, codes)
 		assignTypes(places, codes, terms.Types)
@@ -126,38 +131,41 @@ func ticketsOfSale(v txn.View, terms *boxoffice.PriceTerms, d *account.Detail) (
 }
 
 // addChannels sets the channels that a night's own tickets were sold from. A ticket's Key is the place that it was sold with.
-func addChannels(ev *inventory.Event, hold uint32, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
-	var counted map[uint32]uint32 // by area
+func addChannels(event *inventory.Event, hold uint32, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
+	var counted map[uint32]uint32 // for each area, how many tickets have been given its channel
 	for i := range tickets {
-		t := &tickets[i]
-		if _, isOfChannel := slices.BinarySearch(terms.Channel.Seats, t.Key); isOfChannel {
-			t.Channel = terms.Channel.Name
+		ticket := &tickets[i]
+		if _, isOfChannel := slices.BinarySearch(terms.Channel.Seats, ticket.Key); isOfChannel {
+			ticket.Channel = terms.Channel.Name
 			continue
 		}
-		if terms.Seats != nil || t.Arrived() { // the terms say that it is of the general sale, or addOrigins knows its channel
+		// If the sale stored its seats, every other ticket is from the general sale. A ticket that has arrived gets its channel in
+		// addOrigins.
+		if terms.Seats != nil || ticket.Arrived() {
 			continue
 		}
 
-		// The sale has stored no terms. A seat remembers its channel even after that has ended, but an area only counts present places.
-		area, _, inArea := inventory.SplitCode(t.Seat)
+		// The sale has stored no terms, so ask the inventory. A seat remembers its channel even after the ticket has ended. An area
+		// only knows how many of the hold's present places are from a channel, so the first valid tickets get that channel.
+		area, _, inArea := inventory.SplitCode(ticket.Seat)
 		switch {
-		case t.Key < ev.Seats():
-			t.Channel = ev.Channel(t.Key)
-		case inArea && !t.Ended:
-			places, channel := ev.PlacesOfChannel(hold, area)
+		case ticket.Key < event.Seats(): // the key is the number of a seat
+			ticket.Channel = event.Channel(ticket.Key)
+		case inArea && !ticket.Ended:
+			places, channel := event.PlacesOfChannel(hold, area)
 			if counted[area] < places {
 				if counted == nil {
 					counted = make(map[uint32]uint32)
 				}
-				t.Channel = channel
+				ticket.Channel = channel
 				counted[area]++
 			}
 		}
 	}
 }
 
-// addMoves marks the tickets that have another place or type than they were sold with. Their codes cannot tell, since a reissue
-// changes those too. The first types of imported tickets are unknown.
+// addMoves marks the tickets that have another place or type than they were sold with. A changed Code does not prove a move, because
+// reissuing a ticket changes its Code too. The types with which imported tickets were sold are unknown, so only their places count.
 func addMoves(record *inventory.Booking, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
 	codes := eachPlace(terms.Seats)
 	sold := make([]pricing.Place, len(codes))
@@ -177,7 +185,9 @@ func addMoves(record *inventory.Booking, terms *boxoffice.PriceTerms, tickets []
 func addListings(listings []boxoffice.Listing, d *account.Detail) {
 	for _, listing := range listings {
 		ticket := account.Ticket{Ticket: boxoffice.Ticket{Type: listing.Type, Amount: listing.Amount}, Charges: d.Charges}
-		t := &ticket // an early release has not linked its listings to tickets
+		// listing.Ticket is the index of the listed ticket plus 1. It is 0 in listings by an early release, for which a stand-in
+		// ticket is used.
+		t := &ticket
 		if listing.Ticket != 0 {
 			t = &d.Tickets[listing.Ticket-1]
 		}
@@ -191,13 +201,14 @@ func addListings(listings []boxoffice.Listing, d *account.Detail) {
 	}
 }
 
-// addOrigins gives the tickets that have come from other nights the terms of their sales.
-func addOrigins(v txn.View, n uint32, d *account.Detail) error {
+// addOrigins marks the tickets that have left for other nights, and gives the tickets that have arrived the terms of their sales. An
+// origin is the stored link from arrived tickets to their sale.
+func addOrigins(v txn.View, n uint32, detail *account.Detail) error {
 	origins, departed := v.Office.Origins(v.No, n)
 	for _, i := range departed {
-		d.Tickets[i].Departed = true
+		detail.Tickets[i].Departed = true
 	}
-	firstArrival := slices.IndexFunc(d.Tickets, func(t account.Ticket) bool { return t.Arrived() })
+	firstArrival := slices.IndexFunc(detail.Tickets, func(ticket account.Ticket) bool { return ticket.Arrived() })
 	if firstArrival < 0 {
 		return nil
 	}
@@ -205,29 +216,29 @@ func addOrigins(v txn.View, n uint32, d *account.Detail) error {
 	// Apply the origins that the exchanges have recorded, and guess the missing ones.
 	isKnown := make(map[int]bool) // by the index of the ticket
 	for _, origin := range origins {
-		charges, err := withFees(d.Charges, origin.Fees)
+		charges, err := withFees(detail.Charges, origin.Fees)
 		if err != nil {
 			return fmt.Errorf("%w: the fees of booking %s: %w", disk.ErrDamaged, v.BookingID(n), err)
 		}
 		for _, descent := range origin.Tickets {
-			t := &d.Tickets[descent.Index]
-			t.Charges = charges
-			t.Voucher = origin.Voucher
-			t.Channel = origin.Channel
-			t.SoldOn = int(origin.Night)
-			t.SoldAs = int(descent.Sold) - 1
-			t.AddedOn = int(descent.AddedOn)
-			t.AddedAs = int(descent.AddedAs)
+			ticket := &detail.Tickets[descent.Index]
+			ticket.Charges = charges
+			ticket.Voucher = origin.Voucher
+			ticket.Channel = origin.Channel
+			ticket.SoldOn = int(origin.Night)
+			ticket.SoldAs = int(descent.Sold) - 1 // stored plus 1, so -1 means that no sold ticket is known
+			ticket.AddedOn = int(descent.AddedOn)
+			ticket.AddedAs = int(descent.AddedAs)
 			isKnown[int(descent.Index)] = true
 		}
 	}
-	for i := firstArrival; i < len(d.Tickets); i++ {
-		if d.Tickets[i].Arrived() && !isKnown[i] {
-			guessOrigin(v, n, &d.Tickets[i])
+	for i := firstArrival; i < len(detail.Tickets); i++ {
+		if detail.Tickets[i].Arrived() && !isKnown[i] {
+			guessOrigin(v, n, &detail.Tickets[i])
 		}
 	}
 	if firstArrival == 0 { // an exchange has added the night
-		d.Voucher = d.Tickets[0].Voucher
+		detail.Voucher = detail.Tickets[0].Voucher
 	}
 	return nil
 }
@@ -237,7 +248,7 @@ func addOrigins(v txn.View, n uint32, d *account.Detail) error {
 func guessOrigin(v txn.View, n uint32, t *account.Ticket) {
 	terms := TermsOfSale(v.First(n))
 	t.SoldOn = 0
-	t.SoldAs = -1
+	t.SoldAs = -1 // the sold ticket is unknown
 	t.Voucher = ""
 	if t.Off > 0 || terms.Package != nil {
 		t.Voucher = terms.Voucher
@@ -245,6 +256,7 @@ func guessOrigin(v txn.View, n uint32, t *account.Ticket) {
 	if terms.Package != nil { // that release has counted the package's saving as a discount
 		t.Off = 0
 	}
+	// The channel is certain only if the whole sale went through it.
 	if len(terms.Channel.Seats) == int(inventory.People(terms.Seats)) {
 		t.Channel = terms.Channel.Name
 	}

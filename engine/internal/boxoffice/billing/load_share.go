@@ -12,6 +12,10 @@ import (
 // This file loads bookings for a reader that goes through one event, as a report does. A booking over several events, a "bundle",
 // stores its payments with its first event. Its share in any other event is therefore loaded in three steps: LoadShare, Find and
 // Follow. The tickets of the other events ("nights") are not loaded.
+//
+// A bundle's "home" is the Raft group of its first event. In a bundle's Home and in a part's Group, 0 means the group that stores the
+// value. A bundle is "split" once its nights can change alone. v is a locked view of one event and its group's state: v.No is the
+// event's number, v.Seats() holds the group's bookings, and v.Office holds the terms of their sales.
 
 // Share is one event's part of a booking.
 type Share struct {
@@ -37,41 +41,44 @@ type Link struct {
 }
 
 // LoadShare reads booking record n of v's event. The record must not be that of a surcharge.
-func LoadShare(v txn.View, n uint32) (s Share, err error) {
+func LoadShare(v txn.View, n uint32) (share Share, err error) {
 	// If the booking has other events, note where its bundle is stored.
 	record := v.Inventory().Booking(n)
 	bundle := v.Bundle(n)
 	if record.Bundle != 0 {
-		s.Link = &Link{Group: v.Group, bundle: record.Bundle, hold: record.Hold}
+		share.Link = &Link{Group: v.Group, bundle: record.Bundle, hold: record.Hold}
 	}
-	if bundle.Home != 0 {
-		s.Link.Group = int(bundle.Home)
-		s.Link.bundle = bundle.At
-	} else if len(bundle.Parts) > 0 && bundle.Parts[0].Booking != 0 {
-		s.Night = int(v.Seats().NightOf(v.No, n).Index)
-		s.Link.Digest = v.Seats().DigestOf(bundle.Parts[0].Event)
-		s.Link.hold = bundle.Parts[s.Night].Hold // a move gives the record another hold
+	if bundle.Home != 0 { // the home is another group, where the bundle has the number At
+		share.Link.Group = int(bundle.Home)
+		share.Link.bundle = bundle.At
+	} else if len(bundle.Parts) > 0 && bundle.Parts[0].Booking != 0 { // the home is this group, and the first part is booked
+		share.Night = int(v.Seats().NightOf(v.No, n).Index)
+		share.Link.Digest = v.Seats().DigestOf(bundle.Parts[0].Event)
+		share.Link.hold = bundle.Parts[share.Night].Hold // a move gives the record another hold
 	}
 
 	// An unsplit bundle leaves its money to Follow. In any other booking the night can change alone, so its tickets and its money must
 	// be read at one moment.
 	if record.Bundle != 0 && !bundle.IsSplit() {
-		s.Detail, err = loadDetail(v, n)
-		return s, err
+		share.Detail, err = loadDetail(v, n)
+		return share, err
 	}
-	s.Booking, err = Load(v, n)
+	share.Booking, err = Load(v, n)
 	if err != nil {
-		return s, err
+		return share, err
 	}
-	s.Detail = s.Booking.Nights[s.Night].Detail
-	return s, nil
+	share.Detail = share.Booking.Nights[share.Night].Detail
+	return share, nil
 }
 
-// Find looks the booking up in the state of Link.Group, and sets Link.First if it is there. event is that of the share.
+// Find looks the booking up in state, which must be that of Link.Group, and sets Link.First if the booking is there. event is the
+// event that the share was loaded from.
 func (s *Share) Find(state *shard.State, event *catalog.Event) {
 	link := s.Link
 	bundle, _ := state.Bundle(link.bundle)
-	night := slices.IndexFunc(bundle.Parts, func(p shard.Part) bool { // after a recovery, another booking may have this number
+
+	// Find this event's part. Its hold must match too, because after a recovery another booking may have the bundle's number.
+	night := slices.IndexFunc(bundle.Parts, func(p shard.Part) bool {
 		inGroup := int(p.Group) == event.Group || p.Group == 0 && link.Group == event.Group
 		return inGroup && p.Event == event.No && p.Hold == link.hold
 	})
@@ -82,7 +89,9 @@ func (s *Share) Find(state *shard.State, event *catalog.Event) {
 	}
 }
 
-// Follow completes the share from the view of Link.First. It does nothing if that replica is behind the one that Find has read.
+// Follow completes the share with the booking's payments. first is the view of the event Link.First, and eventID is the id of the
+// share's own event. Follow does nothing if the view is from a replica that does not have the booking yet, although the replica that
+// Find read had it.
 func (s *Share) Follow(first txn.View, eventID string) error {
 	link := s.Link
 	bundle, _ := first.Seats().Bundle(link.bundle)

@@ -14,6 +14,10 @@ import (
 
 // This file loads a booking with all its "nights", which are its records in one or more events. A booking over several events is a
 // "bundle". Its first event stores the payments, and the other events may be in other Raft groups.
+//
+// The group of the first event is the bundle's "home". In a shard.BundleInfo, Number is 0 if the booking is no bundle, and Home is 0
+// if the group that was read is the home. A txn.View shows one event, v.No, under its group's read lock. It reaches other events of
+// the group only if txn.WithNights has loaded them.
 
 // Whole is a booking with all its nights loaded.
 type Whole struct {
@@ -32,16 +36,17 @@ type Visitor func(v txn.View, b *account.Booking, night int) error
 // booking in the group of its first event.
 //
 // The error is inventory.ErrUnknownBooking, that of visit, or that of a read.
-func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, visit Visitor) (Whole, error) {
+func Read(ctx context.Context, event *catalog.Event, n uint32, reader txn.Reader, visit Visitor) (Whole, error) {
 	if visit == nil {
 		visit = func(txn.View, *account.Booking, int) error { return nil }
 	}
 
 	// read learns the shape of the booking, and loads the nights that its view holds. It loads nothing if it must be called again with
 	// another view.
-	var w Whole
+	var whole Whole
 	var bundle shard.BundleInfo
-	var isLaterNight, withNights bool
+	var isLaterNight bool // set by read: record n is not in the booking's first event
+	var withNights bool   // tells read that its view has all the booking's events
 	read := func(v txn.View) (err error) {
 		if n == 0 || n > v.Inventory().Bookings() || v.Seats().PaidFor(v.No, n) != 0 {
 			return inventory.ErrUnknownBooking // also for the record of a surcharge
@@ -56,36 +61,40 @@ func Read(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, 
 		if isLaterNight || needsMoreEvents {
 			return nil
 		}
-		w, err = readGroup(v, n, &bundle, visit)
+		whole, err = readGroup(v, n, &bundle, visit)
 		return err
 	}
 
 	// One read is enough for an ordinary booking. For a bundle, start again at its first night, or load its other events.
-	err := reader.View(ctx, ref, read)
+	err := reader.View(ctx, event, read)
 	switch {
-	case err != nil || bundle.Number == 0:
+	case err != nil || bundle.Number == 0: // there is nothing more to read
 	case isLaterNight:
-		first, err := ref.Catalog.ByNumber(ctx, ref.Group, bundle.Parts[0].Event)
+		first, err := event.Catalog.ByNumber(ctx, event.Group, bundle.Parts[0].Event)
 		if err != nil {
 			return Whole{}, err
 		}
 		return Read(ctx, first, bundle.Parts[0].Booking, reader, visit)
 	case bundle.InOneGroup():
 		withNights = true // again, now that it is known which events to load
-		err = txn.WithNights(ctx, ref, n, nil, read)
+		err = txn.WithNights(ctx, event, n, nil, read)
 	default:
-		err = w.readOtherGroups(ctx, ref, &bundle, visit)
-		if err == nil && wasCancelledSince(ref, &bundle) { // some of its parts may show the cancellation already
-			return Read(ctx, ref, n, txn.AsIs, visit)
+		err = whole.readOtherGroups(ctx, event, &bundle, visit)
+		// The groups were read at different moments. If the booking was cancelled meanwhile, only some nights may show that, so start
+		// again.
+		if err == nil && wasCancelledSince(event, &bundle) {
+			return Read(ctx, event, n, txn.AsIs, visit)
 		}
 	}
 	if err != nil {
 		return Whole{}, err
 	}
+
+	// A booking that was sold with a single night had no list of events at its sale, even if exchanges have added nights since.
 	if bundle.Split.Sold != 1 {
-		w.ItemsAsSold = w.Items[:len(bundle.AsSold().Parts)]
+		whole.ItemsAsSold = whole.Items[:len(bundle.AsSold().Parts)]
 	}
-	return w, nil
+	return whole, nil
 }
 
 // readGroup loads and visits the nights whose events are loaded in v.
@@ -94,23 +103,23 @@ func readGroup(v txn.View, n uint32, bundle *shard.BundleInfo, visit Visitor) (W
 	if err != nil {
 		return Whole{}, err
 	}
-	w := Whole{Booking: b}
+	whole := Whole{Booking: b}
 	for i, night := range b.Nights {
 		if night.Detail == nil {
 			continue
 		}
-		at := v.At(night.Event)
+		nightView := v.At(night.Event)
 		if bundle.InOneGroup() {
-			ev := at.Inventory()
+			ev := nightView.Inventory()
 			seats := slices.Clone(ev.BookingSeats(night.Record))
 			token := ev.Token(ev.Booking(night.Record).Hold)
-			w.Items = append(w.Items, records.Part{Event: at.Event, Booking: night.Record, Seats: seats, Token: token, Version: ev.Version()})
+			whole.Items = append(whole.Items, records.Part{Event: nightView.Event, Booking: night.Record, Seats: seats, Token: token, Version: ev.Version()})
 		}
-		if err := visit(at, b, i); err != nil {
+		if err := visit(nightView, b, i); err != nil {
 			return Whole{}, err
 		}
 	}
-	return w, nil
+	return whole, nil
 }
 
 // readOtherGroups loads and visits the remaining nights of a booking over several groups, one after the other.

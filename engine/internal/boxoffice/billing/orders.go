@@ -18,6 +18,9 @@ import (
 
 // This file validates what a shop stores with a booking (reference, e-mail, names, metadata and accepted terms), and converts it
 // to its form in the log.
+//
+// A name belongs to one place: a seat, or one unit of a standing area. A request refers to a seat by its id, and to a place in an area
+// as AREA#N. A "fingerprint" is the digest of a request, by which a retry with the same idempotency key is recognized.
 
 // OrderDetails is what a request wants stored with a booking. It has the same fields as engine.OrderDetails.
 type OrderDetails struct {
@@ -42,6 +45,52 @@ func (d *OrderDetails) WithoutNames() *OrderDetails {
 	return &rest
 }
 
+// ConvertOrder returns the details in their form in the log. seats are those that can have names, by event.
+// Empty names, and metadata without a value, remove what is there. If the address is new, the caller must pass it to
+// input.CheckRecipient.
+func ConvertOrder(ctx context.Context, c *catalog.Catalog, details *OrderDetails, seats []OrderSeats) (order boxoffice.Order, err error) {
+	order.Reference, err = orderText("order_reference", details.OrderReference, boxoffice.MaxOrderReference)
+	if err != nil {
+		return order, err
+	}
+	order.Email, err = StoredEmail(details.Email)
+	if err != nil {
+		return order, err
+	}
+	order.BuyerName, err = orderText("buyer_name", details.BuyerName, boxoffice.MaxOrderName)
+	if err != nil {
+		return order, err
+	}
+	order.Language, err = input.Language(details.Language)
+	if err != nil {
+		return order, err
+	}
+	order.Terms, err = acceptedTerms(details.AcceptedTerms)
+	if err != nil {
+		return order, err
+	}
+	order.Names, err = seatNames(ctx, c, details.Names, seats)
+	if err != nil {
+		return order, err
+	}
+
+	// Convert the metadata in the order of its keys, so that equal requests give equal orders.
+	if len(details.Metadata) > boxoffice.MaxOrderFields {
+		return order, input.Invalid("metadata", "has %d fields, at most %d are allowed", len(details.Metadata), boxoffice.MaxOrderFields)
+	}
+	for _, k := range input.SortedKeys(details.Metadata) {
+		f, err := metadataField(k, details.Metadata[k])
+		if err != nil {
+			return order, err
+		}
+		order.Free = append(order.Free, f)
+	}
+	if !order.Fits() {
+		return order, ErrOrderTooLarge
+	}
+	return order, nil
+}
+
 // OrderSeats are the places of a hold or a booking in one of its events.
 type OrderSeats struct {
 	EventID string
@@ -58,75 +107,31 @@ func PlaceInArea(areaID string, n int) string { return areaID + "#" + strconv.It
 // key returns the key under which the name on a place is stored. id is the place as a request names it. ok is false if there is no
 // such place.
 func (s *OrderSeats) key(ctx context.Context, c *catalog.Catalog, id string) (key uint32, ok bool, err error) {
-	if s.EventID == "" {
+	if s.EventID == "" { // a booking lists its keys
 		key, ok = s.Keys[id]
 		return key, ok, nil
 	}
-	at := strings.LastIndexByte(id, '#')
+	hashAt := strings.LastIndexByte(id, '#')
 	isSeat := slices.Contains(s.SeatIDs, id)
-	if !isSeat && at < 0 {
+	if !isSeat && hashAt < 0 {
 		return 0, false, nil
 	}
-	ref, err := c.Event(ctx, s.EventID)
+	event, err := c.Event(ctx, s.EventID)
 	if err != nil {
 		return 0, false, err
 	}
 	if isSeat {
-		key, ok = ref.Chart.Find(id)
+		key, ok = event.Chart.Find(id)
 		return key, ok, nil
 	}
 
 	// The id has the form AREA#N.
-	areaID := id[:at]
-	n, _ := strconv.Atoi(id[at+1:])
-	area, isArea := ref.Chart.FindArea(areaID)
+	areaID := id[:hashAt]
+	n, _ := strconv.Atoi(id[hashAt+1:])
+	area, isArea := event.Chart.FindArea(areaID)
 	isHeld := n >= 1 && n <= s.Areas[areaID]
 	isCanonical := id == PlaceInArea(areaID, n)
 	return inventory.AreaCode(uint32(area), uint32(n)), isArea && isHeld && isCanonical, nil
-}
-
-// ConvertOrder returns the details in their form in the log. seats are those that can have names, by event.
-// Empty names, and metadata without a value, remove what is there. If the address is new, the caller must pass it to
-// input.CheckRecipient.
-func ConvertOrder(ctx context.Context, c *catalog.Catalog, d *OrderDetails, seats []OrderSeats) (o boxoffice.Order, err error) {
-	o.Reference, err = orderText("order_reference", d.OrderReference, boxoffice.MaxOrderReference)
-	if err != nil {
-		return o, err
-	}
-	o.Email, err = StoredEmail(d.Email)
-	if err != nil {
-		return o, err
-	}
-	o.BuyerName, err = orderText("buyer_name", d.BuyerName, boxoffice.MaxOrderName)
-	if err != nil {
-		return o, err
-	}
-	o.Language, err = input.Language(d.Language)
-	if err != nil {
-		return o, err
-	}
-	o.Terms, err = acceptedTerms(d.AcceptedTerms)
-	if err != nil {
-		return o, err
-	}
-	o.Names, err = seatNames(ctx, c, d.Names, seats)
-	if err != nil {
-		return o, err
-	}
-	if len(d.Metadata) > boxoffice.MaxOrderFields {
-		return o, input.Invalid("metadata", "has %d fields, at most %d are allowed", len(d.Metadata), boxoffice.MaxOrderFields)
-	}
-	for _, k := range input.SortedKeys(d.Metadata) {
-		f, err := metadataField(k, d.Metadata[k])
-		if err != nil {
-			return o, err
-		}
-		o.Free = append(o.Free, f)
-	}
-	if !o.Fits() {
-		return o, ErrOrderTooLarge
-	}
-	return o, nil
 }
 
 // Email returns a new e-mail address as it is stored. It may be empty.
@@ -154,7 +159,8 @@ func StoredEmail(text string) (string, error) {
 // ErrOrderTooLarge means that a booking would have more names or metadata than fit.
 var ErrOrderTooLarge = input.Invalid("metadata", "the booking would have more than %d fields, or with its names more than %d KB", boxoffice.MaxOrderFields, boxoffice.MaxOrder>>10)
 
-// orderText returns a text as it is stored.
+// orderText normalizes a text for storage: to Unicode NFC, with single spaces between words. It returns an error about field if the
+// text has more than limit bytes, or unprintable characters.
 func orderText(field, v string, limit int) (string, error) {
 	v = input.NFC(v)
 	if hasOddSpace(v) {
@@ -178,7 +184,8 @@ func hasOddSpace(v string) bool {
 	return last == ' ' && v != ""
 }
 
-// seatNames finds the seats that are named. Seats of several events can have the same id, and then the same name.
+// seatNames converts names, which are keyed by the ids of places, to their stored form. If several events of the booking have a seat
+// with one id, each of these seats gets the name.
 func seatNames(ctx context.Context, c *catalog.Catalog, names map[string]string, seats []OrderSeats) (list []boxoffice.SeatName, err error) {
 	list = slices.Grow(list, len(names))
 	for _, id := range input.SortedKeys(names) {
@@ -249,6 +256,8 @@ func OrderOverflows(value string) bool {
 // OrderFingerprint returns the text that stands for an order in a fingerprint. Fingerprints are in the log, so it never changes. It
 // leaves out the language, which a buyer may switch between two attempts.
 func OrderFingerprint(o *boxoffice.Order) string {
+	// The format is {REFERENCE EMAIL [{PART SEAT NAME} ...] [{KEY KIND VALUE} ...]}. The buyer's name and the terms follow only if
+	// set.
 	b := make([]byte, 0, 256)
 	add := func(texts ...string) {
 		for _, s := range texts {

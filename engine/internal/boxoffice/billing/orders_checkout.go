@@ -33,41 +33,44 @@ func acceptedTerms(addresses []string) (list []string, _ error) {
 
 // CheckAsked returns an error for the first field that an event's checkout requires and that an order lacks. part is the event's
 // index among the hold's events, and seats are the hold's seats and areas in that event.
-func CheckAsked(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32) error {
-	c := ref.Settings.Checkout
+func CheckAsked(order *boxoffice.Order, event *catalog.Event, part int, seats []uint32) error {
+	checkout := event.Settings.Checkout
 	missing := func(field string) error {
-		return input.Invalid(field, "is required by the checkout of event %s", ref.ID)
+		return input.Invalid(field, "is required by the checkout of event %s", event.ID)
 	}
 	switch {
-	case c == nil:
+	case checkout == nil:
 		return nil
-	case c.Email == eventspec.Required && o.Email == "":
+	case checkout.Email == eventspec.Required && order.Email == "":
 		return missing("email")
-	case c.Name == eventspec.Required && o.BuyerName == "":
+	case checkout.Name == eventspec.Required && order.BuyerName == "":
 		return missing("buyer_name")
 	}
-	if c.TicketNames == eventspec.Required {
-		if id := firstUnnamed(o, ref, part, seats); id != "" {
+	if checkout.TicketNames == eventspec.Required {
+		if id := firstUnnamed(order, event, part, seats); id != "" {
 			return missing("names." + id)
 		}
 	}
-	if c.TermsURL != "" && !slices.Contains(o.Terms, c.TermsURL) {
-		return input.Invalid("accepted_terms", "must include %s, the terms of event %s", c.TermsURL, ref.ID)
+	if checkout.TermsURL != "" && !slices.Contains(order.Terms, checkout.TermsURL) {
+		return input.Invalid("accepted_terms", "must include %s, the terms of event %s", checkout.TermsURL, event.ID)
 	}
 	return nil
 }
 
 // firstUnnamed returns the id of the first place for which the order has no name, or "" if all places have names.
-func firstUnnamed(o *boxoffice.Order, ref *catalog.Event, part int, seats []uint32) string {
-	ref, seats = ref.Covering(seats)
+func firstUnnamed(order *boxoffice.Order, event *catalog.Event, part int, seats []uint32) string {
+	// The event may have got a new chart since it was read. Covering returns a version of the event that knows all the seats.
+	event, seats = event.Covering(seats)
+
+	// A code is either the number of a seat, or a standing area with a count of places, which are numbered from 1.
 	for _, code := range seats {
 		area, places, inArea := inventory.SplitCode(code)
-		if !inArea && o.NameOn(part, code) == "" {
-			return ref.PlaceID(code)
+		if !inArea && order.NameOn(part, code) == "" {
+			return event.PlaceID(code)
 		}
 		for n := uint32(1); inArea && n <= places; n++ {
-			if o.NameOn(part, inventory.AreaCode(area, n)) == "" {
-				return PlaceInArea(ref.PlaceID(code), int(n))
+			if order.NameOn(part, inventory.AreaCode(area, n)) == "" {
+				return PlaceInArea(event.PlaceID(code), int(n))
 			}
 		}
 	}

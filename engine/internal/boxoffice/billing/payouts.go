@@ -12,6 +12,10 @@ import (
 
 // This file tells who must refund a payment, and whether a refund by hand is still owed. It avoids loading the whole booking where it
 // can, because its callers scan all bookings of an event.
+//
+// A refund is made "by hand" if no payment provider has the money, and a "payout" records that it was paid. Both are in the payment's
+// journal. Each payment has a booking record, number n in the event of the view v, which stores its method and id as "METHOD:ID".
+// MoneyElsewhere marks a booking that was imported from another system.
 
 // Refunder says who makes the refunds of a payment.
 type Refunder uint8

@@ -13,6 +13,9 @@ import (
 
 // This file prices a hold that is not made yet, and compares that price with an existing hold's. A hold's "terms" are its ticket
 // types, voucher and counter fees. A "channel" reserves places for buyers who know its key, and may have prices of its own.
+//
+// A list of "seats" holds the numbers of seats, followed by one code for each standing area, which packs the area with a count of
+// places. Prices are looked up by the number of a hold, because each hold keeps the prices of its time.
 
 // nextHold stands for a hold that is yet to be made, and so has the current prices.
 const nextHold = math.MaxUint32
@@ -22,23 +25,25 @@ const nextHold = math.MaxUint32
 // The channel's prices apply to the seats in that channel. In a standing area, they apply to as many places as the channel has free,
 // plus the places that it gave to the hold that is being replaced. replaced is that hold's number, or 0.
 func Quote(v txn.View, seats []uint32, terms boxoffice.HoldTerms, channel string, replaced uint32) (Sale, error) {
-	t := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
+	priceTerms := boxoffice.PriceTerms{HoldTerms: terms, Hold: nextHold, Channel: boxoffice.ChannelSeats{Name: channel}}
 	for _, seat := range SeatsOf(seats) {
 		if channel != "" && v.Inventory().Channel(seat) == channel {
-			t.Channel.Seats = append(t.Channel.Seats, seat)
+			priceTerms.Channel.Seats = append(priceTerms.Channel.Seats, seat)
 		}
 	}
 	for _, code := range seats[len(SeatsOf(seats)):] {
 		area, places, _ := inventory.SplitCode(code)
 		alreadyHeld, _ := v.Inventory().PlacesOfChannel(replaced, area)
-		t.Channel.AddPlaces(area, min(places, alreadyHeld+v.Inventory().ChannelPlaces(area, channel)))
+		priceTerms.Channel.AddPlaces(area, min(places, alreadyHeld+v.Inventory().ChannelPlaces(area, channel)))
 	}
-	return Compute(v.Event, seats, &t)
+	return Compute(v.Event, seats, &priceTerms)
 }
 
-// HasRisen reports whether a hold's total, or any of its places, would cost more in a hold that is made now with the terms next. A place
-// that got cheaper does not make up for another, since the change may drop it. The hold's voucher counts only if next keeps it.
+// HasRisen reports whether a hold's total, or any one of its places, would cost more in a hold that is made now with the terms next. A
+// place that got cheaper does not make up for a place that got more expensive, because the buyer may be about to drop the cheaper
+// place. The hold's voucher counts only if next has the same voucher. atCounter means that staff are making the sale.
 func HasRisen(v txn.View, hold *inventory.HoldInfo, next *boxoffice.HoldTerms, atCounter bool) (bool, error) {
+	// Build the terms of the hold as it is, and as it would be now. If the voucher changes, both sides are priced without a voucher.
 	oldTerms := v.Office.PriceTerms(v.No, hold.Number)
 	newTerms := oldTerms
 	newTerms.Hold = nextHold

@@ -14,23 +14,66 @@ import (
 // This file prices a "move": a change of tickets' places or types within one night, which is a booking's share in one event. PriceMove
 // is the entry point. A ticket's "price" excludes fees and added taxes, and its "amount" includes them. A ticket has "arrived" if it
 // came to this night after the sale, as by an exchange.
+//
+// A ticket's SoldOn is the index of the night that sold it, and SoldAs its index in that night, or -1 if that is unknown. A "channel"
+// reserves places for buyers who know its key, and may have its own prices; "" is general sale. A "package" is several nights at one
+// price, and a "stay" is a booking of consecutive nights. A voucher takes off either a percentage, or a fixed Amount that its tickets
+// share.
+
+// PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax. taken
+// lists the seats and places that come from cmd.Channel. All nights of a request share granted. The result is how much more the
+// booking then costs, which may be negative.
+func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32, granted Granted) (more int64, err error) {
+	p, err := newPricer(v, b, night)
+	if err != nil {
+		return 0, err
+	}
+	p.granted = granted
+
+	// Apply the new places and types to a copy of the tickets.
+	after := slices.Clone(p.tickets)
+	for _, change := range cmd.Changes {
+		t := &after[change.Index]
+		if change.Type != t.Type {
+			if err := p.checkNewType(change.Type); err != nil {
+				return 0, err
+			}
+		}
+		t.Seat = change.Seat
+		t.Type = change.Type
+	}
+
+	// Price the copy, and put the differences into the command.
+	p.followChannels(after, cmd.Channel, taken)
+	more, err = p.reprice(after)
+	if err != nil {
+		return 0, err
+	}
+	cmd.Changes = boxoffice.ChangedTickets(storedForm(p.tickets), storedForm(after), cmd.Changes)
+	cmd.Tax = p.taxNote(after, more)
+	return more, nil
+}
 
 // pricer works out what the tickets of one night would cost with other places or types: at today's prices, with the fees, the taxes
 // and the voucher of their sale.
 type pricer struct {
 	txn.View // of the night's event, from txn.WithNights
 	booking  *account.Booking
-	night    int
-	tickets  []account.Ticket
-	charges  account.Charges // those of the sale, or today's if foreign
-	terms    boxoffice.PriceTerms
-	atSale   *pricing.List // the event's prices at the time of the sale
+	night    int              // the index in booking.Nights
+	tickets  []account.Ticket // the night's tickets before the change
+
+	// These fields describe the night's sale.
+	charges account.Charges      // its fees and taxes, or today's if foreign
+	terms   boxoffice.PriceTerms // its ticket types, voucher, channel and package
+	atSale  *pricing.List        // the event's prices at the time of the sale
 	// foreign means that the tickets were not sold at this event's prices: they were imported, or the event had no prices then.
 	foreign   bool
-	inPackage bool             // the booking was sold as a package, whose prices do not depend on channels
-	channels  []ticketChannels // by the index of the ticket
-	others    map[int]*pricer  // by night: see pricerOf
-	granted   Granted          // nil in an exchange, which prices all its tickets at once
+	inPackage bool // the booking was sold as a package, whose prices do not depend on channels
+
+	// These fields are filled while a change is priced.
+	channels []ticketChannels // for each ticket, its channels before and after the change
+	others   map[int]*pricer  // a cache of the pricers of the booking's other nights, by index
+	granted  Granted          // nil in an exchange, which prices all its tickets at once
 }
 
 // Granted maps the night of a sale to the additional discount that a request has so far given to that sale's tickets. One request can
@@ -67,40 +110,7 @@ func newPricer(v txn.View, b *account.Booking, night int) (*pricer, error) {
 	return p, nil
 }
 
-// PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax. taken
-// lists the seats and places that come from cmd.Channel. All nights of a request share granted. The result is how much more the
-// booking then costs, which may be negative.
-func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32, granted Granted) (more int64, err error) {
-	p, err := newPricer(v, b, night)
-	if err != nil {
-		return 0, err
-	}
-	p.granted = granted
-
-	// Apply the new places and types to a copy of the tickets.
-	after := slices.Clone(p.tickets)
-	for _, change := range cmd.Changes {
-		t := &after[change.Index]
-		if change.Type != t.Type {
-			if err := p.checkNewType(change.Type); err != nil {
-				return 0, err
-			}
-		}
-		t.Seat = change.Seat
-		t.Type = change.Type
-	}
-
-	// Price the copy, and put the differences into the command.
-	p.followChannels(after, cmd.Channel, taken)
-	more, err = p.reprice(after)
-	if err != nil {
-		return 0, err
-	}
-	cmd.Changes = boxoffice.ChangedTickets(storedForm(p.tickets), storedForm(after), cmd.Changes)
-	cmd.Tax = p.taxNote(after, more)
-	return more, nil
-}
-
+// storedForm returns the tickets as the state stores them, without the terms of their sales.
 func storedForm(tickets []account.Ticket) boxoffice.TicketList {
 	list := make(boxoffice.TicketList, len(tickets))
 	for i := range tickets {
@@ -135,7 +145,7 @@ func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 
 	// Turn the new prices into amounts, with discounts and fees.
 	switch {
-	case len(prices) == 0:
+	case len(prices) == 0: // no price changes
 	case p.foreign: // such a booking has paid no fees per booking, so none may be refunded
 		p.keepDiscounts(after, prices)
 	default:
@@ -143,8 +153,11 @@ func (p *pricer) reprice(after []account.Ticket) (more int64, err error) {
 			return 0, err
 		}
 		p.applyVoucher(after, prices)
-		// Earlier releases did not charge the fees per booking on a move, so a fee may fall by more than was paid.
-		more = max(p.charges.BookingFees(after)-p.charges.BookingFees(p.tickets), -p.booking.OwnFees(p.night))
+
+		// The fees per booking follow the new prices. Earlier releases did not charge these fees on a move, so a fee may fall by more
+		// than was paid. The refund is limited to the fees that the night has.
+		feeChange := p.charges.BookingFees(after) - p.charges.BookingFees(p.tickets)
+		more = max(feeChange, -p.booking.OwnFees(p.night))
 	}
 	for i := range after {
 		more += after[i].Amount - p.tickets[i].Amount
@@ -164,6 +177,9 @@ func (p *pricer) newPrice(old, changed *account.Ticket, channels ticketChannels)
 	}
 	price = p.priceOf(changed, channels.after)
 	general := p.priceOf(changed, "")
+
+	// The new place is as good as the old place if both have the same general price, and no channel's price interferes: the ticket did
+	// not get into a channel through an earlier move, and does not take a place at a channel's own price now.
 	takesChannelPrice := channels.takes && price != general
 	isEqualPlace := !channels.joined && p.priceOf(old, "") == general && !takesChannelPrice
 	if old.Type == changed.Type && (old.Seat == changed.Seat || isEqualPlace) {
@@ -181,8 +197,9 @@ func (p *pricer) newShare(old, changed *account.Ticket) (price int64, differs bo
 		pkg = p.charges.Packages[p.terms.Package.Name]
 	}
 	places := AppendPlaces(nil, p.Chart, []uint32{old.Seat, changed.Seat})
-	if price, sold := pkg.Share(places[1].Category, changed.Type); sold {
-		was, wasSold := pkg.Share(places[0].Category, old.Type)
+	oldPlace, newPlace := places[0], places[1]
+	if price, sold := pkg.Share(newPlace.Category, changed.Type); sold {
+		was, wasSold := pkg.Share(oldPlace.Category, old.Type)
 		return price, !wasSold || price != was
 	}
 	single := p.priceOf(changed, "")
@@ -263,9 +280,9 @@ func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) err
 	return nil
 }
 
-// voucherLeft returns the voucher of p's sale, as far as it is available to some tickets, which are given by their night and their
-// indexes in it. A fixed amount is reduced by what the sale's other tickets have used, on any night. That includes cancelled tickets,
-// so that their share is not granted again.
+// voucherLeft returns the voucher of p's sale, reduced to what is available to the given tickets. tickets holds their indexes in the
+// night with the index night. A percentage is returned as it is. A fixed amount is reduced by what the sale's other tickets have used,
+// on any night. Cancelled tickets count as having used their share, so that it is not granted again.
 func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 	voucher := VoucherOf(p.charges.Settings, &p.terms.HoldTerms).Voucher
 	if voucher.Amount == nil {
@@ -288,14 +305,14 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 
 	// Add up the discounts of the sale's tickets, wherever they are now.
 	var ofThese, ofOthers int64
-	known := 0
+	ticketsFound := 0
 	for i, n := range p.booking.Nights {
 		for j := range n.Tickets {
 			t := &n.Tickets[j]
 			if !p.hasSold(t) || t.Departed {
 				continue
 			}
-			known++
+			ticketsFound++
 			if i == night && slices.Contains(tickets, j) {
 				ofThese += t.Discount()
 			} else {
@@ -304,7 +321,7 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 		}
 	}
 	left := max(total-ofOthers-p.granted[p.night], 0)
-	if known < len(eachPlace(p.terms.Seats)) { // the commands of older releases drop ended tickets from the list
+	if ticketsFound < len(eachPlace(p.terms.Seats)) { // the commands of older releases drop ended tickets from the list
 		left = min(left, ofThese)
 	}
 	return pricing.Voucher{Amount: &pricing.Money{Amount: left}}

@@ -14,6 +14,10 @@ import (
 //
 // A move never gives a channel's price to a "foreign" ticket, which was imported or sold before the event had prices, because the next
 // move would mistake that price for a discount.
+//
+// A pricer holds the tickets of one night, which is a booking's share in one event. A ticket's Seat is its present place. All tickets
+// in one standing area have the same Seat, but their Keys tell them apart; boxoffice.TicketPlace turns a Key into such a Seat. A
+// ticket's Code differs from its Key once it has changed, and it has "arrived" if it came from another night.
 
 // ticketChannels names the channels whose prices apply to a ticket before and after a move. An empty name means general sale.
 type ticketChannels struct {
@@ -26,12 +30,12 @@ type ticketChannels struct {
 func (p *pricer) findChannels() {
 	// Start with the places that the sale bought through a channel.
 	p.channels = make([]ticketChannels, len(p.tickets))
-	counted := make(map[uint32]uint32) // by Ticket.Seat
+	counted := make(map[uint32]uint32) // for each Ticket.Seat, how many valid tickets are known to be in a channel
 	for i := range p.tickets {
-		t := &p.tickets[i]
-		p.channels[i].before = p.soldThrough(t.Seat, t.Key)
-		if !t.Ended && p.channels[i].before != "" {
-			counted[t.Seat]++
+		ticket := &p.tickets[i]
+		p.channels[i].before = p.soldThrough(ticket.Seat, ticket.Key)
+		if !ticket.Ended && p.channels[i].before != "" {
+			counted[ticket.Seat]++
 		}
 	}
 	if p.foreign {
@@ -40,50 +44,55 @@ func (p *pricer) findChannels() {
 
 	// Add the channels that tickets have moved into since. A seat knows its channel. A standing area only counts a hold's places in a
 	// channel, so the places that the sale does not explain go to the first tickets that have changed.
-	ev := p.Inventory()
-	hold := ev.Booking(p.booking.Nights[p.night].Record).Hold
+	event := p.Inventory()
+	hold := event.Booking(p.booking.Nights[p.night].Record).Hold
 	for i := range p.tickets {
-		t := &p.tickets[i]
+		ticket := &p.tickets[i]
 		channels := &p.channels[i]
-		area, _, inArea := inventory.SplitCode(t.Seat)
-		hasChanged := t.Code != t.Key || t.Arrived()
+		area, _, inArea := inventory.SplitCode(ticket.Seat)
+		hasChanged := ticket.Code != ticket.Key || ticket.Arrived()
 		if !inArea {
-			channels.before = cmp.Or(ev.Channel(t.Seat), channels.before)
-		} else if places, name := ev.PlacesOfChannel(hold, area); !t.Ended && hasChanged && channels.before == "" && counted[t.Seat] < places {
-			channels.before = name
-			counted[t.Seat]++
+			channels.before = cmp.Or(event.Channel(ticket.Seat), channels.before)
+		} else {
+			places, name := event.PlacesOfChannel(hold, area)
+			mayHaveJoined := !ticket.Ended && hasChanged && channels.before == ""
+			if mayHaveJoined && counted[ticket.Seat] < places {
+				channels.before = name
+				counted[ticket.Seat]++
+			}
 		}
 
 		// Note whether the ticket is in another channel than it was sold through.
-		firstPlace := boxoffice.TicketPlace(t.Key)
-		ownChannel := p.soldThrough(firstPlace, t.Key)
-		if t.Arrived() {
-			ownChannel = t.Channel
+		firstPlace := boxoffice.TicketPlace(ticket.Key)
+		ownChannel := p.soldThrough(firstPlace, ticket.Key)
+		if ticket.Arrived() {
+			ownChannel = ticket.Channel
 		}
-		channels.joined = channels.before != "" && t.Seat != firstPlace && channels.before != ownChannel
+		channels.joined = channels.before != "" && ticket.Seat != firstPlace && channels.before != ownChannel
 	}
 }
 
-// followChannels sets the channels that the tickets are in after a move, which takes some seats and places from a channel.
+// followChannels sets the channel that each ticket is in after a move. after holds the tickets with their new places, and taken lists
+// the seats and places that the move takes from channel.
 func (p *pricer) followChannels(after []account.Ticket, channel string, taken []uint32) {
-	left := make(map[uint32]int) // by Ticket.Seat
+	left := make(map[uint32]int) // for each Ticket.Seat, how many taken places no ticket has got yet
 	for _, code := range eachPlace(taken) {
 		left[boxoffice.TicketPlace(code)]++
 	}
 	for i := range after {
-		t := &after[i]
+		ticket := &after[i]
 		channels := &p.channels[i]
-		channels.after = p.soldThrough(t.Seat, t.Key)
+		channels.after = p.soldThrough(ticket.Seat, ticket.Key)
 		switch {
-		case p.foreign:
-		case t.Seat == p.tickets[i].Seat:
+		case p.foreign: // never gets a channel's price from a move
+		case ticket.Seat == p.tickets[i].Seat:
 			channels.after = channels.before
-		case left[t.Seat] > 0:
+		case left[ticket.Seat] > 0:
 			channels.after = channel
 			channels.takes = true
-			left[t.Seat]--
-		case !t.InArea():
-			channels.after = cmp.Or(p.Inventory().Channel(t.Seat), channels.after)
+			left[ticket.Seat]--
+		case !ticket.InArea():
+			channels.after = cmp.Or(p.Inventory().Channel(ticket.Seat), channels.after)
 		}
 	}
 }
@@ -100,12 +109,12 @@ func (p *pricer) soldThrough(place, key uint32) string {
 	return ""
 }
 
-// costsAsMuch reports whether today, a current price, is also the current price of ticket i's place. For a ticket that was sold
-// through a channel, both the channel's price and the general price count. For a ticket that has only moved into a channel, only the
-// channel's price counts.
+// costsAsMuch reports whether ticket i's own place now costs exactly today, which is the current price of some other place. For a
+// ticket that was sold through a channel, both the channel's price and the general price count. For a ticket that has only moved into
+// a channel, only the channel's price counts.
 func (p *pricer) costsAsMuch(i int, today int64) bool {
-	t := &p.tickets[i]
-	in := p.channels[i]
-	hasChannelPrice := in.joined || in.before == t.Channel
-	return hasChannelPrice && today == p.priceOf(t, in.before) || !in.joined && today == p.priceOf(t, "")
+	ticket := &p.tickets[i]
+	channels := p.channels[i]
+	hasChannelPrice := channels.joined || channels.before == ticket.Channel
+	return hasChannelPrice && today == p.priceOf(ticket, channels.before) || !channels.joined && today == p.priceOf(ticket, "")
 }

@@ -20,6 +20,10 @@ import (
 //
 // An "origin" is the stored link from a new ticket to that sale. A pricer prices the tickets of one night. Its tickets are "foreign"
 // if they were not sold at the event's prices, as after an import.
+//
+// A ticket's SoldOn is the index of the night that sold it, and SoldAs its index there, or -1 if no sold ticket is known. A "stay" is
+// a booking of consecutive nights. Tickets that a change of a stay added were never sold, so AddedOn and AddedAs (an index plus 1, or
+// 0) trace them instead. A ticket's "price" excludes fees and added taxes, its "amount" includes them, and Off is its discount.
 
 // Exchange is an exchange of one night's tickets for another night.
 type Exchange struct {
@@ -33,22 +37,22 @@ type Exchange struct {
 
 // PriceExchange completes the two commands of an exchange. It prices the new tickets, and divides the old tickets' money into a
 // transfer and a refund. The fees per booking do not change. to is the view of the new night.
-func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
+func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	if paid := b.Currency(); paid != "" && to.Prices.Currency != "" && paid != to.Prices.Currency {
 		return input.Invalid("event_id", "%s costs %s, and the booking was paid in %s. Cancel it and book again", to.ID, to.Prices.Currency, paid)
 	}
-	source, err := newPricer(to, b, b.NightOf(x.Leave.Event))
+	source, err := newPricer(to, b, b.NightOf(exchange.Leave.Event))
 	if err != nil {
 		return err
 	}
-	x.Arrival.Counter = source.terms.Counter
+	exchange.Arrival.Counter = source.terms.Counter
 	target, err := source.pricerOfTarget(to)
 	if err != nil {
 		return err
 	}
 
 	// Each new ticket gets its fees, and keeps its price if the new place costs what the old one does.
-	changes := x.Arrival.Night.Changes
+	changes := exchange.Arrival.Night.Changes
 	old := make([]account.Ticket, len(changes))
 	arrived := make([]account.Ticket, len(changes))
 	var journeys []journey
@@ -56,25 +60,26 @@ func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
 		if err := target.checkNewType(change.Type); err != nil {
 			return err
 		}
-		index := int(x.Leave.Changes[i].Index)
+		index := int(exchange.Leave.Changes[i].Index)
 		was := &source.tickets[index]
-		t := &arrived[i]
+		ticket := &arrived[i]
 		old[i] = b.Nights[source.night].Tickets[index]
-		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
-		if x.WithOrigins {
-			if err := source.forwardTerms(index, t, target, uint32(len(target.tickets)+i), x.Arrival); err != nil {
+		*ticket = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: target.charges}
+		if exchange.WithOrigins {
+			newIndex := uint32(len(target.tickets) + i)
+			if err := source.forwardTerms(index, ticket, target, newIndex, exchange.Arrival); err != nil {
 				return err
 			}
 		}
-		switch today := target.priceOf(t, x.Channels[i]); {
+		switch today := target.priceOf(ticket, exchange.Channels[i]); {
 		case b.Imported():
-			if err := source.priceImported(index, t, target); err != nil {
+			if err := source.priceImported(index, ticket, target); err != nil {
 				return err
 			}
 		case source.costsAsMuch(index, today):
-			t.SetPrice(was.FullPrice(), was.Discount())
+			ticket.SetPrice(was.FullPrice(), was.Discount())
 		default:
-			journeys = append(journeys, journey{index: index, to: t, today: today, unrecorded: !x.WithOrigins})
+			journeys = append(journeys, journey{index: index, to: ticket, today: today, unrecorded: !exchange.WithOrigins})
 		}
 	}
 	if err := source.priceJourneys(journeys); err != nil {
@@ -90,15 +95,15 @@ func PriceExchange(to txn.View, b *account.Booking, x Exchange) error {
 		newTotal += arrived[i].Amount
 	}
 	transfer := min(oldTotal, newTotal)
-	x.Arrival.Transfer = transfer
-	x.Arrival.Night.Payment.Amount = newTotal - transfer
-	x.Leave.Refund = oldTotal - transfer
-	x.Leave.Tax = b.Nights[source.night].NoteOfEnd(old)
+	exchange.Arrival.Transfer = transfer
+	exchange.Arrival.Night.Payment.Amount = newTotal - transfer
+	exchange.Leave.Refund = oldTotal - transfer
+	exchange.Leave.Tax = b.Nights[source.night].NoteOfEnd(old)
 	if target.charges.Taxed() {
-		x.Arrival.Tax, x.Arrival.Night.Tax = account.NotesOfPurchase(arrived, transfer, newTotal-transfer)
+		exchange.Arrival.Tax, exchange.Arrival.Night.Tax = account.NotesOfPurchase(arrived, transfer, newTotal-transfer)
 	}
 	if b.Imported() { // the other system has accounted for the tax in its money
-		x.Arrival.Tax = ""
+		exchange.Arrival.Tax = ""
 	}
 	return nil
 }
@@ -118,21 +123,21 @@ func (p *pricer) pricerOfTarget(to txn.View) (*pricer, error) {
 // There are two exceptions. If an earlier release did not record the sold ticket, the present ticket stands in for it, and soldIn is
 // p. If a change of a stay added the ticket, soldIn is the night on which it was added.
 func (p *pricer) saleOf(index int) (sale, soldIn *pricer, soldAs int, err error) {
-	t := &p.tickets[index]
+	ticket := &p.tickets[index]
 	sale = p
-	if t.SoldOn != p.night {
-		sale, err = p.pricerOf(t.SoldOn)
+	if ticket.SoldOn != p.night {
+		sale, err = p.pricerOf(ticket.SoldOn)
 	}
 	switch {
-	case err != nil, t.SoldAs >= 0:
-		return sale, sale, t.SoldAs, err
-	case t.AddedAs == 0:
+	case err != nil, ticket.SoldAs >= 0:
+		return sale, sale, ticket.SoldAs, err
+	case ticket.AddedAs == 0: // nothing was recorded, so the ticket stands in for itself
 		return sale, p, index, nil
-	case t.AddedOn == p.night:
-		return sale, p, t.AddedAs - 1, nil
+	case ticket.AddedOn == p.night:
+		return sale, p, ticket.AddedAs - 1, nil
 	}
-	soldIn, err = p.pricerOf(t.AddedOn)
-	return sale, soldIn, t.AddedAs - 1, err
+	soldIn, err = p.pricerOf(ticket.AddedOn)
+	return sale, soldIn, ticket.AddedAs - 1, err
 }
 
 // pricerOf returns the pricer of another night of the booking.
@@ -149,8 +154,8 @@ func (p *pricer) pricerOf(night int) (other *pricer, err error) {
 	return other, nil
 }
 
-// forwardTerms gives the new ticket t the fees of the sale of the old ticket with an index, and records that sale in the arrival.
-// newIndex is the index that t will have in the target's list.
+// forwardTerms gives the new ticket t the fees with which the old ticket, p.tickets[index], was sold, and records that sale as an
+// origin in the arrival. target is the pricer of the new night, and newIndex is the index that t will have in that night's list.
 func (p *pricer) forwardTerms(index int, t *account.Ticket, target *pricer, newIndex uint32, arrival *boxoffice.Arrival) error {
 	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {
@@ -207,7 +212,9 @@ func feesNote(fees map[string]pricing.Fee) string {
 	return string(text)
 }
 
-// priceImported prices the successor t of an imported ticket. Its fees are unknown, so only today's difference counts.
+// priceImported prices t, the successor of the imported ticket p.tickets[index]. The fees of an import are unknown, so t keeps the
+// amount of the old ticket, or of the sold ticket, if today their places cost the same. Otherwise t costs today's amount, less the
+// discount that the old ticket seems to have had.
 func (p *pricer) priceImported(index int, t *account.Ticket, target *pricer) error {
 	_, soldIn, soldAs, err := p.saleOf(index)
 	if err != nil {
@@ -244,7 +251,7 @@ type journey struct {
 func (p *pricer) priceJourneys(journeys []journey) error {
 	sharing := make(map[*pricer][]journey) // the tickets that share a voucher for a fixed amount, by their sale
 	isStay := p.booking.IsStay()
-	var firstSharer *pricer
+	var firstSharer *pricer // in a stay, the one key of sharing
 	for _, j := range journeys {
 		sale, soldIn, soldAs, err := p.saleOf(j.index)
 		if err != nil {
@@ -267,10 +274,12 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 		isUntraceable := lacksOrigin && !isStay || j.unrecorded
 		keepsShareOfAmount := voucher.Amount != nil && isUntraceable
 		keepsDiscount := keepsShareOfAmount || sale.terms.Package.IsNamed() && lacksOrigin
+		hasNoKnownVoucher := sold.Voucher == "" || sale.foreign
+		isSamePercentage := isEqualPlace && voucher.Amount == nil
 		switch {
-		case sold.Voucher == "" || sale.foreign || keepsDiscount || isEqualPlace && voucher.Amount == nil:
+		case hasNoKnownVoucher || keepsDiscount || isSamePercentage:
 			j.to.SetPrice(j.full, min(j.discountSold, j.full))
-		case voucher.Amount == nil:
+		case voucher.Amount == nil: // a percentage applies to each ticket alone
 			discounted := []int64{j.full}
 			sale.charges.Deduct(&voucher, discounted)
 			j.to.SetPrice(j.full, j.full-discounted[0])
@@ -281,6 +290,8 @@ func (p *pricer) priceJourneys(journeys []journey) error {
 			sharing[sale] = append(sharing[sale], j)
 		}
 	}
+
+	// Divide each fixed amount among the tickets that share it.
 	for sale, group := range sharing {
 		sale.shareVoucher(p.night, group)
 	}
@@ -308,8 +319,9 @@ func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
 	return today
 }
 
-// shareVoucher divides what is left of the night's voucher for a fixed amount among some of its tickets, which are now on night. They
-// get the shares of their sale if those fit, so that an exchange there and back changes nothing.
+// shareVoucher divides what is left of the fixed-amount voucher of p's sale among a group of tickets from that sale. night is the
+// index of the night that the old tickets are on. If the discounts that the tickets were sold with still fit, the tickets get exactly
+// these, so that an exchange there and back changes nothing.
 func (p *pricer) shareVoucher(night int, group []journey) {
 	slices.SortStableFunc(group, func(a, b journey) int { return cmp.Compare(a.to.Seat, b.to.Seat) })
 	var indexes []int

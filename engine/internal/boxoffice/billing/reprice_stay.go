@@ -14,13 +14,18 @@ import (
 // This file prices a change of a stay: a booking of consecutive events ("nights"), as in a hotel, that gains or drops nights. An added
 // night costs today's price, less the voucher of the sale. A dropped night gives back what its tickets cost. The fees per booking do
 // not change, and a voucher for a fixed amount counts once for all nights.
+//
+// The work is to fill in the command. Command.Nights starts with the dropped nights, and Command.Stay.Added has an "arrival" for each
+// added night. The money of dropped nights is "transferred" to added nights, and only the difference is charged or refunded. A pricer
+// prices the tickets of one night, and an "origin" records the voucher, channel and fees of new tickets. A voucher is a percentage if
+// its Amount is nil.
 
 // StayChange is a change of a stay without its money.
 type StayChange struct {
 	// Command lists the dropped nights, and the places and types on the added nights.
 	Command  *boxoffice.ChangeNights
 	Channels [][]string                // by added night and by ticket: the channel that the ticket takes its place from
-	Sold     [][]string                // likewise: the channel of the sale
+	Sold     [][]string                // by added night and by ticket: the channel of the original sale
 	Kept     []boxoffice.ChangeTickets // for each night that stays, a command that changes nothing yet
 }
 
@@ -30,12 +35,12 @@ type stayPricer struct {
 	first   *pricer // of the night that has the booking's voucher
 	voucher pricing.CodedVoucher
 	added   [][]account.Ticket // by added night
-	freed   []uint8            // the voucher uses of dropped tickets that no new ticket has taken over yet
+	freed   []uint8            // for each dropped ticket whose use of the voucher is not taken over yet, the night that counts the use
 }
 
 // PriceStay completes the command that changes a stay, and returns the currency of its amounts. v is from txn.WithNights.
-func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, err error) {
-	s := stayPricer{StayChange: x}
+func PriceStay(v txn.View, b *account.Booking, change StayChange) (currency string, err error) {
+	s := stayPricer{StayChange: change}
 	s.first, err = newPricer(v, b, 0)
 	if err != nil {
 		return "", err
@@ -45,8 +50,8 @@ func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, e
 
 	// Price the added nights without a discount.
 	currency = b.Currency()
-	for i := range x.Command.Stay.Added {
-		to := v.At(x.Command.Stay.Added[i].Night.Event)
+	for i := range change.Command.Stay.Added {
+		to := v.At(change.Command.Stay.Added[i].Night.Event)
 		currency = cmp.Or(currency, to.Prices.Currency)
 		if to.Prices.Currency != "" && to.Prices.Currency != currency {
 			return "", input.Invalid("through", "%s costs %s, and the stay is paid in %s", to.ID, to.Prices.Currency, currency)
@@ -66,13 +71,17 @@ func PriceStay(v txn.View, b *account.Booking, x StayChange) (currency string, e
 		s.discountKept(left)
 	}
 	s.settle()
+
+	// The fees per booking must outlast the first night. Unless they are already set apart as refundable only with the whole booking,
+	// the command sets them apart.
 	if b.Nights[0].PackageFees == 0 {
-		x.Command.Stay.Fees = b.OwnFees(0)
+		change.Command.Stay.Fees = b.OwnFees(0)
 	}
 	return currency, nil
 }
 
-// priceAdded gives the tickets of the added night with an index today's prices and fees, without a discount, and records their sale.
+// priceAdded prices the tickets of Command.Stay.Added[index], whose event is to. They get today's prices and fees, without a discount,
+// and their origins are recorded in the command.
 func (s *stayPricer) priceAdded(index int, to txn.View) error {
 	arrival := &s.Command.Stay.Added[index].Arrival
 	arrival.Counter = s.first.terms.Counter
@@ -81,7 +90,8 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 		return err
 	}
 
-	// A night that the booking has had before still has the fees of that time.
+	// If the booking has had this night before, the night's charges still hold the fees of that time. The new tickets pay today's
+	// fees, so their origin must record these if they differ.
 	charges := target.charges
 	var feesOfOrigin string
 	fees := target.withOwnTaxes(to.Prices.For(&boxoffice.HoldTerms{Counter: arrival.Counter}).TicketFees())
@@ -90,19 +100,20 @@ func (s *stayPricer) priceAdded(index int, to txn.View) error {
 		charges = account.Charges{List: charges.WithFees(fees)}
 	}
 
+	// Price each ticket, and record its origin. The first len(voucherNights) tickets get the voucher.
 	voucherNights := s.voucherNights(index, to)
 	tickets := make([]account.Ticket, len(arrival.Night.Changes))
 	for i, change := range arrival.Night.Changes {
 		if err := target.checkNewType(change.Type); err != nil {
 			return err
 		}
-		t := &tickets[i]
-		*t = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: charges}
-		t.SetPrice(target.priceOf(t, s.Channels[index][i]), 0)
+		ticket := &tickets[i]
+		*ticket = account.Ticket{Ticket: boxoffice.Ticket{Seat: change.Seat, Type: change.Type}, Charges: charges}
+		ticket.SetPrice(target.priceOf(ticket, s.Channels[index][i]), 0)
 
 		origin := boxoffice.Origin{Channel: cmp.Or(s.Channels[index][i], s.Sold[index][i]), Fees: feesOfOrigin}
 		if i < len(voucherNights) {
-			t.Voucher = s.voucher.Code
+			ticket.Voucher = s.voucher.Code
 			origin.Voucher = s.voucher.Code
 			origin.Night = voucherNights[i]
 		}
@@ -132,7 +143,8 @@ func (s *stayPricer) voucherLeft() int64 {
 	return max(left, 0)
 }
 
-// spread divides a discount among the valid tickets of some nights as the sale of a span does. It returns what they cannot take.
+// spread divides a discount among the valid tickets of some nights as the original sale of a stay does: first among the nights, by the
+// sums of their prices, and then among each night's tickets. It returns what the tickets cannot take.
 func (s *stayPricer) spread(discount int64, nights [][]account.Ticket) (left int64) {
 	sums := make([]int64, len(nights))
 	for night, tickets := range nights {

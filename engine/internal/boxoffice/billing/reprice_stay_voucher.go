@@ -43,14 +43,16 @@ func (s *stayPricer) voucherNights(index int, to txn.View) []uint8 {
 	more := len(night.Changes) - replaced
 	switch {
 	case s.voucher.Amount != nil:
-		return slices.Concat(nights, make([]uint8, more))
+		onNightOfSale := make([]uint8, more) // all are night 0
+		return slices.Concat(nights, onNightOfSale)
 	case more > 0 && s.takeVoucher(to, night.Booking, more):
 		return slices.Concat(nights, slices.Repeat([]uint8{s.recordIndex(to.No)}, more))
 	}
 	return nights
 }
 
-// takeVoucher adds a use of an added night's voucher for some tickets to the command, if it is the same voucher and covers them all.
+// takeVoucher tries to use the voucher of the added night, whose view is to, for a number of tickets of a booking record. It adds that
+// use to the command and returns true if the night has the same code with the same percentage, and grants it for all the tickets.
 func (s *stayPricer) takeVoucher(to txn.View, record uint32, tickets int) bool {
 	voucher, found := vouchers.Entry(to, s.voucher.Code)
 	if !found || voucher.Percent != uint32(s.voucher.Percent) {
@@ -71,5 +73,7 @@ func (s *stayPricer) recordIndex(event uint32) uint8 {
 	if known := b.NightOf(event); known >= 0 {
 		return uint8(known)
 	}
+
+	// New nights are appended in order. NewRecordsThrough counts them up to and including this event.
 	return uint8(len(b.Nights) + s.Command.Stay.NewRecordsThrough(event) - 1)
 }

@@ -8,17 +8,23 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file reads the tickets of a booking record, given by its number in the event of the view v. To save memory, the state stores a
+// list of tickets only once they have changed; Revision is 0 until then. Otherwise the tickets are computed from the "terms" of the
+// hold that was booked: its ticket types, voucher and channel. A "code" identifies a place: a seat, or one unit of a standing area.
+
 // Tickets returns the tickets that a booking has or had. Callers must not change them. Fees per booking belong to no ticket. If
 // the state stores no ticket list for the booking, the list is derived from the sale: Revision and SoldAs are then 0, and the
 // valid tickets come first, in the order of their codes.
 func Tickets(v txn.View, booking uint32) (boxoffice.Tickets, error) {
-	return ticketsOf(v, booking, false)
+	const withOff = false
+	return ticketsOf(v, booking, withOff)
 }
 
 // TicketsToChange returns a booking's tickets in the form in which a change stores them. Unlike Tickets, it always sets SoldAs (the
 // hold of the sale) and each ticket's Off (its discount).
 func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
-	tickets, err := ticketsOf(v, booking, true)
+	const withOff = true
+	tickets, err := ticketsOf(v, booking, withOff)
 	if err == nil {
 		tickets.SoldAs = v.Office.SoldAs(v.No, booking)
 	}
@@ -58,13 +64,13 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 	if terms.Seats == nil {
 		terms.Seats = seats
 	}
-	s, err := Compute(v.Event, terms.Seats, &terms)
+	sale, err := Compute(v.Event, terms.Seats, &terms)
 	if err != nil {
 		return nil, err
 	}
 
 	// A ticket's discount is the difference from the same sale without its voucher.
-	undiscounted := s
+	undiscounted := sale
 	if withOff && terms.Voucher != "" {
 		terms.Voucher = ""
 		terms.Discount = boxoffice.Discount{}
@@ -75,23 +81,23 @@ func ticketsAsSold(v txn.View, b *inventory.Booking, seats []uint32, withOff boo
 	}
 
 	// Make a ticket for each place that was sold.
-	left := eachPlace(seats)
-	valid := make(boxoffice.TicketList, 0, len(s.codes))
+	booked := eachPlace(seats)
+	valid := make(boxoffice.TicketList, 0, len(sale.codes))
 	ended := boxoffice.TicketList(nil)
-	for i, code := range s.codes {
-		t := boxoffice.SoldTicket(code)
-		if s.Bill != nil {
-			t.Type = s.Places[i].TicketType
-			if b.Money != inventory.MoneyElsewhere {
-				t.Amount = s.Paid[i]
-				t.Off = undiscounted.Paid[i] - s.Paid[i]
+	for i, code := range sale.codes {
+		ticket := boxoffice.SoldTicket(code)
+		if sale.Bill != nil {
+			ticket.Type = sale.Places[i].TicketType
+			if b.Money != inventory.MoneyElsewhere { // an imported booking was not sold at the event's prices
+				ticket.Amount = sale.Paid[i]
+				ticket.Off = undiscounted.Paid[i] - sale.Paid[i]
 			}
 		}
-		if _, stillBooked := slices.BinarySearch(left, code); stillBooked {
-			valid = append(valid, t)
+		if _, stillBooked := slices.BinarySearch(booked, code); stillBooked {
+			valid = append(valid, ticket)
 		} else {
-			t.Ended = true
-			ended = append(ended, t)
+			ticket.Ended = true
+			ended = append(ended, ticket)
 		}
 	}
 	return append(valid, ended...), nil
