@@ -6,6 +6,10 @@ import (
 	"strconv"
 )
 
+// This file finds the aisles and other breaks in a chart's rows, from the coordinates of the seats. An Index numbers all seats of a
+// chart consecutively, and each of its rows covers the seats from ≤ i < to. A "gap" is the distance between two consecutive seats of a
+// row.
+
 // Apart reports for each seat whether it is separated from the seat before it in its row: by an aisle, by a missing seat, or because one of the two
 // sits behind the other. It is false for the first seat of a row.
 //
@@ -18,33 +22,39 @@ func (x *Index) Apart() []bool {
 	// Measure the gap between each seat and the seat before it in its row.
 	gaps := make([]float64, len(x.seats))
 	apart := make([]bool, len(x.seats))
-	for _, r := range x.rows {
-		for i := r.from + 1; i < r.to; i++ {
+	for _, row := range x.rows {
+		for i := row.from + 1; i < row.to; i++ {
 			gaps[i] = x.seats[i-1].distance(x.seats[i])
 		}
 	}
-	sorted := slices.Clone(gaps)
-	maxUsualGap := 2 * median(sorted)
+	scratch := slices.Clone(gaps)
+	maxUsualGap := 2 * median(scratch)
 
 	// Compare each gap with its row's usual gap. A row that is not straight may be drawn as several strips, one behind another, and
 	// there a close seat is not always a neighbour.
-	var h neighbourhood
-	for _, r := range x.rows {
-		seats := x.chart.Sections[r.section].Rows[r.row].Seats
-		usual := min(median(append(sorted[:0], gaps[r.from+1:r.to]...)), maxUsualGap)
-		mayHaveStrips := len(seats) > 2 && len(seats) <= longestRow && h.locate(seats) && !straight(h.at) // the seats may sit in several strips
+	var neighbours neighbourhood
+	for _, row := range x.rows {
+		seats := x.chart.Sections[row.section].Rows[row.row].Seats
+		rowGaps := append(scratch[:0], gaps[row.from+1:row.to]...) // a copy, because median sorts it
+		usual := min(median(rowGaps), maxUsualGap)
+		mayHaveStrips := len(seats) > 2 && len(seats) <= longestRow && neighbours.locate(seats) && !straight(neighbours.at)
 		if mayHaveStrips {
-			h.findPairs()
+			neighbours.findPairs()
 		}
 		for k := 1; k < len(seats); k++ {
-			gap := gaps[int(r.from)+k]
-			far := gap > maxGap*usual && !(gap <= 2.05*usual && fromTheMiddle(seats, k))
-			behind := mayHaveStrips && gap <= maxGap*h.medianGap && gap > 0 && !h.touch(k-1, k)
-			apart[int(r.from)+k] = far || behind
+			gap := gaps[int(row.from)+k]
+			far := gap > maxGap*usual && !(gap <= maxMiddleGap*usual && fromTheMiddle(seats, k))
+
+			// A seat that is close, and yet no neighbour, sits behind the other seat.
+			behind := mayHaveStrips && gap <= maxGap*neighbours.medianGap && gap > 0 && !neighbours.touch(k-1, k)
+			apart[int(row.from)+k] = far || behind
 		}
 	}
 	return apart
 }
+
+// maxMiddleGap is the largest gap between seats 1 and 2 in the middle of a row, as a multiple of the usual gap: twice, with a tolerance.
+const maxMiddleGap = 2.05
 
 // distance returns the distance between two seats, or 0 if one of them has no coordinates.
 func (s *Seat) distance(t *Seat) float64 {

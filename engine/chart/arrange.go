@@ -2,6 +2,9 @@ package chart
 
 import "context"
 
+// This file puts the seats of each row into their physical order. A "gap" is a step from one seat to the next in the order, where the
+// two do not sit beside each other. A row may be drawn as several "strips", one behind another.
+
 // longestRow is the longest row that Arrange reorders, because the work is quadratic in the row's length. The limit is
 // lower in charts of more than 100,000 seats, so that even the worst chart takes only a few seconds.
 const longestRow = 1000
@@ -23,6 +26,7 @@ func (c *Chart) ArrangeContext(ctx context.Context) error {
 	for i := range c.Sections {
 		for j := range c.Sections[i].Rows {
 			if seats := c.Sections[i].Rows[j].Seats; len(seats) > 2 && len(seats) <= longest {
+				// Repeat until the order is stable, so that a second call changes nothing.
 				for ctx.Err() == nil && w.load(seats) && w.improve() {
 					w.apply(seats)
 				}
@@ -66,6 +70,7 @@ func (w *walk) improve() bool {
 	return straight(found) && length(found) < length(w.at)
 }
 
+// apply reorders seats into the order that improve has found.
 func (w *walk) apply(seats []Seat) {
 	w.seats = append(w.seats[:0], seats...)
 	for k, i := range w.order {

@@ -7,18 +7,21 @@ import (
 )
 
 // This file finds the physical order of a row for Arrange. It links neighbouring seats into chains, and then joins the chains into one
-// path. A seat is an index in w.at, the row's coordinates. w.links[seat] holds its two neighbours in its chain, and −1 in a slot that
+// path. A seat is an index in w.at, the row's coordinates. w.links[seat] holds its two neighbours in its chain, and noSeat in a slot that
 // is still free. For a seat at the end of a chain, w.ends[seat] is the chain's other end.
+
+// noSeat marks a free slot in walk.links.
+const noSeat = -1
 
 // chain links seats that sit beside each other, the closest pairs first. Each seat gets at most two neighbours.
 func (w *walk) chain() {
 	w.links = w.links[:0]
 	w.ends = w.ends[:0]
 	for i := range w.at {
-		w.links, w.ends = append(w.links, [2]int{-1, -1}), append(w.ends, i)
+		w.links, w.ends = append(w.links, [2]int{noSeat, noSeat}), append(w.ends, i)
 	}
 	for _, p := range w.pairs {
-		bothAreEnds := w.links[p.a][1] < 0 && w.links[p.b][1] < 0
+		bothAreEnds := w.links[p.a][1] == noSeat && w.links[p.b][1] == noSeat
 		closesLoop := w.ends[p.a] == p.b
 		if bothAreEnds && !closesLoop && !w.turnsBack(p.a, p.b) {
 			w.link(p.a, p.b)
@@ -28,17 +31,20 @@ func (w *walk) chain() {
 
 // link joins two chains at their end seats a and b.
 func (w *walk) link(a, b int) {
-	for _, l := range [][2]int{{a, b}, {b, a}} {
-		i := l[0]
-		if w.links[i][0] < 0 {
-			w.links[i][0] = l[1]
-		} else {
-			w.links[i][1] = l[1]
-		}
-	}
+	w.addNeighbour(a, b)
+	w.addNeighbour(b, a)
 	first, last := w.ends[a], w.ends[b]
 	w.ends[first] = last
 	w.ends[last] = first
+}
+
+// addNeighbour puts neighbour into the first free slot of a seat's links.
+func (w *walk) addNeighbour(seat, neighbour int) {
+	if w.links[seat][0] == noSeat {
+		w.links[seat][0] = neighbour
+	} else {
+		w.links[seat][1] = neighbour
+	}
 }
 
 // turnsBack reports whether a path that leaves one chain at a and enters another at b would run back alongside the first. The two chains are then
@@ -46,7 +52,7 @@ func (w *walk) link(a, b int) {
 func (w *walk) turnsBack(a, b int) bool {
 	before := w.links[a][0]
 	after := w.links[b][0]
-	if before < 0 || after < 0 {
+	if before == noSeat || after == noSeat {
 		return false
 	}
 	out := w.at[before].to(w.at[a])
@@ -60,7 +66,7 @@ func (w *walk) turnsBack(a, b int) bool {
 func (w *walk) joinChains() {
 	var ends []int // of all chains
 	for i := range w.at {
-		if w.links[i][1] < 0 {
+		if w.links[i][1] == noSeat {
 			ends = append(ends, i)
 		}
 	}
@@ -104,7 +110,7 @@ func (w *walk) follow(seat int, ends []int) []int {
 	for {
 		// Walk this chain to its other end, and then jump to the nearest end of a remaining chain.
 		end := w.ends[seat]
-		for before, i := -1, seat; i >= 0; {
+		for before, i := noSeat, seat; i != noSeat; {
 			order = append(order, i)
 			next := w.links[i][0]
 			if next == before {

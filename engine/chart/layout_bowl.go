@@ -2,6 +2,10 @@ package chart
 
 // This file gives coordinates to the seats of a stadium whose chart has none. Each side follows a curve: a straight piece between two
 // rounded corners (layout_curve.go). Positions are lengths along that curve from the middle of the side, and distances behind it.
+//
+// A "block" is a measured section, whose width and depth are counted in seats and rows, and a "strip" is one measured row of that
+// section. The "front line" is the curve of the first row. c.limit() is the position at which a side ends. c.along(s, d) converts
+// position s on the front line to the length along a parallel curve d behind it, and c.back is the inverse.
 
 // drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another. A block is a
 // measured section, a tier is a series of blocks side by side, and a stand holds the tiers of one side.
@@ -16,7 +20,7 @@ func drawBowl(around *stadium) *plan {
 	radius := cornerRadius(around)
 	long := halfLength(radius, around[north], around[south])
 	short := halfLength(radius, around[east], around[west])
-	p := newPlan()
+	drawn := newPlan()
 	for i := range around {
 		c := curve{half: long, across: short, radius: radius, at: side(i)}
 		if c.at == east || c.at == west {
@@ -24,13 +28,13 @@ func drawBowl(around *stadium) *plan {
 			c.across = long
 		}
 		around[i].arrange(c)
-		around[i].draw(p, c)
+		around[i].draw(drawn, c)
 	}
 	const clear = 40.0 // between the pitch and the first row
 	x := long + radius - clear
 	y := short + radius - clear
-	p.inner = box{-x, -y, x, y}
-	return p
+	drawn.inner = box{-x, -y, x, y}
+	return drawn
 }
 
 // cornerRadius returns a radius that grows with the sides, so that small and large stadiums look alike.
@@ -143,13 +147,13 @@ func skyline(blocks []*block, from, to float64) float64 {
 // draw places the seats, with each row in the middle of its section's piece.
 func (s *stand) draw(p *plan, c curve) {
 	for _, tier := range s.tiers {
-		for _, b := range tier {
-			for _, l := range b.strips {
-				d := b.front + RowPitch*float64(l.depth)
-				first := (c.along(b.from, d)+c.along(b.to, d))/2 - SeatPitch*float64(l.width-1)/2
-				for k, slot := range l.slots {
-					x, y := c.point(first+SeatPitch*float64(slot), d)
-					p.put(&l.row.Seats[k], x, y)
+		for _, section := range tier {
+			for _, strip := range section.strips {
+				behind := section.front + RowPitch*float64(strip.depth)
+				first := (c.along(section.from, behind)+c.along(section.to, behind))/2 - SeatPitch*float64(strip.width-1)/2
+				for k, slot := range strip.slots {
+					x, y := c.point(first+SeatPitch*float64(slot), behind)
+					p.put(&strip.row.Seats[k], x, y)
 				}
 			}
 		}
@@ -159,19 +163,19 @@ func (s *stand) draw(p *plan, c curve) {
 // run places sections side by side, with their first rows at distance front from the stadium's front line. start, and the end that
 // it returns, are positions along that line: see curve.
 func (c curve) run(tier []*block, front, start, aisle float64) float64 {
-	s := start
-	for i, b := range tier {
+	position := start
+	for i, section := range tier {
 		if i > 0 {
-			s += aisle
+			position += aisle
 		}
-		b.from = s
-		b.to = s
-		b.front = front
-		for _, l := range b.strips {
-			d := front + RowPitch*float64(l.depth)
-			b.to = max(b.to, c.back(c.along(s, d)+SeatPitch*float64(l.width), d))
+		section.from = position
+		section.to = position
+		section.front = front
+		for _, strip := range section.strips {
+			behind := front + RowPitch*float64(strip.depth)
+			section.to = max(section.to, c.back(c.along(position, behind)+SeatPitch*float64(strip.width), behind))
 		}
-		s = b.to
+		position = section.to
 	}
-	return s
+	return position
 }

@@ -30,7 +30,7 @@ var compass = map[string]side{
 // A stand is the sections on one side of the pitch: tiers from the front to the back, and the sections of each tier clockwise.
 type stand struct {
 	tiers [][]*block
-	names []string
+	names []string // the name of each tier
 }
 
 // A stadium holds the stand of each side.
@@ -101,7 +101,7 @@ func tierOf(tail string) string {
 	case "block", "section", "sector", "stand", "tribune", "sektor", "bloc", "secteur", "bloque":
 		return ""
 	default:
-		if sideways[stem] {
+		if sideways[stem] { // such a word tells sections apart that stand side by side
 			return ""
 		}
 		if letters >= 2 {
@@ -134,15 +134,16 @@ func isCode(stem string) bool { return len(stem) == 2 || strings.Trim(stem, "ivx
 
 // spreadOverSides distributes each tier's sections over the four sides in chart order. The top and bottom sides get 30% of the width each, the others 20%.
 func spreadOverSides(sections []*Section) *stadium {
+	// Sort the sections into tiers, on one long stand.
 	all := new(stand)
 	around := new(stadium)
-	times := map[string]int{}
+	sectionsOfTier := map[string]int{}
 	for _, s := range sections {
-		times[tierOf(s.Name)]++
+		sectionsOfTier[tierOf(s.Name)]++
 	}
 	for _, s := range sections {
 		tier := tierOf(s.Name)
-		if isCode(tier) && times[tier] == 1 {
+		if isCode(tier) && sectionsOfTier[tier] == 1 {
 			tier = ""
 		}
 		all.add(tier, measure(s))
@@ -151,13 +152,14 @@ func spreadOverSides(sections []*Section) *stadium {
 	// Each section goes to the side where its middle falls, measured by the widths of the sections before it.
 	for i, tier := range all.tiers {
 		total := 0
-		done := 0
-		for _, b := range tier {
-			total += b.width
+		widthBefore := 0
+		for _, section := range tier {
+			total += section.width
 		}
-		for _, b := range tier {
-			around[sideAt(float64(2*done+b.width)/float64(2*total))].add(all.names[i], b)
-			done += b.width
+		for _, section := range tier {
+			middle := float64(2*widthBefore+section.width) / float64(2*total) // as a fraction of the tier
+			around[sideAt(middle)].add(all.names[i], section)
+			widthBefore += section.width
 		}
 	}
 	return around

@@ -15,18 +15,18 @@ const maxGap = 1.5
 
 // neighbourhood finds which seats of one row sit beside each other. It uses only their coordinates, not their order. Its memory is reused for the next row.
 type neighbourhood struct {
-	at        []Point
-	medianGap float64 // the median distance from a seat to its closest one; 0 if all are at one point
-	closest   []float64
-	pairs     []pair
-	around    []pair // the pairs of the seat being examined
-	isPair    map[[2]int]bool
+	at        []Point         // the coordinates of each seat
+	medianGap float64         // the median distance from a seat to its closest one; 0 if all are at one point
+	closest   []float64       // scratch space for measure
+	pairs     []pair          // all pairs of neighbours, the closest first
+	around    []pair          // the pairs of the seat being examined
+	isPair    map[[2]int]bool // the same pairs as a set, keyed by {a, b}
 }
 
 // pair is two seats that sit beside each other, a < b.
 type pair struct {
 	a, b     int
-	distance int // their distance, in tenths of the usual one
+	distance int // in tenths of medianGap
 	slant    int // 0 for a pair drawn side by side, 1 for one above the other
 }
 
@@ -105,6 +105,7 @@ func (h *neighbourhood) addPairsOf(i int) {
 
 	// Keep each of them unless a clearly closer seat lies at about a right angle to it.
 	for _, p := range h.around {
+		// "Clearly closer" means less than 90% of the distance.
 		rulesOut := func(q pair) bool { return 10*q.distance < 9*p.distance && h.across(i, p.other(i), q.other(i)) }
 		if !slices.ContainsFunc(h.around, rulesOut) {
 			h.pairs = append(h.pairs, p)

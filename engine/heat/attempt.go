@@ -12,6 +12,7 @@ func (m *Map) Attempt(seats []uint32, won bool) { m.attempt(seats, won) }
 // attempt counts a claim. If the memory limit allows no page (a block of counters for 256 seats) for one of its seats, it returns the
 // claim's sampling weight as missed, and otherwise 0.
 func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
+	// Under load only a sample is counted. The weight is how many claims this claim stands for, or 0 if it is skipped.
 	weight := m.weight()
 	if weight == 0 {
 		return 0
@@ -20,11 +21,16 @@ func (m *Map) attempt(seats []uint32, won bool) (missed uint32) {
 	if len(seats) > 0 {
 		first = seats[0]
 	}
-	m.claims[first>>pageBits%stripes].add(won, weight) // striped by the first seat's page, so that cores rarely share a counter
-	for _, s := range seats {
-		if p := m.page(s); p != nil {
-			p.add(s%pageSeats, won, weight)
-		} else if int64(s) < int64(m.shape.seats) {
+
+	// Count the claim itself. Its counter has several copies, or stripes, so that cores rarely share a cache line. The page of the
+	// first seat picks the stripe.
+	m.claims[(first>>pageBits)%stripes].add(won, weight)
+
+	// Count each seat. A seat that the chart does not have is ignored.
+	for _, seat := range seats {
+		if counters := m.page(seat); counters != nil {
+			counters.add(seat%pageSeats, won, weight)
+		} else if int64(seat) < int64(m.shape.seats) {
 			missed = weight
 		}
 	}
@@ -41,6 +47,7 @@ func (m *Map) takeClaims() (won, lost float64) {
 	return won, lost
 }
 
+// claimsPending reports whether any claim has been counted since the last tick.
 func (m *Map) claimsPending() bool {
 	for i := range m.claims {
 		if m.claims[i].won.Load()|m.claims[i].lost.Load() != 0 {

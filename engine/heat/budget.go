@@ -35,6 +35,7 @@ func (b *budget) take() bool {
 	return true
 }
 
+// give returns n pages to the budget.
 func (b *budget) give(n int64) {
 	if b != nil {
 		b.left.Add(n)
@@ -49,16 +50,18 @@ func (b *budget) used() int64 { return b.max - max(b.left.Load(), 0) }
 func (h *Heat) makeRoom() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+
+	// Claims read h.maps without a lock, so change a copy, and publish it at the end.
 	all := maps.Clone(*h.maps.Load())
 	maps.DeleteFunc(all, func(_ Key, m *Map) bool { return m.dropIdle() })
-	for _, k := range coldest(all) {
+	for _, event := range coldest(all) {
 		roomForEvents := len(all) <= h.cfg.MaxEvents-h.cfg.MaxEvents/8
 		roomForPages := h.budget.used() <= h.budget.max-h.budget.max/8
 		if roomForEvents && roomForPages {
 			break
 		}
-		all[k].drop()
-		delete(all, k)
+		all[event].drop()
+		delete(all, event)
 	}
 	h.maps.Store(&all)
 }
@@ -66,9 +69,9 @@ func (h *Heat) makeRoom() {
 // coldest orders events by claims and viewers, those with the fewest first. Ties go to the newest event.
 func coldest(all map[Key]*Map) []Key {
 	score := make(map[Key]float64, len(all))
-	for k, m := range all {
-		p := m.Pulse()
-		score[k] = p.Attempts + viewerWeight*float64(p.Viewers)
+	for event, m := range all {
+		pulse := m.Pulse()
+		score[event] = pulse.Attempts + viewerWeight*float64(pulse.Viewers)
 	}
 	return slices.SortedFunc(maps.Keys(all), func(a, b Key) int {
 		return cmp.Or(cmp.Compare(score[a], score[b]), cmp.Compare(b.Event, a.Event), cmp.Compare(b.Group, a.Group))

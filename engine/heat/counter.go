@@ -2,6 +2,10 @@ package heat
 
 import "sync/atomic"
 
+// This file counts claims ("attempts") in an event's heat Map, which shows where buyers compete for seats. A Map keeps its counters in
+// pages of 256 seats, and a page's "window" holds the counts since the last periodic tick. The Map of a quiet event is dropped, and a
+// new Map is made at its next claim.
+
 // Counter counts the attempts on one event. It remembers the event's map, because finding
 // the map costs as much as counting. Its methods are safe for concurrent use. A Counter may
 // be kept long after the event has become quiet, and then holds little memory.
@@ -54,10 +58,13 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 		return
 	}
 	first := uint32(0)
-	if len(seats) > 0 { // claims of places in areas have none
+	if len(seats) > 0 { // claims for standing areas name no seats
 		first = seats[0]
 	}
-	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims)) // striped by page, so that cores rarely share a counter
+
+	// Count the claims themselves. Their counter has several copies, or stripes, so that cores rarely share a cache line. The page of
+	// the first seat picks the stripe.
+	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims))
 
 	// Count the seats in chunks: first touch each counter of the chunk, and then add to them.
 	for len(seats) > 0 {
@@ -66,7 +73,7 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 		for i, s := range seats[:n] {
 			pages[i] = m.page(s)
 			if pages[i] != nil {
-				pages[i].window[s%pageSeats].lost.Load() // so that the CPU overlaps the cache misses
+				pages[i].window[s%pageSeats].lost.Load() // a prefetch, so that the CPU overlaps the cache misses
 			}
 		}
 		for i, s := range seats[:n] {

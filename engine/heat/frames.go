@@ -8,6 +8,9 @@ import (
 // This file computes the updates of a live heat map for browsers. A seat's heat is reduced to a class from 0 to 7, and a frame lists
 // only the classes that have changed. A frame has a limited size, so it sends the hottest changes first, and a "sweep" through the
 // seats in order catches up on the rest.
+//
+// The classes come from the event's Map, which holds a score for each seat (recent claims plus viewers) in pages of 256 seats. A page
+// is nil if its seats are all quiet, and the Map is nil if the whole event is.
 
 // FrameSeats is the recommended limit of seats in a live frame.
 const FrameSeats = 512
@@ -18,9 +21,9 @@ const FrameSeats = 512
 type Frames struct {
 	shape    *Shape
 	sent     []uint8 // the class last sent, by seat
-	warm     []int   // for each page of 256 seats, how many have sent > 0
-	sections []uint8
-	cursor   uint32 // the seat at which the next sweep starts
+	warm     []int   // for each page, how many of its seats were last sent with a class above 0
+	sections []uint8 // the class last sent, by section
+	cursor   uint32  // the seat at which the next sweep starts
 }
 
 // Change is a frame: the seats and sections whose class differs from the one last sent.
@@ -53,6 +56,7 @@ func NewFrames(shape *Shape) *Frames {
 // Snapshot returns the current state for a new subscriber.
 func (f *Frames) Snapshot() Snapshot { return Snapshot{nibbles(f.sections), nibbles(f.sent)} }
 
+// nibbles packs classes two to a byte, the lower bits first.
 func nibbles(classes []uint8) []byte {
 	out := make([]byte, (len(classes)+1)/2)
 	for i, c := range classes {
@@ -70,33 +74,34 @@ func (f *Frames) next(m *Map, limit int) Change {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 	}
-	var c Change
-	c.Sections, c.More = f.changedSections(m, limit)
+	var change Change
+	change.Sections, change.More = f.changedSections(m, limit)
 	seats := f.changedSeats(m, limit)
-	c.More = c.More || seats.count > limit
-	for _, r := range f.choose(seats, limit) {
-		class := classOf(r.Score)
-		f.markSent(r.Seat, class)
-		c.Seats = append(c.Seats, ClassAt{r.Seat, class})
+	change.More = change.More || seats.count > limit
+	for _, seat := range f.choose(seats, limit) {
+		class := classOf(seat.Score)
+		f.markSent(seat.Seat, class)
+		change.Seats = append(change.Seats, ClassAt{seat.Seat, class})
 	}
-	return c
+	return change
 }
 
 // choose returns the changed seats that this frame sends. If not all fit, it moves the cursor past the swept seats.
-func (f *Frames) choose(s changedSeats, limit int) []Ranked {
-	if s.count <= limit {
-		return s.hottest
+func (f *Frames) choose(changed changedSeats, limit int) []Ranked {
+	if changed.count <= limit {
+		return changed.hottest
 	}
-	chosen := s.hottest[:limit-len(s.sweep)]
-	for _, r := range s.sweep {
-		if !slices.Contains(chosen, r) {
-			chosen = append(chosen, r)
+	chosen := changed.hottest[:limit-len(changed.sweep)]
+	for _, seat := range changed.sweep {
+		if !slices.Contains(chosen, seat) {
+			chosen = append(chosen, seat)
 		}
 	}
-	f.cursor = s.sweep[len(s.sweep)-1].Seat + 1
+	f.cursor = changed.sweep[len(changed.sweep)-1].Seat + 1
 	return chosen
 }
 
+// markSent records the class that a frame sends for a seat, and keeps the count of its page's warm seats.
 func (f *Frames) markSent(seat uint32, class uint8) {
 	switch was := f.sent[seat]; {
 	case was == 0 && class > 0:
@@ -107,6 +112,8 @@ func (f *Frames) markSent(seat uint32, class uint8) {
 	f.sent[seat] = class
 }
 
+// changedSections returns up to limit sections whose class has changed, and records them as sent. more means that there are further
+// changes.
 func (f *Frames) changedSections(m *Map, limit int) (changed []ClassAt, more bool) {
 	for i := range f.sections {
 		class := uint8(0)
@@ -133,42 +140,45 @@ type changedSeats struct {
 	sweep   []Ranked // the first limit/4 from the cursor on, continuing at seat 0
 }
 
+// changedSeats scans all seats for changed classes, and collects the candidates for a frame of limit seats.
 func (f *Frames) changedSeats(m *Map, limit int) changedSeats {
 	var before, after []Ranked // changed seats before and after the cursor
-	t := top{n: limit}
+	hottest := top{n: limit}
 	sweepSize := max(limit/4, 1)
 	count := 0
 	for i := range f.warm {
-		for r := range f.changedIn(m, i) {
+		for seat := range f.changedIn(m, i) {
 			count++
-			t.add(r)
-			if r.Seat < f.cursor && len(before) < sweepSize {
-				before = append(before, r)
-			} else if r.Seat >= f.cursor && len(after) < sweepSize {
-				after = append(after, r)
+			hottest.add(seat)
+			if seat.Seat < f.cursor && len(before) < sweepSize {
+				before = append(before, seat)
+			} else if seat.Seat >= f.cursor && len(after) < sweepSize {
+				after = append(after, seat)
 			}
 		}
 	}
 	sweep := append(after, before...)
-	return changedSeats{count, t.result(), sweep[:min(sweepSize, len(sweep))]}
+	return changedSeats{count, hottest.result(), sweep[:min(sweepSize, len(sweep))]}
 }
 
 // changedIn yields the changed seats of a page.
-func (f *Frames) changedIn(m *Map, i int) iter.Seq[Ranked] {
+func (f *Frames) changedIn(m *Map, pageIndex int) iter.Seq[Ranked] {
 	return func(yield func(Ranked) bool) {
-		var p *page
+		var counters *page
 		if m != nil {
-			p = m.pages[i].Load()
+			counters = m.pages[pageIndex].Load()
 		}
-		if p == nil && f.warm[i] == 0 {
+
+		// Nothing can have changed if the page is quiet and all its seats were last sent as quiet.
+		if counters == nil && f.warm[pageIndex] == 0 {
 			return
 		}
-		for s := i * pageSeats; s < min((i+1)*pageSeats, len(f.sent)); s++ {
+		for seat := pageIndex * pageSeats; seat < min((pageIndex+1)*pageSeats, len(f.sent)); seat++ {
 			score := float32(0)
-			if p != nil {
-				score = p.score(s % pageSeats)
+			if counters != nil {
+				score = counters.score(seat % pageSeats)
 			}
-			if classOf(score) != f.sent[s] && !yield(Ranked{uint32(s), score}) {
+			if classOf(score) != f.sent[seat] && !yield(Ranked{uint32(seat), score}) {
 				return
 			}
 		}

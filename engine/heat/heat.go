@@ -19,11 +19,11 @@ type Key struct {
 // Any other event is "quiet", and takes no memory. Its methods are safe for concurrent use.
 type Heat struct {
 	cfg    Config
-	budget *budget
+	budget *budget                      // limits the pages (counters for 256 seats) of all maps together
 	maps   atomic.Pointer[map[Key]*Map] // replaced under mu, never modified, so attempts read it without a lock
-	missed atomic.Uint64
+	missed atomic.Uint64                // for Stats.Missed
 
-	mu sync.Mutex
+	mu sync.Mutex // serializes the replacements of maps
 }
 
 // New returns a Heat without events. Its owner must call Run, or Tick at regular intervals.
@@ -55,6 +55,7 @@ func (h *Heat) Run(ctx context.Context) {
 	}
 }
 
+// forget drops the maps of all events.
 func (h *Heat) forget() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -119,6 +120,7 @@ func (h *Heat) Stats() Stats {
 	return Stats{len(*h.maps.Load()), h.budget.used() * pageBytes, h.missed.Load()}
 }
 
+// find returns the event's map, or nil if the event is quiet.
 func (h *Heat) find(event Key) *Map { return (*h.maps.Load())[event] }
 
 // read returns the event's map, or an empty one if the event is quiet.
@@ -141,6 +143,7 @@ func (h *Heat) open(event Key, shape *Shape) *Map {
 	return h.make(event, shape)
 }
 
+// make creates an event's map, unless another goroutine has just done so. It returns nil if MaxEvents events have maps.
 func (h *Heat) make(event Key, shape *Shape) *Map {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -14,7 +14,8 @@ type Look struct {
 
 // Looks returns a Look for each focus, in their order and all as of one moment, and the
 // number of viewers of the event. For the zero Focus, the Look describes the whole event.
-// available is as for Report. Each seat and section is read once, however many viewers look at it.
+// available reports whether a seat is on sale; nil means that all are.
+// Each seat and section is read once, however many viewers look at it.
 func (m *Map) Looks(foci []Focus, available func(seat uint32) bool) (looks []Look, viewers int) {
 	seats := named(foci)
 	r := m.read(func() []uint32 { return seats })
@@ -43,7 +44,7 @@ func (h *Heat) Looks(event Key, shape *Shape, foci []Focus, available func(seat 
 // named returns all seats of the foci, ascending and without duplicates.
 func named(foci []Focus) []uint32 {
 	var seats []uint32
-	limit := 1 << 16
+	limit := 1 << 16 // the length at which duplicates are removed early, to bound the memory
 	for _, f := range foci {
 		seats = append(seats, f.seats...)
 		if len(seats) >= limit { // a crowd looks at the same few seats
@@ -59,30 +60,30 @@ func unique(seats []uint32) []uint32 {
 	return slices.Compact(seats)
 }
 
-// looker computes Looks from one reading.
+// looker computes Looks from one reading, which is a copy of the counts as of one moment.
 type looker struct {
 	m         *Map
 	reading   reading
 	available func(uint32) bool
-	named     []uint32
+	named     []uint32     // the seats of all foci, ascending
 	seats     []SeatReport // the report for each seat in named
 	sections  map[int]Look // a cache, by section
 }
 
 func (l *looker) look(f Focus) Look {
 	switch {
-	case f.section > 0:
+	case f.section > 0: // a Focus counts sections from 1
 		return l.section(f.section - 1)
 	case len(f.seats) > 0:
 		return l.worst(f.seats)
 	}
 
 	// An empty focus stands for the whole event.
-	free := 0
+	availableSeats := 0
 	for i := range l.reading.sections {
-		free += l.m.free(i, l.available)
+		availableSeats += l.m.free(i, l.available)
 	}
-	return Look{l.reading.viewers, successChance(l.reading.eventRate(), free, l.reading.viewers)}
+	return Look{l.reading.viewers, successChance(l.reading.eventRate(), availableSeats, l.reading.viewers)}
 }
 
 func (l *looker) section(i int) Look {
@@ -95,6 +96,7 @@ func (l *looker) section(i int) Look {
 	return look
 }
 
+// worst returns the highest number of viewers and the lowest chance among some seats.
 func (l *looker) worst(seats []uint32) Look {
 	look := Look{Chance: 1}
 	for _, s := range seats {

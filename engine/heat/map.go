@@ -6,11 +6,15 @@ import (
 	"time"
 )
 
+// This file defines Map, and manages the life of its pages. An "attempt" is a claim for a seat, and a "viewer" is a person who is
+// looking at seats. Attempts are added to atomic counters without a lock. About once a second, a "tick" folds these counters into
+// counts that decay over time.
+
 // Map is the heat of one event: decaying counts of the claims that won and lost, and of the viewers, by seat and by section. It starts
 // without pages (blocks of counters for 256 seats), and allocates a page at the first attempt or viewer on its seats. Its methods are
 // safe for concurrent use.
 type Map struct {
-	// A cache line that every attempt reads and only ticks write to.
+	// These fields fill a cache line that every attempt reads, and that only ticks write to.
 	shape       *Shape
 	halfLife    time.Duration
 	budget      *budget // of pages, shared by all events; nil: no limit
@@ -20,17 +24,18 @@ type Map struct {
 	maxShift    int                   // the limit of sampleShift
 	dropped     atomic.Bool           // set under pageMu and mu; no page or viewer is added afterwards
 
-	claims [stripes]stripe
+	claims [stripes]stripe // the claims since the last tick
 
 	// pageMu guards the allocation and dropping of pages. It is held briefly, and may be
 	// locked while mu is held.
 	pageMu sync.Mutex
 
+	// mu guards the decayed counts and the viewers, here and in the pages.
 	mu             sync.Mutex
-	sections       []sum
-	total          sum     // of sections
-	claimed        sum     // claims, not seats
-	viewers        int     // each counts once
+	sections       []sum   // the attempts on the seats of each section
+	total          sum     // the sum of all sections
+	claimed        sum     // whole claims, however many seats each has
+	viewers        int     // the event's viewers, each counted once
 	sectionViewers []int32 // viewers by section, each once per section
 	seconds        float64 // since the map began, decayed as the counts are
 }
@@ -40,8 +45,8 @@ type sum struct{ won, lost float64 }
 
 func (s sum) attempts() float64 { return s.won + s.lost }
 
-// stripes separates the counters of claims whose first seats are in different pages, because two cores that add to one
-// cache line contend for it.
+// stripes is the number of copies of the counter of claims. A claim picks its copy by the page of its first seat, because two cores
+// that add to one cache line contend for it.
 const stripes = 8
 
 type stripe struct {

@@ -5,6 +5,10 @@ import (
 	"slices"
 )
 
+// This file builds reports from an event's Map. An "attempt" is a claim for a seat, which has won or lost, and a "viewer" is a person
+// who is looking at seats. Counts of attempts decay over time. A chance is the share of attempts that won, smoothed towards a "prior":
+// a seat's prior is its section's share, and a section's prior is the event's.
+
 // Report is an event's heat, ready for JSON once the caller has filled in the names. Counts
 // are decayed and rounded to two decimals. Chances are 0…1, rounded to six decimals.
 type Report struct {
@@ -82,30 +86,30 @@ func (m *Map) readSeat(seat uint32) seatReading {
 // Report returns the event's heat with its n hottest seats. available reports whether a
 // seat is available; nil means that all are.
 func (m *Map) Report(n int, available func(seat uint32) bool) Report {
-	r := m.read(func() []uint32 {
+	counts := m.read(func() []uint32 {
 		var seats []uint32
 		for _, h := range m.hottest(n) {
 			seats = append(seats, h.Seat)
 		}
 		return seats
 	})
-	out := Report{
+	report := Report{
 		HalfLifeSeconds: m.halfLife.Seconds(),
-		Attempts:        roundCount(r.total.attempts()),
-		Won:             roundCount(r.total.won),
-		Lost:            roundCount(r.total.lost),
-		Viewers:         r.viewers,
-		Sections:        make([]SectionReport, len(r.sections)),
-		Seats:           m.seatReports(r, available),
+		Attempts:        roundCount(counts.total.attempts()),
+		Won:             roundCount(counts.total.won),
+		Lost:            roundCount(counts.total.lost),
+		Viewers:         counts.viewers,
+		Sections:        make([]SectionReport, len(counts.sections)),
+		Seats:           m.seatReports(counts, available),
 	}
 	free := 0
-	for i := range r.sections {
+	for i := range counts.sections {
 		n := m.free(i, available)
-		out.Sections[i] = r.section(i, n)
+		report.Sections[i] = counts.section(i, n)
 		free += n
 	}
-	out.Chance = successChance(r.eventRate(), free, r.viewers)
-	return out
+	report.Chance = successChance(counts.eventRate(), free, counts.viewers)
+	return report
 }
 
 // Seats returns the heat of the given seats, in their order. Seats that do not exist are left out.

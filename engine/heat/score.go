@@ -13,9 +13,11 @@ const (
 
 // classOf returns the class of a score: its number of digits in base 4, at most MaxClass.
 func classOf(score float32) uint8 {
-	if !(score >= 1) {
+	if !(score >= 1) { // also true for NaN
 		return 0
 	}
+
+	// Read the exponent from the bits of the float32, which has 23 bits of fraction and a bias of 127.
 	exponent := int(math.Float32bits(score)>>23) - 127 // ⌊log₂ score⌋, as score ≥ 1
 	return uint8(min(1+exponent/2, MaxClass))
 }

@@ -34,7 +34,7 @@ func (m *Map) Tick(elapsed time.Duration) {
 			continue
 		}
 		p.tick(d)
-		if p.warm {
+		if p.warm { // some seat of the page still has attempts
 			m.addToSections(i, p)
 		} else if p.idle() {
 			m.dropPage(i)
@@ -50,14 +50,15 @@ func (m *Map) Tick(elapsed time.Duration) {
 
 // addToSections adds a page's attempts to the sums of its sections.
 func (m *Map) addToSections(i int, p *page) {
-	at := i * pageSeats
-	end := min((i+1)*pageSeats, m.shape.seats)
-	for section := m.shape.section(uint32(at)); at < end; section++ {
-		_, to := m.shape.span(section)
-		s := &m.sections[section]
-		for ; at < min(to, end); at++ {
-			s.won += float64(p.won[at%pageSeats])
-			s.lost += float64(p.lost[at%pageSeats])
+	// A page can overlap several sections. Walk its seats once, section by section.
+	seat := i * pageSeats
+	pageEnd := min((i+1)*pageSeats, m.shape.seats)
+	for section := m.shape.section(uint32(seat)); seat < pageEnd; section++ {
+		_, sectionEnd := m.shape.span(section)
+		total := &m.sections[section]
+		for ; seat < min(sectionEnd, pageEnd); seat++ {
+			total.won += float64(p.won[seat%pageSeats])
+			total.lost += float64(p.lost[seat%pageSeats])
 		}
 	}
 }

@@ -5,6 +5,16 @@ import (
 	"slices"
 )
 
+// This file finds an event's hottest seats. A seat's score is its recent claims, which decay over time, plus the people who are
+// looking at it. The scores are kept in pages of 256 seats, and a page is "warm" if it has recent claims.
+
+// Hottest returns the n seats with the highest scores above 0, the hottest first.
+func (m *Map) Hottest(n int) []Ranked {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.hottest(n)
+}
+
 // Ranked is a seat and its score.
 type Ranked struct {
 	Seat  uint32  // index in chart order
@@ -22,7 +32,7 @@ func byScore(a, b Ranked) int {
 type top struct {
 	n      int
 	list   []Ranked
-	full   bool
+	full   bool    // cut has dropped seats, so lowest is set
 	lowest float32 // when full: the lowest score kept; a later seat with this score has a higher number and ranks lower
 }
 
@@ -36,6 +46,7 @@ func (t *top) add(r Ranked) {
 	}
 }
 
+// cut sorts the list, and drops all but the n hottest seats.
 func (t *top) cut() {
 	slices.SortFunc(t.list, byScore)
 	if len(t.list) > t.n {
@@ -49,13 +60,6 @@ func (t *top) cut() {
 func (t *top) result() []Ranked {
 	t.cut()
 	return t.list
-}
-
-// Hottest returns the n seats with the highest scores above 0, the hottest first.
-func (m *Map) Hottest(n int) []Ranked {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.hottest(n)
 }
 
 func (m *Map) hottest(n int) []Ranked {
