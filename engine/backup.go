@@ -18,6 +18,40 @@ import (
 // every group, which is a set of events that share one Raft log. Group 0 is the directory, which knows the charts and the group of
 // each event. All groups are copied at one moment, the "cut", so that they agree with each other.
 
+// Backup writes a consistent copy of all data to w, including everything that was acknowledged before the call. To take
+// it, all groups pause together for a few milliseconds (up to about 100 in a cluster), during which requests wait. The
+// copy is then written while normal work continues. Only one backup can run at a time; another call returns
+// ErrOverloaded. Errors before the first byte are consensus errors.
+func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
+	e := instanceOf(eng)
+	if err := e.check(ctx); err != nil {
+		return err
+	}
+	if w == nil {
+		return input.Invalid("w", "is nil")
+	}
+	if err := e.caughtUp(); err != nil {
+		return err
+	}
+
+	// Only one backup runs at a time.
+	if !e.backups.TryLock() {
+		return fmt.Errorf("%w: a backup is in progress", ErrOverloaded)
+	}
+	defer e.backups.Unlock()
+	// Give the cluster an ID, by which a restore can name the cluster that it replaces. If that fails, the backup is still made.
+	idCtx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	_, _ = e.replicas.Node().BackupID(idCtx)
+
+	// Copy all groups at one moment, and write the copy while they carry on.
+	cut, err := backup.Take(ctx, e.cutGroups)
+	if err != nil {
+		return backupError(err)
+	}
+	return cut.Write(w, e.manifest())
+}
+
 // Manifest is the table of contents of a backup.
 type Manifest struct {
 	ClusterID string          `json:"cluster_id,omitempty"` // as by ClusterID.String; empty without a cluster
@@ -70,6 +104,7 @@ type Totals struct {
 	Admitted  uint64 `json:"admitted"` // admissions not used yet, and sessions
 }
 
+// manifest converts the table of contents of package backup to the exported type.
 func manifest(m backup.Manifest) Manifest {
 	return Manifest{m.ClusterID, m.MadeAt, m.Usher, convert(m.Groups, func(g machine.GroupManifest) GroupManifest { return GroupManifest(g) })}
 }
@@ -86,41 +121,8 @@ func groupTotals(t backup.GroupTotals) GroupTotals {
 	return GroupTotals{t.Group, t.Index, Totals(t.Totals)}
 }
 
-// Backup writes a consistent copy of all data to w, including everything that was acknowledged before the call. To take
-// it, all groups pause together for a few milliseconds (up to about 100 in a cluster), during which requests wait. The
-// copy is then written while normal work continues. Only one backup can run at a time; another call returns
-// ErrOverloaded. Errors before the first byte are consensus errors.
-func (eng *Engine) Backup(ctx context.Context, w io.Writer) error {
-	e := instanceOf(eng)
-	if err := e.check(ctx); err != nil {
-		return err
-	}
-	if w == nil {
-		return input.Invalid("w", "is nil")
-	}
-	if err := e.caughtUp(); err != nil {
-		return err
-	}
-
-	// Only one backup runs at a time.
-	if !e.backups.TryLock() {
-		return fmt.Errorf("%w: a backup is in progress", ErrOverloaded)
-	}
-	defer e.backups.Unlock()
-	// Give the cluster an ID, by which a restore can name the cluster that it replaces. If that fails, the backup is still made.
-	idCtx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	_, _ = e.replicas.Node().BackupID(idCtx)
-
-	// Copy all groups at one moment, and write the copy while they carry on.
-	cut, err := backup.Take(ctx, e.cutGroups)
-	if err != nil {
-		return backupError(err)
-	}
-	return cut.Write(w, e.manifest())
-}
-
-// backupError turns errors from a change of leaders into ErrNoQuorum.
+// backupError returns the error of a failed cut. The listed errors stay as they are. Any other error, such as one from a change of
+// leaders, is wrapped in ErrNoQuorum.
 func backupError(err error) error {
 	for _, other := range []error{ErrNoQuorum, ErrClosed, ErrHalted, context.Canceled, context.DeadlineExceeded} {
 		if errors.Is(err, other) {
@@ -137,6 +139,7 @@ func (e *instance) cutGroups() ([]backup.Group, error) {
 	}
 	var all []backup.Group
 	for group := range e.replicas.Groups() {
+		// Use the leader directly if it is in this process. Otherwise the node provides access to the group.
 		if g := e.replicas.Leader(group); g != nil {
 			all = append(all, g.ForBackup())
 			continue
@@ -153,7 +156,8 @@ func (e *instance) cutGroups() ([]backup.Group, error) {
 // manifest returns the header of a backup that is made now. It does not list the groups yet.
 func (e *instance) manifest() backup.Manifest {
 	m := backup.Manifest{MadeAt: e.cfg.Clock.Wall().UTC(), Usher: moduleVersion()}
-	_ = e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) { // a halted replica makes no backup anyway
+	const directoryGroup = 0
+	_ = e.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { // a halted replica makes no backup anyway
 		if !d.Cluster().IsZero() {
 			m.ClusterID = d.Cluster().String()
 		}

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
+// This file configures the continuous backup, which uploads every change to an object store, and reports its state. Package
+// continuous does the uploading. A snapshot is a full copy of a group, a set of events that share one Raft log.
+
 // ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any moment of the
 // retention time. All nodes of a cluster need the same settings. One of them at a time, the shipper, uploads the changes.
 //
@@ -40,21 +43,22 @@ func (b *ContinuousBackup) filled() (*ContinuousBackup, error) {
 		return nil, nil
 	}
 	const minInterval = 10 * time.Millisecond
-	c := *b
-	c.Retention, c.Interval = cmp.Or(c.Retention, 7*24*time.Hour), cmp.Or(c.Interval, 500*time.Millisecond)
-	c.SnapshotEvery = cmp.Or(c.SnapshotEvery, max(min(6*time.Hour, c.Retention/4), c.Interval))
+	filled := *b
+	filled.Retention = cmp.Or(filled.Retention, 7*24*time.Hour)
+	filled.Interval = cmp.Or(filled.Interval, 500*time.Millisecond)
+	filled.SnapshotEvery = cmp.Or(filled.SnapshotEvery, max(min(6*time.Hour, filled.Retention/4), filled.Interval))
 
 	switch {
-	case c.Store == nil:
+	case filled.Store == nil:
 		return nil, input.Invalid("Backup.Store", "is required")
-	case c.Interval < minInterval:
-		return nil, input.Invalid("Backup.Interval", "%v is less than the minimum, %v", c.Interval, minInterval)
-	case c.Retention < c.Interval:
-		return nil, input.Invalid("Backup.Retention", "%v is less than the interval between uploads, %v", c.Retention, c.Interval)
-	case c.SnapshotEvery < c.Interval:
-		return nil, input.Invalid("Backup.SnapshotEvery", "%v is less than the interval between uploads, %v", c.SnapshotEvery, c.Interval)
+	case filled.Interval < minInterval:
+		return nil, input.Invalid("Backup.Interval", "%v is less than the minimum, %v", filled.Interval, minInterval)
+	case filled.Retention < filled.Interval:
+		return nil, input.Invalid("Backup.Retention", "%v is less than the interval between uploads, %v", filled.Retention, filled.Interval)
+	case filled.SnapshotEvery < filled.Interval:
+		return nil, input.Invalid("Backup.SnapshotEvery", "%v is less than the interval between uploads, %v", filled.SnapshotEvery, filled.Interval)
 	}
-	return &c, nil
+	return &filled, nil
 }
 
 // openShipper creates this node's shipper, which uploads the changes, and registers its metrics. It does nothing without

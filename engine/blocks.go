@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"strconv"
-	"time"
 
 	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
@@ -18,8 +17,12 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file takes seats and standing places off general sale, and lists what is off sale. They are either blocked, so that nobody
-// can buy them, or reserved for a channel, whose buyers know a key, as in a presale.
+// This file takes seats and standing places off general sale, and puts them back. They are either blocked, so that nobody can buy
+// them, or reserved for a channel, whose buyers know a key, as in a presale.
+//
+// The log has three commands for this. shard.Restrict can express every request. The older shard.Block only blocks or unblocks
+// seats, and shard.Allot only reserves seats for a channel. In all functions, ref is this node's copy of the event's settings and
+// chart.
 
 // BlockRequest takes seats and standing places off sale, or puts them back on sale, atomically.
 type BlockRequest struct {
@@ -63,7 +66,9 @@ func (eng *Engine) Block(ctx context.Context, r BlockRequest) (BlockResult, erro
 	}
 	return commit(ctx, txn.Op[BlockResult]{
 		Event: ref, Key: idempotencyKey(ctx, "block", r.IdempotencyKey), Fields: r.fields(),
-		Idempotent: len(r.Areas) == 0 && r.Until == "", // places add up, and an end may have passed when the command is sent again
+		// Repeating the command is harmless only for named seats without an end. A repeat would take further standing places,
+		// and an end may have passed by then.
+		Idempotent: len(r.Areas) == 0 && r.Until == "",
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
 			return blockCommand(&r, ref, key)
 		},
@@ -113,45 +118,46 @@ func (r *BlockRequest) fields() []string {
 
 // restriction returns the request as a command, without its idempotency key.
 func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err error) {
-	c := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
-	c.Override = r.Override && ref.Settings.Guarantees()
+	cmd := &shard.Restrict{Event: ref.No, Unblock: r.Unblock, Label: inventory.Label{Channel: r.Channel, Reason: r.Reason}}
+	cmd.Override = r.Override && ref.Settings.Guarantees()
 
 	// Resolve the seats, the areas and the end against the event.
 	if len(r.SeatIDs) > 0 || len(r.Areas) == 0 {
-		c.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats)
+		cmd.Seats, err = ref.Resolve(r.SeatIDs, inventory.MaxBlockSeats)
 		if err != nil {
 			return nil, err
 		}
 	}
-	c.Places, err = areaCodes(ref, r.Areas, chart.MaxCapacity, "")
+	const noFieldPrefix = ""
+	cmd.Places, err = areaCodes(ref, r.Areas, chart.MaxCapacity, noFieldPrefix)
 	if err != nil {
 		return nil, err
 	}
-	c.Label.Until, err = blockEnd(r, ref)
+	cmd.Label.Until, err = blockEnd(r, ref)
 	if err != nil {
 		return nil, err
 	}
 	if r.ChannelKey != "" {
-		c.Hash = settings.ChannelHash(ref.ID, r.ChannelKey)
+		cmd.Hash = settings.ChannelHash(ref.ID, r.ChannelKey)
 	}
-	return c, nil
+	return cmd, nil
 }
 
 // blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict.
 func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (command.Command, error) {
-	c, err := restriction(r, ref)
+	restrict, err := restriction(r, ref)
 	if err != nil {
 		return nil, err
 	}
-	c.Key = key
-	needsRestrict := c.Override || len(c.Places) > 0 || c.Label.Until != 0 || r.Channel != "" && r.ChannelKey == ""
+	restrict.Key = key
+	needsRestrict := restrict.Override || len(restrict.Places) > 0 || restrict.Label.Until != 0 || r.Channel != "" && r.ChannelKey == ""
 	switch {
 	case needsRestrict:
-		return c, nil
+		return restrict, nil
 	case r.Channel == "":
-		return &shard.Block{Event: ref.No, Seats: c.Seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, nil
+		return &shard.Block{Event: ref.No, Seats: restrict.Seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, nil
 	}
-	return &shard.Allot{Event: ref.No, Seats: c.Seats, Name: []byte(r.Channel), Hash: c.Hash, Reason: []byte(r.Reason), Key: key}, nil
+	return &shard.Allot{Event: ref.No, Seats: restrict.Seats, Name: []byte(r.Channel), Hash: restrict.Hash, Reason: []byte(r.Reason), Key: key}, nil
 }
 
 // blockEnd returns r.Until in Unix milliseconds, or 0 if the block has no end.
@@ -169,106 +175,23 @@ func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 	return max(end.UnixMilli(), 1), nil // at least 1, because 0 means that there is no end
 }
 
-// blockRejected explains the errors of the fields that only the log can check.
+// blockRejected converts a rejection by the log to an error that names the invalid field. It returns nil for all other rejections,
+// to which commit then gives their usual errors.
 func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error {
-	switch until, _ := blockEnd(r, ref); {
+	until, _ := blockEnd(r, ref) // Building the command has already validated r.Until.
+	switch {
 	case errors.Is(res.Err, inventory.ErrUnknownChannel):
 		return input.Invalid("channel_key", "is required, since the event has no channel %s yet", r.Channel)
 	case errors.Is(res.Err, inventory.ErrLimitExceeded):
 		return input.Invalid("areas", "the event already has the maximum of %d blocks of standing places", inventory.MaxLots)
 	case !errors.Is(res.Err, inventory.ErrBadRequest):
 		return nil
+
+	// The log does not say why a request is bad, so the remaining cases infer the reason.
 	case until != 0 && until <= res.Now:
 		return input.Invalid("until", "%q is not in the future", r.Until)
 	case r.Channel != "":
 		return input.Invalid("channel_key", "is the key of another channel of the event, or the event already has the maximum of %d channels", inventory.MaxChannels)
 	}
 	return nil
-}
-
-// BlockList lists the seats and standing places of an event that are not on general sale.
-type BlockList struct {
-	EventID string       `json:"event_id"`
-	Version uint64       `json:"version"`
-	Items   []BlockGroup `json:"items"` // ordered by their first seats in the chart; then those without seats, oldest first
-}
-
-// BlockGroup is a set of seats, in chart order, and of standing places that are off general sale for the same reason and until
-// the same time: blocked, or reserved for a channel. A channel's seats and places are listed even while held or booked.
-type BlockGroup struct {
-	SeatIDs []string        `json:"seat_ids"`
-	Areas   []BlockedPlaces `json:"areas,omitempty"`
-	Reason  string          `json:"reason,omitempty"`
-	Channel string          `json:"channel,omitempty"`
-	Until   *time.Time      `json:"until,omitempty"` // when they go on general sale, in the event's time zone; nil: never
-}
-
-// BlockedPlaces are the places that a BlockGroup has in one area.
-type BlockedPlaces struct {
-	AreaID   string `json:"area_id"`
-	Quantity int    `json:"quantity"`
-	Taken    int    `json:"taken"` // of these, how many the channel's buyers hold or have booked
-}
-
-// Blocks lists the seats and places that are not on general sale, from the local replica. It scans every seat.
-func (eng *Engine) Blocks(ctx context.Context, eventID string) (BlockList, error) {
-	var ref *catalog.Event
-	var groups blockGroups
-	list, err := read(ctx, instanceOf(eng), catalog.EventID(eventID), func(v txn.View, _ uint32) (BlockList, error) {
-		ref = v.Event
-		groups = blockGroups{at: map[inventory.Label]int{}}
-		groups.read(v.Chart, v.Inventory())
-		return BlockList{EventID: v.ID, Version: v.Inventory().Version()}, nil
-	})
-
-	// Name the seats, now that the state machine is no longer locked.
-	for _, g := range groups.list {
-		item := BlockGroup{SeatIDs: ref.SeatIDs(g.seats), Areas: g.places, Reason: g.label.Reason, Channel: g.label.Channel}
-		if g.label.Until != 0 {
-			item.Until = new(ref.Settings.Local(unixMilli(g.label.Until)))
-		}
-		list.Items = append(list.Items, item)
-	}
-	return list, err
-}
-
-// blockGroups groups seats and places by why they are off sale. The seats' names are looked up later, to
-// keep the lock on the state machine short.
-type blockGroups struct {
-	list []blockGroup
-	at   map[inventory.Label]int // index in list
-}
-
-type blockGroup struct {
-	label  inventory.Label
-	seats  []uint32
-	places []BlockedPlaces
-}
-
-// read adds every seat and standing place of ev that is blocked or reserved for a channel. Seats are added in chart order.
-func (b *blockGroups) read(x *chart.Index, ev *inventory.Event) {
-	for position := range uint32(x.Shown().Len()) {
-		seat := x.Number(position)
-		if channel := ev.KeptFor(seat); channel != "" || ev.Status(seat) == inventory.Blocked {
-			g := b.group(inventory.Label{Channel: channel, Reason: ev.Reason(seat), Until: ev.Until(seat)})
-			g.seats = append(g.seats, seat)
-		}
-	}
-	for _, lot := range ev.Lots() { // a lot is some places of one area that are blocked, or reserved for a channel
-		if !lot.Ended {
-			g := b.group(lot.Label)
-			g.places = append(g.places, BlockedPlaces{x.Areas()[lot.Area].AreaID, int(lot.Free + lot.Taken), int(lot.Taken)})
-		}
-	}
-}
-
-// group returns the group with this label, and adds the group if it is new.
-func (b *blockGroups) group(label inventory.Label) *blockGroup {
-	i, ok := b.at[label]
-	if !ok {
-		i = len(b.list)
-		b.at[label] = i
-		b.list = append(b.list, blockGroup{label: label})
-	}
-	return &b.list[i]
 }

@@ -4,13 +4,9 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"slices"
-	"strconv"
 
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/checkout"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/shard"
@@ -21,6 +17,9 @@ import (
 // This file turns a hold into a booking. Book does not talk to the payment provider itself. It writes a checkout to the log, which
 // is the record of one payment for the hold, and then waits while the group's leader takes the checkout through its steps.
 // book_order.go prepares the order and the amount, and book_result.go builds the response.
+//
+// ref is this node's copy of an event, and ref.No is the event's number in its group, the set of events that share one Raft log. A
+// result is replayed if the log returns it from an earlier request with the same idempotency key.
 
 // Book pays for a hold and turns it into a booking. The checkout enters the log before the provider gets a request, and
 // the group's leader executes it in this order: authorize the payment, book the seats, capture the payment. A payment
@@ -86,107 +85,31 @@ func (e *instance) book(ctx context.Context, r *BookRequest) (Booking, error) {
 	case err != nil:
 		return a.rejected(ctx, err)
 	case res.Replayed && res.Checkout == 0:
-		// The checkout of an earlier attempt has ended already.
+		// The result names no open checkout, so the checkout of an earlier attempt has ended already.
 		return a.respond(ctx, &res)
 	}
+
+	// The checkout is in progress, and the result's Number identifies it.
 	return a.awaitOutcome(ctx, res.Number)
 }
 
 // attempt is one call of Book. Unlike other writes it does not use commit, because its result comes from the payment provider, and
 // not from its command.
 type attempt struct {
-	e       *instance
-	ref     *catalog.Event  // the hold's event, or its first event
+	e   *instance
+	ref *catalog.Event // the hold's event, or its first event
+
+	// These fields are built from the request.
 	cmd     shard.Pay       // the command that starts the checkout
-	request txn.Request     // the idempotency key
-	invalid error           // why the request is rejected, unless it turns out to be a retry
-	stored  shard.Result    // the log's earlier result for this request, if its Replayed is set
 	order   boxoffice.Order // the buyer's details, which are stored with the booking
+	request txn.Request     // the idempotency key
 	keyed   bool            // the caller gave an idempotency key, so the log may know the request
-	bundle  bool            // the hold spans several events, which the log calls a bundle
+	invalid error           // why the request is rejected, unless it turns out to be a retry
 
-	subscriber string // the hold's holder, if addSubscriber has completed the order
-}
-
-// newAttempt checks a request, and builds its command, except for the amount. Some errors are kept in a.invalid and not returned,
-// because a retry must get its first result even if the request is no longer valid.
-func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, error) {
-	ref, hold, _, err := e.findHold(ctx, r.HoldID)
-	if err != nil {
-		return nil, err
-	}
-	token, err := fencingToken(ctx, ref, hold, r.FencingToken, r.FencingTokens)
-	if err != nil {
-		return nil, err
-	}
-	a := &attempt{e: e, ref: ref, keyed: r.IdempotencyKey != "", cmd: shard.Pay{
-		Event: ref.No, Hold: hold, Token: token, Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds(),
-	}}
-
-	// Check the payment method and the seller.
-	a.invalid = e.payments.Check(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions)
-	if a.invalid != nil && !a.keyed {
-		return nil, a.invalid
-	}
-	a.cmd.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
-	if err != nil {
-		return nil, err
-	}
-
-	// Hash the idempotency key. A payment is prepaid if the caller has taken the money itself.
-	key := idempotencyKey(ctx, "book", r.IdempotencyKey)
-	prepaid := a.invalid == nil && e.TrustsCaller(r.PaymentMethod)
-	a.request, err = key.Request(ctx, ref, prepaid)
-	if err != nil {
-		return nil, err
-	}
-
-	// Convert the order. If that fails, go on without the attendees' names, so that a retry can still find its first result.
-	details := (*billing.OrderDetails)(&r.OrderDetails)
-	orderErr := a.setOrder(ctx, details)
-	if orderErr != nil {
-		a.order, err = billing.ConvertOrder(ctx, e.catalog, details.WithoutNames(), nil)
-		if err != nil {
-			return nil, cmp.Or(a.invalid, err)
-		}
-		a.invalid = cmp.Or(a.invalid, orderErr)
-	}
-	a.invalid = cmp.Or(a.invalid, input.CheckRecipient("email", a.order.Email))
-
-	// Every checkout has a key, so that the command is safe to retry. A request without one gets a random key.
-	if a.keyed {
-		namesResolved := orderErr == nil
-		a.setFingerprint(&key, r, namesResolved)
-	} else {
-		a.request.Key = key.Random(ref)
-	}
-	a.cmd.Key = a.request.Key
-	return a, nil
-}
-
-// setFingerprint completes the idempotency key with a hash of the request, which tells a retry from another request with the same
-// key. namesResolved is false if the attendees' names could not be matched to seats.
-func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, namesResolved bool) {
-	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(a.cmd.Token, 10), r.PaymentMethod, string(r.PaymentOptions))
-	if r.Seller != "" {
-		fields = append(fields, "seller "+r.Seller)
-	}
-
-	// Add the converted order, which identifies seats by number.
-	numbered := fields
-	order := a.order
-	order.Language = "" // It may come from a header, which a retry over a websocket lacks.
-	if !order.IsZero() {
-		numbered = append(fields, billing.OrderFingerprint(&order))
-	}
-	if len(r.Names) == 0 {
-		key.SetFields(&a.request, numbered...)
-		return
-	}
-
-	// An order with attendees is also described as it was sent, with the ids of their seats.
-	asSent := billing.AppendOrderAsSent(slices.Clip(fields), order, r.Names)
-	key.SetNumberedFields(&a.request, asSent, numbered, namesResolved)
+	// These fields hold what the attempt has learned from the log.
+	stored     shard.Result // the log's earlier result for this request, if its Replayed is set
+	bundle     bool         // the hold spans several events, which the log calls a bundle
+	subscriber string       // for the renewal of a season ticket, the holder whose earlier details have completed the order
 }
 
 // checkHold looks up the result of a retry. For a new request, it rejects a hold that has ended, completes and checks the order, and
@@ -206,7 +129,7 @@ func (a *attempt) checkHold(ctx context.Context) error {
 				return err
 			}
 			info, _ = v.Inventory().HoldInfo(a.cmd.Hold)
-			if info.Lease && a.cmd.Token == 0 {
+			if info.Lease && a.cmd.Token == 0 { // A lease is a hold that can be used only with its fencing token.
 				return ErrTokenRequired
 			}
 			bundle, _ = v.Seats().Bundle(info.Bundle)
@@ -238,7 +161,8 @@ func (a *attempt) replay(s *shard.State, now int64, out *shard.Result) bool {
 
 // propose writes the checkout to the log. The idempotency key makes all retries one checkout.
 func (a *attempt) propose(ctx context.Context) (shard.Result, error) {
-	// A request with an order needs no txn.Request.Former, because orders were introduced after API keys.
+	// An order needs a command of its own. That command does not carry the hash that the idempotency key would have had without an
+	// API key (txn.Request.Former), because orders were introduced after API keys.
 	if !a.order.IsZero() {
 		return a.e.replicas.Commit(ctx, a.ref.Group, &boxoffice.PayOrder{Pay: a.cmd, Order: a.order, CopiedFrom: a.subscriber})
 	}

@@ -14,6 +14,10 @@ import (
 // This file prepares the order and the amount for an attempt, which is one call of Engine.Book. The order is what the shop stores
 // with the booking, such as the buyer's address and the attendees' names. A hold on several events is a bundle, with one part for
 // each event; for any other hold, the bundle has no parts.
+//
+// The log stores the places of a hold as numbers (seats), each of which is a seat or a quantity in a standing area. txn.Confirm
+// runs a check against this node's copy of the event, ref. If the check fails, it catches up with the leader and runs the check
+// again.
 
 // setOrder converts the request's order details to a.order, matching the attendees' names to the hold's seats.
 func (a *attempt) setOrder(ctx context.Context, details *billing.OrderDetails) error {
@@ -27,9 +31,10 @@ func (a *attempt) setOrder(ctx context.Context, details *billing.OrderDetails) e
 			return err
 		}
 
-		// A bundle, or a hold that this replica lacks, needs a full read.
+		// Find the ids of the hold's seats. A bundle, or a hold that this replica lacks, needs a full read.
 		h := Hold{EventID: ref.ID}
-		if info.Number != 0 && info.Bundle == 0 {
+		isKnownSingleHold := info.Number != 0 && info.Bundle == 0
+		if isKnownSingleHold {
 			h.SeatIDs, h.Areas = placesOf(ref, info.Seats)
 		} else {
 			h, _, err = readHold(ctx, ref, a.cmd.Hold)
@@ -68,7 +73,7 @@ func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.
 		return err
 	}
 
-	// The buyer may have accepted terms that are newer than this replica's, so a rejection must be confirmed.
+	// Check the order against each event. The buyer may have accepted terms of sale that this replica does not know yet.
 	for i := range parts {
 		check := func(ref *catalog.Event) error { return billing.CheckAsked(&a.order, ref, i, parts[i].Seats) }
 		if err := txn.Confirm(ctx, parts[i].Event, check); err != nil {
@@ -89,10 +94,10 @@ func (a *attempt) setAmount(ctx context.Context, seats []uint32, bundle *shard.B
 			amount, _, a.cmd.Parts, err = billing.OfParts(ctx, parts)
 		}
 	} else {
-		var s billing.Sale
-		s, err = billing.OfHold(ctx, a.ref, a.cmd.Hold, seats)
-		if s.Bill != nil {
-			amount = s.Amount
+		var sale billing.Sale
+		sale, err = billing.OfHold(ctx, a.ref, a.cmd.Hold, seats)
+		if sale.Bill != nil { // A hold without prices has no bill.
+			amount = sale.Amount
 		}
 	}
 	a.cmd.Amount = amount.Amount

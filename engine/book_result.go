@@ -16,6 +16,9 @@ import (
 // This file builds the response to an attempt, which is one call of Engine.Book. The attempt has started a checkout, the log's
 // record of one payment for a hold, which the group's leader takes to its end. A hold on several events is a bundle, and may have
 // seats in other Raft groups.
+//
+// Checkouts and bookings have numbers that begin at 1. In a shard.Result, Number is that of the checkout while the checkout is in
+// progress, and that of the booking afterwards. The log stores the result under the attempt's idempotency key, for retries.
 
 // awaitOutcome waits until this node's replica has the outcome of the checkout with this number, and returns the response.
 func (a *attempt) awaitOutcome(ctx context.Context, number uint32) (Booking, error) {
@@ -40,7 +43,8 @@ func (a *attempt) respondToEnd(ctx context.Context, booking uint32) (Booking, er
 	var res shard.Result
 	now := a.e.replicas.Reader(a.ref.Group).Now()
 
-	// This does not use txn.Local, which may fail while it loads new settings: the error would not say that the seats are booked.
+	// Read the group's state directly. txn.Local would also load the event's newest settings, and if that failed, its error would
+	// hide from the caller that the seats are booked.
 	if err := txn.Group(a.e.replicas, a.ref.Group, func(s *shard.State) {
 		if a.replay(s, now, &res) {
 			return
@@ -79,8 +83,8 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 		return Booking{}, &PaymentDeclinedError{Reason: reasonOfDecline(a.declineReason())}
 	}
 
-	// Tell the other groups of a bundle. They are found through the booking, which after a late payment may belong to another hold
-	// than the one that was paid.
+	// Tell the other groups of a bundle that it is booked. Find them through the booking and not through the hold, because a
+	// payment that succeeds after its hold has expired books a new hold.
 	if a.mayBeBundle() {
 		a.e.bundles.TellOfBooking(ctx, a.ref.Group, a.ref.No, res.Number)
 	}
@@ -110,7 +114,7 @@ func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err err
 	switch {
 	case err != nil:
 		return Booking{}, err
-	case a.stored.Checkout != 0:
+	case a.stored.Checkout != 0: // The checkout of the earlier attempt is still in progress.
 		return a.awaitOutcome(ctx, a.stored.Number)
 	}
 	return a.respond(ctx, &a.stored)

@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file recognizes the retry of a call of Book without its idempotency key, which lasts only a day. That matters for a prepaid
-// payment, which a shop has taken itself. The shop refunds such a payment after a rejection, so a payment that has bought the
-// seats must never get a rejection.
+// This file recognizes the retry of a call of Book by its payment, because an idempotency key may be missing, and lasts only a
+// day. That matters for a prepaid payment, which a shop has taken itself and identifies by a reference. The shop refunds such a
+// payment after a rejection, so a payment that has bought the seats must never get a rejection.
 
 // bookedBefore responds to a request that was rejected. If an earlier request with the same prepaid payment has booked the hold, the
 // response is that booking. Otherwise it is the rejection, which names the booking if the hold has one.
@@ -37,12 +37,14 @@ func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection e
 		number, sold, err = readBookingOfHold(ctx, ref, hold, asSold)
 	}
 
+	// Compare the booking's payment with the request's. A booking without prices counts as an amount of zero.
+	soldFor := *cmp.Or(sold.Amount, new(Money))
 	switch {
 	case replicas.IsRejection(err): // There is no booking that the caller may see.
 		return Booking{}, rejection
 	case err != nil:
 		return Booking{}, err
-	case paid.Matches(sold.PaymentMethod, sold.PaymentID, *cmp.Or(sold.Amount, new(Money))):
+	case paid.Matches(sold.PaymentMethod, sold.PaymentID, soldFor):
 		return e.replayBooking(ctx, ref, number)
 	case errors.Is(rejection, ErrAlreadyBooked), errors.Is(rejection, ErrUnknownHold): // Another payment has bought the hold.
 		return Booking{}, &AlreadyBookedError{BookingID: sold.BookingID, remembered: errors.Is(rejection, ErrRemembered)}
@@ -55,6 +57,8 @@ func (e *instance) awaitPrepaid(ctx context.Context, ref *catalog.Event, hold ui
 	if err := e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
 		return err
 	}
+
+	// If the hold's checkout, the log's record of its payment, is still working on this payment, wait for its end.
 	var open shard.CheckoutInfo
 	if err := txn.Group(e.replicas, ref.Group, func(s *shard.State) { open, _ = s.CheckoutOf(ref.No, hold) }); err != nil {
 		return err
@@ -70,6 +74,7 @@ func (e *instance) awaitPrepaid(ctx context.Context, ref *catalog.Event, hold ui
 
 // replayBooking returns the response that a retry with the idempotency key of booking n would get, with the event's present version.
 func (e *instance) replayBooking(ctx context.Context, ref *catalog.Event, n uint32) (Booking, error) {
+	// Make up the result that the log would have stored for the key, and build the response from it as Book does.
 	a := attempt{e: e, ref: ref}
 	a.stored.Number = n
 	a.stored.Replayed = true

@@ -21,6 +21,10 @@ import (
 // This file changes a booking's money without changing its tickets. It records refunds that were paid out by hand, corrects whether
 // a payment was cash or card (its tender), refunds money that a cancellation has kept, and records disputes, which are chargebacks.
 // Each method plans its command from the booking's journal, the list of its payments and refunds.
+//
+// The log identifies a booking by its event, ref, and its number there, n. Each method hands commit a txn.Op. Its Command builds
+// the command, and is called again if the booking changes first (Optimistic). Its Fields tell a retry from another request with
+// the same idempotency key, and its ReadBack builds the response.
 
 // PayoutRequest records that a booking's owed refunds were paid out: see ledger.Owed.
 type PayoutRequest struct {
@@ -102,7 +106,7 @@ func (eng *Engine) RefundKept(ctx context.Context, r ledger.KeptRefund) (Booking
 		Command: correctLedger(ctx, n, func(v txn.View, b *account.Booking) ([]shard.JournalEntry, error) {
 			refunds, err := b.PlanKeptRefund(r.Amount)
 			for i := range refunds {
-				refunds[i].From = v.Seats().Kept(v.No, refunds[i].Payment) // the log rejects the command if this has changed
+				refunds[i].From = v.Seats().Kept(v.No, refunds[i].Payment) // the money kept so far; the log rejects the command if that has changed
 			}
 			return refunds, err
 		}),
@@ -148,6 +152,8 @@ func (eng *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (
 	if err != nil {
 		return Booking{}, err
 	}
+
+	// Command describes the dispute in report, which ReadBack needs for the steps that follow the commit.
 	var report dispute.Report
 	return commit(ctx, txn.Op[Booking]{
 		Event: ref, Key: idempotencyKey(ctx, "dispute", r.IdempotencyKey), Idempotent: true, Optimistic: true,
@@ -167,7 +173,7 @@ func (eng *Engine) RecordDispute(ctx context.Context, r ledger.DisputeRequest) (
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Booking, error) {
 			e.payments.AfterDispute(ctx, ref, &report, res)
-			return readBooking(ctx, ref, n, txn.Fresh, false)
+			return readBooking(ctx, ref, n, txn.Fresh, currentState)
 		},
 	})
 }

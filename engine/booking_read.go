@@ -18,6 +18,10 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file converts the log's records of a booking to the Booking that callers see. A booking may cover several nights, which are
+// events of one series, sold as a named package or as a stay (also called a span) of consecutive nights. Package billing loads all
+// its records as one account.Booking, whose statement sums up the payments and refunds.
+
 // readBooking builds the Booking that callers see from the log's records. n is the booking's number in the event ref. The log
 // stores one record for each event, or night, of a booking; the first record also holds the order details.
 //
@@ -44,8 +48,9 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 			b.Series = ""
 			b.Package = ""
 		}
-		if night.Sold || !asSold {
-			addTickets(&b, v, money, i, &order.Order, asSold || b.Status == BookingBooked)
+		if night.Sold || !asSold { // A night that was added later is not part of the sale.
+			listTickets := asSold || b.Status == BookingBooked
+			addTickets(&b, v, money, i, &order.Order, listTickets)
 		}
 		return nil
 	})
@@ -53,7 +58,8 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 		return Booking{}, err
 	}
 
-	if slices.ContainsFunc(whole.Nights, func(n account.Night) bool { return n.Detail == nil }) { // another group never booked the night
+	// A night has no details if it is in another Raft group, which never booked it. The loop above has not visited such a night.
+	if slices.ContainsFunc(whole.Nights, func(n account.Night) bool { return n.Detail == nil }) {
 		b.Series = ""
 		b.Package = ""
 	}
@@ -75,7 +81,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 
 	// The current state shows today's items, the ledger and the disputes.
 	if whole.IsStay() && b.Series != "" {
-		b.Through = first.ID // also for a single night that has been extended
+		b.Through = first.ID // This marks a stay, even one that was sold as a single night. addItems finds its last event.
 	}
 	addItems(&b, whole.Booking, whole.Items)
 	statement := whole.Statement()
@@ -86,10 +92,13 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	return b, nil
 }
 
-// bookingAfter returns the ReadBack of an operation that changes booking n.
+// currentState is the value of readBooking's asSold that asks for the booking as it is now.
+const currentState = false
+
+// bookingAfter returns a function for txn.Op.ReadBack, which reads booking n once a change of it has been committed.
 func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Result) (Booking, error) {
 	return func(ref *catalog.Event, res *shard.Result) (Booking, error) {
-		b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+		b, err := readBooking(ctx, ref, n, txn.AsIs, currentState)
 		setVersion(&b, res.Version)
 		return b, err
 	}
@@ -100,7 +109,11 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 func setVersion(b *Booking, first uint64) {
 	b.Version = first
 	i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID })
-	if i > 0 || i == 0 && b.Through != "" { // the first item of a stay may have been added later
+
+	// The first item is normally the event of the first record. A stay is sorted by date, so its first item may be a night that
+	// was added later.
+	mayBeOtherEvent := i > 0 || i == 0 && b.Through != ""
+	if mayBeOtherEvent {
 		b.Version = b.Items[i].Version
 	}
 }

@@ -14,6 +14,9 @@ import (
 // This file has the steps that the engine's operations share. An operation on an event first finds the event, and then either
 // reads it from this node's replica or commits a command to its log. Package txn does the work; these functions connect it to the
 // engine's callers and errors.
+//
+// A catalog.Target is a function that resolves a public id, such as a hold's, to this node's copy of its event (ref) and to the
+// number of the hold or booking in that event.
 
 // find is the first step of an operation on an event. It fails if the engine is closed, or with the first non-nil validation error
 // in invalid. Otherwise it resolves the request's id to an event and the number of a record in it.

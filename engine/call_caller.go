@@ -78,7 +78,7 @@ func identityFrom(ctx context.Context) *access.Identity { return CallerFrom(ctx)
 type callerValue struct {
 	context.Context
 	Caller
-	key apikey.ID
+	key apikey.ID // the API key of the caller's Identity, if it has one
 }
 
 func (v *callerValue) Value(key any) any {
@@ -113,15 +113,17 @@ func limitsCaller(ctx context.Context, set *replicas.Set) bool {
 	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(raftfsm.Version16)
 }
 
-// markOf returns the mark of the caller's network, which the commands of a guest (a buyer without an account) carry. It is 0 for all
-// other callers.
+// markOf returns the mark of a guest, a buyer without an account: a number that stands for the guest's IP network. The guest's
+// commands carry it, so that the log can limit what one network takes. It is 0 for all other callers.
 func markOf(ctx context.Context, set *replicas.Set) network.Mark {
 	c := CallerFrom(ctx)
 	return guests.Mark(set, buyerOf(c.Identity), c.Address)
 }
 
 // callerVenues returns the venues that share the quotas of the caller in the context. It returns nil if the caller has all venues.
-// The origin of a web page narrows what a key may do, but must not give the remaining venues a quota of their own.
+//
+// A request from a web page may have fewer Venues than its API key, because the page's origin narrows them. Those venues must not get
+// a quota of their own, so the result is then the list in Organizer, whose venues are separated by commas.
 func callerVenues(ctx context.Context) []string {
 	switch i := CallerFrom(ctx).Identity; {
 	case i == nil:

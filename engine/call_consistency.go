@@ -56,8 +56,11 @@ func ConsistencyFrom(ctx context.Context) Consistency {
 func (eng *Engine) Stale(ctx context.Context, eventID string) (time.Duration, error) {
 	e := instanceOf(eng)
 	ctx = orBackground(ctx)
+
+	// This method has a second use. An application may give package transport a wrapper around the engine, and transport needs the
+	// engine itself to enforce its API keys. So transport calls Stale with a callback in the context, under the key (*Engine)(nil).
 	if report, ok := ctx.Value((*Engine)(nil)).(func(*Engine)); ok {
-		report(eng) // package transport searches for the engine behind a wrapper, to enforce its keys
+		report(eng)
 	}
 	ref, _, err := e.find(ctx, catalog.EventID(eventID))
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 
 // This file lets a server learn when a call of the engine waits, so that it can run other calls in the meantime.
 
-// Pauser lets a server that limits how many calls run at once leave out those that wait for replication. Its methods must be
-// safe for concurrent use.
+// Pauser lets a server that limits how many calls run at once stop counting a call while it waits for replication. Its methods
+// must be safe for concurrent use.
 type Pauser interface {
 	// Pause is called before a call waits for the leader, for this node's replica or for the feed, and before a write to a chart or
 	// a new event waits for its commit. Other waits may call it too. It may be called again without Resume.
@@ -21,8 +21,8 @@ type Pauser interface {
 // Meter is a Pauser that also limits the memory and the time that a read uses between its waits.
 type Meter interface {
 	Pauser
-	// Use is called before a read keeps about so many more bytes for a large result, and with 0 between the steps of a long scan.
-	// It may wait, and its error ends the read.
+	// Use is called before a read keeps more memory for a large result, with an estimate of the bytes, and with 0 between the
+	// steps of a long scan. It may wait, and its error ends the read.
 	Use(ctx context.Context, bytes int) error
 }
 

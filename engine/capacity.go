@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file reports the limits that a cluster approaches as events accumulate. Events are spread over groups 1 and up, each with a
+// Raft log of its own. Group 0 is the directory, which lists all events.
+
 // MaxGroupEvents is how many events one group can be given in its lifetime, deleted ones included.
 const MaxGroupEvents = shard.MaxEvents
 
@@ -38,10 +41,11 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	}
 
 	// Count the events that each group has ever been given, and the events that this node has evicted.
-	if err := e.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	const directoryGroup = 0
+	if err := e.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		for group := 1; group <= d.Groups(); group++ {
-			_, placed := d.EventsIn(group)
-			c.GroupEvents = append(c.GroupEvents, placed)
+			_, assigned := d.EventsIn(group)
+			c.GroupEvents = append(c.GroupEvents, assigned)
 		}
 	}); err != nil {
 		return c, err
@@ -50,18 +54,19 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 		_ = txn.Group(e.replicas, group, func(s *shard.State) { c.Evicted += s.CountArchived() }) // a halted replica has none
 	}
 
-	// Find the past events that are still on sale.
+	// Find the past events that are still on sale. The filter's last date is inclusive, so it is one more day back.
 	now := e.cfg.Clock.Wall()
 	past, err := e.catalog.List(catalog.Filter{To: now.AddDate(0, 0, -neverEndingAfter-1).Format(time.DateOnly)})
 	if err != nil {
 		return c, err
 	}
 	caller := identityFrom(ctx)
-	for l := range past {
-		isStandalone := !slices.ContainsFunc(l.Charts, func(u directory.ChartUse) bool { return u.ChartID != "" })
-		stillOnSale := l.Active && (l.Offsale == 0 || l.Offsale > now.UnixMilli())
-		if !l.Halted && stillOnSale && !isStandalone && caller.IsStaffOf(l.ID) {
-			c.NeverEnding = append(c.NeverEnding, l.ID)
+	for event := range past {
+		// A standalone waiting room is an event without a chart. Offsale is the end of the sale in unix ms, or 0 if it has none.
+		isStandalone := !slices.ContainsFunc(event.Charts, func(u directory.ChartUse) bool { return u.ChartID != "" })
+		stillOnSale := event.Active && (event.Offsale == 0 || event.Offsale > now.UnixMilli())
+		if !event.Halted && stillOnSale && !isStandalone && caller.IsStaffOf(event.ID) {
+			c.NeverEnding = append(c.NeverEnding, event.ID)
 		}
 	}
 	return c, nil

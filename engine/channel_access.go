@@ -63,6 +63,7 @@ func (eng *Engine) ChannelAccess(ctx context.Context, r ChannelRequest) (a Chann
 		return ChannelAccess{}, err
 	}
 
+	// Add the presale, and convert the seats' numbers to ids. ref is now the version of the event that the seats were read from.
 	if p, has := ref.Settings.Presales[a.Channel]; has {
 		a.Presale = &p
 	}
@@ -78,11 +79,14 @@ func placesKeptFor(v txn.View, channel string) (seats []uint32, areas []AreaRequ
 			seats = append(seats, seat)
 		}
 	}
-	reach, _ := ev.ReachOf(v.Now, ev.KeyOf(channel), true)
 
-	// Count only the channel's own free places in each area, without those on general sale.
+	// Count only the channel's own free places in each area, without those on general sale. A Reach says which places a claim may
+	// take, and the one for the channel's key provides the channel's number.
+	const fromOwnLine = true // as if the channel's own queue had admitted the buyer
+	reach, _ := ev.ReachOf(v.Now, ev.KeyOf(channel), fromOwnLine)
+	ownPlaces := inventory.Reach{Channel: reach.Channel, Only: true}
 	for no, area := range v.Chart.Areas() {
-		if free := ev.PlacesIn(uint32(no), inventory.Reach{Channel: reach.Channel, Only: true}); free > 0 {
+		if free := ev.PlacesIn(uint32(no), ownPlaces); free > 0 {
 			areas = append(areas, AreaRequest{AreaID: area.AreaID, Quantity: int(free)})
 		}
 	}

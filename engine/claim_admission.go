@@ -18,6 +18,10 @@ import (
 // A buyer in a waiting room has a queue ticket. When their turn comes, they get an admission token, which they send with their
 // claims. The first claim begins their session, a limited time for shopping. A channel, such as a presale, may have a line (a queue)
 // of its own, whose admissions are valid only for that channel's seats.
+//
+// A claim is a request for seats, with one part for each event. Each part's ref is this node's copy of the event, and a group is
+// the events that share one Raft log. A batched claim is one of many in a call, and must not block: where it would, it returns
+// errMustWait, and is run again on its own.
 
 // admitParts checks the claim's admission to each of its events.
 func (c *claim) admitParts(ctx context.Context, r *HoldRequest) error {
@@ -53,7 +57,7 @@ type claimAdmission struct {
 // admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
 // log does, when it decides the claim.
 func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (err error) {
-	if !ref.Gated && c.mode != ModeQueue {
+	if !ref.Gated && c.mode != ModeQueue { // An event is gated if it sells only to admitted buyers.
 		return nil
 	}
 
@@ -74,7 +78,7 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 	case c.isBatched() && (custom != nil || ref.Room.Load() == nil):
 		err = errMustWait // Calling the application, or loading the room, may block.
 	case custom != nil:
-		if !c.approved {
+		if !c.approved { // An earlier attempt of this claim may have used the token already.
 			err = custom.Admitted(ctx, ref.ID, c.holder, token)
 		}
 	case ref.Settings.WaitingRoom == nil:
@@ -137,7 +141,7 @@ func (c *claim) readAdmission(ctx context.Context, ref *catalog.Event, r *HoldRe
 		_, ofChannel := room.ChannelOfToken(r.AdmissionToken)
 		switch {
 		case ofChannel && c.isBatched():
-			err = errMustWait // The claim needs openChannels, which may block.
+			err = errMustWait // Such a claim must look up its channel's key, which may block.
 		case ofChannel:
 			issuer, err = room.Issuer(ctx, r.AdmissionToken)
 			if err == nil {
@@ -167,7 +171,7 @@ func (c *claim) checkOneRoom() error {
 		var foreign bool
 		if ref.Group == room.Group {
 			eventRoom := ref.Room.Load()
-			foreign = eventRoom == nil || eventRoom.No != room.General
+			foreign = eventRoom == nil || eventRoom.No != room.General // General is the number of the room's general line.
 		} else {
 			foreign = room.Channel != "" // The admission from a channel's line is valid only in its own group.
 		}

@@ -19,6 +19,9 @@ import (
 // try before it makes the next one: it logs a rejection under the try's key, for which later attempts get ErrRemembered. Each try is
 // thus either granted or closed for all attempts, and no attempt gets past the granted one. If all tries are closed, a retry makes
 // another round of them, with new keys.
+//
+// The claim has one part for each item. The methods write a granted hold to h. To replay is to return the hold that the log has
+// stored under a key.
 
 // claimFirstPossible holds the first item that is available, or replays the hold of an earlier attempt.
 func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
@@ -50,7 +53,7 @@ func (c *claim) claimFirstPossible(ctx context.Context, h *Hold) error {
 	return &SeatsUnavailableError{EventID: c.parts[0].ref.ID}
 }
 
-// anyOfRounds is how many rounds one idempotency key has. After the last one, the key stays refused.
+// anyOfRounds is how many rounds of tries one idempotency key allows. After the last round, every retry with the key is refused.
 const anyOfRounds = 16
 
 // errRoundOver means that all tries of a round are closed, and that an earlier attempt began it. Its items may be available again.
@@ -138,6 +141,8 @@ func (c *claim) mayGetLaterItem(ctx context.Context, round int) (bool, error) {
 		if err := c.e.replicas.CatchUpToReject(ctx, ref.Group); err != nil {
 			return false, err
 		}
+
+		// Ask this node's replica whether the log would refuse the try.
 		cmd := c.claimOf(ref.Group, []inventory.Item{c.parts[i].item})
 		now := c.e.replicas.Reader(ref.Group).Now()
 		refused := false
@@ -184,6 +189,8 @@ func (c *claim) onlyItem(round, i int) *claim {
 // requestOfTry returns the event and the idempotency key with which item i is tried in a round. Logs have these keys, so their
 // derivation never changes.
 func (c *claim) requestOfTry(round, i int) txn.Request {
+	// Mix the round and the item into the last two bytes of the key's hash. Items count from 1, so that no try has the caller's
+	// own key.
 	derive := func(hash [16]byte) [16]byte {
 		hash[14] ^= byte(round)
 		hash[15] ^= byte(i + 1)
@@ -193,6 +200,8 @@ func (c *claim) requestOfTry(round, i int) txn.Request {
 	if !c.key.IsZero() {
 		request.Key.Hash = derive(c.key.Hash)
 	}
+
+	// The key has a second hash if the request may first have been sent without an API key.
 	if c.formerKey != nil {
 		request.Former = new(derive(*c.formerKey))
 	}

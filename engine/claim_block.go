@@ -13,10 +13,14 @@ import (
 
 // This file builds the responses for a block of batched claims, which are requests for seats that were made in one call such as
 // HoldMany. A block is a run of up to claims.BlockSize claims; it has nothing to do with blocked seats.
+//
+// Each claim here asks for a single event, c.parts[0].ref, unless it is for a package of nights (c.pkg). The log lists places as
+// codes: a seat's number, or a higher code for a quantity in a standing area.
 
 // finishBlock delivers the responses to a block of claims, each of which has its result at the same index. The winners take each
 // step of claim.respond together, so that they share allocations, and their cache misses overlap.
 func finishBlock(block []claims.Claim, results []command.Result) {
+	// Load the claims into the CPU cache.
 	for _, c := range block {
 		c.(*claim).prefetch()
 	}
@@ -27,13 +31,15 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 		c := block[i].(*claim)
 		res := &results[i].Result
 		isNewHold := res.Err == nil && !res.Replayed
-		if isNewHold && c.parts[0].item.IfGone != inventory.GoneReplace && c.pkg == nil {
+		takesSubstitutes := c.parts[0].item.IfGone == inventory.GoneReplace
+		if isNewHold && !takesSubstitutes && c.pkg == nil {
 			wins = append(wins, win{c, res})
 		} else {
 			c.Done(res, nil)
 		}
 	}
 
+	// Count the wins and name their seats together. Then complete each hold, and deliver it to its caller.
 	countWins(wins)
 	holds := namedHolds(wins)
 	for i, w := range wins {
@@ -82,7 +88,7 @@ func namedHolds(wins []win) []Hold {
 	ids.Grow(len(wins) * publicid.Len)
 	for i, w := range wins {
 		ids.Write(w.holdID(w.parts[0].ref, w.res.Number))
-		holds[i].HoldID = ids.String()[i*publicid.Len:]
+		holds[i].HoldID = ids.String()[i*publicid.Len:] // the id that was just written
 		total += len(w.seats())
 	}
 
@@ -92,7 +98,7 @@ func namedHolds(wins []win) []Hold {
 	for i, w := range wins {
 		h := &holds[i]
 		n := len(w.seats())
-		if w.seatsAsAsked != nil {
+		if w.seatsAsAsked != nil { // The response repeats the request's ids.
 			h.SeatIDs = append(unused[:0:n], w.seatsAsAsked...)
 		} else {
 			h.SeatIDs, h.Areas = appendPlaces(unused[:0:n], w.parts[0].ref, w.seats())

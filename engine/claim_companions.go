@@ -11,8 +11,8 @@ import (
 )
 
 // This file enforces EventSpec.PairCompanions: a companion seat is sold only together with an accessible seat, which is a
-// wheelchair space. The request alone decides that. A search gives such seats only to claims that ask for them, and a substitute
-// is of the same kind as the seat that it replaces.
+// wheelchair space. The rule can be checked from the request, before any seat is granted, because a search gives such seats only
+// to claims that ask for them, and a substitute is of the same kind as the seat that it replaces.
 
 // pairCompanions rejects an item, the seats that a claim asks of one event, if it has companion seats but no accessible seat.
 // If a hold is being changed, replaced lists its old seats, and the item may keep as many lone companion seats as the hold had.
@@ -21,12 +21,14 @@ func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inve
 	case !ref.Settings.PairCompanions:
 		return nil
 	case atCounter && c.isBatched():
-		return errMustWait // The permissions of staff are checked only on the unbatched path.
-	case atCounter && identityFrom(ctx).May(access.Run):
+		return errMustWait // The claim is run again outside its batch, where the permissions of staff are checked.
+	case atCounter && identityFrom(ctx).May(access.Run): // Staff at the counter are exempt.
 		return nil
 	case it.Best != nil:
 		return checkCompanions(ref, int(it.Best.Accessible), int(it.Best.Companion))
 	}
+
+	// The seats are named. Reject the item if it has more companion seats without a wheelchair space than the old hold had.
 	added := loneCompanions(ref, it.Seats) - loneCompanions(ref, replaced)
 	return checkCompanions(ref, 0, added)
 }
@@ -46,7 +48,7 @@ func checkCompanions(ref *catalog.Event, accessible, companion int) error {
 // is sold whole do not count, since nobody could leave them out.
 func loneCompanions(ref *catalog.Event, seats []uint32) (n int) {
 	for _, code := range seats {
-		if code >= uint32(ref.Chart.Len()) { // places in areas come last
+		if code >= uint32(ref.Chart.Len()) { // Higher codes stand for places in standing areas, and come last in the list.
 			break
 		}
 		switch seat := ref.Chart.Seat(code); {

@@ -13,6 +13,8 @@ import (
 // This file is the first step of a claim: it finds the events that a HoldRequest names, and gives the claim a part for each.
 // A request names its events in one of three ways: a single EventID, a list of Items with one event each, or the nights of a
 // package or span, which are sold together with the same seats.
+//
+// A part is what the claim asks of one event, and its ref is this node's copy of that event's settings and chart.
 
 // findEvents gives the claim one part for each event of the request. For a single event, it also looks up the seats' numbers.
 func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
@@ -48,8 +50,8 @@ func (c *claim) findEvents(ctx context.Context, r *HoldRequest) error {
 	return nil
 }
 
-// findEvent returns the event with this id. If the event was evicted from memory, findEvent loads it in advance, here and at the
-// leader. Its sale is over, but rejecting the claim must not stall other sales while the event is loaded.
+// findEvent returns the event with this id. An event whose sale is long over may have been evicted from memory. findEvent then
+// loads it in advance, here and at the leader, so that the log does not stall other sales while it loads the event to reject the claim.
 func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error) {
 	ref, err := c.e.catalog.Event(ctx, id)
 	if err == nil && ref.Evicted {
@@ -61,6 +63,7 @@ func (c *claim) findEvent(ctx context.Context, id string) (*catalog.Event, error
 // setEvent gives the claim a single part, for the event ref. It returns the part's list of seat numbers, which has an element for
 // each id of r.seatsToFind, and which the caller must fill in.
 func (c *claim) setEvent(ref *catalog.Event, r *HoldRequest) []uint32 {
+	// The claim has room for one part and a few seats inside its own struct, which saves two allocations.
 	part := &c.firstPart[0]
 	n := len(r.seatsToFind())
 	c.parts = c.firstPart[:]

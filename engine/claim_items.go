@@ -15,12 +15,17 @@ import (
 // This file runs a claim with Items, which asks for seats in several events and has one part for each. Events that share a Raft log
 // form a group. If all parts are in one group, a single log entry decides the claim. Otherwise the claim needs a bundle: holds in
 // several groups that are committed or aborted together.
+//
+// Two options change the claim. With anyOf, the parts are alternatives, and only one is granted. With sameSeats, the claim
+// searches for seats that are free in all its events. An admission is the holder's permission from a waiting room, and its first
+// use begins the holder's session for shopping.
 
 // runItems chooses how a prepared claim with items is decided, runs it, and writes the granted hold to h.
 func (c *claim) runItems(ctx context.Context, h *Hold) error {
 	c.memoryShared = true // Copies of the claim, and claims.Coordinator, use its memory.
 
-	// A group can search for the same seats in all events only if they share one seating plan.
+	// A group can search for the same seats in all events only if they share one seating plan, the index by which it finds the best
+	// seats. Otherwise this node must search.
 	searchHere := c.sameSeats && !c.haveOnePlan()
 	if c.inOneGroup() && !searchHere {
 		return c.runInGroup(ctx, h)
@@ -92,7 +97,7 @@ func (c *claim) checkChannelKeys(ctx context.Context) error {
 	for i := range c.parts {
 		ref := c.parts[i].ref
 		key := c.parts[i].item.Channel
-		if key == [16]byte{} || c.parts[i].byChannel {
+		if key == [16]byte{} || c.parts[i].byChannel { // The request has no key for this event.
 			continue
 		}
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
@@ -132,7 +137,8 @@ func (c *claim) claimInGroups(ctx context.Context, h *Hold) error {
 	return c.grant(ctx, &res, bundle.Granted, h)
 }
 
-// reservation converts the claim to a bundle.
+// reservation converts the claim to a bundle. The coordinator calls the bundle's functions once for each group: to get the group's
+// command, its terms (ticket types and voucher) and its admission, and to convert its result to an error.
 func (c *claim) reservation() *claims.Bundle {
 	bundle := &claims.Bundle{
 		TTL:       c.ttl,
@@ -154,7 +160,8 @@ func (c *claim) reservation() *claims.Bundle {
 		bundle.Items = append(bundle.Items, claims.BundleItem{Group: c.parts[i].ref.Group, Item: c.parts[i].item})
 	}
 
-	// The deciding group knows how long its own events allow a hold to last, but must be told the limits of the other groups.
+	// The first event's group decides the bundle. It knows how long its own events allow a hold to last, but must be told the limits
+	// of the other groups. Others, the limit for callers who are not buyers, is 0 if no event sets a limit.
 	if lifeOf(c.parts...).Others != 0 {
 		elsewhere := slices.DeleteFunc(slices.Clone(c.parts), func(p claimPart) bool { return p.ref.Group == c.group() })
 		bundle.Life = lifeOf(elsewhere...)
@@ -162,8 +169,8 @@ func (c *claim) reservation() *claims.Bundle {
 	return bundle
 }
 
-// replaysOtherSeats reports whether a group has replayed other seats than the claim names. Attempts with one idempotency key share a
-// bundle, but each has searched for seats by itself.
+// replaysOtherSeats reports whether a group has returned the result of an earlier attempt, with other seats than this claim names.
+// That can happen because attempts with one idempotency key share a bundle, but each has searched for seats by itself.
 func (c *claim) replaysOtherSeats(group int, res *shard.Result) bool {
 	return res.Replayed && slices.ContainsFunc(res.Granted, func(g inventory.Granted) bool {
 		return len(seatsWithout(c.partOf(group, g.Event).item.Seats, g.Seats)) > 0

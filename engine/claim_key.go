@@ -18,6 +18,8 @@ import (
 // makeKey sets the claim's idempotency key. Its fingerprint covers the whole request except Channels, which describe the caller:
 // when they change, a retry is still the same request.
 func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest) error {
+	// Hash the key together with the caller's name. formerHash is the hash that the key would have had without an API key, if an
+	// earlier attempt may have been sent that way.
 	key := idempotencyKey(ctx, "hold", r.IdempotencyKey)
 	hash, formerHash, err := key.Hash(ctx, c.parts[0].ref)
 	if err != nil {
@@ -26,28 +28,29 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 
 	// Encode the request as fields that each begin with their length. A simple request has a field for each value, and any other
 	// request is a single field of JSON.
-	b := make([]byte, 0, 512)
+	encoded := make([]byte, 0, 512)
 	if r.namesOnlySeats(c.mode) {
-		b = input.AppendFingerprint(b, c.holder, strconv.FormatInt(int64(r.TTL), 10))
-		b = input.AppendFingerprint(b, r.SeatIDs...)
+		encoded = input.AppendFingerprint(encoded, c.holder, strconv.FormatInt(int64(r.TTL), 10))
+		encoded = input.AppendFingerprint(encoded, r.SeatIDs...)
 		if r.Mode == ModeLease {
-			b = input.AppendFingerprint(b, string(r.Mode))
+			encoded = input.AppendFingerprint(encoded, string(r.Mode))
 		}
 	} else {
 		const lengthSize = 4 // The length is filled in once it is known.
-		b, err = appendRequest(b[:lengthSize], r, items, c.holder)
+		encoded, err = appendRequest(encoded[:lengthSize], r, items, c.holder)
 		if err != nil {
 			return err
 		}
-		binary.LittleEndian.PutUint32(b, uint32(len(b)-lengthSize))
+		binary.LittleEndian.PutUint32(encoded, uint32(len(encoded)-lengthSize))
 	}
 	if len(r.WaiveFees) > 0 {
-		b = input.AppendFingerprint(b, "", "waive_fees")
-		b = input.AppendFingerprint(b, r.WaiveFees...)
+		encoded = input.AppendFingerprint(encoded, "", "waive_fees")
+		encoded = input.AppendFingerprint(encoded, r.WaiveFees...)
 	}
 
+	// Store the key with its fingerprint. A buyer's key also names the buyer, whose keys the log limits.
 	c.key.Hash = hash
-	c.key.Print = sha256.Sum256(b)
+	c.key.Print = sha256.Sum256(encoded)
 	c.formerKey = formerHash
 	key.NameBuyer(c.parts[0].ref, &c.key)
 	return nil

@@ -21,6 +21,9 @@ import (
 
 // This file has the limits of a claim: how long its hold may last (its TTL), and what a cluster needs before it can accept an
 // unusually long or large claim. The cluster version says which features all nodes support; it rises after an upgrade.
+//
+// A claim is a request for seats, with one part for each event, and ref is this node's copy of an event. c.buyer is set if the
+// caller has a buyer's token, to which stricter limits apply.
 
 const (
 	// defaultLease is the TTL of a lease whose request names none. A lease is a hold that its holder keeps renewing.
@@ -39,15 +42,15 @@ func (c *claim) chooseTTL(r *HoldRequest) error {
 	case r.Mode == ModeLease:
 		c.ttl = defaultLease
 	default:
-		// A lease chosen by the event or the router lasts as long as a normal hold: a caller that did not ask for a lease
-		// will not renew it.
+		// This also covers a claim that became a lease through the event's default mode or through ModeAuto. A caller that did not
+		// ask for a lease will not renew it, so it lasts as long as a normal hold.
 		c.ttl = time.Duration(c.parts[0].ref.Settings.HoldSeconds) * time.Second
 	}
 	if err := checkTTL("ttl_seconds", c.ttl); err != nil {
 		return err
 	}
 
-	// A buyer who asks for more than one of the events allows gets a shorter hold, and no error.
+	// If a buyer asks for a longer TTL than an event allows, the hold is shortened without an error.
 	if c.buyer {
 		for i := range c.parts {
 			c.ttl = min(c.ttl, buyerTTL(c.parts[i].ref))
@@ -106,7 +109,7 @@ func (c *claim) awaitVersions(ctx context.Context, r *HoldRequest) error {
 // upgradeLimits tells the log that an event allows buyers to make large claims. That is needed only if the event's settings were
 // stored before cluster version 16: the log would otherwise apply the default limit.
 func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
-	if !c.buyer || ref.Settings.HoldLimits().BuyerSeats == 0 {
+	if !c.buyer || ref.Settings.HoldLimits().BuyerSeats == 0 { // 0 means the default limit.
 		return nil
 	}
 
@@ -119,7 +122,7 @@ func (c *claim) upgradeLimits(ctx context.Context, ref *catalog.Event) error {
 
 	// Store the limit before the claim is proposed.
 	if c.isBatched() {
-		return errMustWait
+		return errMustWait // A commit would block the batch, so the claim is run again on its own.
 	}
 	cmd := &boxoffice.LimitHolds{Event: ref.No, IfVersion: ref.Version, Limits: ref.Settings.LimitsToStore()}
 	_, err = c.e.replicas.Commit(ctx, ref.Group, cmd)

@@ -10,6 +10,9 @@ import (
 
 // This file manages the memory of a claim, which is a request for seats (see claim.go). Claims are reused, and have room for the
 // usual request inside their struct, so that a rush causes few allocations and cache misses.
+//
+// A claim has one part for each event, and a part's terms are its ticket types and voucher. A package or a span is a claim for the
+// same seats on several nights. A field that backs a slice is the array that the slice points into.
 
 // claimBuffers is the memory inside a claim to which its slices point. A request that does not fit gets its memory from the heap.
 type claimBuffers struct {
@@ -17,8 +20,8 @@ type claimBuffers struct {
 	fewSeats    [4]uint32    // backs the seat numbers of firstPart
 	fewIDs      [2]string    // backs claim.seatsAsAsked
 	holderBuf   [36]byte     // holds the command's holder, for which a UUID fits, and later the id of the new hold
-	prefetchSum uint8        // is never used, but storing it keeps the compiler from dropping the reads of prefetch
-	extra       *claimExtra  // is nil until claim.memory allocates it
+	prefetchSum uint8        // written but never read; the store keeps the compiler from dropping the loads in prefetch
+	extra       *claimExtra  // nil until claim.memory allocates it
 }
 
 // claimExtra is the memory that only some claims need. Once allocated, it is kept when the claim is reused.
@@ -30,8 +33,8 @@ type claimExtra struct {
 	command    shard.Claim             // the result of claim.claimOf
 	nights     []claimPart             // backs claim.parts for a package or a span
 	laterTerms []boxoffice.EventTerms  // the terms of the parts after the first
-	adjacent   []uint32                // the numbers of the events next to a span, for shard.Claim.Adjacent
-	routedAt   time.Time               // when the router chose the claim's mode
+	adjacent   []uint32                // the numbers of the events just before and after a span, which its search for seats considers
+	routedAt   time.Time               // when the router chose the mode of a ModeAuto claim, to measure the claim's latency
 }
 
 // memory returns the claim's extra memory, which it allocates on first use.

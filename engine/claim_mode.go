@@ -20,7 +20,7 @@ func (c *claim) chooseMode(r *HoldRequest) error {
 	if mode == ModeAuto {
 		return c.route(r)
 	}
-	if settings.ModeNumber(mode) < 0 {
+	if settings.ModeNumber(mode) < 0 { // The mode is unknown, and CheckMode builds the error.
 		return settings.CheckMode("mode", mode)
 	}
 	c.mode = mode
@@ -29,6 +29,7 @@ func (c *claim) chooseMode(r *HoldRequest) error {
 
 // route lets the router choose the claim's mode, and records the reason for the response.
 func (c *claim) route(r *HoldRequest) error {
+	// events iterates over the claim's events, of which it has one in each part.
 	events := func(yield func(*catalog.Event) bool) {
 		for i := range c.parts {
 			if !yield(c.parts[i].ref) {
@@ -37,7 +38,8 @@ func (c *claim) route(r *HoldRequest) error {
 		}
 	}
 
-	// A claim takes no substitutes by default, and never if it has versions or is for a package or a span.
+	// Describe the request to the router. A claim takes no substitutes by default. It never takes them if it requires unchanged
+	// seats, or is for the same seats on several nights, as in a season package or a hotel stay.
 	request := router.Inputs{Tier: r.Tier, Accept: string(r.Accept)}
 	if request.Accept == "" || r.hasVersions() || r.hasNights() {
 		request.Accept = string(AcceptExact)
@@ -48,6 +50,8 @@ func (c *claim) route(r *HoldRequest) error {
 	if err != nil {
 		return err
 	}
+
+	// Keep the decision. The time serves to measure how long the claim takes from here.
 	c.mode = Mode(decision.Pattern)
 	c.memory().routedAt = time.Now()
 	c.routing = &Routing{Pattern: c.mode, Because: decision.Because}

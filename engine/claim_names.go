@@ -18,14 +18,14 @@ import (
 
 // itemBuilder converts an ItemRequest to the log's form, an inventory.Item.
 type itemBuilder struct {
-	ref     *catalog.Event
-	in      ItemRequest // a copy, because a pointer would make every request escape to the heap
-	found   []uint32    // the numbers of in.SeatIDs, which the item keeps; nil if they have not been looked up yet
-	mode    Mode
-	routed  bool // the router chose the mode, so the request cannot contradict it
-	accept  Accept
-	orphans Orphans
-	path    string // the prefix of field names in errors, such as "items[2]."
+	ref     *catalog.Event // this node's copy of the event, with its chart
+	in      ItemRequest    // a copy, because a pointer would make every request escape to the heap
+	found   []uint32       // the numbers of in.SeatIDs, which the item keeps; nil if they have not been looked up yet
+	mode    Mode           // how the claim competes for seats
+	routed  bool           // the engine chose the mode, so it is not an error if the request does not fit it
+	accept  Accept         // what the caller wants if seats are taken
+	orphans Orphans        // whether the claim may leave a single free seat isolated; empty leaves that to the event
+	path    string         // the prefix of field names in errors, such as "items[2]."
 }
 
 // build fills in an empty item, and returns its number of seats and standing places.
@@ -82,7 +82,7 @@ func (b *itemBuilder) invalid(field, format string, args ...any) error {
 func (b *itemBuilder) ifGone() (inventory.IfGone, error) {
 	switch b.accept {
 	case "", AcceptSubstitute:
-		if b.mode == ModeSkipLocked {
+		if b.mode == ModeSkipLocked { // This is the only mode that replaces taken seats.
 			return inventory.GoneReplace, nil
 		}
 		return inventory.GoneRefuse, nil // the caller accepts substitutes, but this mode takes none
@@ -129,11 +129,14 @@ func areaCodes(ref *catalog.Event, wanted []AreaRequest, maxQuantity int, path s
 		}
 		areas = append(areas, inventory.AreaCode(uint32(no), uint32(a.Quantity)))
 	}
+
+	// Sorting puts the codes of one area next to each other, which reveals duplicates.
 	slices.Sort(areas)
 	for i := 1; i < len(areas); i++ {
 		before, _, _ := inventory.SplitCode(areas[i-1])
-		if a, _, _ := inventory.SplitCode(areas[i]); a == before {
-			return nil, input.Invalid(path+"areas", "area %s is listed twice", ref.Chart.Areas()[a].AreaID)
+		area, _, _ := inventory.SplitCode(areas[i])
+		if area == before {
+			return nil, input.Invalid(path+"areas", "area %s is listed twice", ref.Chart.Areas()[area].AreaID)
 		}
 	}
 	return areas, nil
@@ -147,7 +150,7 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 		it.IfSince = true
 	}
 
-	// Versions and the optimistic mode are for exactly the named seats.
+	// A claim with versions, or in the optimistic mode, must take exactly the named seats: it can neither search nor substitute.
 	hasVersions := b.in.Expected != nil || it.IfSince
 	choseOptimistic := b.mode == ModeOptimistic && !b.routed
 	switch {

@@ -19,6 +19,9 @@ import (
 // Such a claim has one part for each night, and all nights share one Raft log. Each part's terms (its ticket types and voucher) name
 // the version of its night's settings, so the log rejects the claim if any night has changed. The steps are findNights,
 // prepareNights and runNights.
+//
+// The methods write a granted hold to h. A part's ref is this node's copy of its night. A request with Best does not name its
+// seats, but searches for them, and c.sameSeats then means that the log can do that search.
 
 // findNights gives the claim an empty part for each night of the package or span, and sets the idempotency key. If it returns an
 // error and leaves a part, that part is the night that remembers an earlier attempt of the request.
@@ -32,15 +35,16 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 	}
 	nights, err := c.e.nightsToSell(ctx, r.EventID, r.Package, r.Through)
 
-	// The log looks for an earlier attempt only at the claim's first night. This node must look for it instead if the first night
-	// may have changed, as a package's does, or if the claim will not reach the log.
+	// The request may be a retry. The log looks for the idempotency key only at the claim's first night, so this node must search
+	// in two cases: a package's first night changes as its nights pass, and after an error the claim will not reach the log.
 	if !c.key.IsZero() && (r.Package != "" || err != nil) {
 		keyed, keyedErr := c.findKeyedNight(ctx, r)
 		if keyedErr != nil {
 			return keyedErr
 		}
 		if keyed != nil {
-			// An error makes claim.hold replay the key, or start over if the key has just expired.
+			// Return an error on purpose. The caller, claim.hold, then looks the key up at this night and returns the earlier hold.
+			// If the key has just expired, ErrSettingsChanged makes it start over.
 			c.parts = []claimPart{{ref: keyed}}
 			c.stage = claimChecked
 			c.caughtUp = true
@@ -82,7 +86,7 @@ func (c *claim) setNights(p *catalog.Package) {
 	for _, ref := range p.Nights {
 		c.parts = append(c.parts, claimPart{ref: ref})
 	}
-	c.extra.nights = c.parts
+	c.extra.nights = c.parts // Keep the slice's memory for the claim's next use.
 }
 
 // prepareNights completes claim.prepare for a package or a span. The admission comes first, because this node may have to search
@@ -104,7 +108,7 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 	// parts once it has the seats.
 	c.sameSeats = r.Best != nil && c.pkg.IsUniform(r.Best.Category) && c.haveOnePlan()
 	if r.Best != nil && !c.sameSeats {
-		_, err := c.askForBest(r)
+		_, err := c.askForBest(r) // This validates the search, and gives each part its channel.
 		return err
 	}
 	return c.planNights(ctx, r, nil)
@@ -135,7 +139,7 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 			}
 		}
 
-		// Apply the night's rules of sale, and give it its share of the package.
+		// Apply the night's rules of sale, and note in its terms which share of the package it is.
 		if err := c.makeTerms(ctx, i, &in, r, held.bill); err != nil {
 			return err
 		}
@@ -152,7 +156,11 @@ func (c *claim) planNights(ctx context.Context, r *HoldRequest, old []heldNight)
 }
 
 // voucherDiscount is what must be equal about a voucher on all nights of a claim.
-type voucherDiscount struct{ percent, amount, series int64 }
+type voucherDiscount struct {
+	percent int64
+	amount  int64 // in minor units
+	series  int64 // identifies the series if the voucher's limits apply to all its events; otherwise 0
+}
 
 // discount returns the discount of the voucher in a part's terms.
 func (p *claimPart) discount() voucherDiscount {
@@ -180,8 +188,8 @@ func checkInPackage(p *catalog.Package, r *HoldRequest, people int) error {
 	return nil
 }
 
-// runNights has a prepared claim for a package or a span decided, and writes the granted hold to h. The log searches for the best
-// seats if it can, since nobody can then take them first.
+// runNights sends a prepared claim for a package or a span to the log, and writes the granted hold to h. The log searches for the
+// best seats if it can, since nobody can then take them first. Otherwise this node searches, and does so again if it loses the seats.
 func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
 	if r.Best == nil || c.sameSeats && c.canPriceBest(r.Best) {
 		return c.claimNights(ctx, h)

@@ -28,6 +28,7 @@ func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Ev
 		}
 	}
 
+	// Ask each night for a stored result. Replay reports whether the night has one for the key.
 	var keyed uint32 // the night's number in its group
 	found := false
 	now := c.e.replicas.Reader(group).Now()
@@ -48,8 +49,8 @@ func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Ev
 	return c.e.catalog.ByNumber(ctx, group, keyed)
 }
 
-// possibleFirstNights returns the events that may have been first at an earlier attempt of a claim, and their group. A span always
-// begins with the event that its request names, so the length of its series costs nothing.
+// possibleFirstNights returns the ids of the events that may have been the first night at an earlier attempt of a claim, and their
+// Raft group. For a span, which has Through, that is only the event that the request names. For a package, it is the whole series.
 func (c *claim) possibleFirstNights(ctx context.Context, r *HoldRequest) (group int, ids []string, _ error) {
 	if r.Through != "" {
 		first, err := c.e.catalog.Visible(ctx, r.EventID)
@@ -70,6 +71,9 @@ func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key,
 	if r.IdempotencyKey == "" {
 		return inventory.Key{}, nil
 	}
+
+	// Encode the request for the fingerprint, which tells a retry from another request with the same key. Encoding can fail only
+	// for a coordinate that is not finite.
 	exact := *r
 	exact.Accept = AcceptExact // these claims ignore the field
 	text, err := appendRequest(make([]byte, 0, 512), &exact, r.items(), input.NFC(r.HolderID))
@@ -80,6 +84,8 @@ func nightsKey(ctx context.Context, e *instance, r *HoldRequest) (inventory.Key,
 	if r.Through != "" {
 		fields = []string{"through", r.Through, string(text)}
 	}
+
+	// Hash the key for the event id in the request. The id is the same in every attempt, so a stand-in for the event is enough.
 	k := idempotencyKey(ctx, "hold", r.IdempotencyKey)
 	key, _, err := k.For(ctx, &catalog.Event{ID: r.EventID, Replicas: e.replicas}, append(fields, r.WaiveFees...)...)
 	return key, err

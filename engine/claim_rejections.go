@@ -14,6 +14,9 @@ import (
 
 // This file converts a rejection by the log, which knows seats and events only by number, to the error that the caller gets.
 // claim_errors.go declares those errors.
+//
+// ref is this node's copy of the event, whose chart maps the numbers to ids. The meaning of a result's Number and Count depends on
+// its error. A conflict names either a seat, or a standing area and a quantity, which inventory.SplitCode unpacks.
 
 // rejection returns the error for a result of the event ref, or nil if the result has none. ids are the requested seats, if the
 // caller has their ids at hand, and otherwise nil.
@@ -23,9 +26,9 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 		return unavailable(ref, res, ids)
 	case errors.Is(res.Err, ErrVersionConflict):
 		return versionConflict(ref, res)
-	case errors.Is(res.Err, ErrPlacesPromised):
+	case errors.Is(res.Err, ErrPlacesPromised): // A waiting room keeps the places for buyers whom it has admitted.
 		return &PromisedError{EventID: ref.ID, Available: int(res.Count)}
-	case errors.Is(res.Err, inventory.ErrTourLimit):
+	case errors.Is(res.Err, inventory.ErrTourLimit): // This limit covers all events that share a waiting room.
 		return &LimitError{EventID: ref.ID, Limit: int(res.Number), Has: res.HolderSeats(), AllNights: true}
 	case errors.Is(res.Err, ErrLimitExceeded):
 		limit := int(res.Number) // Number is the limit of an invitation or of buyers here; 0 means Limits.PerHolder
@@ -46,7 +49,7 @@ func rejection(ref *catalog.Event, res *shard.Result, ids []string) error {
 	case errors.Is(res.Err, ErrSaleOver):
 		return saleOver(ref, res.Now)
 	}
-	return queue.AdmissionError(res.Err)
+	return queue.AdmissionError(res.Err) // This converts the errors of waiting rooms, and returns all others unchanged.
 }
 
 // unavailable builds the error for seats that are taken. ids are the requested seats, or nil.
@@ -102,7 +105,8 @@ func notOnSaleYet(ref *catalog.Event) error { return fmt.Errorf("%w: %s", ErrNot
 func saleOver(ref *catalog.Event, now int64) error {
 	cancellation, err := ref.Cancellation()
 
-	// If this replica knows of neither reason, it is behind the leader, and must catch up.
+	// If this replica knows of neither reason, it is behind the leader, and must catch up. Offsale is the end of the sale, and
+	// cancellation.At the time of the cancellation. Each is 0 if there is none.
 	hasEnded := ref.Offsale != 0 && ref.Offsale <= now
 	if err == nil && cancellation.At == 0 && !hasEnded {
 		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)

@@ -16,6 +16,9 @@ import (
 // This file turns the log's result for a claim, which is a request for seats, into a Hold or an error. A result is one of three
 // things: a new hold, a rejection, or the replay of a hold that an earlier attempt with the same idempotency key was granted.
 // A claim has one part for each of its events. claim_price.go prices the new hold.
+//
+// A part's ref is this node's copy of its event, and a group is the events that share one Raft log. A package or a span (c.pkg)
+// has the same seats on several nights.
 
 // respond converts the result of a claim that one group has decided. It writes the hold to h, or returns the claim's error.
 func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
@@ -36,7 +39,7 @@ func (c *claim) respond(ctx context.Context, res *shard.Result, h *Hold) error {
 	return c.grant(ctx, res, granted, h)
 }
 
-// granted returns what a result has granted in each event. The result of a compact shard.Hold omits the seats, since they are the
+// granted returns what a result has granted in each event. For the simplest claims the log omits that list, since they get the
 // seats that were requested. The function is inlined, so the slice needs no allocation.
 func (c *claim) granted(res *shard.Result) []inventory.Granted {
 	if res.Granted != nil || res.Err != nil {
@@ -56,7 +59,8 @@ func (c *claim) grant(ctx context.Context, res *shard.Result, granted []inventor
 	}
 	ref := primary.ref
 
-	// The holds of a batch usually have their id and their seats already, from namedHolds.
+	// Set the hold's id, and its seats if they are to be in the request's order. For a batch of claims, namedHolds has usually
+	// done that already.
 	if !c.isBatched() || h.HoldID == "" {
 		h.HoldID = string(c.holdID(ref, res.Number))
 		h.SeatIDs = nil
@@ -148,6 +152,8 @@ func (c *claim) replay(ctx context.Context, res *shard.Result, h *Hold) error {
 	// Restore what the first response had, but the log does not store.
 	if c.seatsAsAsked != nil {
 		h.SeatIDs = slices.Clone(c.seatsAsAsked)
+
+		// Sort the price's breakdown into the request's order, too.
 		if price := h.price.known; price != nil {
 			position := make(map[string]int, len(c.seatsAsAsked))
 			for i, id := range c.seatsAsAsked {
@@ -172,6 +178,8 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 		}
 		return cause
 	}
+
+	// Reject returns the stored result of an earlier attempt if there is one, and otherwise an error.
 	request := txn.Request{Event: c.parts[0].ref, Key: c.key, Former: c.formerKey}
 	res, err := request.Reject(ctx, cause)
 	if err != nil {

@@ -12,6 +12,9 @@ import (
 
 // This file runs a claim with SameSeats, which asks for the best seats that are free in all its events, when no single Raft group
 // can do that search. This node then searches its own replicas, and claims the seats by name. A claim has one part for each event.
+//
+// The search uses a seating plan, which is the index of a chart's seats by which the best seats are found. A part's item is what
+// it asks of its event, and item.Best describes the search.
 
 // claimSameSeats finds the best seats that are free in all events, and claims exactly these. It searches again if another claim
 // takes them first.
@@ -31,7 +34,7 @@ func (c *claim) claimSameSeats(ctx context.Context, h *Hold) (err error) {
 		for i := range named.parts {
 			item := &named.parts[i].item
 			item.Best = nil
-			item.Seats = slices.Concat(seats, item.Seats)
+			item.Seats = slices.Concat(seats, item.Seats) // The item's own list can only name standing places, which come last.
 		}
 		err = named.run(ctx, h)
 		if !errors.Is(err, ErrSeatsUnavailable) {
@@ -58,7 +61,7 @@ func (c *claim) findSameSeats(ctx context.Context) ([]uint32, error) {
 		}
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			event := v.Inventory()
-			free := event.FreeIn(nil, c.reach(v, item))
+			free := event.FreeIn(nil, c.reach(v, item)) // Seats that are reserved for others, as in a presale, do not count as free.
 			policy = max(policy, event.Rules().Orphans, item.Orphans)
 			plan = event.Plan()
 			if i == 0 {
@@ -99,16 +102,16 @@ func (c *claim) haveOnePlan() bool {
 	if !c.inOneGroup() {
 		return false
 	}
-	one := true
-	// If this replica does not know an event yet, the group decides.
+	samePlan := true
+	// Skip the events that this replica does not know yet, and ignore a failed read. The group then checks the plans itself.
 	_ = txn.Group(c.e.replicas, c.group(), func(s *shard.State) {
 		var plan *seating.Plan
 		for i := range c.parts {
 			if ev := s.Event(c.parts[i].ref.No); ev != nil {
-				one = one && (plan == nil || ev.Plan() == plan)
+				samePlan = samePlan && (plan == nil || ev.Plan() == plan)
 				plan = ev.Plan()
 			}
 		}
 	})
-	return one
+	return samePlan
 }

@@ -15,11 +15,11 @@ import (
 // claimSlab holds the claims of consecutive requests in consecutive memory, which the CPU prefetches. It returns to a pool when
 // its last user has released it.
 type claimSlab struct {
-	call   *holdCall
-	claims []claim
+	call   *holdCall    // the call whose requests the claims are
+	claims []claim      // one for each request
 	users  atomic.Int32 // one for each batched claim that is not done, and one while holdCall.start fills the slab
 
-	// These fields are scratch space for one block of claims.
+	// These fields are scratch space for one block, which is a run of requests for the same event that are prepared together.
 	ids   []string       // the seat ids of all its requests
 	seats []uint32       // the numbers of those seats
 	ready []claims.Claim // the claims that can join a batch

@@ -11,14 +11,17 @@ import (
 
 // This file records how claims, the requests for seats, have ended: in the metrics, and in each event's contention statistics
 // (package heat), which show the seats that buyers compete for.
+//
+// A claim has one part for each event, and the event's statistics are in part.ref.Attempts. They identify a seat by its position
+// in the chart, to which Chart.Places converts the log's seat numbers. Standing places are not counted.
 
 // count records in the metrics that a claim has ended with err, which may be nil. It returns err.
 func (c *claim) count(err error) error {
 	c.e.metrics.Claim(settings.ModeNumber(c.mode), err)
-	if c.admission.shown {
+	if c.admission.shown { // The request had the token of a waiting room.
 		c.e.metrics.AdmissionOfClaim(err, c.admission.mayBeginSession())
 	}
-	if c.routing != nil {
+	if c.routing != nil { // The router chose the claim's mode, and wants to know how long the claim took.
 		c.e.metrics.Route(settings.ModeNumber(c.mode))
 		c.e.router.Observe(time.Since(c.extra.routedAt))
 	}
@@ -33,6 +36,7 @@ func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.
 		return
 	}
 
+	// A granted claim has won its seats.
 	if res.Err == nil {
 		for i := range granted {
 			part := c.partOf(group, granted[i].Event)
@@ -50,6 +54,7 @@ func (c *claim) countAttempts(group int, res *shard.Result, granted []inventory.
 		return
 	}
 
+	// A refused claim has lost the seats that were in its way.
 	if res.Err == ErrSeatsUnavailable || res.Err == ErrVersionConflict {
 		seats := make([]uint32, 0, 8)
 		for _, conflict := range res.Conflicts {

@@ -11,6 +11,9 @@ import (
 
 // This file has the steps of claim.prepare that copy a request into the claim. A request asks for seats of one or more events. What
 // it asks of one event is an item, and the claim has one part for each item.
+//
+// A part's ref is this node's copy of its event. The mode says how the claim competes for seats, and the TTL how long its hold
+// will last. A batched claim is one of many in a call such as HoldMany.
 
 // errMustWait means that a batched claim cannot be prepared without blocking its batch. It is then run again on its own.
 var errMustWait = errors.New("usher: the claim must wait")

@@ -16,6 +16,9 @@ import (
 // This file gives a claim, a request for seats, its terms: the ticket types, the voucher and the fees that determine its price.
 // A claim has one part for each event, and each part has terms of its own. Terms name the version of the event's settings against
 // which this node has checked them, so that the log can reject them if the settings have changed.
+//
+// A part without terms pays the event's list prices. ref is this node's copy of an event. c.pkg is set for a package or a span,
+// which has the same seats on several nights and always needs terms.
 
 // makeTerms makes the terms of part i from its item in the request, if the part needs any. It rejects what the event's current
 // settings do not allow. oldBill is the bill of the hold that is being changed, or nil.
@@ -29,7 +32,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 		return nil
 	}
 
-	// Start with empty terms in the claim's own memory.
+	// Start with empty terms in the claim's reusable memory. The first part has a field of its own, and the others share a slice.
 	extra := c.memory()
 	if i == 0 {
 		extra.terms = boxoffice.EventTerms{HoldTerms: boxoffice.HoldTerms{Types: extra.fewTypes[:0]}}
@@ -66,7 +69,7 @@ func (c *claim) makeTerms(ctx context.Context, i int, in *ItemRequest, r *HoldRe
 func (c *claim) countOtherNights() {
 	for _, part := range c.parts {
 		terms := part.terms
-		if terms == nil || terms.Limits.Series == 0 {
+		if terms == nil || terms.Limits.Series == 0 { // The part has no voucher with limits for a series.
 			continue
 		}
 		for _, other := range c.parts {
@@ -89,6 +92,8 @@ func (c *claim) termsIn(group int) *boxoffice.Terms {
 		if part.terms == nil || part.ref.Group != group {
 			continue
 		}
+
+		// At the first match, empty the reusable list. It begins in a small array inside the claim's memory.
 		if all == nil {
 			all = &c.memory().allTerms
 			if all.Events == nil {
@@ -125,7 +130,7 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 	sale := new(boxoffice.CounterSale)
 	differs := false
 	for _, name := range input.SortedKeys(part.ref.Prices.Fees) {
-		differs = differs || part.ref.Prices.Fees[name].Only != ""
+		differs = differs || part.ref.Prices.Fees[name].Only != "" // The fee applies only online, or only at the counter.
 		if slices.Contains(r.WaiveFees, name) {
 			sale.Waived = append(sale.Waived, name)
 			differs = true

@@ -24,13 +24,13 @@ import (
 
 // termsBuilder makes the terms of one item, which is what a request asks of one event.
 type termsBuilder struct {
-	ref      *catalog.Event
-	in       ItemRequest
+	ref      *catalog.Event        // this node's copy of the event, with its chart and prices
+	in       ItemRequest           // the item, as the caller sent it
 	path     string                // the prefix of field names in errors, such as "items[2]."
 	terms    *boxoffice.EventTerms // the result
 	offered  *pricing.Settings     // lists the ticket types that the caller may buy, and their rules
 	oldBill  *pricing.Bill         // the bill of the hold that is being changed, or nil
-	anyPlace bool                  // that hold's tickets may take their types to other places, as a subscriber's do
+	anyPlace bool                  // that hold's ticket types may move to other seats, as in the renewal of a season ticket
 }
 
 // build adds the ticket types and the voucher to b.terms, which must not have any yet. people is the item's number of places.
@@ -52,7 +52,7 @@ func (b *termsBuilder) build(people int) error {
 			count[typed.Name] += int(typed.Count)
 			count[untyped] -= int(typed.Count)
 		}
-		if missing := prices.Company(count); missing != nil {
+		if missing := prices.Company(count); missing != nil { // Company returns the first type that lacks its accompanying tickets.
 			return &TicketsMissingError{b.ref.ID, missing.Type, b.offered.TicketRules[missing.Type]}
 		}
 	}
@@ -73,6 +73,7 @@ func (b *termsBuilder) add(t *TicketRequest) error {
 	resolved := boxoffice.TicketType{Name: t.Type, Count: uint32(t.Count)}
 
 	// Find what the type applies to, and how many places that has. An index is -1 unless the type applies to a seat or an area.
+	// In the log's form, OfSeat says that Seat is set, and Seat is either a seat's number or the code of an area.
 	seatIndex := -1
 	areaIndex := t.areaOf(in)
 	places := 1
@@ -155,9 +156,8 @@ func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *bo
 
 // hideReserved limits b.offered to the ticket types that the caller may buy. Staff may buy all types. Others may buy a reserved type
 // only through a channel, such as a presale: one of their own channels, or the one that the hashed key opens.
-func (b *termsBuilder) hideReserved(i *access.Identity, channels []string, key [16]byte) error {
-	s := &b.ref.Settings
-	if i.IsStaffOf(b.ref.ID) {
+func (b *termsBuilder) hideReserved(caller *access.Identity, channels []string, key [16]byte) error {
+	if caller.IsStaffOf(b.ref.ID) {
 		return nil
 	}
 	if key != [16]byte{} {
@@ -172,7 +172,7 @@ func (b *termsBuilder) hideReserved(i *access.Identity, channels []string, key [
 	}
 	b.offered = b.ref.Prices.ForBuyers
 	if len(channels) > 0 {
-		b.offered = s.TypesFor(channels)
+		b.offered = b.ref.Settings.TypesFor(channels)
 	}
 	return nil
 }

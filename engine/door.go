@@ -11,13 +11,11 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/records"
-	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
 	"github.com/usherhq/usher/engine/keyboard"
 	"github.com/usherhq/usher/raftfsm/command"
@@ -26,10 +24,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file serves the door of a venue. It checks tickets in and out, and lists the valid tickets, either for print (Guests) or for
-// scanners that keep a copy and work offline (DoorList). A pass is one code for the same seat on every night of a package. A
-// booking that covers several events is a bundle, with a record in each event; whether it is cancelled, and its code, may be known
-// only to another of those events.
+// This file checks tickets in and out at the door of a venue, and counts the check-ins. Each scan is a command in the event's log,
+// which numbers the event's check-ins from 1. A pass is one code for the same seat on every night of a package. ref is this node's
+// copy of the event, and v is a view of its state, in which v.Office holds the tickets and their scans.
 
 // Errors at the door.
 var (
@@ -137,16 +134,18 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 		return Checkin{}, fmt.Errorf("%w: %s (%s)", ErrTicketForeign, ref.ID, ref.Settings.Title())
 	}
 
-	// Commit the scan. The log stores a late scan even if it conflicts with another, since an exit may still come between them. The
-	// caller is told of the conflict all the same.
+	// Commit the scan. The log stores an offline scan even if the ticket is already checked in, since an exit between the two may
+	// still be reported. The commit then succeeds, so ReadBack passes the conflict to the caller through duplicate.
 	var duplicate error
 	in, err := commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			cmd.Once = key.Hash
+			cmd.Once = key.Hash // The check-in stores the hash of the idempotency key, by which the log recognizes a retry.
 			if r.Exit {
 				return &boxoffice.CheckOut{CheckIn: *cmd}, nil
 			}
+
+			// The booking may also cover events in other logs, through which it may have been cancelled.
 			return cmd, checkOtherEvents(WithConsistency(ctx, Linearizable), ref, cmd.Ticket, cmd.Once)
 		},
 		Rejected: func(ref *catalog.Event, res *shard.Result) error {
@@ -274,246 +273,4 @@ func (eng *Engine) Checkins(ctx context.Context, eventID string) (CheckinCounts,
 		slices.SortFunc(counts.Doors, func(a, b DoorCounts) int { return strings.Compare(a.Door, b.Door) })
 		return counts, nil
 	})
-}
-
-// GuestQuery selects a page of an event's door list.
-type GuestQuery struct {
-	EventID  string
-	Sections []string // names of sections and areas, or lists of them with commas; empty: all
-	After    string   // GuestPage.Next of the previous page
-	Limit    int      // 1…1000; 0 means 100
-}
-
-// Guest is a valid ticket in the door list.
-type Guest struct {
-	Ticket
-	BookingID      string `json:"booking_id"`
-	BookingCode    string `json:"booking_code,omitempty"` // as in Booking.Code
-	HolderID       string `json:"holder_id"`
-	OrderReference string `json:"order_reference,omitempty"` // as in OrderDetails
-	Door           string `json:"door,omitempty"`            // where the ticket was checked in
-	// LeftAt is the time of the ticket's exit, if it has not come in since.
-	LeftAt *time.Time `json:"left_at,omitempty"`
-	// PassHash is set if a season pass stands for the ticket: see the function PassHash.
-	PassHash string `json:"pass_hash,omitempty"`
-}
-
-// GuestPage is one page of the list.
-type GuestPage struct {
-	Items []Guest `json:"items"`
-	Next  string  `json:"next,omitempty"` // empty on the last page
-}
-
-// Guests lists an event's valid tickets in chart order, areas last. It is for offline scanners and printed lists. A
-// cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, read errors.
-func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
-	e := instanceOf(eng)
-	invalid := input.PageLimit(&q.Limit)
-	if err := e.check(ctx); err != nil {
-		return GuestPage{}, err
-	}
-
-	// Read a page of tickets from this event, and note the bookings that also cover other events.
-	ctx = replicas.OneRead(ctx)
-	multiEvent := make(map[string]records.Ref) // by booking id
-	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
-		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
-		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
-		passes := make(map[uint32][]DoorPass) // by booking
-		for i := 0; i < len(found) && err == nil; i++ {
-			t := &found[i]
-			if passes[t.Booking] == nil {
-				passes[t.Booking], err = doorPasses(v, t.Booking)
-			}
-			if v.Inventory().Booking(t.Booking).Bundle != 0 {
-				multiEvent[v.BookingID(t.Booking)] = records.Ref{Event: v.Event, Number: t.Booking}
-			}
-			ticket := boxoffice.TicketRef{Event: v.No, Booking: t.Booking, Code: t.Key}
-			in, _ := v.Office.CheckinOf(ticket)
-			page.Items[i] = Guest{
-				Ticket: ticketAtDoor(v, t.Booking, &t.Ticket), BookingID: v.BookingID(t.Booking), BookingCode: v.BookingCode(t.Booking), Door: in.Door,
-				HolderID: string(v.Inventory().BookingHolder(t.Booking)), OrderReference: tickets.OrderOf(v, t.Booking).Reference,
-			}
-
-			// Add the exit, if that was the last scan, and the pass that stands for the ticket.
-			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
-				page.Items[i].LeftAt = new(unixMilli(last.At))
-			}
-			if at := slices.IndexFunc(passes[t.Booking], func(p DoorPass) bool { return p.TicketID == page.Items[i].TicketID }); at >= 0 {
-				page.Items[i].PassHash = passes[t.Booking][at].PassHash
-			}
-		}
-		return page, err
-	}, invalid)
-
-	// For each multi-event booking, drop its tickets if it was cancelled through another event, and show the whole booking's code.
-	for id, b := range multiEvent {
-		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
-			return GuestPage{}, err
-		} else if cancelled {
-			page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == id })
-		}
-		code, err := records.Code(ctx, b)
-		if err != nil {
-			return GuestPage{}, err
-		}
-		for i := range page.Items {
-			if page.Items[i].BookingID == id {
-				page.Items[i].BookingCode = code
-			}
-		}
-	}
-	return page, err
-}
-
-// DoorListQuery selects a page of the list that a scanner keeps.
-type DoorListQuery struct {
-	EventID string
-	After   string // DoorList.Next of the previous page; empty: from the beginning
-	Name    string // if set, one page with the bookings whose buyer or attendee has each word of it
-	Limit   int    // the page ends with the booking that reaches this many tickets: 1…1000; 0 means 100
-}
-
-// DoorList is a page of bookings that a scanner adds to its copy of the list, or replaces in it.
-type DoorList struct {
-	Items []DoorBooking `json:"items"`
-	Next  string        `json:"next,omitempty"`  // of the next page or, after the last one, of later changes; empty in a search
-	More  bool          `json:"more,omitempty"`  // the next page is there already
-	Reset bool          `json:"reset,omitempty"` // the list begins again, and the scanner must empty its copy first
-	// SoldAfter is on the last page. The ids of tickets that are sold later sort after it, and all others before.
-	SoldAfter string `json:"sold_after,omitempty"`
-	Cancelled bool   `json:"cancelled,omitempty"` // the event is cancelled, so no ticket admits
-	// SectionNames and AreaNames come with Reset. They map Ticket.Section and Ticket.AreaID to the names that buyers see.
-	SectionNames map[string]string `json:"section_names,omitempty"`
-	AreaNames    map[string]string `json:"area_names,omitempty"`
-	// Lost comes with Reset. A ticket with a valid signature and an id in one of these ranges was sold, but a restore has lost the sale.
-	Lost []TicketRange `json:"lost,omitempty"`
-}
-
-// TicketRange is the range of ticket ids that sort between From and To.
-type TicketRange struct {
-	From string `json:"from"`
-	To   string `json:"to"`
-}
-
-// DoorBooking is what door staff may know of a booking.
-type DoorBooking struct {
-	BookingID   string       `json:"booking_id"`
-	BookingCode string       `json:"booking_code,omitempty"`
-	BuyerName   string       `json:"buyer_name,omitempty"`
-	Tickets     []DoorTicket `json:"tickets"`          // the valid ones
-	Passes      []DoorPass   `json:"passes,omitempty"` // of a package
-}
-
-// DoorTicket is a valid ticket with its newest scan.
-type DoorTicket struct {
-	Ticket
-	LastScan *DoorScan `json:"last_scan,omitempty"` // nil: the ticket has not been scanned
-}
-
-// DoorScan is an entry or an exit.
-type DoorScan struct {
-	At   time.Time `json:"at"`
-	Door string    `json:"door,omitempty"`
-	Exit bool      `json:"exit,omitempty"`
-}
-
-// DoorList lists an event's bookings with their valid tickets, and then those that have changed, so that a scanner keeps its
-// copy current without downloading it again. Errors: ErrUnknownEvent, *InvalidError, read errors.
-func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
-	e := instanceOf(eng)
-	invalid := input.PageLimit(&q.Limit)
-	if q.Name != "" && q.After != "" {
-		invalid = input.Invalid("after", "cannot be used with name")
-	}
-	if err := e.check(ctx); err != nil {
-		return DoorList{}, err
-	}
-
-	// Read a page of bookings from this event, and note those that also cover other events.
-	ctx = replicas.OneRead(ctx)
-	multiEvent := make(map[int]records.Ref) // by index in the page
-	list, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (list DoorList, err error) {
-		list.Items = []DoorBooking{}
-		list.Cancelled = v.Office.IsCancelled(v.No)
-
-		// add appends a booking to the page, and reports whether there is room for more.
-		ticketsLeft := q.Limit
-		add := func(booking uint32) bool {
-			if v.Inventory().Booking(booking).Bundle != 0 {
-				multiEvent[len(list.Items)] = records.Ref{Event: v.Event, Number: booking}
-			}
-			var b DoorBooking
-			b, err = doorBooking(v, booking)
-			list.Items = append(list.Items, b)
-			ticketsLeft -= max(len(b.Tickets), 1)
-			return ticketsLeft > 0 && err == nil
-		}
-
-		// A search by name is one page without a cursor.
-		if q.Name != "" {
-			tickets.Named(v, q.Name, add)
-			return list, err
-		}
-
-		// Otherwise continue from the cursor with the bookings that have changed since.
-		round, err := tickets.Resume(v, q.After)
-		if err != nil {
-			return list, err
-		}
-		round.Changed(v, add)
-		if round.Reset {
-			list.SectionNames, list.AreaNames = tickets.DisplayNames(v.Chart.Chart())
-			for from, to := range v.Ciphers.LostTickets(v.Group, v.No) {
-				list.Lost = append(list.Lost, TicketRange{from, to})
-			}
-		}
-		list.Next = round.Cursor(v)
-		list.More = !round.Done
-		list.Reset = round.Reset
-		if round.Done {
-			list.SoldAfter = v.Ciphers.SoldAfter(v.Group, v.No, v.Inventory().Bookings()+1)
-		}
-		return list, err
-	}, invalid)
-	if err != nil {
-		return DoorList{}, err
-	}
-
-	// Complete each multi-event booking with what only its other events may know: its cancellation, its code and its buyer's name.
-	for i, b := range multiEvent {
-		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
-			return DoorList{}, err
-		} else if cancelled {
-			list.Items[i].Tickets = []DoorTicket{}
-		}
-		item := &list.Items[i]
-		item.BookingCode, err = records.Code(ctx, b)
-		if err == nil && len(item.Tickets) > 0 {
-			item.BuyerName, err = records.BuyerName(ctx, b)
-		}
-		if err != nil {
-			return DoorList{}, err
-		}
-	}
-	return list, nil
-}
-
-// doorBooking describes a booking for a scanner. It has no tickets if it or its event is cancelled.
-func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
-	passes, err := doorPasses(v, booking)
-	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}
-	if err != nil || v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
-		return b, err
-	}
-	b.BuyerName = v.Office.Order(v.No, booking).BuyerName
-	all, err := billing.Tickets(v, booking)
-	for _, t := range all.List.Valid() {
-		listed := DoorTicket{Ticket: ticketAtDoor(v, booking, &t)}
-		if last, ok := v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
-			listed.LastScan = &DoorScan{At: unixMilli(last.At), Door: last.Door, Exit: last.Kind == boxoffice.ScanExit}
-		}
-		b.Tickets = append(b.Tickets, listed)
-	}
-	return b, err
 }

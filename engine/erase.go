@@ -85,7 +85,8 @@ func (eng *Engine) Erase(ctx context.Context, r EraseRequest) (Erasure, error) {
 	// Limit the erasure to the caller's venues. An event outside them counts as unknown.
 	caller := CallerFrom(ctx)
 	if i := caller.Identity; i != nil {
-		request.Venues, request.Organizer = slices.Sorted(slices.Values(i.Venues)), slices.Sorted(slices.Values(callerVenues(ctx)))
+		request.Venues = slices.Sorted(slices.Values(i.Venues))
+		request.Organizer = slices.Sorted(slices.Values(callerVenues(ctx))) // the venues that share the caller's quotas
 	}
 	if r.EventID != "" {
 		ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
@@ -143,7 +144,11 @@ func (eng *Engine) Erasure(ctx context.Context, erasureID string) (Erasure, erro
 
 // isVisibleTo reports whether the caller is unrestricted, or has every venue to which the erasure is limited.
 func (r *Erasure) isVisibleTo(i *access.Identity) bool {
-	return !i.Limited() || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(venue string) bool { return !i.Reaches(venue) })
+	if !i.Limited() {
+		return true
+	}
+	outOfScope := func(venue string) bool { return !i.Reaches(venue) }
+	return len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, outOfScope) // An erasure without venues covers all.
 }
 
 var erasedBy = map[directory.ErasureKind]string{directory.OfHolder: "holder_id", directory.OfEmail: "email", directory.OfEvent: "event_id"}
@@ -159,7 +164,7 @@ func erasure(p erasures.Progress, err error) (Erasure, error) {
 		Erased: ErasedCounts{int(p.Found.Bookings), int(p.Found.Holds), int(p.Found.Parties), int(p.Found.Invitations), int(p.Found.AuditEntries)},
 	}
 	switch {
-	case p.Sequence != 0 && len(p.Unpurged) == 0: // Sequence is set once no group's state has the data
+	case p.Sequence != 0 && len(p.Unpurged) == 0: // Sequence is set once the data is gone from memory, and Unpurged lists the nodes whose files may have it.
 		out.Status = ErasureDone
 	case p.Erased:
 		out.Status = ErasurePurging

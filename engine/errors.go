@@ -23,6 +23,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file declares the engine's errors, apart from those of claims (claim_errors.go) and of single features. Most sentinels are
+// aliases of a lower layer's, so that errors.Is works at every layer. A group is a set of events that share one Raft log.
+
 // Consensus errors. Every method can return them; reads return ErrNoQuorum only above the level Stale. Compare them
 // with errors.Is, like all errors here. OutcomeOf reports whether a write took effect despite the error.
 var (
@@ -65,10 +68,11 @@ var (
 	ErrRemembered = inventory.ErrRemembered
 )
 
-// A rejection that the log stores for an idempotency key (see ErrRemembered) keeps its fields if it is of one of these types.
+// init lists the error types that the log can store with all their fields, when it remembers a rejection under an idempotency key
+// (see ErrRemembered).
 func init() {
 	txn.RegisterRejections(
-		new(SpanUnavailableError), // before its cause, because the first type that fits is stored
+		new(SpanUnavailableError), // It wraps another error of this list, and must come first, because the first match is stored.
 		new(SeatsUnavailableError), new(LimitError), new(OrphanError), new(PartOfWholeError), new(SaleOverError), new(EventCancelledError),
 		new(ClaimSizeError), new(TicketsMissingError), new(CheckedInError), new(PaymentRequiredError), new(PaymentFailedError),
 		new(TicketTypeError),

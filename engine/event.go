@@ -1,16 +1,10 @@
 package engine
 
 import (
-	"cmp"
 	"context"
-	"encoding/base64"
-	"encoding/hex"
-	"errors"
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/usherhq/usher/engine/access"
@@ -20,7 +14,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/boxoffice/events"
 	"github.com/usherhq/usher/engine/internal/boxoffice/vouchers"
 	"github.com/usherhq/usher/engine/internal/core/catalog"
-	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/localtime"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/settings"
@@ -29,12 +22,14 @@ import (
 	"github.com/usherhq/usher/engine/pricing"
 	"github.com/usherhq/usher/shard/boxoffice"
 	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file defines an event as callers see it, and reads and lists events and venues. What a caller sees depends on who they are:
+// This file defines an event as callers see it, and reads it from this node's replica. What a caller sees depends on who they are:
 // unpublished events are only for staff, and the prices and presales of a channel only for staff and that channel's buyers.
-// event_change.go creates and changes events.
+// event_create.go creates events, and event_change.go changes them.
+//
+// ref is this node's copy of an event's settings and chart, and a txn.View adds the state of its seats. A channel is a set of
+// seats that is reserved for some buyers, as in a presale.
 
 // The settings of an event. Package [eventspec] documents their fields.
 type (
@@ -214,8 +209,14 @@ func (eng *Engine) Event(ctx context.Context, eventID string) (Event, error) {
 	if err != nil {
 		return Event{}, err
 	}
-	return e.describe(ctx, ref, txn.Fresh, false)
+	return e.describe(ctx, ref, txn.Fresh, omitChannelCounts)
 }
+
+// The values of describe's withChannels.
+const (
+	addChannelCounts  = true
+	omitChannelCounts = false
+)
 
 // describe returns an event with its current state. withChannels adds the counts of its channels, and is only for callers who may
 // change the event.
@@ -265,7 +266,7 @@ func (e *instance) describe(ctx context.Context, ref *catalog.Event, reader txn.
 func eventOf(v txn.View, now time.Time) Event {
 	seats := v.Head()
 	s := &v.Settings
-	c := seats.Counts()
+	counts := seats.Counts()
 	removed := seats.Seats() - seats.SeatsInChart() // the log counts seats that a new chart lacks as blocked
 	ev := Event{
 		EventID: v.ID, VenueID: s.VenueID, EventDate: s.EventDate, ShowTime: s.ShowTime, Timezone: s.Timezone,
@@ -275,7 +276,7 @@ func eventOf(v txn.View, now time.Time) Event {
 		GuestCheckout: s.GuestCheckout, ConfirmEmail: s.ConfirmEmail, MailTo: s.MailTo, PairCompanions: s.PairCompanions, PresaleAt: localtime.Optional(s.FirstPresale()),
 		SettingsVersion: v.Version, CreatedAt: unixMilli(v.Created), Epoch: v.Epoch, Status: statusAt(s.StartsAt, v.Offsale, now),
 		Version: seats.Version(), Areas: areaCounts(v.Event, seats),
-		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(c.Available), Held: int(c.Held), Booked: int(c.Booked), Blocked: int(c.Blocked - removed)},
+		Seats: SeatCounts{Total: int(seats.SeatsInChart()), Available: int(counts.Available), Held: int(counts.Held), Booked: int(counts.Booked), Blocked: int(counts.Blocked - removed)},
 	}
 
 	// Copy the settings that are pointers.
@@ -300,27 +301,27 @@ func isUniform(ref *catalog.Event) bool {
 }
 
 // pricesFor returns the price settings that a caller may see, and the Event.Audience.
-func pricesFor(i *access.Identity, ref *catalog.Event) (PriceSettings, string) {
+func pricesFor(caller *access.Identity, ref *catalog.Event) (PriceSettings, string) {
 	switch s := &ref.Settings; {
 	case isUniform(ref):
 		return s.StaffPrices(), ""
-	case i.IsStaffOf(ref.ID):
+	case caller.IsStaffOf(ref.ID):
 		return s.StaffPrices(), "staff"
-	case i.Reaches(ref.ID) && len(i.Channels) > 0: // other organizers may have channels of the same names
-		return s.BuyerPrices(i.Channels), fmt.Sprintf("channels %q", i.Channels)
+	case caller.Reaches(ref.ID) && len(caller.Channels) > 0: // other organizers may have channels of the same names
+		return s.BuyerPrices(caller.Channels), fmt.Sprintf("channels %q", caller.Channels)
 	default:
 		return s.BuyerPrices(nil), ""
 	}
 }
 
 // presalesFor returns the presales that a caller may see. All callers of one Event.Audience see the same presales.
-func presalesFor(i *access.Identity, ref *catalog.Event) map[string]Presale {
+func presalesFor(caller *access.Identity, ref *catalog.Event) map[string]Presale {
 	all := maps.Clone(ref.Settings.Presales)
 	maps.DeleteFunc(all, func(channel string, _ Presale) bool {
-		if i.IsStaffOf(ref.ID) {
+		if caller.IsStaffOf(ref.ID) {
 			return false
 		}
-		inChannel := i.Reaches(ref.ID) && slices.Contains(i.Channels, channel)
+		inChannel := caller.Reaches(ref.ID) && slices.Contains(caller.Channels, channel)
 		return !inChannel
 	})
 	return all
@@ -340,7 +341,9 @@ func channelCounts(ev *inventory.Event) (counts map[string]ChannelCount) {
 		if counts == nil {
 			counts = make(map[string]ChannelCount)
 		}
-		counts[name] = ChannelCount{int(c.Blocked + c.Held + c.Booked), int(c.Blocked), int(c.Held), int(c.Booked)}
+
+		// The log counts the free seats of a channel as blocked, since the public cannot buy them.
+		counts[name] = ChannelCount{Total: int(c.Blocked + c.Held + c.Booked), Available: int(c.Blocked), Held: int(c.Held), Booked: int(c.Booked)}
 	}
 	return counts
 }
@@ -384,206 +387,6 @@ type ChannelCount struct {
 	Held      int `json:"held"`
 	Booked    int `json:"booked"`
 }
-
-// EventFilter selects events; the zero value selects all. Results are sorted by date, then by show time
-// (events without one first), then by event id.
-type EventFilter struct {
-	Series  string
-	VenueID string
-	From    string      // YYYY-MM-DD, inclusive
-	To      string      // YYYY-MM-DD, inclusive
-	Status  EventStatus // empty: any
-	Query   string      // part of the name, venue or event id, case-insensitive; of the name also without accents
-	Limit   int         // 1…1000; 0 means 100
-	After   string      // EventPage.Next of the previous page
-	// Own leaves out the events that the caller has no key for, such as other organizers' public ones: see access.Identity.IsStaffOf.
-	Own         bool
-	Unpublished bool // only unpublished events
-	Descending  bool // reverses the order
-
-	ChartID     string // only events on any version of this chart
-	ChartSHA256 string // only events on this version of a chart, in hex
-}
-
-// EventPage is one page of events; Next is empty on the last page.
-type EventPage struct {
-	Items []Event `json:"items"`
-	Next  string  `json:"next,omitempty"`
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
-	Incomplete bool `json:"incomplete,omitempty"`
-}
-
-// Events lists events by date, then by show time, then by id. It leaves out those that the caller may not see. Errors:
-// *InvalidError, read errors.
-func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
-	e := instanceOf(eng)
-	if err := e.checkReady(ctx, f.check()); err != nil {
-		return EventPage{}, err
-	}
-	if err := e.catalog.AwaitFreshness(ctx); err != nil {
-		return EventPage{}, err
-	}
-	list, err := e.catalog.List(catalogFilter(&f))
-	if err != nil {
-		return EventPage{}, err
-	}
-	return e.firstMatching(ctx, list, &f)
-}
-
-// VenueFilter selects a page of venues.
-type VenueFilter struct {
-	Limit int    // 1…1000; 0 means 100
-	After string // VenuePage.Next of the previous page
-}
-
-// Venue is a venue in a list.
-type Venue struct {
-	VenueID string `json:"venue_id"`
-	Events  int    `json:"events"`         // also ended and cancelled ones
-	Name    string `json:"name,omitempty"` // from its profile
-}
-
-// VenuePage is one page of venues; Next is empty on the last page.
-type VenuePage struct {
-	Items []Venue `json:"items"`
-	Next  string  `json:"next,omitempty"`
-}
-
-// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event or a profile. Errors: as for Charts.
-func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
-	e := instanceOf(eng)
-	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
-		return VenuePage{}, err
-	}
-	list, err := e.catalog.OwnVenues(ctx, f.After, f.Limit+1)
-	if err != nil {
-		return VenuePage{}, err
-	}
-	page := VenuePage{Items: []Venue{}}
-	if len(list) > f.Limit {
-		page.Next = list[f.Limit-1].ID
-		list = list[:f.Limit]
-	}
-	for _, v := range list {
-		p, err := e.profiles.Profile(e.replicas, v.ID)
-		if err != nil {
-			return VenuePage{}, err
-		}
-		page.Items = append(page.Items, Venue{VenueID: v.ID, Events: v.Events, Name: p.Name})
-	}
-	return page, nil
-}
-
-// filterMatches reports whether an event has the filter's name, chart and status. folded is its Query after spelling.Fold.
-func filterMatches(f *EventFilter, l *catalog.Listing, s *catalog.Summary, folded string, now time.Time) bool {
-	if !strings.Contains(l.LowerID, f.Query) && !strings.Contains(s.LowerName, f.Query) && !containsFolded(s.FoldedName, folded) {
-		return false
-	}
-	chartID, chartSum := s.Chart()
-	if f.Unpublished && !s.Unpublished || f.ChartID != "" && f.ChartID != chartID {
-		return false
-	}
-	var inHex [2 * len(chartSum)]byte // on the stack, since this runs for every event
-	if f.ChartSHA256 != "" && f.ChartSHA256 != string(hex.AppendEncode(inHex[:0], chartSum[:])) {
-		return false
-	}
-	if l.Cancelled {
-		return f.Status == "" || f.Status == EventCancelled
-	}
-	return f.Status == "" || f.Status == statusAt(s.StartsAt, l.Offsale, now)
-}
-
-// firstMatching returns the first page of the listed events that the caller may see and that match the filter.
-func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
-	page := EventPage{Items: []Event{}}
-	last := ""
-	caller := identityFrom(ctx)
-	now := e.cfg.Clock.Wall()
-	folded := spelling.Fold(f.Query)
-	for l := range list {
-		// Filter by the event's summary first, which does not load the event.
-		if f.Own && !caller.IsStaffOf(l.ID) {
-			continue
-		}
-		if l.Halted {
-			page.Incomplete = true
-			continue
-		}
-		s, err := e.catalog.Summary(l)
-		if err != nil {
-			return EventPage{}, err
-		}
-		if s.Corrupt || s.Unpublished && !caller.IsStaffOf(l.ID) || !filterMatches(f, l, s, folded, now) {
-			continue
-		}
-		if !l.Active {
-			if _, err := e.catalog.Event(ctx, l.ID); err != nil {
-				continue // its creation is not complete, and cannot be completed now
-			}
-		}
-
-		// There is another match, so a full page is not the last.
-		if len(page.Items) == f.Limit {
-			page.Next = base64.RawURLEncoding.EncodeToString([]byte(last))
-			return page, nil
-		}
-
-		// Read the event itself.
-		var ev Event
-		ref, err := e.catalog.Event(ctx, l.ID)
-		if err == nil {
-			ev, err = e.describe(ctx, ref, txn.AsIs, false)
-		}
-		switch {
-		case errors.Is(err, ErrUnknownEvent), ev.Unpublished && !caller.IsStaffOf(l.ID): // it has changed since it was listed
-		case err != nil:
-			return EventPage{}, err
-		default:
-			page.Items = append(page.Items, ev)
-			last = l.Key
-		}
-	}
-	return page, nil
-}
-
-// check validates the filter, fills in its Limit, decodes its After, and converts its Query to lower case.
-func (f *EventFilter) check() error {
-	optionalDate := func(field, v string) (err error) {
-		if v != "" {
-			_, err = input.ParseDate(field, v)
-		}
-		return err
-	}
-	if err := cmp.Or(
-		input.PageLimit(&f.Limit), optionalDate("from", f.From), optionalDate("to", f.To),
-		input.CheckOptionalID("series", f.Series), input.CheckOptionalID("venue_id", f.VenueID),
-		input.CheckOptionalID("chart_id", f.ChartID), input.CheckOptionalSum("chart_sha256", f.ChartSHA256),
-		input.OneOf("status", f.Status, EventOpen, EventCancelled, EventEnded), input.CheckPrintable("q", f.Query, settings.MaxName),
-	); err != nil {
-		return err
-	}
-	after, err := base64.RawURLEncoding.DecodeString(f.After)
-	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 { // a cursor is date!show time!event id
-		return input.ErrCursor
-	}
-	f.After = string(after)
-	f.Query = strings.ToLower(f.Query)
-	return nil
-}
-
-// catalogFilter returns the part of a checked filter that needs no settings.
-func catalogFilter(f *EventFilter) catalog.Filter {
-	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending}
-}
-
-// filterFinds reports whether an event has the filter's Query in its id or name.
-func filterFinds(f *EventFilter, ref *catalog.Event) bool {
-	containsQuery := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
-	return containsQuery(ref.ID) || containsQuery(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
-}
-
-// containsFolded reports whether a name contains a query, both after spelling.Fold. An empty query matches nothing.
-func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }
 
 // Currency returns the code of the event's currency. It is empty if the event has no prices or fees that the caller may see.
 func (ev *Event) Currency() string {

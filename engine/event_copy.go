@@ -25,6 +25,9 @@ import (
 // This file copies an event. That takes several writes: the copy is created unpublished, gets the source's blocks and vouchers, and
 // is then published by a change of its settings. Each write has an idempotency key that is derived from the request, so a retry
 // continues where an earlier attempt stopped. A channel is a set of seats that is reserved for buyers who know its key.
+//
+// A server may limit how many calls run at once (see Pauser). A call gives up its turn while it waits for a commit, so after each
+// write the copier calls replicas.Resume, which waits for a new turn.
 
 // EventCopy creates an event from another one.
 type EventCopy struct {
@@ -77,9 +80,12 @@ type eventCopier struct {
 	eng    *Engine
 	source *catalog.Event
 
-	spec       EventSpec          // of the copy
-	inSpec     map[string]Voucher // the vouchers that Change has seen, and so has decided about
-	sameSeats  []string           // the channels that get the seats and places that they have in the source
+	// prepare sets these fields.
+	spec      EventSpec          // the settings of the copy
+	inSpec    map[string]Voucher // the vouchers that the caller's Change was given, and has kept, changed or deleted
+	sameSeats []string           // the channels that get the seats and places that they have in the source
+
+	// These fields collect the outcome of the steps.
 	warnings   []chart.Problem
 	incomplete bool // a block or the vouchers were rejected, so the copy stays unpublished
 }
@@ -95,7 +101,7 @@ func (c *eventCopier) warn(where, format string, args ...any) {
 
 // prepare works out the settings of the copy.
 func (c *eventCopier) prepare(ctx context.Context) (err error) {
-	was := &c.source.Settings
+	original := &c.source.Settings
 	spec := &c.spec
 	*spec, err = events.SpecOf(c.source)
 	if err == nil && !c.WithoutVouchers {
@@ -120,12 +126,12 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 	if spec.Limits != nil && *spec.Limits == (Limits{}) {
 		spec.Limits = nil
 	}
-	if end := was.OffsaleAt; end != nil && spec.OffsaleAt != nil && spec.OffsaleAt.Equal(*end) {
-		spec.OffsaleAt = new(movedWithStart(*end, &was.Spec, spec))
+	if end := original.OffsaleAt; end != nil && spec.OffsaleAt != nil && spec.OffsaleAt.Equal(*end) {
+		spec.OffsaleAt = new(movedWithStart(*end, &original.Spec, spec))
 	}
 
 	// Adapt the source's channels that the caller has kept: their keys, their seats and their presales.
-	sameSale := (&settings.Settings{Spec: *spec}).Onsale() == was.Onsale()
+	sameSale := (&settings.Settings{Spec: *spec}).Onsale() == original.Onsale()
 	for _, name := range channels {
 		channel, kept := spec.Channels[name]
 		if !kept {
@@ -139,7 +145,9 @@ func (c *eventCopier) prepare(ctx context.Context) (err error) {
 			channel.SeatIDs = []string{}
 			c.sameSeats = append(c.sameSeats, name)
 		}
-		if p := channel.Presale; p != nil && *p == was.Presales[name] && !sameSale { // it could open the copy at once
+
+		// If the sale begins at another time, drop an unchanged presale, whose old start could open the copy at once.
+		if p := channel.Presale; p != nil && *p == original.Presales[name] && !sameSale {
 			channel.Presale = nil
 			c.warn("channels."+name+".presale", "was not copied, because the sale begins at another time")
 		}
@@ -156,7 +164,7 @@ func (c *eventCopier) create(ctx context.Context) (string, error) {
 	ev, err := c.eng.CreateEvent(ctx, spec)
 	c.warnings = append(ev.Warnings, c.warnings...)
 	switch {
-	case errors.Is(err, ErrIdempotencyMismatch):
+	case errors.Is(err, ErrIdempotencyMismatch): // An earlier attempt has created the copy, and the source has changed since.
 		return (&settings.Settings{Spec: spec}).EventID(), nil
 	case err != nil && OutcomeOf(err) == OutcomeApplied: // only this step was applied, not the whole copy
 		return "", replicas.MaybeApplied(err)
@@ -189,7 +197,7 @@ func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 
 	// Give the copy the visibility that was asked for, unless that was done before or something is missing.
 	if ref.Version > 1 || c.incomplete {
-		return e.describe(ctx, ref, txn.Fresh, true)
+		return e.describe(ctx, ref, txn.Fresh, addChannelCounts)
 	}
 	return c.eng.ChangeEvent(ctx, EventChange{EventID: id, IdempotencyKey: c.key(), Change: func(s *EventSpec) error {
 		s.Unpublished = c.spec.Unpublished
@@ -213,16 +221,16 @@ func (c *eventCopier) afterStep(ctx context.Context, where string, err error) er
 func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error {
 	list, err := c.eng.Blocks(ctx, c.EventID)
 	var missing []string
-	for _, g := range list.Items {
-		if g.Channel != "" && !slices.Contains(c.sameSeats, g.Channel) {
+	for _, block := range list.Items {
+		if block.Channel != "" && !slices.Contains(c.sameSeats, block.Channel) {
 			continue
 		}
 
 		// The block's end moves with the start of the event. A block that would already have ended is left out.
-		r := BlockRequest{EventID: ref.ID, Reason: g.Reason, Channel: g.Channel}
-		if g.Until != nil {
-			end := movedWithStart(*g.Until, &c.source.Settings.Spec, &c.spec)
-			r.Until = end.Format(time.RFC3339Nano)
+		request := BlockRequest{EventID: ref.ID, Reason: block.Reason, Channel: block.Channel}
+		if block.Until != nil {
+			end := movedWithStart(*block.Until, &c.source.Settings.Spec, &c.spec)
+			request.Until = end.Format(time.RFC3339Nano)
 			if !end.After(instanceOf(c.eng).cfg.Clock.Wall()) {
 				continue
 			}
@@ -230,31 +238,31 @@ func (c *eventCopier) copyBlocks(ctx context.Context, ref *catalog.Event) error 
 
 		// Keep the seats and areas that the copy's chart has.
 		var seats []string
-		for _, id := range g.SeatIDs {
+		for _, id := range block.SeatIDs {
 			if _, has := ref.Chart.Find(id); has {
 				seats = append(seats, id)
 			} else {
 				missing = append(missing, id)
 			}
 		}
-		for _, a := range g.Areas {
+		for _, a := range block.Areas {
 			if _, has := ref.Chart.FindArea(a.AreaID); has {
-				r.Areas = append(r.Areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
+				request.Areas = append(request.Areas, AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
 			} else {
 				missing = append(missing, a.AreaID)
 			}
 		}
 
 		// One command can block only a limited number of seats. The areas go with the first chunk.
-		for chunk := 0; len(seats)+len(r.Areas) > 0; chunk++ {
-			r.IdempotencyKey = c.key(r.Channel, r.Reason, r.Until, chunk)
-			r.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
-			_, err := c.eng.Block(ctx, r)
+		for chunk := 0; len(seats)+len(request.Areas) > 0; chunk++ {
+			request.IdempotencyKey = c.key(request.Channel, request.Reason, request.Until, chunk)
+			request.SeatIDs = seats[:min(len(seats), inventory.MaxBlockSeats)]
+			_, err := c.eng.Block(ctx, request)
 			if err = c.afterStep(ctx, "blocks", err); err != nil {
 				return err
 			}
-			seats = seats[len(r.SeatIDs):]
-			r.Areas = nil
+			seats = seats[len(request.SeatIDs):]
+			request.Areas = nil
 		}
 	}
 	if len(missing) > 0 {
@@ -276,7 +284,8 @@ func (c *eventCopier) scoped(v Voucher) Voucher {
 func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) error {
 	var list []CodedVoucher
 	renewed := 0 // vouchers whose limits count from zero in the copy
-	for q, more := (VoucherQuery{EventID: c.EventID}), true; more; more = q.After != "" {
+	q := VoucherQuery{EventID: c.EventID}
+	for {
 		page, err := c.eng.ListVouchers(ctx, q)
 		if err != nil {
 			return err
@@ -287,9 +296,14 @@ func (c *eventCopier) copyVouchers(ctx context.Context, ref *catalog.Event) erro
 			} else {
 				v.Voucher = ref.Settings.Vouchers[v.Code]
 			}
-			if v.Uses+v.Tickets > 0 && (v.Scope != "series" || !ref.SameSeries(c.source)) {
+			hasLimits := v.Uses+v.Tickets > 0
+			sharesCounts := v.Scope == "series" && ref.SameSeries(c.source)
+			if hasLimits && !sharesCounts {
 				renewed++
 			}
+		}
+		if page.Next == "" {
+			break
 		}
 		q.After = page.Next
 	}

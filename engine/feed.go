@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,14 +12,16 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 	"github.com/usherhq/usher/engine/internal/core/txn"
-	"github.com/usherhq/usher/engine/payment/signed"
 	"github.com/usherhq/usher/shard"
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file reads the feed, and manages the webhook messages that receivers have rejected. The feed lists bookings in the order of
-// their last change, so that a shop can keep its own records current. It can also carry event notifications, which the code calls
-// news. Each group of events has its own entries, and a reader merges them. Webhooks push the same items.
+// This file reads the feed, which lists bookings in the order of their last change, so that a shop can keep its own records
+// current. The feed can also carry event notifications, which the code calls news. Webhooks push the same items.
+//
+// Each group of events, which share one Raft log, has its own entries, and a webhooks.Reader merges them. An entry only names what
+// has changed, and has a position (Seq) in its group's feed. The code here turns it into a FeedItem with the current data. A
+// group's feed gets a new era when it is restored from a backup, which invalidates older positions.
 
 // maxFeedWait is the longest FeedQuery.Wait.
 const maxFeedWait = 30 * time.Second
@@ -137,24 +138,24 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 	}
 }
 
-// feedPage reads the next entries from r, and describes those that the query asks for.
-func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
-	entries, more, err := r.Next(q.Limit)
+// feedPage reads the next entries from reader, and describes those that the query asks for.
+func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *FeedQuery) (FeedPage, error) {
+	entries, more, err := reader.Next(q.Limit)
 	if err != nil {
 		return FeedPage{}, err
 	}
-	read := afterEntries(ctx)
+	readCtx := afterEntries(ctx)
 	page := FeedPage{Items: []FeedItem{}, More: more}
 	stalled := false
 	for i := range entries {
-		f := &entries[i]
-		if f.Kind.IsNews() && !q.News || r.Stalled(f.Group) {
+		entry := &entries[i]
+		if entry.Kind.IsNews() && !q.News || reader.Stalled(entry.Group) {
 			continue
 		}
-		item, err := e.feedItem(read, f, q.Scope)
+		item, err := e.feedItem(readCtx, entry, q.Scope)
 		// A booking with a part in a group that has halted, or has no leader, holds back only the changes of its own group.
 		if errors.Is(err, ErrHalted) || errors.Is(err, ErrNoQuorum) && ctx.Err() == nil {
-			r.Stall(f)
+			reader.Stall(entry)
 			stalled = true
 			continue
 		}
@@ -165,16 +166,16 @@ func (e *instance) feedPage(ctx context.Context, r *webhooks.Reader, q *FeedQuer
 			page.Items = append(page.Items, *item)
 			continue
 		}
-		// If the booking has changed again since r.Next, there is more to read. The next read reports a halted replica.
-		_ = txn.Event(e.replicas, f.Group, f.Event, func(s *shard.State) { page.More = page.More || s.NewestPosition(&f.FeedEntry) > f.Seq })
+		// If the booking has changed again since reader.Next, there is more to read. The next read reports a halted replica.
+		_ = txn.Event(e.replicas, entry.Group, entry.Event, func(s *shard.State) { page.More = page.More || s.NewestPosition(&entry.FeedEntry) > entry.Seq })
 	}
 
 	// The changes that are held back may have filled the page. Read again; the stalled groups are now skipped.
 	if stalled && len(page.Items) == 0 {
-		return e.feedPage(ctx, r, q)
+		return e.feedPage(ctx, reader, q)
 	}
-	page.Next = r.Position()
-	page.Incomplete = r.Incomplete()
+	page.Next = reader.Position()
+	page.Incomplete = reader.Incomplete()
 	return page, nil
 }
 
@@ -190,54 +191,55 @@ func afterEntries(ctx context.Context) context.Context {
 
 // feedItem returns the feed's item for an entry. It returns nil in three cases: the booking has changed again, so that a later
 // entry has the change; the entry is about a part of a booking whose first event is in another group; or the item is out of scope.
-func (e *instance) feedItem(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
+func (e *instance) feedItem(ctx context.Context, entry *webhooks.Entry, scope *access.Identity) (*FeedItem, error) {
 	// Skip an entry that is outdated. Notifications of renewals are only for mail.
 	isLatest := false
-	check := func(s *shard.State) {
-		isLatest = s.NewestPosition(&f.FeedEntry) == f.Seq && s.FeedEra() == f.Era && (f.Kind.IsNews() || s.BookingIsShown(f.Event, f.Booking))
+	checkIsLatest := func(s *shard.State) {
+		isNewest := s.NewestPosition(&entry.FeedEntry) == entry.Seq && s.FeedEra() == entry.Era
+		isLatest = isNewest && (entry.Kind.IsNews() || s.BookingIsShown(entry.Event, entry.Booking))
 	}
-	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest || f.Kind == inventory.NewsRenewal {
+	if err := txn.Event(e.replicas, entry.Group, entry.Event, checkIsLatest); err != nil || !isLatest || entry.Kind == inventory.NewsRenewal {
 		return nil, err
 	}
 
-	item, err := describeChange(ctx, e, f)
+	item, err := describeChange(ctx, e, entry)
 	if item != nil && !item.InScope(scope) {
 		item = nil
 	}
-	// Replicas never go back. So if the entry is the last change now, it also was when the data was read. If it is not, an error may
-	// come from the deletion of its event.
-	if err := txn.Event(e.replicas, f.Group, f.Event, check); err != nil || !isLatest {
+	// Check again. Replicas never go back, so if the entry is still the latest, the data that was just read belongs to it. Otherwise
+	// drop the item, and also its error, which may come from the deletion of the event.
+	if err := txn.Event(e.replicas, entry.Group, entry.Event, checkIsLatest); err != nil || !isLatest {
 		return nil, err
 	}
 	return item, err
 }
 
 // describeChange returns the item for an entry, or nil if its subject was forgotten.
-func describeChange(ctx context.Context, e *instance, f *webhooks.Entry) (*FeedItem, error) {
-	if f.Kind == inventory.NewsEventDeleted {
-		id, _, err := e.catalog.IDOf(ctx, f.Group, f.Event)
-		return &FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: id, News: &DeletedEvent{id, access.VenueOf(id)}}, err
+func describeChange(ctx context.Context, e *instance, entry *webhooks.Entry) (*FeedItem, error) {
+	if entry.Kind == inventory.NewsEventDeleted {
+		id, _, err := e.catalog.IDOf(ctx, entry.Group, entry.Event)
+		return &FeedItem{ID: entry.ID(), Type: entry.Type(), At: unixMilli(entry.At), EventID: id, News: &DeletedEvent{id, access.VenueOf(id)}}, err
 	}
-	ref, err := e.catalog.ByNumber(ctx, f.Group, f.Event)
+	ref, err := e.catalog.ByNumber(ctx, entry.Group, entry.Event)
 	if err != nil {
 		return nil, err
 	}
-	item := FeedItem{ID: f.ID(), Type: f.Type(), At: unixMilli(f.At), EventID: ref.ID}
+	item := FeedItem{ID: entry.ID(), Type: entry.Type(), At: unixMilli(entry.At), EventID: ref.ID}
 	switch {
-	case !f.Kind.IsNews():
-		item.Booking, err = readBooking(ctx, ref, f.Booking, txn.AsIs, false)
-	case f.Kind == inventory.NewsAdmitted:
-		a, err := e.announced(ctx, ref, f.About)
+	case !entry.Kind.IsNews():
+		item.Booking, err = readBooking(ctx, ref, entry.Booking, txn.AsIs, currentState)
+	case entry.Kind == inventory.NewsAdmitted:
+		a, err := e.announced(ctx, ref, entry.About)
 		if a == nil {
 			return nil, err
 		}
 		item.News = &a.QueueAdmission
-	case f.About == 0: // about the event itself
+	case entry.About == 0: // The news names no queue ticket or waiting party, so it is about the event itself.
 		var ev Event
-		ev, err = e.describe(ctx, ref, txn.AsIs, false)
+		ev, err = e.describe(ctx, ref, txn.AsIs, omitChannelCounts)
 		item.News = &ev
 	default: // an offer to a party of the waiting list
-		item.News, err = localParty(ctx, ref, f.About)
+		item.News, err = localParty(ctx, ref, entry.About)
 		if errors.Is(err, ErrUnknownEntry) {
 			return nil, nil // it has left, and was forgotten
 		}
@@ -256,8 +258,8 @@ type hookBody struct {
 }
 
 // hookMessage returns the webhook message for an entry of the feed, or nil if the entry has no feed item.
-func (e *instance) hookMessage(ctx context.Context, f *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
-	item, err := e.feedItem(afterEntries(ctx), f, scope)
+func (e *instance) hookMessage(ctx context.Context, entry *webhooks.Entry, scope *access.Identity) (*webhooks.Message, error) {
+	item, err := e.feedItem(afterEntries(ctx), entry, scope)
 	if err != nil || item == nil {
 		return nil, err
 	}
@@ -267,112 +269,6 @@ func (e *instance) hookMessage(ctx context.Context, f *webhooks.Entry, scope *ac
 	}
 	body, err := json.Marshal(hookBody{item.Type, item.At, data})
 	return &webhooks.Message{ID: item.ID, Type: item.Type, Event: item.EventID, Booking: item.Booking.BookingID, Body: body}, err
-}
-
-// FailedMessage is a webhook message that its receiver rejected. It is dead-lettered, so that later messages are
-// still sent. It stays in the list until it is sent again, is dropped, or its booking changes: that change
-// has its own message.
-type FailedMessage struct {
-	Hook      int       `json:"hook"` // index in Config.Hooks
-	Host      string    `json:"host"`
-	MessageID string    `json:"message_id"` // FeedItem.ID
-	Type      string    `json:"type"`       // FeedItem.Type
-	EventID   string    `json:"event_id"`
-	BookingID string    `json:"booking_id,omitempty"` // empty for an event notification
-	Status    int       `json:"status,omitempty"`     // HTTP status of the last response; 0: no response
-	Since     time.Time `json:"set_aside_at"`
-	Retrying  bool      `json:"retrying,omitempty"` // it is being sent again now
-}
-
-// FailedMessageQuery selects a page of failed messages.
-type FailedMessageQuery struct {
-	After string // FailedMessagePage.Next of the previous page
-	Limit int    // 1…1000; 0 means 100
-}
-
-// FailedMessagePage is one page of failed messages, the oldest first.
-type FailedMessagePage struct {
-	Items []FailedMessage `json:"items"`
-	Next  string          `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
-	Incomplete bool `json:"incomplete,omitempty"`
-}
-
-// FailedMessageChoice selects failed messages.
-type FailedMessageChoice struct {
-	MessageIDs []string // these messages, 1…1000
-	All        bool     // all messages, in place of MessageIDs
-	Hook       *int     // only messages of this hook, by its index in Config.Hooks; nil: of every hook
-}
-
-// ReplaceHookSecrets replaces the secrets that sign messages to the hook with this URL: one secret, or two during a
-// rotation. It affects only this process, so call it on every node, and pass the same secrets to the next Open. The
-// error is an *InvalidError, and contains neither the URL nor a secret.
-func (eng *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error {
-	e := instanceOf(eng)
-	if err := e.check(context.Background()); err != nil {
-		return err
-	}
-	known, err := e.outbox.ReplaceSecrets((&Hook{URL: url}).ID(), secrets)
-	switch {
-	case err != nil:
-		return input.Invalid("secrets", "%v", err)
-	case !known:
-		return input.Invalid("url", "is not one of Config.Hooks")
-	}
-	return nil
-}
-
-// FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, read errors.
-func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
-	e := instanceOf(eng)
-	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
-		return FailedMessagePage{}, err
-	}
-	found, next, incomplete, err := e.outbox.Failed(ctx, e.outbox.Configured(), nil, q.After, q.Limit)
-	if err != nil {
-		return FailedMessagePage{}, err
-	}
-	page := FailedMessagePage{Items: []FailedMessage{}, Next: next, Incomplete: incomplete}
-	for _, f := range found {
-		page.Items = append(page.Items, FailedMessage{
-			Hook: f.Hook, Host: e.cfg.Hooks[f.Hook].Host(), MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,
-			Status: int(f.Aside.Status), Since: unixMilli(f.Aside.Since), Retrying: f.Aside.Retry,
-		})
-	}
-	return page, nil
-}
-
-// RetryMessages resends dead-lettered messages. Each is sent once; while its receiver is unreachable, Usher keeps
-// trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
-// It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
-// *InvalidError, consensus errors.
-func (eng *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
-	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
-}
-
-// DropMessages removes failed messages without sending them. It returns how many it removed. Errors: *InvalidError,
-// consensus errors.
-func (eng *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
-	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
-}
-
-func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, step shard.AsideStep) (int, error) {
-	if err := e.check(ctx); err != nil {
-		return 0, err
-	}
-	hooks := e.outbox.Configured()
-	if n := which.Hook; n != nil {
-		if *n < 0 || *n >= len(hooks) {
-			return 0, input.Invalid("hook", "%d does not exist: this node has %d, numbered from 0", *n, len(hooks))
-		}
-		hooks = hooks[*n : *n+1]
-	}
-	chosen, err := e.outbox.Choose(which.MessageIDs, which.All)
-	if err := cmp.Or(err, e.caughtUp()); err != nil {
-		return 0, err
-	}
-	return e.outbox.ResendOrDrop(ctx, hooks, chosen, step)
 }
 
 // Integrations returns the webhooks and allowed origins that venues set for themselves.

@@ -27,6 +27,9 @@ import (
 // This file opens the links that Usher mails to buyers. A link is an id, a dot and a signature that also covers the address it was
 // sent to. The id names one of four targets: an order, an offer from the waiting list, a renewal, or a turn (an admission) in a
 // waiting room. Opening a link gives a short-lived buyer token for that target. A guest is a buyer without an account.
+//
+// An order is a booking. A renewal is a long hold that keeps a subscriber's seats for the next season. Staff can reissue tickets,
+// which gives them new codes and must end the links that were mailed before. ref is this node's copy of an event.
 
 const (
 	linkTokenLife = 15 * time.Minute // short, because a token outlives a correction of the address
@@ -54,13 +57,13 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 	}
 
 	// Read what the link names, and verify the link's signature against the address that is stored there.
-	var t linkTarget
+	var target linkTarget
 	var secret *directory.GuestSecret
 	err := e.readLinkTarget(ctx, id, func(read linkTarget, err error) error {
-		t = read
+		target = read
 		if err == nil {
 			secret, err = guests.Verify(ctx, e.replicas, guest.ErrLinkInvalid, func(s *directory.GuestSecret) bool {
-				return guests.IsLink(s, e.cfg.Clock.Wall(), link, id, t.email)
+				return guests.IsLink(s, e.cfg.Clock.Wall(), link, id, target.email)
 			})
 		}
 		return err
@@ -68,20 +71,26 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 
 	// The token must not reach orders of another address. A turn's link for a confirmed guest needs no such check: whoever reads
 	// that guest's mail can sign in as the guest anyway.
-	if err == nil && (t.Ticket == "" || !hasConfirmed(secret, t.EventID, t.HolderID, t.email)) {
-		err = e.checkOwnOrders(ctx, &t)
+	if err == nil && (target.Ticket == "" || !hasConfirmed(secret, target.EventID, target.HolderID, target.email)) {
+		err = e.checkOwnOrders(ctx, &target)
 	}
 
 	// The caller is not told whether the target exists.
-	if errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownHold) || errors.Is(err, ErrUnknownEntry) || errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent) {
+	if isUnknownLinkTarget(err) {
 		err = guest.ErrLinkInvalid
 	}
 	if err != nil {
 		return guest.LinkToken{}, err
 	}
 
-	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, linkTokenLife, t.scope)
-	return t.LinkToken, err
+	target.Token, target.ExpiresAt, err = e.signBuyerToken(secret, target.HolderID, linkTokenLife, target.scope)
+	return target.LinkToken, err
+}
+
+// isUnknownLinkTarget reports whether err says that a link's target, or its event, does not exist.
+func isUnknownLinkTarget(err error) bool {
+	return errors.Is(err, ErrUnknownBooking) || errors.Is(err, ErrUnknownHold) || errors.Is(err, ErrUnknownEntry) ||
+		errors.Is(err, ErrUnknownTicket) || errors.Is(err, ErrUnknownEvent)
 }
 
 // readLinkTarget reads the target that a link's id names, and calls verify with the result. If verify fails on a replica that lags,
@@ -124,7 +133,8 @@ func (e *instance) checkOwnOrders(ctx context.Context, t *linkTarget) error {
 	return err
 }
 
-// reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens none.
+// reachedOrders returns the guest's bookings at the events that a link opens. The link of an order opens no events.
+// The query runs without a caller, who has no token yet. More than one page of bookings makes the link invalid.
 func (e *instance) reachedOrders(ctx context.Context, t *linkTarget) (all []Booking, _ error) {
 	for _, id := range t.scope.Events {
 		own, err := e.Bookings(WithCaller(ctx, Caller{}), BookingQuery{EventID: id, HolderID: t.HolderID})
@@ -163,7 +173,7 @@ func (e *instance) checkNoneReissued(ctx context.Context, t *linkTarget) ([]Book
 // orderLinkTarget returns the target of a link to booking n. The signature also covers the number of reissues, so a reissue ends
 // earlier links.
 func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
-	b, err := readBooking(ctx, ref, n, txn.Fresh, false)
+	b, err := readBooking(ctx, ref, n, txn.Fresh, currentState)
 	if err != nil {
 		return linkTarget{}, err
 	}
@@ -174,85 +184,95 @@ func orderLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTar
 			scope.Venues = append(scope.Venues, venue)
 		}
 	}
-	return linkTarget{guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID}, guests.OrderSubject(b.Email, reissues), scope, ""}, err
+	return linkTarget{
+		LinkToken: guest.LinkToken{HolderID: b.HolderID, EventID: ref.ID, BookingID: b.BookingID},
+		email:     guests.OrderSubject(b.Email, reissues),
+		scope:     scope,
+	}, err
 }
 
 // offerLinkTarget returns the target of a link to the offer for entry n of the waiting list. The link works only for a guest, while
 // the offer is open and for a short time after it was booked.
 func (e *instance) offerLinkTarget(ctx context.Context, ref *catalog.Event, n uint32) (linkTarget, error) {
-	w, err := localParty(ctx, ref, n)
-	open := w.Status == WaitOffered
-	if w.Status == WaitBooked {
+	party, err := localParty(ctx, ref, n)
+	open := party.Status == WaitOffered
+	if party.Status == WaitBooked {
 		var b Booking
-		b, err = e.BookingByID(ctx, w.BookingID)
+		b, err = e.BookingByID(ctx, party.BookingID)
 		open = e.cfg.Clock.Wall().Before(b.BookedAt.Add(bookedOfferLife))
 	}
-	if err == nil && (!open || !guests.IsHolder(w.HolderID)) {
+	if err == nil && (!open || !guests.IsHolder(party.HolderID)) {
 		err = guest.ErrLinkInvalid
 	}
 	scope := guests.Claims{Venues: []string{ref.Settings.VenueID}, Events: []string{ref.ID}}
-	t := linkTarget{guest.LinkToken{HolderID: w.HolderID, EventID: ref.ID, EntryID: w.EntryID}, w.Email, scope, w.BookingID}
-	if err == nil && w.Status == WaitBooked {
-		_, err = e.checkNoneReissued(ctx, &t)
+	target := linkTarget{
+		LinkToken:    guest.LinkToken{HolderID: party.HolderID, EventID: ref.ID, EntryID: party.EntryID},
+		email:        party.Email,
+		scope:        scope,
+		offerBooking: party.BookingID,
 	}
-	return t, err
+	if err == nil && party.Status == WaitBooked {
+		_, err = e.checkNoneReissued(ctx, &target)
+	}
+	return target, err
 }
 
 // turnLinkTarget returns the target of a link to queue ticket n. It rejects the link if the admission has ended, unless the guest
 // still has a hold or has just booked. email is what the link says, and is not verified yet.
-func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder, email string) (t linkTarget, _ error) {
+func (e *instance) turnLinkTarget(ctx context.Context, room *queue.Room, n uint32, holder, email string) (target linkTarget, _ error) {
 	if err := e.replicas.AwaitFreshness(ctx, room.Group); err != nil {
-		return t, err
+		return target, err
 	}
 
 	// The queue ticket must belong to the holder that the link names.
-	p, err := e.positionOf(ctx, room, n)
-	if entrant := room.EntrantID(holder); err != nil || p.Entrant != hex.EncodeToString(entrant[:]) {
-		return t, cmp.Or(err, guest.ErrLinkInvalid)
+	position, err := e.positionOf(ctx, room, n)
+	if entrant := room.EntrantID(holder); err != nil || position.Entrant != hex.EncodeToString(entrant[:]) {
+		return target, cmp.Or(err, guest.ErrLinkInvalid)
 	}
 
 	// The token reaches the ticket's events at this venue.
-	venue := access.VenueOf(p.EventID)
-	t.LinkToken = guest.LinkToken{HolderID: holder, EventID: p.EventID, Ticket: p.Ticket, Email: email}
-	t.scope = guests.Claims{Venues: []string{venue}, Events: []string{p.EventID}}
-	for _, id := range p.Events {
-		if id != p.EventID && access.VenueOf(id) == venue {
-			t.scope.Events = append(t.scope.Events, id)
+	venue := access.VenueOf(position.EventID)
+	target.LinkToken = guest.LinkToken{HolderID: holder, EventID: position.EventID, Ticket: position.Ticket, Email: email}
+	target.scope = guests.Claims{Venues: []string{venue}, Events: []string{position.EventID}}
+	for _, id := range position.Events {
+		if id != position.EventID && access.VenueOf(id) == venue {
+			target.scope.Events = append(target.scope.Events, id)
 		}
 	}
-	if p.Channel != "" { // its key is on the device with which the guest has joined
-		t.scope.Channels = []string{p.Channel}
+	if position.Channel != "" { // The guest joined through a channel, such as a presale, whose key may be on another device.
+		target.scope.Channels = []string{position.Channel}
 	}
 
 	// Read the ticket's address and state, and whether it is the guest's newest ticket. A running admission needs no more checks.
 	var state waitroom.TicketState
 	var newest bool
 	if err := room.View(func(r *waitroom.Room, _ int64) {
-		a, exists := r.Admission(n)
+		admission, exists := r.Admission(n)
 		if exists && r.Contact(n) != nil {
-			t.email = r.Contact(n).Email
+			target.email = r.Contact(n).Email
 		}
-		last, _ := r.Find(a.Entrant)
-		state = a.State
+		last, _ := r.Find(admission.Entrant)
+		state = admission.State
 		newest = last == n
-	}); err != nil || p.State == QueueAdmitted {
-		return t, err
+	}); err != nil || position.State == QueueAdmitted {
+		return target, err
 	}
 
-	// The admission has ended. If a hold has outlasted it, the ticket still has the present address, unless the guest has joined
-	// again. If it has ended with a booking, checkOwnOrders compares the link's address with that of the order.
-	opensHolds := newest && t.email != ""
+	// The admission has ended, so the link can only open a hold or a recent booking. It opens holds if the queue ticket still stores
+	// the guest's address and is the guest's newest. If the admission has ended with a booking, accept the address in the link:
+	// checkOwnOrders later compares it with the address of the order.
+	opensHolds := newest && target.email != ""
 	switch {
-	case !e.replicas.Supports(shard.EndedLinksVersion): // no ended ticket has an address
-		t.email = email
+	case !e.replicas.Supports(shard.EndedLinksVersion): // Before this cluster version, no ended queue ticket keeps its address.
+		target.email = email
 		opensHolds = true
 	case state == waitroom.Finished:
-		t.email = email
+		target.email = email
 	case !opensHolds:
-		return t, guest.ErrLinkInvalid
+		return target, guest.ErrLinkInvalid
 	}
-	t.EventID, err = e.eventOfPurchase(ctx, &t, opensHolds)
-	return t, err
+	target.EventID, err = e.eventOfPurchase(ctx, &target, opensHolds)
+	return target, err
 }
 
 // eventOfPurchase returns one of a link's events at which the guest has just booked or, with opensHolds, has a hold. If there is

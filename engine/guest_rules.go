@@ -16,6 +16,9 @@ import (
 
 // This file decides where a guest, a buyer without an account, may buy. A guest's token is for a whole venue, and may be older
 // than an event's settings, so the settings are checked at each use. A guest is confirmed after proving an e-mail address.
+//
+// ref is this node's copy of an event. The events of a series, its nights, may share one waiting room, in which a buyer says which
+// nights they want. An empty list means any night.
 
 // checkSellsToGuests returns an error unless an event has guest checkout, and the guest is confirmed or need not be.
 func checkSellsToGuests(ref *catalog.Event, confirmed bool) error {
@@ -49,9 +52,9 @@ func (e *instance) guestNights(ctx context.Context, ref *catalog.Event, holder s
 	return nights, err
 }
 
-// chooseGuestNights returns the nights for which a guest waits, given the events that share the waiting room. A guest who wants any
-// night waits only for the nights that its token can buy. So a queue ticket that was taken anonymously, or at another venue, is no
-// second chance at a night with ConfirmEmail.
+// chooseGuestNights returns the nights for which a guest waits, given the events that share the waiting room. It fails if the guest
+// wants a night that does not sell to them. If the guest wants any night, it lists only the nights that their token can buy.
+// Otherwise a guest could queue again, anonymously or at another venue, for a second chance at a night with ConfirmEmail.
 func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
 	if err := checkSellsToGuests(ref, confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err
@@ -60,7 +63,7 @@ func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed b
 	all := true // the guest can buy every night
 	for _, other := range sharing {
 		switch err := checkSellsToGuests(other, confirmed); {
-		case other.ID == ref.ID:
+		case other.ID == ref.ID: // The event itself is in the list already.
 		case err != nil && slices.Contains(wanted, other.ID):
 			return nil, err
 		case err != nil || other.Settings.VenueID != ref.Settings.VenueID:
@@ -98,47 +101,4 @@ func (e *instance) sharingRoom(ctx context.Context, ref *catalog.Event) (sharing
 		}
 	}
 	return sharing, nil
-}
-
-// CheckSale reports whether buyers have a way to get a token for an event, whether its guests are protected from scripts, and
-// whether its presales use their channels' prices. Errors: ErrUnknownEvent, read errors.
-func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (c guest.SaleCheck, _ error) {
-	e := instanceOf(eng)
-	ref, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
-	if err != nil {
-		return c, err
-	}
-	lacksShop, err := e.access.LacksShop(ref.Settings.VenueID)
-	if err != nil {
-		return c, err
-	}
-
-	// Find the problems, and choose the most serious one as the warning.
-	c.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses)
-	c.AnonymousGuests = ref.Settings.IsUnprotected()
-	c.CanBuy = q.Trusting || !lacksShop
-	switch {
-	case !ref.Settings.GuestCheckout:
-		if !c.CanBuy {
-			c.Warning = guest.NoSignIn
-		}
-	case e.cfg.Mail == nil && ref.Settings.ConfirmEmail:
-		c.Warning = guest.CodesNeedMail
-	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody && !ref.Settings.IsStandalone():
-		c.CanBuy = true
-		c.Warning = guest.TicketsNotMailed
-	case c.UnknownAddresses:
-		c.CanBuy = true
-		c.Warning = guest.UnknownAddresses
-	case c.AnonymousGuests:
-		c.CanBuy = true
-		c.Warning = guest.AnonymousGuests
-	default:
-		c.CanBuy = true
-	}
-	c.PresalePricesUnused = len(ref.Settings.PresalePriceWarnings(nil, e.cfg.Clock.Wall())) > 0
-	if c.Warning == "" && c.PresalePricesUnused {
-		c.Warning = guest.PresalePricesUnused
-	}
-	return c, nil
 }

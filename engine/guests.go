@@ -33,11 +33,11 @@ const guestTokenLife = time.Hour
 //
 // Errors: ErrUnknownEvent, guest.ErrCheckoutOff, guest.ErrConfirmationRequired, guest.ErrCodeInvalid, access.ErrUnauthenticated for
 // an invalid refresh token, *InvalidError, read errors.
-func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Token, _ error) {
+func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (token guest.Token, _ error) {
 	e := instanceOf(eng)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID))
 	if err != nil {
-		return t, err
+		return token, err
 	}
 
 	// Find out who the guest is: somebody who presents a mailed code, somebody who returns, or a new anonymous guest.
@@ -46,12 +46,14 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 	var address string
 	switch {
 	case r.Confirms():
-		t.HolderID, address, err = e.confirmedGuest(ctx, venue, &r)
+		token.HolderID, address, err = e.confirmedGuest(ctx, venue, &r)
 	case r.RefreshToken != "":
-		t.HolderID, address, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
+		token.HolderID, address, err = e.returningGuest(ctx, venue, strings.TrimSpace(r.RefreshToken))
 	default:
-		t.HolderID = guests.NewHolder()
-		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, false) })
+		// A new guest is anonymous, which the event must allow.
+		const confirmed = false
+		token.HolderID = guests.NewHolder()
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, confirmed) })
 	}
 	if err != nil {
 		return guest.Token{}, err
@@ -62,14 +64,17 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (t guest.Tok
 	if err != nil {
 		return guest.Token{}, err
 	}
-	e.guestAddresses.Note(CallerFrom(ctx).Address)
-	t.Confirmed = guests.IsConfirmed(t.HolderID)
-	t.RefreshToken = guests.RefreshToken(secret, now, venue, t.HolderID)
-	if !r.Confirms() || e.acceptsAddresses(ctx) { // a returning guest has an address only if all nodes accept one
-		t.RefreshToken = guests.WithAddress(t.RefreshToken, address)
+	e.guestAddresses.Note(CallerFrom(ctx).Address) // Track whether the IP addresses of guests are known, for CheckSale.
+	token.Confirmed = guests.IsConfirmed(token.HolderID)
+	token.RefreshToken = guests.RefreshToken(secret, now, venue, token.HolderID)
+
+	// Attach the e-mail address to the refresh token, unless older nodes would reject it. Only a newly confirmed guest needs that
+	// check: if a returning guest's token has an address, all nodes accept one already.
+	if !r.Confirms() || e.acceptsAddresses(ctx) {
+		token.RefreshToken = guests.WithAddress(token.RefreshToken, address)
 	}
-	t.Token, t.ExpiresAt, err = e.signBuyerToken(secret, t.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})
-	return t, err
+	token.Token, token.ExpiresAt, err = e.signBuyerToken(secret, token.HolderID, guestTokenLife, guests.Claims{Venues: []string{venue}, Email: address})
+	return token, err
 }
 
 // acceptsAddresses reports whether all nodes are known to accept a refresh token with an address.
@@ -95,7 +100,8 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 	return guests.ConfirmedHolder(secret, venue, mailbox), address, nil
 }
 
-// errRefreshToken does not wrap ErrUnauthenticated, for which a lagging node would not catch up.
+// errRefreshToken rejects a refresh token. A node that is behind may lack the newest secret, so guests.Verify catches up before it
+// returns this error. It would not do so for ErrUnauthenticated, which returningGuest therefore adds only afterwards.
 var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
 
 // returningGuest verifies a refresh token, and returns its holder and its address, if it has one.
@@ -115,7 +121,7 @@ func (e *instance) returningGuest(ctx context.Context, venue, text string) (hold
 	return holder, address, err
 }
 
-// signBuyerToken completes claims that have only a scope, and signs them.
+// signBuyerToken returns a signed JWT for a holder, and its expiry. c says which venues, events or booking the token reaches.
 func (e *instance) signBuyerToken(s *directory.GuestSecret, holder string, life time.Duration, c guests.Claims) (token string, expires time.Time, err error) {
 	expires = e.cfg.Clock.Wall().Add(life).Truncate(time.Second).UTC()
 	c.Subject = holder
@@ -135,7 +141,8 @@ func (eng *Engine) SendGuestCode(ctx context.Context, r guest.CodeRequest) (none
 	language, badLanguage := input.Language(r.Language)
 	ref, _, err := e.find(ctx, catalog.EventID(r.EventID), badAddress, badLanguage)
 	if err == nil {
-		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, true) })
+		const confirmed = true // The guest will be confirmed by the code.
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkSellsToGuests(ref, confirmed) })
 	}
 	if err == nil && e.cfg.Mail == nil {
 		err = mail.ErrOff

@@ -16,6 +16,10 @@ import (
 )
 
 // This file exposes an event's heat: how contested its seats are, measured by claims and viewers. Package heat does the counting.
+//
+// A viewer is a person with the seat map open, and their focus is the seats or the section that they look at. Heat is sent to
+// browsers as a class for each seat, from quiet to hot, and a frame is one update of these classes. An event's counts are stored
+// under ref.HeatKey, and ref.Shape describes the layout of its chart.
 
 // newHeat returns empty counts with the default limits.
 func newHeat() *heat.Heat {
@@ -59,6 +63,7 @@ type HeatViewer struct {
 	impl any // *heatViewer, hidden to keep builds fast: see instance.go
 }
 
+// heatViewer is the state of a HeatViewer.
 type heatViewer struct {
 	e      *instance
 	ref    *catalog.Event
@@ -166,6 +171,7 @@ type HeatFrames struct {
 	impl any // *heatFrames, hidden to keep builds fast: see instance.go
 }
 
+// heatFrames is the state of a HeatFrames.
 type heatFrames struct {
 	e      *instance
 	ref    *catalog.Event
@@ -181,6 +187,9 @@ func (eng *Engine) HeatFrames(ctx context.Context, eventID string) (*HeatFrames,
 		return nil, err
 	}
 	f := &heatFrames{e: e, ref: ref, frames: heat.NewFrames(ref.Shape)}
+
+	// Produce and discard a first frame that is large enough for all seats and sections, so that Classes starts at the current
+	// heat.
 	e.heat.Next(ref.HeatKey(), f.frames, max(ref.Shape.Seats(), ref.Shape.Sections()))
 	return &HeatFrames{f}, nil
 }

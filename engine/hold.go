@@ -11,6 +11,9 @@ import (
 
 // This file takes a single claim, which is a request for seats, from Engine.Hold to its response. claim.go describes the steps.
 // hold_many.go takes many claims through the same steps at once.
+//
+// A claim has one part for each of its events, which are also called nights if it is for a package or a span (c.pkg, or a request
+// with Through), such as a season ticket or a hotel stay. An admission is the holder's permission from a waiting room.
 
 // Hold reserves everything in the request, or nothing. When it returns, a majority of replicas has the hold in its log.
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError (with the unavailable seats), *VersionConflictError,
@@ -31,10 +34,11 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 		if r.Through != "" {
 			err = c.nameNightsInTheWay(ctx, &r, err)
 		}
-	case c.override:
+	case c.override: // Staff may have taken places that a waiting room had promised to others.
 		e.warnOfOverride(ctx, &h)
 	}
 
+	// Reuse the claim, unless other code may still read its memory.
 	if !c.memoryShared {
 		singleClaims.Put(c)
 	}
@@ -47,7 +51,11 @@ var singleClaims = sync.Pool{New: func() any { return new(claim) }}
 // hold runs an unbatched claim, and writes the granted hold to h. It starts over if this node's copy of an event turns out to be
 // outdated: see hold_reject.go.
 func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) error {
-	var approved, caughtUp bool // These two outlive an attempt: see claimProgress.
+	// Each attempt resets the claim, except for these two facts.
+	var (
+		approved bool // an earlier attempt was admitted, so its token must not be checked again
+		caughtUp bool // this node has caught up with the leader since the request arrived
+	)
 	for try := 1; ; try++ {
 		c.reset(e)
 		c.approved = approved
@@ -97,7 +105,7 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 	}
 }
 
-// run has a prepared claim decided, waits for the result, and writes the granted hold to h.
+// run sends a prepared claim to the log, waits for the result, and writes the granted hold to h.
 func (c *claim) run(ctx context.Context, h *Hold) error {
 	if len(c.parts) > 1 || c.sameSeats {
 		return c.runItems(ctx, h)

@@ -13,7 +13,8 @@ import (
 // This file finds the best seats for a change of a hold or a booking. A change is priced before it enters the log, so it cannot
 // leave the search to the log as a claim does. It searches this node's replica, and then asks for the seats by name.
 
-// addBest searches for the best seats, and adds them to wanted, which lists what a hold is to have. held are its present seats.
+// addBest searches the event ref for the best seats, and adds them to wanted, which lists what the changed hold is to have. held
+// lists the numbers of the hold's present seats. The claim c only serves to validate the search, and is not sent to the log.
 func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestRequest, held []uint32, wanted *HoldRequest) error {
 	// Convert the named seats and the search to numbers, and find the key of the channel, such as a presale, to search in.
 	named, err := resolvePlaces(ref, wanted.SeatIDs, nil)
@@ -28,6 +29,7 @@ func (c *claim) addBest(ctx context.Context, ref *catalog.Event, best *BestReque
 		return err
 	}
 
+	// Search this node's replica. A key, whose hash is in item.Channel, must open one of the event's channels.
 	var found []string
 	err = txn.Local(ctx, ref, func(v txn.View) error {
 		if part.item.Channel != [16]byte{} && v.Inventory().ChannelWithKey(part.item.Channel) == "" {
@@ -77,7 +79,8 @@ func retrySearch[T any](best *BestRequest, change func() (T, error)) (T, error) 
 	for search := 1; ; search++ {
 		result, err := change()
 		taken, lost := errors.AsType[*SeatsUnavailableError](err)
-		if best == nil || !lost || len(taken.Conflicts) == 0 || search == maxSearches {
+		lostFoundSeats := lost && len(taken.Conflicts) > 0 // Without conflicts, the search itself has found nothing.
+		if best == nil || !lostFoundSeats || search == maxSearches {
 			return result, err
 		}
 	}

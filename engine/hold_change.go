@@ -22,6 +22,9 @@ import (
 // This file implements ChangeHold, which replaces a hold by a new one with other seats, ticket types or another voucher. The change
 // is checked by the code for claims (claim.go), as if the holder asked for everything that the new hold is to have. A change that
 // only gives seats back takes a shorter way (hold_shrink.go), and so keeps its prices.
+//
+// ref is this node's copy of the hold's event. A hold's terms are its ticket types and voucher. A hold of a package or a span has
+// the same seats on several events, its nights. A channel, such as a presale, is a set of seats that needs a key.
 
 // ChangeHold gives a hold other seats, places, ticket types or another voucher, all or nothing. The result is a new hold, with its
 // own HoldID and FencingToken, the current prices, and the old one's HeldAt and ExpiresAt. The old one is then released, and has
@@ -156,7 +159,8 @@ func (c *claim) prepareChange(ctx context.Context, ref *catalog.Event, r *HoldCh
 			return err
 		}
 	}
-	if err := c.makeTerms(ctx, 0, &wanted.items()[0], &wanted, old.bill); err != nil {
+	const onlyPart = 0
+	if err := c.makeTerms(ctx, onlyPart, &wanted.items()[0], &wanted, old.bill); err != nil {
 		return err
 	}
 	part.item.Seats = added
@@ -191,10 +195,14 @@ func readHeldNight(v txn.View, hold uint32, r *HoldChange) (heldNight, error) {
 	terms := v.Office.PriceTerms(v.No, hold)
 	sale, err := billing.Compute(v.Event, info.Seats, &terms)
 	old := heldNight{HoldInfo: info, ref: v.Event, terms: terms.HoldTerms, bill: sale.Bill}
+
+	// Staff at the counter may add seats from the hold's channels, and its waived fees stay waived.
 	if r.AtCounter {
 		old.channels = v.Inventory().ChannelsOf(hold, info.Seats)
 		old.waived = waivedFees(v.Event, &terms.HoldTerms)
 	}
+
+	// The renewal of a season ticket may have a channel from which the subscriber can choose other seats.
 	if stock := v.Office.RenewalChannel(v.No, hold); stock != "" {
 		old.channels = append(old.channels, stock)
 	}
@@ -241,8 +249,8 @@ func (old *heldNight) after(r *HoldChange) HoldRequest {
 	return out
 }
 
-// shrinkFor returns the change to the wanted seats as a shrink. It returns false unless the change only gives some seats back, and
-// all nodes support such a change.
+// shrinkFor returns a shrink, which is a change that only gives seats back, from the old hold to the wanted seats. It returns false
+// if the change does anything else, or if some nodes do not support shrinks yet.
 func (old *heldNight) shrinkFor(r *HoldChange, wanted *HoldRequest, seats []uint32) (shrink, bool) {
 	dropped, added := inventory.Difference(old.Seats, seats)
 	onlyDrops := len(added) == 0 && len(dropped) > 0
@@ -262,10 +270,10 @@ func (c *claim) admitChange(ctx context.Context, ref *catalog.Event, wanted *Hol
 		return err
 	}
 	admission := c.admission.forGroup(ref.Group)
-	c.approved = c.admission.ok
+	c.approved = c.admission.ok // If the command is built again, Config.Admission is not asked a second time.
 	cmd.Admitted = c.admission.ok
 	cmd.Room, cmd.Ticket = admission.Room, admission.Ticket
-	cmd.ByLine = c.admission.line() != ""
+	cmd.ByLine = c.admission.line() != "" // A channel's own queue has admitted the holder.
 	return nil
 }
 

@@ -14,6 +14,9 @@ import (
 )
 
 // This file gives a hold more time. The TTL (time to live) of an extension counts from now, and not from the hold's old end.
+//
+// The log identifies a hold by its event, ref, and its number there, n. A fencing token is the number that the hold got with its
+// grant, and proves that the caller's hold still owns the seats.
 
 // Extend sets a hold's end to now + TTL, at most to Hold.ExtendableUntil. A buyer gets at most the event's HoldSeconds at a
 // time. Errors: *NotExtendableError if the hold already lasts as long as it may; ErrHoldExpired or ErrHoldReleased if it has ended;
@@ -33,6 +36,8 @@ func (eng *Engine) Extend(ctx context.Context, r ExtendRequest) (Hold, error) {
 	}
 
 	cmd := &shard.Extend{Event: ref.No, Hold: n, Token: token, TTL: r.TTL.Milliseconds()}
+
+	// A buyer's extension is limited. The command carries that limit, because the hold's events may be in several Raft groups.
 	if limitsCaller(ctx, e.replicas) {
 		cmd.BuyerTTL, err = buyerTTLOfHold(ctx, ref, n)
 		if err != nil {
@@ -61,7 +66,7 @@ func buyerTTLOfHold(ctx context.Context, ref *catalog.Event, n uint32) (int64, e
 	if err := txn.Read(ctx, ref, func(v txn.View) error {
 		_, number, found := v.Inventory().HoldState(n)
 		bundle, _ = v.Seats().Bundle(number)
-		if !found || bundle.State == shard.BundleOpen {
+		if !found || bundle.State == shard.BundleOpen { // An open bundle has not been granted yet.
 			return ErrUnknownHold
 		}
 		return nil

@@ -12,6 +12,8 @@ import (
 
 // This file checks fencing tokens. A fencing token is a number that grows with each grant in an event, so it exposes a holder whose
 // seats have since been granted to somebody else.
+//
+// The log identifies a hold by its event, ref, and its number there, n. A group is the events that share one Raft log.
 
 // Fence lets another system check whether this token still owns the hold's seats, before it writes
 // something on the holder's behalf. The result is linearizable. The token of a booked hold stays valid
@@ -36,6 +38,7 @@ func (eng *Engine) Fence(ctx context.Context, holdID string, token uint64) (Hold
 		return Hold{}, err
 	}
 	if err := txn.Local(ctx, ref, func(v txn.View) error {
+		// CheckUsable returns nil if the hold is active and the token is valid. Only a booked hold needs a further check.
 		if err := v.Seats().CheckUsable(v.Now, v.No, n, token); err != ErrAlreadyBooked {
 			return err
 		}

@@ -14,6 +14,10 @@ import (
 // This file runs many claims, which are requests for seats, in one call. It prepares them without blocking, and collects them in
 // a batch for each group (the events that share a Raft log), so that one log entry decides many claims. A request that would block,
 // or that has an unusual form, goes through Engine.Hold on another goroutine instead.
+//
+// Three units divide the requests. A slab is the memory for the claims of up to maxSlab consecutive requests. A block is a run of
+// requests within a slab that are for the same event, and are prepared together. A batch collects the prepared claims for one
+// group. A request with Through (a span) or Package asks for the same seats on several nights.
 
 // HoldMany runs many independent requests at once, and returns one result for each, in their order. For an
 // application that has many claims at hand this is several times faster than a goroutine and a Hold for each.
@@ -89,13 +93,13 @@ func (e *instance) asyncCall(ctx context.Context, rs []HoldRequest, answer func(
 type holdCall struct {
 	e         *instance
 	ctx       context.Context
-	rs        []HoldRequest
+	rs        []HoldRequest             // the requests
 	callers   []claimCaller             // one for each request, or one for all
 	oneCaller [1]claimCaller            // backs callers if all requests have one caller
 	deliver   func(i int, r HoldResult) // receives the result of rs[i]
 	open      []*claims.Batch           // the batches that are being filled, one for each group
 	last      *claims.Batch             // the batch that was proposed last, for which no goroutine waits yet
-	workers
+	workers                             // the goroutines for work that may block; later starts such work, and running waits for it
 }
 
 // start proposes the requests, and does not wait for anything. If it returns a batch, the caller must call that batch's Wait.
@@ -162,6 +166,7 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 		return
 	}
 
+	// Look up the seats of all requests at once, as one list in the order of the requests.
 	seats := slab.findSeats(ref, rs)
 	slab.ready = slab.ready[:0]
 	for i := range block {
@@ -195,6 +200,8 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 			call.deliver(first+i, HoldResult{Err: err})
 		}
 	}
+
+	// Each batched claim keeps the slab in use until its result has been delivered.
 	slab.users.Add(int32(len(slab.ready)))
 	call.add(ref.Group, slab.ready)
 }
@@ -247,7 +254,7 @@ func (c *claim) Done(res *shard.Result, err error) {
 		c.slab.call.runUnbatched(int(c.requestIndex))
 		c.slab.release()
 	case c.responseMayBlock(res):
-		kept := *res
+		kept := *res // res is valid only during this call.
 		kept.Conflicts = slices.Clone(res.Conflicts)
 		c.slab.call.later(func() { c.finish(&kept) })
 	default:

@@ -11,11 +11,16 @@ import (
 // A node checks a claim against its own copy of the event's settings and chart. That copy may be behind the leader's, and it may
 // have changed since an earlier attempt of the same request was granted. So before a node rejects a claim, it catches up with the
 // leader, checks the claim again, and looks for the result of an earlier attempt. A granted claim takes none of these steps.
+//
+// A claim is a request for seats, with one part for each event. claim.prepare checks it, and c.stage records how far that got. A
+// package or a span (c.pkg) has the same seats on several nights. A channel, such as a presale, is a set of seats that needs a
+// key.
 
 // reject ends a claim that this node has rejected without asking the log. If the claim's idempotency key was granted a hold before,
 // reject writes that hold to h. Otherwise it returns cause, or errCaughtUp if the claim must be checked again.
 func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
-	// A replica that has an event's waiting room also has every hold that was granted without it.
+	// Catch up, unless that cannot change anything. If an admission is required, this replica knows the event's waiting room, and
+	// so it also has every hold that was granted before the room was added.
 	upToDate := c.caughtUp || len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
 	if !upToDate && c.e.replicas.MayBeBehind(ctx, cause) {
 		err := c.catchUp(ctx)
@@ -51,13 +56,13 @@ func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause erro
 // isFinal reports whether an error of prepare can be returned as it is, because neither a newer replica nor an earlier attempt can
 // change the response.
 func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
-	if c.stage == claimUnchecked {
+	if c.stage == claimUnchecked { // The request failed before the checks that depend on this node's copy of the events.
 		return true
 	}
 	mayBeRetry := r.IdempotencyKey != ""
 	if errors.Is(err, ErrAdmissionRequired) {
 		// An earlier attempt may have been granted before a change of the settings added the waiting room.
-		changed := slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Version > 1 })
+		changed := slices.ContainsFunc(c.parts, func(p claimPart) bool { return p.ref.Version > 1 }) // A new event has version 1.
 		return !mayBeRetry || !changed
 	}
 	if mayBeRetry {

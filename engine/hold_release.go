@@ -33,7 +33,7 @@ func (eng *Engine) Release(ctx context.Context, r ReleaseRequest) error {
 }
 
 // releaseRequest checks a request, and returns its event, its command, and that command in the form in which it is proposed.
-// Releases are as frequent as claims, so they bypass commit, whose command would be an allocation.
+// Releases are as frequent as claims, so they avoid the general function commit, which would allocate the command.
 func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *catalog.Event, cmd shard.Release, req *propose.Request, err error) {
 	ref, cmd.Hold, err = e.find(ctx, catalog.HoldID(r.HoldID))
 	if err != nil {
@@ -43,6 +43,8 @@ func (e *instance) releaseRequest(ctx context.Context, r *ReleaseRequest) (ref *
 	if err != nil {
 		return nil, cmd, nil, err
 	}
+
+	// Hash the idempotency key. former is the hash that the key had if an earlier attempt was sent without an API key.
 	var former *[16]byte
 	if r.IdempotencyKey != "" {
 		key := idempotencyKey(ctx, "release", r.IdempotencyKey)
@@ -97,7 +99,7 @@ type groupReleases struct {
 	group    int
 	indexes  []int // for each request, its index among the caller's requests
 	requests []*propose.Request
-	proposed *replicas.Many
+	proposed *replicas.Many // waits for the results of requests
 }
 
 // finish waits for the results, and writes each release's error to errs. If a released hold has seats in other groups, it tells

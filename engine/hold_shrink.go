@@ -17,8 +17,8 @@ import (
 
 // shrink is a change of a hold that only gives tickets back.
 type shrink struct {
-	ref           *catalog.Event
-	before, after []heldTicket // the hold's tickets, in the order of its bill
+	ref           *catalog.Event // this node's copy of the hold's event
+	before, after []heldTicket   // the hold's tickets, in the order of its bill
 }
 
 // heldTicket is a seat or one place of an area, with its ticket type.
@@ -87,7 +87,8 @@ func (s *shrink) prepare(ctx context.Context, cmd *boxoffice.ChangeHold, atCount
 	return cmp.Or(s.checkSize(), s.checkTicketRules(ctx))
 }
 
-// types returns the ticket types that stay, in reverse order, because an area's places are given their types from the last place.
+// types returns the ticket types that stay, in the log's form, whose Seat is a seat's number or the code of an area. The list is in
+// reverse order, because the places of an area are given their types from the last place backwards.
 func (s *shrink) types() (types []boxoffice.TicketType) {
 	for _, ticket := range slices.Backward(s.after) {
 		code, _ := s.ref.Chart.Find(ticket.seatID)
@@ -116,14 +117,16 @@ func (s *shrink) checkSize() error {
 
 // checkTicketRules rejects a change after which more tickets break a rule, such as "a child needs an adult", than before.
 func (s *shrink) checkTicketRules(ctx context.Context) error {
-	list := s.ref.Prices
+	prices := s.ref.Prices
 	after := countTypes(s.after)
-	if list.Unaccompanied(after) <= list.Unaccompanied(countTypes(s.before)) {
+	if prices.Unaccompanied(after) <= prices.Unaccompanied(countTypes(s.before)) {
 		return nil
 	}
-	missing := list.Company(after)
-	if !identityFrom(ctx).IsStaffOf(s.ref.ID) { // the rule may name reserved types
-		missing.Rule = list.ForBuyers.TicketRules[missing.Type]
+
+	// Report the first type that lacks its accompanying tickets. Its rule may name types that only staff may see.
+	missing := prices.Company(after)
+	if !identityFrom(ctx).IsStaffOf(s.ref.ID) {
+		missing.Rule = prices.ForBuyers.TicketRules[missing.Type]
 	}
 	return &TicketsMissingError{s.ref.ID, missing.Type, missing.Rule}
 }

@@ -12,6 +12,9 @@ import (
 )
 
 // This file declares the public types of holds: the requests that make, change and end a hold, and the Hold that they return.
+//
+// Log time is the clock of the replicated log, by which holds expire. A lease is a short hold whose fencing token, a number that
+// grows with each grant, must be presented at every later step. A channel, such as a presale, is a set of seats that needs a key.
 
 // HoldStatus is the state of a hold.
 type HoldStatus string
@@ -193,8 +196,8 @@ type Hold struct {
 	// Warnings names each event that the hold outlasts, if it has more than an hour left, and each guarantee that Override has broken.
 	Warnings []chart.Problem `json:"warnings,omitempty"`
 	Renewal  bool            `json:"renewal,omitempty"` // it keeps a subscriber's seats until a deadline: see Engine.StartRenewals
-	price    holdPrice
-	offer    bool
+	price    holdPrice       // see Price
+	offer    bool            // see IsOffer
 }
 
 // IsOffer reports whether a waiting list has offered the hold.
@@ -257,24 +260,6 @@ type TicketRequest struct {
 	Count  int    // how many places, unless SeatID is set; 0 means 1
 }
 
-// placesOf converts the log's list of seat numbers and area codes (see inventory.AreaCode) to seat ids and areas.
-func placesOf(r *catalog.Event, codes []uint32) (ids []string, areas []AreaRequest) {
-	return appendPlaces(make([]string, 0, len(codes)), r, codes)
-}
-
-// appendPlaces converts the log's codes to seat ids, which it appends to ids, and to areas.
-func appendPlaces(ids []string, r *catalog.Event, codes []uint32) (_ []string, areas []AreaRequest) {
-	r, codes = r.Covering(codes)
-	for _, c := range codes {
-		if no, n, ok := inventory.SplitCode(c); ok {
-			areas = append(areas, AreaRequest{AreaID: r.Chart.Areas()[no].AreaID, Quantity: int(n)})
-		} else {
-			ids = append(ids, r.Chart.ID(c))
-		}
-	}
-	return ids, areas
-}
-
 // holdPrice is the price breakdown of a hold. Nearly all claims cost the list price of their seats, and few callers ask
 // for the breakdown, so it is computed lazily.
 type holdPrice struct {
@@ -291,7 +276,7 @@ func (h *Hold) Price() *Price {
 	}
 	p := &Price{Places: make([]PlacePrice, 0, len(h.SeatIDs))}
 	for _, id := range h.SeatIDs {
-		amount := h.Amount.Amount
+		amount := h.Amount.Amount // A single seat costs the whole amount, which saves the lookup.
 		if len(h.SeatIDs) > 1 {
 			n, _ := ref.Chart.Find(id)
 			amount = ref.Prices.Seats[n]

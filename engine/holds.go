@@ -18,9 +18,13 @@ import (
 
 // This file reads holds, and converts the log's records to a Hold. The log identifies a hold by its event and its number there. It
 // stores a hold on several events as a bundle, with one part in each event; only the first part has a public id.
+//
+// The group of events that decides a bundle is its home, and a bundle is open until the home has committed it. A checkout is the
+// log's record of a payment for a hold. ref is this node's copy of an event, v a view of its state, and n the hold's number. For
+// holds, bookings and bundles, the number 0 means none.
 
-// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. A buyer who reads the hold of their Place
-// accepts it: see AcceptHold. Errors: ErrUnknownHold, read errors.
+// HoldByID returns a hold. An ended hold can be read for 24 hours of log time. If a waiting room has offered the hold to
+// the calling buyer, reading it accepts the offer: see AcceptHold. Errors: ErrUnknownHold, read errors.
 func (eng *Engine) HoldByID(ctx context.Context, holdID string) (Hold, error) {
 	ref, n, offered, err := instanceOf(eng).findHold(ctx, holdID)
 	if err != nil {
@@ -52,7 +56,8 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		// A part of a bundle is hidden if another group decides the bundle, or if the bundle is not committed.
 		info, found := event.HoldInfo(n)
 		bundle, _ = state.Bundle(info.Bundle)
-		committedHere := bundle.Home == 0 && bundle.State != shard.BundleOpen && len(bundle.Parts) > 0
+		isHome := bundle.Home == 0 // 0 stands for this group.
+		committedHere := isHome && bundle.State != shard.BundleOpen && len(bundle.Parts) > 0
 		if !found || info.Bundle != 0 && !committedHere {
 			return ErrUnknownHold
 		}
@@ -194,14 +199,15 @@ func setHold(h *Hold, ref *catalog.Event, info *inventory.HoldInfo, token, versi
 	}
 }
 
-// setExtendable sets ExtendableUntil from a limit as shard.State.ExtendableUntil returns it, and the hold's expiry in unix ms.
+// setExtendable sets ExtendableUntil to limit, but not before the hold's expiry. Both are in unix ms. A limit of math.MaxInt64 means
+// that there is none, and leaves the field zero.
 func (h *Hold) setExtendable(limit, expires int64) {
 	if limit != math.MaxInt64 {
 		h.ExtendableUntil = unixMilli(max(limit, expires))
 	}
 }
 
-// addHoldWarnings warns if the hold outlasts one of its events. Times are in unix ms. A usual claim pays only for the comparison.
+// addHoldWarnings warns if the hold outlasts one of its events. Times are in unix ms. Only long holds are checked.
 func addHoldWarnings(h *Hold, ref *catalog.Event, now, expires int64) {
 	if inventory.IsLong(expires - now) {
 		h.Warnings = append(h.Warnings, ref.Settings.HoldWarnings(ref.ID, now, expires)...)

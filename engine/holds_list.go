@@ -22,6 +22,8 @@ func (eng *Engine) Holds(ctx context.Context, q HoldQuery) (_ HoldPage, err erro
 		return HoldPage{}, err
 	}
 	ctx = replicas.OneRead(ctx)
+
+	// The scan calls the function for each hold that it finds. The function converts the hold, and reports whether to list it.
 	page, err := records.Holds(ctx, e.catalog, records.HoldQuery(q), func(r records.Ref) (Hold, bool, error) {
 		h, _, err := readHold(ctx, r.Event, r.Number)
 		if errors.Is(err, ErrUnknownHold) {

@@ -40,21 +40,21 @@ import (
 // interface, helpers that take internal types are functions and not methods of exported types, and short exported methods
 // are marked go:noinline. TestImportersCompileNoInternals checks the result.
 type instance struct {
-	Engine
-	cfg Config
-
+	Engine        // the exported handle, whose impl points back to this instance
+	cfg    Config // with its defaults filled in
 	// Seats and events.
-	replicas *replicas.Set
-	bundles  *claims.Coordinator // for holds that span several groups
-	charts   *catalog.ChartStore
-	catalog  *catalog.Catalog
+	replicas *replicas.Set       // this process's copies of the Raft groups
+	bundles  *claims.Coordinator // decides holds that span several groups
+	charts   *catalog.ChartStore // the seat maps
+	catalog  *catalog.Catalog    // finds events by id, with their settings and charts
 	warmer   *catalog.Warmer
-	access   *access.Access
-	events   *events.Manager
-	erasures *erasures.Service
-	router   *claims.Router
-	lines    sync.Map // *queue.Room → *Line
-	watchers *watch.Table
+	access   *access.Access    // API keys and tokens
+	events   *events.Manager   // creates, changes and deletes events
+	erasures *erasures.Service // erases personal data
+	router   *claims.Router    // chooses the mode of claims with ModeAuto
+	lines    sync.Map          // the queues of waiting rooms: *queue.Room → *Line
+	watchers *watch.Table      // subscribers to changes of seats
+
 	// The services around a sale.
 	payments       *checkout.Service
 	queues         *queue.Queues
@@ -64,13 +64,13 @@ type instance struct {
 	metrics        *metrics.Counts
 	backups        sync.Mutex          // held while a backup is made
 	shipper        *continuous.Shipper // nil without Config.Backup
-	registered     *metrics.Registry
-	guard          *guard.Guard // runs the embedder's code
-	isolation      *isolation
-	outbox         *webhooks.Outbox
+	registered     *metrics.Registry   // the collectors that were given to Config.Registerer
+	guard          *guard.Guard        // runs the embedder's code
+	isolation      *isolation          // keeps a copy that was restored for a rehearsal from contacting anybody
+	outbox         *webhooks.Outbox    // delivers webhooks and queued mail
 	mail           *mailing.Service
 	sandboxLog     atomic.Pointer[slog.Logger] // see WarnOfDefaultSandbox; nil if no warning is due
-	guestAddresses guests.AddressGauge
+	guestAddresses guests.AddressGauge         // tracks whether the IP addresses of buyers without accounts are known
 	integrations   *integration.Service
 	reports        *report.Service
 	lock           *disk.DirLock // on the data directory, if the nodes have directories of their own

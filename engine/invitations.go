@@ -88,42 +88,42 @@ func (e *instance) invitedRoom(ctx context.Context, eventID string) (*catalog.Ro
 
 // newInvitations checks the request's list, and gives a code to each invitation that has none. It returns the whole list for the
 // log, and the invitations whose codes it has made.
-func newInvitations(ctx context.Context, r *catalog.Room, q *InviteRequest) (list []waitroom.Invitation, made []Invitation, err error) {
+func newInvitations(ctx context.Context, room *catalog.Room, request *InviteRequest) (list []waitroom.Invitation, made []Invitation, err error) {
 	// Generate the missing codes. With an idempotency key they are derived from it, so that a retry gets the same codes.
 	missing := 0
-	for i := range q.List {
-		missing += countIf(q.List[i].Code == "")
+	for i := range request.List {
+		missing += countIf(request.List[i].Code == "")
 	}
 	seed := rand.Text()
-	if q.IdempotencyKey != "" {
-		seed = CallerFrom(ctx).Name + "\x00" + q.IdempotencyKey
+	if request.IdempotencyKey != "" {
+		seed = CallerFrom(ctx).Name + "\x00" + request.IdempotencyKey
 	}
-	codes := r.MakeCodes(seed, missing)
+	codes := room.MakeCodes(seed, missing)
 
 	// Validate each invitation, and reject a code that is there twice.
-	list = make([]waitroom.Invitation, len(q.List))
+	list = make([]waitroom.Invitation, len(request.List))
 	made = make([]Invitation, 0, missing)
-	seen := make(map[string]bool, len(q.List))
-	for i, v := range q.List {
-		if v.Code == "" {
-			v.Code = codes[len(made)]
-			made = append(made, Invitation{Code: v.Code, Seats: v.Seats})
+	seen := make(map[string]bool, len(request.List))
+	for i, invitation := range request.List {
+		if invitation.Code == "" {
+			invitation.Code = codes[len(made)]
+			made = append(made, Invitation{Code: invitation.Code, Seats: invitation.Seats})
 		} else {
-			code, problem := queue.CleanCode(v.Code)
+			code, problem := queue.CleanCode(invitation.Code)
 			if problem != "" {
 				return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%s", problem)
 			}
-			v.Code = code
+			invitation.Code = code
 		}
-		if v.Seats < 0 || v.Seats > MaxInvitationSeats {
-			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].seats", i), "%d is not between 1 and %d", v.Seats, MaxInvitationSeats)
+		if invitation.Seats < 0 || invitation.Seats > MaxInvitationSeats {
+			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].seats", i), "%d is not between 1 and %d", invitation.Seats, MaxInvitationSeats)
 		}
-		key := waitroom.CodeKey(v.Code)
+		key := waitroom.CodeKey(invitation.Code)
 		if seen[key] {
-			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%q is in the list twice", v.Code)
+			return nil, nil, input.Invalid(fmt.Sprintf("invitations[%d].code", i), "%q is in the list twice", invitation.Code)
 		}
 		seen[key] = true
-		list[i] = waitroom.Invitation{Code: v.Code, Seats: uint32(v.Seats)}
+		list[i] = waitroom.Invitation{Code: invitation.Code, Seats: uint32(invitation.Seats)}
 	}
 	return list, made, nil
 }
@@ -163,6 +163,8 @@ func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (Invitati
 	if err != nil {
 		return InvitationPage{}, err
 	}
+
+	// The cursor is the number of the page's first invitation. Invitations are numbered from 1.
 	from, err := strconv.ParseUint(cmp.Or(q.After, "1"), 10, 32)
 	if err != nil {
 		return InvitationPage{}, input.ErrCursor
@@ -174,7 +176,8 @@ func (eng *Engine) Invitations(ctx context.Context, q InvitationQuery) (Invitati
 		return InvitationPage{}, err
 	}
 
-	// Read the page from the waiting room.
+	// Read the page from the waiting room. next is the cursor of the following page, or 0 after the last. A room may serve several
+	// events, and room.Night is the index of the requested event among them.
 	page := InvitationPage{Items: []Invitation{}}
 	next := uint32(0)
 	event := uint32(0)

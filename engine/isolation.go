@@ -15,7 +15,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// This file keeps an isolated copy from contacting buyers, shops and payment providers: see RestoreOptions.Isolated.
+// This file keeps an isolated copy from contacting buyers, shops and payment providers. An isolated copy is a cluster that was
+// restored from a backup with RestoreOptions.Isolated, for a rehearsal. The flag is stored in the directory, the Raft group that
+// holds what concerns the whole cluster.
 
 var errIsolated = errors.New("this is an isolated copy, which sends no mail or webhooks and calls no payment provider")
 
@@ -33,7 +35,7 @@ func (eng *Engine) Isolated() bool {
 // isolation knows whether the cluster is an isolated copy.
 type isolation struct {
 	replicas *replicas.Set
-	known    atomic.Pointer[bool] // set once, since only a restore changes it
+	known    atomic.Pointer[bool] // caches whether the cluster is isolated, which only a restore changes; nil until known
 }
 
 // read reports whether the cluster is an isolated copy, and whether this node knows that yet. It does not wait. A copy's log begins
@@ -42,9 +44,10 @@ func (i *isolation) read() (isolated, known bool, err error) {
 	if cached := i.known.Load(); cached != nil {
 		return *cached, true, nil
 	}
-	err = i.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	const directoryGroup = 0
+	err = i.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		isolated = d.IsIsolated()
-		known = isolated || d.Now() > 0
+		known = isolated || d.Now() > 0 // The directory's clock is 0 until it has applied an entry.
 	})
 	if known {
 		i.known.Store(new(isolated))
@@ -56,7 +59,8 @@ func (i *isolation) read() (isolated, known bool, err error) {
 // it has the directory, so it catches up first.
 func (i *isolation) check(ctx context.Context) error {
 	if _, known, _ := i.read(); !known && !i.replicas.Alone() {
-		if err := i.replicas.CatchUp(ctx, 0, replicas.Linearizable); err != nil {
+		const directoryGroup = 0
+		if err := i.replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 			return err
 		}
 	}
@@ -116,6 +120,7 @@ func (i *isolation) silence(outbox *webhooks.Config) {
 	}
 }
 
+// ignoreIsolated returns nil for errIsolated, and any other error unchanged.
 func ignoreIsolated(err error) error {
 	if errors.Is(err, errIsolated) {
 		return nil
@@ -123,7 +128,7 @@ func ignoreIsolated(err error) error {
 	return err
 }
 
-// refuseIsolated turns the gate's error into a rejection, since a retry of the call would fail too.
+// refuseIsolated turns errIsolated from a provider's call into an *InvalidError, since a retry of the call would fail too.
 func refuseIsolated(err error) error {
 	if errors.Is(err, errIsolated) {
 		return input.Invalid("provider", "%v", errIsolated)

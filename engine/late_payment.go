@@ -18,25 +18,28 @@ import (
 // This file handles a late payment, which succeeds after its hold has expired, for a hold over several events. Such a hold is a
 // bundle with one part in each event, and its events may be in different groups, whose logs are separate. So the engine claims the
 // seats anew. If that succeeds the payment books them, and otherwise it is refunded.
+//
+// A checkout is the log's record of one payment for a hold, and it is lapsed once the hold has expired. ref is this node's copy of
+// the hold's first event. For holds and bundles, the number 0 means none.
 
 // lateTTL is how long seats that a late payment has reserved again wait to be booked.
 const lateTTL = time.Minute
 
-// reserveAgain claims the seats of checkout c again, if its hold over several events has expired and the provider reports that it
-// was paid. s is the command that records the provider's report; reserveAgain adds the new hold to it, or marks the seats as gone.
+// reserveAgain claims the seats of a checkout again, if its hold over several events has expired and the provider reports that it
+// was paid. settle is the command that records the provider's report; reserveAgain adds the new hold to it, or marks the seats as gone.
 // After an error the result is not known yet, and the provider's response must be recorded later.
 //
-// The process may crash before s is in the log. The next call then finds the same hold by its key, or makes
+// The process may crash before settle is in the log. The next call then finds the same hold by its key, or makes
 // a new one if that has expired.
-func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shard.CheckoutInfo, s *shard.Settle) error {
-	paid := s.Word == shard.ReportAuthorized || s.Word == shard.ReportCaptured
-	if c.State != shard.CheckoutLapsed || !paid {
+func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, checkout *shard.CheckoutInfo, settle *shard.Settle) error {
+	paid := settle.Word == shard.ReportAuthorized || settle.Word == shard.ReportCaptured
+	if checkout.State != shard.CheckoutLapsed || !paid {
 		return nil
 	}
 
-	again, err := e.claimAgain(ctx, ref, c.Hold)
+	again, err := e.claimAgain(ctx, ref, checkout.Hold)
 	if errors.Is(err, ErrUnknownHold) {
-		s.Gone = true // the seats cannot be reserved again, so the payment is refunded
+		settle.Gone = true // the seats cannot be reserved again, so the payment is refunded
 		return nil
 	}
 	if err != nil || again == nil {
@@ -45,18 +48,19 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 
 	// Claim under one idempotency key after another. A key that an earlier call has used returns that call's hold, and is skipped
 	// if that hold has ended.
-	for n := 0; ; n++ {
-		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(c.Number)) + "." + strconv.Itoa(n)} // wording:keep. The same for every caller
+	for try := 0; ; try++ {
+		key := txn.Key{Operation: "late money", Value: strconv.Itoa(int(checkout.Number)) + "." + strconv.Itoa(try)} // wording:keep. The same for every caller
 		again.key, _, err = key.For(ctx, ref, "")
 		if err != nil {
 			return err
 		}
 
 		var h Hold
-		err := again.count(again.run(ctx, &h))
+		err := again.run(ctx, &h)
+		err = again.count(err) // This records the claim in the metrics, and returns its error.
 		switch {
 		case claims.IsRefusal(err) && !undecided(err), errors.Is(err, ErrIdempotencyFull): // a full store of idempotency keys may stay full for a day
-			s.Gone = true
+			settle.Gone = true
 			return nil
 		case err != nil:
 			return err
@@ -78,7 +82,7 @@ func (e *instance) reserveAgain(ctx context.Context, ref *catalog.Event, c *shar
 		case h.Status == HoldHeld && !h.ExpiresAt.After(h.ServerTime): // after a restart, for example
 			return errors.New("usher: the new hold for a late payment has expired, and its seats are not free yet")
 		case h.Status != HoldReleased && h.Status != HoldExpired:
-			s.Anew = number // the new hold, which the payment books
+			settle.Anew = number // the new hold, which the payment books
 			return nil
 		}
 
@@ -98,14 +102,15 @@ func undecided(err error) bool {
 // claimAgain returns a claim for the seats of an ended hold over several events, or nil if the hold was for
 // one event. The error is ErrUnknownHold if the hold's record is gone.
 func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint32) (*claim, error) {
-	info, b, err := e.readEndedHold(ctx, ref, hold)
-	if err != nil || info.Number != 0 && info.Bundle == 0 {
+	info, bundle, err := e.readEndedHold(ctx, ref, hold)
+	forOneEvent := info.Number != 0 && info.Bundle == 0
+	if err != nil || forOneEvent {
 		return nil, err
 	}
-	if len(b.Parts) == 0 {
+	if len(bundle.Parts) == 0 {
 		return nil, ErrUnknownHold
 	}
-	parts, err := records.Parts(ctx, ref, &b)
+	parts, err := records.Parts(ctx, ref, &bundle)
 	if err != nil {
 		return nil, err
 	}
@@ -115,43 +120,45 @@ func (e *instance) claimAgain(ctx context.Context, ref *catalog.Event, hold uint
 	if info.Lease {
 		c.mode = ModeLease
 	}
-	for _, p := range parts {
-		if len(p.Seats) == 0 {
+	for _, part := range parts {
+		if len(part.Seats) == 0 {
 			return nil, ErrUnknownHold
 		}
-		terms, err := billing.TermsForLatePayment(ctx, p.Event, p.Hold)
+		terms, err := billing.TermsForLatePayment(ctx, part.Event, part.Hold)
 		if err != nil {
 			return nil, err
 		}
-		key, err := txn.Get(ctx, p.Event, func(v txn.View) ([16]byte, error) { // the seats have gone back to their channel
-			return v.Inventory().KeyOf(v.Office.PriceTerms(v.No, p.Hold).Channel.Name), nil
+
+		// If the seats came from a channel, such as a presale, they have gone back to it, so the claim needs the channel's key.
+		key, err := txn.Get(ctx, part.Event, func(v txn.View) ([16]byte, error) {
+			return v.Inventory().KeyOf(v.Office.PriceTerms(v.No, part.Hold).Channel.Name), nil
 		})
 		if err != nil {
 			return nil, err
 		}
-		c.parts = append(c.parts, claimPart{ref: p.Event, item: inventory.Item{Event: p.Event.No, Seats: p.Seats, Channel: key}, terms: terms})
+		c.parts = append(c.parts, claimPart{ref: part.Event, item: inventory.Item{Event: part.Event.No, Seats: part.Seats, Channel: key}, terms: terms})
 	}
 	return c, nil
 }
 
 // readEndedHold reads an ended hold and its bundle, which links its parts in several events. It returns an error while some group
 // does not know of the end yet, since the seats are still held there.
-func (e *instance) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, b shard.BundleInfo, err error) {
+func (e *instance) readEndedHold(ctx context.Context, ref *catalog.Event, hold uint32) (info inventory.HoldInfo, bundle shard.BundleInfo, err error) {
 	read := func(s *shard.State) {
 		info, _ = s.Event(ref.No).HoldInfo(hold)
-		b, _ = s.Bundle(info.Bundle)
+		bundle, _ = s.Bundle(info.Bundle)
 	}
-	if err := txn.Group(e.replicas, ref.Group, read); err != nil || len(b.Pending) == 0 {
-		return info, b, err
+	if err := txn.Group(e.replicas, ref.Group, read); err != nil || len(bundle.Pending) == 0 {
+		return info, bundle, err
 	}
 
 	// Some groups have not been told of the end. Tell them, and read again.
-	e.bundles.TellGroups(ctx, ref.Group, b.Number)
+	e.bundles.TellGroups(ctx, ref.Group, bundle.Number)
 	if err := errors.Join(e.replicas.AwaitWrites(ctx, ref.Group), txn.Group(e.replicas, ref.Group, read)); err != nil {
-		return info, b, err
+		return info, bundle, err
 	}
-	if len(b.Pending) > 0 {
-		return info, b, errors.New("usher: not all groups know yet that the hold has ended")
+	if len(bundle.Pending) > 0 {
+		return info, bundle, errors.New("usher: not all groups know yet that the hold has ended")
 	}
-	return info, b, nil
+	return info, bundle, nil
 }

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/usherhq/usher/engine/access"
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/engine/guard"
 	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
 	"github.com/usherhq/usher/engine/internal/boxoffice/mailing"
@@ -25,8 +23,8 @@ import (
 )
 
 // This file connects the engine to package mailing, which decides when to send mail. It has the methods by which staff and buyers
-// ask for mail, and the functions that describe a booking for a message, with the names that buyers see. A pass is one code for the
-// same seat on every night of a package or a span.
+// ask for mail. The outbox delivers queued mail as it does webhooks, to a subscriber of its own, webhooks.MailSubscriber. It sets
+// a rejected message aside, which is to dead-letter it.
 
 // SendsMail reports whether the engine has a Config.Mail.
 //
@@ -57,7 +55,7 @@ func (eng *Engine) ResendMail(ctx context.Context, r mail.Resend) (mail.Log, err
 	return commit(ctx, txn.Op[mail.Log]{
 		Event: ref, Key: idempotencyKey(ctx, "resend mail", r.IdempotencyKey), Fields: []string{r.BookingID},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
-			b, err := readBooking(ctx, ref, n, txn.AsIs, false)
+			b, err := readBooking(ctx, ref, n, txn.AsIs, currentState)
 			if err == nil && b.Email == "" {
 				err = input.Invalid("email", "the booking has no e-mail address: add one first")
 			}
@@ -146,6 +144,7 @@ func (e *instance) newMailing() *mailing.Service {
 	s := &mailing.Service{Catalog: e.catalog, Jobs: e.jobs, Logger: e.cfg.Logger, Wall: e.cfg.Clock.Wall, Order: e.mailOrder, Turn: e.mailTurn, Renewal: e.mailRenewal}
 	s.Limits = e.cfg.MailLimits
 	if sender := e.cfg.Mail; sender != nil {
+		// Send contacts nobody if the engine runs on an isolated copy of the data, and survives a panic of the application's sender.
 		s.Send = func(ctx context.Context, m *mail.Message) error {
 			switch err := e.isolation.check(ctx); {
 			case errors.Is(err, errIsolated):
@@ -154,170 +153,11 @@ func (e *instance) newMailing() *mailing.Service {
 				return err
 			}
 			err := e.guard.Run("Config.Mail", "Send", func() error { return sender.Send(ctx, m) })
-			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // most likely over this message, so the others need not wait
+			if _, panicked := errors.AsType[*guard.Panic](err); panicked { // This message is the likely cause, so reject it, and let the others go on.
 				return &mail.RejectedError{Code: 451, Reason: "the sender panicked"} // RFC 5321: local error in processing
 			}
 			return err
 		}
 	}
 	return s
-}
-
-// mailOrder describes a booking for a message, with its receipt, tickets and refunds. signed adds the text of each ticket's QR
-// code. It implements mailing.Service.Order.
-func (e *instance) mailOrder(ctx context.Context, ref records.Ref, signed bool) (o mail.Order, _ error) {
-	b, err := readBooking(ctx, ref.Event, ref.Number, txn.Fresh, false)
-	if err != nil {
-		return o, err
-	}
-	o = mail.Order{BookingID: b.BookingID, Code: b.Code, Package: mailPackage(ref.Event, b.Package), IsSpan: b.Through != ""}
-	if b.Ledger != nil {
-		mailing.SetReceipt(&o, b.Ledger)
-	}
-
-	// Add the passes. Only the tickets that no pass stands for need codes of their own.
-	onPass, err := e.addMailPasses(ctx, &o, ref)
-	codes := make(map[string]string)
-	if err == nil && signed {
-		var alone []SignedTicket
-		alone, err = e.sign(ctx, slices.DeleteFunc(slices.Clone(b.Tickets), func(t Ticket) bool { return onPass[t.TicketID] }), b.Code)
-		for _, t := range alone {
-			codes[t.TicketID] = t.Signed
-		}
-	}
-	if err != nil {
-		return o, err
-	}
-
-	// Describe each event, with its tickets and with the places that are listed for resale or were resold.
-	resale, err := readResale(ctx, ref.Event, ref.Number, txn.AsIs)
-	if err != nil {
-		return o, err
-	}
-	eventIDs, err := mailedEventIDs(ctx, ref, &b)
-	if err != nil {
-		return o, err
-	}
-	for _, id := range eventIDs {
-		event, err := e.catalog.Event(ctx, id)
-		if errors.Is(err, ErrUnknownEvent) && id != ref.Event.ID && b.Status == BookingCancelled {
-			continue // its part was never booked, so the event could be deleted
-		}
-		if err != nil {
-			return o, err
-		}
-		ev, err := mailing.DescribeEvent(ctx, event)
-		if err != nil {
-			return o, err
-		}
-		for _, t := range b.Tickets {
-			if t.EventID == id && !ev.Cancelled {
-				out := mailTicket(event, &SignedTicket{Ticket: t, Signed: codes[t.TicketID]})
-				out.OnPass = onPass[t.TicketID]
-				ev.Tickets = append(ev.Tickets, out)
-			}
-		}
-		for _, it := range resale.Items {
-			if cmp.Or(it.EventID, ref.Event.ID) == id {
-				addMailResale(&ev, event, &it)
-			}
-		}
-		o.Events = append(o.Events, ev)
-	}
-
-	if b.Ledger != nil {
-		mailing.SetRefunds(&o, b.Ledger, b.PaymentStatus == PaymentDisputed)
-	}
-	return o, nil
-}
-
-// mailedEventIDs returns the events of a booking in the order of its records, which is that of its mail log.
-func mailedEventIDs(ctx context.Context, ref records.Ref, b *Booking) (ids []string, _ error) {
-	if b.Through == "" {
-		return slices.Compact(append([]string{ref.Event.ID}, convert(b.Items, func(it HoldItem) string { return it.EventID })...)), nil
-	}
-
-	// The items of a stay are ordered by date, so the order must come from the records.
-	err := records.EachPart(ctx, ref, func(v txn.View, _ uint32) error {
-		ids = append(ids, v.ID)
-		return nil
-	})
-	return ids, err
-}
-
-// addMailResale adds the place of a ticket to its event, if the ticket is for resale or was resold.
-func addMailResale(ev *mail.Event, ref *catalog.Event, it *ResaleItem) {
-	place := Ticket{SeatID: it.SeatID, AreaID: it.AreaID}
-	if seat, ok := ref.Chart.Find(it.SeatID); ok {
-		place = ticketForPlace(ref, seat)
-	}
-	named := mailTicket(ref, &SignedTicket{Ticket: place})
-	switch {
-	case it.Status == ResaleSold:
-		ev.ResoldPlaces = append(ev.ResoldPlaces, named)
-	case it.Status == ResaleOnSale && !ev.Cancelled:
-		ev.ListedPlaces = append(ev.ListedPlaces, named)
-	}
-}
-
-// addMailPasses adds a booking's passes to its order, and returns the ids of the tickets that they stand for.
-func (e *instance) addMailPasses(ctx context.Context, o *mail.Order, ref records.Ref) (map[string]bool, error) {
-	if o.Package.Name == "" && !o.IsSpan {
-		return nil, nil
-	}
-	onPass := make(map[string]bool)
-	passes, err := e.passes(ctx, ref.Event, ref.Number, func(boxoffice.Pass) bool { return true })
-	for _, p := range passes {
-		o.Passes = append(o.Passes, mailTicket(ref.Event, &SignedTicket{Signed: p.Signed, Ticket: Ticket{
-			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, Category: p.Category, TicketType: p.TicketType, Name: p.Name,
-		}}))
-		for _, id := range p.TicketIDs {
-			onPass[id] = true
-		}
-	}
-	return onPass, err
-}
-
-func mailPackage(ref *catalog.Event, name string) mail.Package {
-	return mail.Package{Name: name, DisplayName: cmp.Or(ref.Settings.Packages[name].DisplayName, name)}
-}
-
-// mailTicket converts a ticket for a message. It replaces the names of the category, the section and the area by those that buyers
-// see.
-func mailTicket(ref *catalog.Event, t *SignedTicket) mail.Ticket {
-	out := mail.Ticket{
-		TicketID: t.TicketID, QRCode: t.Signed, SeatID: t.SeatID, Section: t.Section, Row: t.Row, Number: cmp.Or(t.Number, t.SeatID), Area: t.AreaID, Category: t.Category,
-		Type: cmp.Or(ref.Settings.TicketTypeInfo[t.TicketType].DisplayName, t.TicketType), Name: t.Name, Price: t.Price,
-	}
-	c := ref.Chart.Chart()
-	if i := slices.IndexFunc(c.Categories, func(k chart.Category) bool { return k.Name == t.Category }); i >= 0 {
-		out.Category = cmp.Or(c.Categories[i].DisplayName, t.Category)
-	}
-	if i := slices.IndexFunc(c.Sections, func(s chart.Section) bool { return s.Name == t.Section }); i >= 0 {
-		s := &c.Sections[i]
-		out.Section = s.DisplayName
-		if out.Section == "" && !s.Unnamed {
-			out.Section = s.Name
-		}
-		if i := slices.IndexFunc(s.Rows, func(r chart.Row) bool { return r.Name == t.Row }); i >= 0 {
-			out.RowKind = s.Rows[i].Kind.String()
-		}
-	}
-	if no, ok := ref.Chart.FindArea(t.AreaID); ok {
-		out.Area = cmp.Or(ref.Chart.Areas()[no].Name, t.AreaID)
-	}
-	return out
-}
-
-// heldForMail describes each place of a hold.
-func heldForMail(ref *catalog.Event, seats []uint32) (all []mail.Ticket) {
-	for _, seat := range seats {
-		count := uint32(1)
-		if _, places, inArea := inventory.SplitCode(seat); inArea {
-			count = places
-		}
-		t := mailTicket(ref, &SignedTicket{Ticket: ticketForPlace(ref, seat)})
-		all = append(all, slices.Repeat([]mail.Ticket{t}, int(count))...)
-	}
-	return all
 }

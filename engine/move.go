@@ -23,6 +23,75 @@ import (
 // This file moves a booking's tickets: to other seats, to other ticket types, or to another night, which is another event of the
 // same series. A stay is a booking of consecutive nights, and a move can change its first and last night. Package bookings plans
 // the change. If the new tickets cost more, the move is made only once the difference, the surcharge, has been paid.
+//
+// ref is this node's copy of the booking's first event. A channel, such as a presale, is a set of seats that is reserved for some
+// buyers.
+
+// MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
+// changed ones get new ids, and keep their names and check-ins. They cost what they would if they were bought that way: their
+// current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
+// place have the same current price, nothing is charged or refunded. An old seat or place returns to its channel, if it has one.
+//
+// In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
+// taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
+//
+// With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at their
+// current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per booking do
+// not change, and a voucher for a fixed amount still counts once. A percentage applies to tickets that replace dropped ones, and to
+// more only within the voucher's limits on their night. The added nights must be on sale, and a *SpanUnavailableError names
+// those whose places are taken. The booking must be of a span, or of one event of a series.
+//
+// The orphan policy does not apply, and without Through neither does the sale period.
+// If the tickets then break a ticket rule, Booking.Warnings says so.
+//
+// A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
+// MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought a move, but the booking has other
+// tickets now or the amount differs, every rejection is an *AlreadyBookedError.
+//
+// Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
+// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
+// idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
+// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a
+// booking over events of different series, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
+// See ErrRemembered for payments that the caller has taken itself.
+func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
+	e := instanceOf(eng)
+	ref, change, err := e.findMove(ctx, &r)
+	if err != nil {
+		return Booking{}, err
+	}
+	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
+	if r.PaymentMethod != "" {
+		change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
+		if err != nil {
+			return Booking{}, err
+		}
+	}
+
+	// Plan and commit the move. A rejected request may be the retry of a move that its payment has already bought.
+	op := txn.Op[shard.Result]{
+		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
+		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
+		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
+	}
+	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
+	if replicas.IsRejection(err) {
+		return e.movedBefore(ctx, ref, change, err)
+	}
+
+	// A move with a surcharge has only begun, and has a number by which to wait for its payment. The event's version in the result
+	// is out of date by then, so the response has none.
+	if move := res.PendingMove(); err == nil && move != 0 {
+		res.Version = 0
+		err = e.awaitMovePayment(ctx, ref, move)
+	}
+	if err != nil {
+		return Booking{}, err
+	}
+
+	b, err := e.afterChange(ctx, ref, change, res.Version)
+	return b, replicas.Applied(err)
+}
 
 // Errors of moves.
 var (
@@ -106,7 +175,7 @@ func (e *instance) findMove(ctx context.Context, r *MoveRequest) (*catalog.Event
 	if r.EventID == "" {
 		return ref, change, nil
 	}
-	if caller := identityFrom(ctx); buyerOf(caller) != "" || !caller.Reaches(r.EventID) { // a buyer would get past its waiting room
+	if caller := identityFrom(ctx); buyerOf(caller) != "" || !caller.Reaches(r.EventID) { // A buyer could otherwise bypass the other night's waiting room.
 		return nil, nil, fmt.Errorf("%w: only the staff of %.200q can exchange tickets for it", ErrForbidden, r.EventID)
 	}
 	change.To, _, err = e.find(ctx, catalog.EventID(r.EventID))
@@ -135,78 +204,14 @@ type AreaMove struct {
 	Quantity int    `json:"quantity"`
 }
 
-// MoveBooking gives tickets other seats or types, atomically. The booking keeps its old tickets until the move succeeds. The
-// changed ones get new ids, and keep their names and check-ins. They cost what they would if they were bought that way: their
-// current price, with the fees and the voucher of the sale. The buyer pays the difference, or is refunded it. If the old and the new
-// place have the same current price, nothing is charged or refunded. An old seat or place returns to its channel, if it has one.
-//
-// In an exchange for another night, the new tickets keep the voucher, the channel and the fees of their sale. They have that night's
-// taxes, and count against its limit per holder. The booking gains an item. Tickets that are checked in give a *CheckedInError.
-//
-// With Through, the nights that stay keep their tickets. Added nights get the places and types of the nearest night that stays, at their
-// current prices, and dropped nights give back what they have cost. Only the difference is charged or refunded. The fees per booking do
-// not change, and a voucher for a fixed amount still counts once. A percentage applies to tickets that replace dropped ones, and to
-// more only within the voucher's limits on their night. The added nights must be on sale, and a *SpanUnavailableError names
-// those whose places are taken. The booking must be of a span, or of one event of a series.
-//
-// The orphan policy does not apply, and without Through neither does the sale period.
-// If the tickets then break a ticket rule, Booking.Warnings says so.
-//
-// A surcharge that the caller has taken itself is identified by its method and its reference. If it has already bought this move,
-// MoveBooking returns the booking, whatever the request's idempotency key is. If it has bought a move, but the booking has other
-// tickets now or the amount differs, every rejection is an *AlreadyBookedError.
-//
-// Errors: *SeatsUnavailableError; *PaymentRequiredError if the new seats cost more and the request has no payment;
-// *PaymentDeclinedError, *PaymentFailedError and *PaymentPendingError as in Book (retry the request with its
-// idempotency key for the result of a pending one); ErrPaymentOpen while another move of the booking is being paid;
-// ErrHoldExpired if the payment took too long; ErrBookingChanged; ErrNotOfBooking; ErrTicketEnded; ErrUnknownBooking; *UnknownSeatError; *InvalidError, also for a
-// booking over events of different series, and for a part of a table that is sold as a whole; ErrEventCancelled; idempotency and consensus errors.
-// See ErrRemembered for payments that the caller has taken itself.
-func (eng *Engine) MoveBooking(ctx context.Context, r MoveRequest) (Booking, error) {
-	e := instanceOf(eng)
-	ref, change, err := e.findMove(ctx, &r)
-	if err != nil {
-		return Booking{}, err
-	}
-	change.Payment = boxoffice.Payment{Method: []byte(r.PaymentMethod), Options: r.PaymentOptions, Grace: e.cfg.PaymentGrace.Milliseconds()}
-	if r.PaymentMethod != "" {
-		change.Payment.Seller, err = e.payments.Seller(identityFrom(ctx), "seller", r.Seller)
-		if err != nil {
-			return Booking{}, err
-		}
-	}
-
-	// Plan and commit the move. A rejected request may be the retry of a move that its payment has already bought.
-	op := txn.Op[shard.Result]{
-		Event: ref, Key: idempotencyKey(ctx, "move", r.IdempotencyKey), Fields: r.fields(),
-		Prepaid:  e.payments.Prepaid(identityFrom(ctx), r.PaymentMethod, r.PaymentOptions),
-		ReadBack: func(_ *catalog.Event, res *shard.Result) (shard.Result, error) { return *res, nil },
-	}
-	res, err := retrySearch(r.Best, func() (shard.Result, error) { return changeTickets(ctx, e, change, nil, op) })
-	if replicas.IsRejection(err) {
-		return e.movedBefore(ctx, ref, change, err)
-	}
-
-	// A move with a surcharge is complete only when the payment is. The version of the first command is then out of date.
-	if move := res.PendingMove(); err == nil && move != 0 {
-		res.Version = 0
-		err = e.awaitMovePayment(ctx, ref, move)
-	}
-	if err != nil {
-		return Booking{}, err
-	}
-
-	b, err := e.afterChange(ctx, ref, change, res.Version)
-	return b, replicas.Applied(err)
-}
-
 // awaitMovePayment waits until this node's replica knows how a move ended that had to be paid. It returns nil if the move
 // was made.
 func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, move uint32) error {
 	var info boxoffice.MoveInfo
 	var outcome error
 
-	// ended reads the move's state, and sets outcome if the move has failed.
+	// ended reads the move into info, and reports whether it has ended. It sets outcome if the move has failed. An unpaid move's
+	// error comes from its checkout, the log's record of the payment.
 	ended := func() bool {
 		outcome = txn.Local(ctx, ref, func(v txn.View) error {
 			info, _ = v.Office.Move(move)
@@ -231,7 +236,7 @@ func (e *instance) awaitMovePayment(ctx context.Context, ref *catalog.Event, mov
 	}
 
 	if !ended() {
-		replicas.Pause(ctx) // after a retried search, the call still counts as running: see Pauser
+		replicas.Pause(ctx) // Tell a server that limits concurrent calls of the wait. After a retried search, it still counts this call.
 		if _, pending := e.payments.Await(ctx, ref, info.Checkout, ended); pending != nil {
 			return pendingError(pending)
 		}

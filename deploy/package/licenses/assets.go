@@ -21,6 +21,7 @@ const (
 )
 
 var (
+	// These patterns match the two kinds of heading in the console's licenses.txt, and the first line of altcha.js.
 	npmHeading    = regexp.MustCompile(`^(\S+) (\d\S*) \(.*\)$`)               // preact 10.29.8 (MIT)
 	sourceHeading = regexp.MustCompile(`^(\S+), (https://[^\s,]+),.* \(.*\)$`) // zxing-cpp, https://…, in decoder.wasm (Apache-2.0)
 	altchaBanner  = regexp.MustCompile(`^/\*! ALTCHA (\d\S*) `)
@@ -68,6 +69,8 @@ func consoleComponents(licenses string) (all []*component, err error) {
 		} else {
 			return nil, fmt.Errorf("%s: %q names no library", consoleLicenses, heading)
 		}
+
+		// If the section lacks the text of the licence, take the copy that exceptions.go keeps.
 		if strings.TrimSpace(text) != "" {
 			c.licenses = []document{{"its licence", text}}
 		} else if d, ok := licensesElsewhere[c.String()]; ok {
@@ -78,6 +81,7 @@ func consoleComponents(licenses string) (all []*component, err error) {
 	return all, nil
 }
 
+// npmComponent returns the component for an npm package, without its licences. A package URL (purl) escapes the @ of a scope.
 func npmComponent(name, version string) *component {
 	return &component{
 		name: name, version: version, source: "npm pack " + name + "@" + version,
@@ -85,6 +89,7 @@ func npmComponent(name, version string) *component {
 	}
 }
 
+// altcha returns the component for the ALTCHA script in dir. The version comes from the comment at the top of the script.
 func altcha(dir string) (*component, error) {
 	script, err := os.ReadFile(filepath.Join(dir, "altcha.js"))
 	if err != nil {

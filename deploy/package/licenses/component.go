@@ -16,16 +16,17 @@ var allowed = []string{"Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "MIT
 // and copyright lines. pkg.go.dev has the same threshold.
 const minCoverage = 75
 
-// A component is a work of others in the binary.
+// A component is a third-party work in the usher binary: a Go module, or an asset such as a JavaScript library.
 type component struct {
 	name, version string
 	source        string // where to get it
 	purl          string // its package URL; for assets only
 	licenses      []document
-	notices       []document // passed on, but not judged: NOTICE and PATENTS
-	ids           []string   // set by identify
+	notices       []document // NOTICE and PATENTS files, which are copied to the output but not checked
+	ids           []string   // the SPDX identifiers of the licences, which identify sets
 }
 
+// A document is the text of a licence or a notice, with the name under which the output lists it.
 type document struct{ name, text string }
 
 func (c *component) String() string { return strings.TrimSpace(c.name + " " + c.version) }
@@ -36,6 +37,7 @@ func (c *component) identify() error {
 		return fmt.Errorf("%s has no licence", c)
 	}
 	for _, d := range c.licenses {
+		// The text must consist mostly of known licences, unless a person has read it and listed it in wordyLicenses.
 		found := licensecheck.Scan([]byte(d.text))
 		mostlyUnknown := found.Percent < minCoverage && !wordyLicenses[c.String()]
 		if len(found.Match) == 0 || mostlyUnknown {

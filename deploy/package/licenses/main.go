@@ -30,7 +30,9 @@ func main() {
 	}
 }
 
+// run checks all licences, and writes them to noticesFile. Unless sbomFile is empty, it also writes a software bill of materials.
 func run(repository, noticesFile, sbomFile string) error {
+	// Find the components, which are the third-party works in the binary.
 	packages, err := linkedPackages(repository)
 	if err != nil {
 		return err
@@ -40,6 +42,8 @@ func run(repository, noticesFile, sbomFile string) error {
 	if err := errors.Join(codeErr, assetsErr); err != nil {
 		return err
 	}
+
+	// Check the licences of every component, so that one run reports all problems.
 	all := slices.Concat(code, assets)
 	for _, c := range all {
 		err = errors.Join(err, c.identify())
@@ -47,6 +51,8 @@ func run(repository, noticesFile, sbomFile string) error {
 	if err != nil {
 		return err
 	}
+
+	// Write the results. The bill of materials lists only the assets, because scanners find the Go modules in the binary.
 	if err := os.WriteFile(noticesFile, notices(all), 0o644); err != nil || sbomFile == "" {
 		return err
 	}

@@ -58,6 +58,7 @@ func linkedPackages(repository string) (all []goPackage, err error) {
 	return all, nil
 }
 
+// runGo runs the go command in dir with additional environment variables, and returns its standard output.
 func runGo(dir string, env []string, args ...string) ([]byte, error) {
 	var stderr bytes.Buffer
 	c := exec.Command("go", args...)
@@ -80,24 +81,29 @@ func goComponents(repository string, packages []goPackage) ([]*component, error)
 	}
 	modules := map[string]*component{}
 	searched := map[string]bool{}
-	for _, p := range packages {
-		m := p.Module
-		if m == nil || m.Main {
+	for _, pkg := range packages {
+		module := pkg.Module
+		if module == nil || module.Main {
 			continue
 		}
-		c := modules[m.Path]
+
+		// The first package of a module creates its component. The module must have a licence in its root, or in
+		// licensesElsewhere.
+		c := modules[module.Path]
 		if c == nil {
-			c = &component{name: m.Path, version: m.Version, source: "go mod download " + m.Path + "@" + m.Version}
-			modules[m.Path] = c
+			c = &component{name: module.Path, version: module.Version, source: "go mod download " + module.Path + "@" + module.Version}
+			modules[module.Path] = c
 			if d, ok := licensesElsewhere[c.String()]; ok {
 				c.licenses = append(c.licenses, d)
-			} else if !hasLicense(m.Dir) {
+			} else if !hasLicense(module.Dir) {
 				return nil, fmt.Errorf("%s has no licence in its root", c)
 			}
 		}
-		for dir := p.Dir; len(dir) >= len(m.Dir) && !searched[dir]; dir = filepath.Dir(dir) {
+
+		// Walk up from the package to the module's root, and stop at a directory that an earlier package has covered.
+		for dir := pkg.Dir; len(dir) >= len(module.Dir) && !searched[dir]; dir = filepath.Dir(dir) {
 			searched[dir] = true
-			if err := c.addDocuments(m.Dir, dir); err != nil {
+			if err := c.addDocuments(module.Dir, dir); err != nil {
 				return nil, err
 			}
 		}

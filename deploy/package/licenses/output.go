@@ -33,6 +33,7 @@ func notices(all []*component) []byte {
 	return b.Bytes()
 }
 
+// cycloneDX returns the bill of materials for the components, as JSON.
 func cycloneDX(all []*component) ([]byte, error) {
 	var list []cdx.Component
 	for _, c := range all {

@@ -1,0 +1,145 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/bookings"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/engine/ledger"
+	"github.com/usherhq/usher/raftfsm"
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file cancels a booking or some of its tickets. Cancelling a whole booking is a single command, and the log works out the
+// refund. Cancelling chosen tickets, or chosen nights (the events of a booking within one series), is planned by changeTickets
+// like any other change of tickets. A plan holds the command and its refund, and a preview stops after the plan. ref is this
+// node's copy of the booking's first event.
+
+// CancelRequest cancels a booking or some of its tickets. Their seats become available again, and their price is refunded. If no
+// ticket and no event is named, the whole booking is cancelled.
+type CancelRequest struct {
+	BookingID      string
+	SeatIDs        []string      // seats still booked
+	Areas          []AreaRequest // how many places in each area. Unused tickets go first, from the last one
+	IdempotencyKey string
+	TicketIDs      []string
+	Tickets        []TicketRequest // more places of areas, by ticket type; the empty type means tickets without one
+
+	// EventIDs names nights of a booking whose events are in one series. If no ticket is named, these nights are cancelled. Otherwise
+	// the named seats and places are cancelled on each of them. It is not needed with TicketIDs, or for seats that only one night has.
+	EventIDs []string
+	// Override allows splitting a table that is sold whole. Booking.Warnings then says so.
+	Override bool
+	// Keep is how much of the refund is not made, such as a cancellation fee; KeepAll is all of it. No later cancellation
+	// refunds what is kept: see Engine.RefundKept.
+	Keep    *Money
+	KeepAll bool
+	// IfRevision is the Booking.Revision that the caller has seen. If the booking has another one, nothing is changed, and the error
+	// is ErrBookingChanged. Empty: any.
+	IfRevision string
+}
+
+// CancelBooking cancels a booking or some of its tickets: the seats become available again, and their price is refunded.
+// It waits up to 10 s for the provider; PaymentStatus says whether the refund is done. Cancelling a whole booking again
+// is not an error. If the remaining tickets break a ticket rule, Booking.Warnings says so.
+//
+// Errors: *InvalidError (also for a part of a booking over events of different series, or of a table that is sold as a whole),
+// ErrUnknownBooking, ErrNotOfBooking, ErrTicketEnded, *UnknownSeatError, ErrUnknownArea. If the error comes after the seats were
+// freed, its outcome is OutcomeApplied.
+func (eng *Engine) CancelBooking(ctx context.Context, r CancelRequest) (Booking, error) {
+	e := instanceOf(eng)
+	ref, change, err := e.findCancellation(ctx, &r)
+	if err != nil {
+		return Booking{}, err
+	}
+	booking := change.Booking
+	keepsMoney := r.Keep != nil || r.KeepAll
+
+	// Money that is kept, such as a fee, is recorded in the booking's list of payments and refunds. That needs cluster version 16:
+	// wait until all nodes support it, and raise the event's Raft group to it.
+	if keepsMoney {
+		if err := e.replicas.AwaitVersion(ctx, raftfsm.Version16, "cancellations that keep money"); err != nil {
+			return Booking{}, err
+		}
+		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
+			return Booking{}, err
+		}
+	}
+
+	// After the commit, the booking's other events are told, and the result is read back.
+	op := txn.Op[Booking]{Event: ref, Key: idempotencyKey(ctx, "cancel", r.IdempotencyKey)}
+	op.Fields, op.NumberedFields = keyFields(r.BookingID, change)
+	op.ReadBack = func(ref *catalog.Event, res *shard.Result) (Booking, error) {
+		e.bundles.TellOfBooking(ctx, ref.Group, ref.No, booking)
+		return e.afterChange(ctx, ref, change, res.Version)
+	}
+
+	// Cancelling chosen tickets or nights is planned like any other change of tickets.
+	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
+		return changeTickets(ctx, e, change, nil, op)
+	}
+
+	// Otherwise the whole booking is cancelled, which is safe to repeat. If money is kept, this node computes the refund, so the
+	// command is optimistic: it must be built again if the booking changes first.
+	op.Idempotent = true
+	op.Optimistic = keepsMoney
+	op.Command = func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+		return e.cancelWhole(ctx, ref, change, key)
+	}
+	return commit(ctx, ifRevision(ctx, op, booking, r.IfRevision))
+}
+
+// cancelWhole returns the command that cancels a whole booking.
+func (e *instance) cancelWhole(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
+	if change.Keep == nil && !change.KeepAll { // the log refunds all that is left, so the booking need not be read
+		return &shard.CancelSeats{Event: ref.No, Booking: change.Booking, Key: key}, nil
+	}
+	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
+	plan, err := bookings.PlanCancellation(ctx, ref, txn.AsIs, change, key)
+	if err != nil {
+		return nil, err
+	}
+	return plan.Command, nil
+}
+
+// findCancellation returns the booking's event, and the request as a change of its tickets.
+func (e *instance) findCancellation(ctx context.Context, r *CancelRequest) (ref *catalog.Event, change *bookings.Change, err error) {
+	change = &bookings.Change{
+		Action: boxoffice.ActionCancel, Selection: selectTickets(r.TicketIDs, r.SeatIDs, r.Areas, r.Tickets),
+		IfRevision: r.IfRevision, Override: r.Override, Keep: r.Keep, KeepAll: r.KeepAll, EventIDs: r.EventIDs,
+	}
+	change.Resolve = resolver(&change.Selection)
+	ref, change.Booking, err = e.find(ctx, catalog.BookingID(r.BookingID), change.Selection.Check())
+	return ref, change, err
+}
+
+// PreviewCancel returns what CancelBooking would refund and keep, and changes nothing. Errors: as CancelBooking, and read errors.
+func (eng *Engine) PreviewCancel(ctx context.Context, r CancelRequest) (ledger.Preview, error) {
+	e := instanceOf(eng)
+	ref, change, err := e.findCancellation(ctx, &r)
+	if err != nil {
+		return ledger.Preview{}, err
+	}
+
+	// Preview chosen tickets or nights as a change, unless they turn out to be the whole booking.
+	if !change.Selection.IsAll() || len(r.EventIDs) > 0 {
+		if p, err := previewChange(ctx, e, ref, change); err != bookings.ErrWholeBooking {
+			return p, err
+		}
+	}
+
+	// Preview the cancellation of the whole booking.
+	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
+	plan, err := bookings.PlanCancellation(ctx, ref, txn.Fresh, change, inventory.Key{})
+	if err == nil {
+		err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error { return checkRevision(ctx, ref, change.Booking, r.IfRevision) })
+	}
+	if err != nil {
+		return ledger.Preview{}, err
+	}
+	return plan.Preview(), nil
+}

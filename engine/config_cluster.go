@@ -1,0 +1,101 @@
+package engine
+
+import (
+	"net"
+	"time"
+
+	"github.com/usherhq/usher/engine/chart"
+	"github.com/usherhq/usher/engine/internal/core/input"
+)
+
+// This file defines and validates the part of Config that makes an engine one node of a cluster. Events are spread over groups,
+// each with a Raft log of its own, and a voter is a node that takes part in a group's elections and commits.
+
+// Cluster makes an engine one node of a cluster. All nodes may have the same Join and BootstrapExpect, at
+// every start: a data directory that belongs to a cluster stays in it.
+type Cluster struct {
+	// NodeID is the node's permanent name, 1–64 of A-Z a-z 0-9 . _ -. Empty means a random name, kept in
+	// the data directory: after the loss of the directory the node gets another one.
+	NodeID string
+	// Listen is the HOST:PORT on which other nodes connect. Listener, if not nil, is used in its place; the
+	// engine closes it.
+	Listen   string
+	Listener net.Listener
+	// Advertise is the HOST:PORT under which other nodes reach this one; empty means Listen. Names are
+	// resolved again for every connection.
+	Advertise string
+	// API is the address of the node's HTTP API, shown to operators; may be empty.
+	API string
+	// Join are the addresses of the cluster's nodes; this node's own may be among them.
+	Join []string
+	// BootstrapExpect is the number of nodes that bootstrap a new cluster: the alphabetically first ones of
+	// Join, once all of them are reachable and none belongs to a cluster. 0 means that this node only joins
+	// or, if Join is empty too, bootstraps a cluster alone (a read replica never does).
+	BootstrapExpect int
+	// Zone names a failure domain, e.g. a data centre. A group's voters are in different zones if possible.
+	Zone string
+	// ReadReplica makes a node that serves reads, seat maps and websockets, but never votes.
+	ReadReplica bool
+	// TLS has the certificates for Listen. Insecure means plaintext, allowed only on loopback.
+	TLS      PeerTLS
+	Insecure bool
+	// Voters is the number of voting nodes in each group, 1, 3 or 5; 0 means 3. Fixed when the cluster is
+	// bootstrapped.
+	Voters int
+	// ReplaceAfter is how long a voter may be unreachable before another node takes its place; 0 means 10
+	// min.
+	ReplaceAfter time.Duration
+	// ReplaceLost says how to treat an empty data directory under a NodeID that the cluster knows. If false, the node is
+	// rejected with ErrNodeWiped. If true, the old node's data counts as lost: the cluster removes the old node
+	// permanently, and this node joins under a new name, n1.2 after n1, then n1.3. It is rejected anyway while the old
+	// node still responds.
+	ReplaceLost bool
+
+	beforeLogs func() // set by tests: called once the port is open, before the logs are opened
+	reads      uint32 // set by tests: the cluster version that the node claims to read; 0 means this release's
+}
+
+// PeerTLS names PEM files. They are read again when they change.
+type PeerTLS struct{ CertFile, KeyFile, CAFile string }
+
+func (c *Cluster) check() error {
+	switch {
+	case c.NodeID != "" && !chart.IsID(c.NodeID):
+		return input.CheckID("Cluster.NodeID", c.NodeID)
+	case c.Listen == "" && c.Listener == nil:
+		return input.Invalid("Cluster.Listen", "is required: other nodes connect to it")
+	case c.Zone != "" && !chart.IsID(c.Zone):
+		return input.CheckID("Cluster.Zone", c.Zone)
+	case c.Voters != 0 && c.Voters != 1 && c.Voters != 3 && c.Voters != 5:
+		return input.Invalid("Cluster.Voters", "%d is not 1, 3 or 5", c.Voters)
+	case c.ReadReplica && c.BootstrapExpect > 0 && len(c.Join) == 0:
+		return input.Invalid("Cluster.Join", "is required: a read replica cannot bootstrap a cluster")
+	case c.Insecure && c.TLS != (PeerTLS{}):
+		return input.Invalid("Cluster.Insecure", "cannot be combined with certificates")
+	case !c.Insecure && (c.TLS.CertFile == "" || c.TLS.KeyFile == "" || c.TLS.CAFile == ""):
+		return input.Invalid("Cluster.TLS", "needs a certificate, a key and a CA; on loopback, Insecure is possible instead")
+	case c.ReplaceAfter < 0:
+		return input.Invalid("Cluster.ReplaceAfter", "%v is negative", c.ReplaceAfter)
+	}
+
+	// The advertised address must be one that other nodes can dial. Without one, Listen is advertised, so it cannot be a wildcard.
+	if c.Advertise != "" {
+		host, port, err := net.SplitHostPort(c.Advertise)
+		if err != nil || host == "" || port == "" || port == "0" {
+			return input.Invalid("Cluster.Advertise", "%q is not a HOST:PORT that other nodes can reach", c.Advertise)
+		}
+	} else if c.Listener == nil && !c.Insecure {
+		host, _, err := net.SplitHostPort(c.Listen)
+		isWildcard := err == nil && (host == "" || net.ParseIP(host).IsUnspecified())
+		if isWildcard {
+			return input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", c.Listen)
+		}
+	}
+
+	for _, addr := range c.Join {
+		if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" {
+			return input.Invalid("Cluster.Join", "%q is not HOST:PORT", addr)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,114 @@
+package engine
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+)
+
+// This file lists an event's valid tickets in chart order, for a printed door list. The API calls each attendee a Guest. A booking
+// that covers several events is a bundle, with a record in each event, and only another of those events may know its code or that
+// it is cancelled. A pass is one code for the same seat on every night of a package. v is a view of the event's state, and v.No is
+// the event's number in its Raft group.
+
+// GuestQuery selects a page of an event's door list.
+type GuestQuery struct {
+	EventID  string
+	Sections []string // names of sections and areas, or lists of them with commas; empty: all
+	After    string   // GuestPage.Next of the previous page
+	Limit    int      // 1…1000; 0 means 100
+}
+
+// Guest is a valid ticket in the door list.
+type Guest struct {
+	Ticket
+	BookingID      string `json:"booking_id"`
+	BookingCode    string `json:"booking_code,omitempty"` // as in Booking.Code
+	HolderID       string `json:"holder_id"`
+	OrderReference string `json:"order_reference,omitempty"` // as in OrderDetails
+	Door           string `json:"door,omitempty"`            // where the ticket was checked in
+	// LeftAt is the time of the ticket's exit, if it has not come in since.
+	LeftAt *time.Time `json:"left_at,omitempty"`
+	// PassHash is set if a season pass stands for the ticket: see the function PassHash.
+	PassHash string `json:"pass_hash,omitempty"`
+}
+
+// GuestPage is one page of the list.
+type GuestPage struct {
+	Items []Guest `json:"items"`
+	Next  string  `json:"next,omitempty"` // empty on the last page
+}
+
+// Guests lists an event's valid tickets in chart order, areas last. It is for offline scanners and printed lists. A
+// cancelled event has none. Errors: ErrUnknownEvent, ErrUnknownSection, *InvalidError, read errors.
+func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) {
+	e := instanceOf(eng)
+	invalid := input.PageLimit(&q.Limit)
+	if err := e.check(ctx); err != nil {
+		return GuestPage{}, err
+	}
+
+	// Read a page of tickets from this event, and note the bookings that also cover other events.
+	ctx = replicas.OneRead(ctx)
+	multiEvent := make(map[string]records.Ref) // by booking id
+	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
+		found, next, err := e.doorLists.List(v, q.Sections, q.After, q.Limit)
+		page := GuestPage{Items: make([]Guest, len(found)), Next: next}
+		passes := make(map[uint32][]DoorPass) // by booking
+		for i := 0; i < len(found) && err == nil; i++ {
+			listed := &found[i]
+
+			// Load the booking's passes, and note whether the booking is a bundle.
+			if passes[listed.Booking] == nil {
+				passes[listed.Booking], err = doorPasses(v, listed.Booking)
+			}
+			if v.Inventory().Booking(listed.Booking).Bundle != 0 {
+				multiEvent[v.BookingID(listed.Booking)] = records.Ref{Event: v.Event, Number: listed.Booking}
+			}
+
+			// Describe the ticket, with the door of its check-in if it has one.
+			ticket := boxoffice.TicketRef{Event: v.No, Booking: listed.Booking, Code: listed.Key}
+			in, _ := v.Office.CheckinOf(ticket)
+			page.Items[i] = Guest{
+				Ticket: ticketAtDoor(v, listed.Booking, &listed.Ticket), BookingID: v.BookingID(listed.Booking), BookingCode: v.BookingCode(listed.Booking), Door: in.Door,
+				HolderID: string(v.Inventory().BookingHolder(listed.Booking)), OrderReference: tickets.OrderOf(v, listed.Booking).Reference,
+			}
+
+			// Add the exit, if that was the last scan, and the pass that stands for the ticket.
+			if last, _ := v.Office.ScansOf(ticket).Last(); last.Kind == boxoffice.ScanExit {
+				page.Items[i].LeftAt = new(unixMilli(last.At))
+			}
+			at := slices.IndexFunc(passes[listed.Booking], func(p DoorPass) bool { return p.TicketID == page.Items[i].TicketID })
+			if at >= 0 {
+				page.Items[i].PassHash = passes[listed.Booking][at].PassHash
+			}
+		}
+		return page, err
+	}, invalid)
+
+	// For each multi-event booking, drop its tickets if it was cancelled through another event, and show the whole booking's code.
+	for id, record := range multiEvent {
+		if cancelled, err := records.CancelledElsewhere(ctx, record); err != nil {
+			return GuestPage{}, err
+		} else if cancelled {
+			page.Items = slices.DeleteFunc(page.Items, func(g Guest) bool { return g.BookingID == id })
+		}
+		code, err := records.Code(ctx, record)
+		if err != nil {
+			return GuestPage{}, err
+		}
+		for i := range page.Items {
+			if page.Items[i].BookingID == id {
+				page.Items[i].BookingCode = code
+			}
+		}
+	}
+	return page, err
+}

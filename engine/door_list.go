@@ -1,0 +1,182 @@
+package engine
+
+import (
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/billing"
+	"github.com/usherhq/usher/engine/internal/boxoffice/tickets"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/records"
+	"github.com/usherhq/usher/engine/internal/core/replicas"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/boxoffice"
+	"github.com/usherhq/usher/shard/inventory"
+)
+
+// This file serves the list of valid tickets that a scanner keeps, so that it can work offline. The scanner first downloads all
+// bookings page by page, and then continues with the same cursor to get those that have changed. A booking that covers several
+// events is a bundle, with a record in each event. A pass is one code for the same seat on every night of a package. In the
+// functions, v is a view of the event's state, and v.No is the event's number in its Raft group.
+
+// DoorListQuery selects a page of the list that a scanner keeps.
+type DoorListQuery struct {
+	EventID string
+	After   string // DoorList.Next of the previous page; empty: from the beginning
+	Name    string // if set, one page with the bookings whose buyer or attendee has each word of it
+	Limit   int    // the page ends with the booking that reaches this many tickets: 1…1000; 0 means 100
+}
+
+// DoorList is a page of bookings that a scanner adds to its copy of the list, or replaces in it.
+type DoorList struct {
+	Items []DoorBooking `json:"items"`
+	Next  string        `json:"next,omitempty"`  // of the next page or, after the last one, of later changes; empty in a search
+	More  bool          `json:"more,omitempty"`  // the next page is there already
+	Reset bool          `json:"reset,omitempty"` // the list begins again, and the scanner must empty its copy first
+	// SoldAfter is on the last page. The ids of tickets that are sold later sort after it, and all others before.
+	SoldAfter string `json:"sold_after,omitempty"`
+	Cancelled bool   `json:"cancelled,omitempty"` // the event is cancelled, so no ticket admits
+	// SectionNames and AreaNames come with Reset. They map Ticket.Section and Ticket.AreaID to the names that buyers see.
+	SectionNames map[string]string `json:"section_names,omitempty"`
+	AreaNames    map[string]string `json:"area_names,omitempty"`
+	// Lost comes with Reset. A ticket with a valid signature and an id in one of these ranges was sold, but a restore has lost the sale.
+	Lost []TicketRange `json:"lost,omitempty"`
+}
+
+// TicketRange is the range of ticket ids that sort between From and To.
+type TicketRange struct {
+	From string `json:"from"`
+	To   string `json:"to"`
+}
+
+// DoorBooking is what door staff may know of a booking.
+type DoorBooking struct {
+	BookingID   string       `json:"booking_id"`
+	BookingCode string       `json:"booking_code,omitempty"`
+	BuyerName   string       `json:"buyer_name,omitempty"`
+	Tickets     []DoorTicket `json:"tickets"`          // the valid ones
+	Passes      []DoorPass   `json:"passes,omitempty"` // of a package
+}
+
+// DoorTicket is a valid ticket with its newest scan.
+type DoorTicket struct {
+	Ticket
+	LastScan *DoorScan `json:"last_scan,omitempty"` // nil: the ticket has not been scanned
+}
+
+// DoorScan is an entry or an exit.
+type DoorScan struct {
+	At   time.Time `json:"at"`
+	Door string    `json:"door,omitempty"`
+	Exit bool      `json:"exit,omitempty"`
+}
+
+// DoorList lists an event's bookings with their valid tickets, and then those that have changed, so that a scanner keeps its
+// copy current without downloading it again. Errors: ErrUnknownEvent, *InvalidError, read errors.
+func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, error) {
+	e := instanceOf(eng)
+	invalid := input.PageLimit(&q.Limit)
+	if q.Name != "" && q.After != "" {
+		invalid = input.Invalid("after", "cannot be used with name")
+	}
+	if err := e.check(ctx); err != nil {
+		return DoorList{}, err
+	}
+
+	// Read a page of bookings from this event, and note those that also cover other events.
+	ctx = replicas.OneRead(ctx)
+	multiEvent := make(map[int]records.Ref) // by index in the page
+	list, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (DoorList, error) {
+		return doorListPage(v, &q, multiEvent)
+	}, invalid)
+	if err != nil {
+		return DoorList{}, err
+	}
+
+	// Complete each multi-event booking with what only its other events may know: its cancellation, its code and its buyer's name.
+	for i, b := range multiEvent {
+		if cancelled, err := records.CancelledElsewhere(ctx, b); err != nil {
+			return DoorList{}, err
+		} else if cancelled {
+			list.Items[i].Tickets = []DoorTicket{}
+		}
+		item := &list.Items[i]
+		item.BookingCode, err = records.Code(ctx, b)
+		if err == nil && len(item.Tickets) > 0 {
+			item.BuyerName, err = records.BuyerName(ctx, b)
+		}
+		if err != nil {
+			return DoorList{}, err
+		}
+	}
+	return list, nil
+}
+
+// doorListPage reads the page that q asks for from the event's own records. For each booking that also covers other events, it adds
+// the record to multiEvent, under the booking's index in the page.
+func doorListPage(v txn.View, q *DoorListQuery, multiEvent map[int]records.Ref) (list DoorList, err error) {
+	list.Items = []DoorBooking{}
+	list.Cancelled = v.Office.IsCancelled(v.No)
+
+	// add appends a booking to the page, and reports whether there is room for more. If it fails, it sets err and stops the walk.
+	ticketsLeft := q.Limit
+	add := func(booking uint32) bool {
+		if v.Inventory().Booking(booking).Bundle != 0 {
+			multiEvent[len(list.Items)] = records.Ref{Event: v.Event, Number: booking}
+		}
+		var b DoorBooking
+		b, err = doorBooking(v, booking)
+		list.Items = append(list.Items, b)
+		ticketsLeft -= max(len(b.Tickets), 1)
+		return ticketsLeft > 0 && err == nil
+	}
+
+	// A search by name is one page without a cursor.
+	if q.Name != "" {
+		tickets.Named(v, q.Name, add)
+		return list, err
+	}
+
+	// Otherwise continue from the cursor with the bookings that have changed since. round tracks the position of this walk.
+	round, err := tickets.Resume(v, q.After)
+	if err != nil {
+		return list, err
+	}
+	round.Changed(v, add)
+
+	// A scanner that starts over also needs the display names, and the ids of the tickets that a restore has lost.
+	if round.Reset {
+		list.SectionNames, list.AreaNames = tickets.DisplayNames(v.Chart.Chart())
+		for from, to := range v.Ciphers.LostTickets(v.Group, v.No) {
+			list.Lost = append(list.Lost, TicketRange{from, to})
+		}
+	}
+
+	// Say where to continue. The last page also says from which id on tickets are newer than the list.
+	list.Next = round.Cursor(v)
+	list.More = !round.Done
+	list.Reset = round.Reset
+	if round.Done {
+		list.SoldAfter = v.Ciphers.SoldAfter(v.Group, v.No, v.Inventory().Bookings()+1)
+	}
+	return list, err
+}
+
+// doorBooking describes a booking for a scanner. It has no tickets if it or its event is cancelled.
+func doorBooking(v txn.View, booking uint32) (DoorBooking, error) {
+	passes, err := doorPasses(v, booking)
+	b := DoorBooking{BookingID: v.BookingID(booking), BookingCode: v.BookingCode(booking), Tickets: []DoorTicket{}, Passes: passes}
+	if err != nil || v.Inventory().Booking(booking).State != inventory.BookingBooked || v.Office.IsCancelled(v.No) {
+		return b, err
+	}
+	b.BuyerName = v.Office.Order(v.No, booking).BuyerName
+	all, err := billing.Tickets(v, booking)
+	for _, t := range all.List.Valid() {
+		listed := DoorTicket{Ticket: ticketAtDoor(v, booking, &t)}
+		if last, ok := v.Office.ScansOf(boxoffice.TicketRef{Event: v.No, Booking: booking, Code: t.Key}).Last(); ok {
+			listed.LastScan = &DoorScan{At: unixMilli(last.At), Door: last.Door, Exit: last.Kind == boxoffice.ScanExit}
+		}
+		b.Tickets = append(b.Tickets, listed)
+	}
+	return b, err
+}

@@ -1,0 +1,226 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/internal/core/settings"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+	"github.com/usherhq/usher/shard/spelling"
+)
+
+// This file lists events and venues, a page at a time. The catalog keeps a listing for every event, with its id and dates, and a
+// summary with its name and chart. A list filters by these first, and loads only the events that it returns. Unpublished events
+// are listed only for staff.
+
+// EventFilter selects events; the zero value selects all. Results are sorted by date, then by show time
+// (events without one first), then by event id.
+type EventFilter struct {
+	Series  string
+	VenueID string
+	From    string      // YYYY-MM-DD, inclusive
+	To      string      // YYYY-MM-DD, inclusive
+	Status  EventStatus // empty: any
+	Query   string      // part of the name, venue or event id, case-insensitive; of the name also without accents
+	Limit   int         // 1…1000; 0 means 100
+	After   string      // EventPage.Next of the previous page
+	// Own leaves out the events that the caller has no key for, such as other organizers' public ones: see access.Identity.IsStaffOf.
+	Own         bool
+	Unpublished bool // only unpublished events
+	Descending  bool // reverses the order
+
+	ChartID     string // only events on any version of this chart
+	ChartSHA256 string // only events on this version of a chart, in hex
+}
+
+// EventPage is one page of events; Next is empty on the last page.
+type EventPage struct {
+	Items []Event `json:"items"`
+	Next  string  `json:"next,omitempty"`
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
+}
+
+// Events lists events by date, then by show time, then by id. It leaves out those that the caller may not see. Errors:
+// *InvalidError, read errors.
+func (eng *Engine) Events(ctx context.Context, f EventFilter) (EventPage, error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx, f.check()); err != nil {
+		return EventPage{}, err
+	}
+	if err := e.catalog.AwaitFreshness(ctx); err != nil {
+		return EventPage{}, err
+	}
+	list, err := e.catalog.List(catalogFilter(&f))
+	if err != nil {
+		return EventPage{}, err
+	}
+	return e.firstMatching(ctx, list, &f)
+}
+
+// VenueFilter selects a page of venues.
+type VenueFilter struct {
+	Limit int    // 1…1000; 0 means 100
+	After string // VenuePage.Next of the previous page
+}
+
+// Venue is a venue in a list.
+type Venue struct {
+	VenueID string `json:"venue_id"`
+	Events  int    `json:"events"`         // also ended and cancelled ones
+	Name    string `json:"name,omitempty"` // from its profile
+}
+
+// VenuePage is one page of venues; Next is empty on the last page.
+type VenuePage struct {
+	Items []Venue `json:"items"`
+	Next  string  `json:"next,omitempty"`
+}
+
+// Venues lists the caller's venues by id: those of its key or, if it has all, those with an event or a profile. Errors: as for Charts.
+func (eng *Engine) Venues(ctx context.Context, f VenueFilter) (VenuePage, error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx, needWholeVenues(ctx, "list venues"), input.PageLimit(&f.Limit), input.CheckOptionalID("after", f.After)); err != nil {
+		return VenuePage{}, err
+	}
+	list, err := e.catalog.OwnVenues(ctx, f.After, f.Limit+1)
+	if err != nil {
+		return VenuePage{}, err
+	}
+	page := VenuePage{Items: []Venue{}}
+	if len(list) > f.Limit {
+		page.Next = list[f.Limit-1].ID
+		list = list[:f.Limit]
+	}
+	for _, v := range list {
+		p, err := e.profiles.Profile(e.replicas, v.ID)
+		if err != nil {
+			return VenuePage{}, err
+		}
+		page.Items = append(page.Items, Venue{VenueID: v.ID, Events: v.Events, Name: p.Name})
+	}
+	return page, nil
+}
+
+// filterMatches reports whether an event has the filter's name, chart and status. folded is the filter's Query
+// without accents, as spelling.Fold returns it.
+func filterMatches(f *EventFilter, listing *catalog.Listing, summary *catalog.Summary, folded string, now time.Time) bool {
+	if !strings.Contains(listing.LowerID, f.Query) && !strings.Contains(summary.LowerName, f.Query) && !containsFolded(summary.FoldedName, folded) {
+		return false
+	}
+	chartID, chartSum := summary.Chart()
+	if f.Unpublished && !summary.Unpublished || f.ChartID != "" && f.ChartID != chartID {
+		return false
+	}
+	var inHex [2 * len(chartSum)]byte // on the stack, since this runs for every event
+	if f.ChartSHA256 != "" && f.ChartSHA256 != string(hex.AppendEncode(inHex[:0], chartSum[:])) {
+		return false
+	}
+	if listing.Cancelled {
+		return f.Status == "" || f.Status == EventCancelled
+	}
+	return f.Status == "" || f.Status == statusAt(summary.StartsAt, listing.Offsale, now)
+}
+
+// firstMatching returns the first page of the listed events that the caller may see and that match the filter.
+func (e *instance) firstMatching(ctx context.Context, list iter.Seq[*catalog.Listing], f *EventFilter) (EventPage, error) {
+	page := EventPage{Items: []Event{}}
+	lastKey := ""
+	caller := identityFrom(ctx)
+	now := e.cfg.Clock.Wall()
+	folded := spelling.Fold(f.Query)
+	for listing := range list {
+		// Filter by the event's summary first, which does not load the event.
+		if f.Own && !caller.IsStaffOf(listing.ID) {
+			continue
+		}
+		if listing.Halted {
+			page.Incomplete = true
+			continue
+		}
+		summary, err := e.catalog.Summary(listing)
+		if err != nil {
+			return EventPage{}, err
+		}
+		hidden := summary.Unpublished && !caller.IsStaffOf(listing.ID)
+		if summary.Corrupt || hidden || !filterMatches(f, listing, summary, folded, now) {
+			continue
+		}
+
+		// An event that is not active yet was interrupted during its creation. Looking it up completes the creation.
+		if !listing.Active {
+			if _, err := e.catalog.Event(ctx, listing.ID); err != nil {
+				continue // its creation is not complete, and cannot be completed now
+			}
+		}
+
+		// There is another match, so a full page is not the last.
+		if len(page.Items) == f.Limit {
+			page.Next = base64.RawURLEncoding.EncodeToString([]byte(lastKey))
+			return page, nil
+		}
+
+		// Read the event itself.
+		var ev Event
+		ref, err := e.catalog.Event(ctx, listing.ID)
+		if err == nil {
+			ev, err = e.describe(ctx, ref, txn.AsIs, omitChannelCounts)
+		}
+		switch {
+		case errors.Is(err, ErrUnknownEvent), ev.Unpublished && !caller.IsStaffOf(listing.ID): // it has changed since it was listed
+		case err != nil:
+			return EventPage{}, err
+		default:
+			page.Items = append(page.Items, ev)
+			lastKey = listing.Key
+		}
+	}
+	return page, nil
+}
+
+// check validates the filter, fills in its Limit, decodes its After, and converts its Query to lower case.
+func (f *EventFilter) check() error {
+	optionalDate := func(field, v string) (err error) {
+		if v != "" {
+			_, err = input.ParseDate(field, v)
+		}
+		return err
+	}
+	if err := cmp.Or(
+		input.PageLimit(&f.Limit), optionalDate("from", f.From), optionalDate("to", f.To),
+		input.CheckOptionalID("series", f.Series), input.CheckOptionalID("venue_id", f.VenueID),
+		input.CheckOptionalID("chart_id", f.ChartID), input.CheckOptionalSum("chart_sha256", f.ChartSHA256),
+		input.OneOf("status", f.Status, EventOpen, EventCancelled, EventEnded), input.CheckPrintable("q", f.Query, settings.MaxName),
+	); err != nil {
+		return err
+	}
+	after, err := base64.RawURLEncoding.DecodeString(f.After)
+	if err != nil || f.After != "" && strings.Count(string(after), "!") != 2 { // a cursor is date!show time!event id
+		return input.ErrCursor
+	}
+	f.After = string(after)
+	f.Query = strings.ToLower(f.Query)
+	return nil
+}
+
+// catalogFilter returns the part of a checked filter that needs no settings.
+func catalogFilter(f *EventFilter) catalog.Filter {
+	return catalog.Filter{Series: f.Series, VenueID: f.VenueID, From: f.From, To: f.To, After: f.After, Descending: f.Descending}
+}
+
+// filterFinds reports whether an event has the filter's Query in its id or name.
+func filterFinds(f *EventFilter, ref *catalog.Event) bool {
+	containsQuery := func(text string) bool { return strings.Contains(strings.ToLower(text), strings.ToLower(f.Query)) }
+	return containsQuery(ref.ID) || containsQuery(ref.Settings.Name) || containsFolded(spelling.Fold(ref.Settings.Name), spelling.Fold(f.Query))
+}
+
+// containsFolded reports whether a name contains a query, both after spelling.Fold. An empty query matches nothing.
+func containsFolded(name, query string) bool { return query != "" && strings.Contains(name, query) }

@@ -1,0 +1,122 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/usherhq/usher/engine/internal/boxoffice/webhooks"
+	"github.com/usherhq/usher/engine/internal/core/input"
+	"github.com/usherhq/usher/engine/payment/signed"
+	"github.com/usherhq/usher/shard"
+)
+
+// This file manages the webhooks in Config.Hooks while the engine runs: it replaces their secrets, and lists, resends or drops the
+// messages that their receivers have rejected. The outbox, which delivers the messages, does the work. It calls a dead-lettered
+// message set aside.
+
+// FailedMessage is a webhook message that its receiver rejected. It is dead-lettered, so that later messages are
+// still sent. It stays in the list until it is sent again, is dropped, or its booking changes: that change
+// has its own message.
+type FailedMessage struct {
+	Hook      int       `json:"hook"` // index in Config.Hooks
+	Host      string    `json:"host"`
+	MessageID string    `json:"message_id"` // FeedItem.ID
+	Type      string    `json:"type"`       // FeedItem.Type
+	EventID   string    `json:"event_id"`
+	BookingID string    `json:"booking_id,omitempty"` // empty for an event notification
+	Status    int       `json:"status,omitempty"`     // HTTP status of the last response; 0: no response
+	Since     time.Time `json:"set_aside_at"`
+	Retrying  bool      `json:"retrying,omitempty"` // it is being sent again now
+}
+
+// FailedMessageQuery selects a page of failed messages.
+type FailedMessageQuery struct {
+	After string // FailedMessagePage.Next of the previous page
+	Limit int    // 1…1000; 0 means 100
+}
+
+// FailedMessagePage is one page of failed messages, the oldest first.
+type FailedMessagePage struct {
+	Items []FailedMessage `json:"items"`
+	Next  string          `json:"next,omitempty"` // empty on the last page
+	// Incomplete means that items may be missing, because a group has halted: see ErrHalted.
+	Incomplete bool `json:"incomplete,omitempty"`
+}
+
+// FailedMessageChoice selects failed messages.
+type FailedMessageChoice struct {
+	MessageIDs []string // these messages, 1…1000
+	All        bool     // all messages, in place of MessageIDs
+	Hook       *int     // only messages of this hook, by its index in Config.Hooks; nil: of every hook
+}
+
+// ReplaceHookSecrets replaces the secrets that sign messages to the hook with this URL: one secret, or two during a
+// rotation. It affects only this process, so call it on every node, and pass the same secrets to the next Open. The
+// error is an *InvalidError, and contains neither the URL nor a secret.
+func (eng *Engine) ReplaceHookSecrets(url string, secrets ...signed.Secret) error {
+	e := instanceOf(eng)
+	if err := e.check(context.Background()); err != nil {
+		return err
+	}
+	known, err := e.outbox.ReplaceSecrets((&Hook{URL: url}).ID(), secrets)
+	switch {
+	case err != nil:
+		return input.Invalid("secrets", "%v", err)
+	case !known:
+		return input.Invalid("url", "is not one of Config.Hooks")
+	}
+	return nil
+}
+
+// FailedMessages lists the webhook messages that their receivers rejected. Errors: *InvalidError, read errors.
+func (eng *Engine) FailedMessages(ctx context.Context, q FailedMessageQuery) (FailedMessagePage, error) {
+	e := instanceOf(eng)
+	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
+		return FailedMessagePage{}, err
+	}
+	found, next, incomplete, err := e.outbox.Failed(ctx, e.outbox.Configured(), nil, q.After, q.Limit)
+	if err != nil {
+		return FailedMessagePage{}, err
+	}
+	page := FailedMessagePage{Items: []FailedMessage{}, Next: next, Incomplete: incomplete}
+	for _, f := range found {
+		page.Items = append(page.Items, FailedMessage{
+			Hook: f.Hook, Host: e.cfg.Hooks[f.Hook].Host(), MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,
+			Status: int(f.Aside.Status), Since: unixMilli(f.Aside.Since), Retrying: f.Aside.Retry,
+		})
+	}
+	return page, nil
+}
+
+// RetryMessages resends dead-lettered messages. Each is sent once; while its receiver is unreachable, Usher keeps
+// trying. Messages that are rejected again return to the list. The result is the number of messages that will be sent.
+// It does not count messages that are not in the list or are already being sent, so the call can be retried. Errors:
+// *InvalidError, consensus errors.
+func (eng *Engine) RetryMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideRetry)
+}
+
+// DropMessages removes failed messages without sending them. It returns how many it removed. Errors: *InvalidError,
+// consensus errors.
+func (eng *Engine) DropMessages(ctx context.Context, which FailedMessageChoice) (int, error) {
+	return instanceOf(eng).changeFailedMessages(ctx, &which, shard.AsideDrop)
+}
+
+func (e *instance) changeFailedMessages(ctx context.Context, which *FailedMessageChoice, step shard.AsideStep) (int, error) {
+	if err := e.check(ctx); err != nil {
+		return 0, err
+	}
+	hooks := e.outbox.Configured()
+	if n := which.Hook; n != nil {
+		if *n < 0 || *n >= len(hooks) {
+			return 0, input.Invalid("hook", "%d does not exist: this node has %d, numbered from 0", *n, len(hooks))
+		}
+		hooks = hooks[*n : *n+1]
+	}
+	chosen, err := e.outbox.Choose(which.MessageIDs, which.All)
+	if err := cmp.Or(err, e.caughtUp()); err != nil {
+		return 0, err
+	}
+	return e.outbox.ResendOrDrop(ctx, hooks, chosen, step)
+}

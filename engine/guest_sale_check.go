@@ -1,0 +1,55 @@
+package engine
+
+import (
+	"context"
+
+	"github.com/usherhq/usher/engine/guest"
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+	"github.com/usherhq/usher/engine/internal/core/txn"
+)
+
+// This file tells staff whether buyers can really buy an event online. A buyer needs a token, which comes either from the venue's
+// own shop, or from Usher if the event sells to guests, who are buyers without an account.
+
+// CheckSale reports whether buyers have a way to get a token for an event, whether its guests are protected from scripts, and
+// whether its presales use their channels' prices. Errors: ErrUnknownEvent, read errors.
+func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (check guest.SaleCheck, _ error) {
+	e := instanceOf(eng)
+	ref, err := read(ctx, e, catalog.EventID(q.EventID), func(v txn.View, _ uint32) (*catalog.Event, error) { return v.Event, nil })
+	if err != nil {
+		return check, err
+	}
+	lacksShop, err := e.access.LacksShop(ref.Settings.VenueID)
+	if err != nil {
+		return check, err
+	}
+
+	// Find the problems, and choose the most serious one as the warning.
+	check.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses) // IP addresses
+	check.AnonymousGuests = ref.Settings.IsUnprotected()
+	check.CanBuy = q.Trusting || !lacksShop // A server that trusts every caller needs no tokens. Guest checkout is considered below.
+	switch {
+	case !ref.Settings.GuestCheckout:
+		if !check.CanBuy {
+			check.Warning = guest.NoSignIn
+		}
+	case e.cfg.Mail == nil && ref.Settings.ConfirmEmail:
+		check.Warning = guest.CodesNeedMail
+	case e.cfg.Mail == nil && ref.Settings.MailTo != MailToNobody && !ref.Settings.IsStandalone():
+		check.CanBuy = true
+		check.Warning = guest.TicketsNotMailed
+	case check.UnknownAddresses:
+		check.CanBuy = true
+		check.Warning = guest.UnknownAddresses
+	case check.AnonymousGuests:
+		check.CanBuy = true
+		check.Warning = guest.AnonymousGuests
+	default:
+		check.CanBuy = true
+	}
+	check.PresalePricesUnused = len(ref.Settings.PresalePriceWarnings(nil, e.cfg.Clock.Wall())) > 0
+	if check.Warning == "" && check.PresalePricesUnused {
+		check.Warning = guest.PresalePricesUnused
+	}
+	return check, nil
+}
