@@ -29,7 +29,7 @@ const (
 	maxBatchBytes  = 8 << 20 // of the request
 	maxAnswerBytes = 64 << 20
 	batchAtOnce    = 64               // calls that are in flight; claims that are decided together are not counted
-	batchTime      = 20 * time.Second // within which a call must begin: the whole response may take a minute
+	batchTime      = 20 * time.Second // a call must begin within this time, because the whole response may take only a minute
 )
 
 // BatchRoute returns POST /v1/batch: many independent calls in one request. Each needs its own permission and scope.
@@ -48,15 +48,15 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 // batch is a batch that is being served.
 type batch struct {
 	server    *Server
-	texts     []string // the calls
+	texts     []string // the JSON of each call
 	inherited []string // the batch's holder header, which its calls inherit
 	relayed   bool     // it has come through a gateway
 	request   *dispatch.Request
-	memory    *limits.Grant // for the calls in flight and the responses; nil if there are only claims
+	memory    *limits.Grant // the caller's memory for the calls in flight and the responses; nil if there are only claims
 	begun     time.Time
-	answers   []Frame // in the order of the calls
-	bytes     atomic.Int64
-	full      atomic.Pointer[error] // why no more responses can be kept
+	answers   []Frame               // in the order of the calls
+	bytes     atomic.Int64          // the total size of the large responses so far
+	full      atomic.Pointer[error] // why no more responses can be kept; nil until then
 }
 
 // runBatch makes all calls, and returns their responses.
@@ -74,7 +74,7 @@ func runBatch(ctx context.Context, b *batch) ([]Frame, error) {
 	base := b.request.BasePath()
 	for i, text := range texts {
 		var id string
-		id, ids, _ = strings.Cut(ids, " ")
+		id, ids, _ = strings.Cut(ids, " ") // take the next ID
 		calls[i] = readCall(request.ReadObject(text), b.inherited, id)
 		calls[i].Base = base
 		if b.server.IsClaim(calls[i]) {
@@ -137,8 +137,9 @@ func (b *batch) do(ctx context.Context, c *Call) Frame {
 	}
 	c.relayed = b.relayed
 	frame := b.server.Do(ctx, c, nil)
-	if counted := frame.Counted(); counted != nil {
-		if err := b.keep(frame.Len(), counted); err != nil && c.Method == http.MethodGet { // a write has had its effect
+	if counted := frame.Counted(); counted != nil { // nil for a small response
+		// Only a read's response may be replaced by the error. A write has had its effect, so its response is kept.
+		if err := b.keep(frame.Len(), counted); err != nil && c.Method == http.MethodGet {
 			return b.server.Refuse(c, err)
 		}
 	}
@@ -161,7 +162,8 @@ func (b *batch) mayBegin(ctx context.Context) error {
 // keep counts a response of size bytes against the batch's limit, and charges the bytes in counted to the caller's memory budget.
 // After an error, no further call begins.
 func (b *batch) keep(size int, counted []byte) (err error) {
-	if b.bytes.Add(int64(size))-int64(size) > maxAnswerBytes {
+	total := b.bytes.Add(int64(size))
+	if earlier := total - int64(size); earlier > maxAnswerBytes {
 		err = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("the responses before this one have more than %d bytes: retry it in a smaller batch", maxAnswerBytes)}
 	} else {
 		err = b.memory.Keep(counted)
@@ -185,7 +187,7 @@ func batchReply(responses []Frame) dispatch.Response {
 		text = append(text, frame.Text...)
 		if frame.Body != nil {
 			res.Chunks = append(res.Chunks, text, frame.Body)
-			text = append(text[len(text):], FrameEnd...)
+			text = append(text[len(text):], FrameEnd...) // begin the next chunk in the rest of the same buffer
 		}
 		text = append(text, ',')
 	}

@@ -25,7 +25,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// CallCost is what a call's goroutine and request are counted as in the budget, in bytes.
+// CallCost is the memory, in bytes, that a call's goroutine and request are charged to the caller's share of the server's memory.
 const CallCost = 8 << 10
 
 // Server serves calls. Its methods are safe for concurrent use.
@@ -39,7 +39,8 @@ type Server struct {
 	NodeOnly []dispatch.Route
 }
 
-// Do serves a call, which takes as long as the same HTTP request. backlog is [dispatch.Request.Backlog].
+// Do serves a call, which takes as long as the same HTTP request. backlog may be nil. It returns a channel while the client is behind
+// with reading earlier responses, and a read then waits until that channel is closed.
 func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}) Frame {
 	return s.do(ctx, c, backlog, nil)
 }
@@ -53,7 +54,7 @@ func (s *Server) do(ctx context.Context, c *Call, backlog func() <-chan struct{}
 	x.begin(c)
 	x.Backlog = backlog
 	x.Span = span
-	x.Method = strings.Clone(c.Method) // routes may keep strings, and these are parts of the frame
+	x.Method = strings.Clone(c.Method) // routes may keep strings, and these strings share the frame's memory
 	if !x.SetTarget(strings.Clone(c.target)) || x.URL.Host != "" {
 		return s.Refuse(c, problem.BadField("call", badRoute))
 	}

@@ -30,11 +30,11 @@ func (s *Server) IsClaim(c *Call) bool {
 // claims are claims that came together. The engine decides them at once, and each gets its answer as soon as it is decided.
 type claims struct {
 	*Server
-	ctx      timing.Context // shared by the claims, which wait together
-	resource *dispatch.Resource
+	ctx      timing.Context     // shared by the claims, which wait together
+	resource *dispatch.Resource // the route of claims, for metrics and the log
 	begun    time.Time
 	calls    []*Call
-	done     []atomic.Bool // by claim: it has its response. After a panic the engine may still decide some
+	done     []atomic.Bool // by claim: it has been responded to; after a panic, the engine may still decide such a claim
 	answered func(i int, frame Frame)
 }
 
@@ -47,7 +47,10 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 	x := &exchange{server: s, ctx: ctx} // one exchange is reused for all claims
 	x.begin(calls[0])
 	s.Pipeline.Match(&x.Request)
-	c := &claims{s, timing.Context{Context: ctx}, x.Resource, time.Now(), calls, make([]atomic.Bool, len(calls)), answered}
+	c := &claims{
+		Server: s, ctx: timing.Context{Context: ctx}, resource: x.Resource, begun: time.Now(),
+		calls: calls, done: make([]atomic.Bool, len(calls)), answered: answered,
+	}
 
 	// After a panic, every claim that has no response yet gets an error.
 	defer func() {
@@ -61,8 +64,8 @@ func (s *Server) Decide(ctx context.Context, calls []*Call, answered func(i int,
 
 	// Admit and decode each claim. A claim that is traced, or that needs a step that may wait, takes the ordinary route in its own
 	// goroutine.
-	requests := make([]engine.HoldRequest, len(calls))
-	callIndexes := make([]int, 0, len(calls))
+	requests := make([]engine.HoldRequest, len(calls)) // filled from the start with the claims for the engine
+	callIndexes := make([]int, 0, len(calls))          // for each of those requests, the index of its call
 	for i, call := range calls {
 		x.begin(call)
 		x.Resource = c.resource
@@ -101,15 +104,26 @@ func (c *claims) decided(i int, r *engine.HoldRequest, res engine.HoldResult) {
 	status := http.StatusCreated
 	call := c.calls[i]
 	if res.Err == nil {
-		to = append(append(appendHead(to, call.ID, status), `,"headers":{"Location":"`...), call.Base...)
-		to = append(append(to, api.ClaimPath+"/"...), res.Hold.HoldID...)
-		to = response.AppendGranted(call.endHeaders(append(to, `",`...)), res.Hold)
-	} else if taken, ok := response.AppendTaken(call.endHeaders(append(appendHead(to, call.ID, http.StatusConflict), `,"headers":{`...)), res.Err); ok {
-		to = problem.HelpBelow(call.Base, taken)
-		status = http.StatusConflict
+		to = appendHead(to, call.ID, status)
+		to = append(to, `,"headers":{"Location":"`...)
+		to = append(to, call.Base...)
+		to = append(to, api.ClaimPath+"/"...)
+		to = append(to, res.Hold.HoldID...)
+		to = append(to, `",`...)
+		to = call.endHeaders(to)
+		to = response.AppendGranted(to, res.Hold)
 	} else {
-		c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, false))
-		return
+		status = http.StatusConflict
+		to = appendHead(to, call.ID, status)
+		to = append(to, `,"headers":{`...)
+		to = call.endHeaders(to)
+		taken, seatsAreTaken := response.AppendTaken(to, res.Err)
+		if !seatsAreTaken {
+			const searchSeats = false
+			c.refuse(i, c.API.Refusal(&c.ctx, *r, res.Err, searchSeats))
+			return
+		}
+		to = problem.HelpBelow(call.Base, taken) // puts the base path before the error's link to the documentation
 	}
 
 	// Log, measure and deliver the response, unless the claim already has one.
@@ -138,9 +152,11 @@ func (c *claims) refuseWithSeats(i int, r engine.HoldRequest, err error) {
 			c.refuse(i, problem.OfPanic(v))
 		}
 	}()
-	c.refuse(i, c.API.Refusal(&c.ctx, r, err, true))
+	const searchSeats = true
+	c.refuse(i, c.API.Refusal(&c.ctx, r, err, searchSeats))
 }
 
+// refuse responds to claim i with an error, unless the claim already has a response.
 func (c *claims) refuse(i int, err error) {
 	if !c.done[i].Swap(true) {
 		x := c.exchangeOf(i)

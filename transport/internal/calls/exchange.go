@@ -29,10 +29,11 @@ type exchange struct {
 	server *Server
 	ctx    context.Context // has the caller
 	id     ID
-	base   string
+	base   string // the path below which the server is mounted; may be ""
 	frame  Frame
 }
 
+// begin resets the exchange for a call. The path is preset to that of claims, whose fast path never parses it.
 func (x *exchange) begin(c *Call) {
 	x.Request = dispatch.Request{Conn: x, Method: c.Method, Header: &c.header, Text: c.body, Nested: true, ID: c.requestID}
 	x.URL.Path = api.ClaimPath // Do sets the URL of other calls
@@ -42,6 +43,7 @@ func (x *exchange) begin(c *Call) {
 
 func (x *exchange) BaseContext() context.Context { return x.ctx }
 
+// Authenticate returns the context of the websocket or batch, whose caller is already authenticated.
 func (x *exchange) Authenticate() (context.Context, error) {
 	x.server.Resumed(x.ctx)
 	return x.ctx, nil
@@ -92,7 +94,7 @@ func (x *exchange) Send() error {
 	if len(body) > 0 {
 		to = append(append(to, `,"body":`...), copied...)
 	}
-	if x.frame.Body == nil {
+	if x.frame.Body == nil { // otherwise the sender writes FrameEnd after the body
 		to = append(to, FrameEnd...)
 	}
 	x.frame.Text = to

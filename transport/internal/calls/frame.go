@@ -26,7 +26,7 @@ type ID struct {
 type Call struct {
 	ID     ID
 	Method string
-	Base   string // the base path of the request for the websocket or the batch; see proxy.BasePath
+	Base   string // the path below which the server is mounted, as seen by the websocket or batch; may be ""
 
 	requestID string
 	target    string // path and query
@@ -36,17 +36,18 @@ type Call struct {
 	relayed   bool   // its batch has come through a gateway
 }
 
-// ReadCall reads a call, and frees f. Invalid input becomes its response. If the request for the websocket or the batch
-// names a holder, as an authenticating proxy does, the call acts for that holder; see Inherited.
+// ReadCall decodes a call from the JSON object f, and frees f. If the call is invalid, it keeps the error, which becomes its
+// response. inherited is the holder header of the request that opened the websocket or batch, as an authenticating proxy sets it. The
+// call acts for that holder (buyer).
 func ReadCall(f *request.Fields, inherited []string) *Call { return readCall(f, inherited, "") }
 
 // readCall decodes a call, and frees f. A call that brings no request ID gets requestID, or a random ID if that is "".
 func readCall(f *request.Fields, inherited []string, requestID string) *Call {
 	defer f.Free()
-	f.Share()
+	f.Share() // strings may point into the JSON text, which saves allocations
 	c := &Call{Method: http.MethodPost}
 	if f.Has("id") {
-		n := f.Integer("id", 0, request.MaxExact)
+		n := f.Integer("id", 0, request.MaxExact) // an ID is at most the largest integer that JSON keeps exact
 		c.ID = ID{uint64(n), f.Failed() == nil}
 	}
 	c.readRoute(f)
@@ -109,7 +110,7 @@ func (c *Call) readRoute(f *request.Fields) {
 	c.target = target
 }
 
-// readHeaders reads the call's headers. Those that are about an HTTP connection or its body's form mean nothing here.
+// readHeaders reads the call's headers. It drops Accept-Encoding, because a body inside a frame cannot be compressed.
 func (c *Call) readHeaders(f *request.Fields) {
 	for _, name := range f.Names() {
 		value := f.TextOrEmpty(name)

@@ -4,8 +4,8 @@ import "github.com/usherhq/usher/transport/internal/limits"
 
 // Frame is the response to a call. A long body is not copied into it, because it may be a cached one that many calls share.
 type Frame struct {
-	Text []byte // the whole response or, if there is a Body, what comes before that
-	Body []byte // is followed by FrameEnd; must not be changed
+	Text []byte // the whole response or, if there is a Body, the text before it
+	Body []byte // a long body, which must not be changed; may be nil
 }
 
 // FrameEnd follows a frame's Body.

@@ -13,6 +13,9 @@ import (
 	"sync"
 )
 
+// This file serves a static file from memory, with an ETag and gzip, and sets the security headers of HTML pages. A base path is the
+// prefix, such as /tickets, below which an application or a proxy has mounted the server.
+
 // SecurityPolicy allows a page to run only its own files: no inline script or style, and no other origin. No page may show it
 // in a frame, because clicks can be stolen that way. 'self' includes the websocket of the same host.
 const SecurityPolicy = "default-src 'self'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; object-src 'none'; " +
@@ -47,18 +50,21 @@ var fileTypes = map[string]string{
 
 // File is a file ready to send. Each encoding has its own ETag, because a strong tag names bytes, not content.
 type File struct {
-	Version   string // of the content, for the file's URL
-	Shared    bool   // pages of other origins may load it too
-	Plain     []byte
-	kind      string
-	plainTag  string
+	Version  string // a hash of the content, for the file's URL
+	Shared   bool   // pages of other origins may load it too
+	Plain    []byte // the uncompressed content
+	kind     string // the content type
+	plainTag string
+
+	// These fields hold the compressed form, which is made at the first request.
 	packing   sync.Once
 	packed    []byte // gzip; nil if that would not be smaller
 	packedTag string
 
+	// These fields cache the HTML page as it is served below one base path.
 	mounting sync.Once
-	base     string // the first that Below was called with
-	mounted  *File  // for base
+	base     string // the first base path that Below was called with
+	mounted  *File  // the page with that base path in its links
 }
 
 // NewFile returns the file with this name, whose extension decides its type.

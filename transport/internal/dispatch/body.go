@@ -17,6 +17,9 @@ import (
 
 // This file reads the bytes of a request's body. It reserves their memory in the budget, of which each caller has a share, so that
 // no caller can exhaust the server with large or slow bodies. A body that costs little reserves nothing.
+//
+// A request's turn is its permission to use a CPU for costly work, and an upload slot is its permission to parse a large file. The
+// adapter is the transport that the request has arrived by, such as HTTP or a websocket.
 
 // readBody reads a body of at most limit bytes. The body must arrive within the timeout, and may not pause for longer than
 // [request.BodyTimeout]. A body whose declared length is too large is not read at all.
@@ -35,7 +38,7 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 	if capacity < 0 { // no length was declared
 		capacity = usualBody
 	}
-	if r.Multiplexed && !r.upload {
+	if r.Multiplexed && !r.upload { // over HTTP/2, even a small body is counted once its client has stalled
 		defer r.countIfStalled(capacity)()
 	}
 	body := make([]byte, 0, capacity+1) // the extra byte shows whether the body goes on

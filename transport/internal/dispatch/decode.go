@@ -74,7 +74,7 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	if err != nil {
 		return nil, err
 	}
-	allowedTypes := request.JSONTypes[:1] // plain JSON; only PATCH may also send a merge patch
+	allowedTypes := request.JSONTypes[:1] // only the first type, plain JSON; PATCH may also send a merge patch
 	if r.Method == http.MethodPatch {
 		allowedTypes = request.JSONTypes
 	}
@@ -99,7 +99,7 @@ func (r *Request) readJSON(limit int64) (_ *request.Fields, err error) {
 	return parse(r, text)
 }
 
-// parse parses a JSON object. A large one first waits for a turn on a CPU.
+// parse parses a JSON object. A large object first waits for a turn, the permission to use one of the CPUs for costly work.
 func parse[Text string | []byte](r *Request, text Text) (*request.Fields, error) {
 	if len(text) > largeBody {
 		if err := r.takeWriteTurn(); err != nil {
@@ -134,7 +134,7 @@ func (r *Request) Deny(err error) {
 // checkSubject returns an error if the request's subject, which is what its path names, does not exist for the caller. The body must
 // then not be read.
 func (r *Request) checkSubject() error {
-	hasUncheckedSubject := r.params[0] != "" && !r.SubjectFound
+	hasUncheckedSubject := r.params[0] != "" && !r.SubjectFound // params[0] is the path's first wildcard
 	if r.input.denied == nil && hasUncheckedSubject && r.pipeline.Subject != nil {
 		r.input.denied = r.pipeline.Subject(r)
 	}

@@ -83,6 +83,6 @@ func (t Route) Tagged(etag func(*Request) (string, error)) Route {
 // Precondition returns the check of If-Match, which the route must then run itself. It is for a route whose engine method can make
 // the check atomic with the write.
 func (r *Request) Precondition() func() error {
-	r.conditional = false
+	r.conditional = false // the pipeline then does not check If-Match
 	return r.checkIfMatch
 }

@@ -67,11 +67,11 @@ type Request struct {
 	held          grants            // what the request has taken from the server's budget
 
 	upload      bool // the body is read by Upload or UploadJSON
-	costlyWrite bool // the write needs a turn on a CPU
+	costlyWrite bool // the write can take milliseconds of CPU, and so must wait for its turn on a CPU
 
-	input input
-	cause error // for the log: the cause of an internal error, or of a response that was cut off
-	audit auditNote
+	input input     // the state of decoding the query and the body
+	cause error     // for the log: the cause of an internal error, or of a response that was cut off
+	audit auditNote // what the request's entry in the audit log will say
 
 	conditional bool // the handler has to check If-Match before it calls the engine
 	mayRepeat   bool // If-Match has failed, perhaps because an earlier attempt of this write was applied

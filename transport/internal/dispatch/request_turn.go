@@ -10,6 +10,9 @@ import (
 // A costly call, which is one that can take milliseconds of CPU, runs only while it has a turn, and there are only a few turns (see
 // turn.go). This file decides when a request takes its turn. A costly read takes it before its handler runs. A write takes it only
 // after its body has arrived: to parse a large body, and to make a costly call to the engine.
+//
+// The engine pauses a turn, and so frees it for others, while the call waits for something other than a CPU. A client's backlog is
+// the earlier responses that it has not read yet, as on a websocket.
 
 // waitForCapacity is called before the route's handler. A costly read waits for its turn. Any read also waits while its client is
 // behind with reading earlier responses. A write does not wait here.

@@ -10,6 +10,9 @@ import (
 
 // A costly read, such as a report, can build a large result. The engine announces the bytes that it is about to allocate, and this
 // file takes them from the caller's share of the server's memory budget. The result's JSON is counted in the same way.
+//
+// A share is the amount of a pool that the caller's party (the caller, or its group) may hold. A result of up to freeCost bytes is
+// not counted.
 
 // resultMemory is the memory account of one costly read. It belongs to the read's turn (its permission to use a CPU), whose mutex
 // guards it.

@@ -103,10 +103,10 @@ type Route struct {
 	// FromServers marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
 	FromServers bool
 
-	streams    bool // the request or the response can be a long stream
-	costly     bool // a call can take milliseconds of CPU
-	audited    bool // calls are recorded in the audit log
-	exemptions exemptions
+	streams    bool                             // the request or the response can be a long stream
+	costly     bool                             // a call can take milliseconds of CPU
+	audited    bool                             // calls are recorded in the audit log
+	exemptions exemptions                       // exceptions to the usual checks of the caller
 	etag       func(*Request) (string, error)   // returns the current ETag of a GET route; may be nil
 	handle     func(*Request) (Response, error) // nil if the engine lacks the operation
 }

@@ -11,7 +11,7 @@ type Workers struct {
 	sync.WaitGroup
 
 	mu    sync.Mutex
-	tasks []func() // wait for a goroutine, oldest first
+	tasks []func() // the tasks that wait for a goroutine, oldest first
 	spare bool     // a goroutine has been started and has not taken a task yet
 }
 

@@ -42,8 +42,8 @@ func newBuckets() *buckets {
 	return b
 }
 
-// take takes a token from a bucket that gains one per interval, and holds at most burst/interval. If there is none, it returns
-// how long it takes until there is.
+// take takes a token from a bucket that gains one token per interval, and holds at most burst/interval tokens. It returns 0 if it has
+// taken a token, and otherwise how long to wait for the next token.
 func (b *buckets) take(id uint64, now int64, interval, burst time.Duration) (wait time.Duration) {
 	s := &b[id>>(64-stripeBits)]
 	s.mu.Lock()
@@ -87,17 +87,19 @@ func (s *stripe) grow() {
 	s.rows = make([]row, 2*len(old))
 	for _, r := range old {
 		for _, b := range r {
-			if b.full > 0 {
+			if b.full > 0 { // the bucket has been used
 				*s.find(b.id) = b
 			}
 		}
 	}
 }
 
-// find returns the bucket with this id, or else the one to forget for it. The caller holds mu.
+// find returns the bucket with this id. If there is none, it returns the fullest bucket of the row, which the caller may overwrite.
+// The caller holds mu.
 func (s *stripe) find(id uint64) *bucket {
-	n, _ := bits.Mul64(id<<stripeBits, uint64(len(s.rows)))
-	r := &s.rows[n]
+	// The high word of this product is the id's bits after the stripe's bits, as many as it takes to number the rows.
+	rowIndex, _ := bits.Mul64(id<<stripeBits, uint64(len(s.rows)))
+	r := &s.rows[rowIndex]
 	fullest := &r[0]
 	for i := range r {
 		if r[i].id == id {

@@ -16,7 +16,8 @@ import (
 // are as large, so the limit on connections bounds such bodies, and claims need no lock.
 const SmallBody = 16 << 10
 
-// SmallFrame is like SmallBody, for the response to a call in a batch or over a websocket. A connection can have a thousand.
+// SmallFrame is the size in bytes up to which the response to a call in a batch or over a websocket is not counted. It is lower than
+// SmallBody, because a connection can have a thousand such responses.
 const SmallFrame = 1 << 10
 
 // BudgetSizes holds the sizes of the pools that can be configured. All must be positive.
@@ -30,15 +31,15 @@ type BudgetSizes struct {
 type Budget struct {
 	Requests  *Pool // bytes of calls in flight: their bodies, and responses that are being built or collected
 	Responses *Pool // bytes of responses that clients have yet to read
-	Oversized *Pool // responses that are being built although Requests has no room for them: one for each organizer
-	Turns     *Pool // costly reads that run
-	Writes    *Pool // costly writes that run, and large bodies that are being parsed
+	Oversized *Pool // slots for building a response although Requests has no room for it: one for each organizer
+	Turns     *Pool // CPUs for costly reads, which can take milliseconds
+	Writes    *Pool // CPUs for costly writes, and for parsing large bodies
 	Uploads   *Pool // charts and lists that are being parsed and stored
 	Exports   *Pool // lists that are streamed to callers with a key
 	Downloads *Pool // lists that are streamed to buyers and visitors
-	FeedWaits *Pool // callers who wait for the feed
+	FeedWaits *Pool // long polls of the feed of changed bookings
 	Sockets   *Pool // open websockets
-	SpanMaps  *Pool // different maps of spans and packages that websockets follow; a large map takes several slots
+	SpanMaps  *Pool // distinct seat maps over several events (spans and packages) that websockets follow; a large map takes several slots
 }
 
 // downloadsPerExport sizes the pool of buyers and visitors. They are many, and their lists are short.
@@ -47,8 +48,8 @@ const downloadsPerExport = 4
 // spanMapSlots sizes the pool of live maps of spans and packages, so that all of them can be read in about a second.
 const spanMapSlots = 4096
 
-// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front. That is less than the 1/20 that visitors must
-// leave free (see wideShare), so shops can still connect when visitors have all of theirs.
+// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front of a waiting room. That is less than the 1/20 that
+// visitors must leave free (see wideShare), so shops can still connect when visitors have used up their share.
 const reserveDivisor = 25
 
 // NewBudget returns a budget. The only errors are the Registerer's, which may be nil.
@@ -73,7 +74,8 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 		SpanMaps:  pool("span-maps", "slots for live maps of spans and packages", spanMapSlots),
 	}
 
-	// Choose how each pool is divided among parties; budget_pool.go defines the rules.
+	// Choose how each pool is divided among parties. Strict sharing grants nothing beyond a party's share. Wide sharing lets one
+	// party have nearly all. Soft sharing gives each group half, and always grants the first request of a party that holds nothing.
 	b.Requests.sharing = strict
 	b.Responses.sharing = strict
 	b.Sockets.sharing = wide
@@ -101,6 +103,7 @@ var (
 	rejectedMetric = prometheus.NewDesc("usher_budget_rejected_total", "Calls that were rejected, and unread responses that were dropped, because a share of the budget was used up.", []string{"budget"}, nil)
 )
 
+// collector exports the size, use and rejections of each pool as Prometheus metrics.
 type collector []*Pool
 
 func (c collector) Describe(to chan<- *prometheus.Desc) { prometheus.DescribeByCollect(c, to) }

@@ -12,10 +12,10 @@ type Grant struct {
 
 	// Guarded by pool.mu.
 	account *account      // nil once the grant is released
-	n       int           // units held, besides the bodies
-	bodies  []*byte       // the first byte of each body held; see heldBody
-	cut     func()        // aborts the response; see Pool.Unread
-	element *list.Element // in pool.unread
+	n       int           // units held, not counting the bodies
+	bodies  []*byte       // the response bodies held, each identified by its first byte
+	cut     func()        // aborts the response; set only for a response that waits for its client, and may be dropped to make room
+	element *list.Element // such a response's entry in pool.unread
 }
 
 // heldBody is a body that an account holds. Cached bodies are shared, so each counts once, however many clients it is
@@ -28,20 +28,21 @@ type heldBody struct {
 // bodyUse says how many of an account's grants hold a body, and the body's size in bytes.
 type bodyUse struct{ grants, size int }
 
-// Grow adds n units. If they do not fit into the party's share, it adds nothing, and the error is the response to the caller.
+// Grow adds n units. If they do not fit into the party's share, it adds nothing, and returns the error to send to the client.
 func (g *Grant) Grow(n int) error { return g.grow(n, nil) }
 
 // Keep charges the bytes of a body to the grant, or returns an error if they do not fit. A body that the party already holds costs
 // nothing more.
 func (g *Grant) Keep(body []byte) error { return g.grow(0, body) }
 
+// grow adds n units and a body, which may be nil, if both fit. It does nothing for a grant that has been released.
 func (g *Grant) grow(n int, body []byte) error {
 	if g == nil {
 		return nil
 	}
 	p := g.pool
 	p.mu.Lock()
-	var full *account
+	var full *account // the account whose share would be exceeded
 	if a := g.account; a != nil {
 		if more := n + p.missing(a, body); more > 0 {
 			full = p.exceeded(a, more)
@@ -68,7 +69,9 @@ func (g *Grant) GrowWithinHalf(n int) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for a := g.account; a != &p.root; a = a.parent {
-		if a == nil || !p.fits(a, a.used+2*n) { // it would hold twice as much
+		// The account would hold a.used+n. That is half of its share if twice as much fits, which is a.used+2*n more than now.
+		// The account is nil if the grant has been released.
+		if a == nil || !p.fits(a, a.used+2*n) {
 			return false
 		}
 	}
@@ -115,6 +118,7 @@ func (g *Grant) release() {
 	g.element = nil
 }
 
+// add adds n units, which may be negative, to the grant, its account and all parents. The caller holds pool.mu.
 func (g *Grant) add(n int) {
 	g.n += n
 	if g.pool.watcher != nil {
@@ -133,6 +137,7 @@ func (p *Pool) missing(a *account, body []byte) int {
 	return len(body)
 }
 
+// addBody adds a body to the grant. Its size counts for each account up the tree that does not hold it yet. The caller holds pool.mu.
 func (g *Grant) addBody(body []byte) {
 	if len(body) == 0 {
 		return

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine/guest"
 )
 
+// A server's memory, CPUs and slots are kept in pools, so that no caller can use them up. This file decides whose share of a pool a
+// caller uses. An organizer is a tenant with its own venues and keys, the operators run the server, and a visitor has no credentials.
+
 // Party is a caller, or a group of callers, that has a share of each pool. Parties form a tree, and what one of them holds
 // counts for its parents too:
 //
@@ -21,20 +24,20 @@ import (
 type Party struct {
 	kind      partyKind
 	organizer string
-	holder    string
+	holder    string       // a buyer's ID, or the name of a queue ticket
 	network   netip.Prefix // invalid if a proxy hides it
 }
 
 type partyKind uint8
 
 const (
-	staff partyKind = iota // an organizer, or the operators
-	buyers
-	buyer
-	visitor // the visitors of one network or, without a network, all visitors
-	provider
-	tickets
-	ticket
+	staff    partyKind = iota // an organizer, or the operators
+	buyers                    // all buyers of an organizer, or of the operators
+	buyer                     // one buyer
+	visitor                   // the visitors of one network or, without a network, all visitors
+	provider                  // all senders of payment providers' webhooks
+	tickets                   // all queue tickets whose turn has come or is near
+	ticket                    // one such ticket
 )
 
 // PartyOf returns a caller's party.
@@ -65,7 +68,7 @@ func TicketParty(eventID string, n uint32) Party {
 	return Party{kind: ticket, holder: fmt.Sprintf("%d of %s", n, eventID)}
 }
 
-// parent returns the group that p is part of.
+// parent returns the group that p belongs to. It returns false for a party at the top of the tree.
 func (p Party) parent() (_ Party, ok bool) {
 	switch {
 	case p.kind == buyer:

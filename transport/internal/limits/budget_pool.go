@@ -16,24 +16,27 @@ import (
 // This file decides whether a request for memory or slots fits into a pool. Requests are made for a Party: a caller, or a group of
 // callers. Each party with open grants has an account, and accounts form a tree, so a request must fit into the share of its own
 // account and of each parent. A share is not fixed: it depends on how much of the pool is still free (see fits).
+//
+// A grant is what one request holds of a pool. A queue ticket is a buyer's position in a waiting room, and tickets near the front
+// have their own parties.
 
 // Pool is an amount of bytes or slots, of which each party has a share. Its methods are safe for concurrent use. A nil Pool
 // grants everything.
 type Pool struct {
-	name, what string // for errors
+	name, what string // for errors: the pool's name, and a description of its units
 	size       int
-	reserve    int // of size, only for [AllTicketsParty]
+	reserve    int // units of size that only queue tickets ([AllTicketsParty]) may use
 	sharing    sharing
 	log        *slog.Logger
-	logged     rate.Sometimes
+	logged     rate.Sometimes // limits the warnings in the log
 
 	mu       sync.Mutex
 	root     account              // the parent of all others; root.used is what the pool has given out
-	accounts map[Party]*account   // those with grants
-	bodies   map[heldBody]bodyUse // see Grant.Keep
-	unread   list.List            // of *Grant: those that can be cut off, oldest first
+	accounts map[Party]*account   // the accounts of the parties that have grants
+	bodies   map[heldBody]bodyUse // response bodies, which count once for an account however many of its grants hold them
+	unread   list.List            // of *Grant: responses that wait for their clients and can be cut off, oldest first
 	rejected uint64
-	watcher  func(change int) // may be nil
+	watcher  func(change int) // set by Watch; may be nil
 }
 
 // sharing says how large the shares of a pool are.
@@ -60,10 +63,10 @@ const perTicket = 3
 type account struct {
 	party  Party
 	parent *account // nil for the root
-	grants int      // its own open grants, and its children
+	grants int      // the number of its own open grants, plus the number of its children
 	used   int      // including what its children hold
-	own    queue    // its own waiters
-	all    queue    // the queue of own and of its children's queues
+	own    queue    // its own requests that wait for room
+	all    queue    // rotates between own and the queues of its children
 	burden int      // scratch space of Pool.victim
 }
 
@@ -152,22 +155,27 @@ func (p *Pool) exceeded(a *account, n int) *account {
 	return nil
 }
 
-// fits reports whether n more units are within an account's own share.
+// fits reports whether n more units are within an account's own share. A party's weight says how many units must stay free for each
+// unit that it holds. A party is single if it is one buyer or one network, and not a group.
 func (p *Pool) fits(a *account, n int) bool {
 	left := p.size - p.root.used - n
+	firstIsFree := p.sharing == soft || p.sharing != strict && a.party.single()
+	isOperators := a.party == Party{}
 	switch {
 	case a.party.kind == ticket:
 		// A queue ticket has a fixed share.
 		return a.used+n <= perTicket
-	case a.used == 0 && (p.sharing == soft || p.sharing != strict && a.party.single()):
+	case a.used == 0 && firstIsFree:
 		// A party that holds nothing gets its first request, if the pool's sharing allows that.
 		return true
 	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
 		// The rest of the pool is reserved for queue tickets.
 		return false
-	case p.sharing == wide && a.party != Party{}:
+	case p.sharing == wide && !isOperators:
+		// The party may hold wideShare times what stays free. The operators fall under the usual rule, which lets them have all.
 		return left >= 0 && a.used+n <= wideShare*left+1
 	case p.sharing == soft && !a.party.single():
+		// A group may hold as much as stays free, which is half.
 		return a.used+n <= left+1
 	}
 
@@ -175,6 +183,7 @@ func (p *Pool) fits(a *account, n int) bool {
 	return left >= 0 && a.party.weight()*(a.used+n) <= left+1 // the 1 lets somebody have the last slot
 }
 
+// unusedReserve returns how much of the reserve the queue tickets have not taken.
 func (p *Pool) unusedReserve() int {
 	if a := p.accounts[AllTicketsParty()]; a != nil {
 		return max(0, p.reserve-a.used)
@@ -182,7 +191,7 @@ func (p *Pool) unusedReserve() int {
 	return p.reserve
 }
 
-// reject counts a rejection, and returns its response.
+// reject counts a rejection because the share of the party full is used up, and returns the error for the client.
 func (p *Pool) reject(full Party) error {
 	p.mu.Lock()
 	p.rejected++

@@ -12,18 +12,19 @@ import (
 // queue is a queue of requests that wait for room in a pool. Queues form the same tree as parties, and the members of each are
 // served in rotation. So a shop alternates with all of its buyers together, however many they are.
 type queue struct {
-	members list.List // of *waiter, or of the *queue that are not empty
+	members list.List // of *waiter in an account's own queue; otherwise of the *queue that are not empty
 	account *account
 	parent  *queue        // nil for the root
 	element *list.Element // in parent, unless the queue is empty
 }
 
+// waiter is a request that waits for n more units for its grant.
 type waiter struct {
 	grant   *Grant
 	n       int
 	queue   *queue
 	element *list.Element // nil once it is served
-	ready   chan struct{}
+	ready   chan struct{} // closed when the units have been added
 }
 
 // push appends a member. A queue that was empty joins its parent's rotation.
@@ -42,14 +43,18 @@ func (q *queue) remove(element *list.Element) {
 	}
 }
 
-// Wait is like Grow, but waits for room until ctx ends or the timeout is over. The grant must not be released meanwhile.
+// Wait adds n units to the grant. If they do not fit, it waits for room until ctx ends or the timeout is over, and then returns an
+// error. The grant must not be released meanwhile.
 func (g *Grant) Wait(ctx context.Context, n int, timeout time.Duration) error {
-	return g.wait(ctx, n, timeout, false)
+	const first = false
+	return g.wait(ctx, n, timeout, first)
 }
 
-// WaitFirst is like Wait, but ahead of the party's other waiters. It is for a call that has begun, so that few are half done.
+// WaitFirst waits like Wait, but ahead of the party's other waiters. It is for a call that has already begun, so that few calls are
+// half done at any time.
 func (g *Grant) WaitFirst(ctx context.Context, n int, timeout time.Duration) error {
-	return g.wait(ctx, n, timeout, true)
+	const first = true
+	return g.wait(ctx, n, timeout, first)
 }
 
 func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bool) error {
@@ -58,7 +63,7 @@ func (g *Grant) wait(ctx context.Context, n int, timeout time.Duration, first bo
 	}
 	p := g.pool
 	p.mu.Lock()
-	full := p.exceeded(g.account, n)
+	full := p.exceeded(g.account, n) // the account whose share is too small; nil if the units fit
 	if full == nil {
 		g.add(n)
 	} else if timeout > 0 && p.await(ctx, g, n, timeout, first) {
@@ -111,9 +116,8 @@ func (p *Pool) wake() {
 	}
 }
 
-// next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations. If no
-// waiter fits, full may be the account that has no room. A member is skipped only if its own share is used up, so a full group is
-// not searched.
+// next returns the next waiter to serve in a queue, and moves the queues that lead to it to the back of their rotations. If no waiter
+// fits, w is nil, and full is the account that has blocked the search, or nil if each member was blocked by its own share.
 func (p *Pool) next(q *queue) (w *waiter, full *account) {
 	for e := q.members.Front(); e != nil; e = e.Next() {
 		switch member := e.Value.(type) {
@@ -129,6 +133,8 @@ func (p *Pool) next(q *queue) (w *waiter, full *account) {
 				q.members.MoveToBack(e)
 				return w, nil
 			}
+
+			// If only the member's own share is used up, try the next member. If a group above it is full, the search ends here.
 			if full != nil && full != member.account {
 				return nil, full
 			}

@@ -15,9 +15,11 @@ func (p *Pool) Unread(party Party, cut func(), chunks ...[]byte) *Grant {
 	return p.droppable(party, cut, 0, chunks)
 }
 
-// Stalled is like Unread, for the n bytes that a request keeps while it waits for its client.
+// Stalled counts the n bytes that a request keeps while it waits for its client, until the grant is released. As with Unread, the
+// request is never rejected, but may later be dropped by a call of cut.
 func (p *Pool) Stalled(party Party, cut func(), n int) *Grant { return p.droppable(party, cut, n, nil) }
 
+// droppable returns a grant for n bytes and the chunks, which cut can drop later.
 func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant {
 	if p == nil {
 		return nil
@@ -34,8 +36,12 @@ func (p *Pool) droppable(party Party, cut func(), n int, chunks [][]byte) *Grant
 
 	// If that has added anything, drop earlier responses until the account and its parents are within their shares.
 	var full *account
-	for a, grown := g.account, g.account.used > before; grown && a != &p.root; a = a.parent {
-		for !p.fits(a, 0) && p.drop(a) {
+	grown := g.account.used > before // false if the account already held these chunks, as with a cached body
+	for a := g.account; grown && a != &p.root; a = a.parent {
+		for !p.fits(a, 0) {
+			if !p.drop(a) {
+				break
+			}
 			full = a
 		}
 	}

@@ -11,40 +11,42 @@ import (
 // This file rate-limits the guessing of secrets: voucher codes, channel keys, and mailed confirmation codes. Each attempt takes a
 // token from the caller's bucket and from the bucket of their address. The tokens are given back if the secret was right.
 
-// Guess counts a request with n voucher codes or channel keys, before they are checked, so that guesses sent together
-// cannot pass the limit. The caller must call decided with whether they may have been wrong: only then do they count.
-//
-// Nothing is counted for the event or for the code, because one guesser would then lock out all buyers.
+// Guess counts a request with n voucher codes or channel keys. It counts them before they are checked, so that guesses sent together
+// cannot exceed the limit. The caller must then call decided. If wrong is false, the tokens are given back. Nothing is counted for
+// the event or for the code, because one guesser would then lock out all buyers.
 func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err error) {
 	if n == 0 || !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return func(bool) {}, nil
 	}
 
 	// Count one guess here, and the remaining n-1 by recursion.
-	s, err := l.take(c, HolderGuesses, AddressGuesses)
+	tokens, err := l.take(c, HolderGuesses, AddressGuesses)
 	if err != nil {
 		return nil, err
 	}
 	rest, err := l.Guess(c, n-1)
 	if err != nil {
-		l.giveBack(s)
+		l.giveBack(tokens)
 		return nil, err
 	}
 	return func(wrong bool) {
 		rest(wrong)
 		if !wrong {
-			l.giveBack(s)
+			l.giveBack(tokens)
 		}
 	}, nil
 }
 
-// Code counts a confirmation code before it is checked, for every caller. Call refund if it was right. Only the client that has
-// asked for a code knows its challenge, so nobody else can use up its tries.
+// Code counts a confirmation code before it is checked, for every caller. Call refund if it was right. Only the client that has asked
+// for a code knows its challenge, so nobody else can use up its tries. The challenge is the string that identifies one request for a
+// code.
 func (l *Limiter) Code(c engine.Caller, challenge string) (refund func(), err error) {
 	if l == nil {
 		return func() {}, nil
 	}
-	hash := strconv.FormatUint(maphash.String(l.seed, challenge), 36) // rejected callers are logged
+
+	// Count the challenge as if it were a buyer, so that it gets its own bucket. It is hashed because rejected callers are logged.
+	hash := strconv.FormatUint(maphash.String(l.seed, challenge), 36)
 	c.Identity = &access.Identity{Role: access.Buyer, Name: "challenge", Holder: hash}
 	s, err := l.take(c, ChallengeCodes, AddressCodes)
 	return func() { l.giveBack(s) }, err

@@ -15,7 +15,7 @@ import (
 // the newer one is full, the older one is dropped, and its holds get no refund.
 type held struct {
 	mu       sync.Mutex
-	now, old map[uint64]spent // by the hash of the hold's ID
+	now, old map[uint64]spent // the newer and the older generation, by the hash of the hold's ID
 }
 
 const heldKept = 65_536 // holds in each generation
@@ -26,25 +26,27 @@ func (l *Limiter) Hold(c engine.Caller) (decided func(holdID string), err error)
 	if !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return func(string) {}, nil
 	}
-	s, err := l.take(c, HolderHolds, AddressHolds)
+	tokens, err := l.take(c, HolderHolds, AddressHolds)
 	if err != nil {
 		return nil, err
 	}
 	return func(holdID string) {
-		if holdID == "" || !l.held.put(maphash.String(l.seed, holdID), s) {
-			l.giveBack(s)
+		// Remember the tokens until the hold is booked. Give them back at once if the claim was refused, or was only a retry.
+		if holdID == "" || !l.held.put(maphash.String(l.seed, holdID), tokens) {
+			l.giveBack(tokens)
 		}
 	}, nil
 }
 
-// Booked gives back what a hold has cost.
+// Booked gives back the tokens that a hold has taken, because it was not abandoned.
 func (l *Limiter) Booked(holdID string) {
 	if l != nil {
 		l.giveBack(l.held.remove(maphash.String(l.seed, holdID)))
 	}
 }
 
-// Replaced transfers what a hold has cost to the hold that a change has put in its place. A change abandons nothing.
+// Replaced transfers the tokens of a hold to the hold with the ID by, which a change of seats has made from it. A change abandons
+// nothing.
 func (l *Limiter) Replaced(holdID, by string) {
 	if l == nil {
 		return
@@ -72,6 +74,7 @@ func (h *held) put(hold uint64, s spent) bool {
 	return true
 }
 
+// remove forgets a hold, and returns its tokens. The result is empty for an unknown hold.
 func (h *held) remove(hold uint64) spent {
 	h.mu.Lock()
 	defer h.mu.Unlock()

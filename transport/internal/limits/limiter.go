@@ -23,12 +23,12 @@ type Limiter struct {
 	rates   Rates // the value of each limit; 0 means no limit
 	log     *slog.Logger
 	seed    maphash.Seed
-	begun   time.Time
-	buckets func() *buckets // made for the first caller who is limited
-	refused [count]prometheus.Counter
-	logged  [count]atomic.Int64 // when a refusal was last logged, on the Limiter's clock
-	held    held
-	sockets sockets
+	begun   time.Time                 // the zero of the Limiter's clock
+	buckets func() *buckets           // made for the first caller who is limited
+	refused [count]prometheus.Counter // by limit; count is the number of limits
+	logged  [count]atomic.Int64       // when a refusal was last logged, on the Limiter's clock
+	held    held                      // the tokens that each hold has taken, to give them back when it is booked
+	sockets sockets                   // the open websockets
 }
 
 // NewLimiter returns a Limiter. The only errors are the Registerer's, which may be nil.
@@ -41,9 +41,9 @@ func NewLimiter(v Rates, log *slog.Logger, r prometheus.Registerer) (*Limiter, e
 		if given == 0 {
 			given = rules[i].defaultValue
 		}
-		l.rates[i] = max(given, 0)
+		l.rates[i] = max(given, 0) // a negative value means no limit
 		l.refused[i] = refused.WithLabelValues(rules[i].name)
-		l.logged[i].Store(-int64(logEvery))
+		l.logged[i].Store(-int64(logEvery)) // so that the first refusal is logged
 	}
 	if r == nil {
 		return l, nil
@@ -62,7 +62,7 @@ func (l *Limiter) Call(c engine.Caller) error {
 		return nil
 	}
 	if c.Identity.Role != access.Buyer && c.Identity.Role != access.Nobody {
-		_, err := l.take(c, KeyCalls, 0)
+		_, err := l.take(c, KeyCalls, noAddressLimit)
 		return err
 	}
 	_, err := l.take(c, HolderCalls, AddressCalls)
@@ -91,25 +91,29 @@ type spent [2]struct {
 	interval time.Duration
 }
 
-// take takes a token under the limit own from the caller's bucket, and one under the limit byAddress from the address's bucket.
-// byAddress is 0 if the address does not count. If either bucket is empty, it takes nothing and returns the response.
+// noAddressLimit tells take that an action does not count for the caller's address.
+const noAddressLimit Limit = 0
+
+// take takes a token under the limit own from the caller's bucket, and a token under the limit byAddress from the address's bucket.
+// If either bucket is empty, it takes nothing, and returns the error for the client.
 func (l *Limiter) take(c engine.Caller, own, byAddress Limit) (s spent, err error) {
 	now := l.now()
 	for i, limit := range [...]Limit{own, byAddress} {
 		allowed := l.rates[limit]
 		isAddress := i == 1
 		id := l.callerHash(c, isAddress)
-		if allowed == 0 || id == 0 || isAddress && byAddress == 0 {
+		if allowed == 0 || id == 0 || isAddress && byAddress == noAddressLimit {
 			continue
 		}
 		if isAddress && behindProxy(c.Address) {
 			allowed *= proxyFactor
 		}
 		// Mix the limit into the hash, so that a caller has a separate bucket for each limit.
-		s[i].bucket = id ^ uint64(limit+1)*0x9e3779b97f4a7c15
+		const goldenRatio = 0x9e3779b97f4a7c15 // spreads small numbers over all 64 bits
+		s[i].bucket = id ^ uint64(limit+1)*goldenRatio
 		s[i].interval = rules[limit].per / time.Duration(allowed)
 		if wait := l.buckets().take(s[i].bucket, now, s[i].interval, rules[limit].burst); wait > 0 {
-			s[i].bucket = 0
+			s[i].bucket = 0 // this bucket gave no token, but the caller's bucket may have
 			l.giveBack(s)
 			return spent{}, l.refuse(c, limit, allowed, wait)
 		}
@@ -125,8 +129,8 @@ func (l *Limiter) giveBack(s spent) {
 	}
 }
 
-// callerHash identifies the caller, or its address. It returns 0 only for a visitor itself, who is limited by address alone. All
-// other hashes have their lowest bit set, so that they are never 0.
+// callerHash returns a hash of the caller or, if byAddress is set, of its address. A visitor, who has no credentials, is limited by
+// address alone, so its own hash is 0. All other hashes have their lowest bit set, so that they are never 0.
 func (l *Limiter) callerHash(c engine.Caller, byAddress bool) uint64 {
 	switch i := c.Identity; {
 	case byAddress:
@@ -165,7 +169,10 @@ func behindProxy(a netip.Addr) bool { return !guest.NetworkOf(a).IsValid() }
 // refuse returns the response to a caller who must wait.
 func (l *Limiter) refuse(c engine.Caller, limit Limit, allowed int, wait time.Duration) error {
 	l.refused[limit].Inc()
-	if now, last := l.now(), l.logged[limit].Load(); now-last >= int64(logEvery) && l.logged[limit].CompareAndSwap(last, now) {
+	now := l.now()
+	last := l.logged[limit].Load()
+	logIsDue := now-last >= int64(logEvery)
+	if logIsDue && l.logged[limit].CompareAndSwap(last, now) {
 		l.log.Warn("a caller exceeded a rate limit; this is logged at most once a minute for each limit", "limit", limit.String(),
 			"key", c.Identity.Name, "holder", c.Identity.Holder, "address", c.Address)
 	}

@@ -16,6 +16,9 @@ import (
 // This file rate-limits the mail that anybody may ask for: confirmation codes and links. These limits apply to every caller, since
 // they protect the recipient. They count a recipient separately for each network, so that a stranger cannot use up a buyer's
 // allowance. The engine also has daily limits for the whole cluster: see guest.MailLimits.
+//
+// In this file, address is a mail address, and a mailbox is its normalized form. A network is the caller's IPv4 address or IPv6
+// prefix, which the limit AddressMails counts. Each limit is a token bucket.
 
 // networksPerMailbox is how many networks can each use their full RecipientCodes limit for one mailbox.
 const networksPerMailbox = 10
@@ -31,7 +34,7 @@ func (l *Limiter) MailCode(c engine.Caller, address string) error {
 	if err != nil {
 		return err
 	}
-	daily, err := l.take(c, RecipientCodes, 0)
+	daily, err := l.take(c, RecipientCodes, noAddressLimit)
 	if err == nil {
 		err = l.takeOfAllNetworks(c, mailbox)
 	}
@@ -49,8 +52,9 @@ func (l *Limiter) takeOfAllNetworks(c engine.Caller, mailbox string) error {
 	if allowed == 0 {
 		return nil
 	}
-	bucket := maphash.String(l.seed, "codes from all networks\x00"+mailbox) | 1
-	if wait := l.buckets().take(bucket, l.now(), rule.per/time.Duration(allowed*networksPerMailbox), rule.burst); wait > 0 {
+	bucket := maphash.String(l.seed, "codes from all networks\x00"+mailbox) | 1 // a bucket's id is never 0
+	interval := rule.per / time.Duration(allowed*networksPerMailbox)
+	if wait := l.buckets().take(bucket, l.now(), interval, rule.burst); wait > 0 {
 		return l.refuse(c, RecipientCodes, allowed, wait)
 	}
 	return nil
@@ -63,7 +67,9 @@ func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() er
 	if l == nil {
 		return send()
 	}
-	s, err := l.take(l.asRecipient(c, "links", what+"\x00"+norm.NFC.String(strings.ToLower(strings.TrimSpace(address)))), RecipientMails, AddressMails)
+	exactAddress := norm.NFC.String(strings.ToLower(strings.TrimSpace(address)))
+	recipient := l.asRecipient(c, "links", what+"\x00"+exactAddress)
+	s, err := l.take(recipient, RecipientMails, AddressMails)
 	if err == nil {
 		if err = send(); err != nil {
 			l.giveBack(s)
@@ -72,7 +78,8 @@ func (l *Limiter) MailLink(c engine.Caller, what, address string, send func() er
 	return err
 }
 
-// asRecipient returns a caller whose holder stands for a recipient and the caller's network. It is a hash, because rejected callers are logged.
+// asRecipient returns a made-up buyer who stands for one recipient and the caller's network, so that take gives this pair its own
+// bucket. The buyer's ID is a hash, because rejected callers are logged.
 func (l *Limiter) asRecipient(c engine.Caller, kind, recipient string) engine.Caller {
 	holder := strconv.FormatUint(maphash.String(l.seed, recipient)^l.address(c.Address), 36)
 	c.Identity = &access.Identity{Role: access.Buyer, Name: "mailed " + kind, Holder: holder}

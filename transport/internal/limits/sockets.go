@@ -8,13 +8,13 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// socketWait is after how long a caller with too many websockets may try again: nobody knows when one will end.
+// socketWait is how long a caller with too many websockets is told to wait. It is a guess, since nobody knows when one will end.
 const socketWait = 10 * time.Second
 
 // sockets counts the open websockets of each holder and each address. It has at most two entries per websocket.
 type sockets struct {
 	mu   sync.Mutex
-	open map[uint64]int
+	open map[uint64]int // by the hash of a holder or an address
 }
 
 // Open counts a websocket against the limits of its holder and its address. The returned function must be called when the websocket
@@ -23,7 +23,7 @@ func (l *Limiter) Open(c engine.Caller) (ended func(), err error) {
 	if !l.Limits(c) || c.Identity.Role != access.Buyer && c.Identity.Role != access.Nobody {
 		return func() {}, nil
 	}
-	var ids [2]uint64
+	var ids [2]uint64 // the holder's hash and the address's; 0 if that limit does not apply
 	l.sockets.mu.Lock()
 	defer l.sockets.mu.Unlock()
 	for i, limit := range [...]Limit{HolderSockets, AddressSockets} {

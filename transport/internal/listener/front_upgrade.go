@@ -66,7 +66,7 @@ const handshakeBytes = 256
 // Hijack takes the connection from both the front and net/http. Its buffers are as small as possible.
 func (w *handshakeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	w.x.conn.phase.Store(phaseUpgraded)
-	w.x.connErr = http.ErrHijacked
+	w.x.connErr = http.ErrHijacked // ends the front's loop, and tells Upgrade that no response is needed
 	c := w.x.Conn()
 	_ = c.SetReadDeadline(time.Time{})
 	return c, bufio.NewReadWriter(bufio.NewReaderSize(c, 0), bufio.NewWriterSize(c, handshakeBytes)), nil

@@ -195,7 +195,7 @@ func (t *Tracker) Shed() {
 
 // longestIdleFirst orders idle connections before busy ones, and each kind by how long it has been in that state, longest first.
 func longestIdleFirst(a, b *TrackedConn) int {
-	idleFirst := cmp.Compare(a.sweptChanges%2, b.sweptChanges%2)
+	idleFirst := cmp.Compare(a.sweptChanges%2, b.sweptChanges%2) // the count is even while a connection is idle
 	return cmp.Or(idleFirst, a.since.Compare(b.since))
 }
 

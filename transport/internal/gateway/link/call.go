@@ -25,17 +25,22 @@ type Client struct {
 	Foreign bool
 	// Socket says that the credentials are those of a websocket, which can outlive them.
 	Socket bool
-	// Host and Header are those of the caller's request, if the node has [Policy.OwnAuth].
+	// Host and Header are those of the caller's request. They are sent only if an application authenticates callers itself, and so
+	// may need any header ([Policy.OwnAuth]).
 	Host   string
 	Header http.Header
 }
 
-// Encode returns the form in which a client is sent.
+// Encode returns the form in which a client is sent: its flags, its length-prefixed fields, and then its headers.
 func (c *Client) Encode() string {
 	var buffer [512]byte
 	to := append(buffer[:0], flags(c.Foreign, c.Socket))
-	to = appendText(appendText(appendText(to, c.Authorization), c.Origin), c.Address.AsSlice())
-	return string(append(appendHeader(appendText(to, c.Host), c.Header), endOfHeader))
+	to = appendText(to, c.Authorization)
+	to = appendText(to, c.Origin)
+	to = appendText(to, c.Address.AsSlice())
+	to = appendText(to, c.Host)
+	to = appendHeader(to, c.Header)
+	return string(append(to, endOfHeader))
 }
 
 // DecodeClient reads the result of Encode.
@@ -49,7 +54,8 @@ func DecodeClient(encoded string) (c Client, _ error) {
 	return c, r.err
 }
 
-// Complete returns a request as the client has sent it, given one with its method, URL and body.
+// Complete reconstructs the request that the client has sent to the gateway. It takes the method, URL and body from r, and the host,
+// headers and address from c.
 func (c *Client) Complete(ctx context.Context, r *http.Request) *http.Request {
 	r = r.WithContext(ctx)
 	r.RequestURI = r.URL.RequestURI()
@@ -76,12 +82,12 @@ func (c *Client) Complete(ctx context.Context, r *http.Request) *http.Request {
 const (
 	ClientHeader  = "Usher-Relay"         // the encoded Client, in base64
 	KeyHeader     = "Usher-Relay-Key"     // the gateway's key
-	CountedHeader = "Usher-Relay-Counted" // see Call.Counted
+	CountedHeader = "Usher-Relay-Counted" // exempts a read from the rate limit, like Call.Counted
 )
 
 // Call is a client's request.
 type Call struct {
-	Client         string // encoded
+	Client         string // the result of Client.Encode
 	Method, Target string
 	Header         request.Header
 	Body           string
@@ -117,7 +123,10 @@ func (c *Call) IsRead() bool { return c.Method == http.MethodGet || c.Method == 
 
 // Append appends the call's payload.
 func (c *Call) Append(to []byte) []byte {
-	to = appendText(appendText(appendText(append(to, flags(c.Nested, c.Counted)), c.Client), c.Method), c.Target)
+	to = append(to, flags(c.Nested, c.Counted))
+	to = appendText(to, c.Client)
+	to = appendText(to, c.Method)
+	to = appendText(to, c.Target)
 	for name, value := range c.Lines() {
 		to = appendLine(to, name, value)
 	}
@@ -162,16 +171,26 @@ type Response struct {
 	Body           []byte
 }
 
-// Append appends the response's payload. more has further headers.
+// Append appends the response's payload. The headers in more are sent in addition to the response's own.
 func (res *Response) Append(to []byte, more http.Header) []byte {
-	to = appendText(appendText(binary.AppendUvarint(to, uint64(res.Status)), res.Type), res.Location)
-	return appendText(append(appendHeader(appendHeader(to, more), res.Header), endOfHeader), res.Body)
+	to = binary.AppendUvarint(to, uint64(res.Status))
+	to = appendText(to, res.Type)
+	to = appendText(to, res.Location)
+	to = appendHeader(to, more)
+	to = appendHeader(to, res.Header)
+	to = append(to, endOfHeader)
+	return appendText(to, res.Body)
 }
 
-// DecodeResponse reads a response, whose body is a part of the payload.
+// DecodeResponse reads a response, whose body shares the payload's memory.
 func DecodeResponse(payload []byte) (Response, error) {
 	r := reader[[]byte]{rest: payload}
-	res := Response{int(r.number()), string(r.text()), string(r.text()), r.header(), r.text()}
+	var res Response
+	res.Status = int(r.number())
+	res.Type = string(r.text())
+	res.Location = string(r.text())
+	res.Header = r.header()
+	res.Body = r.text()
 	if res.Status != UseHTTP && (res.Status < http.StatusOK || res.Status > 599) {
 		return res, errMalformed
 	}

@@ -23,6 +23,7 @@ func appendHeader(to []byte, h http.Header) []byte {
 	return to
 }
 
+// appendLine appends the name and value of one header. It skips an empty name, which would end the header.
 func appendLine(to []byte, name, value string) []byte {
 	if name == "" {
 		return to
@@ -30,6 +31,7 @@ func appendLine(to []byte, name, value string) []byte {
 	return appendText(appendText(to, name), value)
 }
 
+// endOfHeader is the encoding of an empty name.
 const endOfHeader = 0
 
 // flags packs up to seven booleans, the first into the lowest bit.
@@ -75,6 +77,7 @@ func (r *reader[T]) text() (text T) {
 	return text
 }
 
+// flags reads the booleans that the function flags has packed.
 func (r *reader[T]) flags(all ...*bool) {
 	n := r.number()
 	for i, set := range all {
@@ -98,7 +101,7 @@ func (r *reader[T]) lines(add func(name, value T)) {
 	r.err = errMalformed
 }
 
-// header returns nil if there are no lines.
+// header reads an HTTP header. It returns nil if the header is empty.
 func (r *reader[T]) header() (h http.Header) {
 	r.lines(func(name, value T) {
 		if h == nil {

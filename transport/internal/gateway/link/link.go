@@ -4,6 +4,9 @@
 // a payload's length as uvarints, and the payload. The gateway chooses the ids. It begins an exchange with [KindCall], [KindQuery] or
 // [KindTunnel], and the upstream ends it with [KindResult], [KindError] or [KindRefused].
 //
+// The upstream is a node or another gateway. A call is a client's API request, a query is a request that the gateway makes for
+// itself, and a tunnel is a client's subscription that the upstream serves.
+//
 // Gateways and nodes of different releases talk to each other. So records of unknown kinds, unknown JSON members and bytes after
 // the last known field are ignored, and any other change needs a new [Protocol].
 package link
@@ -44,7 +47,7 @@ const (
 // The records of an upstream.
 const (
 	KindResult  Kind = 16 // a Response, or the JSON of a query's result
-	KindError   Kind = 17 // see EncodeError
+	KindError   Kind = 17 // an error, as written by EncodeError
 	KindRefused Kind = 18 // the request was not begun, because the upstream is stopping
 	KindFrame   Kind = 19 // a TunnelFrame
 	KindGoAway  Kind = 20 // the upstream is stopping; it has no id
@@ -74,12 +77,12 @@ var errMalformed = errors.New("link: a record is malformed")
 // Conn is either end of a link. Its methods are safe for concurrent use.
 type Conn struct {
 	ws   *websocket.Conn
-	wake chan struct{}
+	wake chan struct{} // tells the writer that a message is due
 
 	mu     sync.Mutex
-	out    []byte
+	out    []byte // the encoded records that wait for the next message
 	closed bool
-	due    schedule
+	due    schedule // decides when the next message is sent
 }
 
 // New returns a link, which sends and receives while Run runs.
@@ -101,8 +104,11 @@ func (c *Conn) Send(kind Kind, id uint64, payload []byte) bool {
 	if c.closed {
 		return false
 	}
-	c.due.add(kind, len(c.out) == 0, c.wake)
-	c.out = appendText(binary.AppendUvarint(append(c.out, byte(kind)), id), payload)
+	beginsMessage := len(c.out) == 0
+	c.due.add(kind, beginsMessage, c.wake)
+	c.out = append(c.out, byte(kind))
+	c.out = binary.AppendUvarint(c.out, id)
+	c.out = appendText(c.out, payload)
 	return true
 }
 
@@ -122,8 +128,8 @@ func (c *Conn) Close() {
 	_ = listener.Below(c.ws.NetConn()).Close() // TLS would first write to a peer that may not read
 }
 
-// Run returns why the link has ended. It passes each message to receive, which must neither block nor keep the payloads. linger is
-// called before a batch is sent, and says how long to wait for more records.
+// Run sends and receives until the link ends, and returns why it has ended. It gives the records of each message to receive, which
+// must neither block nor keep the payloads. linger is called before a batch is sent, and says how long to wait for more records.
 func (c *Conn) Run(receive func([]Record), linger func() time.Duration) error {
 	// Start the writer. On return, close the connection, stop the writer, and wait for it.
 	ended := make(chan struct{})
@@ -176,6 +182,7 @@ func (c *Conn) read(to []byte) ([]byte, error) {
 	}
 }
 
+// split decodes a message, and appends its records to records. The payloads share the message's memory.
 func split(records []Record, message []byte) ([]Record, error) {
 	for r := (reader[[]byte]{rest: message}); len(r.rest) > 0; {
 		records = append(records, Record{Kind(r.number()), r.number(), r.text()})
@@ -202,7 +209,7 @@ func (c *Conn) write(ended <-chan struct{}, linger func() time.Duration) {
 			time.Sleep(linger())
 		}
 		c.mu.Lock()
-		message, c.out = c.out, message[:0]
+		message, c.out = c.out, message[:0] // take the queue, and reuse the last message's buffer for the next
 		c.mu.Unlock()
 		if c.ws.WriteMessage(websocket.BinaryMessage, message) != nil {
 			return

@@ -25,7 +25,8 @@ func (p *Pace) Add() time.Duration {
 
 	// If the newest batch has left, begin the next. It is due one interval later, or now if that time has passed.
 	if !now.Before(p.due) {
-		p.due = p.due.Add(min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval))
+		interval := min(minInterval+time.Duration(p.size-1)*perRequest, maxInterval)
+		p.due = p.due.Add(interval)
 		p.size = 0
 		if p.due.Before(now) {
 			p.due = now

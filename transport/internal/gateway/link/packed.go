@@ -20,18 +20,20 @@ const (
 
 // AppendCaller appends a caller without its Name, which a gateway replaces.
 func AppendCaller(to []byte, caller engine.Caller) []byte {
-	c := Packer{Data: to}
-	callerFields(&c, &caller)
-	return c.Data
+	packer := Packer{Data: to}
+	callerFields(&packer, &caller)
+	return packer.Data
 }
 
 // DecodeCaller reads the result of AppendCaller.
 func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
-	c := Unpacker(payload)
-	callerFields(c, &caller)
-	return caller, c.Err
+	packer := Unpacker(payload)
+	callerFields(packer, &caller)
+	return caller, packer.Err
 }
 
+// callerFields encodes or decodes a caller. A caller without an identity is trusted with everything, so that case is sent twice: as
+// the flag trusted, and as the absence of the identity.
 func callerFields(p *Packer, caller *engine.Caller) {
 	address := caller.Address.AsSlice()
 	trusted := caller.Identity == nil
@@ -45,14 +47,14 @@ func callerFields(p *Packer, caller *engine.Caller) {
 		}
 		return
 	}
-	i := caller.Identity
-	p.Text((*string)(&i.Role), &i.KeyID, &i.Name, &i.Organizer, &i.Page, &i.Tier, &i.Origin)
-	p.TextLike(&i.Holder, caller.Holder)
-	p.Texts(&i.Venues)
-	p.Texts(&i.Events)
-	p.Texts(&i.Channels)
-	p.Time(&i.Expires)
-	p.Text(&i.Booking, &i.Email)
+	identity := caller.Identity
+	p.Text((*string)(&identity.Role), &identity.KeyID, &identity.Name, &identity.Organizer, &identity.Page, &identity.Tier, &identity.Origin)
+	p.TextLike(&identity.Holder, caller.Holder)
+	p.Texts(&identity.Venues)
+	p.Texts(&identity.Events)
+	p.Texts(&identity.Channels)
+	p.Time(&identity.Expires)
+	p.Text(&identity.Booking, &identity.Email)
 }
 
 // TunnelRequest is what a gateway sends into a tunnel. The first one has all fields.
@@ -69,7 +71,7 @@ type TunnelFrame struct {
 	Binary  bool `json:",omitempty"`
 }
 
-// IsPacked tells the two encodings of a tunnel's records apart.
+// IsPacked reports whether a tunnel's record is packed. A JSON record begins with a brace, and a packed record with its flags.
 func IsPacked(payload []byte) bool { return len(payload) > 0 && payload[0] != '{' }
 
 // TunnelRecord is a *TunnelRequest or a *TunnelFrame.
@@ -93,9 +95,9 @@ func EncodeTunnel(r TunnelRecord, packed bool) []byte {
 		payload, _ := json.Marshal(r) // strings and bytes cannot fail
 		return payload
 	}
-	var c Packer
-	r.fields(&c)
-	return c.Data
+	var packer Packer
+	r.fields(&packer)
+	return packer.Data
 }
 
 // DecodeTunnel reads the result of EncodeTunnel. The record may share the payload's memory.
@@ -103,7 +105,7 @@ func DecodeTunnel(payload []byte, r TunnelRecord) error {
 	if !IsPacked(payload) {
 		return json.Unmarshal(payload, r)
 	}
-	c := Unpacker(payload)
-	r.fields(c)
-	return c.Err
+	packer := Unpacker(payload)
+	r.fields(packer)
+	return packer.Err
 }

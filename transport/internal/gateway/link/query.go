@@ -34,7 +34,7 @@ type PolicyRequest struct {
 // MaxRestored bounds PolicyRequest.Restored.
 const MaxRestored = 8
 
-// MaxKeyIDs bounds a PolicyRequest. A cluster has no more keys.
+// MaxKeyIDs bounds PolicyRequest.KeyIDs. No cluster has more keys than this.
 const MaxKeyIDs = 10_000
 
 // Policy is what a gateway must know to treat its callers as a node would.
@@ -43,17 +43,18 @@ type Policy struct {
 	OwnAuth  bool // an application authenticates callers, by any of their headers
 
 	Origins     map[string][]string // the venues that allow each origin
-	InvalidKeys map[string]string   // why keys of the request are no longer valid, by id
+	InvalidKeys map[string]string   // for each of PolicyRequest.KeyIDs that is no longer valid, the reason
 
 	NotReady string   // why another upstream would be better; "" if this one is healthy
 	Path     []string // the ids of the gateways between here and the node, to detect loops
 
-	Lineage  *engine.Lineage `json:",omitempty"` // of the cluster; nil from older releases
+	Lineage  *engine.Lineage `json:",omitempty"` // identifies the cluster and those that it replaces; nil from older releases
 	Replaced bool            `json:",omitempty"` // the node knows that its cluster was replaced
 
 	Packed bool `json:",omitempty"` // the upstream takes KindIdentify, and packed records in tunnels
 }
 
+// remoteError is the JSON form of an error on the link.
 type remoteError struct {
 	problem.Kind
 	Detail     string
@@ -64,7 +65,7 @@ type remoteError struct {
 // EncodeError returns what clients may know of an error.
 func EncodeError(err error) []byte {
 	p := problem.Of(err)
-	payload, _ := json.Marshal(remoteError{p.Kind, p.Detail, p.Extra, p.RetryAfter}) // the other side reports an empty one
+	payload, _ := json.Marshal(remoteError{p.Kind, p.Detail, p.Extra, p.RetryAfter}) // if this fails, the peer reports the empty payload as malformed
 	return payload
 }
 

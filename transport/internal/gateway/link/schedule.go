@@ -11,9 +11,10 @@ const gatherResults = time.Millisecond
 // batch of records. Records about clients' websockets are delayed a little, so that many share a message. A record of any other kind
 // is sent at once, together with the records that are waiting.
 type schedule struct {
-	pace         Pace
-	timer        *time.Timer
-	woken, timed bool // for the current message: the writer has been woken; timer has been started
+	pace  Pace        // spaces a gateway's requests according to how many there are
+	timer *time.Timer // wakes the writer when the delayed records are due
+	woken bool        // the writer has been woken for the current message
+	timed bool        // timer has been started for the current message
 }
 
 // add notes that a record has been queued, and wakes the writer either now or from a timer. first says that the record begins a new
@@ -40,14 +41,15 @@ func (s *schedule) add(kind Kind, first bool, wake chan<- struct{}) {
 // waitFor returns how long a record of this kind may wait.
 func (s *schedule) waitFor(kind Kind) time.Duration {
 	switch kind {
-	case KindIdentify, KindTunnel, KindCancel:
+	case KindIdentify, KindTunnel, KindCancel: // a gateway authenticates a client, opens a subscription, or cancels a request
 		return s.pace.Add()
-	case KindCaller, KindFrame:
+	case KindCaller, KindFrame: // a node returns an authenticated caller, or a subscription's frame
 		return gatherResults
 	}
 	return 0
 }
 
+// ring wakes the writer, unless a signal is already pending.
 func ring(wake chan<- struct{}) {
 	select {
 	case wake <- struct{}{}:

@@ -29,27 +29,28 @@ type encodedChart struct {
 // encodedCharts maps a weak.Pointer[chart.Index] to its *encodedChart. All links share it, because gateways start in dozens.
 var encodedCharts sync.Map
 
-func encode(x *chart.Index) *encodedChart {
-	key := weak.Make(x)
-	v, _ := encodedCharts.LoadOrStore(key, new(encodedChart))
-	c := v.(*encodedChart)
-	c.once.Do(func() {
-		runtime.AddCleanup(x, encodedCharts.Delete, any(key))
-		canonical := x.Chart().Encode()
-		w, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<18)) // the options are valid
-		c.sum = sumOf(canonical)
-		c.zstd = w.EncodeAll(canonical, nil)
+// encode returns a chart's sum and compressed form. It computes them once, and caches them until the chart is freed.
+func encode(index *chart.Index) *encodedChart {
+	key := weak.Make(index)
+	entry, _ := encodedCharts.LoadOrStore(key, new(encodedChart))
+	encoded := entry.(*encodedChart)
+	encoded.once.Do(func() {
+		runtime.AddCleanup(index, encodedCharts.Delete, any(key))
+		canonical := index.Chart().Encode()
+		compressor, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<18)) // the options are valid
+		encoded.sum = sumOf(canonical)
+		encoded.zstd = compressor.EncodeAll(canonical, nil)
 	})
-	return c
+	return encoded
 }
 
 func sumOf(canonical []byte) string { return fmt.Sprintf("%x", chart.Sum(canonical)) }
 
-// layout is a chart in a mirror. It never changes.
+// layout is a chart in a mirror, with the tables that are derived from it. It never changes.
 type layout struct {
 	index  *chart.Index
-	shape  *heat.Shape
-	starts []uint32 // the first seat of each section
+	shape  *heat.Shape // the seats and sections, as needed for heat (how contested each of them is)
+	starts []uint32    // the first seat of each section
 }
 
 // layouts caches the charts that a mirror's events use, by their sums.
@@ -60,7 +61,8 @@ type layouts struct {
 }
 
 // get returns the chart with this sum, and fetches it through the event if necessary. Concurrent callers share a fetch, but not its
-// error, which may concern only the event that it was made for.
+// error, which may concern only the event that it was made for. The upstream serves a chart only by the ID of an event that uses it,
+// which is why get needs eventID.
 func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string) (*layout, error) {
 	// Wait for any fetch of this chart that is in flight.
 	ls.mu.Lock()
@@ -95,30 +97,35 @@ func (ls *layouts) get(ctx context.Context, src SeatSource, eventID, sum string)
 	return l, err
 }
 
-// fetchLayout returns engine.ErrEpochChanged if the event has another chart by now.
+// fetchLayout fetches an event's chart from the upstream. It returns engine.ErrEpochChanged if the chart does not have the expected
+// sum, which means that the event has another chart by now.
 func fetchLayout(ctx context.Context, src SeatSource, eventID, sum string) (*layout, error) {
 	res, err := src.Chart(ctx, ChartRequest{EventID: eventID})
 	if err != nil {
 		return nil, err
 	}
-	r, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxBytes)) // the options are valid
-	defer r.Close()
-	canonical, err := r.DecodeAll(res.Zstd, nil)
+
+	// Decompress the chart, and check that it is the expected one.
+	decompressor, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxBytes)) // the options are valid
+	defer decompressor.Close()
+	canonical, err := decompressor.DecodeAll(res.Zstd, nil)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errMalformed, err)
 	}
 	if sumOf(canonical) != sum {
 		return nil, engine.ErrEpochChanged
 	}
-	c, err := chart.Decode(canonical)
+
+	// Parse the chart, and derive its tables.
+	decoded, err := chart.Decode(canonical)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s", errMalformed, err.Error()) // a wrapped *chart.BadChart would blame the caller
 	}
-	x := chart.NewIndex(c)
-	starts := x.SectionStarts()
-	shape, err := heat.NewShape(x.Len(), starts)
+	index := chart.NewIndex(decoded)
+	starts := index.SectionStarts()
+	shape, err := heat.NewShape(index.Len(), starts)
 	if err != nil {
 		return nil, err
 	}
-	return &layout{x, shape, starts}, nil
+	return &layout{index, shape, starts}, nil
 }

@@ -13,6 +13,8 @@ import (
 // A gateway mirrors the events that its clients read. This file defines the copy of one event. A goroutine, the follower, polls the
 // upstream (a node, or another gateway) and replaces the event's state. Readers normally just load that state. A reader who must see
 // a recent write of their own asks for a refresh, an immediate poll, and waits for it.
+//
+// The gateway numbers the writes that pass through it. A refresh that is sent after write n shows all writes up to n.
 
 // event is the mirror's copy of one event. Readers share it with its follower.
 type event struct {
@@ -21,22 +23,24 @@ type event struct {
 	ctx    context.Context // ends when the event is dropped
 	stop   context.CancelFunc
 	state  atomic.Pointer[state]
-	read   atomic.Bool // it has been read since readAt
+	read   atomic.Bool // set by readers; says that the event has been read since readAt
 
-	// Guarded by Seats.mu.
-	readAt  time.Time
-	pins    int // watchers and goroutines that keep it from being evicted
-	dropped bool
+	// These fields decide when the event is evicted. Seats.mu guards them.
+	readAt  time.Time // when the read flag was last found set, or else when the event was opened
+	pins    int       // watchers and goroutines that keep it from being evicted
+	dropped bool      // the event has been removed from the mirror
 
+	// mu guards the fields through which readers and the follower wake each other.
 	mu        sync.Mutex
 	watchers  map[*watcher]struct{}
 	current   *refresh           // the refresh in flight, or the first refresh if that has failed; may be nil
 	next      *refresh           // the refresh that a reader has asked for; may be nil
 	interrupt context.CancelFunc // ends the follower's wait or long poll
 
-	heat eventHeat
+	heat eventHeat // how contested the seats are; it has its own lock and goroutine
 }
 
+// newEvent returns an event that is loading. Its first refresh is already requested, so the follower loads it at once.
 func newEvent(m *Seats, id string) *event {
 	ev := &event{mirror: m, id: id, readAt: time.Now(), watchers: map[*watcher]struct{}{}, next: newRefresh(), interrupt: func() {}}
 	ev.ctx, ev.stop = context.WithCancel(m.ctx)
@@ -48,24 +52,26 @@ func newEvent(m *Seats, id string) *event {
 // state is an immutable view of an event. The follower replaces it as a whole.
 type state struct {
 	status     status
-	table      *table    // nil while loading
+	table      *table    // the seats; nil while loading
 	writes     uint64    // table shows the gateway's writes up to this number; see Writes
-	staleSince time.Time // zero if the event is not stale
+	staleSince time.Time // since when the copy may have missed changes; zero if it is current
 	settings   backend.Settings
 }
 
+// status says whether readers can see an event.
 type status uint8
 
 const (
-	loading status = iota
-	published
-	// An unpublished event is unknown to all readers except the hub that feeds its websockets, which reads at level engine.Local
-	// without a caller. The hub still gets the last public state, so that it ends its subscriptions as on a node, and does not close
-	// the websockets as for a deleted event.
+	loading   status = iota // the first response has not arrived yet
+	published               // everybody may read the event
+	// An unpublished event is unknown to all readers except its hub, the goroutine that sends its changes to websockets. The hub
+	// still gets the last public state, so that it ends its subscriptions as on a node, and does not close the websockets as for a
+	// deleted event. It is recognized because it reads at level engine.Local without a caller.
 	unpublished
-	gone
+	gone // the event was deleted, or has been unpublished for a while
 )
 
+// staleFor returns how long the event has been stale. The result is 0 only if the event is not stale.
 func (st *state) staleFor() time.Duration {
 	if st.staleSince.IsZero() {
 		return 0
@@ -75,7 +81,7 @@ func (st *state) staleFor() time.Duration {
 
 // refresh is a request to the upstream that readers wait for.
 type refresh struct {
-	writes uint64    // Writes.Count when it was sent
+	writes uint64    // the number of the gateway's latest write when the request was sent
 	since  time.Time // when it was first wanted
 	done   chan struct{}
 	err    error // valid after done
@@ -87,7 +93,8 @@ func newRefresh() *refresh { return &refresh{since: time.Now(), done: make(chan 
 var errDropped = errors.New("mirror: the event was dropped")
 
 // awaitRefresh waits for a refresh that shows the write with this number. If briefly is set, it gives up without an error when that
-// refresh is writesTimeout old, so that the several reads of one request do not each wait that long.
+// refresh is writesTimeout old, so that the several reads of one request do not each wait that long. It returns errDropped if the
+// event is removed from memory first.
 func (ev *event) awaitRefresh(ctx context.Context, write uint64, briefly bool) error {
 	r := ev.refreshFor(write)
 	var timeout <-chan time.Time
@@ -102,6 +109,8 @@ func (ev *event) awaitRefresh(ctx context.Context, write uint64, briefly bool) e
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
+	// The refresh has ended, or the event was dropped. If both have happened, prefer the refresh's result.
 	select {
 	case <-r.done:
 		return r.err
@@ -130,7 +139,7 @@ type watcher struct {
 	signal chan struct{}
 }
 
-// watch returns a watcher that takes over the caller's pin.
+// watch returns a new watcher. The caller must have pinned the event in memory, and the watcher's Close releases that pin.
 func (ev *event) watch() *watcher {
 	w := &watcher{ev, make(chan struct{}, 1)}
 	ev.mu.Lock()
@@ -159,6 +168,7 @@ func (ev *event) signalWatchers() {
 	}
 }
 
+// notify signals a channel without waiting. It does nothing if a signal is already pending.
 func notify(c chan struct{}) {
 	select {
 	case c <- struct{}{}:

@@ -14,6 +14,9 @@ import (
 // This file keeps a gateway's copy of one event up to date, by long polls of the upstream (a node, or another gateway). A response
 // brings either the seats that have changed or, in a new epoch, a snapshot of all seats. A refresh is a poll that returns at once,
 // made for a reader who waits for it. While polls fail, the copy is still served, marked stale.
+//
+// A version counts an event's seat changes within one epoch. A new epoch begins, for example, after a restore. The copy's seats are
+// called its table. Watchers are the readers who want to be woken when the copy changes.
 
 const (
 	// requestTimeout ends a request to an upstream that hangs.
@@ -26,6 +29,12 @@ const (
 	unpublishedFor = 5 * time.Second
 	// maxFormer is how many former epochs of an event are remembered.
 	maxFormer = 8
+)
+
+// These constants name the arguments of follower.update.
+const (
+	returnAtOnce = false // the request is not a long poll
+	noWrites     = 0     // the response is not known to show any particular write
 )
 
 var errBehind = errors.New("mirror: the upstream is behind")
@@ -43,10 +52,13 @@ type follower struct {
 func (f *follower) run() {
 	for f.ctx.Err() == nil {
 		f.step()
+
+		// Drop an event that failed to load or is gone as soon as nothing pins it, and a published event after idleTimeout. Keep a
+		// stale event, because it could not be loaded again during an outage.
 		switch st := f.state.Load(); {
 		case st.status == loading, st.status == gone:
 			f.mirror.dropIfIdle(f.event, 0)
-		case st.status == published && st.staleSince.IsZero(): // during an outage it could not be loaded again
+		case st.status == published && st.staleSince.IsZero():
 			f.mirror.dropIfIdle(f.event, idleTimeout)
 		}
 	}
@@ -60,6 +72,8 @@ func (f *follower) run() {
 func (f *follower) step() {
 	ctx, cancel := context.WithCancel(f.ctx)
 	defer cancel()
+
+	// Let a reader who asks for a refresh interrupt this step.
 	f.mu.Lock()
 	wanted := f.next != nil
 	f.interrupt = cancel
@@ -75,8 +89,8 @@ func (f *follower) step() {
 	case st.status != published:
 		sleep(ctx, time.Second)
 	case sleep(ctx, time.Until(f.pollAt)):
-		longPoll := f.backoff == 0
-		_ = f.update(ctx, longPoll, 0) // the outcome is recorded in the state
+		longPoll := f.backoff == 0            // after a failure, ask for an immediate response
+		_ = f.update(ctx, longPoll, noWrites) // the outcome is recorded in the state
 	}
 }
 
@@ -84,17 +98,22 @@ func (f *follower) step() {
 func (f *follower) refresh() {
 	sleep(f.ctx, time.Until(f.refreshAt))
 	f.refreshAt = time.Now().Add(refreshInterval)
+
+	// Take the requested refresh. It will show all writes that have passed through the gateway by now.
 	f.mu.Lock()
-	r := f.next
-	f.current = r
+	wanted := f.next
+	f.current = wanted
 	f.next = nil
-	r.writes = f.mirror.writes.Count()
+	wanted.writes = f.mirror.writes.Count()
 	f.mu.Unlock()
 
-	r.err = f.update(f.ctx, false, r.writes)
-	if errors.Is(r.err, engine.ErrEpochChanged) { // between the snapshot and its chart
-		r.err = f.update(f.ctx, false, r.writes)
+	// Make the request. Retry it once if the event got another chart between the snapshot and the fetch of the snapshot's chart.
+	wanted.err = f.update(f.ctx, returnAtOnce, wanted.writes)
+	if errors.Is(wanted.err, engine.ErrEpochChanged) {
+		wanted.err = f.update(f.ctx, returnAtOnce, wanted.writes)
 	}
+
+	// If the event could not be loaded, its failed refresh stays current for the readers who already have the event.
 	if f.state.Load().status == loading {
 		f.mirror.events.CompareAndDelete(f.id, f.event) // so that later readers do not get this error
 	} else {
@@ -103,11 +122,12 @@ func (f *follower) refresh() {
 		f.mu.Unlock()
 	}
 	if f.ctx.Err() == nil {
-		close(r.done)
+		close(wanted.done)
 	}
 }
 
-// update makes a request, and stores the state that results. The response shows all writes up to the given one.
+// update makes a request, which is a long poll if wait is set, and stores the state that results. The gateway numbers the writes that
+// pass through it, and the response is known to show those up to the number in writes.
 func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	// Tell the upstream what the mirror already has.
 	old := f.state.Load()
@@ -119,10 +139,10 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 	}
 
 	// Apply the response to a copy of the state. If the request has timed out, the event has been stale since it was sent.
-	within, cancel := context.WithTimeout(ctx, requestTimeout)
+	timed, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	st := *old
-	res, err := f.mirror.src.Seats(within, req)
+	res, err := f.mirror.src.Seats(timed, req)
 	if err == nil {
 		err = f.apply(&st, &res)
 	}
@@ -135,12 +155,13 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		return err
 	case errors.Is(err, engine.ErrUnknownEvent):
 		st.status = gone
-	case within.Err() != nil:
+	case timed.Err() != nil:
 		f.fail(&st, sent, err)
 	default:
 		f.fail(&st, time.Now(), err)
 	}
 	f.state.Store(&st)
+
 	// Wake the watchers if the status, epoch, seats, settings or staleness have changed.
 	newSettings := res.Settings != nil || !maps.Equal(st.settings.Limited, req.Limited)
 	newSeats := st.table != old.table || res.Version > req.Version
@@ -163,7 +184,8 @@ func (f *follower) fail(st *state, since time.Time, err error) {
 	f.pollAt = time.Now().Add(f.backoff)
 }
 
-// apply applies a response to st, which is unchanged after an error.
+// apply applies a response to st, which is unchanged after an error. The response is a snapshot, a notice that the event is no longer
+// published, or a list of changes.
 func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	received := time.Now()
 	switch {
@@ -183,6 +205,8 @@ func (f *follower) apply(st *state, res *SeatsResponse) (err error) {
 	if err != nil {
 		return err
 	}
+
+	// Take over the settings, the state of the ticket types that have a limit, and the upstream's own staleness.
 	if res.Settings != nil {
 		st.settings = *res.Settings
 	}
@@ -209,24 +233,26 @@ func (f *follower) replaceTable(st *state, res *SeatsResponse) error {
 	defer cancel()
 
 	// Build the new table on its chart, and make room for it in memory.
-	l, err := f.mirror.layouts.get(ctx, f.mirror.src, f.id, res.Snapshot.Chart)
+	eventLayout, err := f.mirror.layouts.get(ctx, f.mirror.src, f.id, res.Snapshot.Chart)
 	if err != nil {
 		return err
 	}
-	t, err := newTable(f.id, l, res)
+	fresh, err := newTable(f.id, eventLayout, res)
 	if err != nil {
 		return err
 	}
-	if err := f.mirror.reserve(f.event, l); err != nil {
+	if err := f.mirror.reserve(f.event, eventLayout); err != nil {
 		return err
 	}
+
+	// Switch to the new table, and remember the most recent of the other epochs.
 	seen = slices.DeleteFunc(seen, func(c engine.Cursor) bool { return c.Epoch == res.Epoch })
-	st.table = t
+	st.table = fresh
 	f.former = seen[max(0, len(seen)-maxFormer):]
 	return nil
 }
 
-// sleep returns false if ctx has ended.
+// sleep waits for d, or until ctx ends. It returns false if ctx has ended.
 func sleep(ctx context.Context, d time.Duration) bool {
 	if d > 0 {
 		select {

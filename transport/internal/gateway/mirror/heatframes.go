@@ -19,12 +19,12 @@ import (
 
 // reading is the upstream's response to one report of this gateway's viewers. It is immutable.
 type reading struct {
-	epoch   string
+	epoch   string    // the event's epoch when the report was made; a new epoch can have another chart
 	asOf    time.Time // when the report was collected
-	frame   uint64
+	frame   uint64    // the response's random ID, which the next report quotes to get only the changes
 	classes engine.HeatClasses
 	looks   map[string]engine.HeatLook // by Sight.key
-	viewers int
+	viewers int                        // as counted by the upstream
 }
 
 // HeatFrames returns a stream of an event's heat that begins with the latest reading. It does not wait for the upstream: until there
@@ -41,16 +41,17 @@ func (m *Seats) HeatFrames(ctx context.Context, eventID string) (backend.HeatFra
 	return &frames{heat: &ev.heat, table: st.table, last: r, sent: r.classes}, nil
 }
 
-// frames is a backend.HeatFrames. It remembers which classes it has handed out, so that Next can return only the changes.
+// frames is one stream of an event's heat, a backend.HeatFrames. Each call of Next yields a frame: a batch of changed classes.
 type frames struct {
 	heat  *eventHeat
-	table *table
-	last  *reading
-	sent  engine.HeatClasses // its slices are shared, and never changed
+	table *table             // the gateway's copy of the event's seats
+	last  *reading           // the newest reading that the stream has seen
+	sent  engine.HeatClasses // the classes handed out so far; its slices are shared, and never changed
 }
 
 var _ backend.DelayedHeat = (*frames)(nil)
 
+// latest returns the newest reading. If the event has none for this table now, it returns the previous reading again.
 func (f *frames) latest() *reading {
 	f.last = cmp.Or(f.heat.read(f.table), f.last)
 	return f.last
@@ -68,14 +69,15 @@ func (f *frames) Next() engine.HeatChange {
 	now := f.latest().classes
 	seats, sections := changedClasses(f.sent.Seats, now.Seats), changedClasses(f.sent.Sections, now.Sections)
 	slices.SortStableFunc(seats, func(a, b engine.HeatClass) int { return cmp.Compare(b.Class, a.Class) })
-	c := engine.HeatChange{
+	change := engine.HeatChange{
 		Seats: seats[:min(len(seats), heat.FrameSeats)], Sections: sections[:min(len(sections), heat.FrameSeats)],
 		More: max(len(seats), len(sections)) > heat.FrameSeats,
 	}
-	f.sent = engine.HeatClasses{Seats: withClasses(f.sent.Seats, c.Seats), Sections: withClasses(f.sent.Sections, c.Sections)}
-	return c
+	f.sent = engine.HeatClasses{Seats: withClasses(f.sent.Seats, change.Seats), Sections: withClasses(f.sent.Sections, change.Sections)}
+	return change
 }
 
+// Looks returns a look for each focus (the seats or section that one viewer looks at), and the upstream's count of viewers.
 func (f *frames) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) {
 	r := f.latest()
 	looks := make([]engine.HeatLook, len(foci))
@@ -90,7 +92,8 @@ func (f *frames) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) 
 	return looks, r.viewers, nil
 }
 
-// estimate returns the look of a sight that was not in the report, from its viewers here and the chance in its section.
+// estimate returns the look of a sight that was not in the last report. It uses the number of this gateway's viewers with that sight,
+// and the chance of getting a seat in the sight's section.
 func (f *frames) estimate(r *reading, s Sight) engine.HeatLook {
 	look := engine.HeatLook{Viewers: 1, Chance: 1}
 	f.heat.mu.Lock()
@@ -111,14 +114,25 @@ func (f *frames) estimate(r *reading, s Sight) engine.HeatLook {
 	return look
 }
 
+// Two classes are packed into each byte. The class with the even index is in the low bits.
+const (
+	classBits = 4
+	classMask = 1<<classBits - 1
+)
+
+// classAt returns the class with index i from packed classes.
+func classAt(packed []byte, i uint32) byte {
+	shift := classBits * (i % 2)
+	return packed[i/2] >> shift & classMask
+}
+
 // changedClasses compares two lists of packed classes of equal length.
 func changedClasses(before, now []byte) (changed []engine.HeatClass) {
 	if bytes.Equal(before, now) {
 		return nil
 	}
 	for i := range uint32(2 * len(now)) {
-		shift := 4 * (i % 2)
-		if class := now[i/2] >> shift & 15; class != before[i/2]>>shift&15 {
+		if class := classAt(now, i); class != classAt(before, i) {
 			changed = append(changed, engine.HeatClass{Index: i, Class: class})
 		}
 	}
@@ -134,8 +148,8 @@ func withClasses(packed []byte, changes []engine.HeatClass) []byte {
 		if int(c.Index/2) >= len(packed) || c.Class > heat.MaxClass {
 			return nil
 		}
-		shift := 4 * (c.Index % 2)
-		packed[c.Index/2] = packed[c.Index/2]&^(15<<shift) | c.Class<<shift
+		shift := classBits * (c.Index % 2)
+		packed[c.Index/2] = packed[c.Index/2]&^(classMask<<shift) | c.Class<<shift
 	}
 	return packed
 }

@@ -14,21 +14,24 @@ import (
 // This file is a gateway's side of heat, the measure of how contested an event's seats are. Each second it reports its sights to the
 // upstream: which seats or sections its viewers look at, and how many viewers each has. The response, kept as a reading, holds the
 // heat of the whole event.
+//
+// A table is the gateway's copy of the event's seats in one epoch, and a layout is the table's chart. A new epoch can bring another
+// chart, so a reading is valid only for the epoch of its report.
 
 // exactSights is the most sights that a report lists with their individual seats. The viewers of less popular sights count only in
 // their sections, so that the upstream's work is bounded however many people look at different seats.
 const exactSights = maxSights / 2
 
-// eventHeat reports an event's viewers to the upstream, and keeps the heat that comes back. It has a goroutine while anybody has a focus
-// or reads the heat.
+// eventHeat reports an event's viewers to the upstream, and keeps the heat that comes back. It has a goroutine while any viewer looks
+// at something, or anybody reads the heat.
 type eventHeat struct {
 	ev *event
 
 	mu      sync.Mutex
-	wake    chan struct{} // for a report before it is due; nil while there is no goroutine
-	tallies map[tallyID]*tally
-	readAt  time.Time
-	latest  *reading // nil while the heat is not followed
+	wake    chan struct{}      // for a report before it is due; nil while there is no goroutine
+	tallies map[tallyID]*tally // the number of viewers for each sight
+	readAt  time.Time          // when read was last called
+	latest  *reading           // nil while the heat is not followed
 }
 
 // start starts the goroutine, unless it is running. The caller holds mu.
@@ -46,7 +49,7 @@ func (h *eventHeat) start() {
 func (h *eventHeat) read(t *table) *reading {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if !h.followed() {
+	if !h.followed() { // the reports have not asked for the heat lately, so send one now
 		notify(h.wake)
 	}
 	h.readAt = time.Now()
@@ -57,6 +60,7 @@ func (h *eventHeat) read(t *table) *reading {
 	return h.latest
 }
 
+// followed reports whether anybody has read the heat recently. Only then do reports ask for it. The caller holds mu.
 func (h *eventHeat) followed() bool { return time.Since(h.readAt) < heatExpiry }
 
 // run is the goroutine that sends a report every heatInterval, until nobody views the event or reads its heat.
@@ -84,6 +88,7 @@ func (h *eventHeat) run(wake <-chan struct{}) {
 	}
 }
 
+// stopIfIdle resets h if the event has no viewers and nobody reads its heat. If it returns true, the goroutine must end.
 func (h *eventHeat) stopIfIdle() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -100,17 +105,21 @@ func (h *eventHeat) stopIfIdle() bool {
 func (h *eventHeat) collect(t *table) (req HeatRequest, before *reading) {
 	h.mu.Lock()
 	req = HeatRequest{EventID: t.eventID, Epoch: t.epoch, Follow: h.followed()}
+
+	// Quote the latest reading, so that the upstream sends only the changes. Forget a reading that is unwanted or of another epoch.
 	if h.latest != nil && h.latest.epoch == t.epoch && req.Follow {
 		before = h.latest
 		req.Frame = h.latest.frame
 	}
 	h.latest = before
+
+	// List the viewers of each sight.
 	sights := make([]Sight, 0, len(h.tallies))
-	for id, one := range h.tallies {
+	for id, counted := range h.tallies {
 		if id.layout == t.layout {
-			sights = append(sights, one.Sight)
+			sights = append(sights, counted.Sight)
 		} else { // as on a node, viewers of a former chart look at nothing
-			sights = append(sights, Sight{Viewers: one.Viewers})
+			sights = append(sights, Sight{Viewers: counted.Viewers})
 		}
 	}
 	h.mu.Unlock()
@@ -118,12 +127,14 @@ func (h *eventHeat) collect(t *table) (req HeatRequest, before *reading) {
 	return req, before
 }
 
-// condense fits sights into a report. It reuses their memory.
+// condense reduces sights to at most maxSights, the most popular first. It reuses their memory.
 func (l *layout) condense(sights []Sight) []Sight {
 	popular := func(a, b Sight) int { // a total order, so that successive reports agree
 		return cmp.Or(cmp.Compare(b.Viewers, a.Viewers), cmp.Compare(a.Section, b.Section), slices.Compare(a.Seats, b.Seats))
 	}
 	slices.SortFunc(sights, popular)
+
+	// Keep the most popular sights on seats as they are, and merge all others into one sight for each section.
 	out := sights[:0]
 	sections := map[int]int{}
 	for _, s := range sights {
@@ -145,6 +156,8 @@ func (l *layout) sectionOf(s Sight) int {
 	if len(s.Seats) == 0 {
 		return s.Section
 	}
+
+	// The number of sections that start at or before the seat is the number of the seat's own section.
 	after, _ := slices.BinarySearch(l.starts, s.Seats[0]+1)
 	return after
 }
@@ -154,25 +167,28 @@ func (h *eventHeat) report(t *table, req HeatRequest, before *reading, asOf time
 	ctx, cancel := context.WithTimeout(h.ev.ctx, heatExpiry)
 	defer cancel()
 	res, err := h.ev.mirror.src.Heat(ctx, req)
-	if err != nil || res.Frame == 0 {
+	if err != nil || res.Frame == 0 { // frame 0 marks an empty response
 		return err
 	}
 
 	// The response holds either all classes (levels of heat, two to a byte), or the changes since the reading before.
-	r := &reading{epoch: t.epoch, asOf: asOf, frame: res.Frame, viewers: res.Viewers, looks: make(map[string]engine.HeatLook, len(req.Sights))}
+	latest := &reading{epoch: t.epoch, asOf: asOf, frame: res.Frame, viewers: res.Viewers, looks: make(map[string]engine.HeatLook, len(req.Sights))}
 	if res.Classes != nil {
-		r.classes = *res.Classes
+		latest.classes = *res.Classes
 	} else if before != nil {
-		r.classes = engine.HeatClasses{Seats: withClasses(before.classes.Seats, res.Change.Seats), Sections: withClasses(before.classes.Sections, res.Change.Sections)}
+		latest.classes = engine.HeatClasses{Seats: withClasses(before.classes.Seats, res.Change.Seats), Sections: withClasses(before.classes.Sections, res.Change.Sections)}
 	}
-	if len(res.Looks) != len(req.Sights) || len(r.classes.Seats) != (t.shape.Seats()+1)/2 || len(r.classes.Sections) != (t.shape.Sections()+1)/2 {
+	classesFitChart := len(latest.classes.Seats) == (t.shape.Seats()+1)/2 && len(latest.classes.Sections) == (t.shape.Sections()+1)/2
+	if len(res.Looks) != len(req.Sights) || !classesFitChart {
 		return errMalformed
 	}
+
+	// The response also has a look for each reported sight, which is that sight's own heat.
 	for i, s := range req.Sights {
-		r.looks[s.key()] = res.Looks[i]
+		latest.looks[s.key()] = res.Looks[i]
 	}
 	h.mu.Lock()
-	h.latest = r
+	h.latest = latest
 	h.mu.Unlock()
 	h.ev.signalWatchers()
 	return nil

@@ -15,32 +15,38 @@ import (
 
 // This file is the upstream's side of heat (how contested seats are). Each second a gateway reports its sights: what its viewers
 // look at, and how many they are. The upstream counts them as its own viewers, and responds with the event's heat.
+//
+// The mirror is the gateway's copy of events. An audience holds its last report about one event, as one crowd for each sight. Each
+// crowd is registered in the backend (the engine, or another mirror) as one viewer that stands for many people.
 
-// Heat implements [SeatSource].
+// Heat counts the viewers in a mirror's report, and returns the event's heat if the report asks for it. It implements [SeatSource].
 func (s *BackendSource) Heat(ctx context.Context, req HeatRequest) (HeatResponse, error) {
 	ctx = asVisitor(ctx, engine.Local)
-	// On a gateway, the watcher ensures that no read under mu waits for the network.
-	w, err := s.b.Watch(ctx, req.EventID, engine.Cursor{Epoch: req.Epoch})
+
+	// If this server is itself a gateway, the watcher keeps the event in memory, so that no read under mu waits for the network.
+	watcher, err := s.b.Watch(ctx, req.EventID, engine.Cursor{Epoch: req.Epoch})
 	if err != nil {
 		return HeatResponse{}, err
 	}
-	defer w.Close()
+	defer watcher.Close()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, err := s.audience(ctx, req)
+
+	// Replace the viewers of the previous report.
+	reported, err := s.audience(ctx, req)
 	if err != nil {
 		return HeatResponse{}, err
 	}
-	foci, err := s.count(ctx, a, req)
+	foci, err := s.count(ctx, reported, req)
 	if err != nil {
 		s.dismiss(req.EventID)
 		return HeatResponse{}, err
 	}
 	if !req.Follow {
-		a.frames = nil
+		reported.frames = nil
 		return HeatResponse{}, nil
 	}
-	return s.nextFrame(ctx, a, req, foci)
+	return s.nextFrame(ctx, reported, req, foci)
 }
 
 // maxLinkSights bounds the sights of one mirror in all events.
@@ -48,12 +54,12 @@ const maxLinkSights = 32 * maxSights
 
 // audience is a mirror's last report about an event, as counted in the upstream's heat. BackendSource.mu guards it.
 type audience struct {
-	epoch  string
+	epoch  string // the event's epoch; a report for another epoch may refer to another chart
 	chart  *chart.Index
 	crowds map[string]*crowd  // by Sight.key
-	frames backend.HeatFrames // nil unless the mirror follows the heat
-	frame  uint64             // of the last response
-	expiry *time.Timer
+	frames backend.HeatFrames // the stream of changes in the heat; nil unless the mirror asks for the heat
+	frame  uint64             // the random ID of the last response
+	expiry *time.Timer        // removes the audience if no further report arrives
 }
 
 // crowd is the viewers with one sight.
@@ -66,22 +72,25 @@ type crowd struct {
 // this epoch.
 func (s *BackendSource) audience(ctx context.Context, req HeatRequest) (*audience, error) {
 	id := req.EventID
-	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch && a.expiry.Reset(heatExpiry) {
+	if a := s.audiences[id]; a != nil && a.epoch == req.Epoch && a.expiry.Reset(heatExpiry) { // Reset is false if the timer has fired
 		return a, nil
 	}
+
+	// Begin a new audience, on the event's current chart.
 	s.dismiss(id)
-	m, err := s.b.SeatMap(ctx, id, 0)
+	const anyVersion = 0
+	seats, err := s.b.SeatMap(ctx, id, anyVersion)
 	switch {
 	case err != nil:
 		return nil, err
-	case m.Epoch != req.Epoch:
+	case seats.Epoch != req.Epoch:
 		return nil, engine.ErrEpochChanged
-	case s.audiences == nil:
+	case s.audiences == nil: // the source has been closed
 		return nil, engine.ErrClosed
 	case len(s.audiences) >= MaxEvents:
 		return nil, errFull
 	}
-	a := &audience{epoch: m.Epoch, chart: m.Chart, crowds: map[string]*crowd{}}
+	a := &audience{epoch: seats.Epoch, chart: seats.Chart, crowds: map[string]*crowd{}}
 	a.expiry = time.AfterFunc(heatExpiry, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
@@ -113,7 +122,8 @@ func (s *BackendSource) keepOnly(a *audience, keep map[*crowd]bool) {
 	}
 }
 
-// count replaces an audience's viewers with those of a report, and returns the focus of each sight.
+// count replaces an audience's viewers with those of a report. It returns the focus of each sight, which is the backend's own form of
+// it. The caller holds mu.
 func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest) ([]engine.HeatFocus, error) {
 	if err := checkSights(req.Sights, a.chart); err != nil {
 		return nil, err
@@ -121,6 +131,8 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 	if s.sights-len(a.crowds)+len(req.Sights) > maxLinkSights {
 		return nil, fmt.Errorf("%w: a gateway may report %d sights", engine.ErrOverloaded, maxLinkSights)
 	}
+
+	// Find or add the crowd of each sight and set its size. Then remove the crowds that were not reported.
 	foci := make([]engine.HeatFocus, len(req.Sights))
 	reported := make(map[*crowd]bool, len(req.Sights))
 	for i, sight := range req.Sights {
@@ -145,15 +157,16 @@ func (s *BackendSource) count(ctx context.Context, a *audience, req HeatRequest)
 	return foci, nil
 }
 
-func checkSights(sights []Sight, x *chart.Index) error {
+// checkSights returns an error if a report is too large, or names seats or sections that the chart lacks.
+func checkSights(sights []Sight, index *chart.Index) error {
 	if len(sights) > maxSights {
 		return &engine.InvalidError{Field: "sights", Problem: fmt.Sprintf("has %d items; at most %d are allowed", len(sights), maxSights)}
 	}
 	viewersLeft := maxViewers
 	for i, s := range sights {
 		badViewers := s.Viewers < 1 || s.Viewers > viewersLeft
-		badSection := s.Section < 0 || s.Section > len(x.Chart().Sections)
-		badSeats := len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= x.Len()
+		badSection := s.Section < 0 || s.Section > len(index.Chart().Sections)
+		badSeats := len(s.Seats) > engine.MaxFocus || len(s.Seats) > 0 && int(slices.Max(s.Seats)) >= index.Len()
 		if badViewers || badSection || badSeats {
 			return &engine.InvalidError{Field: fmt.Sprintf("sights[%d]", i), Problem: "its viewers, section or seats are out of range"}
 		}
@@ -163,17 +176,17 @@ func checkSights(sights []Sight, x *chart.Index) error {
 }
 
 // look makes the upstream's heat count the crowd with its reported size. It does nothing if the size has not changed.
-func (c *crowd) look(s Sight, x *chart.Index) error {
+func (c *crowd) look(s Sight, index *chart.Index) error {
 	if c.people == s.Viewers {
 		return nil
 	}
 	c.people = s.Viewers
 	var at engine.Sight
-	if s.Section > 0 {
-		at.Section = x.Chart().Sections[s.Section-1].Name
+	if s.Section > 0 { // sections are counted from 1, and 0 means none
+		at.Section = index.Chart().Sections[s.Section-1].Name
 	}
 	for _, seat := range s.Seats {
-		at.SeatIDs = append(at.SeatIDs, x.ID(seat))
+		at.SeatIDs = append(at.SeatIDs, index.ID(seat))
 	}
 	if many, ok := c.viewer.(backend.HeatCrowd); ok {
 		return many.LookAs(c.people, at)

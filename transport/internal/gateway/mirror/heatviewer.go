@@ -26,38 +26,40 @@ type viewer struct {
 	ev     *event
 	focus  engine.HeatFocus
 	tally  *tally // the tally that counts this viewer; nil without a focus
-	people int
+	people int    // how many people the viewer stands for; another gateway reports many as one viewer
 }
 
 var _ backend.HeatCrowd = (*viewer)(nil)
 
 func (v *viewer) Look(at engine.Sight) error { return v.LookAs(1, at) }
 
+// LookAs moves the viewer's focus to the given seats or section, and counts it there as this many people.
 func (v *viewer) LookAs(people int, at engine.Sight) error {
 	if v.ev.mirror.ctx.Err() != nil {
 		return engine.ErrClosed
 	}
-	l := v.ev.state.Load().table.layout
-	focus, err := at.Focus(l.index, l.shape)
+	eventLayout := v.ev.state.Load().table.layout
+	focus, err := at.Focus(eventLayout.index, eventLayout.shape)
 	if err != nil {
 		return err
 	}
 	v.focus = focus
-	v.ev.heat.move(v, l, l.sight(focus), people)
+	v.ev.heat.move(v, eventLayout, eventLayout.sight(focus), people)
 	return nil
 }
 
 func (v *viewer) Focus() engine.HeatFocus { return v.focus }
 
+// Close stops counting the viewer.
 func (v *viewer) Close() { v.ev.heat.move(v, nil, Sight{}, 0) }
 
 // sight converts a focus to the form in which it is reported. The result is empty if the focus is on a chart of another shape.
 func (l *layout) sight(f engine.HeatFocus) Sight {
 	seats, section := l.shape.Target(f)
-	return Sight{Seats: seats, Section: section + 1}
+	return Sight{Seats: seats, Section: section + 1} // a Sight counts sections from 1, so that 0 means none
 }
 
-// key is equal for sights on the same things.
+// key returns a map key that is equal for sights on the same seats or section, whatever their numbers of viewers.
 func (s Sight) key() string {
 	key := binary.AppendUvarint(make([]byte, 0, 32), uint64(s.Section))
 	for _, seat := range s.Seats {
@@ -72,6 +74,7 @@ type tally struct {
 	id tallyID
 }
 
+// tallyID identifies a tally. It includes the layout (the event's chart), because seat numbers mean nothing in another chart.
 type tallyID struct {
 	layout *layout
 	key    string

@@ -24,7 +24,7 @@ const (
 )
 
 // limits bound a mirror's memory.
-type limits struct{ events, loading, bytes int }
+type limits struct{ events, loading, bytes int } // loaded events, events that are being loaded, and estimated bytes
 
 var errFull = fmt.Errorf("%w: the gateway follows too many events", engine.ErrOverloaded)
 
@@ -32,13 +32,15 @@ var errFull = fmt.Errorf("%w: the gateway follows too many events", engine.ErrOv
 func (m *Seats) open(id string) (*event, error) {
 	if v, ok := m.events.Load(id); ok {
 		ev := v.(*event)
-		if !ev.read.Load() { // without a write, cores share the cache line
+		if !ev.read.Load() { // skipping a needless store lets all cores keep the cache line
 			ev.read.Store(true)
 		}
 		return ev, nil
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
+	// Look again under the lock, since another reader may have added the event meanwhile.
 	switch v, ok := m.events.Load(id); {
 	case m.ctx.Err() != nil:
 		return nil, engine.ErrClosed
@@ -54,7 +56,8 @@ func (m *Seats) open(id string) (*event, error) {
 	return ev, nil
 }
 
-// reserve makes room for an event's table. It evicts the least recently read events that are not pinned.
+// reserve makes room for an event's table. It evicts the least recently read events that are not pinned. It then records the event as
+// loaded with layout l. It returns errFull if too little can be evicted.
 func (m *Seats) reserve(ev *event, l *layout) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

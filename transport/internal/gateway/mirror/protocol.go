@@ -25,7 +25,7 @@ type SeatsRequest struct {
 	EventID string `json:"event_id"`
 	Epoch   string `json:"epoch,omitempty"` // empty if the mirror has nothing yet
 	Version uint64 `json:"version,omitempty"`
-	Stale   bool   `json:"stale,omitempty"`
+	Stale   bool   `json:"stale,omitempty"` // the mirror's copy is marked as possibly outdated
 	// Settings is the revision of the mirror's settings. It is nil from an older gateway, which wants none.
 	Settings *engine.EventRevision `json:"settings,omitempty"`
 	// Limited repeats the last response's Limited. An older gateway never sends it, so an empty value does not end a long poll.
@@ -41,15 +41,16 @@ type SeatsResponse struct {
 
 	Epoch   string        `json:"epoch,omitempty"`
 	Version uint64        `json:"version,omitempty"` // less than the request's if the upstream lags
-	Stale   time.Duration `json:"stale,omitempty"`
-	Tick    time.Duration `json:"tick,omitempty"` // how long to wait before the next poll, so that changes share a response
+	Stale   time.Duration `json:"stale,omitempty"`   // how long the upstream's own copy has been possibly outdated
+	Tick    time.Duration `json:"tick,omitempty"`    // how long to wait before the next poll, so that changes share a response
 
 	Settings *backend.Settings `json:"settings,omitempty"` // only if they are newer than the request's
 	// Limited is in every response, so that a mirror forgets it when it moves to an older upstream, which would not update it.
 	Limited backend.LimitedTypes `json:"limited,omitempty"`
 
 	Snapshot *Snapshot `json:"snapshot,omitempty"`
-	// Changed holds a uvarint for each changed seat, ascending: the distance from the one before (or from 0) << 2 | its status.
+	// Changed holds a uvarint for each changed seat, in ascending order. Its two lowest bits are the seat's status. The other bits
+	// are the distance from the previous changed seat, or from seat 0 for the first.
 	Changed []byte `json:"changed,omitempty"`
 	Areas   []Area `json:"areas,omitempty"` // with a snapshot all areas, otherwise those that have changed
 }
@@ -57,8 +58,8 @@ type SeatsResponse struct {
 // Snapshot holds all seats of an event.
 type Snapshot struct {
 	Chart    string `json:"chart"`    // chart.Sum, in hex
-	Packed   []byte `json:"packed"`   // as in engine.SeatMap
-	Versions []byte `json:"versions"` // a uvarint for each seat
+	Packed   []byte `json:"packed"`   // two bits of status for each seat, as in engine.SeatMap
+	Versions []byte `json:"versions"` // each seat's version, as a uvarint
 }
 
 // Area is the state of a standing area.
@@ -81,11 +82,11 @@ type ChartResponse struct {
 // HeatRequest reports all viewers of an event behind a gateway. It replaces the report before it.
 type HeatRequest struct {
 	EventID string  `json:"event_id"`
-	Epoch   string  `json:"epoch"` // that the sights refer to; the error for another one is engine.ErrEpochChanged
+	Epoch   string  `json:"epoch"` // the epoch that the sights refer to; any but the current one fails with engine.ErrEpochChanged
 	Sights  []Sight `json:"sights,omitempty"`
 	// Follow asks for the event's heat. Without it the response is empty.
 	Follow bool   `json:"follow,omitempty"`
-	Frame  uint64 `json:"frame,omitempty"` // of the last response that the mirror has applied
+	Frame  uint64 `json:"frame,omitempty"` // HeatResponse.Frame of the last response that the mirror has applied
 }
 
 // Sight is what some viewers look at: seats, a section, or neither. With neither, the viewers are not counted, and the response
@@ -102,7 +103,7 @@ type HeatResponse struct {
 	Frame   uint64              `json:"frame,omitempty"`
 	Classes *engine.HeatClasses `json:"classes,omitempty"` // the heat of all seats and sections; if nil, apply Change to the request's frame
 	Change  engine.HeatChange   `json:"change,omitzero"`
-	Looks   []engine.HeatLook   `json:"looks,omitempty"` // one for each sight
+	Looks   []engine.HeatLook   `json:"looks,omitempty"` // the heat of each sight of the request
 	Viewers int                 `json:"viewers,omitempty"`
 }
 

@@ -16,29 +16,37 @@ import (
 // is a follower, known by a handle. The room's progress document says how far the line has moved, and most followers' positions are
 // computed from it. The hub, which sends positions to websockets, reads them through the methods here, and never waits for the
 // upstream.
+//
+// Before a room opens, its tickets wait in the lobby. A draw then gives each of them a position in the line.
 
 // room is the mirror of one waiting room. It is a backend.Line, whose parameters n are the handles that add returns.
 type room struct {
 	mirror *Rooms
 	id     string
-	ctx    context.Context // ends with the last follower
+	ctx    context.Context // ends when the last follower has left
 	stop   context.CancelFunc
-	pacing atomic.Bool // a batch of positions that can wait is in flight
-	// admissions wakes the hub. It holds one value.
+	pacing atomic.Bool // a background fetch of positions that are not urgent is in flight
+	// admissions wakes the hub when followers have been admitted. Its buffer holds one signal.
 	admissions chan struct{}
 
-	mu        sync.Mutex                 // never held during a call of the RoomSource
+	mu sync.Mutex // guards the following fields; never held during a call to the upstream
+
+	// These fields hold the subscriptions.
 	followers map[uint32]*ticketFollower // by handle
 	admitted  map[uint32]*ticketFollower // the followers whose tickets are admitted
 	handles   uint32                     // the last handle that was given out
-	revision  uint64                     // grows when the hub should look again
-	doc       *progress.Document         // nil until the first poll
-	origin    origin                     // of doc
-	lobby     int                        // the last size of the lobby before it was empty
-	skew      time.Duration              // the upstream's clock minus this one
-	since     uint64                     // the version after which the next poll asks for changes
-	lookingUp bool                       // chunks of the draw are being read
-	unsettled bool                       // the next poll must review the followers, even if it brings no news
+	revision  uint64                     // grows whenever a position may have changed, so that the hub reads them again
+
+	// These fields hold what the upstream last said about the whole room.
+	doc    *progress.Document // nil until the first poll
+	origin origin             // doc's epoch and basis; when either changes, all positions may be outdated
+	lobby  int                // the last size of the lobby before it was empty
+	skew   time.Duration      // the upstream's clock minus this one
+
+	// These fields steer the polling. The room's version on the upstream grows with its changes.
+	since     uint64 // the version after which the next poll asks for changes
+	lookingUp bool   // positions are being read from the published result of the draw
+	unsettled bool   // the next poll must check which followers are outdated, even if it reports no change
 }
 
 func newRoom(m *Rooms, id string) *room {
@@ -50,11 +58,12 @@ func newRoom(m *Rooms, id string) *room {
 	return r
 }
 
-// add returns the handle of a new follower.
+// add adds a follower for a queue ticket whose position has just been fetched, and returns the follower's handle.
 func (r *room) add(ticket string, found *FoundPosition) uint32 {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for r.handles++; r.followers[r.handles] != nil; { // after an overflow
+	r.handles++
+	for r.followers[r.handles] != nil { // after an overflow, skip the handles that are still in use
 		r.handles++
 	}
 	f := &ticketFollower{ticket: ticket, handle: r.handles}
@@ -106,7 +115,8 @@ func (r *room) Number(n uint32) uint32 {
 	return 0
 }
 
-// Ahead reports whether the position of n is newer than the progress document.
+// Ahead reports whether subscription n has a fetched position that the progress document has not replaced, because it is newer or the
+// ticket no longer queues.
 func (r *room) Ahead(n uint32) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -133,6 +143,7 @@ func (r *room) Place(_ context.Context, n uint32) (p engine.Place, err error) {
 	return p, nil
 }
 
+// View calls fn with a view of the room, which does not change during the call.
 func (r *room) View(fn func(backend.LineView)) error {
 	if r.mirror.ctx.Err() != nil {
 		return engine.ErrClosed

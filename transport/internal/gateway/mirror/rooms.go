@@ -35,6 +35,8 @@ type Rooms struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
+	// A new subscription's ticket is first looked up in the upstream's own replica. If that lacks the ticket, the lookup is retried,
+	// and may then wait for the leader.
 	lookups, retries *lookups
 
 	mu    sync.Mutex       // taken before room.mu
@@ -43,7 +45,8 @@ type Rooms struct {
 
 // NewRooms returns a mirror of src. It calls src only while a ticket is followed.
 func NewRooms(src RoomSource, log *slog.Logger) *Rooms {
-	m := &Rooms{RoomSource: src, log: log, lookups: newLookups(true), retries: newLookups(false), rooms: map[string]*room{}}
+	const replicaOnly, mayAskLeader = true, false
+	m := &Rooms{RoomSource: src, log: log, lookups: newLookups(replicaOnly), retries: newLookups(mayAskLeader), rooms: map[string]*room{}}
 	m.ctx, m.stop = context.WithCancel(context.Background())
 	return m
 }
@@ -73,6 +76,8 @@ func (m *Rooms) Line(ctx context.Context, ticket string) (line backend.Line, n u
 	case found == nil:
 		return nil, 0, engine.ErrUnknownTicket
 	}
+
+	// Add the ticket to its room. The room's first ticket starts the polling.
 	r := m.rooms[found.Line]
 	if r == nil {
 		r = newRoom(m, found.Line)
@@ -82,10 +87,12 @@ func (m *Rooms) Line(ctx context.Context, ticket string) (line backend.Line, n u
 	return r, r.add(ticket, found), nil
 }
 
+// fetch reads the positions of queue tickets from the upstream, which may wait for the leader.
 func (m *Rooms) fetch(ctx context.Context, tickets []string) (PositionsResponse, error) {
 	return m.ask(ctx, PositionsRequest{Tickets: tickets})
 }
 
+// ask sends one request for positions. It asks for the compact binary response, and decodes it.
 func (m *Rooms) ask(ctx context.Context, req PositionsRequest) (PositionsResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()

@@ -22,24 +22,27 @@ type DrawSource interface {
 	DrawChunk(ctx context.Context, path string) []byte
 }
 
+// awaitsChunk reports whether the follower is still in the lobby, and is marked to get its position from the published draw.
 func (f *ticketFollower) awaitsChunk() bool { return f.due == drawn && f.state == engine.QueueLobby }
 
-// startDrawLookup looks up a batch of drawn positions in the background. One batch for each poll keeps their frames from delaying
-// admissions. The caller holds mu.
+// startDrawLookup looks up a batch of drawn positions in the background, unless a lookup is running. Each poll of the room starts at
+// most one batch, so that the resulting websocket messages do not delay those about admissions. The caller holds mu.
 func (r *room) startDrawLookup() {
 	if r.lookingUp {
 		return
 	}
 	r.lookingUp = true
 	doc := r.doc
+
+	// Group up to maxBatch waiting followers by the chunk that has their ticket.
 	byChunk := map[int][]*ticketFollower{}
-	n := 0
+	batchSize := 0
 	for _, f := range r.followers {
 		if f.awaitsChunk() {
 			chunk := progress.ChunkOf(f.number)
 			byChunk[chunk] = append(byChunk[chunk], f)
-			n++
-			if n == maxBatch {
+			batchSize++
+			if batchSize == maxBatch {
 				break
 			}
 		}
@@ -56,13 +59,14 @@ func (r *room) startDrawLookup() {
 func (r *room) lookUpDraw(doc *progress.Document, byChunk map[int][]*ticketFollower) {
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
 	defer cancel()
-	src, _ := r.mirror.RoomSource.(DrawSource)
+	src, _ := r.mirror.RoomSource.(DrawSource) // nil if the source has no draws
 	var reads errgroup.Group
 	reads.SetLimit(chunksAtOnce)
 	for chunk, followers := range byChunk {
 		reads.Go(func() error {
 			var data []byte
-			if path := doc.ChunkPath(uint32(chunk)*progress.ChunkTickets + 1); src != nil && path != "" && ctx.Err() == nil {
+			firstTicket := uint32(chunk)*progress.ChunkTickets + 1 // tickets are numbered from 1
+			if path := doc.ChunkPath(firstTicket); src != nil && path != "" && ctx.Err() == nil {
 				data = src.DrawChunk(ctx, path)
 			}
 			r.takeChunk(doc.DrawID, data, followers)
@@ -80,14 +84,14 @@ func (r *room) takeChunk(drawID string, chunk []byte, followers []*ticketFollowe
 	for _, f := range followers {
 		switch position := progress.DrawnPlace(chunk, f.number); {
 		case !f.awaitsChunk(): // it has changed meanwhile
-		case position == 0 || r.doc.DrawID != drawID:
+		case position == 0 || r.doc.DrawID != drawID: // the chunk lacks the ticket, or belongs to another draw
 			f.due = paced // a later poll fetches the position instead
 		default:
 			f.state = engine.QueueWaiting
 			f.position.Drawn = position
-			f.fetched = nil
+			f.fetched = nil // from now on, the position is computed from the room's progress
 			f.due = current
-			r.revision++
+			r.revision++ // so that the new position is sent to the client
 		}
 	}
 }

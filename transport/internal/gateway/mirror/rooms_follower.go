@@ -11,13 +11,18 @@ import (
 // This file holds what a gateway knows of one queue ticket that a client follows. The ticket's position is fetched from the upstream
 // once. After that, compute derives it from the waiting room's progress document, which all tickets share and which says how far the
 // line has moved.
+//
+// A ticket that joins before the opening waits in the lobby, until a draw gives it a position in the line. The room's version grows
+// with its changes.
 
-// origin says which history of a waiting room something was read from. Versions of different epochs cannot be compared.
+// origin says which history of a waiting room something was read from. A restore begins a new epoch, and versions of different epochs
+// cannot be compared. The basis changes when positions may have changed in a way that the progress document does not show, as when an
+// event is published.
 type origin struct{ epoch, basis unique.Handle[string] }
 
 func originOf(epoch, basis string) origin { return origin{unique.Make(epoch), unique.Make(basis)} }
 
-// lineName is empty for the general line.
+// lineName names the line of a sales channel, such as a presale. It is empty for the general line.
 type lineName struct{ channel, id string }
 
 // urgency says whether a position must be fetched again.
@@ -33,49 +38,54 @@ const (
 // ticketFollower is one subscription to a queue ticket. ticket and handle never change; room.mu guards the rest.
 type ticketFollower struct {
 	ticket string
-	handle uint32
-	number uint32 // of the ticket on the nodes
+	handle uint32 // identifies the subscription within its room
+	number uint32 // the ticket's number on the nodes
 
-	// fetched is the whole position. For a ticket that queues, it is dropped once the room's progress document is as new, and the
-	// position is then computed from that. Otherwise nil means that the ticket does not exist.
-	fetched     *engine.Place
+	// fetched is the position as the upstream has sent it. For a ticket that queues, it is set to nil once the room's progress
+	// document is as new, and the position is then computed. For any other ticket, nil means that it does not exist.
+	fetched *engine.Place
+
+	// These fields are kept from the fetched position, so that compute can rebuild it.
 	state       engine.QueueState
 	entrant     string
-	position    progress.Ticket
+	position    progress.Ticket // what the progress document needs to know of the ticket
 	line        unique.Handle[lineName]
 	preferences string // the holder's seat request, packed: its lists and map would double a follower's size
-	origin      origin
-	version     uint64 // of the waiting room; the position is at least as new
-	needs       uint64 // a position older than this version is of no use; >= version
-	due         urgency
 
-	series                bool
-	nothingLeft, saleOver bool // as fetched; for events that the document does not list
+	// These fields decide when the position must be fetched again.
+	origin  origin
+	version uint64 // the room's version at the last fetch; the position is at least as new
+	needs   uint64 // a position older than this version is of no use; >= version
+	due     urgency
+
+	series                bool // the ticket is for events of a series, which its position lists
+	nothingLeft, saleOver bool // as fetched; used if the document does not list the ticket's event
 }
 
 // set stores a position that has been fetched.
 func (f *ticketFollower) set(found *FoundPosition) {
-	p := &found.Position
+	fetched := &found.Position
 	f.number = found.Number
-	f.position = p.ProgressTicket()
-	f.fetched = p
-	f.state = p.State
-	f.entrant = p.Entrant
+	f.position = fetched.ProgressTicket()
+	f.fetched = fetched
+	f.state = fetched.State
+	f.entrant = fetched.Entrant
 	f.origin = originOf(found.Epoch, found.Basis)
 	f.version = found.Version
 	f.needs = found.Version
 	f.due = current
-	f.series = len(p.Events) > 0
-	f.nothingLeft = p.NothingLeft
-	f.saleOver = p.SaleOver
+	f.series = len(fetched.Events) > 0
+	f.nothingLeft = fetched.NothingLeft
+	f.saleOver = fetched.SaleOver
 	var preferences link.Packer
-	if p.Request != nil || p.HasEmail {
-		preferenceFields(&preferences, p)
+	if fetched.Request != nil || fetched.HasEmail {
+		preferenceFields(&preferences, fetched)
 	}
-	f.line = unique.Make(lineName{p.Channel, p.LineID})
+	f.line = unique.Make(lineName{fetched.Channel, fetched.LineID})
 	f.preferences = string(preferences.Data)
 }
 
+// queues reports whether the ticket is still waiting, in the lobby or in the line.
 func (f *ticketFollower) queues() bool {
 	return f.state == engine.QueueLobby || f.state == engine.QueueWaiting
 }
@@ -90,50 +100,51 @@ func (f *ticketFollower) outdate(version uint64, u urgency) {
 	}
 }
 
-// compute returns the position of a ticket that queues, without ServerTime.
-func (f *ticketFollower) compute(d *progress.Document, lobby int) engine.Place {
+// compute returns the position of a ticket that queues, without ServerTime. lobby is the last known size of the lobby before the draw
+// emptied it.
+func (f *ticketFollower) compute(doc *progress.Document, lobby int) engine.Place {
 	// Combine the ticket's own values with the document's values for the whole room.
-	night, listed := d.Night(f.position) // a night is one event of a series
+	night, listed := doc.Night(f.position) // a night is one event of a series
 	if !listed {
 		night = progress.Night{EventID: f.position.Events[0], NothingLeft: f.nothingLeft, SaleOver: f.saleOver}
 	}
-	p := engine.Place{
+	result := engine.Place{
 		Ticket: f.ticket, State: f.state, Entrant: f.entrant, Tier: f.position.Tier, Drawn: f.position.Drawn,
 		EventID: night.EventID, NothingLeft: night.NothingLeft, SaleOver: night.SaleOver,
-		Phase: d.Phase, OpensAt: d.OpensAt, Paused: d.Paused, PausedReason: d.PausedReason, Message: d.Message, RatePerMinute: d.RatePerMinute,
+		Phase: doc.Phase, OpensAt: doc.OpensAt, Paused: doc.Paused, PausedReason: doc.PausedReason, Message: doc.Message, RatePerMinute: doc.RatePerMinute,
 		Channel: f.line.Value().channel, LineID: f.line.Value().id,
 	}
 	if f.preferences != "" {
-		preferenceFields(link.Unpacker([]byte(f.preferences)), &p)
+		preferenceFields(link.Unpacker([]byte(f.preferences)), &result)
 	}
 	if f.state == engine.QueueLobby {
-		p.Epoch = f.origin.epoch.Value()
+		result.Epoch = f.origin.epoch.Value()
 	}
 	if f.series {
-		p.Events = f.position.Events
+		result.Events = f.position.Events
 	}
 	if !night.NothingLeft {
-		p.ETA = (*engine.Span)(d.ETA(f.position))
+		result.ETA = (*engine.Span)(doc.ETA(f.position))
 	}
 
 	// Fill in what depends on the ticket's state: deferred, waiting in line, or in the lobby.
 	switch {
-	case f.state == engine.QueueWaiting && f.position.Drawn == 0: // deferred: its promotion is reported as a change
-		p.Reason = engine.ReasonNetworkLimit
-		p.ETA = nil
+	case f.state == engine.QueueWaiting && f.position.Drawn == 0: // deferred by its network's limit; its promotion is reported as a change
+		result.Reason = engine.ReasonNetworkLimit
+		result.ETA = nil
 	case f.state == engine.QueueWaiting:
-		position := d.Position(f.position)
-		p.Position = &position
-		p.Ahead = new(position - 1)
-		if d.HeldByGuarantee {
-			p.Reason = engine.ReasonGuarantee
+		position := doc.Position(f.position)
+		result.Position = &position
+		result.Ahead = new(position - 1)
+		if doc.HeldByGuarantee {
+			result.Reason = engine.ReasonGuarantee
 		}
-	case d.Phase == "line": // for this holder the draw lasts until the position is fetched
-		p.Phase = "drawing"
-		p.InLobby = lobby
-		p.ETA = nil
+	case doc.Phase == "line": // the draw is over, but for this holder it lasts until the position is fetched
+		result.Phase = "drawing"
+		result.InLobby = lobby
+		result.ETA = nil
 	default:
-		p.InLobby = d.InLobby
+		result.InLobby = doc.InLobby
 	}
-	return p
+	return result
 }

@@ -21,17 +21,18 @@ type lookups struct {
 	inFlight chan struct{} // a semaphore
 
 	mu   sync.Mutex // taken before Rooms.mu
-	pace link.Pace
-	open *batch // the batch that still takes tickets; may be nil
+	pace link.Pace  // decides how long a batch gathers tickets
+	open *batch     // the batch that still takes tickets; may be nil
 }
 
 func newLookups(local bool) *lookups {
 	return &lookups{local: local, inFlight: make(chan struct{}, fetchers)}
 }
 
+// batch is the tickets of one request to the upstream, and its result.
 type batch struct {
 	tickets   []string
-	done      chan struct{} // closed when the rest is set
+	done      chan struct{} // closed when positions and err are set
 	positions PositionsResponse
 	err       error
 }
@@ -42,20 +43,20 @@ func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition
 	if len(ticket) > maxTicketLen {
 		return nil, nil
 	}
-	for _, l := range []*lookups{m.lookups, m.retries} {
-		b, i := l.add(m, ticket)
-		if b == nil {
+	for _, stage := range []*lookups{m.lookups, m.retries} {
+		pending, index := stage.add(m, ticket)
+		if pending == nil {
 			return nil, engine.ErrClosed
 		}
 		select {
-		case <-b.done:
+		case <-pending.done:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
-		if b.err != nil {
-			return nil, b.err
+		if pending.err != nil {
+			return nil, pending.err
 		}
-		found, err = b.positions.at(i)
+		found, err = pending.positions.at(index)
 		if found != nil {
 			break
 		}
@@ -63,11 +64,14 @@ func (m *Rooms) lookUp(ctx context.Context, ticket string) (found *FoundPosition
 	return found, err
 }
 
-// add returns a ticket's batch and its index there, or nil if the mirror is closed.
+// add puts a ticket into the open batch, or begins a new batch. It returns the batch and the ticket's index in it. The batch is nil
+// if the mirror is closed.
 func (l *lookups) add(m *Rooms, ticket string) (*batch, int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if wait := l.pace.Add(); l.open == nil || len(l.open.tickets) == maxBatch {
+	wait := l.pace.Add()
+	if l.open == nil || len(l.open.tickets) == maxBatch {
+		// Rooms.mu keeps the goroutine from starting after Close.
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		if m.ctx.Err() != nil {

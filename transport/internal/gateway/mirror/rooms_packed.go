@@ -12,37 +12,37 @@ import (
 // pack encodes Positions into Packed, and clears Positions. Each ticket gets a length-prefixed string, which is empty for a nil
 // position.
 func (r *PositionsResponse) pack(tickets []string) {
-	all := link.Packer{Data: make([]byte, 0, 128*len(tickets))}
-	one := link.Packer{}
+	list := link.Packer{Data: make([]byte, 0, 128*len(tickets))}
+	item := link.Packer{}
 	last := &FoundPosition{}
 	for i, f := range r.Positions {
-		one.Data = one.Data[:0]
+		item.Data = item.Data[:0]
 		if f != nil {
-			f.fields(&one, tickets[i], last)
+			f.fields(&item, tickets[i], last)
 			last = f
 		}
-		all.Bytes(&one.Data)
+		list.Bytes(&item.Data)
 	}
 	r.Positions = nil
-	r.Packed = all.Data
+	r.Packed = list.Data
 }
 
 // unpack reverses pack, if the upstream has used it.
 func (r *PositionsResponse) unpack(tickets []string) error {
-	all := link.Unpacker(r.Packed)
-	one := link.Unpacker(nil)
+	list := link.Unpacker(r.Packed)
+	item := link.Unpacker(nil)
 	last := &FoundPosition{}
-	for i := 0; i < len(tickets) && len(all.Data) > 0; i++ {
+	for i := 0; i < len(tickets) && len(list.Data) > 0; i++ {
 		var f *FoundPosition
-		all.Bytes(&one.Data)
-		if one.Data != nil {
+		list.Bytes(&item.Data)
+		if item.Data != nil {
 			f = new(FoundPosition)
-			f.fields(one, tickets[i], last)
+			f.fields(item, tickets[i], last)
 			last = f
 		}
 		r.Positions = append(r.Positions, f)
 	}
-	if all.Err != nil || one.Err != nil || len(r.Positions) != len(tickets) {
+	if list.Err != nil || item.Err != nil || len(r.Positions) != len(tickets) {
 		return errMalformedPositions
 	}
 	return nil
@@ -57,14 +57,14 @@ func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPositio
 	c.TextLike(&f.Basis, last.Basis)
 
 	p := &f.Position
-	like := &last.Position
+	previous := &last.Position
 	c.TextLike(&p.Ticket, ticket)
-	c.TextLike(&p.EventID, like.EventID)
-	c.TextLike((*string)(&p.State), string(like.State))
-	c.TextLike(&p.Phase, like.Phase)
-	c.TextLike(&p.PausedReason, like.PausedReason)
-	c.TextLike(&p.Epoch, like.Epoch)
-	c.TextLike(&p.Message, like.Message)
+	c.TextLike(&p.EventID, previous.EventID)
+	c.TextLike((*string)(&p.State), string(previous.State))
+	c.TextLike(&p.Phase, previous.Phase)
+	c.TextLike(&p.PausedReason, previous.PausedReason)
+	c.TextLike(&p.Epoch, previous.Epoch)
+	c.TextLike(&p.Message, previous.Message)
 	c.Text(&p.Reason, &p.Tier, &p.Entrant, &p.AdmissionToken)
 	c.Texts(&p.Events)
 	c.Flags(&p.Paused, &p.NothingLeft, &p.SaleOver, &p.SessionStarted)
@@ -88,8 +88,8 @@ func (f *FoundPosition) fields(c *link.Packer, ticket string, last *FoundPositio
 	if link.PackPresent(c, &p.ExpiresAt) {
 		c.Time(p.ExpiresAt)
 	}
-	c.TextLike(&p.Channel, like.Channel)
-	c.TextLike(&p.LineID, like.LineID)
+	c.TextLike(&p.Channel, previous.Channel)
+	c.TextLike(&p.LineID, previous.LineID)
 	c.Text(&p.HoldID, (*string)(&p.NoHold))
 	c.Flags(&p.TypesDropped)
 	preferenceFields(c, p)

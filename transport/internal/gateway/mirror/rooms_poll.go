@@ -14,6 +14,10 @@ import (
 // positions can be computed, and the numbers of the tickets that have changed. The followers (subscriptions) of those tickets are
 // then fetched again: at once if they may have been admitted, and otherwise paced, a batch in each poll. A gap means that the
 // upstream could no longer list all changes, so every position may be outdated.
+//
+// The room's version grows with its changes. Its origin changes when all positions may be outdated, as after a restore. Tickets
+// wait in the lobby until the opening draw, after which the room's phase is "line". A follower's field due says how soon it must be
+// fetched again: never (current), from the published draw (drawn), paced, or atOnce.
 
 const (
 	pollsPerSecond = 4
@@ -47,7 +51,8 @@ func (r *room) poll() error {
 		return nil
 	}
 	urgent, later, err := r.askProgress(witness[0].ticket)
-	if errors.Is(err, engine.ErrUnknownTicket) { // after a restore or a deletion it is seldom the only one
+	if errors.Is(err, engine.ErrUnknownTicket) {
+		// After a restore or a deletion, other tickets are probably unknown too, so check a whole batch of them.
 		return r.refetch(append(witness, r.someLive(maxBatch-1)...))
 	}
 	if err != nil {
@@ -86,11 +91,12 @@ func (r *room) someLive(n int) (list []*ticketFollower) {
 	return list
 }
 
-// askProgress brings the document up to date, and returns the followers whose positions should be fetched now.
+// askProgress brings the document up to date. It returns the followers whose positions must be fetched at once, and a batch of those
+// that can wait.
 func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err error) {
 	r.mu.Lock()
 	since := r.since
-	r.since = never // positions that arrive during the call lower it
+	r.since = never // the highest version; a position that is stored during the call lowers it to its own
 	r.mu.Unlock()
 
 	ctx, cancel := context.WithTimeout(r.ctx, callTimeout)
@@ -114,23 +120,23 @@ func (r *room) askProgress(ticket string) (urgent, later []*ticketFollower, err 
 	return urgent, later, nil
 }
 
-// takeDocument replaces the document, unless the upstream is behind an earlier one. The caller holds mu.
+// takeDocument replaces the progress document, unless the new document is older. The caller holds mu.
 func (r *room) takeDocument(update *engine.LineUpdate) {
-	d := update.Document
+	doc := update.Document
 	from := originOf(update.Document.Epoch, update.Basis)
-	if from.epoch == r.origin.epoch && d.Version < r.doc.Version {
+	if from.epoch == r.origin.epoch && doc.Version < r.doc.Version {
 		return
 	}
-	if from != r.origin || d.Phase != r.doc.Phase {
+	if from != r.origin || doc.Phase != r.doc.Phase { // the followers must be reviewed
 		r.unsettled = true
 	}
-	if from != r.origin || d.Version != r.doc.Version {
+	if from != r.origin || doc.Version != r.doc.Version { // the clients must be sent their new positions
 		r.revision++
 	}
-	r.doc = d
+	r.doc = doc
 	r.origin = from
-	r.lobby = cmp.Or(d.InLobby, r.lobby)
-	r.skew = time.Until(update.ServerTime)
+	r.lobby = cmp.Or(doc.InLobby, r.lobby)
+	r.skew = time.Until(update.ServerTime) // the upstream's clock minus this gateway's
 }
 
 // review decides which followers must be fetched again. It returns all that are needed at once, and a batch of those that can wait.
@@ -140,6 +146,8 @@ func (r *room) review(update *engine.LineUpdate) (urgent, later []*ticketFollowe
 	for _, n := range update.Changed {
 		changed[n] = true
 	}
+
+	// Sort the followers by urgency. While any is outdated, the room is unsettled, so the next poll reviews them again.
 	r.unsettled = false
 	anyDrawn := false
 	for _, f := range r.followers {
@@ -164,13 +172,14 @@ func (r *room) review(update *engine.LineUpdate) (urgent, later []*ticketFollowe
 		r.startDrawLookup()
 	}
 
-	// Of the positions that can wait, take those nearest the front, and so many that all are fetched within SpreadSeconds.
+	// Of the positions that can wait, take those nearest the front. Take enough in each poll to fetch all within SpreadSeconds.
 	slices.SortFunc(later, func(a, b *ticketFollower) int { return cmp.Compare(a.position.Drawn, b.position.Drawn) })
-	share := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
-	return urgent, later[:min(max(share, minPaced), maxBatch, len(later))]
+	perPoll := len(r.followers)/(max(r.doc.SpreadSeconds, 1)*pollsPerSecond) + 1
+	return urgent, later[:min(max(perPoll, minPaced), maxBatch, len(later))]
 }
 
-// markDue decides whether an update outdates a follower's position.
+// markDue decides whether an update outdates a follower's position, and how urgently. changed says that the update lists the
+// follower's ticket.
 func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed bool) {
 	switch {
 	case changed:
@@ -180,9 +189,13 @@ func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed boo
 	case f.due == current && f.state == engine.QueueLobby && r.doc.Phase == "line":
 		f.outdate(r.doc.Version, drawn)
 	}
+
+	// A position from another origin may be outdated whatever its version.
 	if f.origin != r.origin {
 		f.due = max(f.due, paced)
 	}
+
+	// Do not delay a ticket that has changed, is admitted, or whose turn has come.
 	if f.due == paced && (changed || f.state == engine.QueueAdmitted || r.doc.Passed(f.position)) {
 		f.due = atOnce
 	}
@@ -191,8 +204,8 @@ func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed boo
 // settle drops a fetched position once the progress document is as new. From then on the position is computed from the document.
 func (r *room) settle(f *ticketFollower) {
 	switch {
-	case f.fetched == nil || !f.queues():
-	case f.origin != r.origin || r.doc.Version < f.version || r.doc.ServerTime.Before(f.fetched.ServerTime):
+	case f.fetched == nil || !f.queues(): // there is nothing to drop, or the position cannot be computed
+	case f.origin != r.origin || r.doc.Version < f.version || r.doc.ServerTime.Before(f.fetched.ServerTime): // the document is not as new yet
 		r.unsettled = true
 	default:
 		f.fetched = nil
@@ -224,6 +237,8 @@ func (r *room) refetch(batch []*ticketFollower) error {
 		queued := f.queues()
 		r.store(f, found)
 		r.revision++
+
+		// Wake the sender of positions for an admission, without waiting.
 		if queued && f.state == engine.QueueAdmitted {
 			select {
 			case r.admissions <- struct{}{}:

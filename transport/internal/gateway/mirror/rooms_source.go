@@ -16,14 +16,17 @@ import (
 
 // This file defines what a gateway asks its upstream about waiting rooms (RoomSource), and implements it on a node (nodeRooms).
 // There are two requests: the positions of a batch of queue tickets, and a room's progress since a version.
+//
+// A room's progress document says how far its line has moved. An update is that document, with the numbers of the tickets that have
+// changed. It has a gap if the node can no longer list all changes since the requested version.
 
 const (
 	maxBatch = 1024 // tickets in a PositionsRequest
-	// never is a version that no waiting room reaches.
+	// never is a version that no waiting room reaches. An update since this version lists no changes.
 	never = math.MaxUint64
 	// retryTimeout is how long the tickets that a replica lacks may delay the rest of their batch.
 	retryTimeout = 500 * time.Millisecond
-	// maxRetries is how many such tickets are retried at once. They share the engine's question to the leader.
+	// maxRetries is how many such tickets are retried at once. Concurrent retries share one request from the engine to the leader.
 	maxRetries = 256
 	// maxAdmissions bounds the tickets that are listed as changed after a gap; see engine.LineUpdate.Gap.
 	maxAdmissions = 16 * maxBatch
@@ -41,8 +44,8 @@ type RoomSource interface {
 // PositionsRequest names at most 1,024 queue tickets.
 type PositionsRequest struct {
 	Tickets []string `json:"tickets"`
-	// Local says that no ticket may wait for the leader, so that one which seems unknown may exist. Packed asks for
-	// PositionsResponse.Packed. Older releases ignore both.
+	// Local forbids waiting for the leader, so a ticket that is reported as unknown may exist nevertheless. Packed asks for the
+	// compact binary form, PositionsResponse.Packed. Older releases ignore both fields.
 	Local  bool `json:"local,omitempty"`
 	Packed bool `json:"packed,omitempty"`
 }
@@ -69,14 +72,14 @@ func (r PositionsResponse) at(i int) (*FoundPosition, error) {
 	return r.Positions[i], nil
 }
 
-// FoundPosition is a position, with the values that [engine.LineUpdate] had just before it was read.
+// FoundPosition is a ticket's position, with the state that its waiting room had just before the position was read.
 type FoundPosition struct {
 	Position engine.Place `json:"place"`
-	Number   uint32       `json:"number"` // of the ticket in its waiting room
-	Line     string       `json:"line"`
-	Epoch    string       `json:"epoch"`
-	Basis    string       `json:"basis"`
-	Version  uint64       `json:"version"`
+	Number   uint32       `json:"number"`  // of the ticket in its waiting room
+	Line     string       `json:"line"`    // identifies the waiting room
+	Epoch    string       `json:"epoch"`   // a restore begins a new epoch
+	Basis    string       `json:"basis"`   // changes when positions may have changed in a way that updates do not show
+	Version  uint64       `json:"version"` // the room's version within the epoch
 }
 
 // ProgressRequest asks about the waiting room of a queue ticket.
@@ -92,6 +95,7 @@ type ProgressResponse = engine.LineUpdate
 // NewRoomSource returns the RoomSource of a node.
 func NewRoomSource(b *backend.Backend) RoomSource { return nodeRooms{b} }
 
+// nodeRooms is the RoomSource of a node, which reads from the node's engine.
 type nodeRooms struct{ b *backend.Backend }
 
 var errNoCore = fmt.Errorf("%w: to serve waiting rooms through gateways, give Config.Engine a method Unwrap", errors.ErrUnsupported)
@@ -163,27 +167,27 @@ func (s nodeRooms) retry(ctx context.Context, tickets []string, positions []*Fou
 // find reads one position. updates caches the state that each waiting room had before the first of its positions was read, so a
 // position is never older than the version that it is sent with.
 func (s nodeRooms) find(ctx context.Context, ticket string, updates map[backend.Line]engine.LineUpdate) (*FoundPosition, error) {
-	line, n, err := s.b.Line(ctx, ticket)
+	line, number, err := s.b.Line(ctx, ticket)
 	if err != nil {
 		return nil, err
 	}
-	u, ok := updates[line]
+	roomState, ok := updates[line]
 	if !ok {
-		u, err = s.update(ctx, ticket, never)
+		roomState, err = s.update(ctx, ticket, never)
 		if err != nil {
 			return nil, err
 		}
-		updates[line] = u
+		updates[line] = roomState
 	}
-	p, err := line.Place(ctx, n)
+	position, err := line.Place(ctx, number)
 	if err != nil {
 		return nil, err
 	}
-	return &FoundPosition{Position: p, Number: n, Line: u.Line, Epoch: u.Document.Epoch, Basis: u.Basis, Version: u.Version}, nil
+	return &FoundPosition{Position: position, Number: number, Line: roomState.Line, Epoch: roomState.Document.Epoch, Basis: roomState.Basis, Version: roomState.Version}, nil
 }
 
 func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressResponse, error) {
-	// A wrapper of the engine decides whether the ticket counts.
+	// An application may wrap the engine to hide tickets. Read the ticket through that wrapper first, because update bypasses it.
 	line, n, err := s.b.Line(ctx, req.Ticket)
 	if err == nil {
 		_, err = line.Place(ctx, n)
@@ -194,6 +198,7 @@ func (s nodeRooms) Progress(ctx context.Context, req ProgressRequest) (ProgressR
 	return s.update(ctx, req.Ticket, req.Since)
 }
 
+// update returns the update of a ticket's waiting room since a version. It reads from Core, the engine without any wrapper.
 func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (engine.LineUpdate, error) {
 	if s.b.Core == nil {
 		return engine.LineUpdate{}, errNoCore
@@ -203,13 +208,16 @@ func (s nodeRooms) update(ctx context.Context, ticket string, since uint64) (eng
 		return engine.LineUpdate{}, err
 	}
 	u, err := line.Update(ctx, since)
-	if err == nil && u.Gap { // the document cannot show a follower without a drawn position that its turn has come
+	if err == nil && u.Gap {
+		// List the admitted tickets instead of the changes. For a ticket without a drawn position, the gateway could not tell from
+		// the document that its turn has come.
 		err = line.View(func(v engine.LineView) { u.Changed = admissions(&v) })
 	}
 	return u, err
 }
 
-// admissions returns up to maxAdmissions admitted tickets. Those whose session has begun come last, since their holders know.
+// admissions returns up to maxAdmissions admitted tickets. Tickets whose holders have begun to shop come last, since those holders
+// already know of their admission.
 func admissions(v *engine.LineView) (tickets []uint32) {
 	for _, inShop := range []bool{false, true} {
 		v.Admitted(func(n uint32, _ int64, started bool) {

@@ -15,10 +15,15 @@ import (
 // This file is the read side of a gateway's mirror of events. Each method finds the event's in-memory copy, which is loaded from the
 // upstream on first use and then kept current in the background. A caller who has just written through this gateway waits briefly
 // until the copy shows that write.
+//
+// A reader at the consistency level engine.Local takes the copy as it is, once it has been loaded. An event's hub, which sends its
+// changes to websockets, reads in that way. A version counts an event's seat changes within one epoch, and a restore begins a new
+// epoch.
 
 // Writes numbers the writes that have passed through a gateway. Its methods are called concurrently.
 type Writes interface {
-	// Count returns the number of the latest write. What is then requested from the SeatSource without waiting shows all writes up to it.
+	// Count returns the number of the latest write. The response to any later request to the SeatSource, other than a long poll,
+	// shows all writes up to that number.
 	Count() uint64
 	// Of returns the number of the write that the caller's reads must show, or 0 if there is none.
 	Of(ctx context.Context) uint64
@@ -31,19 +36,20 @@ const writesTimeout = 500 * time.Millisecond
 // [engine.Engine] for a visitor. Consistency levels above engine.Stale count as engine.Stale. The first read of an event may also fail
 // with the SeatSource's error, or with engine.ErrOverloaded.
 type Seats struct {
-	src     SeatSource
+	src     SeatSource // the upstream
 	writes  Writes
 	log     *slog.Logger
 	ctx     context.Context
 	stop    context.CancelFunc // called under mu, so that no goroutine starts afterwards
 	running sync.WaitGroup
-	layouts layouts
+	layouts layouts  // the charts, which events share
 	events  sync.Map // *event by id; added under mu
 
+	// mu guards the accounting of memory.
 	mu      sync.Mutex
 	limits  limits
-	loading int                // events that are not in loaded
-	loaded  map[*event]*layout // events that have a table
+	loading int                // the number of events whose seats have not arrived yet
+	loaded  map[*event]*layout // the events whose seats have arrived, each with its chart
 }
 
 // NewSeats returns an empty mirror, which must be closed.
@@ -68,7 +74,7 @@ func (m *Seats) Close() {
 // find returns an event, and a state of it that the caller may read. Usually it takes no lock and allocates nothing.
 func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 	local := engine.ConsistencyFrom(ctx) == engine.Local
-	write := uint64(0)
+	write := uint64(0) // the number of the write that the state must show; 0 for none
 	if !local {
 		write = m.writes.Of(ctx)
 	}
@@ -82,7 +88,8 @@ func (m *Seats) find(ctx context.Context, id string) (*event, *state, error) {
 		// write, or if the event is not known to be published.
 		st := ev.state.Load()
 		if st.status == loading || !local && (st.status != published || st.writes < write) {
-			err = ev.awaitRefresh(ctx, write, st.status == published)
+			briefly := st.status == published // there is a state to serve if the upstream is slow
+			err = ev.awaitRefresh(ctx, write, briefly)
 			st = ev.state.Load()
 		}
 		switch {
@@ -117,7 +124,8 @@ func (m *Seats) Stale(ctx context.Context, eventID string) (time.Duration, error
 	return st.staleFor(), nil
 }
 
-// Published returns true or an error, except to the hub of an event that has just been unpublished.
+// Published returns true for a published event, and an error for any other. Only the hub of an event that has just been unpublished
+// gets false without an error.
 func (m *Seats) Published(ctx context.Context, eventID string) (bool, error) {
 	_, st, err := m.find(ctx, eventID)
 	return err == nil && st.status == published, err
@@ -143,13 +151,15 @@ func (m *Seats) Changes(ctx context.Context, eventID string, since ...uint64) (e
 
 // SeatMap returns the status of every seat. It waits until the event has minVersion, or ctx ends.
 func (m *Seats) SeatMap(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error) {
-	return m.seatMap(ctx, eventID, minVersion, false)
+	const withVersions = false
+	return m.seatMap(ctx, eventID, minVersion, withVersions)
 }
 
-// SeatVersions is SeatMap with upper bounds of the versions of all seats and areas. They are good for finding changes, but not for
-// optimistic claims.
+// SeatVersions returns the same map as SeatMap, and also an upper bound of the version of each seat and area. These bounds are good
+// for finding changes, but not for claims that require an exact version.
 func (m *Seats) SeatVersions(ctx context.Context, eventID string, minVersion uint64) (*engine.SeatMap, error) {
-	return m.seatMap(ctx, eventID, minVersion, true)
+	const withVersions = true
+	return m.seatMap(ctx, eventID, minVersion, withVersions)
 }
 
 func (m *Seats) seatMap(ctx context.Context, eventID string, minVersion uint64, withVersions bool) (*engine.SeatMap, error) {
@@ -165,6 +175,7 @@ func (m *Seats) seatMap(ctx context.Context, eventID string, minVersion uint64, 
 	return seats, nil
 }
 
+// awaitVersion waits until the event's copy has reached a version, and returns its state.
 func (m *Seats) awaitVersion(ctx context.Context, eventID string, version uint64) (*state, error) {
 	w, err := m.Watch(ctx, eventID, engine.Cursor{})
 	if err != nil {
@@ -195,7 +206,7 @@ func (m *Seats) Watch(ctx context.Context, eventID string, from engine.Cursor) (
 		if from.Epoch != "" && from.Epoch != st.table.epoch {
 			return nil, engine.ErrEpochChanged
 		}
-		if m.pin(ev) {
+		if m.pin(ev) { // false if the event has just been evicted; it is then opened again
 			return ev.watch(), nil
 		}
 	}

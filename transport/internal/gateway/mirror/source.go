@@ -18,6 +18,9 @@ import (
 // This file is the upstream's side of a gateway's mirror of seats. The gateway says which epoch and version of an event it has. It
 // gets the changes since that version (a delta), or all seats (a snapshot) if the epoch differs. A long poll first waits until there
 // is something new. Events are read as a visitor, so a gateway gets only what is public.
+//
+// A version counts an event's seat changes within one epoch, and a cursor is an epoch with a version. Most reads use the consistency
+// level engine.Local, which takes this server's state as it is.
 
 const (
 	// recheckInterval is how often a long poll checks what no watcher is signalled for: staleness and unpublishing.
@@ -29,13 +32,14 @@ const (
 // BackendSource serves one mirror from a node's engine, or from another mirror. It does not trust the requests.
 type BackendSource struct {
 	b      *backend.Backend
-	tick   time.Duration
-	polls  atomic.Int32
+	tick   time.Duration // how long the mirror is told to wait between two polls of an event
+	polls  atomic.Int32  // long polls in flight
 	closed chan struct{} // closed under mu
 
+	// mu guards what the mirror has reported about its viewers, for the heat (how contested seats are) in heatsource.go.
 	mu        sync.Mutex
 	audiences map[string]*audience // by event id
-	sights    int                  // in all audiences
+	sights    int                  // the distinct things that the viewers of all audiences look at
 }
 
 var _ SeatSource = (*BackendSource)(nil)
@@ -61,22 +65,25 @@ func (s *BackendSource) Close() {
 
 var visitor = &access.Identity{Role: access.Nobody}
 
+// asVisitor returns a context that reads at this consistency level, with the permissions of a caller without credentials.
 func asVisitor(ctx context.Context, level engine.Consistency) context.Context {
 	c := engine.CallerFrom(ctx)
 	c.Identity = visitor
 	return engine.WithConsistency(engine.WithCaller(ctx, c), level)
 }
 
-// Seats implements [SeatSource].
+// Seats returns what the mirror lacks of an event. It implements [SeatSource].
 func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
 	local := asVisitor(ctx, engine.Local)
 	var at engine.Cursor
 	var res SeatsResponse
 	var err error
+
+	// Find the event's cursor. At level engine.Stale, a replica catches up before it reports an event as unknown.
 	if req.Wait {
 		at, err = s.await(local, req)
 	}
-	if !req.Wait || errors.Is(err, engine.ErrUnknownEvent) { // at this level, a replica catches up before it denies an event
+	if !req.Wait || errors.Is(err, engine.ErrUnknownEvent) {
 		at, err = s.b.SeatVersion(asVisitor(ctx, engine.Stale), req.EventID)
 	}
 	if err == nil {
@@ -115,14 +122,16 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 	// Return as soon as the seats, the staleness or the settings differ from what the mirror has.
 	for start := time.Now(); ; {
 		at, err := s.b.SeatVersion(ctx, req.EventID)
-		if err != nil || at.Epoch != req.Epoch || at.Version > req.Version || time.Since(start) >= pollTimeout {
+		seatsChanged := at.Epoch != req.Epoch || at.Version > req.Version
+		if err != nil || seatsChanged || time.Since(start) >= pollTimeout {
 			return at, err
 		}
 		if stale, err := s.b.Stale(ctx, req.EventID); err != nil || (stale > 0) != req.Stale {
 			return at, err
 		}
 		newer, limited, err := s.settings(ctx, req, at)
-		if err != nil || newer != nil || len(req.Limited) > 0 && !maps.Equal(limited, req.Limited) {
+		limitedChanged := len(req.Limited) > 0 && !maps.Equal(limited, req.Limited) // an older gateway never sends Limited
+		if err != nil || newer != nil || limitedChanged {
 			return at, err
 		}
 		select {
@@ -160,7 +169,8 @@ func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cu
 	return res, nil
 }
 
-// settings returns the event's settings if the mirror wants them and lacks them, and the limited types that it is to have.
+// settings returns the event's settings if the mirror wants them and has an older revision, and otherwise nil. It also returns the
+// state of the ticket types that have a limit. If this server is behind the mirror, that is the state which the mirror has sent.
 func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engine.Cursor) (*backend.Settings, backend.LimitedTypes, error) {
 	if req.Settings == nil || s.b.Settings == nil {
 		return nil, nil, nil
@@ -177,47 +187,49 @@ func (s *BackendSource) settings(ctx context.Context, req SeatsRequest, at engin
 	}
 }
 
+// snapshot returns all seats and areas of an event.
 func (s *BackendSource) snapshot(ctx context.Context, eventID string) (SeatsResponse, error) {
-	m, err := s.b.SeatVersions(ctx, eventID, 0)
+	seats, err := s.b.SeatVersions(ctx, eventID, 0)
 	if err != nil {
 		return SeatsResponse{}, err
 	}
-	versions := make([]byte, 0, 2*m.Seats)
-	for _, v := range m.Versions {
+	versions := make([]byte, 0, 2*seats.Seats)
+	for _, v := range seats.Versions {
 		versions = binary.AppendUvarint(versions, v)
 	}
-	res := SeatsResponse{Epoch: m.Epoch, Version: m.Version, Snapshot: &Snapshot{Chart: encode(m.Chart).sum, Packed: m.Packed, Versions: versions}}
-	for i, a := range m.Areas {
-		res.Areas = append(res.Areas, Area{a, uint32(i), m.AreaVersions[i]})
+	res := SeatsResponse{Epoch: seats.Epoch, Version: seats.Version, Snapshot: &Snapshot{Chart: encode(seats.Chart).sum, Packed: seats.Packed, Versions: versions}}
+	for i, a := range seats.Areas {
+		res.Areas = append(res.Areas, Area{a, uint32(i), seats.AreaVersions[i]})
 	}
 	return res, nil
 }
 
 // delta returns the seats and areas that have changed since the mirror's version.
 func (s *BackendSource) delta(ctx context.Context, req SeatsRequest) (SeatsResponse, error) {
-	d, err := s.changes(ctx, req)
-	if err != nil || len(d.Areas) == 0 {
-		return SeatsResponse{Epoch: req.Epoch, Version: d.To, Changed: encodeChanges(d.Seats)}, err
+	changed, err := s.changes(ctx, req)
+	if err != nil || len(changed.Areas) == 0 {
+		return SeatsResponse{Epoch: req.Epoch, Version: changed.To, Changed: encodeChanges(changed.Seats)}, err
 	}
-	// Only a seat map says how many places of an area are held and booked. So all values come from one, and a delta that is at least
-	// as recent says which of them to send.
-	m, err := s.b.SeatMap(ctx, req.EventID, 0)
+
+	// An area has changed, and only a seat map says how many of its places are held and booked. To be consistent, take all values
+	// from one seat map. The delta only says which values to send, and is read again if the map has another version.
+	seats, err := s.b.SeatMap(ctx, req.EventID, 0)
 	switch {
 	case err != nil:
-	case m.Epoch != req.Epoch:
+	case seats.Epoch != req.Epoch:
 		err = engine.ErrEpochChanged
-	case m.Version != d.To:
-		d, err = s.changes(ctx, req)
+	case seats.Version != changed.To:
+		changed, err = s.changes(ctx, req)
 	}
 	if err != nil {
 		return SeatsResponse{}, err
 	}
-	for i, c := range d.Seats {
-		d.Seats[i].Status = m.Status(int(c.Seat))
+	for i, c := range changed.Seats {
+		changed.Seats[i].Status = seats.Status(int(c.Seat))
 	}
-	res := SeatsResponse{Epoch: m.Epoch, Version: m.Version, Changed: encodeChanges(d.Seats)}
-	for _, a := range d.Areas {
-		res.Areas = append(res.Areas, Area{m.Areas[a.Index], a.Index, m.Version})
+	res := SeatsResponse{Epoch: seats.Epoch, Version: seats.Version, Changed: encodeChanges(changed.Seats)}
+	for _, a := range changed.Areas {
+		res.Areas = append(res.Areas, Area{seats.Areas[a.Index], a.Index, seats.Version})
 	}
 	return res, nil
 }

@@ -13,18 +13,26 @@ import (
 
 // This file holds a gateway's copy of an event's seats, which it updates from the upstream's responses and serves as seat maps and
 // deltas. A delta lists what has changed since a version.
+//
+// The event's version counts its seat changes within one epoch. A new epoch, as after a restore, gets a new table.
 
 var errMalformed = errors.New("mirror: the upstream's response is malformed")
 
 // pageSeats is how many seats a search for changes skips at once.
 const pageSeats = 256
 
-// table holds the seats and areas of one epoch of an event. Only the event's goroutine changes it.
-//
-// For each seat and area: the version of its last change ≤ its version here ≤ version. So a delta since any version, even one that this
-// mirror never had, includes all that has changed.
+// A seat's status takes two bits, both in table.packed and in an encoded change.
+const (
+	statusBits   = 2
+	statusMask   = 1<<statusBits - 1
+	seatsPerByte = 8 / statusBits
+)
+
+// table holds the seats and standing areas of one epoch of an event. Only the event's goroutine changes it. The version stored for a
+// seat or area is an upper bound: it is at least the version of its last change, and at most the table's version. So a delta since
+// any version, even one that this mirror never had, includes all that has changed.
 type table struct {
-	*layout
+	*layout        // the chart
 	eventID, epoch string
 	version        atomic.Uint64 // written under mu
 
@@ -35,16 +43,19 @@ type table struct {
 	areas    []Area
 }
 
+// newTable builds a table from a response that holds a snapshot of all seats.
 func newTable(eventID string, l *layout, res *SeatsResponse) (*table, error) {
 	seats := l.index.Len()
 	t := &table{
 		layout: l, eventID: eventID, epoch: res.Epoch, packed: res.Snapshot.Packed, areas: res.Areas,
 		versions: make([]uint64, seats), pages: make([]uint64, (seats+pageSeats-1)/pageSeats),
 	}
-	if len(t.packed) != (seats+3)/4 || len(t.areas) > len(l.index.Areas()) {
+	if len(t.packed) != (seats+seatsPerByte-1)/seatsPerByte || len(t.areas) > len(l.index.Areas()) {
 		return nil, errMalformed
 	}
 	t.version.Store(res.Version)
+
+	// Decode each seat's version, and note the greatest version of each page.
 	rest := res.Snapshot.Versions
 	for i := range t.versions {
 		v, n := binary.Uvarint(rest)
@@ -74,9 +85,11 @@ func (t *table) apply(res *SeatsResponse) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, c := range seats {
-		shift := 2 * (c.Seat % 4)
-		t.packed[c.Seat/4] = t.packed[c.Seat/4]&^(3<<shift) | byte(c.Status)<<shift
-		t.versions[c.Seat], t.pages[c.Seat/pageSeats] = res.Version, res.Version
+		index := c.Seat / seatsPerByte
+		shift := statusBits * (c.Seat % seatsPerByte)
+		t.packed[index] = t.packed[index]&^(statusMask<<shift) | byte(c.Status)<<shift
+		t.versions[c.Seat] = res.Version
+		t.pages[c.Seat/pageSeats] = res.Version
 	}
 	for _, a := range res.Areas {
 		t.areas[a.Index] = a
@@ -91,20 +104,22 @@ func encodeChanges(seats []engine.SeatChange) []byte {
 	out := make([]byte, 0, 2*len(seats))
 	last := uint32(0)
 	for _, c := range seats {
-		out = binary.AppendUvarint(out, uint64(c.Seat-last)<<2|uint64(c.Status))
+		out = binary.AppendUvarint(out, uint64(c.Seat-last)<<statusBits|uint64(c.Status))
 		last = c.Seat
 	}
 	return out
 }
 
+// decodeChanges decodes the result of encodeChanges. It returns false if the data is malformed, or names a seat beyond the given
+// number of seats.
 func decodeChanges(data []byte, seats int) (out []engine.SeatChange, ok bool) {
 	for seat := uint64(0); len(data) > 0; {
 		v, n := binary.Uvarint(data)
-		seat += v >> 2
+		seat += v >> statusBits
 		if n <= 0 || seat >= uint64(seats) {
 			return nil, false
 		}
-		out = append(out, engine.SeatChange{Seat: uint32(seat), Status: engine.SeatStatus(v & 3)})
+		out = append(out, engine.SeatChange{Seat: uint32(seat), Status: engine.SeatStatus(v & statusMask)})
 		data = data[n:]
 	}
 	return out, true
@@ -129,6 +144,7 @@ func (t *table) seatMap(withVersions bool) *engine.SeatMap {
 	return m
 }
 
+// changes returns one delta for each of the versions.
 func (t *table) changes(since []uint64) (engine.Changes, error) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()

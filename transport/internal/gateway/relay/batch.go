@@ -20,17 +20,17 @@ import (
 // batch holds the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated,
 // limited and measured by the pipeline, and has its own response.
 type batch struct {
-	*session
-	begun time.Time
-	times *timing.Context // the calls wait together
-	calls []*exchange
-	done  []atomic.Bool // after a panic the engine may still decide some
+	*session // the gateway's link
+	begun    time.Time
+	times    *timing.Context // measures where the calls wait, which they do together
+	calls    []*exchange     // each call's request, on its way through the pipeline
+	done     []atomic.Bool   // by call: it has been responded to; after a panic, the engine may still decide such a call
 }
 
-// serveTogether makes a batch of the calls, and runs serve on it. The calls must already be counted in l.batched. After a panic,
-// each call without a response gets an error.
+// serveTogether makes a batch of the calls, and runs serve on it. The calls must already be included in l.batched, the link's count
+// of unanswered calls in batches. After a panic, each call without a response gets an error.
 func (l *session) serveTogether(calls []*exchange, serve func(*batch)) {
-	b := &batch{l, time.Now(), timing.Measure(l.ctx), calls, make([]atomic.Bool, len(calls))}
+	b := &batch{session: l, begun: time.Now(), times: timing.Measure(l.ctx), calls: calls, done: make([]atomic.Bool, len(calls))}
 	defer func() {
 		if v := recover(); v != nil {
 			err := problem.OfPanic(v)
@@ -64,6 +64,8 @@ func (b *batch) admit(needs access.Right) []*dispatch.Request {
 	return admitted
 }
 
+// admit authenticates, rate-limits and authorizes one call without waiting. It returns api.ErrNotAsync if the call must be served on
+// its own. That includes any failure to authenticate, which may be due only to not waiting.
 func (x *exchange) admit(needs access.Right) error {
 	if x.session.Pipeline.StartSpan(&x.Request) {
 		return api.ErrNotAsync // a traced call is served on its own, because a batch records no spans
@@ -76,11 +78,14 @@ func (x *exchange) admit(needs access.Right) error {
 	return x.session.Pipeline.Admit(&x.Request, needs)
 }
 
-// respond is an [api.Respond]. For api.ErrNotAsync it serves the call on its own instead, through the whole pipeline.
+// respond sends the response or error for call i. For api.ErrNotAsync it serves the call on its own instead, through the whole
+// pipeline. It is an [api.Respond].
 func (b *batch) respond(i int, res dispatch.Response, err error) {
 	if err != api.ErrNotAsync {
 		b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return res, err })
 	} else if x := b.take(i); x != nil {
+		// Start the request anew, but keep its trace span. If admit has found the caller, the rate limit has already counted the
+		// call.
 		span := x.Span
 		x.begin()
 		x.Counted = x.Counted || x.caller != nil
@@ -89,6 +94,7 @@ func (b *batch) respond(i int, res dispatch.Response, err error) {
 	}
 }
 
+// respondWith sends the result of respond as the response to call i, unless that call already has a response.
 func (b *batch) respondWith(i int, respond func(*dispatch.Request) (dispatch.Response, error)) {
 	if x := b.take(i); x != nil {
 		b.Pipeline.Run(&x.Request, respond)
@@ -121,30 +127,42 @@ func (b *batch) claim() {
 	indexes := make([]int, 0, len(b.calls))
 	callers := make([]context.Context, 0, len(b.calls))
 	requests := make([]engine.HoldRequest, 0, len(b.calls))
-	for i, c := range b.admit(api.ClaimPermission) {
-		if c == nil {
+
+	// Decode the admitted claims. indexes maps each request back to its call.
+	for i, call := range b.admit(api.ClaimPermission) {
+		if call == nil {
 			continue
 		}
-		if r, err := api.ReadClaim(c); err != nil {
+		if r, err := api.ReadClaim(call); err != nil {
 			b.respond(i, dispatch.Response{}, err)
 		} else {
-			callers = append(callers, c.Context())
+			callers = append(callers, call.Context())
 			indexes = append(indexes, i)
 			requests = append(requests, r)
 		}
 	}
+
+	// The engine reports each result by the request's index k. A refusal may suggest other seats, but the search for them takes time,
+	// and so gets a goroutine.
 	b.Batches.HoldAsync(b.times, callers, requests, func(k int, r *engine.HoldRequest, res engine.HoldResult) {
 		switch i := indexes[k]; {
 		case res.Err == nil:
 			b.respondWith(i, func(*dispatch.Request) (dispatch.Response, error) { return api.HoldCreated(*res.Hold), nil })
 		case b.Batches.MaySearch(*r, res.Err): // at most a few each second
-			go b.rejectClaim(i, *r, res.Err, true)
+			go b.rejectClaim(i, *r, res.Err, withSearch)
 		default:
-			b.rejectClaim(i, *r, res.Err, false)
+			b.rejectClaim(i, *r, res.Err, withoutSearch)
 		}
 	})
 }
 
+// These constants say whether rejectClaim searches for other seats to suggest.
+const (
+	withSearch    = true
+	withoutSearch = false
+)
+
+// rejectClaim responds to claim i with the engine's refusal.
 func (b *batch) rejectClaim(i int, r engine.HoldRequest, err error, search bool) {
 	b.respondWith(i, func(c *dispatch.Request) (dispatch.Response, error) {
 		return dispatch.Response{}, b.Batches.Refusal(c.Context(), r, err, search)

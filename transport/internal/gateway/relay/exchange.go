@@ -18,8 +18,8 @@ import (
 const (
 	// maxRead is the longest response to a read that goes over the link, in bytes. Claims wait behind it.
 	maxRead = 128 << 10
-	// congested is the link's backlog, in bytes, above which that limit drops to limits.SmallFrame. The gateway repeats longer reads
-	// over HTTP.
+	// congested is the number of unsent bytes on the link above which limits.SmallFrame replaces maxRead. The gateway repeats a read
+	// with a longer response over HTTP.
 	congested = 4 << 20
 )
 
@@ -28,10 +28,10 @@ const (
 // the link.
 type exchange struct {
 	dispatch.Request
-	session *session
-	id      uint64
+	session *session // the gateway's link
+	id      uint64   // the ID of the call's record, which the response repeats
 	call    link.Call
-	header  request.HeaderList
+	header  request.HeaderList // the memory of call.Header, which is reused
 
 	ctx    context.Context
 	caller context.Context // ctx with the caller, if that is known already
@@ -39,6 +39,7 @@ type exchange struct {
 
 var exchanges = sync.Pool{New: func() any { return new(exchange) }}
 
+// newExchange decodes the call in a record, and finds its route.
 func (l *session) newExchange(r link.Record) (x *exchange, err error) {
 	x = exchanges.Get().(*exchange)
 	x.session = l
@@ -76,6 +77,7 @@ func (x *exchange) begin() bool {
 	return true
 }
 
+// serve takes the call through the whole pipeline. It always returns nil, because the pipeline sends errors as responses.
 func (x *exchange) serve(ctx context.Context) error {
 	x.ctx = ctx
 	if x.caller != nil {
@@ -93,7 +95,7 @@ func (x *exchange) Authenticate() (context.Context, error) {
 	}
 	caller, expired, err := x.session.Callers.OfCall(x.ctx, x.call.Client, &x.Request)
 	ctx := engine.WithCaller(x.ctx, caller)
-	if expired {
+	if expired { // a websocket has outlived its credentials, and its caller goes on as a visitor
 		return dispatch.Expired(ctx, err), nil
 	}
 	return ctx, err
@@ -121,9 +123,10 @@ func (x *exchange) Send() error {
 	x.Sent = res.Status
 	if x.call.IsRead() && (long || res.Stream != nil || x.Failure == errStream) {
 		out = link.Response{Status: link.UseHTTP}
-		x.Sent = http.StatusContinue // the repeated call is the one to measure
+		x.Sent = http.StatusContinue // a status below 200 is not measured; the repeated call will be
 	}
 	var buffer [1 << 10]byte
-	conn.Send(link.KindResult, x.id, out.Append(buffer[:0], x.Headers()[0]))
+	moreHeaders := x.Headers()[0] // those of ResponseHeader, which are sent after a failure too
+	conn.Send(link.KindResult, x.id, out.Append(buffer[:0], moreHeaders))
 	return nil
 }

@@ -41,6 +41,7 @@ func (s *Server) queries(seats mirror.SeatSource) map[string]query {
 	return all
 }
 
+// define adds a query to all. It wraps serve so that the request is decoded from JSON, and the result is encoded.
 func define[Request, Result any](all map[string]query, q link.Query[Request, Result], serve func(context.Context, Request) (Result, error)) {
 	all[string(q)] = func(ctx context.Context, payload []byte) ([]byte, error) {
 		var r Request
@@ -66,7 +67,7 @@ func (l *session) answer(r link.Record) {
 		l.fail(r.ID, &problem.Problem{Kind: problem.NotFound, Detail: fmt.Sprintf("the upstream does not take the query %.32q: upgrade nodes before gateways", name)})
 		return
 	}
-	payload = bytes.Clone(payload)
+	payload = bytes.Clone(payload) // the link reuses the record's memory
 	l.start(r.ID, func(ctx context.Context) error {
 		result, err := serve(ctx, payload)
 		if err == nil {
@@ -76,7 +77,7 @@ func (l *session) answer(r link.Record) {
 	})
 }
 
-// identify authenticates the client of a websocket.
+// identify starts to authenticate a client who has a websocket to the gateway. It is the binary form of the query link.Identify.
 func (l *session) identify(r link.Record) {
 	id := r.ID
 	client := string(r.Payload)

@@ -45,12 +45,13 @@ type Callers interface {
 // Config is what a Server needs.
 type Config struct {
 	Pipeline *dispatch.Pipeline
-	Live     *live.Server
+	Live     *live.Server // serves the subscriptions that gateways send through tunnels
 	Callers  Callers
 	// Batches serves calls together. It is nil if the engine cannot, or if Callers may wait even with a context that has ended.
 	Batches *api.API
 	Backend *backend.Backend
-	// Lines and CatchUp are nil on a node, whose Engine has both.
+	// Lines serves the waiting rooms, and CatchUp waits until this server shows all acknowledged writes. Only a gateway sets them. On
+	// a node they are nil, and New derives both from Backend.
 	Lines   mirror.RoomSource
 	CatchUp func(context.Context) error
 	Tick    time.Duration // the minimum interval between two updates of a mirror
@@ -61,14 +62,14 @@ type Config struct {
 // Server holds the links of all connected gateways. A link is the websocket over which a gateway sends its requests.
 type Server struct {
 	Config
-	// Links is a metric.
+	// Links is the metric that counts the connected gateways.
 	Links prometheus.Gauge
 
 	mu       sync.Mutex
 	gateways []*engine.Gateway // oldest first
-	stopping context.Context
+	stopping context.Context   // ends with Close
 	stop     context.CancelFunc
-	running  sync.WaitGroup
+	running  sync.WaitGroup // the links, and the calls of Open
 }
 
 // New returns a Server. It starts no goroutine.
@@ -82,7 +83,7 @@ func New(c Config) *Server {
 	return s
 }
 
-// Open upgrades a gateway's request to a link. The link ends when allowed returns an error.
+// Open upgrades a gateway's request to a link. allowed is called for each message, and the link ends when it returns an error.
 func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() error) error {
 	if !websocket.IsWebSocketUpgrade(r) || !slices.Contains(websocket.Subprotocols(r), link.Protocol) {
 		w.Header().Set("Upgrade", "websocket")
@@ -107,15 +108,21 @@ func (s *Server) Open(w http.ResponseWriter, r *http.Request, allowed func() err
 		return refused
 	}
 
-	// List the gateway, unless it only surveys this node, and serve its link in the background.
+	// List the gateway, unless it only surveys this node: it then asks which cluster the node is in, and disconnects.
 	gateway := &engine.Gateway{Address: ws.RemoteAddr().String(), Since: time.Now().UTC().Truncate(time.Second)}
 	if i := engine.CallerFrom(r.Context()).Identity; i != nil {
 		gateway.KeyName = i.Name
 	}
-	s.list(gateway, r.Header.Get(link.SurveyHeader) == "")
+	connected := r.Header.Get(link.SurveyHeader) == ""
+	s.list(gateway, connected)
+
+	// Serve the link in the background, until it ends.
 	s.running.Go(func() {
-		defer s.list(gateway, false)
-		s.Log.Debug("the link of a gateway has ended", "address", ws.RemoteAddr(), "error", s.serve(link.New(ws), allowed))
+		const stillConnected = false
+		defer s.list(gateway, stillConnected)
+		address := ws.RemoteAddr()
+		why := s.serve(link.New(ws), allowed)
+		s.Log.Debug("the link of a gateway has ended", "address", address, "error", why)
 	})
 	return nil
 }

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
+// This file serves one gateway's link, a websocket whose messages are batches of records. A record with a new ID begins a request: a
+// call (a client's API request), a query (the gateway's own request), or a tunnel (a client's subscription that is served here).
+
 // These bound the goroutines and the tunnels of one link. A gateway's own limits are lower.
 const (
 	maxInFlight = 32768
@@ -26,21 +29,21 @@ var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("th
 type session struct {
 	*Server
 	conn    *link.Conn
-	ctx     context.Context // ends with the link
-	queries map[string]query
-	working dispatch.Workers
-	leaving atomic.Bool  // KindGoAway has been sent
-	batched atomic.Int32 // calls in batches that have no response yet
+	ctx     context.Context  // ends with the link
+	queries map[string]query // by name
+	working dispatch.Workers // all goroutines of the link
+	leaving atomic.Bool      // the gateway has been told that this server is stopping
+	batched atomic.Int32     // calls in batches that have no response yet
 
 	mu      sync.Mutex
-	cancels map[uint64]context.CancelFunc // of the requests that have a goroutine, and of tunnels
+	cancels map[uint64]context.CancelFunc // by record ID: for the requests that have a goroutine, and for tunnels
 	tunnels map[uint64]*tunnel
 }
 
 // serve serves one link until it ends, and returns why it has ended. allowed is called for each message, and an error ends the link.
 func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 	ctx, cancel := context.WithCancel(context.Background())
-	seats := mirror.NewSeatSource(s.Backend, s.Tick)
+	seats := mirror.NewSeatSource(s.Backend, s.Tick) // serves the gateway's copy of the seats
 	l := &session{Server: s, conn: conn, ctx: ctx, queries: s.queries(seats), cancels: map[uint64]context.CancelFunc{}, tunnels: map[uint64]*tunnel{}}
 	defer seats.Close()
 	defer l.working.Wait()
@@ -56,10 +59,11 @@ func (s *Server) serve(conn *link.Conn, allowed func() error) error {
 	}, l.linger)
 }
 
-// manyBatched is the number of calls in batches from which responses are collected for a millisecond. Otherwise a core that is
-// free would send the responses to one batch a few at a time.
+// manyBatched is the number of unanswered calls in batches at which the link begins to collect responses for a millisecond before it
+// sends them. Otherwise an idle core would send the responses to one batch a few at a time.
 const manyBatched = 64
 
+// linger returns how long the link waits for more responses before it sends a message.
 func (l *session) linger() time.Duration {
 	if l.batched.Load() < manyBatched {
 		return 0
@@ -133,6 +137,7 @@ func (l *session) receive(records []link.Record) {
 	}
 }
 
+// addTo appends a call to a batch that is being collected, and counts it in l.batched.
 func (l *session) addTo(calls []*exchange, x *exchange) []*exchange {
 	l.batched.Add(1)
 	return append(calls, x)
@@ -142,7 +147,8 @@ func (l *session) addTo(calls []*exchange, x *exchange) []*exchange {
 func (l *session) start(id uint64, serve func(context.Context) error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.cancels)-len(l.tunnels) >= maxInFlight || l.cancels[id] != nil {
+	inFlight := len(l.cancels) - len(l.tunnels) // tunnels have their own limit
+	if inFlight >= maxInFlight || l.cancels[id] != nil {
 		l.fail(id, errFull)
 		return
 	}
@@ -177,6 +183,7 @@ func (l *session) cancel(id uint64) {
 	}
 }
 
+// fail sends an error as the result of a request, and logs it if it is internal.
 func (l *session) fail(id uint64, err error) {
 	if p := problem.Of(err); p.Kind == problem.Internal {
 		l.Log.Error("a gateway's request failed", "error", p.Cause)

@@ -23,19 +23,22 @@ var errAbandoned = errors.New("the gateway has closed the tunnel")
 // tunnel serves one subscription of a gateway's client. It has a goroutine only while it has requests, because every buyer's page
 // has a tunnel.
 type tunnel struct {
-	*session
-	id     uint64
-	packed bool
-	ctx    context.Context // its cause is why the tunnel has ended
-	end    context.CancelCauseFunc
+	*session // the gateway's link
+	id       uint64
+	packed   bool            // the tunnel's records are binary, and not JSON
+	ctx      context.Context // its cause is why the tunnel has ended
+	end      context.CancelCauseFunc
 
+	// queueing guards the queue of requests, which the link's reader must be able to extend while a request is served.
 	queueing sync.Mutex
 	requests [][]byte // the first is being served
 
+	// serving is held while a request is served, and while the tunnel closes.
 	serving sync.Mutex
-	client  *live.Remote // nil before the first request
+	client  *live.Remote // the client as the websocket server knows it; nil before the first request
 }
 
+// openTunnel opens the tunnel that a record asks for, and queues the record as its first request.
 func (l *session) openTunnel(r link.Record) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -47,11 +50,14 @@ func (l *session) openTunnel(r link.Record) {
 	t.ctx, t.end = context.WithCancelCause(l.ctx)
 	l.tunnels[r.ID] = t
 	l.cancels[r.ID] = func() { t.end(errAbandoned) }
+
+	// The link waits for the tunnel until t.close has run, which happens when the tunnel's context ends.
 	l.working.Add(1)
 	context.AfterFunc(t.ctx, func() { l.working.Go(t.close) })
 	t.post(r.Payload)
 }
 
+// feedTunnel queues a further request for a tunnel. It ignores a tunnel that has ended.
 func (l *session) feedTunnel(r link.Record) {
 	l.mu.Lock()
 	t := l.tunnels[r.ID]
@@ -95,6 +101,7 @@ func (t *tunnel) next() (request []byte, ok bool) {
 	return t.requests[0], true
 }
 
+// serveGuarded serves a request unless the tunnel has ended. An error or a panic ends the tunnel.
 func (t *tunnel) serveGuarded(request []byte) {
 	t.serving.Lock()
 	defer t.serving.Unlock()
@@ -137,6 +144,7 @@ func (t *tunnel) serve(request []byte) error {
 	return nil
 }
 
+// send sends a frame of the websocket server to the gateway.
 func (t *tunnel) send(f live.TunnelFrame) {
 	t.conn.Send(link.KindFrame, t.id, link.EncodeTunnel(new(link.TunnelFrame(f)), t.packed))
 }

@@ -41,7 +41,7 @@ type cache struct {
 	long     atomic.Int32 // long bodies that are being fetched
 
 	mu      sync.Mutex
-	used    int
+	used    int // bytes
 	entries map[cacheKey]*cacheEntry
 	recent  list.List // of *cacheEntry, most recently used first
 }
@@ -50,19 +50,22 @@ func newCache(u *Upstream, max int) *cache {
 	return &cache{upstream: u, max: max, entries: map[cacheKey]*cacheEntry{}}
 }
 
-// get returns a response that is fresh and shows the caller's writes, or else one that is marked stale.
+// get returns a response that is fresh and shows the caller's writes. If the upstream takes too long, get returns the old response
+// instead, marked stale.
 func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 	minWrite := c.upstream.Writes.Of(ctx)
 	for waited := false; ; waited = true {
-		old, f := c.lookUp(key, minWrite)
-		if f == nil {
+		old, pending := c.lookUp(key, minWrite)
+		if pending == nil {
 			return old, nil
 		}
+
+		// Wait for the fetch. If there is an old response to fall back on, wait only until the fetch is staleWait old.
 		var staleTimeout <-chan time.Time
 		if old.shareable {
-			staleTimeout = time.After(staleWait - time.Since(f.begun))
+			staleTimeout = time.After(staleWait - time.Since(pending.begun))
 		}
-		if !waited {
+		if !waited { // measure all rounds as one wait
 			defer timing.Begin(ctx, timing.Upstream).End()
 		}
 		select {
@@ -71,17 +74,17 @@ func (c *cache) get(ctx context.Context, key cacheKey) (cached, error) {
 		case <-staleTimeout:
 			old.stale = true
 			return old, nil
-		case <-f.done:
-			if f.writes >= minWrite {
-				return f.copy, f.err
+		case <-pending.done:
+			if pending.writes >= minWrite { // otherwise the fetch began before the caller's write, and another is needed
+				return pending.copy, pending.err
 			}
 		}
 	}
 }
 
 type cacheKey struct {
-	target, coding string
-	immutable      bool // a response is never revalidated
+	target, coding string // the path with its query, and the content encoding
+	immutable      bool   // a response is never revalidated
 }
 
 // cacheEntry is guarded by cache.mu.
@@ -93,9 +96,10 @@ type cacheEntry struct {
 	pending *fetch // nil if there is none
 }
 
+// fetch is one request to the upstream for an entry. All callers who need the entry wait for it.
 type fetch struct {
 	begun  time.Time
-	writes uint64
+	writes uint64 // the number of the gateway's last write when the fetch began
 	done   chan struct{}
 	copy   cached // with err, set before done is closed
 	err    error
@@ -104,7 +108,7 @@ type fetch struct {
 // cached is a response. Its Status is 0 if there is none yet.
 type cached struct {
 	link.Response
-	shareable bool      // callers without credentials may have it
+	shareable bool      // it is a 200 that is not private, so callers without credentials may have it; otherwise it is not kept
 	public    bool      // all callers may have it
 	writes    uint64    // the number of the last write that it shows
 	validated time.Time // when the upstream last confirmed it
@@ -112,12 +116,12 @@ type cached struct {
 	stale     bool      // the last revalidation has failed
 }
 
-// keyOf returns false for a request that is too unusual to share a response.
+// keyOf returns the cache key of a request. It returns false if the request is too unusual to share a response.
 func keyOf(r *dispatch.Request) (cacheKey, bool) {
 	_, usual := response.KeyOf("", &r.URL, r.Header)
 	_, wantsJSON := content.AcceptedType(r.Header.Values("Accept"), response.TypeJSON)
-	target := (&url.URL{Path: r.URL.Path}).EscapedPath() // all spellings share one entry
-	usual = usual && strings.Count(target, "/") == strings.Count(r.Resource.Pattern, "/")
+	target := (&url.URL{Path: r.URL.Path}).EscapedPath()                                  // all spellings share one entry
+	usual = usual && strings.Count(target, "/") == strings.Count(r.Resource.Pattern, "/") // no segment contains an escaped slash
 	if usual && r.URL.RawQuery != "" {
 		query, err := url.ParseQuery(r.URL.RawQuery)
 		target = target + "?" + query.Encode()
@@ -131,22 +135,22 @@ func keyOf(r *dispatch.Request) (cacheKey, bool) {
 func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := c.entries[key]
-	if e == nil {
-		e = &cacheEntry{key: cacheKey{strings.Clone(key.target), key.coding, key.immutable}}
-		c.entries[e.key] = e
-		e.element = c.recent.PushFront(e)
+	entry := c.entries[key]
+	if entry == nil {
+		entry = &cacheEntry{key: cacheKey{strings.Clone(key.target), key.coding, key.immutable}}
+		c.entries[entry.key] = entry
+		entry.element = c.recent.PushFront(entry)
 	}
-	c.recent.MoveToFront(e.element)
-	neverChanges := key.immutable && e.copy.shareable
-	if neverChanges || e.copy.writes >= minWrite && time.Since(e.copy.checked) < freshFor {
-		return e.copy, nil
+	c.recent.MoveToFront(entry.element)
+	neverChanges := key.immutable && entry.copy.shareable
+	if neverChanges || entry.copy.writes >= minWrite && time.Since(entry.copy.checked) < freshFor {
+		return entry.copy, nil
 	}
-	if e.pending == nil {
-		e.pending = &fetch{begun: time.Now(), writes: c.upstream.Writes.Count(), done: make(chan struct{})}
-		go c.refresh(e, e.copy, e.pending)
+	if entry.pending == nil {
+		entry.pending = &fetch{begun: time.Now(), writes: c.upstream.Writes.Count(), done: make(chan struct{})}
+		go c.refresh(entry, entry.copy, entry.pending)
 	}
-	return e.copy, e.pending
+	return entry.copy, entry.pending
 }
 
 // refresh fetches or revalidates an entry, completes f, and evicts entries beyond the cache's size.
@@ -191,8 +195,10 @@ func (c *cache) refresh(e *cacheEntry, old cached, f *fetch) {
 	}
 }
 
+// anonymous is the encoded description of a client without credentials.
 var anonymous = new(link.Client).Encode()
 
+// request reads an entry from the upstream as an anonymous client. etag is that of the old response, or "".
 func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), fetchTimeout)
 	defer cancel()
@@ -204,17 +210,20 @@ func (c *cache) request(key cacheKey, etag string) (link.Response, error) {
 	}
 	call := &link.Call{Client: anonymous, Method: http.MethodGet, Target: key.target, Header: header, Counted: true}
 	res, err := c.upstream.Call(ctx, Shared, netip.Addr{}, call)
+
+	// The response is too long for the shared websocket, and must be read over HTTP.
 	if err == nil && res.Status == link.UseHTTP {
 		defer c.long.Add(-1)
 		if c.long.Add(1) > maxLong {
-			return res, nil // it is not shared for now, so each caller downloads it from its own share
+			return res, nil // it is not cached for now, so each caller downloads it within its own memory budget
 		}
 		return readWhole(ctx, c.upstream, netip.Addr{}, call)
 	}
 	return res, err
 }
 
-// newCopy returns what to keep of a response.
+// newCopy returns what to keep of a response. A 304 keeps the old body with the new headers. The result is empty if the response must
+// not be shared.
 func newCopy(old cached, res link.Response) cached {
 	if res.Status == http.StatusNotModified && old.shareable {
 		header := old.Header.Clone()
@@ -232,6 +241,7 @@ func newCopy(old cached, res link.Response) cached {
 	return cached{Response: res, shareable: true, public: strings.HasPrefix(caching, "public")}
 }
 
+// responseTo returns the cached response for a request, or a 304 if the client already has it.
 func (c *cached) responseTo(r *dispatch.Request) dispatch.Response {
 	res := responseOf(c.Response)
 	if c.stale {
@@ -256,6 +266,8 @@ func (c *cached) staleHeader() http.Header {
 	if strings.Contains(h.Get("Cache-Control"), "immutable") {
 		return h
 	}
+
+	// Add the seconds since the last validation to the staleness that the upstream itself has reported.
 	before, _ := strconv.ParseUint(h.Get(response.StaleHeader), 10, 64)
 	h.Set(response.StaleHeader, response.Itoa(before+max(1, response.WholeSeconds(time.Since(c.validated)))))
 	if etag := h.Get("ETag"); etag != "" && before == 0 {

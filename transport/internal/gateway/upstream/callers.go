@@ -38,9 +38,15 @@ type callers struct {
 const lookupsPerSecond = 200
 
 func newCallers() callers {
-	return callers{new(sync.RWMutex), map[string]error{}, map[[sha256.Size]byte]*access.Identity{}, rate.NewLimiter(lookupsPerSecond, lookupsPerSecond)}
+	return callers{
+		mu:      new(sync.RWMutex),
+		valid:   map[string]error{},
+		secrets: map[[sha256.Size]byte]*access.Identity{},
+		lookups: rate.NewLimiter(lookupsPerSecond, lookupsPerSecond),
+	}
 }
 
+// keysInUse returns the IDs of the keys that are believed to be valid. The gateway asks about them with each poll of the policy.
 func (c *callers) keysInUse() (ids []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -52,6 +58,7 @@ func (c *callers) keysInUse() (ids []string) {
 	return ids
 }
 
+// invalidate records that keys are no longer valid. reasons maps each key's ID to the reason.
 func (c *callers) invalidate(reasons map[string]string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -65,18 +72,23 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 	if len(client.Authorization) > maxRequest {
 		return engine.Caller{Address: client.Address}, fmt.Errorf("%w: the token is too long", access.ErrUnauthenticated)
 	}
+
+	// Take one of the slots for authentications in flight.
 	if err := u.enter(login, client.Address); err != nil {
 		return engine.Caller{Address: client.Address}, err
 	}
 	defer u.leave(login, client.Address)
 	var caller engine.Caller
 	encoded := client.Encode()
-	if err := u.attempt(ctx, true, func(s *session) (err error) {
+	const repeatable = true // if the link breaks, the next upstream is asked
+	if err := u.attempt(ctx, repeatable, func(s *session) (err error) {
 		caller, err = s.identify(ctx, []byte(encoded))
 		return err
 	}); err != nil {
 		return engine.Caller{Address: client.Address}, err
 	}
+
+	// Remember the key, so that the policy reports when it is revoked.
 	if i := caller.Identity; i != nil && i.KeyID != "" {
 		u.callers.mu.Lock()
 		u.callers.valid[i.KeyID] = nil // also if it was invalid, as before a restore
@@ -86,6 +98,7 @@ func (u *Upstream) Identify(ctx context.Context, client link.Client) (engine.Cal
 	return caller, nil
 }
 
+// identify authenticates an encoded client over one link, in the binary form if the upstream supports that.
 func (s *session) identify(ctx context.Context, client []byte) (engine.Caller, error) {
 	if !s.firstPolicy.Packed {
 		return askOn(ctx, s, link.Identify, client)
@@ -109,8 +122,8 @@ func (u *Upstream) Recognizer(opener engine.Caller) func(context.Context, string
 
 var visitor = &access.Identity{Role: access.Nobody}
 
-// Presume returns the identity under which the gateway limits a bearer token, without a query for each call: that of the API key
-// if the token is a key's secret, nil if the caller is trusted, and otherwise a visitor. token may be "".
+// Presume returns the identity by which the gateway rate-limits a bearer token, without asking a node for each call. For the secret
+// of an API key, that is the key's identity. For a trusted caller it is nil, and for anybody else a visitor. token may be "".
 func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 	if !u.reached.Load() {
 		_, _ = u.current(ctx) // for the first policy
@@ -166,26 +179,32 @@ func (u *Upstream) VenuesOf(origin string) (venues []string, anyOrigin bool) {
 	return origins[origin], len(origins) > 0
 }
 
-// PolicyFor returns the policy for a gateway behind this one. From now on, this one asks about that gateway's keys too.
+// PolicyFor returns the policy for another gateway that uses this gateway as its upstream. From now on, this gateway also asks its
+// own upstream about the other gateway's keys.
 func (u *Upstream) PolicyFor(ctx context.Context, r link.PolicyRequest) (link.Policy, error) {
-	p := *u.Policy()
+	policy := *u.Policy()
 	c := &u.callers
-	if s := u.state.Load().session; s != nil && p.Lineage != nil && anyReplaces(r.Restored, *p.Lineage) {
-		_, _ = askOn(ctx, s, link.GetPolicy, link.PolicyRequest{Restored: r.Restored}) // only a node can verify it; the caller repeats it
+
+	// If the other gateway knows of a restored cluster that replaces ours, tell the upstream, since only a node can verify that. An
+	// error is ignored, because the other gateway reports it again with its next poll.
+	if s := u.state.Load().session; s != nil && policy.Lineage != nil && anyReplaces(r.Restored, *policy.Lineage) {
+		_, _ = askOn(ctx, s, link.GetPolicy, link.PolicyRequest{Restored: r.Restored})
 	}
-	p.Path = append(slices.Clip(p.Path), u.id)
-	p.InvalidKeys = map[string]string{}
+
+	// Add this gateway to the path by which loops are detected, and answer for the keys that were asked about.
+	policy.Path = append(slices.Clip(policy.Path), u.id)
+	policy.InvalidKeys = map[string]string{}
 	if !u.Connected() {
-		p.NotReady = cmp.Or(p.NotReady, errNoUpstream.Detail)
+		policy.NotReady = cmp.Or(policy.NotReady, errNoUpstream.Detail)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, id := range r.KeyIDs {
 		if err, known := c.valid[id]; err != nil {
-			p.InvalidKeys[id] = problem.Of(err).Detail
+			policy.InvalidKeys[id] = problem.Of(err).Detail
 		} else if !known && len(c.valid) < link.MaxKeyIDs && len(id) <= request.MaxKey {
 			c.valid[id] = nil
 		}
 	}
-	return p, nil
+	return policy, nil
 }

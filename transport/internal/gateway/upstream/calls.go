@@ -43,7 +43,7 @@ const (
 	maxAttempts = 4
 )
 
-// Released clients know no_quorum, and retry it.
+// A lost upstream is reported with the code no_quorum, because released clients know that code, and retry after it.
 var (
 	errNoUpstream = &problem.Problem{Kind: problem.Of(engine.ErrNoQuorum).Kind, Cause: engine.ErrNoQuorum, Detail: "the gateway cannot reach any node"}
 	errBroken     = &problem.Problem{Kind: errNoUpstream.Kind, Cause: engine.ErrNoQuorum, Partial: true, Detail: "the gateway lost its connection to the node before the response came"}
@@ -53,13 +53,14 @@ var (
 // inFlight counts the calls of one class.
 type inFlight struct {
 	all       atomic.Int32
-	byNetwork [1024]atomic.Int32 // by hash
+	byNetwork [1024]atomic.Int32 // by the hash of the client's network: an IPv4 address or an IPv6 prefix
 }
 
 // add changes the counts by n, and returns the calls in flight in all and from the address's network.
 func (f *inFlight) add(from netip.Addr, n int32) (all, own int32) {
 	if network := guest.NetworkOf(from); network.IsValid() {
-		own = f.byNetwork[maphash.Comparable(seed, network.Addr().As16())%uint64(len(f.byNetwork))].Add(n)
+		index := maphash.Comparable(seed, network.Addr().As16()) % uint64(len(f.byNetwork))
+		own = f.byNetwork[index].Add(n)
 	}
 	return f.all.Add(n), own
 }
@@ -90,7 +91,7 @@ func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *li
 	defer payloads.Put(buffer)
 	payload := c.Append(buffer[:0])
 	err = u.attempt(ctx, c.IsRead(), func(s *session) error {
-		s.countCalls(class.weight())
+		s.countCalls(class.weight()) // the link gathers larger batches while more calls are in flight
 		result, err := s.exchange(ctx, link.KindCall, payload)
 		s.countCalls(-class.weight())
 		if err == nil {
@@ -104,7 +105,8 @@ func (u *Upstream) Call(ctx context.Context, class Class, from netip.Addr, c *li
 	return res, err
 }
 
-// attempt calls try with the current link, and again with the next one while that is safe.
+// attempt calls try with the current link, and again with the next link while that is safe. repeatable says that the request may be
+// sent again even if it may have had an effect.
 func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*session) error) error {
 	for range maxAttempts {
 		s, err := u.current(ctx)
@@ -126,7 +128,9 @@ func (u *Upstream) attempt(ctx context.Context, repeatable bool, try func(*sessi
 // wrote records a write that went over s, so that the client's later reads show it. It must be called before the client learns the
 // result.
 func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answered bool) {
-	if answered && s.usable.Err() != nil && len(u.config.URLs) > 1 { // the next upstream may have caught up before this write
+	// If the link is being given up, later reads go to another upstream. That upstream may have caught up with the cluster before
+	// this write was made, so it must catch up again.
+	if answered && s.usable.Err() != nil && len(u.config.URLs) > 1 {
 		if next, err := u.current(ctx); err == nil {
 			next.catchUp(ctx)
 		}
@@ -136,10 +140,11 @@ func (u *Upstream) wrote(ctx context.Context, s *session, from netip.Addr, answe
 
 // Ask makes a query. It is not repeated if the link breaks, so that mirrors learn when their upstream has lost their state.
 func Ask[Request, Result any](ctx context.Context, u *Upstream, q link.Query[Request, Result], r Request) (result Result, _ error) {
-	err := u.attempt(ctx, false, func(s *session) (err error) {
+	const repeatable = false
+	err := u.attempt(ctx, repeatable, func(s *session) (err error) {
 		result, err = askOn(ctx, s, q, r)
 		if errors.Is(err, engine.ErrClosed) {
-			return errNoUpstream // hubs would take it for the end of this process
+			return errNoUpstream // the code that feeds websockets would take ErrClosed to mean that this process is stopping
 		}
 		return err
 	})

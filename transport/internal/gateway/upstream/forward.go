@@ -25,6 +25,9 @@ import (
 // This file decides where a gateway serves each API request. Seat maps come from its mirror of the seats, and other public reads
 // from its cache. Everything else is forwarded to the upstream: over the link, a websocket that batches many calls, or, if the
 // request or response is long, as an HTTP stream.
+//
+// If a request's caller was authenticated earlier, as on a websocket or by a relaying gateway, Caller.Name holds the encoded
+// link.Client that describes the sender. It is "" for a client's own HTTP request.
 
 // Forwarder serves a gateway's calls. Its methods are safe for concurrent use.
 type Forwarder struct {
@@ -35,7 +38,7 @@ type Forwarder struct {
 	Client func(*dispatch.Request) link.Client
 	Budget limits.Budget
 
-	throttle throttle
+	throttle throttle // repeats the nodes' recent rate-limit rejections
 }
 
 type handler = func(*dispatch.Request) (dispatch.Response, error)
@@ -61,6 +64,8 @@ func keepingCaller(h handler) handler {
 
 // handlerOf chooses how a gateway serves a node's route.
 func (f *Forwarder) handlerOf(route dispatch.Route) handler {
+	isAboutPolicy := strings.HasPrefix(route.Pattern, "/v1/keys") || strings.HasSuffix(route.Pattern, "/origins") ||
+		route.Pattern == api.GuestRotationPath
 	switch {
 	case route.IsLong():
 		return f.stream
@@ -70,7 +75,7 @@ func (f *Forwarder) handlerOf(route dispatch.Route) handler {
 		return f.drawChunk
 	case route.Needs == access.See && route.Method == http.MethodGet:
 		return f.shared
-	case route.Method != http.MethodGet && (strings.HasPrefix(route.Pattern, "/v1/keys") || strings.HasSuffix(route.Pattern, "/origins") || route.Pattern == api.GuestRotationPath):
+	case route.Method != http.MethodGet && isAboutPolicy:
 		return f.changePolicy
 	}
 	return f.call
@@ -90,6 +95,7 @@ func (f *Forwarder) seats(r *dispatch.Request) (dispatch.Response, error) {
 	return f.call(r)
 }
 
+// asksForSpan reports whether a request wants one seat map for a span: consecutive events, such as the nights of a stay.
 func asksForSpan(r *dispatch.Request) bool {
 	q := r.URL.RawQuery
 	if !strings.Contains(q, "through") && !strings.Contains(q, "%") {
@@ -115,14 +121,15 @@ func (f *Forwarder) shared(r *dispatch.Request) (dispatch.Response, error) {
 	if !usual || needsNode(r) {
 		return f.call(r)
 	}
-	c, err := f.Mirrors.cache.get(r.Context(), key)
+	entry, err := f.Mirrors.cache.get(r.Context(), key)
 	if err != nil {
 		return dispatch.Response{}, err
 	}
-	if !c.shareable || !c.public && f.maySeeMore(r) {
+	// The cache holds what a caller without credentials gets. Unless that is marked public, other callers may be entitled to more.
+	if !entry.shareable || !entry.public && f.maySeeMore(r) {
 		return f.call(r)
 	}
-	return c.responseTo(r), nil
+	return entry.responseTo(r), nil
 }
 
 // maySeeMore reports whether a caller's credentials may show it more of an event than a visitor sees.
@@ -131,7 +138,8 @@ func (f *Forwarder) maySeeMore(r *dispatch.Request) bool {
 	return f.Mirrors.Upstream.Policy().OwnAuth || !access.SeesOnlyPublic(request.BearerToken(client.Authorization))
 }
 
-// changePolicy passes on a change of keys or origins, which takes effect at this gateway before its caller learns of it.
+// changePolicy forwards a change of keys or origins. It then refreshes the policy, the gateway's knowledge of both, so that the
+// change takes effect here before its caller gets the response.
 func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error) {
 	res, err := f.call(r)
 	if err == nil && res.Status < http.StatusMultipleChoices {
@@ -140,7 +148,7 @@ func (f *Forwarder) changePolicy(r *dispatch.Request) (dispatch.Response, error)
 	return res, err
 }
 
-// clientOf returns the client for whom a call is made, and its encoded form.
+// clientOf returns the client for whom a call is made, and its encoded form. The client of a provider's webhook is empty.
 func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string) {
 	switch {
 	case r.Caller.Name != "":
@@ -176,7 +184,7 @@ func (w upstreamWait) end() {
 	}
 }
 
-// call passes a call upstream, in a batch if it fits into one.
+// call forwards a request over the link, or as an HTTP stream if its body or its response is too long for the link.
 func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	client, encoded := f.clientOf(r)
 	c := callOf(r, encoded)
@@ -233,7 +241,7 @@ func (f *Forwarder) longRead(r *dispatch.Request, from netip.Addr, c *link.Call)
 	}
 	defer awaitUpstream(r, c).end()
 	res, err := readWhole(ctx, f.Mirrors.Upstream, from, c)
-	if err == errDownload { // the adapter says in its own words that it has no streams
+	if err == errDownload { // a transport without streams rejects this Stream with its own error message
 		return dispatch.Response{Type: res.Type, Stream: func(http.ResponseWriter, *http.Request) error { return err }}, nil
 	}
 	return responseOf(res), err

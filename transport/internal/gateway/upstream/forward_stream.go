@@ -72,7 +72,7 @@ func (f *Forwarder) stream(r *dispatch.Request) (dispatch.Response, error) {
 type upload struct {
 	from    io.Reader
 	control *http.ResponseController
-	failed  atomic.Pointer[problem.Problem]
+	failed  atomic.Pointer[problem.Problem] // why reading the client's body has failed; nil otherwise
 	// complete says that the end was read. net/http's client reads once more, perhaps after the server has closed the body for the
 	// response, and an error would cut that response off.
 	complete bool
@@ -101,6 +101,7 @@ func (u *upload) Read(to []byte) (int, error) {
 	return n, err
 }
 
+// setDeadline sets the deadline for reading the body. It does nothing and returns false if the handler has returned.
 func (u *upload) setDeadline(t time.Time) (open bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -139,7 +140,8 @@ func download(w http.ResponseWriter, res *http.Response) {
 		if err == io.EOF {
 			return
 		}
-		if _ = control.Flush(); err != nil {
+		_ = control.Flush()
+		if err != nil { // reading from the upstream has failed
 			panic(http.ErrAbortHandler)
 		}
 	}
@@ -148,7 +150,7 @@ func download(w http.ResponseWriter, res *http.Response) {
 // errDownload means that a response is a list of any length. The response then has only its Type.
 var errDownload = errors.New("forward: the response is a stream")
 
-// readWhole makes a read by HTTP, and keeps its response in memory.
+// readWhole makes a read over HTTP, and returns its whole response in memory. It returns errDownload for a file download.
 func readWhole(ctx context.Context, u *Upstream, from netip.Addr, c *link.Call) (link.Response, error) {
 	res, err := u.RoundTrip(ctx, from, c, nil, 0)
 	if err != nil {

@@ -25,7 +25,7 @@ type throttle struct {
 
 // throttleKey identifies a rate-limited caller by either its credentials or its network.
 type throttleKey struct {
-	class         Class
+	class         Class // the kind of call: writes, joins of a queue, or reads
 	authorization string
 	network       netip.Prefix
 }
@@ -33,12 +33,13 @@ type throttleKey struct {
 // refusal is a cached 429 response.
 type refusal struct {
 	link.Response
-	retry, until time.Time // when Retry-After ends, and when the node is asked again
+	retry time.Time // when Retry-After ends
+	until time.Time // when the node is asked again
 }
 
 const (
 	maxRefusals = 4096
-	// minRefusal is the time that the default limit allows for each call of a holder.
+	// minRefusal is the least time for which a response is cached. It is the interval between a holder's calls at the default limit.
 	minRefusal = 50 * time.Millisecond
 )
 
@@ -49,15 +50,18 @@ func (t *throttle) find(c *link.Client, class Class) (link.Response, bool) {
 	if len(t.refusals) == 0 || c.Authorization == "" {
 		return link.Response{}, false
 	}
+
+	// Look for a refusal of these credentials, and then for a refusal of the client's network. API keys have no limit by address.
 	r := t.refusals[throttleKey{class: class, authorization: c.Authorization}]
 	now := time.Now()
-	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) { // keys have no limit by address
+	if !now.Before(r.until) && !access.IsSecret(request.BearerToken(c.Authorization)) {
 		r = t.refusals[throttleKey{class: class, network: guest.NetworkOf(c.Address)}]
 	}
 	if !now.Before(r.until) {
 		return link.Response{}, false
 	}
-	r.Header = http.Header{"Retry-After": {strconv.Itoa(int((r.retry.Sub(now) + time.Second - 1) / time.Second))}}
+	secondsLeft := int((r.retry.Sub(now) + time.Second - 1) / time.Second) // rounded up
+	r.Header = http.Header{"Retry-After": {strconv.Itoa(secondsLeft)}}
 	return r.Response, true
 }
 
@@ -67,7 +71,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 		return
 	}
 	if access.IsSecret(request.BearerToken(c.Authorization)) {
-		return // a backend has met the limit of one visitor, which must not stop its other visitors
+		return // a shop's key has hit the limit for one of its visitors, which must not stop its other visitors
 	}
 
 	// The problem's detail begins with the name of the limit, which tells whether it counts by holder or by network.
@@ -75,7 +79,9 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	_ = json.Unmarshal(res.Body, &doc)
 	who := throttleKey{class: class}
 	switch limit, _, _ := strings.Cut(doc.Detail, ":"); {
-	case limit != limits.HolderCalls.String() && class != Join: // a waiting list counts joins too, but other writes do not
+	case limit != limits.HolderCalls.String() && class != Join:
+		// Joining a waiting list counts for the limits on joins, but is in the class of writes. Caching its refusal would block
+		// all other writes too.
 		return
 	case limit == limits.HolderCalls.String(), limit == limits.HolderJoins.String():
 		who.authorization = strings.Clone(c.Authorization)
@@ -84,7 +90,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	default:
 		return
 	}
-	if c.Authorization == "" { // an application knows its callers by other headers
+	if c.Authorization == "" { // an application identifies such a caller by other headers, which the key lacks
 		return
 	}
 
@@ -94,7 +100,7 @@ func (t *throttle) note(c *link.Client, class Class, res link.Response) {
 	wait := time.Duration(max(seconds, 1)) * time.Second
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.refusals == nil || len(t.refusals) >= maxRefusals { // those who still flood are back after one call
+	if t.refusals == nil || len(t.refusals) >= maxRefusals { // forget all; a caller who still floods is cached again after one call
 		t.refusals = map[throttleKey]refusal{}
 	}
 	t.refusals[who] = refusal{Response: res, retry: now.Add(wait), until: now.Add(max(wait-time.Second, minRefusal))}

@@ -48,12 +48,19 @@ func (u *Upstream) RoundTrip(ctx context.Context, from netip.Addr, c *link.Call,
 	return res, err
 }
 
-// roundTrip makes one attempt. It returns errNotSent if no connection was made, and errBroken if the request may have had an effect.
+// roundTrip makes one attempt, to the upstream of the link s. It returns errNotSent if no connection was made, and errBroken if the
+// request may have had an effect.
 func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, length int64) (*http.Response, error) {
+	// Note whether a connection is made, since until then the request cannot have had an effect.
 	var connected atomic.Bool
-	ctx, cancel := context.WithCancel(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}))
-	stop := context.AfterFunc(s.working, cancel) // only the link's heartbeats tell a frozen node from a slow download
+	hooks := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	ctx, cancel := context.WithCancel(httptrace.WithClientTrace(ctx, hooks))
+
+	// The request has no timeout, and ends if the link breaks: only the link's heartbeats tell a frozen node from a slow download.
+	stop := context.AfterFunc(s.working, cancel)
 	end := func() { stop(); cancel() }
+
+	// Build and send the request.
 	r, err := http.NewRequestWithContext(ctx, c.Method, s.base+c.Target, nil)
 	if err != nil {
 		end()
@@ -78,6 +85,7 @@ func (s *session) roundTrip(ctx context.Context, c *link.Call, body io.Reader, l
 	return res, nil
 }
 
+// headerOf returns a call's HTTP headers: the client's own, and those with which the gateway describes the client and itself.
 func (u *Upstream) headerOf(c *link.Call) http.Header {
 	h := http.Header{link.ClientHeader: {base64.StdEncoding.EncodeToString([]byte(c.Client))}, link.KeyHeader: {u.config.Key}}
 	for name, value := range c.Lines() {
@@ -104,6 +112,7 @@ func dropOwnHeaders(h http.Header) {
 	}
 }
 
+// endingBody is a response body that releases the request's context when it is closed.
 type endingBody struct {
 	io.ReadCloser
 	end func()

@@ -15,8 +15,8 @@ const (
 	loadMemory = 100 * time.Millisecond
 )
 
-// weight is how much a call of this class adds to the load. Nobody notices when a join takes 40 ms longer, and its share of
-// a small batch costs many times as much as the join itself.
+// weight is how many calls one call of this class counts as. A join of a waiting room counts more, so that joins form large batches:
+// nobody notices when a join takes 40 ms longer, and in a small batch its overhead is many times its own cost.
 func (c Class) weight() int {
 	if c == Join {
 		return 8
@@ -34,11 +34,14 @@ func (l *load) note(inFlight int) { l.peak = max(l.peak, inFlight) }
 
 // linger returns how long to collect calls for the next batch.
 func (l *load) linger(now time.Time, inFlight int) time.Duration {
+	// Begin a new period when the current period is over. After two periods, its peak no longer counts.
 	if age := now.Sub(l.began); age >= 2*loadMemory {
 		*l = load{peak: inFlight, began: now}
 	} else if age >= loadMemory {
 		*l = load{peak: inFlight, before: l.peak, began: now}
 	}
-	d := time.Duration(max(l.peak, l.before)/busyCalls) * time.Millisecond
-	return min(d, max(busyLinger, d/2), maxLinger)
+
+	// The delay is proportional to the peak. Beyond busyLinger it is halved, but not to less than busyLinger.
+	delay := time.Duration(max(l.peak, l.before)/busyCalls) * time.Millisecond
+	return min(delay, max(busyLinger, delay/2), maxLinger)
 }

@@ -20,7 +20,7 @@ import (
 // Mirrors is everything that a gateway keeps of its upstream.
 type Mirrors struct {
 	Upstream *Upstream
-	Lines    *mirror.Rooms
+	Lines    *mirror.Rooms // the waiting rooms
 
 	seats   *mirror.Seats
 	cache   *cache
@@ -44,7 +44,8 @@ func (m *Mirrors) Close() {
 	}
 }
 
-// Backend returns what hubs, the route for seats, the page and probes use in place of an engine.
+// Backend returns the mirrors as a read-only substitute for an engine. It serves the websockets, the route for seat maps, the buyers'
+// page and the health probes.
 func (m *Mirrors) Backend() *backend.Backend {
 	return &backend.Backend{
 		Reader:   &mirrored{m.seats, m},
@@ -85,8 +86,9 @@ func (e *mirrored) Events(ctx context.Context, f engine.EventFilter) (page engin
 	return page, err
 }
 
+// read decodes the JSON of a public GET request, through the cache. Any response that cannot be cached counts as an unknown event.
 func (e *mirrored) read(ctx context.Context, target string, into any) error {
-	ctx, cancel := context.WithTimeout(ctx, 2*staleWait) // the page can do without
+	ctx, cancel := context.WithTimeout(ctx, 2*staleWait) // the buyers' page can be served without this data
 	defer cancel()
 	switch c, err := e.all.cache.get(ctx, cacheKey{target: target}); {
 	case err != nil:

@@ -20,16 +20,18 @@ func (f *Forwarder) drawChunk(r *dispatch.Request) (dispatch.Response, error) {
 	if r.URL.RawQuery != "" || len(r.URL.Path) > maxChunkPath {
 		return f.call(r)
 	}
+
+	// The cache shares only public responses, so a shareable event is a public event. Only then read the chunk.
 	event := "/v1/events/" + url.PathEscape(r.Path("event_id"))
-	c, err := f.Mirrors.cache.get(r.Context(), cacheKey{target: event})
-	if err == nil && c.shareable {
+	entry, err := f.Mirrors.cache.get(r.Context(), cacheKey{target: event})
+	if err == nil && entry.shareable {
 		path := event + "/room/draw/" + url.PathEscape(r.Path("draw_id")) + "/" + url.PathEscape(r.Path("chunk"))
-		c, err = f.Mirrors.cache.get(r.Context(), cacheKey{target: path, immutable: true})
+		entry, err = f.Mirrors.cache.get(r.Context(), cacheKey{target: path, immutable: true})
 	}
-	if err == nil && !c.shareable {
+	if err == nil && !entry.shareable {
 		return f.call(r)
 	}
-	return responseOf(c.Response), err
+	return responseOf(entry.Response), err
 }
 
 // drawSource lets the mirror of the waiting rooms use the chunks that clients read.

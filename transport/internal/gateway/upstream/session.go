@@ -21,24 +21,27 @@ import (
 // This file runs one link: the websocket from a gateway to its upstream, a node or another gateway. Many exchanges share it. Each
 // begins with a record that has a new ID, and ends with the upstream's record of that ID. A link is retired when it takes no new
 // requests but still completes those in flight.
+//
+// A call is a client's request, and a query is the gateway's own. The policy is what the gateway must know to treat callers as a node
+// would. Calls that are too long for the link go to the same upstream by HTTP.
 
 // session is one link (a websocket to an upstream) with the requests in flight on it.
 type session struct {
 	u           *Upstream
 	base        string // the upstream's URL
 	conn        *link.Conn
-	firstPolicy link.Policy
+	firstPolicy link.Policy // as fetched when the link was opened
 
-	usable       context.Context // ends when the link takes no more requests
-	markUnusable context.CancelCauseFunc
-	working      context.Context // ends when calls by HTTP are to be given up
-	waiters      sync.Pool       // of *waiter
+	usable       context.Context         // ends when the link takes no more requests
+	markUnusable context.CancelCauseFunc // ends usable, with the reason
+	working      context.Context         // ends when calls by HTTP are to be given up
+	waiters      sync.Pool               // of *waiter
 
 	mu      sync.Mutex
 	lastID  uint64
-	pending map[uint64]func(link.Record) // must not block; gets the zero Record if the link breaks
+	pending map[uint64]func(link.Record) // by ID, the function that gets an exchange's records; it must not block, and gets the zero Record if the link breaks
 	calls   int                          // the clients' calls in flight, weighted by Class.weight
-	load    load
+	load    load                         // the recent peak of calls, which decides how long a batch gathers them
 }
 
 var (
@@ -59,7 +62,7 @@ func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	if u.reached.Load() {
+	if u.reached.Load() { // an earlier upstream may have acknowledged writes
 		s.catchUp(ctx)
 	}
 	s.firstPolicy, err = s.policy(ctx)
@@ -70,6 +73,7 @@ func (u *Upstream) dial(ctx context.Context, base string) (*session, error) {
 	return s, nil
 }
 
+// open connects to an upstream, and starts the link.
 func (u *Upstream) open(ctx context.Context, base string, header http.Header) (*session, error) {
 	ws, err := u.handshake(ctx, base, header)
 	if err != nil {
@@ -80,7 +84,10 @@ func (u *Upstream) open(ctx context.Context, base string, header http.Header) (*
 	return s, nil
 }
 
+// handshake opens the websocket. If the upstream refuses it, the error includes the upstream's explanation.
 func (u *Upstream) handshake(ctx context.Context, base string, header http.Header) (*websocket.Conn, error) {
+	// The dialer heeds a context's deadline, but not its cancellation. So close the connection if ctx ends during the handshake. The
+	// dial function sets stop, which ends that watch.
 	stop := func() bool { return false }
 	defer func() { stop() }()
 	dialer := websocket.Dialer{
@@ -88,7 +95,7 @@ func (u *Upstream) handshake(ctx context.Context, base string, header http.Heade
 		ReadBufferSize: link.BufferSize, WriteBufferSize: link.BufferSize,
 		NetDialContext: func(within context.Context, network, addr string) (net.Conn, error) {
 			c, err := u.config.Dial(within, network, addr)
-			if err == nil { // gorilla heeds a context's deadline, but not its cancellation
+			if err == nil {
 				stop = context.AfterFunc(ctx, func() { _ = c.Close() })
 			}
 			return c, err
@@ -97,12 +104,14 @@ func (u *Upstream) handshake(ctx context.Context, base string, header http.Heade
 	if u.config.Key != "" {
 		header.Set("Authorization", "Bearer "+u.config.Key)
 	}
-	ws, res, err := dialer.DialContext(ctx, "ws"+base[len("http"):]+link.Path, header)
+	address := "ws" + base[len("http"):] + link.Path // http becomes ws, and https becomes wss
+	ws, res, err := dialer.DialContext(ctx, address, header)
 	if err == nil || res == nil {
 		return ws, err
 	}
 	var doc struct{ Detail string }
-	if _ = json.NewDecoder(res.Body).Decode(&doc); res.StatusCode == http.StatusNotFound {
+	_ = json.NewDecoder(res.Body).Decode(&doc)
+	if res.StatusCode == http.StatusNotFound {
 		doc.Detail = "it accepts no gateways: use the main listener of a node of this release, without --no-calls"
 	}
 	return nil, errors.New(strings.TrimSuffix(res.Status+": "+doc.Detail, ": "))
@@ -115,8 +124,13 @@ func (s *session) start() {
 	s.working = working
 	s.usable, s.markUnusable = context.WithCancelCause(s.u.ctx)
 	s.u.running.Go(func() {
-		defer context.AfterFunc(s.u.ctx, s.conn.Close)()
-		s.markUnusable(s.conn.Run(s.receive, s.linger))
+		// Run the link until it breaks or the gateway stops.
+		stopWatching := context.AfterFunc(s.u.ctx, s.conn.Close)
+		defer stopWatching()
+		why := s.conn.Run(s.receive, s.linger)
+		s.markUnusable(why)
+
+		// Fail the exchanges that are still pending.
 		s.mu.Lock()
 		pending := s.pending
 		s.pending = nil
@@ -124,6 +138,8 @@ func (s *session) start() {
 		for _, deliver := range pending {
 			deliver(link.Record{})
 		}
+
+		// After an orderly end, give the calls over HTTP time to finish.
 		if context.Cause(s.usable) == errRetired {
 			select {
 			case <-time.After(httpGrace):
@@ -134,6 +150,7 @@ func (s *session) start() {
 	})
 }
 
+// linger is called before each batch is sent, and returns how long to wait for more calls.
 func (s *session) linger() time.Duration {
 	s.u.metrics.batches.Inc()
 	s.mu.Lock()
@@ -141,6 +158,7 @@ func (s *session) linger() time.Duration {
 	return s.load.linger(time.Now(), s.calls)
 }
 
+// receive delivers the records of one message. Every record ends its exchange, except a frame of a client's subscription.
 func (s *session) receive(records []link.Record) {
 	for _, r := range records {
 		switch r.Kind {
@@ -163,7 +181,7 @@ func (s *session) receive(records []link.Record) {
 // retire closes the link once the clients' calls on it have their responses.
 func (s *session) retire() {
 	s.markUnusable(errRetired)
-	s.countCalls(0)
+	s.countCalls(0) // closes the link now if no call is in flight
 }
 
 // drop closes the link at once, and returns why.
@@ -239,7 +257,7 @@ func (s *session) exchange(ctx context.Context, kind link.Kind, payload []byte) 
 		s.abandon(id)
 		return nil, ctx.Err()
 	case r := <-w.ended:
-		s.waiters.Put(w) // only now: one that is abandoned may still get its record
+		s.waiters.Put(w) // an abandoned waiter is not reused, because it may still get its record
 		return r.Payload, errorOf(r)
 	}
 }

@@ -17,13 +17,16 @@ import (
 // After a restore from a backup, the old cluster may still be running, and a gateway's link to it looks healthy. So a gateway
 // regularly surveys all its upstreams, asking each for its lineage, which identifies its cluster and the clusters that it replaces.
 // Upstreams in a replaced cluster are not used.
+//
+// An upstream reports its lineage in its policy, the response to a gateway's regular poll. A link is a websocket to one upstream.
 
 // surveyEvery is the interval between two surveys of an upstream.
 const surveyEvery = 5 * time.Second
 
 var errReplaced = errors.New("its cluster was replaced by one that was restored from a backup")
 
-// startSurveys returns when all upstreams have responded or failed once, or after headStart.
+// startSurveys starts to survey all upstreams in the background. It returns when each has responded or failed once, or after the
+// short time headStart.
 func (u *Upstream) startSurveys() {
 	var first sync.WaitGroup
 	first.Add(len(u.config.URLs))
@@ -55,7 +58,8 @@ func (u *Upstream) keepSurveying(base string, asked func()) {
 	}
 }
 
-// survey learns an upstream's cluster, and tells it of the restored one.
+// survey asks one upstream for its lineage, and tells it of the restored clusters that the gateway knows. It returns errReplaced if
+// the upstream's cluster has been replaced.
 func (u *Upstream) survey(base string) error {
 	ctx, cancel := context.WithTimeout(u.ctx, link.Silence)
 	defer cancel()
@@ -88,45 +92,49 @@ func anyReplaces(all []engine.Lineage, l engine.Lineage) bool {
 	return slices.ContainsFunc(all, func(other engine.Lineage) bool { return other.Replaces(l) })
 }
 
-// accepts notes the cluster of an upstream's policy, and reports whether no other is known to replace it.
+// accepts records the cluster that an upstream's policy names. It returns false if that cluster is known to have been replaced.
 func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	c := &u.clusters
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if p.Lineage == nil { // no node of a restored cluster has such an old release, but a gateway in between may
+	// An old release sends no lineage. No node of a restored cluster is that old, but a gateway in between, listed in Path, may be.
+	if p.Lineage == nil {
 		return len(c.restored) == 0 || len(p.Path) > 0
 	}
-	l := *p.Lineage
-	if p.Replaced || anyReplaces(c.restored, l) {
+	lineage := *p.Lineage
+	if p.Replaced || anyReplaces(c.restored, lineage) {
 		return false
 	}
 	// At is set only for a restored cluster. Remember a new one, in place of those that it replaces.
-	if l.At != 0 && !slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == l.At }) {
-		all := append(slices.DeleteFunc(slices.Clone(c.restored), l.Replaces), l)
+	if lineage.At != 0 && !slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == lineage.At }) {
+		all := append(slices.DeleteFunc(slices.Clone(c.restored), lineage.Replaces), lineage)
 		c.restored = all[max(0, len(all)-link.MaxRestored):]
 		u.log.Info("an upstream is in a restored cluster: the clusters that it replaces are not used any more", "upstream", base)
 	}
 
 	// When an upstream's cluster is new or has changed, warn if it and another upstream's cluster are copies of each other.
-	if previous, known := c.at[base]; !known || previous.Differs(l) {
+	if previous, known := c.at[base]; !known || previous.Differs(lineage) {
 		for _, other := range slices.Sorted(maps.Keys(c.at)) {
-			if other != base && (l.IsCopyOf(c.at[other]) || c.at[other].IsCopyOf(l)) {
+			if other != base && (lineage.IsCopyOf(c.at[other]) || c.at[other].IsCopyOf(lineage)) {
 				u.log.Error("of two upstreams, one is a copy of the other: remove the wrong one, or seats can be sold twice", "upstream", base, "other", other)
 				break
 			}
 		}
 	}
-	c.at[base] = l
+	c.at[base] = lineage
 	return true
 }
 
-// isOtherCluster reports whether s leads to another cluster than the last link did, and not to one that replaces it. For the first
-// link, it reports whether s leads to a copy of another upstream's cluster.
+// isOtherCluster reports whether the link s leads to a different cluster than the last link did, and not to a cluster that replaces
+// it. For the first link, it reports whether s leads to a copy of another upstream's cluster.
 func (u *Upstream) isOtherCluster(s *session) bool {
 	previous := u.Policy().Lineage
 	lineage := s.firstPolicy.Lineage
-	if lineage == nil || previous != nil {
-		return lineage != nil && lineage.Differs(*previous) && !lineage.Replaces(*previous)
+	if lineage == nil {
+		return false
+	}
+	if previous != nil {
+		return lineage.Differs(*previous) && !lineage.Replaces(*previous)
 	}
 	u.clusters.mu.Lock()
 	defer u.clusters.mu.Unlock()

@@ -17,10 +17,10 @@ import (
 // for each: an exchange on the link to its upstream, through which the client's frames travel in both directions.
 
 const (
-	// maxTunnels bounds a gateway's tunnels, the subscriptions that its upstream serves. Those to holders are counted separately,
+	// maxTunnels bounds a gateway's tunnels. Subscriptions to a holder (a buyer's own holds) have a separate limit of the same size,
 	// because every page has one and they would crowd out the rest. One key may use half of what other callers leave free.
 	maxTunnels = 30_000
-	// maxBuyerTunnels bounds those of one buyer: two websockets with the default number of subscriptions.
+	// maxBuyerTunnels bounds the tunnels of one buyer: two websockets with the default number of subscriptions.
 	maxBuyerTunnels = 128
 	// maxRequest bounds a client's token, and a frame for a tunnel, in bytes. Only padding can make them longer.
 	maxRequest = 16 << 10
@@ -28,12 +28,13 @@ const (
 
 var errTunnels = &problem.Problem{Kind: problem.Overloaded, Detail: "this gateway already follows too many holds, waiting lists or holders for this caller"}
 
+// tunnelCounts enforces the limits on tunnels.
 type tunnelCounts struct {
 	mu       sync.Mutex
 	all      int
-	byCaller map[string]int
+	byCaller map[string]int // by key ID and scope; "" for all callers without an identity
 
-	manyKeyless bool // callers without an identity do not count as one key
+	manyKeyless bool // callers without an identity are taken to be many, so only the total limits them
 }
 
 // take counts a tunnel until release is called.
@@ -74,7 +75,8 @@ type tunnel struct {
 }
 
 // OpenTunnel opens a tunnel with the client's first frame, for the caller in ctx. receive gets the upstream's frames, and ended the
-// reason when the upstream or the link ends the tunnel. It implements [live.Tunnels].
+// reason when the upstream or the link ends the tunnel. It implements [live.Tunnels]. binary says that the client's websocket uses
+// binary frames, and toHolder that the subscription is to a holder.
 func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolder bool, receive func(live.TunnelFrame), ended func(error)) (live.Tunnel, error) {
 	if len(frame) > maxRequest {
 		return nil, request.TooLarge(maxRequest)
@@ -88,8 +90,11 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 		return nil, err
 	}
 	t := tunnel{release: release}
+
+	// On a gateway, a caller's Name holds its encoded credentials, with which the upstream authenticates the client.
 	first := link.TunnelRequest{Client: []byte(cmp.Or(engine.CallerFrom(ctx).Name, anonymous)), Frame: frame, Binary: binary}
-	err = u.attempt(ctx, false, func(s *session) (err error) {
+	const repeatable = false
+	err = u.attempt(ctx, repeatable, func(s *session) (err error) {
 		t.session = s
 		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first, s.firstPolicy.Packed), func(r link.Record) {
 			switch f := (link.TunnelFrame{}); {
@@ -120,6 +125,7 @@ func (t tunnel) Send(frame []byte) error {
 	return nil
 }
 
+// Become replaces the tunnel's caller, when the client has presented new credentials.
 func (t tunnel) Become(c engine.Caller) { t.send(link.TunnelRequest{Client: []byte(c.Name)}) }
 
 func (t tunnel) Close() {

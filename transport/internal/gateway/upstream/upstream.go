@@ -91,26 +91,28 @@ const (
 // polls that upstream's policy: what the gateway must know to treat callers as a node would. Its methods are safe for concurrent
 // use.
 type Upstream struct {
-	Writes Writes
+	Writes Writes // numbers the writes, so that callers can read their own
 
 	config  Config
-	id      string // see link.Policy.Path
+	id      string // random; a policy that lists it has passed through this gateway, which reveals a loop
 	log     *slog.Logger
 	metrics metrics
-	http    *http.Transport
+	http    *http.Transport // for calls that are too long for the link
 	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 
-	state         atomic.Pointer[state]
-	policy        atomic.Pointer[link.Policy]
-	clusters      clusters
-	polling       chan struct{} // a lock, so that an older policy never replaces a newer one
-	reached       atomic.Bool
+	state    atomic.Pointer[state]       // the current link
+	policy   atomic.Pointer[link.Policy] // the newest policy
+	clusters clusters                    // which cluster each upstream is in
+	polling  chan struct{}               // a lock, so that an older policy never replaces a newer one
+	reached  atomic.Bool                 // there has been a link at some time
+
+	// These fields limit the calls in flight, and the subscriptions that the upstream serves.
 	inFlight      [classes]inFlight
 	tunnels       tunnelCounts
-	holderTunnels tunnelCounts
-	callers       callers
+	holderTunnels tunnelCounts // subscriptions to a holder, which are counted apart from the others
+	callers       callers      // what is known of API keys
 }
 
 // state is replaced as a whole, and only by run.
@@ -172,11 +174,15 @@ func (u *Upstream) setState(st state) {
 func (u *Upstream) run() {
 	u.startSurveys()
 	var s *session
-	for backoff, logged := minBackoff, ""; u.ctx.Err() == nil; {
+	backoff := minBackoff
+	logged := "" // the last error that was logged
+	for u.ctx.Err() == nil {
+		// Connect, unless the previous link has left a successor.
 		var err error
 		if s == nil {
 			s, err = u.connect(nil)
 		}
+		// Use the link until it ends. If it has a successor or has lasted a while, go on without a backoff.
 		if err == nil {
 			began := time.Now()
 			s = u.use(s)
@@ -192,6 +198,7 @@ func (u *Upstream) run() {
 				u.log.Error("no upstream can be reached; retrying", "error", err)
 			}
 		}
+		// Wait for a random time between half the backoff and all of it.
 		select {
 		case <-u.ctx.Done():
 		case <-time.After(backoff/2 + mathrand.N(backoff/2)):
@@ -227,6 +234,8 @@ func (u *Upstream) use(s *session) (next *session) {
 			return nil
 		case <-poll.C:
 		}
+
+		// If the upstream has been unready for too long, look for another. If there is none, stay, and try again after maxUnready.
 		if err := u.RefreshPolicy(s.usable); err == nil && u.Policy().NotReady == "" {
 			healthy = time.Now()
 		} else if time.Since(healthy) > maxUnready && s.usable.Err() == nil {
@@ -263,9 +272,9 @@ func (u *Upstream) RefreshPolicy(ctx context.Context) error {
 	return err
 }
 
-// connect returns a link to the first upstream that responds. They are tried in random order, which spreads gateways over the
-// nodes. To replace a link that still works, an upstream must be another one, and ready. One in another cluster is the last
-// resort.
+// connect returns a link to the first upstream that responds. The upstreams are tried in random order, which spreads gateways over
+// the nodes. An upstream in a different cluster than before is the last resort. If replacing is not nil, it is a link that still
+// works, and only another upstream that is ready and in the same cluster can replace it.
 func (u *Upstream) connect(replacing *session) (*session, error) {
 	ctx, cancel := context.WithCancel(u.ctx)
 	defer cancel()

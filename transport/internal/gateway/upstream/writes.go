@@ -9,14 +9,14 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
-// Writes numbers the writes that have passed the gateway, so that only callers who have just written wait for a copy to be
-// refreshed. A copy that was requested when Count was n shows the writes up to n.
-//
-// Callers are told apart by address, because public reads have no credentials. Addresses that share a slot only wait more often.
+// Writes lets the callers of a gateway read their own writes, although reads are served from copies: mirrored seats and cached
+// responses. It numbers the writes that pass through the gateway. A copy that was requested when Count was n shows the writes up to
+// n, so only a caller with a later write must wait for a refresh. Callers are told apart by address, because public reads have no
+// credentials. Addresses that share a slot only wait more often.
 type Writes struct {
 	count atomic.Uint64
 	all   atomic.Uint64          // the last write that everybody must see
-	last  [1 << 16]atomic.Uint64 // by the hash of an address
+	last  [1 << 16]atomic.Uint64 // the number of the last write from each address, by the address's hash
 }
 
 var seed = maphash.MakeSeed()
@@ -25,11 +25,13 @@ func (w *Writes) slot(a netip.Addr) *atomic.Uint64 {
 	return &w.last[maphash.Comparable(seed, a.As16())%uint64(len(w.last))]
 }
 
+// note numbers a new write from an address.
 func (w *Writes) note(from netip.Addr) { raise(w.slot(from), w.count.Add(1)) }
 
 // Invalidate makes all later reads show what the upstream has now.
 func (w *Writes) Invalidate() { raise(&w.all, w.count.Add(1)) }
 
+// raise sets v to the given value, unless v is already greater.
 func raise(v *atomic.Uint64, to uint64) {
 	for old := v.Load(); old < to && !v.CompareAndSwap(old, to); old = v.Load() {
 	}
