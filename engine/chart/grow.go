@@ -9,6 +9,10 @@ import (
 	"slices"
 )
 
+// This file keeps the numbers of seats stable when an event moves to another chart. An item's "position" is its index in chart order,
+// and its "number" is what bookings refer to. An Index looks up a chart's seats and standing areas by id. Grown.Index returns an Index
+// by number, and every other Index is by position.
+
 // Grown is the chart of an event that is on sale, together with stable numbers for its seats, areas, categories and
 // sections. Initially, the numbers are their positions in the chart. When the event moves to another chart, existing
 // items keep their numbers and new ones are appended. A number therefore always identifies the same seat, even after
@@ -24,7 +28,7 @@ type Grown struct {
 type memory struct {
 	Seats      uint32     `json:"seats"`                // how many seat numbers have been assigned
 	Areas      uint32     `json:"areas,omitempty"`      // how many area numbers have been assigned
-	Order      []uint32   `json:"order,omitempty"`      // Grown.areas
+	Order      []uint32   `json:"order,omitempty"`      // a copy of Grown.areas; set only in the JSON
 	Categories []string   `json:"categories,omitempty"` // by number, including those no longer in the chart
 	Sections   []string   `json:"sections,omitempty"`   // by number, including those no longer in the chart
 	GoneSeats  []goneSeat `json:"gone_seats,omitempty"` // sorted by number
@@ -41,6 +45,7 @@ type goneSeat struct {
 	Row      string `json:"row"`
 }
 
+// goneArea is a removed standing area, as it was when it was removed.
 type goneArea struct {
 	Number   uint32 `json:"n"`
 	AreaID   string `json:"id"`
@@ -62,6 +67,7 @@ func NewGrown(x *Index) *Grown {
 	return g
 }
 
+// sequence returns the numbers 0 to n-1.
 func sequence(n uint32) []uint32 {
 	all := make([]uint32, n)
 	for i := range all {
@@ -86,10 +92,10 @@ func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 // keeps its number, unless another category keeps the new name: it then gets the number of that one.
 func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*Grown, error) {
 	old := g.Index()
-	to := NewGrown(x)
+	byPosition := NewGrown(x)
 	next := &Grown{shown: x, memory: memory{
-		Seats: g.Seats, Areas: g.Areas, Sections: withNew(g.Sections, to.Sections),
-		Categories: withNew(withRenamed(g.Categories, categories), to.Categories),
+		Seats: g.Seats, Areas: g.Areas, Sections: withNew(g.Sections, byPosition.Sections),
+		Categories: withNew(withRenamed(g.Categories, categories), byPosition.Categories),
 	}}
 
 	// Map each id of the new chart that the event already knows to its number.
@@ -101,23 +107,23 @@ func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*
 	// Number the new chart's seats. A known seat keeps its number, and a new seat gets the next unused number.
 	taken := make([]bool, g.Seats)
 	for position := range uint32(x.Len()) {
-		n, ok := seats[x.ID(position)]
+		number, ok := seats[x.ID(position)]
 		if !ok {
-			n = next.Seats
+			number = next.Seats
 			next.Seats++
 		} else {
-			taken[n] = true
+			taken[number] = true
 		}
-		next.seats = append(next.seats, n)
+		next.seats = append(next.seats, number)
 	}
 	if next.Seats > MaxSeats {
 		return nil, fmt.Errorf("%w: including previously removed seats, the event would have %d; the maximum is %d", ErrTooMany, next.Seats, MaxSeats)
 	}
 
 	// Remember the seats that the new chart lacks, and then treat the areas in the same way.
-	for n, stays := range taken {
+	for number, stays := range taken {
 		if !stays {
-			next.GoneSeats = append(next.GoneSeats, old.goneSeat(uint32(n)))
+			next.GoneSeats = append(next.GoneSeats, old.goneSeat(uint32(number)))
 		}
 	}
 	next.growAreas(old, areas)
@@ -143,9 +149,11 @@ func withRenamed(names []string, renamed map[string]string) []string {
 	}
 	stays := make(map[string]bool, len(names))
 	for _, name := range names {
-		// If a category keeps its name, one that is renamed to that name must keep its own too, and so on along the chain.
-		for ok := renamed[name] == ""; ok && !stays[name]; name, ok = formerly[name] {
+		// If a category keeps its name, a category that is renamed to that name must keep its old name too, and so on along the chain.
+		keepsName := renamed[name] == ""
+		for keepsName && !stays[name] {
 			stays[name] = true
+			name, keepsName = formerly[name]
 		}
 	}
 	names = slices.Clone(names)
@@ -161,18 +169,18 @@ func withRenamed(names []string, renamed map[string]string) []string {
 func (next *Grown) growAreas(old *Index, known map[string]uint32) {
 	taken := make([]bool, next.Areas)
 	for _, a := range next.shown.Areas() {
-		n, ok := known[a.AreaID]
+		number, ok := known[a.AreaID]
 		if !ok {
-			n = next.Areas
+			number = next.Areas
 			next.Areas++
 		} else {
-			taken[n] = true
+			taken[number] = true
 		}
-		next.areas = append(next.areas, n)
+		next.areas = append(next.areas, number)
 	}
-	for n, stays := range taken {
-		if a := &old.Areas()[n]; !stays {
-			next.GoneAreas = append(next.GoneAreas, goneArea{uint32(n), a.AreaID, a.Name, a.Category})
+	for number, stays := range taken {
+		if a := &old.Areas()[number]; !stays {
+			next.GoneAreas = append(next.GoneAreas, goneArea{Number: uint32(number), AreaID: a.AreaID, Name: a.Name, Category: a.Category})
 		}
 	}
 }
@@ -186,7 +194,7 @@ func withNew(names, more []string) []string {
 	return append(slices.Clone(names), slices.DeleteFunc(more, func(name string) bool { return known[name] })...)
 }
 
-// known returns the numbers of seats and areas by id, including removed ones.
+// known returns the numbers of g's seats and areas by id, including the removed seats and areas. x must be the result of g.Index.
 func (g *Grown) known(x *Index) (seats, areas map[string]uint32) {
 	seats = make(map[string]uint32, g.Seats)
 	areas = make(map[string]uint32, g.Areas)
@@ -271,6 +279,8 @@ func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	matchesChart := len(seats) == x.Len() && len(g.areas) == len(x.Areas())
 	countsAddUp := len(seats)+len(g.GoneSeats) == int(g.Seats) && len(g.areas)+len(g.GoneAreas) == int(g.Areas)
 	ok := matchesChart && countsAddUp
+
+	// use marks a number as used, and clears ok if the number is out of range or was used before.
 	use := func(n uint32) {
 		ok = ok && n < uint32(len(used)) && !used[n]
 		if ok {

@@ -9,17 +9,21 @@ import (
 // use. It points into the chart, which must not change afterwards.
 type Index struct {
 	chart    *Chart
-	find     *seatTable
-	seats    []*Seat
-	rows     []rowSpan // ascending; empty rows are left out
-	sections map[string]span
-	areas    map[string]int
-	numbered *numbering // nil if seats are numbered by position; set by Grown.Index
+	find     *seatTable      // maps a seat's id to its number
+	seats    []*Seat         // by number
+	rows     []rowSpan       // ascending; empty rows are left out
+	sections map[string]span // the seats of each section, by name
+	areas    map[string]int  // the index of each standing area, by id
+
+	// numbered is usually nil. Grown.Index sets it for an event that has moved to another chart, whose seats keep their old numbers
+	// instead of being numbered in chart order. rows and sections are then empty, and Shown returns the index in chart order.
+	numbered *numbering
 }
 
 // span is the range of seats from ≤ i < to.
 type span struct{ from, to uint32 }
 
+// rowSpan is the range of seats in one row, with the indexes of the row and its section in the chart.
 type rowSpan struct {
 	span
 	section, row int

@@ -9,24 +9,24 @@ import (
 // A block is a section measured in seats: the width of each row, and its distance from the front.
 type block struct {
 	section *Section
-	strips  []strip
-	width   int  // of the widest row, in seats
-	depth   int  // in rows from the front to the last one, including gaps
-	numbers bool // the row names are numbers that rise or fall throughout
-	lowest  int  // the lowest row number
+	strips  []strip // the rows that have seats
+	width   int     // of the widest row, in seats
+	depth   int     // in rows from the front to the last one, including gaps
+	numbers bool    // the row names are numbers that rise or fall throughout
+	lowest  int     // the lowest row number
 
-	from, to float64 // its piece of a stadium's side: see curve
+	// These fields are set only in a stadium. Its front line is the curve on which the first rows stand.
+	from, to float64 // where the block begins and ends, as lengths along the front line
 	front    float64 // distance from the stadium's front line to the block's first row
 }
 
-// A strip is one row. slots has the position of each seat, counted from 0 at the first seat. depth is counted in rows
-// from the front of the block.
+// strip is one row of a block.
 type strip struct {
 	row    *Row
-	slots  []int
-	width  int
-	depth  int
-	number int
+	slots  []int // the position of each seat, counted from 0 at the first seat
+	width  int   // in seats, including gaps
+	depth  int   // in rows from the front of the block
+	number int   // the row's name as a number, if block.numbers is set
 }
 
 // measure turns a section into a block, with a strip for each row that has seats.
@@ -36,10 +36,10 @@ func measure(s *Section) *block {
 		if len(s.Rows[j].Seats) == 0 {
 			continue
 		}
-		l := strip{row: &s.Rows[j], slots: slots(s.Rows[j].Seats), depth: len(b.strips)}
-		l.width = l.slots[len(l.slots)-1] + 1
-		b.width = max(b.width, l.width)
-		b.strips = append(b.strips, l)
+		measured := strip{row: &s.Rows[j], slots: slots(s.Rows[j].Seats), depth: len(b.strips)}
+		measured.width = measured.slots[len(measured.slots)-1] + 1
+		b.width = max(b.width, measured.width)
+		b.strips = append(b.strips, measured)
 	}
 	b.depth = len(b.strips)
 	b.readNumbers()
@@ -56,15 +56,15 @@ func (b *block) readNumbers() {
 		}
 		numbers[i] = n
 	}
-	steps := direction(numbers)
-	if steps == 0 {
+	trend := direction(numbers)
+	if trend == 0 {
 		return
 	}
 	b.numbers = true
 	b.lowest = min(numbers[0], numbers[len(numbers)-1])
 	for i := range b.strips {
 		b.strips[i].number = numbers[i]
-		if steps < 0 {
+		if trend < 0 {
 			b.strips[i].depth = len(b.strips) - 1 - i
 		}
 	}
@@ -92,14 +92,14 @@ func (b *block) byNumber(first int) {
 func slots(seats []Seat) []int {
 	numbers := make([]int, len(seats))
 	dense := make([]int, len(seats))
-	counted := true
+	allNumeric := true
 	for i := range seats {
 		n, err := strconv.Atoi(seats[i].Number)
-		counted = counted && err == nil && n >= 0 && n < 1<<30
+		allNumeric = allNumeric && err == nil && n >= 0 && n < 1<<30
 		numbers[i] = n
 		dense[i] = i
 	}
-	if !counted || len(seats) < 2 || direction(numbers) == 0 {
+	if !allNumeric || len(seats) < 2 || direction(numbers) == 0 {
 		return dense
 	}
 
@@ -113,7 +113,7 @@ func slots(seats []Seat) []int {
 	for i, n := range numbers {
 		columns[i] = max(n-first, first-n) / step
 	}
-	if columns[len(columns)-1] >= 2*len(seats)+4 {
+	if columns[len(columns)-1] >= 2*len(seats)+4 { // there would be more gaps than seats
 		return dense
 	}
 	return columns
@@ -148,7 +148,7 @@ func gcd(a, b int) int {
 // half of them begin with the same, lowest number. Otherwise each section has its own numbering, and all stay as they are.
 func align(blocks []*block) {
 	lowest := 0
-	same := 0
+	beginAtLowest := 0
 	for i, b := range blocks {
 		if !b.numbers {
 			return
@@ -156,12 +156,12 @@ func align(blocks []*block) {
 		switch {
 		case i == 0 || b.lowest < lowest:
 			lowest = b.lowest
-			same = 1
+			beginAtLowest = 1
 		case b.lowest == lowest:
-			same++
+			beginAtLowest++
 		}
 	}
-	if 2*same < len(blocks) {
+	if 2*beginAtLowest < len(blocks) {
 		return
 	}
 	for _, b := range blocks {

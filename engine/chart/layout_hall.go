@@ -6,40 +6,48 @@ import (
 	"unicode"
 )
 
+// This file gives coordinates to the seats of a theatre whose chart has none. A "block" is a section whose width and depth have been
+// measured in seats and rows, and a "strip" is one of its rows. SeatPitch and RowPitch are the distances between seats and between
+// rows. The resulting plan has a focus, the point that the seats face.
+
 // drawHall draws sections as a theatre: the stage at the top, and all rows facing it, each section's first row in front. Sections whose names differ only
 // after the last "-", "_" or space ("stalls-left", "stalls-right") stand side by side, and other sections one behind another. With more than four
 // such groups, the names no longer count, and the sections fill lines of similar width. The focus is the middle of the stage's edge.
 func drawHall(sections []*Section) *plan {
-	p := newPlan()
+	drawn := newPlan()
 	y := 0.0
 	var groups [][]*block
 	for _, floor := range byFloor(sections) {
 		groups = append(groups, groupSideBySide(floor)...)
 	}
+
+	// Draw each group centred on x = 0, behind the group before it.
 	for _, sideBySide := range groups {
 		align(sideBySide)
 		x := -(runLength(sideBySide) - Aisle) / 2
 		deepest := 0
 		for _, b := range sideBySide {
-			b.arrangeSeats(p, x, y)
+			b.arrangeSeats(drawn, x, y)
 			x += SeatPitch*float64(b.width) + Aisle
 			deepest = max(deepest, b.depth)
 		}
 		y += RowPitch*float64(deepest) + Aisle
 	}
+
+	// Put the stage in front of the first row, and extend the plan's bounds to include it.
 	const toStage = 60.0
-	p.focus = Point{0, -toStage}
-	p.box.point(0, -toStage)
-	return p
+	drawn.focus = Point{0, -toStage}
+	drawn.box.point(0, -toStage)
+	return drawn
 }
 
 // arrangeSeats arranges a section's seats, with its left end at x, its front at y, and each row in the middle.
 func (b *block) arrangeSeats(p *plan, x, y float64) {
 	middle := x + SeatPitch*float64(b.width)/2
-	for _, l := range b.strips {
-		first := middle - SeatPitch*float64(l.width-1)/2
-		for k, slot := range l.slots {
-			p.put(&l.row.Seats[k], first+SeatPitch*float64(slot), y+RowPitch*float64(l.depth))
+	for _, strip := range b.strips {
+		first := middle - SeatPitch*float64(strip.width-1)/2
+		for k, slot := range strip.slots {
+			p.put(&strip.row.Seats[k], first+SeatPitch*float64(slot), y+RowPitch*float64(strip.depth))
 		}
 	}
 }
@@ -69,10 +77,15 @@ func groupSideBySide(sections []*Section) [][]*block {
 	// With few families, each family is a group. With many, a group ends when it fills the hall's breadth.
 	var all [][]*block
 	for i, b := range blocks {
-		startsGroup := i == 0 || len(families) <= maxFamilies && sharedName(sections[i].Name) != sharedName(sections[i-1].Name)
-		if !startsGroup {
+		var startsGroup bool
+		switch {
+		case i == 0:
+			startsGroup = true
+		case len(families) <= maxFamilies:
+			startsGroup = sharedName(sections[i].Name) != sharedName(sections[i-1].Name)
+		default:
 			last := all[len(all)-1]
-			startsGroup = runLength(last)+SeatPitch*float64(b.width) > breadth && len(families) > maxFamilies
+			startsGroup = runLength(last)+SeatPitch*float64(b.width) > breadth
 		}
 		if startsGroup {
 			all = append(all, nil)

@@ -8,27 +8,27 @@ import "slices"
 // numbering maps between seats' stable numbers and their positions in the chart. The two differ once an event has moved to another
 // chart: see Grown.
 type numbering struct {
-	shown         *Index
-	positions     []uint32 // the position of each number; NoSeat if the seat was removed
-	areaPositions []uint32 // the position of each area number; NoSeat if the area was removed
-	numbers       []uint32 // the number at each position
-	gone          []goneSeat
+	shown         *Index     // the chart as displayed, indexed by position
+	positions     []uint32   // the position of each number; NoSeat if the seat was removed
+	areaPositions []uint32   // the position of each area number; NoSeat if the area was removed
+	numbers       []uint32   // the number at each position
+	gone          []goneSeat // the removed seats, sorted by number
 }
 
 // Index returns an index of the chart by stable number. It includes removed seats and areas, but does not find them by
 // id. Areas, and the Categories and Sections of Chart, are ordered by number; these sections have no rows. Use Shown
 // for the chart as displayed.
 func (g *Grown) Index() *Index {
-	c := g.shown.chart
+	shown := g.shown.chart
 	x := &Index{
 		seats: make([]*Seat, g.Seats), areas: make(map[string]int, len(g.areas)),
 		numbered: &numbering{shown: g.shown, positions: noSeats(g.Seats), areaPositions: noSeats(g.Areas), numbers: g.seats, gone: g.GoneSeats},
 	}
 
 	// Index the seats. Removed seats are added after the table of ids is built, so that they cannot be found by id.
-	for position, n := range g.seats {
-		x.seats[n] = x.numbered.shown.seats[position]
-		x.numbered.positions[n] = uint32(position)
+	for position, number := range g.seats {
+		x.seats[number] = x.numbered.shown.seats[position]
+		x.numbered.positions[number] = uint32(position)
 	}
 	x.find = newSeatTable(slices.Clone(x.seats))
 	for i := range g.GoneSeats {
@@ -38,23 +38,23 @@ func (g *Grown) Index() *Index {
 
 	// Build a chart whose categories, sections and areas are in the order of their numbers.
 	x.chart = &Chart{
-		Name: c.Name, FocalPoints: c.FocalPoints, Views: c.Views,
+		Name: shown.Name, FocalPoints: shown.FocalPoints, Views: shown.Views,
 		Categories: make([]Category, len(g.Categories)), Sections: make([]Section, len(g.Sections)), Areas: make([]Area, g.Areas),
 	}
-	for n, name := range g.Categories {
-		x.chart.Categories[n].Name = name
-		if i := slices.IndexFunc(c.Categories, func(k Category) bool { return k.Name == name }); i >= 0 {
-			x.chart.Categories[n] = c.Categories[i]
+	for number, name := range g.Categories {
+		x.chart.Categories[number].Name = name
+		if i := slices.IndexFunc(shown.Categories, func(k Category) bool { return k.Name == name }); i >= 0 {
+			x.chart.Categories[number] = shown.Categories[i]
 		}
 	}
-	for n, name := range g.Sections {
-		x.chart.Sections[n].Name = name
+	for number, name := range g.Sections {
+		x.chart.Sections[number].Name = name
 	}
-	for position, n := range g.areas {
-		a := &c.Areas[position]
-		x.chart.Areas[n] = *a
-		x.numbered.areaPositions[n] = uint32(position)
-		x.areas[a.AreaID] = int(n)
+	for position, number := range g.areas {
+		a := &shown.Areas[position]
+		x.chart.Areas[number] = *a
+		x.numbered.areaPositions[number] = uint32(position)
+		x.areas[a.AreaID] = int(number)
 	}
 	for _, a := range g.GoneAreas {
 		x.chart.Areas[a.Number] = Area{AreaID: a.AreaID, Name: a.Name, Category: a.Category}
@@ -117,6 +117,8 @@ func (m *numbering) names(i uint32) (section, row string) {
 		s := &m.shown.chart.Sections[r.section]
 		return s.Name, s.Rows[r.row].Name
 	}
+
+	// The seat was removed, so use the names that it had then.
 	at, _ := slices.BinarySearchFunc(m.gone, i, func(s goneSeat, n uint32) int { return int(s.Number) - int(n) })
 	return m.gone[at].Section, m.gone[at].Row
 }

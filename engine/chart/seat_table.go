@@ -10,21 +10,22 @@ import (
 // because a slot holds the id itself, or the suffix of a longer one. A Go map takes several, the last one in the chart.
 type seatTable struct {
 	seed  maphash.Seed
-	seats []*Seat
-	slots []seatSlot
+	seats []*Seat    // by number, for comparing ids that do not fit in a slot
+	slots []seatSlot // its length is a power of two
 }
 
 // seatSlot is 16 bytes, so that no slot spans two cache lines.
 type seatSlot struct {
 	number uint32
-	length uint8    // of the id; 0: the slot is free
+	length uint8    // of the id, or 0 if the slot is free
 	end    [11]byte // the last bytes of the id
 }
 
 // newSeatTable returns a table of seats with valid ids, numbered by their index in the slice. If ids repeat, the first
 // seat wins. Nil entries are skipped. The load factor is at most three quarters.
 func newSeatTable(seats []*Seat) *seatTable {
-	t := &seatTable{seed: maphash.MakeSeed(), seats: seats, slots: make([]seatSlot, 1<<bits.Len(uint(len(seats)+len(seats)/3)))}
+	size := 1 << bits.Len(uint(len(seats)+len(seats)/3)) // the next power of two above 4/3 of the seats
+	t := &seatTable{seed: maphash.MakeSeed(), seats: seats, slots: make([]seatSlot, size)}
 	for i, s := range seats {
 		if s == nil {
 			continue
@@ -49,7 +50,7 @@ const (
 	fewToFind  = 4  // up to this many ids are looked up one by one, which is faster than findMany
 )
 
-// findAll writes the numbers of seats with these ids, see Index.FindAll.
+// findAll writes the number of the seat ids[i] to numbers[i], or NoSeat if there is no such seat.
 func (t *seatTable) findAll(ids []string, numbers []uint32) {
 	if len(ids) > fewToFind {
 		t.findMany(ids, numbers)
@@ -72,17 +73,23 @@ func (t *seatTable) findMany(ids []string, numbers []uint32) {
 	mask := uint64(len(t.slots) - 1)
 	for len(ids) > 0 {
 		n := min(len(ids), findAtOnce)
-		for i, id := range ids[:n] { // prefetches the bytes of the ids; the next loop overwrites at
+
+		// Read the first byte of each id, only to bring the id into the cache. The value is overwritten in the next step.
+		for i, id := range ids[:n] {
 			if id != "" {
 				at[i] = uint64(id[0])
 			}
 		}
+
+		// Hash each id, and then load the slot that its hash points to.
 		for i, id := range ids[:n] {
 			at[i] = maphash.String(t.seed, id) & mask
 		}
 		for i := range n {
 			slots[i] = t.slots[at[i]]
 		}
+
+		// If that slot holds another id, probe the slots after it.
 		for i, id := range ids[:n] {
 			s := &slots[i]
 			if s.length != 0 && !t.has(s, id) {

@@ -16,6 +16,7 @@ import (
 // This file validates a request to save a draft, which is unfinished work on a chart. Only sizes and types are checked, because the
 // design itself may still be invalid.
 
+// check returns the error of the first invalid field of the request, or nil.
 func (r *Save) check() error {
 	return cmp.Or(
 		input.CheckID("chart_id", r.ChartID), input.CheckOptionalSum("base_sha256", r.BaseSHA256), checkName(r.Name),
@@ -50,16 +51,17 @@ var pictureType = regexp.MustCompile(`^data:image/(png|jpeg|webp);base64,`)
 // maxPixels bounds all pictures of a draft. It allows 39 floors with the designer's largest picture, of 2,560 pixels a side.
 const maxPixels = 256_000_000
 
+// checkPictures checks the names, types and sizes of a draft's pictures. pictures maps each name to a data: URL.
 func checkPictures(pictures map[string]string) error {
 	if len(pictures) > MaxPictures {
 		return input.Invalid("pictures", "has %d pictures, at most %d are allowed", len(pictures), MaxPictures)
 	}
-	total := 0
+	allBytes := 0
 	allPixels := int64(0)
 	for _, name := range input.SortedKeys(pictures) {
 		url := pictures[name]
-		total += len(url)
-		if total > MaxPicturesBytes {
+		allBytes += len(url)
+		if allBytes > MaxPicturesBytes {
 			return input.Invalid("pictures", "may have at most %d bytes in all", MaxPicturesBytes)
 		}
 		if name == "" || !input.Printable(name, MaxPictureName) {

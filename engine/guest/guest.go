@@ -9,12 +9,16 @@ import (
 	"github.com/usherhq/usher/engine/renewal"
 )
 
+// A guest is anonymous, or has confirmed an e-mail address. To confirm it, the guest sends a CodeRequest, receives a Challenge, and
+// then presents that challenge with the code from the mail. A "link" is a URL in a mail, which can be exchanged for a LinkToken. One
+// secret of the cluster signs tokens, codes and links.
+
 var (
 	// ErrCheckoutOff means that the event does not sell to guests.
 	ErrCheckoutOff = errors.New("usher: the event has no guest checkout")
 	// ErrConfirmationRequired means that the guest is anonymous, and the event has ConfirmEmail.
 	ErrConfirmationRequired = errors.New("usher: guests must confirm an e-mail address first")
-	// ErrCodeInvalid is also returned for a code that was sent for another address, venue or challenge.
+	// ErrCodeInvalid means that a code is wrong, has expired, or was sent for another address, venue or challenge.
 	ErrCodeInvalid = errors.New("usher: the code is wrong or has expired")
 	// ErrLinkInvalid means that a link is incomplete, that its address has changed, that its offer has ended, or that its secret
 	// is no longer accepted.
@@ -56,7 +60,7 @@ type Challenge struct {
 	ExpiresAt time.Time `json:"expires_at"`
 }
 
-// LinkToken is the buyer token for a mailed link. It has a BookingID or an EntryID.
+// LinkToken is the buyer token for a mailed link. It has a BookingID, or the EntryID of an entry on a waiting list.
 type LinkToken struct {
 	Token     string    `json:"token"`
 	ExpiresAt time.Time `json:"expires_at"`

@@ -126,10 +126,10 @@ func String(text string, at int) int {
 		case c < ' ':
 			return Malformed
 		case c != '\\': // an ordinary byte
-		case strings.IndexByte(`"\/bfnrt`, ByteAt(text, at+1)) >= 0:
+		case strings.IndexByte(`"\/bfnrt`, ByteAt(text, at+1)) >= 0: // an escape of one character
 			at++
 		case ByteAt(text, at+1) != 'u' || at+6 > len(text) || strings.Trim(text[at+2:at+6], "0123456789abcdefABCDEF") != "":
-			return Malformed
+			return Malformed // the only other escape is \u with four hexadecimal digits
 		}
 	}
 }
@@ -139,8 +139,12 @@ func word(s string) uint64 {
 	return uint64(s[7])<<56 | uint64(s[6])<<48 | uint64(s[5])<<40 | uint64(s[4])<<32 | uint64(s[3])<<24 | uint64(s[2])<<16 | uint64(s[1])<<8 | uint64(s[0])
 }
 
-// specialBytes returns a word whose lowest set bit is in the first quote, backslash or control character of w; 0 if there is none.
-// A subtraction sets a byte's high bit if the byte was too small, and the borrow affects only later bytes.
+// specialBytes examines eight bytes at once. It returns a word whose lowest set bit is in the first quote, backslash or control
+// character of w, or 0 if there is none.
+//
+// Multiplying by each repeats a byte eight times. The XOR turns a matching byte into 0, and subtracting 1 from 0 sets the byte's high
+// bit. Subtracting a space does the same for control characters. A borrow affects only later bytes. &^ w discards the bytes whose high
+// bit was set before.
 func specialBytes(w uint64) uint64 {
 	const each = 0x0101010101010101
 	return ((w ^ '"'*each - each) | (w ^ '\\'*each - each) | (w - ' '*each)) &^ w & (0x80 * each)
@@ -151,13 +155,15 @@ func skipLiteral(text string, at int) int {
 	switch c := ByteAt(text, at); {
 	case c == '-':
 		at++
-	case c > '9':
+	case c > '9': // a letter, if the value is valid
 		for _, literal := range [...]string{"true", "false", "null"} {
 			if strings.HasPrefix(text[at:], literal) {
 				return at + len(literal)
 			}
 		}
 	}
+
+	// Skip the integer, the fraction and the exponent of a number. A leading 0 must stand alone.
 	if ByteAt(text, at) == '0' {
 		at++
 	} else {
@@ -178,7 +184,7 @@ func skipLiteral(text string, at int) int {
 // skipDigits skips one digit or more.
 func skipDigits(text string, at int) int {
 	end := at
-	for ByteAt(text, end)-'0' <= 9 {
+	for ByteAt(text, end)-'0' <= 9 { // a byte below '0' wraps around to a large value
 		end++
 	}
 	if end == at {
