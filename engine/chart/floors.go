@@ -1,9 +1,12 @@
 package chart
 
+// This file handles the floors of a chart, such as stalls and a balcony. Each section and each standing area may name its floor. A
+// Place is the location of a field in the chart, for error messages, and a checker collects such errors. A box is a bounding box.
+
 // Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name
 // them. It returns nil for a chart without floors. Floors may overlap, so positions on different floors can be equal.
 func (c *Chart) Floors() (floors []string) {
-	seen := map[string]bool{"": true}
+	seen := map[string]bool{"": true} // the empty name is no floor
 	c.eachFloor(func(_ Place, floor string) {
 		if !seen[floor] {
 			seen[floor] = true
@@ -23,8 +26,8 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. Like RowRange, it must be called on the
-// index that Shown returns.
+// Floor returns the name of seat i's floor, or "" in a chart without floors. It must be called on an index in chart order, such as
+// Shown returns.
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
 // floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name.

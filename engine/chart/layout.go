@@ -75,7 +75,8 @@ func draw(sections []*Section) *plan {
 		p := drawBowl(around)
 		if len(beside) > 0 {
 			below := drawHall(beside)
-			below.move((p.box.left+p.box.right-below.box.left-below.box.right)/2, p.box.bottom+2*Aisle)
+			toCentre := (p.box.left + p.box.right - below.box.left - below.box.right) / 2
+			below.move(toCentre, p.box.bottom+2*Aisle)
 			p.add(below)
 		}
 		return p
@@ -99,9 +100,9 @@ func (c *Chart) arrangeOnPitch(pitch box) {
 
 // arrangeAreas puts the areas that still have no coordinates side by side, below everything else on their floor.
 func (c *Chart) arrangeAreas() {
-	const step = 200.0
+	const step = 200.0 // the width that each area gets
 	boundsOf := c.floorBounds()
-	next := map[string]float64{}
+	next := map[string]float64{} // for each floor, the left edge of its next area
 	for i := range c.Areas {
 		if a := &c.Areas[i]; a.X == nil && a.Y == nil {
 			all := boundsOf(a.Floor)
@@ -148,6 +149,7 @@ func (s *Section) middle() (x, y *float64) {
 	return coordinates(sumX/n, sumY/n)
 }
 
+// bounds returns the bounding box of all seats and areas that have coordinates.
 func (c *Chart) bounds() box {
 	b := emptyBox()
 	for i := range c.Sections {
@@ -157,6 +159,7 @@ func (c *Chart) bounds() box {
 	return b
 }
 
+// coordinates rounds a position, and returns it in the form in which a chart stores it.
 func coordinates(x, y float64) (*float64, *float64) {
 	x, y = Round(x), Round(y)
 	return &x, &y
@@ -165,12 +168,14 @@ func coordinates(x, y float64) (*float64, *float64) {
 // box is the axis-aligned bounding box of some points.
 type box struct{ left, top, right, bottom float64 }
 
+// emptyBox returns a box without points. Its edges are infinite and inverted, so that the first point sets all of them.
 func emptyBox() box {
 	return box{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
 }
 
 func (b *box) empty() bool { return b.left > b.right }
 
+// point extends the box to include a point.
 func (b *box) point(x, y float64) {
 	b.left = min(b.left, x)
 	b.right = max(b.right, x)
@@ -178,6 +183,7 @@ func (b *box) point(x, y float64) {
 	b.bottom = max(b.bottom, y)
 }
 
+// section extends the box to include a section's seats.
 func (b *box) section(s *Section) {
 	for j := range s.Rows {
 		for k := range s.Rows[j].Seats {
@@ -188,6 +194,7 @@ func (b *box) section(s *Section) {
 	}
 }
 
+// areas extends the box to include some areas.
 func (b *box) areas(areas []Area) {
 	for i := range areas {
 		if a := &areas[i]; a.X != nil && a.Y != nil {

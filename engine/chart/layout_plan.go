@@ -3,14 +3,15 @@ package chart
 // A plan is a layout in progress: seats with their positions. writePositions writes the positions to the chart.
 type plan struct {
 	seats []*Seat
-	at    []Point
-	box   box
-	focus Point // what the rows face
-	inner box   // the pitch; empty if there is none
+	at    []Point // the position of each seat
+	box   box     // the bounding box of the drawing
+	focus Point   // what the rows face
+	inner box     // a stadium's pitch; empty if there is none
 }
 
 func newPlan() *plan { return &plan{box: emptyBox(), inner: emptyBox()} }
 
+// put adds a seat at a position, and extends the bounding box.
 func (p *plan) put(s *Seat, x, y float64) {
 	p.seats = append(p.seats, s)
 	p.at = append(p.at, Point{x, y})

@@ -53,7 +53,8 @@ func CheckView(address string) error {
 	return fmt.Errorf("%s is not an image URL: write it as https://example.com/stalls.jpg or /stalls.jpg", quoteShort(address))
 }
 
-// view checks a view where it is first used. Thousands of seats may share it.
+// view validates a reference to view n at the location p in a chart, and notes any problem. Thousands of seats may share a view, so
+// its URL is checked only where it is first used.
 func (v *checker) view(p Place, n View) {
 	switch {
 	case n == 0:

@@ -7,6 +7,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/clock"
 )
 
+// This file wraps a clock that an embedder supplies, so that a panic in the clock does not end the process.
+
 // Clock provides the machine's time. Its methods must be safe for concurrent use.
 //
 // A virtual machine that was paused and resumed may have clocks that did not count the pause, or a boot clock
@@ -34,11 +36,12 @@ func (g *Guard) Clock(c Clock) Clock {
 	return &guardedClock{guard: g, inner: c, system: clock.System()}
 }
 
+// guardedClock reads the embedder's clock, inner, until it panics, and the system's clock from then on.
 type guardedClock struct {
 	guard  *Guard
 	inner  Clock
 	system Clock
-	broken atomic.Bool
+	broken atomic.Bool  // inner has panicked
 	ahead  atomic.Int64 // inner.Monotonic − system.Monotonic when last read; nanoseconds
 }
 

@@ -36,7 +36,7 @@ type Guard struct {
 	alarm func()
 
 	mu     sync.Mutex
-	logged map[string]time.Time // by Panic.In
+	logged map[string]time.Time // when a panic was last logged, by Panic.In
 }
 
 // New returns a guard that logs panics to log, and calls alarm for each panic logged. log should come from Logger.
@@ -55,6 +55,7 @@ func (g *Guard) Run(owner, method string, f func() error) error {
 	return crash
 }
 
+// catch calls f, and returns either its panic or its error.
 func catch(owner, method string, f func() error) (crash *Panic, err error) {
 	defer func() {
 		if v := recover(); v != nil {
@@ -75,13 +76,15 @@ func callMethods(err error) {
 	_ = errors.Is(err, errUnused)
 }
 
+// errUnused matches nothing, so errors.Is calls the methods of every error in a chain.
 var errUnused = errors.New("matches no other error")
 
+// report logs a panic and calls the alarm, unless the same method has had a panic logged within logEvery.
 func (g *Guard) report(p *Panic) {
 	g.mu.Lock()
-	last, before := g.logged[p.In]
+	last, wasLogged := g.logged[p.In]
 	now := time.Now()
-	quiet := before && now.Sub(last) < logEvery
+	quiet := wasLogged && now.Sub(last) < logEvery
 	if !quiet {
 		g.logged[p.In] = now
 	}

@@ -7,6 +7,9 @@ import (
 	"time"
 )
 
+// This file wraps a net.Listener that an embedder supplies, so that a panic in the listener or in its connections becomes an error.
+// Guard.Run calls a function, and logs and returns its panic.
+
 // Listener guards a listener and the connections that it accepts. name identifies it in errors and in the log. TCP and
 // Unix listeners, and TCP, Unix and TLS connections, are returned as they are, because servers check for their types.
 func (g *Guard) Listener(name string, l net.Listener) net.Listener {
@@ -47,7 +50,12 @@ func (l *listener) Addr() net.Addr { return l.guard.addr(l.name, l.inner.Addr) }
 
 // addr returns the result of getAddr, or a *net.TCPAddr without an IP if getAddr panics.
 func (g *Guard) addr(name string, getAddr func() net.Addr) (a net.Addr) {
-	if g.Run(name, "Addr", func() error { a = getAddr(); _ = a.String(); return nil }) != nil {
+	err := g.Run(name, "Addr", func() error {
+		a = getAddr()
+		_ = a.String() // if the address itself panics, let it do so here
+		return nil
+	})
+	if err != nil {
 		return &net.TCPAddr{}
 	}
 	return a

@@ -14,14 +14,14 @@ import (
 // broken: the process is out of files or memory, or one connection failed. failed is told of each such error.
 func Retrying(l net.Listener, failed func(error)) net.Listener {
 	closed := make(chan struct{})
-	return &retrying{l, failed, closed, sync.OnceFunc(func() { close(closed) })}
+	return &retrying{Listener: l, failed: failed, closed: closed, close: sync.OnceFunc(func() { close(closed) })}
 }
 
 type retrying struct {
 	net.Listener
 	failed func(error)
-	closed chan struct{}
-	close  func()
+	closed chan struct{} // interrupts a backoff
+	close  func()        // closes the channel, once
 }
 
 func (l *retrying) Accept() (net.Conn, error) {

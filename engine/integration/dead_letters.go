@@ -9,6 +9,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file lists, retries and drops the dead letters of a venue's webhook. The state calls such a message "set aside", and knows each
+// webhook as a "subscriber" with a 16-byte id. A Ref names a webhook. s.find looks the webhook up, and also reports the validation
+// error that it is given as its last argument.
+
 // DeadLetter is a message that a webhook's receiver has rejected for so long that later ones were sent instead. It stays in the
 // list until it is delivered, is dropped, or its booking changes: that change has its own message.
 type DeadLetter struct {
@@ -39,16 +43,16 @@ type DeadLetterPage struct {
 // DeadLetters lists a webhook's dead letters. Error: ErrUnknownWebhook.
 func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLetterPage, error) {
 	s := serviceOf(svc)
-	w, err := s.find(ctx, q.Ref, input.PageLimit(&q.Limit))
+	webhook, err := s.find(ctx, q.Ref, input.PageLimit(&q.Limit))
 	if err != nil {
 		return DeadLetterPage{}, err
 	}
-	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(w.ID)}, nil, q.After, q.Limit)
+	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(webhook.ID)}, nil, q.After, q.Limit)
 	page := DeadLetterPage{Items: []DeadLetter{}, Next: next, Incomplete: incomplete}
-	for _, f := range found {
+	for _, message := range found {
 		page.Items = append(page.Items, DeadLetter{
-			MessageID: f.ID(), Type: f.Type(), EventID: f.EventID, BookingID: f.BookingID,
-			Status: int(f.Aside.Status), FailedAt: localtime.FromLog(f.Aside.Since), Retrying: f.Aside.Retry,
+			MessageID: message.ID(), Type: message.Type(), EventID: message.EventID, BookingID: message.BookingID,
+			Status: int(message.Aside.Status), FailedAt: localtime.FromLog(message.Aside.Since), Retrying: message.Aside.Retry,
 		})
 	}
 	return page, err
@@ -75,11 +79,12 @@ func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) 
 	return serviceOf(svc).changeDeadLetters(ctx, c, shard.AsideDrop)
 }
 
+// changeDeadLetters retries or drops the chosen dead letters, as step says, and returns how many there were.
 func (s *service) changeDeadLetters(ctx context.Context, c Choice, step shard.AsideStep) (int, error) {
 	which, err := s.outbox.Choose(c.MessageIDs, c.All)
-	w, err := s.find(ctx, c.Ref, err)
+	webhook, err := s.find(ctx, c.Ref, err)
 	if err != nil {
 		return 0, err
 	}
-	return s.outbox.ResendOrDrop(ctx, [][16]byte{shard.VenueSubscriber(w.ID)}, which, step)
+	return s.outbox.ResendOrDrop(ctx, [][16]byte{shard.VenueSubscriber(webhook.ID)}, which, step)
 }

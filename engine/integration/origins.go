@@ -14,6 +14,13 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file stores the web origins that each venue allows, for CORS. They are kept in the directory, the Raft group that holds the
+// cluster's settings. Service is the exported handle, and serviceOf returns its implementation, which reaches the node's replicas
+// through s.outbox.
+
+// directoryGroup is the number of the directory's Raft group.
+const directoryGroup = 0
+
 // Origins are the web origins whose pages may call the API and open the websocket for a venue. At other venues they may do
 // only what everybody may.
 type Origins struct {
@@ -31,10 +38,11 @@ func (svc *Service) Origins(ctx context.Context, venueID string) (Origins, error
 func (svc *Service) SetOrigins(ctx context.Context, o Origins) (Origins, error) {
 	s := serviceOf(svc)
 	list, err := checkOrigins(o.Origins)
+	// ready also reports the validation errors that it is given.
 	if err := s.ready(ctx, checkVenue("venue_id", o.VenueID), err); err != nil {
 		return Origins{}, err
 	}
-	_, err = s.outbox.Replicas.Commit(ctx, 0, &directory.SetOrigins{Venue: o.VenueID, Origins: list})
+	_, err = s.outbox.Replicas.Commit(ctx, directoryGroup, &directory.SetOrigins{Venue: o.VenueID, Origins: list})
 	if errors.Is(err, inventory.ErrBadRequest) {
 		err = input.Invalid("origins", "%d venues have origins, and no more are allowed", directory.MaxOriginVenues)
 	}
@@ -85,9 +93,9 @@ var defaultPorts = map[string]string{"http": "80", "https": "443"}
 
 // originIndex is a copy of the origins, which requests read without a lock.
 type originIndex struct {
-	applied uint64 // the last entry of the directory's log that this copy includes
-	from    []*directory.SetOrigins
-	venues  map[string][]string // by origin
+	applied uint64                  // the last entry of the directory's log that this copy includes
+	from    []*directory.SetOrigins // each venue's origins, from which venues was built
+	venues  map[string][]string     // maps an origin to the venues that allow it
 }
 
 // VenuesOf returns the venues that allow an origin, as far as this node knows; the caller must not change them. anyOrigin reports
@@ -107,13 +115,15 @@ func (svc *Service) AllOrigins() map[string][]string { return serviceOf(svc).ori
 // originIndex returns the current index. It is rebuilt only if the directory has applied an entry that changed the origins.
 func (s *service) originIndex() *originIndex {
 	old := s.origins.Load()
-	applied := s.outbox.Replicas.Reader(0).Applied()
+	applied := s.outbox.Replicas.Reader(directoryGroup).Applied()
 	if old != nil && old.applied == applied {
 		return old
 	}
-	now, err := s.outbox.Integrations()
-	x := &originIndex{applied: applied, from: now.Origins}
-	if old != nil && (err != nil || slices.Equal(old.from, x.from)) { // a replica that has halted keeps what it knew
+
+	// The directory has changed. Keep the old map if the origins are the same, or cannot be read because the replica has halted.
+	stored, err := s.outbox.Integrations()
+	x := &originIndex{applied: applied, from: stored.Origins}
+	if old != nil && (err != nil || slices.Equal(old.from, x.from)) {
 		x.from, x.venues = old.from, old.venues
 	} else {
 		x.venues = map[string][]string{}

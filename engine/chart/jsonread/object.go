@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// This file reads JSON objects and lists. New has already checked the syntax, so only the structure can be wrong. r.next returns the
+// next byte that is not white space, without consuming it. r.Note records a problem at the current path, which push and pop maintain.
+
 // Field describes one field of an object that fills a T: its name, whether it is required, and how to read its value.
 type Field[T any] struct {
 	name     string
@@ -13,10 +16,14 @@ type Field[T any] struct {
 }
 
 // Need returns a required field.
-func Need[T any](name string, read func(*Reader, *T)) Field[T] { return Field[T]{name, true, read} }
+func Need[T any](name string, read func(*Reader, *T)) Field[T] {
+	return Field[T]{name: name, required: true, read: read}
+}
 
 // May returns an optional field.
-func May[T any](name string, read func(*Reader, *T)) Field[T] { return Field[T]{name, false, read} }
+func May[T any](name string, read func(*Reader, *T)) Field[T] {
+	return Field[T]{name: name, read: read}
+}
 
 // Object reads the next value, which must be an object, into *into. It notes unknown fields, fields given twice, and required fields that are missing
 // or null. A lenient Reader skips unknown fields. There may be at most 32 fields.
@@ -29,7 +36,7 @@ func Object[T any](r *Reader, fields []Field[T], into *T) {
 	var seen uint32    // the key has occurred
 	var present uint32 // it had a value other than null
 	for r.more('}') {
-		key := r.borrowed()
+		key := r.borrowed() // reads a string without copying it
 		r.colon()
 		i := find(fields, key)
 		if i < 0 && r.lenient {
@@ -72,8 +79,8 @@ func find[T any](fields []Field[T], key string) int {
 	return -1
 }
 
-// List reads the next value, which must be an array, and calls one for each element. Beyond MaxElements, it stops the Reader.
-func List[T any](r *Reader, one func(*Reader, *T)) []T {
+// List reads the next value, which must be an array, and calls readElement for each element. Beyond MaxElements, it stops the Reader.
+func List[T any](r *Reader, readElement func(*Reader, *T)) []T {
 	if !r.opens('[', "a list") {
 		return nil
 	}
@@ -89,7 +96,7 @@ func List[T any](r *Reader, one func(*Reader, *T)) []T {
 		}
 		list = append(list, *new(T))
 		r.push(step{index: i})
-		one(r, &list[i])
+		readElement(r, &list[i])
 		r.pop()
 	}
 	return list
@@ -104,6 +111,7 @@ func (r *Reader) push(s step) {
 
 func (r *Reader) pop() { r.path = r.path[:len(r.path)-1] }
 
+// missing notes that a required field has no value. null means that it was given as null.
 func (r *Reader) missing(name string, null bool) {
 	r.push(step{name, notInList})
 	if null {
@@ -141,6 +149,7 @@ func (r *Reader) more(closing byte) bool {
 	return true
 }
 
+// colon steps past the colon after a key.
 func (r *Reader) colon() {
 	r.next()
 	r.at++

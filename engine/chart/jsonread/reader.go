@@ -21,19 +21,20 @@ const (
 // document, or the line and column at which the text is not valid JSON.
 type Problem struct{ Where, Problem string }
 
-// Reader reads one document. It is not safe for concurrent use.
+// Reader reads one chart document, value by value. It does not fail at the first error, but notes each problem with its path and goes
+// on. It is not safe for concurrent use.
 type Reader struct {
 	data     []byte
-	at       int
-	path     []step
-	elements int
-	problems []Problem
-	stopped  bool              // see Stop
-	counts   map[string]int    // see Count
-	lastText string            // the last result of Shared
+	at       int               // the offset of the next byte to read
+	path     []step            // leads to the value being read
+	elements int               // how many elements of lists have been read, for MaxElements
+	problems []Problem         // noted so far
+	stopped  bool              // reading has ended, and all further objects and lists seem empty
+	counts   map[string]int    // how often Count was called for each name
+	lastText string            // the last string that Shared has read, which is reused if the next is equal
 	texts    []string          // the distinct strings that Numbered has read
 	numbers  map[string]uint32 // the position of each in texts, from 1
-	lenient  bool
+	lenient  bool              // unknown fields and numbers in quotes are accepted
 }
 
 // step is one segment of the path to the value being read: a key, or an index in a list.
@@ -81,7 +82,7 @@ func (r *Reader) stop(where, problem string) {
 // Stopped reports whether the document exceeds a limit, so that only its beginning was read.
 func (r *Reader) Stopped() bool { return r.stopped }
 
-// Count counts one of what, such as "seats", and stops the Reader if the document has more than limit.
+// Count adds one to the counter named what, such as "seats", and stops the Reader if the counter exceeds limit.
 func (r *Reader) Count(what string, limit int) {
 	if r.counts == nil {
 		r.counts = map[string]int{}
