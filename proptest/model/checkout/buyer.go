@@ -13,12 +13,18 @@ import (
 
 // These are the random steps that buyers and staff take in a Run: they hold seats, pay, release and cancel. A payment starts a checkout
 // in the log. The Run records each checkout as a "purchase", so that later checks know what the buyer asked for and was told.
+//
+// x.house is the state machine under test, and x.do applies a command to it. An error of x.do is a test failure, whereas out.Err is an
+// ordinary rejection. x.Roll(n) draws a number below n, and x.tally counts the situations reached. A "night" is an event, and a "bundle"
+// is a hold over both nights. A list of seats may contain an area code, which packs a standing area's number with a count of places.
 
 // someSeats returns one to three of an event's seats, and now and then places in its area.
 func (x *Run) someSeats(event uint32) (seats []uint32) {
-	n := x.house.Event(event).Seats()
-	mask := 1 + x.Roll(1<<n-1)
-	for seat := range n {
+	seatCount := x.house.Event(event).Seats()
+
+	// Each bit of mask makes one seat a candidate. The first candidate is always taken, and each other one half of the time.
+	mask := 1 + x.Roll(1<<seatCount-1)
+	for seat := range seatCount {
 		if mask>>seat&1 == 1 && (len(seats) == 0 || x.Roll(2) == 0) {
 			seats = append(seats, seat)
 		}
@@ -51,23 +57,23 @@ func (x *Run) hold() error {
 func (x *Run) someHold() (event uint32, h inventory.HoldInfo, ok bool) {
 	event = uint32(x.Roll(x.events))
 	e := x.house.Event(event)
-	var all []inventory.HoldInfo
+	var candidates []inventory.HoldInfo
 	for n := uint32(1); ; n++ {
 		h, ok := e.HoldInfo(n)
 		if !ok {
 			break
 		}
 		if h.State == inventory.HoldHeld && x.house.CheckUsable(x.now, event, n, 0) == nil || x.Roll(16) == 0 {
-			all = append(all, h)
+			candidates = append(candidates, h)
 		}
 	}
-	if len(all) == 0 {
+	if len(candidates) == 0 {
 		return 0, h, false
 	}
-	return event, property.Pick(x.Dice, all...), true
+	return event, property.Pick(x.Dice, candidates...), true
 }
 
-// pay starts a checkout.
+// pay starts a checkout for a random hold. The amount may be zero, and a bundle's price is mostly split between its two nights.
 func (x *Run) pay() error {
 	event, h, ok := x.someHold()
 	if !ok {
@@ -118,7 +124,7 @@ func (x *Run) startCheckout(c *shard.Pay) error {
 	return nil
 }
 
-// addPurchase records the purchase of a checkout. No two checkouts may have the same charge.
+// addPurchase records the purchase of checkout n. Its charge, the key under which the provider knows the payment, must be unique.
 func (x *Run) addPurchase(n uint32, p *purchase) {
 	p.charge = saga.ChargeKey(holdName(p.event, p.hold), p.try)
 	for uint32(len(x.purchases)) < n {
@@ -135,19 +141,19 @@ func (x *Run) payAgain() error {
 	if len(x.purchases) == 0 {
 		return nil
 	}
-	n := uint32(1 + x.Roll(len(x.purchases)))
-	p := x.purchases[n-1]
-	info, ok := x.house.Checkout(n)
-	if p == nil || !ok || p.key.IsZero() || info.Began+inventory.Retention/2 <= x.now {
+	number := uint32(1 + x.Roll(len(x.purchases)))
+	bought := x.purchases[number-1]
+	info, ok := x.house.Checkout(number)
+	if bought == nil || !ok || bought.key.IsZero() || info.Began+inventory.Retention/2 <= x.now {
 		return nil
 	}
-	c := &shard.Pay{Event: p.event, Hold: p.hold, Amount: p.amount, Currency: p.currency, Method: []byte("till"), Key: p.key}
+	c := &shard.Pay{Event: bought.event, Hold: bought.hold, Amount: bought.amount, Currency: bought.currency, Method: []byte("till"), Key: bought.key}
 	before := x.digest()
 	switch {
-	case info.State == shard.CheckoutPaying && x.house.CheckUsable(x.now, p.event, p.hold, 0) == nil:
+	case info.State == shard.CheckoutPaying && x.house.CheckUsable(x.now, bought.event, bought.hold, 0) == nil:
 		out, err := x.do(c)
-		if err == nil && (out.Err != nil || out.Number != n || !out.Replayed || x.house.Digest() != before) {
-			err = fmt.Errorf("a repeated payment must return the same checkout %d, but returned %+v", n, out)
+		if err == nil && (out.Err != nil || out.Number != number || !out.Replayed || x.house.Digest() != before) {
+			err = fmt.Errorf("a repeated payment must return the same checkout %d, but returned %+v", number, out)
 		}
 		return err
 	case info.Booking != 0 && !info.Late:
@@ -195,7 +201,8 @@ func (x *Run) extend() error {
 	return err
 }
 
-// bookOld books as versions without checkouts in the log did: the money was captured before.
+// bookOld books a hold as old versions did, which had no checkouts in the log: the provider captures the money outside the log, and a Book
+// command only names the payment. A deposit is the provider's record of that payment.
 func (x *Run) bookOld() error {
 	event, h, ok := x.someHold()
 	if !ok || h.Bundle != 0 {
@@ -226,18 +233,22 @@ func (x *Run) cancel() error {
 	if e.Bookings() == 0 {
 		return nil
 	}
-	b, _ := e.BookingInfo(uint32(1 + x.Roll(int(e.Bookings()))))
-	c := &shard.CancelSeats{Event: event, Booking: b.Number}
-	if x.Roll(3) > 0 && len(b.Seats) > 0 {
-		c.Seats = []uint32{property.Pick(x.Dice, b.Seats...)}
+	booking, _ := e.BookingInfo(uint32(1 + x.Roll(int(e.Bookings()))))
+
+	// Mostly cancel a single seat or place, with a refund that may be too high. Without seats, the command cancels the whole booking.
+	c := &shard.CancelSeats{Event: event, Booking: booking.Number}
+	if x.Roll(3) > 0 && len(booking.Seats) > 0 {
+		c.Seats = []uint32{property.Pick(x.Dice, booking.Seats...)}
 		if area, n, ok := inventory.SplitCode(c.Seats[0]); ok && n > 1 {
 			c.Seats[0] = inventory.AreaCode(area, 1)
 		}
-		c.Refund = property.Pick(x.Dice, 0, 1, 1, b.Amount/3, b.Amount/2, b.Amount-b.Refunded, b.Amount+1)
+		c.Refund = property.Pick(x.Dice, 0, 1, 1, booking.Amount/3, booking.Amount/2, booking.Amount-booking.Refunded, booking.Amount+1)
 	}
+
+	// Now and then use the older Cancel command instead.
 	if x.Roll(8) == 0 {
-		old := &shard.Cancel{Event: event, Booking: b.Number}
-		if b.Checkout == 0 {
+		old := &shard.Cancel{Event: event, Booking: booking.Number}
+		if booking.Checkout == 0 {
 			return nil // shard.Cancel would not refund a booking that has no checkout
 		}
 		_, err := x.do(old)
@@ -248,7 +259,7 @@ func (x *Run) cancel() error {
 		return err
 	}
 	x.tally["cancelled"]++
-	x.addRefund(event, b.Number)
+	x.addRefund(event, booking.Number)
 	return nil
 }
 
@@ -273,6 +284,7 @@ func (x *Run) addRefund(event, booking uint32) {
 	x.addPurchase(info.Number, &purchase{event: info.Event, hold: info.Hold, try: info.Try, amount: info.Amount, currency: info.Currency, toldState: shard.CheckoutCaptured})
 }
 
+// block takes a random seat off sale, or more often puts it back on sale.
 func (x *Run) block() error {
 	event := uint32(x.Roll(x.events))
 	c := &shard.Block{Event: event, Seats: []uint32{uint32(x.Roll(int(x.house.Event(event).Seats())))}, Unblock: x.Roll(3) > 0}
@@ -280,6 +292,7 @@ func (x *Run) block() error {
 	return err
 }
 
+// sweep expires the holds whose time is up.
 func (x *Run) sweep() error {
 	_, err := x.do(&shard.Expire{Limit: 1000})
 	return err
@@ -288,14 +301,16 @@ func (x *Run) sweep() error {
 // wait lets time pass. No call is on its way for more than some minutes, and a former leader learns within
 // the same time that another node leads.
 func (x *Run) wait() error {
-	by := property.Pick[int64](x.Dice, 1, 60, 60, 1_000, 1_000, 5_000, 30_000, 30_000)
+	millis := property.Pick[int64](x.Dice, 1, 60, 60, 1_000, 1_000, 5_000, 30_000, 30_000)
 	if x.Roll(30) == 0 {
-		by = 600_000
+		millis = 600_000
 	}
 	if x.Roll(60) == 0 {
-		by = 25 * 3_600_000
+		millis = 25 * 3_600_000
 	}
-	if by >= 600_000 {
+
+	// Before a wait of ten minutes or more, all delayed provider calls arrive, and a deposed leader stops.
+	if millis >= 600_000 {
 		for len(x.pendingCalls) > 0 {
 			if err := x.arrive(); err != nil {
 				return err
@@ -305,6 +320,6 @@ func (x *Run) wait() error {
 			x.crash(x.leaders[0])
 		}
 	}
-	x.now += by
+	x.now += millis
 	return nil
 }

@@ -12,6 +12,11 @@ import (
 
 // This file checks a Run. Verify compares the log with the provider's "deposits", which record what really happened to the money. At the
 // end of the run, finish stops all failures, lets every checkout complete, and checks that the money matches the booked seats.
+//
+// x.house is the state machine under test. A "purchase" is the test's record of a checkout, with what the buyer was told. A checkout is
+// CheckoutLapsed if its hold expired during the payment. A "notice" is a provider webhook, a "report" is a command that writes a
+// provider's response to the log, and a "job" is the leader's work on one checkout. x.covered is the amount of a payment's refunds that a
+// chargeback has replaced.
 
 // Verify checks what must hold after each step.
 func (x *Run) Verify() error {
@@ -53,35 +58,38 @@ func (t *fakeProvider) verify() error {
 }
 
 // verifyCheckout checks that the log claims nothing about money that is not true.
-func (x *Run) verifyCheckout(p *purchase, info *shard.CheckoutInfo) error {
-	d := x.provider.find(p.charge, info.Payment)
+func (x *Run) verifyCheckout(bought *purchase, info *shard.CheckoutInfo) error {
+	paid := x.provider.find(bought.charge, info.Payment)
 	switch info.State {
 	case shard.CheckoutBooked, shard.CheckoutCaptured, shard.CheckoutRefunding, shard.CheckoutRefunded:
-		if d == nil || !d.reserved || info.Booking != 0 && d.amount != moneyOf(info.Amount, info.Currency) {
-			return fmt.Errorf("the log says that %d was paid, but the provider has %+v", info.Amount, d)
+		if paid == nil || !paid.reserved || info.Booking != 0 && paid.amount != moneyOf(info.Amount, info.Currency) {
+			return fmt.Errorf("the log says that %d was paid, but the provider has %+v", info.Amount, paid)
 		}
 	case shard.CheckoutLapsed:
-		p.lapsed = true
+		bought.lapsed = true
 	}
 	switch info.State {
 	case shard.CheckoutCaptured, shard.CheckoutRefunding:
-		if d.captureCount != 1 || d.refunded < info.Returned {
-			return fmt.Errorf("the payment was captured %d times and %d refunded, but the log says captured once and %d refunded", d.captureCount, d.refunded, info.Returned)
+		if paid.captureCount != 1 || paid.refunded < info.Returned {
+			return fmt.Errorf("the payment was captured %d times and %d refunded, but the log says captured once and %d refunded", paid.captureCount, paid.refunded, info.Returned)
 		}
 	case shard.CheckoutRefunded:
-		if d.captureCount != 1 || d.captured > d.refunded+x.covered(d) {
-			return fmt.Errorf("the log says that everything was refunded, but of %d captured the provider has refunded %d", d.captured, d.refunded)
+		if paid.captureCount != 1 || paid.captured > paid.refunded+x.covered(paid) {
+			return fmt.Errorf("the log says that everything was refunded, but of %d captured the provider has refunded %d", paid.captured, paid.refunded)
 		}
 	}
-	return x.checkPromise(p, info)
+	return x.checkPromise(bought, info)
 }
 
-// checkPromise returns an error if what the waiting buyer was told is no longer true.
+// checkPromise returns an error if what the waiting buyer was told is no longer true. It also records the first definite result as the one
+// that the buyer is told.
 func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
+	// A toldState of 0 means that the buyer has not been told a result yet.
+	toldOfFailure := p.toldState != 0 && p.toldState != shard.CheckoutBooked && p.toldState != shard.CheckoutCaptured
 	switch {
 	case p.toldState == shard.CheckoutBooked && info.Booking == 0:
 		return fmt.Errorf("the buyer was told of a booking that does not exist")
-	case p.toldState != 0 && p.toldState != shard.CheckoutBooked && p.toldState != shard.CheckoutCaptured && info.Booking != 0 && !info.Late:
+	case toldOfFailure && info.Booking != 0 && !info.Late:
 		return fmt.Errorf("the buyer was told %q, but has booking %d, which is not marked as paid late", checkoutNames[p.toldState], info.Booking)
 	case info.Late && info.Booking == 0 && !info.Busy() && info.Reason == "":
 		return fmt.Errorf("the money came late and there is no booking, but no reason is given")
@@ -111,6 +119,9 @@ func (x *Run) verifySeats() error {
 		e := x.house.Event(no)
 		owners := make([]inventory.Status, e.Seats())
 		var held, booked uint32
+
+		// own records in owners the status that a hold or booking gives its seats. Places in the standing area have no numbers, so own
+		// adds their count to *places.
 		own := func(seats []uint32, st inventory.Status, places *uint32) error {
 			for _, seat := range seats {
 				if _, n, ok := inventory.SplitCode(seat); ok {
@@ -124,6 +135,8 @@ func (x *Run) verifySeats() error {
 			}
 			return nil
 		}
+
+		// Derive the expected statuses from the holds and the bookings.
 		for n := uint32(1); ; n++ {
 			h, ok := e.HoldInfo(n)
 			if !ok {
@@ -145,6 +158,8 @@ func (x *Run) verifySeats() error {
 				return err
 			}
 		}
+
+		// Compare them with the event's own. A seat without an owner may be blocked.
 		for seat, st := range owners {
 			if is := e.Status(uint32(seat)); is != st && (is != inventory.Blocked || st != inventory.Available) {
 				return fmt.Errorf("seat %d of event %d has status %d, but by its holds and bookings %d", seat, no, is, st)
@@ -165,7 +180,7 @@ func (x *Run) checkTotals() error {
 
 	// Add up what the active bookings cost, by payment.
 	cost := map[string]int64{}
-	standing := map[string]bool{}
+	hasBooking := map[string]bool{}
 	for no := range uint32(x.events) {
 		e := x.house.Event(no)
 		if c := e.Counts(); c.Held > 0 || e.Areas() > 0 && e.Area(0).Held > 0 {
@@ -175,10 +190,10 @@ func (x *Run) checkTotals() error {
 			b, _ := e.BookingInfo(n)
 			if b.State == inventory.BookingBooked {
 				cost[b.Payment] += b.Amount - b.Refunded
-				standing[b.Payment] = true
+				hasBooking[b.Payment] = true
 				covered := x.house.Disputes().Totals(dispute.Payment{Event: no, Booking: n}).Covered
-				if back := x.promised[[2]uint32{no, n}]; back != b.Refunded+covered {
-					return fmt.Errorf("event %d: of booking %d %d was refunded, but %d was requested", no, n, b.Refunded, back)
+				if promised := x.promised[[2]uint32{no, n}]; promised != b.Refunded+covered {
+					return fmt.Errorf("event %d: of booking %d %d was refunded, but %d was requested", no, n, b.Refunded, promised)
 				}
 			}
 			if b.Money == inventory.MoneyReserved || b.Money == inventory.MoneyReturning {
@@ -193,16 +208,16 @@ func (x *Run) checkTotals() error {
 		switch {
 		case d.status == payment.Authorized || d.status == payment.Pending:
 			return fmt.Errorf("payment %s of charge %s may not be open at the end, but is %s", d.id, d.charge, d.status)
-		case d.captured-d.refunded != cost[id] && (standing[id] || d.captured-d.refunded > x.covered(d)):
+		case d.captured-d.refunded != cost[id] && (hasBooking[id] || d.captured-d.refunded > x.covered(d)):
 			return fmt.Errorf("payment %s: %d captured and %d refunded, but its bookings cost %d", d.id, d.captured, d.refunded, cost[id])
-		case standing[id] && d.captureCount != 1:
+		case hasBooking[id] && d.captureCount != 1:
 			return fmt.Errorf("payment %s has a booking, but was captured %d times", d.id, d.captureCount)
 		}
 		delete(cost, id)
-		delete(standing, id)
+		delete(hasBooking, id)
 	}
-	if len(standing) > 0 {
-		return fmt.Errorf("these payments have bookings, but the provider does not know them: %v", standing)
+	if len(hasBooking) > 0 {
+		return fmt.Errorf("these payments have bookings, but the provider does not know them: %v", hasBooking)
 	}
 	return nil
 }
@@ -226,30 +241,32 @@ func (x *Run) finish() error {
 	}
 
 	// Do all work that is possible now. When nothing changes any more, advance the clock by a growing pause.
-	from := x.now
+	failuresStopped := x.now
 	for pause := int64(100); ; {
 		before := x.house.ChangeCount()
 		x.provider.finishRefunds(true)
-		late, err := x.deliverCalls(x.now >= from+maxCallDelay)
+		delivered, err := x.deliverCalls(x.now >= failuresStopped+maxCallDelay)
 		if err == nil {
 			err = x.finishRound()
 		}
-		if err == nil && (late || x.house.ChangeCount() != before) {
+		if err == nil && (delivered || x.house.ChangeCount() != before) {
 			err = x.Verify()
 			pause = 100
 		}
 		switch {
 		case err != nil:
 			return err
-		case late || x.house.ChangeCount() != before:
+		case delivered || x.house.ChangeCount() != before:
 			continue
 		case x.now > startTime+40*24*3_600_000:
 			return fmt.Errorf("40 days later something is still open: %w", x.checkTotals())
 		case x.isFinished():
 			return x.checkTotals()
 		}
+
+		// Nothing has changed, so advance the clock, but do not skip the moment by which all delayed calls must have arrived.
 		step := pause
-		if left := from + maxCallDelay - x.now; left > 0 {
+		if left := failuresStopped + maxCallDelay - x.now; left > 0 {
 			step = min(pause, left)
 		}
 		x.now += step

@@ -12,6 +12,9 @@ import (
 // This file simulates disputes. A buyer asks their bank to reverse a captured payment, and the dispute is later won or lost by the shop.
 // A lost dispute is a chargeback: the buyer has the money back, so Usher must not refund it as well. A "deposit" is the provider's record
 // of a payment.
+//
+// The "house" is the state machine under test, and x.do applies a command to it. The test learns of each stage of a dispute as a
+// dispute.Report, which deposit.chargeback keeps. x.Roll(n) draws a number below n.
 
 // allowDisputes upgrades the house to the version that records disputes.
 func (x *Run) allowDisputes() error {
@@ -27,42 +30,42 @@ func (x *Run) disputePayment() error {
 	}
 
 	// Choose a captured payment that can be disputed.
-	info, ok := x.house.Checkout(uint32(1 + x.Roll(len(x.purchases))))
-	d := x.provider.find("", info.Payment)
-	if !ok || info.Payment == "" || d == nil || d.captured == 0 || d.hasFailedRefund() {
+	checkout, ok := x.house.Checkout(uint32(1 + x.Roll(len(x.purchases))))
+	paid := x.provider.find("", checkout.Payment)
+	if !ok || checkout.Payment == "" || paid == nil || paid.captured == 0 || paid.hasFailedRefund() {
 		return nil
 	}
-	if info.Booking == 0 && (!info.Taken || d.chargeback.Booking != 0) {
+	if checkout.Booking == 0 && (!checkout.Taken || paid.chargeback.Booking != 0) {
 		return nil
 	}
 
 	// Advance its dispute by a stage.
-	switch d.chargeback.Status {
+	switch paid.chargeback.Status {
 	case 0: // there is no dispute yet
-		d.chargeback = dispute.Report{Payment: dispute.Payment{Event: info.Event, Booking: info.Booking}, ID: "dp", Amount: property.Pick(x.Dice, d.captured, d.captured/2+1, 1)}
-		if info.Booking == 0 {
-			d.chargeback.Hold, d.chargeback.Try = info.Hold, info.Try
+		paid.chargeback = dispute.Report{Payment: dispute.Payment{Event: checkout.Event, Booking: checkout.Booking}, ID: "dp", Amount: property.Pick(x.Dice, paid.captured, paid.captured/2+1, 1)}
+		if checkout.Booking == 0 {
+			paid.chargeback.Hold, paid.chargeback.Try = checkout.Hold, checkout.Try
 		}
-		if err := x.recordDispute(d, dispute.Open); err != nil || x.Roll(2) == 0 {
+		if err := x.recordDispute(paid, dispute.Open); err != nil || x.Roll(2) == 0 {
 			return err
 		}
 		fallthrough
 	case dispute.Open:
-		return x.decideDispute(d, property.Pick(x.Dice, dispute.Won, dispute.Lost, dispute.Lost))
+		return x.decideDispute(paid, property.Pick(x.Dice, dispute.Won, dispute.Lost, dispute.Lost))
 	case dispute.Lost:
 		if x.Roll(2) == 0 {
-			return x.decideDispute(d, dispute.Won)
+			return x.decideDispute(paid, dispute.Won)
 		}
 	}
 
 	// The dispute is decided, so a late copy of the opening report must change nothing.
-	late := &shard.RecordDispute{Report: d.chargeback}
+	late := &shard.RecordDispute{Report: paid.chargeback}
 	before := x.digest()
 	late.Status = dispute.Open
 	if _, err := x.do(late); err != nil || x.digest() == before {
 		return err
 	}
-	return fmt.Errorf("a late report has reopened the dispute of %s", d.id)
+	return fmt.Errorf("a late report has reopened the dispute of %s", paid.id)
 }
 
 // decideDispute closes a dispute. That takes days, so no call or report is still on its way.
@@ -74,6 +77,8 @@ func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	return x.recordDispute(d, to)
 }
 
+// recordDispute writes a dispute's new status to the log, sometimes with the request to cancel the booking. It then wakes the leader's
+// workers, because a refund may have been waiting for the decision.
 func (x *Run) recordDispute(d *deposit, to dispute.Status) error {
 	d.chargeback.Status = to
 	c := &shard.RecordDispute{Report: d.chargeback, Cancel: !x.noFailures && x.Roll(3) == 0}
@@ -118,6 +123,7 @@ func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	return nil
 }
 
+// hasFailedRefund reports whether a refund of the payment has failed and has not been replaced yet.
 func (d *deposit) hasFailedRefund() bool {
 	for _, r := range d.refunds {
 		if r.state == refundFailed {

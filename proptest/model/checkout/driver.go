@@ -13,6 +13,9 @@ import (
 // This file simulates the leader's worker that drives checkouts. For each open checkout it asks package saga for the next provider call,
 // makes the call, judges the response, and proposes a report to the log. These phases are separate steps here, so that a crash or a
 // change of leader can fall between any two.
+//
+// x.house is the state machine under test. A "report" is the Settle command that records a provider's response. x.fails(n) is true once in
+// n calls, which is how failures are injected, and x.tally counts the situations reached.
 
 // process simulates a leader that executes the checkouts. It may not know yet that it has been replaced.
 type process struct {
@@ -32,13 +35,15 @@ const (
 
 // job is a process's work on one checkout.
 type job struct {
-	n          uint32 // the checkout's number
-	memory     saga.Memory
-	info       shard.CheckoutInfo // as it was last read
-	phase      jobPhase
-	step       saga.Step
-	answer     saga.Answer
-	report     shard.Settle
+	n      uint32             // the checkout's number
+	memory saga.Memory        // what package saga remembers between steps; a crash loses it
+	info   shard.CheckoutInfo // as it was last read
+	phase  jobPhase
+	step   saga.Step    // the provider call that saga has chosen
+	answer saga.Answer  // the response to step, from jobAnswered on
+	report shard.Settle // the command to propose, in jobSettling
+
+	// While mustLookUp is set, the only calls that saga may choose are a lookup and a void.
 	mustLookUp bool // the result of the last call is unknown, or the process has just become the leader
 }
 
@@ -57,15 +62,15 @@ func (x *Run) takeOver() error {
 }
 
 // crash ends a process. Its memory is lost, but its calls are still on their way.
-func (x *Run) crash(l *process) {
-	led := l == x.leader()
-	x.leaders = slices.DeleteFunc(x.leaders, func(o *process) bool { return o == l })
-	for _, w := range x.pendingCalls {
-		if w.job != nil && slices.Contains(l.jobs, w.job) {
-			w.job = nil
+func (x *Run) crash(victim *process) {
+	wasLeader := victim == x.leader()
+	x.leaders = slices.DeleteFunc(x.leaders, func(o *process) bool { return o == victim })
+	for _, call := range x.pendingCalls {
+		if call.job != nil && slices.Contains(victim.jobs, call.job) {
+			call.job = nil
 		}
 	}
-	if led {
+	if wasLeader {
 		x.leaders = append(x.leaders, &process{since: x.now})
 	}
 	x.tally["died"]++
@@ -82,57 +87,59 @@ func (x *Run) wake(n uint32) {
 
 // drive lets a process make one step for one checkout.
 func (x *Run) drive() error {
-	l := x.leader()
+	worker := x.leader()
 	if len(x.leaders) > 1 && x.Roll(3) == 0 {
-		l = x.leaders[0]
+		worker = x.leaders[0]
 	}
-	jobs := l.jobs
-	if l == x.leader() {
-		jobs = x.openJobs(l)
+	jobs := worker.jobs
+	if worker == x.leader() {
+		jobs = x.openJobs(worker)
 	}
 	if len(jobs) == 0 {
 		return nil
 	}
-	_, err := x.advance(l, property.Pick(x.Dice, jobs...))
+	_, err := x.advance(worker, property.Pick(x.Dice, jobs...))
 	return err
 }
 
 // openJobs returns a job for each open checkout, like the engine's worker.
-func (x *Run) openJobs(l *process) []*job {
-	l.jobs = slices.DeleteFunc(l.jobs, func(j *job) bool {
+func (x *Run) openJobs(leader *process) []*job {
+	leader.jobs = slices.DeleteFunc(leader.jobs, func(j *job) bool {
 		info, ok := x.house.Checkout(j.n)
 		return j.phase == jobIdle && (!ok || !info.Busy())
 	})
 	for info := range x.house.OpenCheckouts(0) {
-		if slices.ContainsFunc(l.jobs, func(j *job) bool { return j.n == info.Number }) {
+		if slices.ContainsFunc(leader.jobs, func(j *job) bool { return j.n == info.Number }) {
 			continue
 		}
 		j := &job{n: info.Number, memory: saga.New(), info: info, mustLookUp: true}
-		if info.State == shard.CheckoutPaying && info.Began > l.since {
+
+		// A checkout that began under this leader cannot have been charged by an earlier one, so it needs no lookup first.
+		if info.State == shard.CheckoutPaying && info.Began > leader.since {
 			j.memory = saga.Fresh()
 			j.mustLookUp = false
 			x.tally["fresh"]++
 		}
-		l.jobs = append(l.jobs, j)
+		leader.jobs = append(leader.jobs, j)
 	}
-	return l.jobs
+	return leader.jobs
 }
 
 // advance makes one step. moved reports whether it changed anything.
-func (x *Run) advance(l *process, j *job) (moved bool, err error) {
+func (x *Run) advance(worker *process, j *job) (moved bool, err error) {
 	if x.fails(x.rates.death) {
 		x.tally["died at phase "+string('0'+rune(j.phase))]++
-		x.crash(l)
+		x.crash(worker)
 		return true, nil
 	}
 	switch j.phase {
 	case jobIdle:
-		return x.begin(l, j), nil
+		return x.begin(worker, j), nil
 	case jobAsked:
 		if x.fails(2) { // no response in time; the call is still on its way
-			for _, w := range x.pendingCalls {
-				if w.job == j {
-					w.job = nil
+			for _, call := range x.pendingCalls {
+				if call.job == j {
+					call.job = nil
 				}
 			}
 			j.answer = saga.Answer{Err: errNoAnswer}
@@ -144,16 +151,16 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 		if notDone := (*payment.NotDoneError)(nil); !errors.As(j.answer.Err, &notDone) {
 			j.mustLookUp = j.answer.Err == errNoAnswer
 		}
-		v := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())
+		verdict := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())
 		j.phase = jobIdle
-		if v.Settled {
-			j.report = v.Settle
+		if verdict.Settled {
+			j.report = verdict.Settle
 			j.phase = jobSettling
 			if err := x.reserveAgain(j); err != nil {
 				return true, err
 			}
 		}
-		if v.Alarm != "" {
+		if verdict.Alarm != "" {
 			x.tally["alarm"]++
 		}
 		return true, nil
@@ -164,9 +171,10 @@ func (x *Run) advance(l *process, j *job) (moved bool, err error) {
 	return true, x.propose(j.report)
 }
 
-// begin reads the checkout, unless the process is behind, and asks saga for the next step.
-func (x *Run) begin(l *process, j *job) bool {
-	if l == x.leader() || !x.fails(2) {
+// begin asks saga for the job's next provider call and sends it. It returns false if there is no call to make. A deposed leader sometimes
+// works from its stale copy of the checkout.
+func (x *Run) begin(worker *process, j *job) bool {
+	if worker == x.leader() || !x.fails(2) {
 		info, ok := x.house.Checkout(j.n)
 		if !ok {
 			return false
@@ -192,9 +200,9 @@ func (x *Run) begin(l *process, j *job) bool {
 }
 
 // propose writes a provider's report to the log: now, later, both, or never.
-func (x *Run) propose(w shard.Settle) error {
+func (x *Run) propose(report shard.Settle) error {
 	if !x.fails(x.rates.report) {
-		_, err := x.settle(w)
+		_, err := x.settle(report)
 		return err
 	}
 
@@ -204,16 +212,16 @@ func (x *Run) propose(w shard.Settle) error {
 		x.tally["report lost"]++
 		return nil
 	case 1:
-		x.reports = append(x.reports, w)
+		x.reports = append(x.reports, report)
 		return nil
 	case 2:
-		x.reports = append(x.reports, w)
+		x.reports = append(x.reports, report)
 	default:
-		if _, err := x.settle(w); err != nil {
+		if _, err := x.settle(report); err != nil {
 			return err
 		}
 	}
-	_, err := x.settle(w)
+	_, err := x.settle(report)
 	return err
 }
 

@@ -12,34 +12,41 @@ import (
 
 // This file simulates the payment provider. It authorizes, captures and voids payments with random outcomes, sends webhooks, and records
 // a violation if Usher makes a call that it never should. A "charge" is Usher's key for one attempt to pay.
+//
+// t.x is the Run that the provider belongs to. x.Roll(n) draws a number below n, x.fails(n) is true once in n calls, and x.tally counts
+// the situations reached. To void a payment is to release its reserved money.
 
 // deposit is one payment, with what really happened to its money.
 type deposit struct {
-	charge, id   string
+	charge, id   string        // Usher's key and the provider's id; id is empty if a void arrived before the charge
 	amount       payment.Money // may differ from the requested amount
 	status       payment.Status
 	reserved     bool            // it was authorized or captured at some time
-	captures     map[string]bool // by their keys
+	captures     map[string]bool // idempotency keys of the captures; "at once" marks a capture by the authorization itself
 	captureCount int             // how often money was captured
 	captured     int64           // total captured amount
 	refunds      map[string]*refund
 	refunded     int64          // refunds that have arrived
 	returning    int64          // refunds that are on their way
-	chargeback   dispute.Report // zero: none
+	chargeback   dispute.Report // the payment's dispute; its Status is 0 if there is none
 }
 
 // fakeProvider is a payment provider that does no more than the contract of payment.Provider says. The checks
 // compare the log with its deposits.
 type fakeProvider struct {
-	x               *Run
-	deposits        []*deposit
-	rejected        map[string]bool // charges that it refuses permanently
-	voidIsFinal     bool            // a Void also prevents a payment that has not arrived yet
-	capturesAtOnce  int             // how many of 4 authorizations capture the money at once
-	reportsRefunded bool            // a fully refunded payment has the status Refunded, not Captured
-	singleUse       bool            // the buyer's payment options work for one charge only: a retry is refused
-	slowRefunds     int             // how many of 4 refunds need some time and may fail
-	violation       error           // a call that a process should never have made
+	x        *Run
+	deposits []*deposit
+	rejected map[string]bool // charges that it refuses permanently
+
+	// Real providers differ in these traits, so each run draws its own.
+	voidIsFinal     bool // a Void also prevents a payment that has not arrived yet
+	capturesAtOnce  int  // how many of 4 authorizations capture the money at once
+	reportsRefunded bool // a fully refunded payment has the status Refunded, not Captured
+	singleUse       bool // the buyer's payment options work for one charge only: a retry is refused
+	slowRefunds     int  // how many of 4 refunds need some time and may fail
+
+	// The next Verify fails the run if violation is set.
+	violation error // a call that a process should never have made
 }
 
 func newProvider(x *Run) *fakeProvider {
@@ -107,6 +114,7 @@ func (t *fakeProvider) do(s saga.Step) (p payment.Payment, err error) {
 	return d.payment(t.reportsRefunded), nil
 }
 
+// authorize executes a charge. It may reject the charge, or create a payment that is accepted, declined or pending.
 func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 	n, p := t.x.checkoutOf(c.Key)
 	if p == nil {
@@ -147,7 +155,7 @@ func (t *fakeProvider) authorize(c *payment.Charge) (*deposit, error) {
 	return d, nil
 }
 
-// decide chooses the result: accepted, declined or pending.
+// decide chooses a payment's result: accepted, declined or pending. Only the first decision may leave the payment pending.
 func (t *fakeProvider) decide(d *deposit, first bool) {
 	switch roll := t.x.Roll(8); {
 	case roll == 7 && first:
@@ -192,6 +200,7 @@ func (t *fakeProvider) paymentOf(c *payment.Call) (*deposit, error) {
 	return d, nil
 }
 
+// capture takes the reserved money. A call with a new key captures it again, so that the checks notice if Usher changes its key.
 func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 	d, err := t.paymentOf(c)
 	if err != nil {
@@ -203,7 +212,7 @@ func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 		}
 	}
 	switch {
-	case d.captures[c.Key]:
+	case d.captures[c.Key]: // a retry changes nothing
 	case d.status == payment.Authorized, d.status == payment.Captured && !d.captures["at once"]:
 		d.captures[c.Key] = true // with another key this is a second capture
 		t.captureMoney(d)
@@ -215,6 +224,8 @@ func (t *fakeProvider) capture(c *payment.Call) (*deposit, error) {
 	return d, nil
 }
 
+// void releases a payment that is not captured. If voidIsFinal is set, the void of an unknown charge leaves a deposit without an id, which
+// rejects the charge when it arrives.
 func (t *fakeProvider) void(c *payment.Call) (*deposit, error) {
 	d := t.find(c.Charge, c.PaymentID)
 	if d == nil {

@@ -10,6 +10,9 @@ import (
 
 // This file has the refunds of the simulated payment provider. A refund arrives at once or stays pending, and a pending refund may fail.
 // A "deposit" is the provider's record of a payment.
+//
+// t.x is the test run: Roll(n) draws a number below n, and tally counts the situations reached. A deposit's field returning is the sum of
+// its pending refunds, and refunded is the sum of those that have arrived. t.notify sends a webhook that may be lost.
 
 // refund is a refund of a payment at the fake provider.
 type refund struct {
@@ -28,38 +31,41 @@ const (
 
 // refund executes a refund call. A retry with the same key returns the state of the first refund.
 func (t *fakeProvider) refund(c *payment.Call) (*deposit, error) {
-	d, err := t.paymentOf(c)
+	paid, err := t.paymentOf(c)
 	if err != nil {
 		return nil, err
 	}
-	before := d.refunds[c.Key]
+	earlier := paid.refunds[c.Key]
 	switch {
-	case d.status != payment.Captured:
+	case paid.status != payment.Captured:
 		return nil, payment.ErrWrongState
-	case before != nil && before.amount != c.Amount.Amount:
+	case earlier != nil && earlier.amount != c.Amount.Amount:
 		return nil, payment.ErrKeyReused
-	case before != nil && before.state >= refundFailed:
+	case earlier != nil && earlier.state >= refundFailed:
 		return nil, &payment.RefundFailedError{Refund: c.Key, Amount: c.Amount}
-	case before != nil:
-		return d, nil
-	case c.Amount.Amount < 0 || c.Amount.Amount > d.captured-d.refunded-d.returning:
+	case earlier != nil:
+		return paid, nil
+	case c.Amount.Amount < 0 || c.Amount.Amount > paid.captured-paid.refunded-paid.returning:
 		return nil, payment.ErrRejected
 	}
-	if err := t.refuseDisputed(d, c.Amount.Amount); err != nil && c.Amount.Amount > 0 {
+	if err := t.refuseDisputed(paid, c.Amount.Amount); err != nil && c.Amount.Amount > 0 {
 		return nil, err
 	}
+
+	// The refund is new. It stays pending in slowRefunds of four cases, and otherwise arrives at once.
 	r := &refund{amount: c.Amount.Amount, state: refundOnItsWay}
-	d.refunds[c.Key] = r
-	d.returning += r.amount
+	paid.refunds[c.Key] = r
+	paid.returning += r.amount
 	t.x.tally["refunds"]++
 	if t.x.noFailures || t.x.Roll(4) >= t.slowRefunds {
-		t.finishRefund(d, r)
+		t.finishRefund(paid, r)
 	} else {
 		t.x.tally["refunds on their way"]++
 	}
-	return d, nil
+	return paid, nil
 }
 
+// finishRefund lets a pending refund arrive at the buyer.
 func (t *fakeProvider) finishRefund(d *deposit, r *refund) {
 	r.state = refundArrived
 	d.returning -= r.amount
@@ -74,6 +80,7 @@ func (t *fakeProvider) finishRefunds(all bool) {
 			r := d.refunds[key]
 			switch {
 			case r.state == refundOnItsWay && (all || t.x.Roll(2) == 0):
+				// One pending refund in three fails, but never that of a disputed payment.
 				if t.x.Roll(3) < 2 || d.chargeback.Status != 0 {
 					t.finishRefund(d, r)
 					continue
@@ -83,6 +90,7 @@ func (t *fakeProvider) finishRefunds(all bool) {
 				t.x.tally["refunds failed"]++
 				t.notify(d, false)
 			case r.state == refundFailed && (all || t.x.Roll(4) == 0):
+				// The operator pays the amount by a new refund, as far as the payment still has money.
 				r.state = refundMadeUp
 				made := &refund{amount: min(r.amount, d.captured-d.refunded-d.returning)}
 				d.refunds[fmt.Sprint("people ", len(d.refunds))] = made

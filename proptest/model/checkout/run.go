@@ -14,6 +14,33 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file sets up a run and plays its random steps. A checkout is one attempt to pay for a hold, and a "report" is the Settle command
+// that writes a provider's response to the log. A digest is a hash of a state machine's data. Times are in Unix milliseconds.
+
+// Play makes a number of steps, lets everything finish, and returns the counts of what has occurred.
+func Play(d property.Dice, steps int) (map[string]int, error) {
+	x, err := NewRun(d)
+	if err == nil && x.Roll(3) == 2 {
+		err = x.allowDisputes()
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i := range steps {
+		name, err := x.step()
+		if err == nil {
+			err = x.Verify()
+		}
+		if err != nil {
+			return x.tally, fmt.Errorf("step %d, %s: %w", i, name, err)
+		}
+	}
+	if err := x.finish(); err != nil {
+		return x.tally, fmt.Errorf("at the end: %w", err)
+	}
+	return x.tally, nil
+}
+
 // Run is one random test of payments. It simulates a small venue ("house") with its log, a payment provider that misbehaves, leaders that
 // drive checkouts and may crash, and buyers. The provider knows what really happened to the money. After each step and at the end, the
 // log must agree with it.
@@ -21,23 +48,29 @@ type Run struct {
 	property.Dice
 	house, replica *shard.State // the replica gets the same commands, and is restored at other times
 	now            int64
-	events         int
-	area           bool
+	events         int  // the number of events ("nights"), 1 or 2
+	area           bool // the venue has a standing area
 	disputes       bool // buyers dispute payments
 
-	rates        failureRates
+	rates failureRates
+
+	// These fields simulate the provider, the leaders, and the messages in flight between them.
 	provider     *fakeProvider
-	leaders      []*process // the last one leads; the one before it may not know that yet
-	pendingCalls []*pendingCall
-	reports      []shard.Settle // proposed answers that have not reached the log yet
-	notices      []pendingNotice
-	purchases    []*purchase         // indexed by the checkout's number minus 1
-	promised     map[[2]uint32]int64 // refunds promised for a booking that still stands, by event and number
-	oldBookings  int                 // number of bookings without a checkout
-	noFailures   bool                // there are no more failures
-	calls        int                 // number of calls to the provider
-	chooseFate   func(saga.Ask) fate // if set, decides what happens to each call, in place of chance
-	tally        map[string]int
+	leaders      []*process      // the last one leads; the one before it may not know that yet
+	pendingCalls []*pendingCall  // calls that have not reached the provider yet
+	reports      []shard.Settle  // proposed answers that have not reached the log yet
+	notices      []pendingNotice // webhooks that have not reached Usher yet
+
+	// The checks compare the log with this record of what buyers did.
+	purchases   []*purchase         // indexed by the checkout's number minus 1
+	promised    map[[2]uint32]int64 // refunds promised for a booking that still stands, by event and number
+	oldBookings int                 // number of bookings without a checkout
+
+	// These fields steer the failures, and count what has happened.
+	noFailures bool                // there are no more failures
+	calls      int                 // number of calls to the provider
+	chooseFate func(saga.Ask) fate // if set, decides what happens to each call, in place of chance
+	tally      map[string]int      // how often each situation was reached
 }
 
 // failureRates says how often things fail in a run. A rate of n means once in n times, and 0 means never.
@@ -56,14 +89,14 @@ func (r *failureRates) forCall(a saga.Ask) int {
 
 // purchase is a buyer's attempt to pay, with what the buyer was told.
 type purchase struct {
-	event, hold, try uint32
+	event, hold, try uint32 // try tells the checkouts of one hold apart
 	amount           int64
 	currency         [3]byte
 	key              inventory.Key
-	toldState        shard.CheckoutState
-	lapsed           bool   // the hold expired during the payment
-	released         bool   // the buyer released the hold during the payment
-	charge           string // the provider's key of the charge
+	toldState        shard.CheckoutState // the first definite result, or 0 before there is one
+	lapsed           bool                // the hold expired during the payment
+	released         bool                // the buyer released the hold during the payment
+	charge           string              // the provider's key of the charge
 }
 
 // Steps is the number of random steps in a run, after which the failures stop.
@@ -113,6 +146,7 @@ func (x *Run) open() error {
 	return nil
 }
 
+// chartOf returns the command that stores doc as a chart in one chunk. id stands in for its checksum.
 func chartOf(id byte, seats uint32, doc []byte) *shard.ChartChunk {
 	return &shard.ChartChunk{Sum: [32]byte{id}, Blob: sha256.Sum256(doc), Seats: seats, Size: uint32(len(doc)), Data: doc}
 }
@@ -175,7 +209,7 @@ func (x *Run) times() saga.Times {
 
 func holdName(event, hold uint32) string { return fmt.Sprintf("h%d-%d", event, hold) }
 
-// checkoutOf returns the checkout of a charge; nil if there is none.
+// checkoutOf returns the number and the purchase of the checkout with this charge key. It returns 0 and nil if there is none.
 func (x *Run) checkoutOf(charge string) (uint32, *purchase) {
 	for i, p := range x.purchases {
 		if p != nil && p.charge == charge {
@@ -194,30 +228,6 @@ func moneyOf(amount int64, currency [3]byte) payment.Money {
 
 // fails is true once in n times, but never after failures have stopped.
 func (x *Run) fails(n int) bool { return !x.noFailures && n > 0 && x.Roll(n) == n-1 }
-
-// Play makes a number of steps, lets everything finish, and returns the counts of what has occurred.
-func Play(d property.Dice, steps int) (map[string]int, error) {
-	x, err := NewRun(d)
-	if err == nil && x.Roll(3) == 2 {
-		err = x.allowDisputes()
-	}
-	if err != nil {
-		return nil, err
-	}
-	for i := range steps {
-		name, err := x.step()
-		if err == nil {
-			err = x.Verify()
-		}
-		if err != nil {
-			return x.tally, fmt.Errorf("step %d, %s: %w", i, name, err)
-		}
-	}
-	if err := x.finish(); err != nil {
-		return x.tally, fmt.Errorf("at the end: %w", err)
-	}
-	return x.tally, nil
-}
 
 type action struct {
 	name string

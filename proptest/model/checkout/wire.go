@@ -16,6 +16,9 @@ import (
 // This file simulates the unreliable network between Usher and the payment provider. Calls, their responses and the provider's webhooks
 // ("notices") can be lost, delayed or duplicated. A "job" is a leader's work on one checkout, and a "report" is the command that writes a
 // provider's response to the log.
+//
+// A saga.Step is one provider call, and its Ask is the kind of call. x.provider.do executes a step, and x.settle writes a report to
+// x.house, the state machine under test. x.fails(n) is true once in n calls, and x.tally counts the situations reached.
 
 // pendingCall is a call on its way to the provider.
 type pendingCall struct {
@@ -41,17 +44,17 @@ const (
 func (x *Run) call(j *job) {
 	j.phase = jobAsked
 	x.calls++
-	f := fateAnswered
+	outcome := fateAnswered
 	switch {
 	case x.chooseFate != nil:
-		f = x.chooseFate(j.step.Ask)
+		outcome = x.chooseFate(j.step.Ask)
 	case x.fails(x.rates.forCall(j.step.Ask)):
-		f = fate(1 + x.Roll(7))
+		outcome = fateLost + fate(x.Roll(int(fateNotDone))) // any fate but fateAnswered
 	}
-	if f != fateAnswered {
-		x.tally[fmt.Sprint("fate ", f, " of ", j.step.Ask)]++
+	if outcome != fateAnswered {
+		x.tally[fmt.Sprint("fate ", outcome, " of ", j.step.Ask)]++
 	}
-	switch f {
+	switch outcome {
 	case fateAnswered:
 		x.answer(j, j.step)
 	case fateUnanswered:
@@ -100,19 +103,19 @@ func (x *Run) arrive() error {
 		return nil
 	}
 	i := x.Roll(len(x.pendingCalls))
-	w := x.pendingCalls[i]
+	call := x.pendingCalls[i]
 	x.pendingCalls = slices.Delete(x.pendingCalls, i, i+1)
 	x.tally["landed"]++
-	if w.job == nil || w.job.phase != jobAsked {
-		_, _ = x.provider.do(w.step) // nobody waits for the response
+	if call.job == nil || call.job.phase != jobAsked {
+		_, _ = x.provider.do(call.step) // nobody waits for the response
 		return nil
 	}
 	if x.fails(4) {
-		_, _ = x.provider.do(w.step)
-		w.job.setAnswer(payment.Payment{}, errNoAnswer)
+		_, _ = x.provider.do(call.step)
+		call.job.setAnswer(payment.Payment{}, errNoAnswer)
 		return nil
 	}
-	x.answer(w.job, w.step)
+	x.answer(call.job, call.step)
 	return nil
 }
 
@@ -122,10 +125,10 @@ func (x *Run) reportLate() error {
 		return nil
 	}
 	i := x.Roll(len(x.reports))
-	w := x.reports[i]
+	report := x.reports[i]
 	x.reports = slices.Delete(x.reports, i, i+1)
 	x.tally["late report"]++
-	_, err := x.settle(w)
+	_, err := x.settle(report)
 	return err
 }
 
@@ -163,18 +166,18 @@ func (x *Run) deliverNotice() error {
 }
 
 // recordNotice does what engine.PaymentNotice does: it looks the payment up and records its state.
-func (x *Run) recordNotice(n *payment.Notice) error {
-	no, p := x.checkoutOf(n.Charge)
-	if p == nil {
+func (x *Run) recordNotice(notice *payment.Notice) error {
+	no, bought := x.checkoutOf(notice.Charge)
+	if bought == nil {
 		return nil
 	}
 
 	// Skip a webhook that the log has already recorded.
 	var key inventory.Key
-	key.Print = sha256.Sum256([]byte(n.ID))
+	key.Print = sha256.Sum256([]byte(notice.ID))
 	copy(key.Hash[:], key.Print[:])
 	var seen shard.Result
-	if x.house.Replay(x.now, p.event, &key, &seen) {
+	if x.house.Replay(x.now, bought.event, &key, &seen) {
 		x.tally["notice again"]++
 		return nil
 	}
@@ -184,30 +187,32 @@ func (x *Run) recordNotice(n *payment.Notice) error {
 	if !ok {
 		return nil
 	}
-	got, err := x.provider.do(saga.Look(holdName(p.event, p.hold), &info))
+	got, err := x.provider.do(saga.Look(holdName(bought.event, bought.hold), &info))
 	if err != nil {
 		return nil
 	}
-	v := saga.JudgePayment(&info, got)
-	if !v.Settled {
+	verdict := saga.JudgePayment(&info, got)
+	if !verdict.Settled {
 		return nil
 	}
-	if refused := saga.RefusedFirst(&info, &v.Settle); refused != nil {
+
+	// Some reports must be preceded by another one, which saga.RefusedFirst returns.
+	if refused := saga.RefusedFirst(&info, &verdict.Settle); refused != nil {
 		x.tally["notice of another sum"]++
 		if _, err := x.settle(*refused); err != nil {
 			return err
 		}
 	}
-	v.Settle.Key = key
+	verdict.Settle.Key = key
 	x.tally["notice"]++
 	if x.fails(x.rates.report) { // it reaches the log later, additionally or only then
-		x.reports = append(x.reports, v.Settle)
+		x.reports = append(x.reports, verdict.Settle)
 		if x.Roll(2) == 0 {
-			x.notices = append(x.notices, pendingNotice{*n, true})
+			x.notices = append(x.notices, pendingNotice{*notice, true})
 			return nil
 		}
 	}
-	_, err = x.settle(v.Settle)
+	_, err = x.settle(verdict.Settle)
 	return err
 }
 
@@ -227,10 +232,10 @@ func (x *Run) otherPayment() error {
 		return nil
 	}
 	before := x.digest()
-	w := shard.Settle{Checkout: n, Word: property.Pick(x.Dice, shard.ReportAuthorized, shard.ReportCaptured, shard.ReportVoided, shard.ReportRefunded), Payment: []byte("pi_other"), Amount: info.Amount, Currency: info.Currency, Step: info.Returned}
-	out, err := x.settle(w)
+	report := shard.Settle{Checkout: n, Word: property.Pick(x.Dice, shard.ReportAuthorized, shard.ReportCaptured, shard.ReportVoided, shard.ReportRefunded), Payment: []byte("pi_other"), Amount: info.Amount, Currency: info.Currency, Step: info.Returned}
+	out, err := x.settle(report)
 	if err == nil && (out.Err != shard.ErrOtherPayment || x.house.Digest() != before) {
-		err = fmt.Errorf("a report (%d) about another payment must be refused without effect, but the error is %v, and the state has changed: %v", w.Word, out.Err, x.house.Digest() != before)
+		err = fmt.Errorf("a report (%d) about another payment must be refused without effect, but the error is %v, and the state has changed: %v", report.Word, out.Err, x.house.Digest() != before)
 	}
 	return err
 }

@@ -13,8 +13,11 @@ import (
 // This file lists the random actions of a Run, and has those that join and leave rooms. An action applies one command to the real waiting
 // rooms and to their replica (the results a and b), and compares both with the model's result. A nil *Model stands for a room that does
 // not exist.
+//
+// A room may serve the "nights" (events) of a whole series. x.room picks a random room and its model, both calls a function on the rooms
+// and on the replica, and x.Roll(n) draws a number below n.
 
-// Actions returns all possible actions by name.
+// Actions returns all possible actions by name. An action that is listed under two names is twice as likely.
 func (x *Run) Actions() map[string]func() error {
 	return map[string]func() error{
 		"join": x.join, "join again": x.join, "join many": x.joinMany, "leave": x.leave, "enter": x.enter, "visit": x.visit,
@@ -56,19 +59,21 @@ func holderName(n int) string { return "person " + strconv.Itoa(n) }
 // entrant returns a random person who wants to join, with a lane (the general one or a tier's) and sometimes preferred nights. A few
 // entrants have an invalid lane or corrupt preferences.
 func (x *Run) entrant(m *Model) waitroom.Entrant {
-	e := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
+	person := waitroom.Entrant{ID: holderIDs[x.Roll(people)], Request: x.request(m)}
 	lanes := 4
 	events := 1
 	if m != nil {
 		lanes, events = len(m.Lanes), len(m.Events)
 	}
-	e.Lane = uint8(x.Roll(lanes))
+	person.Lane = uint8(x.Roll(lanes))
 	if property.OneIn(x.Dice, 40) {
-		e.Lane = uint8(lanes + x.Roll(200))
+		person.Lane = uint8(lanes + x.Roll(200))
 	}
 	if x.Roll(2) == 0 {
-		return e
+		return person
 	}
+
+	// Half of the entrants prefer some nights. A few of them get one of the 96 bits of their packed preferences flipped.
 	var nights []int
 	for range 1 + x.Roll(events) {
 		if n := x.Roll(events); !slices.Contains(nights, n) {
@@ -76,15 +81,15 @@ func (x *Run) entrant(m *Model) waitroom.Entrant {
 		}
 	}
 	wanted, _ := waitroom.Prefer(nights...)
-	e.Wanted = wanted
+	person.Wanted = wanted
 	if property.OneIn(x.Dice, 30) {
 		if bit := x.Roll(96); bit < 32 {
-			e.Wanted.Low ^= 1 << bit
+			person.Wanted.Low ^= 1 << bit
 		} else {
-			e.Wanted.High ^= 1 << (bit - 32)
+			person.Wanted.High ^= 1 << (bit - 32)
 		}
 	}
-	return e
+	return person
 }
 
 func (x *Run) join() error { return x.joinSome(1 + x.Roll(5)) }
@@ -137,6 +142,7 @@ func (x *Run) ticket(m *Model, in ...waitroom.TicketState) uint32 {
 	return property.Pick(x.Dice, list...)
 }
 
+// leave lets the holder of a random ticket leave the room.
 func (x *Run) leave() error {
 	no, m := x.room()
 	c := &waitroom.Leave{Room: no, Ticket: x.ticket(m, waitroom.InLobby, waitroom.Waiting, waitroom.InShop)}
@@ -157,6 +163,8 @@ func (x *Run) openMore() error {
 	if n := len(x.models[0].Events); n > seriesNights {
 		c.Event = uint32(n)
 	}
+
+	// Half of the time, name another room instead: the single event's room, one without an id, or one that would admit nobody.
 	switch x.Roll(6) {
 	case 0:
 		c.ID = "event/one"

@@ -10,6 +10,9 @@ import (
 
 // These actions of a Run test rooms that admit only people with an invitation code. Each applies a command to the real rooms and to their
 // replica (the results a and b), and compares both with the model's result.
+//
+// x.room picks a random room's number and its model, which is nil if the room does not exist. both calls a function on the rooms and on
+// the replica. People are numbered: holderName gives a person's name, and holderIDs the hash by which a room knows them.
 
 // codes is the number of codes, fewer than there are people.
 const codes = 40
@@ -26,6 +29,8 @@ func (x *Run) invite() error {
 	for range 1 + x.Roll(codes/2) {
 		c.List = append(c.List, waitroom.Invitation{Code: x.code(), Seats: property.Pick[uint32](x.Dice, 0, 1, 2, 2, 6)})
 	}
+
+	// Sometimes include an invalid invitation: its code is only separators, or it allows too many seats.
 	if property.OneIn(x.Dice, 20) {
 		c.List[0] = property.Pick(x.Dice, waitroom.Invitation{Code: " - "}, waitroom.Invitation{Code: "many", Seats: 1001})
 	}
@@ -44,6 +49,7 @@ func (x *Run) invite() error {
 	return nil
 }
 
+// withdraw removes a random invitation code from a room.
 func (x *Run) withdraw() error {
 	no, m := x.room()
 	c := &waitroom.Withdraw{Room: no, Code: x.code()}
@@ -88,12 +94,16 @@ func (m *Model) compareInvitations(rs *waitroom.Rooms) error {
 			return fmt.Errorf("invitation %q is %+v, model %+v", v.Text, found, info)
 		}
 	}
+
+	// Read the list in pages of three. Invitations returns where the next page begins, or 0 after the last.
 	for from := uint32(1); from != 0; {
 		from = r.Invitations(from, 3, func(v waitroom.InvitationInfo) { got = append(got, v) })
 	}
 	if !slices.Equal(got, want) {
 		return fmt.Errorf("invitations are\n%v\nmodel\n%v", got, want)
 	}
+
+	// Check each person's limit on seats at each event.
 	for who := range holderIDs {
 		name := holderName(who)
 		for _, e := range m.Events {

@@ -10,6 +10,10 @@ import (
 
 // A "party" is an entry on an event's waiting list, which is separate from its waiting room. This file tests the two things that the room
 // decides for a party: whether its holder is invited, and whether people in the queue must be served first.
+//
+// The room keeps its queue tickets in the order of joining, numbered from 1. A ticket names the "nights" (the room's events) that it wants
+// as a bit set. both calls a function on the real rooms and on their replica, and returns the results a and b. The general room is an
+// event's main room, as opposed to that of a presale channel.
 
 // party lets somebody join the waiting list of an event whose sale is not over, as the box office would.
 func (x *Run) party() error {
@@ -34,32 +38,36 @@ func (x *Run) party() error {
 	return nil
 }
 
+// partyResult is what a room says when a party joins the waiting list.
 type partyResult struct {
-	seats, newest, own uint32 // the seats that its invitations allow; the room's last ticket; the party's own ticket, or 0
-	err                error
+	seats  uint32 // how many seats the holder's invitations allow, or 0 for no limit
+	newest uint32 // the room's last ticket when the party joined
+	own    uint32 // the holder's own ticket, or 0 if there is none
+	err    error
 }
 
-// addParty uses a party's code, if the room would let its holder in.
-func (m *Model) addParty(now int64, id [16]byte, holder, code string) (r partyResult) {
-	v := m.invitation(code)
+// addParty returns the result that the room must give a party. If the party may join and its code is unused, the code becomes the
+// holder's.
+func (m *Model) addParty(now int64, id [16]byte, holder, code string) (result partyResult) {
+	invitation := m.invitation(code)
 	switch {
 	case m.Cfg.Invited && code == "" && !m.isInvited(holder):
 		return partyResult{err: waitroom.ErrInvitationRequired}
-	case m.Cfg.Invited && code != "" && v == nil:
+	case m.Cfg.Invited && code != "" && invitation == nil:
 		return partyResult{err: waitroom.ErrUnknownInvitation}
-	case v != nil && v.Holder != "" && v.Holder != holder:
+	case invitation != nil && invitation.Holder != "" && invitation.Holder != holder:
 		return partyResult{err: waitroom.ErrInvitationUsed}
 	case !m.takesEntrants():
 		return partyResult{err: waitroom.ErrRoomClosed}
-	case v != nil && v.Holder == "":
-		m.useElsewhere(now, v, id, holder)
+	case invitation != nil && invitation.Holder == "":
+		m.useElsewhere(now, invitation, id, holder)
 	}
 	if t := m.newest(id); t != nil {
-		r.own = t.No
+		result.own = t.No
 	}
-	r.seats = m.seatsAllowed(holder)
-	r.newest = uint32(len(m.Tickets))
-	return r
+	result.seats = m.seatsAllowed(holder)
+	result.newest = uint32(len(m.Tickets))
+	return result
 }
 
 func (m *Model) isInvited(holder string) bool {
@@ -77,6 +85,8 @@ func (m *Model) compareParties(rs *waitroom.Rooms) error {
 				ahead = append(ahead, t.No)
 			}
 		}
+
+		// Try no ticket (0) and the first two active tickets, and for newest also the middle and the end of the queue.
 		front := append([]uint32{0}, ahead[:min(len(ahead), 2)]...)
 		for _, newest := range append(front, uint32(len(m.Tickets)/2), uint32(len(m.Tickets))) {
 			for _, own := range front {

@@ -9,8 +9,12 @@ import (
 
 // These actions of a Run test requests. A buyer who waits may request seats, and on admission gets an "offer": a hold that is pending
 // until they accept it. The real rooms and their replica must agree with the model, and x.stock stands in for the seats.
+//
+// The "group" is the state machine that owns both rooms and seats, whose role the test plays. both calls a function on the real rooms and
+// on their replica. x.seen and sawIf count the situations reached.
 
-// beginEntry begins a log entry. Commands share one until time passes, or there is a step or a restart.
+// beginEntry begins a log entry, which resets the budget of work for offers. Commands share an entry until time passes, the rooms do their
+// timed work, or a restart happens.
 func (x *Run) beginEntry() {
 	x.rooms.BeginEntry()
 	x.replica.BeginEntry()
@@ -28,6 +32,7 @@ func (x *Run) apply(c waitroom.Command, m *Model, effect func() error) error {
 	return sameErrors(a, b, want, "%T %+v", c, c)
 }
 
+// allowRequests lets room no take requests, and adds a random seat category to the names that requests may use.
 func (x *Run) allowRequests(no uint32, m *Model) error {
 	name := uint64(1 + x.Roll(4))
 	return x.apply(&waitroom.AllowRequests{Room: no, Names: waitroom.Names{Categories: []uint64{name}}}, m, func() error {
@@ -44,6 +49,8 @@ func (x *Run) request(m *Model) waitroom.PackedRequest {
 	if m == nil || !m.TakesRequests && !property.OneIn(x.Dice, 40) || x.Roll(3) == 0 {
 		return waitroom.PackedRequest{}
 	}
+
+	// Choose a plain request, one with categories and a price limit, or one with large values in all its packed fields.
 	q := property.Pick(x.Dice, waitroom.Request{}, waitroom.Request{Categories: [4]uint8{2, 1}, HasMaxPrice: true}, waitroom.Request{
 		Accessible: 7, Companion: 5, Categories: [4]uint8{63, 1, 32, 62}, HasMaxPrice: true, MaxPrice: 262_142_000,
 		Types: [3]waitroom.TypeCount{{Type: 1, Count: 15}, {Type: 8, Count: 1}, {Type: 15, Count: 9}},
@@ -69,52 +76,53 @@ func (x *Run) setContact() error {
 
 // useOffer accepts an offer as the group does, which may fail at a limit, or changes the hold of one that is accepted.
 func (x *Run) useOffer() error {
-	offers := slices.DeleteFunc(x.heldHolds(), func(h Hold) bool {
-		_, t := x.sessionOf(h)
-		return t == nil || h != Hold{t.Offer.Event, t.Offer.Hold} || t.Deadline <= x.now
+	// Pick a hold that is the offer of a ticket whose deadline has not passed.
+	offers := slices.DeleteFunc(x.heldHolds(), func(hold Hold) bool {
+		_, ticket := x.sessionOf(hold)
+		return ticket == nil || hold != Hold{ticket.Offer.Event, ticket.Offer.Hold} || ticket.Deadline <= x.now
 	})
 	if len(offers) == 0 {
 		return nil
 	}
-	h := property.Pick(x.Dice, offers...)
-	m, t := x.sessionOf(h)
+	hold := property.Pick(x.Dice, offers...)
+	m, ticket := x.sessionOf(hold)
 
 	// An accepted offer has its hold replaced.
-	if !t.Offer.Pending {
-		next := x.stock.newHold(x.stock.Kept[h])
-		x.stock.release(h)
-		both(x, func(rs *waitroom.Rooms) int { rs.NoteReplacement(h.Event, h.Hold, next.Hold); return 0 })
-		t.Holds[0] = next
-		t.Offer = waitroom.Offer{Event: h.Event, Hold: next.Hold}
+	if !ticket.Offer.Pending {
+		next := x.stock.newHold(x.stock.Kept[hold])
+		x.stock.release(hold)
+		both(x, func(rs *waitroom.Rooms) int { rs.NoteReplacement(hold.Event, hold.Hold, next.Hold); return 0 })
+		ticket.Holds[0] = next
+		ticket.Offer = waitroom.Offer{Event: hold.Event, Hold: next.Hold}
 		x.seen["offer replaced"]++
 		return nil
 	}
 
 	// A pending offer is accepted, which begins the session. miss is why the acceptance fails, or 0.
-	ticketRef := waitroom.TicketRef{Room: m.No, Ticket: t.No}
-	until := t.Deadline
+	ticketRef := waitroom.TicketRef{Room: m.No, Ticket: ticket.No}
+	offerEnd := ticket.Deadline
 	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
 	if property.OneIn(x.Dice, 4) { // a gate has let the buyer into the shop
-		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: ticketRef, Event: h.Event, Idle: 300}); err != nil {
+		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: ticketRef, Event: hold.Event, Idle: 300}); err != nil {
 			return err
 		}
 	}
 	a, b := both(x, func(rs *waitroom.Rooms) error {
-		_, err := rs.Enter(x.now, ticketRef, h.Event)
-		rs.SettleOffer(ticketRef, miss, until)
+		_, err := rs.Enter(x.now, ticketRef, hold.Event)
+		rs.SettleOffer(ticketRef, miss, offerEnd)
 		return err
 	})
 
 	// In the model, the session lasts at least as long as the offer would have.
-	session, want := m.Enter(x.now, t.No, h.Event)
-	x.sawIf(until > session, "offer extends the session")
-	m.sawIf(session < t.SessionEnd && t.SessionEnd < until, "offer extends an idle session")
-	t.SessionEnd = max(t.SessionEnd, until)
-	t.Deadline = max(session, until)
-	t.Offer.Pending = false
+	sessionEnd, want := m.Enter(x.now, ticket.No, hold.Event)
+	x.sawIf(offerEnd > sessionEnd, "offer extends the session")
+	m.sawIf(sessionEnd < ticket.SessionEnd && ticket.SessionEnd < offerEnd, "offer extends an idle session")
+	ticket.SessionEnd = max(ticket.SessionEnd, offerEnd)
+	ticket.Deadline = max(sessionEnd, offerEnd)
+	ticket.Offer.Pending = false
 	if miss != 0 {
-		t.Offer = waitroom.Offer{Miss: miss}
-		x.stock.release(h)
+		ticket.Offer = waitroom.Offer{Miss: miss}
+		x.stock.release(hold)
 	}
-	return sameErrors(a, b, want, "ticket %d accepts its offer", t.No)
+	return sameErrors(a, b, want, "ticket %d accepts its offer", ticket.No)
 }

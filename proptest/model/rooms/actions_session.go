@@ -12,6 +12,9 @@ import (
 // These actions of a Run cover a buyer's session, from first use of the admission to the booking that ends it, and the operator's changes
 // to a room. Each acts on the real rooms, their replica and the model. x.stock stands in for the seats, and a nil *Model for a room that
 // does not exist.
+//
+// both calls a function on the real rooms and on their replica, and returns the results a and b. The stock counts seats in pools, one for
+// each event and sales channel, and stock.Kept lists the holds that are still held. x.Roll(n) draws a number below n.
 
 // event returns an event, mostly one of the room's.
 func (x *Run) event(m *Model) uint32 {
@@ -44,11 +47,12 @@ func (x *Run) enter() error {
 	return nil
 }
 
-// grantHold gives a hold to a session. Now and then it does so twice, as for a repeated answer.
+// grantHold gives a hold to a session in a random room.
 func (x *Run) grantHold() error { x.grantOne(x.room()); return nil }
 
+// grantOne gives a new hold to a session in room no. Now and then it reuses the number of an earlier hold, as a retried claim would.
 func (x *Run) grantOne(no uint32, m *Model) {
-	n := x.ticket(m, waitroom.InShop)
+	ticket := x.ticket(m, waitroom.InShop)
 	h := Hold{Event: uint32(x.Roll(seriesNights))}
 	if m != nil {
 		h.Event = property.Pick(x.Dice, m.Events...)
@@ -58,9 +62,10 @@ func (x *Run) grantOne(no uint32, m *Model) {
 	} else {
 		h = x.stock.newHold(Grant{Pool: Pool{Event: h.Event}})
 	}
-	x.noteHold(no, m, n, h)
+	x.noteHold(no, m, ticket, h)
 }
 
+// noteHold tells the rooms, the replica and the model that the session of ticket n has got hold h.
 func (x *Run) noteHold(no uint32, m *Model, n uint32, h Hold) {
 	both(x, func(rs *waitroom.Rooms) int {
 		rs.NoteHold(waitroom.TicketRef{Room: no, Ticket: n}, h.Event, h.Hold)
@@ -140,6 +145,7 @@ func (x *Run) sell() error {
 	return nil
 }
 
+// setState opens, pauses, closes or drains a random room.
 func (x *Run) setState() error {
 	no, m := x.room()
 	c := &waitroom.Set{Room: no, Mask: waitroom.SetState, State: property.Pick(x.Dice, waitroom.Open, waitroom.Open, waitroom.Open, waitroom.Paused, waitroom.Closed, waitroom.Draining)}
@@ -177,6 +183,7 @@ func (x *Run) announce() error {
 	return x.setTo(m, c)
 }
 
+// setTo applies an operator's change to the rooms, the replica and the model, and compares their errors.
 func (x *Run) setTo(m *Model, c *waitroom.Set) error {
 	return x.apply(c, m, func() error { return m.Set(x.now, c) })
 }

@@ -12,6 +12,10 @@ import (
 
 // These actions of a Run move the clock, let the rooms do their timed work (a "step": open, draw, expire and admit), and restore the
 // rooms from snapshots and backups.
+//
+// A Run holds the real rooms, a replica, and a model of each room. The draw is the lottery that orders the people who joined before the
+// opening. An "offer" is a hold that a room makes for a buyer on admission. A restore from a backup begins a new "era" of tickets, and
+// gives each room a new random id, its epoch. Times are in milliseconds.
 
 // wait lets time pass: not at all, a little, until about the moment when something is due, or hours.
 func (x *Run) wait() error {
@@ -56,8 +60,8 @@ func (x *Run) moment() int64 {
 
 func (x *Run) step() error { return x.stepBy(property.Pick(x.Dice, 1, 1, 2, 5, 30, 200)) }
 
-// stepBy does what is due. The model learns from the waiting rooms how far the draw is, and checks that it
-// advances.
+// stepBy does the timed work that is due, at most limit items of each kind. The real room decides how many positions of a draw one step
+// reveals, so the model takes that number from it, and stepBy only checks that the draw ends.
 func (x *Run) stepBy(limit int) error {
 	type result struct {
 		admitted uint32
@@ -134,29 +138,31 @@ func (x *Run) runUntilIdle() error {
 
 // crash restores the waiting rooms or the replica from a snapshot.
 func (x *Run) crash() error {
-	at := &x.replica
+	target := &x.replica
 	if x.Roll(3) == 0 {
-		at = &x.rooms
+		target = &x.rooms
 	}
-	b, err := snapshotOf(*at)
+	snapshot, err := snapshotOf(*target)
 	if err != nil {
 		return err
 	}
-	sum := (*at).Digest()
-	in := bytes.NewReader(append(slices.Clone(b), "behind it"...))
-	*at, err = waitroom.Restore(in, x.stock, nil, nil)
+	digest := (*target).Digest()
+
+	// Trailing bytes show whether Restore reads past the end of the snapshot.
+	reader := bytes.NewReader(append(slices.Clone(snapshot), "behind it"...))
+	*target, err = waitroom.Restore(reader, x.stock, nil, nil)
 	if err != nil {
 		return err
 	}
-	(*at).SetSeller(x.stock)
+	(*target).SetSeller(x.stock)
 	x.beginEntry()
 
 	// The restored rooms must write the same snapshot, and must not have read past its end.
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Offer.Pending }), "snapshot with an offer")
 	x.sawIf(slices.ContainsFunc(x.models[0].Tickets, func(t *Ticket) bool { return t.Session != 0 }), "snapshot with a bound session")
-	again, err := snapshotOf(*at)
-	if err == nil && (!bytes.Equal(again, b) || (*at).Digest() != sum || in.Len() != len("behind it")) {
-		err = fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(b), in.Len())
+	again, err := snapshotOf(*target)
+	if err == nil && (!bytes.Equal(again, snapshot) || (*target).Digest() != digest || reader.Len() != len("behind it")) {
+		err = fmt.Errorf("a restored snapshot differs: %d bytes instead of %d, or %d bytes after it were left instead of 9", len(again), len(snapshot), reader.Len())
 	}
 	return err
 }
@@ -171,6 +177,7 @@ func (x *Run) crashInDraw() error {
 	return nil
 }
 
+// freeze takes two snapshots of the same moment, so that Thaw can check that later commands do not change a frozen one.
 func (x *Run) freeze() error { return x.Keep(x.rooms.Freeze(), x.rooms.Freeze()) }
 
 // restore either makes a backup, or returns to the last one and begins a new era.
@@ -216,6 +223,7 @@ func (x *Run) restore() error {
 	return nil
 }
 
+// epochs returns the set of the rooms' present epochs.
 func (x *Run) epochs() map[[16]byte]bool {
 	all := map[[16]byte]bool{}
 	for no := range uint32(x.rooms.Len()) {

@@ -13,6 +13,9 @@ import (
 
 // This file models presales. A channel sells to buyers who know its key, and has a line of its own, which is a separate room beside the
 // event's general room. The line copies the general room's settings, and opens when the channel's sale begins.
+//
+// A "night" is one of a room's events. x.stock stands in for the seats, and its From map holds when each channel's sale begins. both calls
+// a function on the real rooms and on their replica, and x.apply also compares their error with the model's.
 
 // fans is the only channel.
 const fans = "fans"
@@ -25,7 +28,8 @@ func (m *Model) channelLines() []*Model {
 	return slices.DeleteFunc(slices.Clone(m.models), func(line *Model) bool { return line == m || line.General != m.No })
 }
 
-// supply returns what the room's buyers can have of an event, now or at the opening.
+// supply returns what the room's buyers can have of an event, now or at the opening. A standalone room guards no seats, so it never sells
+// out.
 func (m *Model) supply(event uint32) waitroom.Supply {
 	supply := m.stock.Supply(event, m.Channel, max(m.now, m.Cfg.OpensAt))
 	if m.Cfg.Standalone {
@@ -46,6 +50,8 @@ func (x *Run) presale() error {
 	for _, e := range m.Events {
 		opens = min(opens, x.stock.Supply(e, fans, x.now).OpensAt)
 	}
+
+	// Tell the real rooms. In the model, the first sale creates the line, and later ones may move its opening until it has opened.
 	both(x, func(rs *waitroom.Rooms) int { rs.FollowChannels(x.now, event); return 0 })
 	return x.apply(&waitroom.OpenChannel{Event: event, Channel: fans}, m, func() error {
 		switch lines := m.channelLines(); {
@@ -85,7 +91,8 @@ func (x *Run) addLine(m *Model, opens int64) {
 	x.models, x.steps = append(x.models, line), append(x.steps, 0)
 }
 
-// rush lets a crowd with requests into all rooms at once, so that they compete for the budget.
+// rush lets a crowd with seat requests into all rooms at once, so that the rooms compete for the work that one log entry may spend on
+// them.
 func (x *Run) rush() error {
 	if !x.presales {
 		return nil

@@ -12,6 +12,10 @@ import (
 
 // This file reads everything that the real waiting rooms expose, and compares it with the model: each room's summary, its tickets, and
 // its draw, the lottery that orders the people who came before the opening.
+//
+// A ticket waits in a lane, which is the general one or a priority tier's. Its Ordinal is its fixed number in that lane, and its Position
+// is its present rank among all who wait. A room with a Channel is a presale's line, and shares the invitations of its general room. An
+// era is the run of tickets between two restores from a backup.
 
 // compare checks that all reads of the waiting rooms agree with their models.
 func (x *Run) compare(rs *waitroom.Rooms) error {
@@ -48,6 +52,8 @@ func (x *Run) compare(rs *waitroom.Rooms) error {
 	return nil
 }
 
+// compareInfo compares a room's summary. The model does not predict the version and the epoch, so they are copied from the real room. The
+// eras are compared by their first tickets.
 func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 	got := r.Info(now)
 	invitations := m.general().Invitations
@@ -86,6 +92,7 @@ func (m *Model) compareInfo(r *waitroom.Room, now int64) error {
 // near returns how many waiting holders would be admitted within half an hour at the present pace.
 func (m *Model) near() int { return min(m.count(waitroom.Waiting), 30*int(m.Pace)) }
 
+// compareTickets compares every ticket, each person's latest ticket, and that the numbers just outside the range do not exist.
 func (m *Model) compareTickets(r *waitroom.Room, now int64) error {
 	positions := m.positions()
 	newest := map[[16]byte]uint32{}
@@ -136,7 +143,9 @@ func (m *Model) compareDraw(r *waitroom.Room, _ int64) error {
 		for _, n := range m.Listed {
 			t := m.ticket(n)
 			list = append(list, waitroom.DrawEntry{ID: t.ID, Lane: t.Lane, Ordinal: t.Position})
-			positions = append(append(positions, make([]uint32, int(n)-1-len(positions))...), t.Position)
+			skipped := int(n) - 1 - len(positions) // tickets that were not in the draw have position 0
+			positions = append(positions, make([]uint32, skipped)...)
+			positions = append(positions, t.Position)
 		}
 	}
 

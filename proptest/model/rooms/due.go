@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file checks shard.DueCache, which recomputes an event's due time only after a write to that event was noted in shard.Writes. A
+// missed note leaves a stale time, which the comparison reveals. x.stock is the fake seat inventory. A Pool is the seats of one event and
+// sales channel, and its Supply says whether any are left and on sale.
+
 // cachedDue caches the time at which the waiting rooms next have work to do, as their group's leader does.
 type cachedDue struct {
 	of     *waitroom.Rooms // the rooms that the cache belongs to; a restore replaces them
@@ -33,8 +37,10 @@ func (c *cachedDue) check(x *Run, rs *waitroom.Rooms) error {
 			events = max(events, int(e)+1)
 
 			// Read the supply at the end of time, so that the start of a sale does not count as a write to the seats.
-			if p, is := (Pool{e, m.Channel}), x.stock.Supply(e, m.Channel, math.MaxInt64); c.left[p] != is {
-				c.left[p] = is
+			pool := Pool{e, m.Channel}
+			supply := x.stock.Supply(e, m.Channel, math.MaxInt64)
+			if c.left[pool] != supply {
+				c.left[pool] = supply
 				c.writes.Note(e)
 			}
 		}

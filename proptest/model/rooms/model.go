@@ -7,16 +7,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// group is what the models of a run share.
-type group struct {
-	stock  *Stock
-	models []*Model
-	now    int64
-	worked int // the work spent on offers in this log entry
-	shares int // how many rooms share the budget of this step; 0 outside one
-	seen   property.Tally
-	packed map[waitroom.PackedRequest]waitroom.Request // so that the model does not rely on Unpack
-}
+// This file defines the model's data. Times are in Unix milliseconds. A room serves one or more events ("nights"), and a presale channel
+// has a separate room beside the general one. A waiting buyer may request seats, and on admission gets an "offer", which is a hold on
+// matching seats. One log entry may spend only a limited budget of work on offers.
 
 // sawIf counts a situation, so that the test can show that it was reached.
 func (g *group) sawIf(happened bool, what string) {
@@ -32,21 +25,23 @@ func (g *group) sawIf(happened bool, what string) {
 // priority tier's. An admitted ticket is "inside" until it ends.
 type Model struct {
 	*group
-	No          uint32
-	General     uint32 // the number of its general room
-	Channel     string // empty: it is a general room
-	ID          string
-	Events      []uint32
-	Cfg         waitroom.Config
-	Seed, Salt  [32]byte
+	No         uint32
+	General    uint32 // the number of its general room, which is No unless it is a channel's
+	Channel    string // empty: it is a general room
+	ID         string
+	Events     []uint32
+	Cfg        waitroom.Config
+	Seed, Salt [32]byte
+
+	// The operator sets State, Reason and Message. Phase says whether the room is before, in or after its draw.
 	State       waitroom.State
 	Reason      string
 	Message     string
 	Phase       waitroom.Phase
-	Pace, KeyNo uint32
+	Pace, KeyNo uint32 // admissions a minute; a counter that rises with each new key
 	Pacing      waitroom.Pacing
 	Eras        []uint32 // the first ticket of each era; a restore from a backup begins a new era
-	Since       int64    // since when it has admitted without interruption; 0: it does not admit
+	Since       int64    // since when it has admitted without interruption, or 0 while it does not admit
 
 	Tickets []*Ticket // ticket n is at index n-1
 	Lanes   []*Lane
@@ -55,13 +50,13 @@ type Model struct {
 	Invitations []*Invitation // in the order in which they were added
 
 	TakesRequests bool
-	Names         waitroom.Names
+	Names         waitroom.Names // the seat categories that requests may name
 
 	Listed []uint32 // participants of the draw, in the order of their tickets
 	Order  []uint32 // the same, in the order of the draw
 	Drawn  int      // how many of Order are known already
-	DrawAt int64
-	Digest [32]byte
+	DrawAt int64    // when the draw began, or 0 if there was none
+	Digest [32]byte // the hash of the participants' ids
 
 	Credit, CreditAt   int64   // the token bucket that paces admissions, and when it was last refilled
 	Admissions, GaveUp []int64 // times of admissions; times at which a holder left the line
@@ -71,16 +66,16 @@ type Model struct {
 // Ticket is a position in a waiting room.
 type Ticket struct {
 	No       uint32
-	ID       [16]byte
+	ID       [16]byte // the hash of the holder's name
 	Lane     uint8
-	Nights   waitroom.Nights
+	Nights   waitroom.Nights // the wanted events, as bits by their index in Model.Events
 	State    waitroom.TicketState
 	Position uint32 // in its lane, as far as it is known
-	Deadline int64
+	Deadline int64  // when its admission or session ends
 	Holds    []Hold
 	Request  waitroom.Request
 	Offer    waitroom.Offer
-	Mailed   bool
+	Mailed   bool // the holder wants mail on admission
 
 	Session    uint64 // the browser that its admission is bound to; 0: none
 	SessionEnd int64  // once the session has begun: the latest that Deadline can become
@@ -91,6 +86,17 @@ type Lane struct {
 	General, Lane      uint64   // the ratio: this lane gets Lane admissions for every General admissions of the general lane
 	Base, Served, Last uint64   // the Clock from which its share counts; its admissions since; when the last one was due
 	Line               []uint32 // tickets in the order of their positions, including those that have left
+}
+
+// group is what the models of a run share.
+type group struct {
+	stock  *Stock
+	models []*Model
+	now    int64
+	worked int // the work spent on offers in this log entry
+	shares int // how many rooms share the budget of this step; 0 outside one
+	seen   property.Tally
+	packed map[waitroom.PackedRequest]waitroom.Request // so that the model does not rely on Unpack
 }
 
 func newModelRoom(g *group, c *waitroom.OpenRoom) *Model {
@@ -155,6 +161,7 @@ func (m *Model) newest(id [16]byte) *Ticket {
 	return nil
 }
 
+// live reports whether the ticket still waits or is inside.
 func (t *Ticket) live() bool {
 	switch t.State {
 	case waitroom.InLobby, waitroom.Waiting, waitroom.Admitted, waitroom.InShop:

@@ -10,6 +10,10 @@ import (
 // This file is the model's version of the commands of a waiting room. Each method returns what the real room must return. A ticket waits,
 // is admitted, enters the shop with its first use (a "session"), and ends when its holds are booked, its time is up, or its holder
 // leaves.
+//
+// Before the room opens, tickets may wait in a lobby, which a lottery (the draw) then orders. "Nights" are the room's events that a ticket
+// wants, as a bit set with a ranking. A request asks for seats, and an offer is the hold that the room makes for it on admission. A
+// presale channel has a room of its own, called its line. m.stock is the fake seat inventory.
 
 // admitOnTheWay is the most holders that a command other than Step admits as a side effect.
 const admitOnTheWay = 64
@@ -92,6 +96,7 @@ func (m *Model) Leave(now int64, n uint32) error {
 	return nil
 }
 
+// giveUp ends a ticket whose holder leaves. For a waiting ticket it records the time, and whether the ticket was near the front.
 func (m *Model) giveUp(now int64, t *Ticket) {
 	if t.State == waitroom.Waiting {
 		m.GaveUp = append(m.GaveUp, now)
@@ -183,6 +188,7 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 	return nil
 }
 
+// set applies the fields of a valid change that its Mask selects. It first credits the time until now at the old pace.
 func (m *Model) set(now int64, c *waitroom.Set) {
 	m.addCredit(now)
 	if c.Mask&waitroom.SetMaxActive != 0 {
@@ -206,12 +212,12 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 		m.Message = c.Message
 	}
 	if c.Mask&waitroom.SetState != 0 {
-		did := m.isAdmitting()
+		wasAdmitting := m.isAdmitting()
 		m.State, m.Reason = c.State, c.Reason
 		switch {
 		case !m.isAdmitting():
 			m.Since = 0
-		case !did && m.Phase != waitroom.Before:
+		case !wasAdmitting && m.Phase != waitroom.Before:
 			m.Since = now
 		}
 	}
@@ -228,15 +234,16 @@ func (m *Model) set(now int64, c *waitroom.Set) {
 	}
 }
 
+// validSet reports whether an operator's change selects known fields, and whether their values are in range.
 func (m *Model) validSet(c *waitroom.Set) bool {
-	in := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
+	inRange := func(n uint32) bool { return n >= 1 && n <= waitroom.MaxCount }
 	has := func(field uint8) bool { return c.Mask&field != 0 }
 	silent := c.State == waitroom.Open || c.State == waitroom.Draining // these states take no reason
 
 	validMask := (c.Mask >= 1 || c.Announce) && c.Mask <= 31
 	validMessage := !c.Announce || len(c.Message) <= 500
-	validLimits := (!has(waitroom.SetMaxActive) || in(c.MaxActive)) && (!has(waitroom.SetNewPerMinute) || in(c.NewPerMinute))
-	validPace := !has(waitroom.SetPace) || in(c.Pace) && m.Cfg.Auto
+	validLimits := (!has(waitroom.SetMaxActive) || inRange(c.MaxActive)) && (!has(waitroom.SetNewPerMinute) || inRange(c.NewPerMinute))
+	validPace := !has(waitroom.SetPace) || inRange(c.Pace) && m.Cfg.Auto
 	validState := !has(waitroom.SetState) || c.State <= 3 && len(c.Reason) <= 200 && (!silent || c.Reason == "")
 	return validMask && validMessage && validLimits && validPace && validState
 }

@@ -12,6 +12,9 @@ import (
 // This is the model of the draw, the lottery that orders everybody who waits in the lobby when a room opens. It is written from the
 // documentation, independently of package waitroom. The real room spreads its draw over several steps, so positions become known
 // gradually.
+//
+// m.Listed holds the participants' ticket numbers in the order of joining, and m.Order holds them in the order of the draw. The first
+// m.Drawn of m.Order are revealed. Each ticket then waits in the Line of its lane, which is the general one or a priority tier's.
 
 // openIfDue opens the waiting room when its time has come. The model makes the whole draw at once, and reveals
 // it position by position.
@@ -71,11 +74,11 @@ func DrawOrder(seed [32]byte, ids [][16]byte) (order []int, digest [32]byte) {
 // the range that would bias the result.
 func below(next func() uint64, n int) int {
 	range64 := new(big.Int).Lsh(big.NewInt(1), 64)
-	bad := new(big.Int).Mod(range64, big.NewInt(int64(n)))
+	biasedBelow := new(big.Int).Mod(range64, big.NewInt(int64(n)))
 	for {
 		product := new(big.Int).Mul(new(big.Int).SetUint64(next()), big.NewInt(int64(n)))
 		high, low := new(big.Int).DivMod(product, range64, new(big.Int))
-		if low.Cmp(bad) >= 0 {
+		if low.Cmp(biasedBelow) >= 0 {
 			return int(high.Int64())
 		}
 	}

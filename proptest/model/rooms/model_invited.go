@@ -9,6 +9,9 @@ import (
 
 // This is the model of a room that admits only invited people. The first holder who joins with a code owns it from then on. The general
 // room keeps the invitations, and the lines of its channels use the same list.
+//
+// A channel is a presale with a room of its own, its "line". The general room is the event's main room. Each method returns what the real
+// room must return.
 
 // Invitation is a code that lets a holder into a room for invited people.
 type Invitation struct {
@@ -51,20 +54,22 @@ func (m *Model) Invite(list []waitroom.Invitation) (added uint32, err error) {
 // Withdraw removes an invitation. Nobody stays in the room without one.
 func (m *Model) Withdraw(now int64, code string) error {
 	m.openIfDue(now)
-	v := m.invitation(code)
-	if v == nil {
+	withdrawn := m.invitation(code)
+	if withdrawn == nil {
 		return waitroom.ErrUnknownInvitation
 	}
-	m.Invitations = slices.DeleteFunc(slices.Clone(m.Invitations), func(other *Invitation) bool { return other == v })
-	if v.Holder != "" && !slices.ContainsFunc(m.Invitations, func(other *Invitation) bool { return other.Holder == v.Holder }) {
+	m.Invitations = slices.DeleteFunc(slices.Clone(m.Invitations), func(other *Invitation) bool { return other == withdrawn })
+
+	// If that was the holder's last invitation, the holder leaves every channel's line and the general room.
+	if withdrawn.Holder != "" && !slices.ContainsFunc(m.Invitations, func(other *Invitation) bool { return other.Holder == withdrawn.Holder }) {
 		for _, line := range m.channelLines() {
 			line.openIfDue(now)
-			if t := line.newest(m.ticket(v.Ticket).ID); t != nil && t.live() {
+			if t := line.newest(m.ticket(withdrawn.Ticket).ID); t != nil && t.live() {
 				m.seen["uninvited in a channel's line"]++
 				line.giveUp(now, t)
 			}
 		}
-		return m.Leave(now, m.newest(m.ticket(v.Ticket).ID).No)
+		return m.Leave(now, m.newest(m.ticket(withdrawn.Ticket).ID).No)
 	}
 	return nil
 }
@@ -77,18 +82,20 @@ func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.
 	m.openIfDue(now)
 	list := make([]waitroom.Joined, len(invitees))
 	for i := range invitees {
-		g := &invitees[i]
-		v := m.general().invitation(g.Code)
-		if v == nil || v.Holder != "" && v.Holder != g.Holder {
+		invitee := &invitees[i]
+		invitation := m.general().invitation(invitee.Code)
+		if invitation == nil || invitation.Holder != "" && invitation.Holder != invitee.Holder {
 			continue
 		}
-		if m.Channel != "" && v.Holder == "" && m.takesEntrants() && !m.general().useElsewhere(now, v, g.ID, g.Holder) {
+
+		// An unused invitation must be tied to a ticket of the general room, even if its holder joins a channel's line.
+		if m.Channel != "" && invitation.Holder == "" && m.takesEntrants() && !m.general().useElsewhere(now, invitation, invitee.ID, invitee.Holder) {
 			continue
 		}
-		list[i] = m.join(&g.Entrant)
-		if list[i].Ticket != 0 && v.Holder == "" && m.Channel == "" {
-			v.Holder = g.Holder
-			v.Ticket = list[i].Ticket
+		list[i] = m.join(&invitee.Entrant)
+		if list[i].Ticket != 0 && invitation.Holder == "" && m.Channel == "" {
+			invitation.Holder = invitee.Holder
+			invitation.Ticket = list[i].Ticket
 		}
 	}
 	m.admit(now, admitOnTheWay)

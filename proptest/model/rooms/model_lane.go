@@ -5,6 +5,10 @@ import "github.com/usherhq/usher/waitroom"
 // This is the model of lanes. A room has a general lane and one lane for each priority tier, and a tier gets a fixed ratio of admissions
 // to those of the general lane. Model.Clock counts general admissions. Each lane's first ticket is due at some value of that clock, and
 // the earliest is admitted next.
+//
+// A tier's lane gets l.Lane admissions for every l.General general ones. It counts from the clock value l.Base, has had l.Served
+// admissions since, and the last of them was due at l.Last. The draw, the lottery at the opening, reveals its order over several steps. A
+// ticket is "possible" if seats that it wants are left.
 
 // waitingIn returns the tickets of a lane that wait, now or after the draw, in order. Lane 0 is the general lane.
 func (m *Model) waitingIn(lane int) (list []*Ticket) {
@@ -80,9 +84,9 @@ func (m *Model) next() *Ticket {
 	fronts := make([]*Ticket, len(m.Lanes))
 	frontUnknown := make([]bool, len(m.Lanes))
 	for i := range m.Lanes {
-		here := m.waitingIn(i)
+		waiting := m.waitingIn(i)
 		hidden := m.isUndrawn(i)
-		for _, t := range here {
+		for _, t := range waiting {
 			if hidden && (t.State == waitroom.InLobby || !m.drawn(t.No)) {
 				break // who comes after this is not known yet
 			}
@@ -91,8 +95,10 @@ func (m *Model) next() *Ticket {
 				break
 			}
 		}
-		frontUnknown[i] = fronts[i] == nil && hidden && len(here) > 0
+		frontUnknown[i] = fronts[i] == nil && hidden && len(waiting) > 0
 	}
+
+	// A lane whose first ticket is not revealed yet still takes its turn, and then nobody is admitted.
 	lane := m.earliest(func(i int) bool { return fronts[i] != nil || frontUnknown[i] })
 	if lane < 0 {
 		return nil
@@ -103,22 +109,22 @@ func (m *Model) next() *Ticket {
 // positions returns the position of each waiting ticket. It admits all of them, one after the other, in a
 // copy of the model.
 func (m *Model) positions() map[uint32]uint32 {
-	c := *m
-	c.Lanes = nil
+	scratch := *m
+	scratch.Lanes = nil
 	lines := make([][]*Ticket, len(m.Lanes))
 	for i, l := range m.Lanes {
 		k := *l
-		c.Lanes = append(c.Lanes, &k)
+		scratch.Lanes = append(scratch.Lanes, &k)
 		lines[i] = m.waitingIn(i)
 	}
-	at := make(map[uint32]uint32)
+	positionOf := make(map[uint32]uint32)
 	for pos := uint32(1); ; pos++ {
-		lane := c.earliest(func(i int) bool { return len(lines[i]) > 0 })
+		lane := scratch.earliest(func(i int) bool { return len(lines[i]) > 0 })
 		if lane < 0 {
-			return at
+			return positionOf
 		}
-		at[lines[lane][0].No] = pos
+		positionOf[lines[lane][0].No] = pos
 		lines[lane] = lines[lane][1:]
-		c.advanceClock(lane)
+		scratch.advanceClock(lane)
 	}
 }

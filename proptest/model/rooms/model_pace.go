@@ -9,6 +9,10 @@ import (
 
 // This is the model of when a room admits buyers and when their admissions expire. Three things limit admissions: the pace, the maximum
 // per minute, and the maximum number of buyers inside.
+//
+// The pace is a number of admissions a minute, and times are in milliseconds. A buyer may have requested seats, and then gets an "offer",
+// a hold on them, on admission. Making and expiring offers costs work, which m.worked counts against the budget of one log entry. m.sawIf
+// and m.seen only count the situations reached.
 
 // Admissions are paced by a token bucket. A pace of n admissions a minute adds n credit each ms, so one admission costs 60,000. The
 // bucket holds the credit of one second, or of one admission if that is more.
@@ -62,16 +66,17 @@ func (m *Model) countPossible() (n int) {
 	return n
 }
 
-// admit admits the next holders, one after the other.
+// admit admits up to limit holders, one after the other, and returns how many it has admitted.
 func (m *Model) admit(now int64, limit int) (done int) {
+	// While the event's waiting list is being served, a room with requests admits nobody, so that the list gets the seats first.
 	if m.stock.Busy && len(m.requests()) > 0 {
 		m.sawIf(m.allowed(now) > 0 && m.next() != nil, "waiting list comes first")
 		return 0
 	}
-	before := m.worked
+	workedBefore := m.worked
 	for n := min(m.allowed(now), limit); done < n; done++ {
 		t := m.next()
-		if t == nil || t.Request.Quantity > 0 && m.outOfBudget(m.worked-before) {
+		if t == nil || t.Request.Quantity > 0 && m.outOfBudget(m.worked-workedBefore) {
 			return done
 		}
 		m.advanceClock(int(t.Lane))
@@ -109,6 +114,7 @@ func (m *Model) expire(now int64, limit int) {
 	}
 }
 
+// endExpired ends a ticket whose deadline has passed: either its admission was never used, or its session has timed out.
 func (m *Model) endExpired(t *Ticket) {
 	if t.State == waitroom.Admitted {
 		m.end(t, waitroom.Lapsed)

@@ -10,6 +10,10 @@ import (
 
 // This is the model of requests. A waiting buyer may request seats and ask for mail. On admission, the room holds matching seats as an
 // "offer", and sends the mail. Finding seats takes work, so each log entry has a budget for offers.
+//
+// m.worked is the work spent in the present entry, and m.shares is the number of rooms that divide the budget, or 0 if it is not divided.
+// A request with Quantity 0 is no request. A "night" is an index into m.Events, and m.stock is the fake seat inventory. m.sawIf and m.seen
+// only count the situations reached.
 
 const (
 	offerBudget = 4000 // the work after which a log entry makes no further offer, and lets none expire
@@ -18,11 +22,11 @@ const (
 
 // outOfBudget reports whether the next request must wait for another entry. own is the room's work in this command.
 func (m *Model) outOfBudget(own int) bool {
-	all := m.worked >= offerBudget
-	share := m.shares > 0 && own > offerBudget/m.shares
-	m.sawIf(all, "budget is used up")
-	m.sawIf(share && !all, "share of the budget is used up")
-	return all || share
+	budgetSpent := m.worked >= offerBudget
+	shareSpent := m.shares > 0 && own > offerBudget/m.shares
+	m.sawIf(budgetSpent, "budget is used up")
+	m.sawIf(shareSpent && !budgetSpent, "share of the budget is used up")
+	return budgetSpent || shareSpent
 }
 
 // SetRequest replaces or withdraws a request.
@@ -74,18 +78,18 @@ func (m *Model) serve(t *Ticket) {
 	events := m.ranked(t, func(s waitroom.Supply) bool { return s.Left })
 	if t.Request.Quantity > 0 {
 		allowed := m.general().seatsAllowed(holderName(slices.Index(holderIDs[:], t.ID)))
-		o, work := m.stock.Offer(m.now, &waitroom.Turn{
+		offer, work := m.stock.Offer(m.now, &waitroom.Turn{
 			Request: t.Request, Names: m.Names, Events: events, Channel: m.Channel, Entrant: t.ID, MaxSeats: allowed, TTL: m.Cfg.FirstUse,
 		})
-		t.Offer = o
+		t.Offer = offer
 		m.worked += work
-		if o.Hold != 0 {
-			t.Holds = []Hold{{o.Event, o.Hold}}
-			m.sawIf(!m.supply(o.Event).Left, "offer sells a night out")
+		if offer.Hold != 0 {
+			t.Holds = []Hold{{offer.Event, offer.Hold}}
+			m.sawIf(!m.supply(offer.Event).Left, "offer sells a night out")
 			m.sawIf(m.Channel != "", "offer in a channel's line")
 			m.sawIf(allowed > 0, "offer with an invitation")
 		}
-		m.sawIf(o.Hold == 0, "nothing fits")
+		m.sawIf(offer.Hold == 0, "nothing fits")
 	}
 	m.mail(t, events)
 }
@@ -111,6 +115,8 @@ func (m *Model) compareDemand(r *waitroom.Room, _ int64) error {
 	var want []waitroom.Demand
 	positions := m.positions()
 	seatsAt := make([]uint32, len(positions)+2)
+
+	// Count the requests by first night (from 1, or 0 for any), first category and quantity, in sorted order.
 	for _, t := range m.requests() {
 		d := waitroom.Demand{Category: int(t.Request.Categories[0]), Quantity: int(t.Request.Quantity)}
 		if nights := t.Nights.Preferred(); nights != nil {
@@ -128,6 +134,8 @@ func (m *Model) compareDemand(r *waitroom.Room, _ int64) error {
 	if got := r.Demand(); !slices.Equal(got, want) {
 		return fmt.Errorf("its demand is\n%v\nmodel\n%v", got, want)
 	}
+
+	// The seats requested ahead of a position are the running sum of seatsAt. They are not checked during the draw.
 	for position, ahead := 1, uint32(0); position < len(seatsAt) && m.TakesRequests && m.Phase != waitroom.Drawing; position++ {
 		if got := r.RequestedAhead(uint32(position)); got != ahead {
 			return fmt.Errorf("%d seats are requested ahead of position %d, model %d", got, position, ahead)

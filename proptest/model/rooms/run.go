@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file creates a run and verifies it after each action. The "stock" is a fake seat inventory, which the rooms call as their seller. A
+// room serves one event or the "nights" of a series, and its draw is the lottery that orders those who came before the opening.
+
 // Run is one random test of waiting rooms. It holds the real rooms of a group, a replica that gets the same commands and crashes at other
 // times, and their models. Every action changes all three, and returns an error that says how they differ.
 type Run struct {
@@ -22,11 +25,11 @@ type Run struct {
 	calls    [2][]string // the calls that the rooms and the replica have made to the stock
 	presales bool        // the run has presales and rushes. In the others, lines stay slow and long
 
-	steps []int // number of steps in the draw of each room
-	watch watch
-	due   [2]cachedDue
-	saved *backup
-	eras  int
+	steps []int        // number of steps in the draw of each room
+	watch watch        // checks guarantees without the model
+	due   [2]cachedDue // the cached due times of the rooms and of the replica
+	saved *backup      // the last backup, or nil
+	eras  int          // the number of restores from a backup
 }
 
 // backup is a snapshot of the waiting rooms, with copies of their models.
@@ -86,6 +89,7 @@ func (x *Run) randomRoom(id string, event uint32) *waitroom.OpenRoom {
 	return c
 }
 
+// open applies OpenRoom to the rooms, the replica and the models, and compares the results.
 func (x *Run) open(c *waitroom.OpenRoom) error {
 	no, err := x.rooms.Open(x.now, c)
 	no2, err2 := x.replica.Open(x.now, c)
@@ -126,7 +130,8 @@ func (x *Run) openModel(c *waitroom.OpenRoom) (uint32, error) {
 	return uint32(len(x.models) - 1), nil
 }
 
-// both runs a command on the rooms and on the replica. It leaves the stock as it was, for the model.
+// both runs a command on the rooms and on the replica, and returns their results. It records their calls to the stock and undoes them, so
+// that the model finds the stock unchanged and can make the same calls.
 func both[T any](x *Run, do func(*waitroom.Rooms) T) (a, b T) {
 	x.calls[0] = append(x.calls[0], x.stock.try(func() { a = do(x.rooms) })...)
 	x.calls[1] = append(x.calls[1], x.stock.try(func() { b = do(x.replica) })...)

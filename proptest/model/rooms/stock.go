@@ -9,6 +9,18 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// Stock is a fake seat inventory for the waiting rooms under test. It only counts seats: package features tests which seats a request
+// gets. It records the rooms' calls, so that they can be compared with the model's.
+type Stock struct {
+	Taken map[Pool]int    // how many seats of each pool are gone
+	From  map[Pool]int64  // when a channel's sale begins; missing: the event has no such channel
+	Ended map[uint32]bool // events whose sale has ended
+	Kept  map[Hold]Grant  // holds that are still held
+	Holds uint32          // the number of the last hold
+	Busy  bool            // a waiting list is still being served
+	Calls []string        // the calls of waitroom.Seller that may have changed something
+}
+
 // Hold is a hold of an event.
 type Hold struct{ Event, Hold uint32 }
 
@@ -20,18 +32,6 @@ type Pool struct {
 
 // poolSeats is the size of each pool: a few requests sell it out.
 const poolSeats = 24
-
-// Stock is a fake seat inventory for the waiting rooms under test. It only counts seats: package features tests which seats a request
-// gets. It records the rooms' calls, so that they can be compared with the model's.
-type Stock struct {
-	Taken map[Pool]int
-	From  map[Pool]int64  // when a channel's sale begins; missing: the event has no such channel
-	Ended map[uint32]bool // events whose sale has ended
-	Kept  map[Hold]Grant  // holds that are still held
-	Holds uint32          // the number of the last hold
-	Busy  bool            // a waiting list is still being served
-	Calls []string        // the calls of waitroom.Seller that may have changed something
-}
 
 // Grant records how many seats a hold has taken from a pool. Only offers, the holds that a room makes for requests, take any.
 type Grant struct {
@@ -80,7 +80,8 @@ func (s *Stock) Held(event, hold uint32) bool {
 	return held
 }
 
-// Supply implements waitroom.Seller.
+// Supply implements waitroom.Seller. It says whether a channel's sale is over, has not begun, or has seats left. math.MaxInt64 means
+// never.
 func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply {
 	switch from, known := s.From[Pool{event, channel}]; {
 	case s.Ended[event] || !known && channel != "":
@@ -95,7 +96,8 @@ func (s *Stock) Supply(event uint32, channel string, now int64) waitroom.Supply 
 // BeforeOffers implements waitroom.Seller.
 func (s *Stock) BeforeOffers(int64, []uint32) bool { return !s.Busy }
 
-// Offer implements waitroom.Seller. Four parties that may be split use up the budget of an entry exactly.
+// Offer implements waitroom.Seller. It holds the requested seats at the first of the turn's events that has enough. A request whose seats
+// may be apart costs a quarter of a log entry's budget of work, so that four of them use it up exactly.
 func (s *Stock) Offer(_ int64, t *waitroom.Turn) (_ waitroom.Offer, work int) {
 	s.Calls = append(s.Calls, fmt.Sprintf("offer to %x in line %q: %+v of %v at events %v, at most %d, for %d ms",
 		t.Entrant[:4], t.Channel, t.Request, t.Names, t.Events, t.MaxSeats, t.TTL))

@@ -11,6 +11,9 @@ import (
 // This file tests visits. When a waiting room guards another website, each visit of an admitted buyer binds the admission to one browser
 // (Session), and may move its deadline to an idle timeout from now. Model.Visit says what must happen, and Run.visit is the random
 // action.
+//
+// A ticket's Deadline is when it expires, and its SessionEnd is the latest that visits can move the deadline to. A Session of 0 names no
+// browser. both calls a function on the real rooms and on their replica. A nil *Model stands for a room that does not exist.
 
 // longestIdle is the most that Visit.Idle may be, in ms.
 const longestIdle = 366 * 24 * 3600 * 1000
@@ -50,6 +53,7 @@ func (x *Run) visit() error {
 	return nil
 }
 
+// applyVisit applies a visit to the rooms, the replica and the model, and compares their deadlines and errors.
 func (x *Run) applyVisit(m *Model, c *waitroom.Visit) error {
 	a, b := both(x, func(rs *waitroom.Rooms) waitroom.Result { return rs.Apply(x.now, c) })
 	var want waitroom.Result
@@ -67,6 +71,7 @@ func (x *Run) applyVisit(m *Model, c *waitroom.Visit) error {
 	return sameErrors(a.Err, b.Err, want.Err, "the visit %+v", c)
 }
 
+// compareSessions compares the browser that each ticket is bound to, and the latest end of its session.
 func (m *Model) compareSessions(r *waitroom.Room, _ int64) error {
 	for _, t := range m.Tickets {
 		wantEnd := cmp.Or(t.SessionEnd, t.Deadline)

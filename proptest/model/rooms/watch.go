@@ -7,6 +7,10 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
+// This file checks a room by comparing two successive readings of it. Ticket states are ordered: in the lobby, waiting, admitted, in the
+// shop, and then the final ones. A ticket's Ordinal is its fixed number in its lane (the general one or a priority tier's), or 0 while the
+// opening lottery has not revealed it.
+
 // watch observes without a model whom the waiting rooms admit, and when. It checks the guarantees that hold
 // without conditions.
 type watch struct{ rooms []watchedRoom }
@@ -18,6 +22,7 @@ type watchedRoom struct {
 	admitted []int64 // times of admissions
 }
 
+// check checks every room against its last reading. A room that is seen for the first time is only read.
 func (w *watch) check(x *Run) error {
 	for no := range x.models {
 		if no == len(w.rooms) {
@@ -99,13 +104,14 @@ func (w *watchedRoom) checkVersion(was *watchedRoom) error {
 	return nil
 }
 
+// checkLimits checks, after an admission, that the room may admit at all, and that it has kept its limits on people inside and per minute.
 func (w *watchedRoom) checkLimits(now int64) error {
-	i := w.info
-	if i.Phase == waitroom.Before || i.State == waitroom.Paused || i.State == waitroom.Closed {
-		return fmt.Errorf("nobody may be admitted in phase %d, state %d", i.Phase, i.State)
+	info := w.info
+	if info.Phase == waitroom.Before || info.State == waitroom.Paused || info.State == waitroom.Closed {
+		return fmt.Errorf("nobody may be admitted in phase %d, state %d", info.Phase, info.State)
 	}
-	if n := i.Admitted + i.InShop; n > i.Config.MaxActive {
-		return fmt.Errorf("%d people are inside, but only %d may be", n, i.Config.MaxActive)
+	if n := info.Admitted + info.InShop; n > info.Config.MaxActive {
+		return fmt.Errorf("%d people are inside, but only %d may be", n, info.Config.MaxActive)
 	}
 	recent := 0
 	for _, at := range w.admitted {
@@ -113,8 +119,8 @@ func (w *watchedRoom) checkLimits(now int64) error {
 			recent++
 		}
 	}
-	if recent > int(i.Config.NewPerMinute) {
-		return fmt.Errorf("%d people were admitted within 60 s, but only %d may be", recent, i.Config.NewPerMinute)
+	if recent > int(info.Config.NewPerMinute) {
+		return fmt.Errorf("%d people were admitted within 60 s, but only %d may be", recent, info.Config.NewPerMinute)
 	}
 	return nil
 }
