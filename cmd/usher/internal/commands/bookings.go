@@ -15,6 +15,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher bookings create, list, show, change and cancel. A booking is a hold that has been paid for. It may
+// cover several events of a series, which are then called its nights. Its order is what a shop stores with it: an order number,
+// names and metadata.
+
 // BookingsCmd is usher bookings. Each subcommand is a struct of flags, whose Run method calls a server's HTTP API and prints the
 // response.
 type BookingsCmd struct {
@@ -45,7 +49,7 @@ type paymentFlags struct {
 	Payment string `xor:"payment" placeholder:"JSON" help:"Any other payment, as in POST /v1/bookings, e.g. '{\"method\":\"sandbox\"}'."`
 }
 
-// addPayment adds the payment to the body of a request, if there is one.
+// addPayment adds the seller and the payment to the body of a request. It adds no payment if no flag names one.
 func (f *paymentFlags) addPayment(body object) error {
 	addGiven(body, object{"seller": f.Seller})
 	switch {
@@ -55,7 +59,7 @@ func (f *paymentFlags) addPayment(body object) error {
 		body["payment"] = map[string]string{"method": "card"}
 	case f.Paid != "":
 		body["payment"] = map[string]string{"method": "external", "reference": f.Paid}
-	case f.Payment == "":
+	case f.Payment == "": // no payment was given
 	case !json.Valid([]byte(f.Payment)):
 		return errors.New(`--payment: want a JSON object such as {"method":"sandbox"}`)
 	default:
@@ -88,18 +92,23 @@ func (f *orderFlags) order() (object, error) {
 			body[field] = orNull(*text)
 		}
 	}
-	for _, flag := range []struct {
-		field, want string
-		texts       []string
-	}{{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name}, {"metadata", "--field KEY=VALUE, e.g. school=Northside", f.Field}} {
-		given, err := cli.Pairs(flag.texts, flag.want)
+
+	// --name and --field each fill a nested object from KEY=VALUE pairs.
+	pairFlags := []struct {
+		field string // the name of the object in the request
+		usage string // the form that an error message asks for
+		texts []string
+	}{
+		{"names", "--name SEAT=NAME, e.g. 'A-1=Ada Lovelace'", f.Name},
+		{"metadata", "--field KEY=VALUE, e.g. school=Northside", f.Field},
+	}
+	for _, flag := range pairFlags {
+		pairs, err := cli.Pairs(flag.texts, flag.usage)
 		if err != nil {
 			return nil, err
 		}
-		inner := object{}
-		for key, text := range given {
-			inner[key] = orNull(text)
-			body[flag.field] = inner
+		for key, text := range pairs {
+			nestedObject(body, flag.field)[key] = orNull(text)
 		}
 	}
 	return body, nil
@@ -128,7 +137,7 @@ func (c *bookingsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	body["hold_id"] = c.Hold
 	addGiven(body, object{"accepted_terms": c.AcceptedTerms})
 	return client.Show(ctx, t, c, client.Post("/v1/bookings", body), func(t *cli.Term, b *engine.Booking) {
-		if b.BookingID == "" { // the response is the hold
+		if b.BookingID == "" { // while the payment is pending, the server responds with the hold instead of a booking
 			t.Line("%s is not booked yet: its payment is pending", c.Hold)
 			return
 		}
@@ -158,6 +167,8 @@ func (c *bookingsListCmd) Run(ctx context.Context, t *cli.Term) error {
 	if !hasFilter && !c.Newest {
 		return errors.New("a filter is required: --code, --event, --holder, --order, --email, --name or --field, or else --search or --newest")
 	}
+
+	// The flag has the form KEY=VALUE, and the API wants KEY:VALUE.
 	field := c.Field
 	if field != "" {
 		key, value, ok := strings.Cut(field, "=")
@@ -199,7 +210,8 @@ func (c *bookingsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.BookingPath(id)), printBooking)
 }
 
-// bookingID returns the id of the booking that an id or a code names. Only ids have an underscore.
+// bookingID returns the id of the booking that text names. text is either the id itself, which always has an underscore, or the
+// booking's short code, which is looked up on the server.
 func bookingID(ctx context.Context, at client.Target, text string) (string, error) {
 	if text == "" || strings.Contains(text, "_") {
 		return text, nil
@@ -248,6 +260,8 @@ func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// An amount that was typed without a currency gets the booking's currency.
 	if err := addAmount(body, "keep", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Keep)); err != nil {
 		return err
 	}
@@ -268,11 +282,16 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 	t.Field("code", b.Code)
 	t.Field("event", t.Event(b.EventID))
 	t.Field("package", b.Package)
+
+	// Items has an entry for each night of a booking over several events. Only a night that has ended, for example by a
+	// cancellation, has a status.
 	for _, night := range b.Items {
 		if night.Status != "" {
 			t.Field(string(night.Status), t.Event(night.EventID))
 		}
 	}
+
+	// Print the buyer, the order and the money. Field prints nothing for an empty value.
 	t.Field("holder", b.HolderID)
 	t.Field("booked", t.Time(b.EventID, b.BookedAt))
 	t.Field("order", b.OrderReference)
@@ -288,20 +307,22 @@ func printBooking(t *cli.Term, b *engine.Booking) {
 	for _, d := range b.Disputes {
 		t.Field("dispute", cli.Joined(d.DisputeID, string(d.Status), cli.MoneyText(&d.Amount), d.Reason))
 	}
+
+	// Print the tickets. Through, the last event of a stay, is set only for stays.
 	if b.Through != "" {
 		printStay(t, b)
 		return
 	}
 	for _, ticket := range b.Tickets {
 		event := ""
-		in := ""
+		checkedIn := ""
 		if len(b.Items) > 1 {
 			event = t.Event(ticket.EventID)
 		}
 		if ticket.CheckedInAt != nil {
-			in = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
+			checkedIn = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
 		}
 		place := cmp.Or(ticket.SeatID, ticket.AreaID)
-		t.Field("ticket", cli.Joined(event, place, ticket.TicketType, cli.MoneyText(ticket.Price), ticket.Name, in))
+		t.Field("ticket", cli.Joined(event, place, ticket.TicketType, cli.MoneyText(ticket.Price), ticket.Name, checkedIn))
 	}
 }

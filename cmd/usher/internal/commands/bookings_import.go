@@ -43,7 +43,63 @@ const importAtOnce = 250
 // ticketsAtOnce keeps a call with large orders below the size that servers accept.
 const ticketsAtOnce = 10_000
 
-// importItem is an item of the request.
+// Run imports the file. What was imported before is left as it is, so the command can be retried after any error.
+func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
+	options, err := c.options()
+	if err != nil {
+		return err
+	}
+	data, err := c.File.Read(t)
+	if err != nil {
+		return err
+	}
+	server, err := c.API()
+	if err != nil {
+		return err
+	}
+
+	// Parse the file here. The reader needs events and their charts from the server to match the seats. What it cannot interpret
+	// comes back as questions, which the user answers with flags.
+	options.Event = eventsOf(ctx, server)
+	list, err := bookinglist.ReadContext(ctx, data, options)
+	if err != nil {
+		var questions []unclear.Question
+		if e, ok := errors.AsType[*unclear.Error](err); ok {
+			questions = e.Questions
+		}
+		return c.File.Explain(t, questions, err)
+	}
+	cli.Reading{Columns: list.Columns, Guessed: list.Guessed}.Print(t)
+	for _, w := range list.Warnings {
+		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
+	}
+
+	// Send the bookings in batches that are limited both in bookings and in tickets, until one batch fails.
+	var rejected unclear.Groups
+	counts := make(map[engine.ImportStatus]int)
+	for rest := list.Bookings; len(rest) > 0 && err == nil; {
+		n := batchSize(rest)
+		err = c.send(ctx, t, server, rest[:n], counts, &rejected)
+		rest = rest[n:]
+	}
+
+	// Report the lines that could not be read, the bookings that were refused, and the totals.
+	for _, q := range append(list.Grouped, rejected.List()...) {
+		fmt.Fprintln(t.Err, c.File.Question(q))
+	}
+	if err != nil {
+		return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
+	}
+	if !c.JSON {
+		t.Printf("%s\n", c.summary(counts))
+	}
+	if failed := counts[engine.ImportFailed]; failed > 0 || len(list.Problems) > 0 {
+		return fmt.Errorf("%s: %s refused, %s not read", c.File.Name(), cli.Counted(failed, "booking"), cli.Counted(len(list.Problems), "line"))
+	}
+	return nil
+}
+
+// importItem is one booking in the body of the request.
 type importItem struct {
 	EventID   string               `json:"event_id"`
 	SeatIDs   []string             `json:"seat_ids,omitempty"`
@@ -65,7 +121,8 @@ type importTicket struct {
 	Amount     *engine.Money `json:"amount,omitempty"`
 }
 
-// importedItem is an item of the response, with its location in the file.
+// importedItem is the server's result for one booking. Where is not sent by the server: the command fills in the booking's location
+// in the file.
 type importedItem struct {
 	Where          string              `json:"where"`
 	OrderReference string              `json:"order_reference"`
@@ -78,65 +135,19 @@ type importedItem struct {
 	} `json:"error,omitempty"`
 }
 
-// Run imports the file. What was imported before is left as it is, so the command can be retried after any error.
-func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
-	o, err := c.options()
-	if err != nil {
-		return err
+// batchSize returns how many of the remaining bookings go into the next call. The first booking is always included, and its tickets
+// do not count towards ticketsAtOnce.
+func batchSize(remaining []bookinglist.Booking) int {
+	size := 1
+	tickets := 0
+	for size < min(importAtOnce, len(remaining)) && tickets < ticketsAtOnce {
+		tickets += len(remaining[size].Tickets)
+		size++
 	}
-	data, err := c.File.Read(t)
-	if err != nil {
-		return err
-	}
-	server, err := c.API()
-	if err != nil {
-		return err
-	}
-
-	// Parse the file here. The reader needs events and their charts from the server to match the seats. What it cannot interpret
-	// comes back as questions, which the user answers with flags.
-	o.Event = eventsOf(ctx, server)
-	list, err := bookinglist.ReadContext(ctx, data, o)
-	if err != nil {
-		var questions []unclear.Question
-		if e, ok := errors.AsType[*unclear.Error](err); ok {
-			questions = e.Questions
-		}
-		return c.File.Explain(t, questions, err)
-	}
-	cli.Reading{Columns: list.Columns, Guessed: list.Guessed}.Print(t)
-	for _, w := range list.Warnings {
-		fmt.Fprintln(t.Err, "note:", c.File.Problem(w))
-	}
-
-	// Send the bookings in batches that are limited both in bookings and in tickets, until one batch fails.
-	var rejected unclear.Groups
-	counts := make(map[engine.ImportStatus]int)
-	for rest := list.Bookings; len(rest) > 0 && err == nil; {
-		n := 1
-		for tickets := 0; n < min(importAtOnce, len(rest)) && tickets < ticketsAtOnce; n++ {
-			tickets += len(rest[n].Tickets)
-		}
-		err = c.send(ctx, t, server, rest[:n], counts, &rejected)
-		rest = rest[n:]
-	}
-
-	// Report the lines that could not be read, the bookings that were refused, and the totals.
-	for _, q := range append(list.Grouped, rejected.List()...) {
-		fmt.Fprintln(t.Err, c.File.Question(q))
-	}
-	if err != nil {
-		return fmt.Errorf("%w; %s up to then. It is safe to run the command again", err, c.summary(counts))
-	}
-	if !c.JSON {
-		t.Printf("%s\n", c.summary(counts))
-	}
-	if failed := counts[engine.ImportFailed]; failed > 0 || len(list.Problems) > 0 {
-		return fmt.Errorf("%s: %s refused, %s not read", c.File.Name(), cli.Counted(failed, "booking"), cli.Counted(len(list.Problems), "line"))
-	}
-	return nil
+	return size
 }
 
+// options translates the flags into the options of the spreadsheet reader.
 func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 	o = bookinglist.Options{EventID: c.Event, Currency: c.Currency, Decimal: c.Decimal, Dates: c.Dates, Sheet: c.Sheet, AreaID: c.Area}
 	if c.Timezone != "" {
@@ -155,19 +166,20 @@ func (c *bookingsImportCmd) options() (o bookinglist.Options, err error) {
 
 // eventsOf returns a function that gets an event and its chart from a server. Events with the same chart share it.
 func eventsOf(ctx context.Context, server *client.API) func(string) (engine.Event, *chart.Chart, error) {
-	bySum := map[string]*chart.Chart{}
-	return func(id string) (e engine.Event, _ *chart.Chart, err error) {
-		_, err = server.Do(ctx, client.Get(client.EventPath(id)), &e)
+	chartsBySHA256 := map[string]*chart.Chart{}
+	return func(id string) (event engine.Event, _ *chart.Chart, err error) {
+		_, err = server.Do(ctx, client.Get(client.EventPath(id)), &event)
 		if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == "unknown_event" {
 			err = fmt.Errorf("%w: %s", engine.ErrUnknownEvent, id)
 		}
-		if err == nil && bySum[e.ChartSHA256] == nil {
-			bySum[e.ChartSHA256], err = chartOf(ctx, server, &e)
+		if err == nil && chartsBySHA256[event.ChartSHA256] == nil {
+			chartsBySHA256[event.ChartSHA256], err = chartOf(ctx, server, &event)
 		}
-		return e, bySum[e.ChartSHA256], err
+		return event, chartsBySHA256[event.ChartSHA256], err
 	}
 }
 
+// chartOf downloads the version of the chart that an event uses.
 func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.Chart, error) {
 	path := client.Query{"sha256": e.ChartSHA256}.On(client.ChartPath(e.ChartID))
 	body, err := server.Open(ctx, path, "application/json") // a stadium's chart can exceed client.MaxResponse
@@ -184,6 +196,7 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 
 // send imports one batch. It counts the outcomes in counts, and prints each as JSON or adds the refused bookings to rejected.
 func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, batch []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
+	// Convert the bookings to their JSON form, and post them.
 	items := make([]importItem, len(batch))
 	for i, b := range batch {
 		items[i] = importItem{
@@ -204,20 +217,22 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 	if len(response.Items) != len(batch) {
 		return server.Unexpected(fmt.Sprintf("%d of %d bookings", len(response.Items), len(batch)))
 	}
+
+	// The results are in the order of the batch.
 	for i := range response.Items {
-		it := &response.Items[i]
-		it.Where = batch[i].Where
-		counts[it.Status]++
-		if c.Override && it.Warning != "" && !c.JSON {
-			t.Warn([]chart.Problem{{Where: it.Where, Problem: it.Warning}})
+		result := &response.Items[i]
+		result.Where = batch[i].Where
+		counts[result.Status]++
+		if c.Override && result.Warning != "" && !c.JSON {
+			t.Warn([]chart.Problem{{Where: result.Where, Problem: result.Warning}})
 		}
 		switch {
 		case c.JSON:
-			if err := t.JSON(it); err != nil {
+			if err := t.JSON(result); err != nil {
 				return err
 			}
-		case it.Error != nil:
-			rejected.Add(unclear.Question{Where: it.Where, Problem: "order " + it.OrderReference + ": " + it.Error.Detail})
+		case result.Error != nil:
+			rejected.Add(unclear.Question{Where: result.Where, Problem: "order " + result.OrderReference + ": " + result.Error.Detail})
 		}
 	}
 	return nil

@@ -75,16 +75,19 @@ func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error 
 
 // printMoney prints a booking's payment and sums. Only what has reached the buyer counts as refunded.
 func printMoney(t *cli.Term, b *engine.Booking) {
-	// A payment is shown as still refunding while money is owed.
-	l := cmp.Or(b.Ledger, &ledger.Ledger{})
+	account := cmp.Or(b.Ledger, &ledger.Ledger{}) // a booking without prices has no ledger
+
+	// A payment is shown as still refunding while staff owe the buyer money.
 	status := b.PaymentStatus
-	refunded := int64(0)
-	if l.Owed > 0 && status == engine.PaymentRefunded {
+	if account.Owed > 0 && status == engine.PaymentRefunded {
 		status = engine.PaymentRefunding
 	}
-	for _, e := range l.Entries {
-		if e.Type == ledger.Refund && e.State == ledger.Succeeded {
-			refunded += e.Amount
+
+	// Add up the refunds that have reached the buyer.
+	var refunded int64
+	for _, entry := range account.Entries {
+		if entry.Type == ledger.Refund && entry.State == ledger.Succeeded {
+			refunded += entry.Amount
 		}
 	}
 	t.Field("payment", cli.Joined(b.PaymentMethod, b.PaymentID, string(status)))
@@ -92,12 +95,14 @@ func printMoney(t *cli.Term, b *engine.Booking) {
 	if b.Amount != nil {
 		printIncludedTax(t, b.Tax, b.Amount.Currency)
 	}
-	printUnlessZero(t, "refunded", refunded, l.Currency)
-	printUnlessZero(t, "to return", l.Owed, l.Currency)
-	printUnlessZero(t, "kept", l.Kept, l.Currency)
-	if l.Tax != nil && l.Net != l.Paid {
-		t.Field("remaining", inCurrency(l.Net, l.Currency))
-		printIncludedTax(t, l.Tax, l.Currency)
+	printUnlessZero(t, "refunded", refunded, account.Currency)
+	printUnlessZero(t, "to return", account.Owed, account.Currency)
+	printUnlessZero(t, "kept", account.Kept, account.Currency)
+
+	// If the net amount differs from what was paid, the tax in it differs too, so print both.
+	if account.Tax != nil && account.Net != account.Paid {
+		t.Field("remaining", inCurrency(account.Net, account.Currency))
+		printIncludedTax(t, account.Tax, account.Currency)
 	}
 }
 
@@ -107,34 +112,37 @@ func printUnlessZero(t *cli.Term, name string, amount int64, currency string) {
 	}
 }
 
+// printLedger prints a table of a booking's payments and refunds, and the totals below it.
 func printLedger(t *cli.Term, b *engine.Booking) {
-	l := b.Ledger
-	if l == nil {
+	account := b.Ledger
+	if account == nil {
 		t.Line("%s has no prices", b.BookingID)
 		return
 	}
-	text := func(amount int64) string { return inCurrency(amount, l.Currency) }
+	money := func(amount int64) string { return inCurrency(amount, account.Currency) }
 	table := cli.Table{Header: "TIME\tTYPE\tREASON\tAMOUNT\tSTATE\tMETHOD\tSELLER\tPAID OUT BY"}
-	if l.Tax != nil {
+	if account.Tax != nil {
 		table.Header += "\tTAX"
 	}
-	for _, e := range l.Entries {
-		if e.PaidOutWith != "" {
-			e.PaidOutBy = strings.TrimSpace(e.PaidOutBy + " (" + e.PaidOutWith + ")")
+	for _, entry := range account.Entries {
+		if entry.PaidOutWith != "" {
+			entry.PaidOutBy = strings.TrimSpace(entry.PaidOutBy + " (" + entry.PaidOutWith + ")")
 		}
-		row := []any{t.Time(b.EventID, e.At), e.Type, e.Reason, text(e.Amount), e.State, e.Method, e.Seller, e.PaidOutBy}
-		if l.Tax != nil {
-			row = append(row, text(cmp.Or(e.Tax, &tax.Breakdown{}).Amount))
+		row := []any{t.Time(b.EventID, entry.At), entry.Type, entry.Reason, money(entry.Amount), entry.State, entry.Method, entry.Seller, entry.PaidOutBy}
+		if account.Tax != nil {
+			row = append(row, money(cmp.Or(entry.Tax, &tax.Breakdown{}).Amount))
 		}
 		table.Add(row...)
 	}
 	table.Print(t)
-	t.Field("paid", text(l.Paid))
-	t.Field("refunded", text(l.Refunded-l.Owed))
-	if l.ChargedBack > 0 {
-		t.Field("chargeback", text(l.ChargedBack))
+
+	// The ledger's Refunded includes what is still owed, which is printed separately.
+	t.Field("paid", money(account.Paid))
+	t.Field("refunded", money(account.Refunded-account.Owed))
+	if account.ChargedBack > 0 {
+		t.Field("chargeback", money(account.ChargedBack))
 	}
-	t.Field("net", text(l.Net))
-	printIncludedTax(t, l.Tax, l.Currency)
-	t.Field("owed", text(l.Owed))
+	t.Field("net", money(account.Net))
+	printIncludedTax(t, account.Tax, account.Currency)
+	t.Field("owed", money(account.Owed))
 }

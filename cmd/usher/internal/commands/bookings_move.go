@@ -41,6 +41,8 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 	if len(seats)+len(types)+len(c.BestFor) == 0 && c.ToNight == "" && c.Through == "" {
 		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night or --through")
 	}
+
+	// Build the request. The tickets of --best-for get the best available seats, one each.
 	body := object{"seats": seats}
 	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
 	if len(c.BestFor) > 0 {
@@ -86,11 +88,13 @@ func (c *bookingsReissueCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Post(client.BookingPath(c.Booking)+"/reissue", body), printBooking)
 }
 
+// movedBooking is the response to a move.
 type movedBooking struct {
 	engine.Booking
 	Payment *engine.HoldPayment // the payment of the price difference, while it is pending
 }
 
+// printMove prints the moved booking, or says that the move waits for its payment.
 func printMove(t *cli.Term, b *movedBooking) {
 	if b.Payment != nil {
 		t.Line("%s keeps its seats until the payment has succeeded: %s", b.BookingID, placesText(b.SeatIDs, b.Areas))

@@ -46,16 +46,16 @@ func (c *chartImportCmd) Validate() error {
 // Run stores the chart, or lists what is wrong with it.
 func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	// A dry run needs no data, so unless the user has named a server, it uses a temporary server in this process.
-	at := c.ServerChange
-	if c.DryRun && at.Server == client.DefaultServer {
-		addr, end, err := dryServer()
+	target := c.ServerChange
+	if c.DryRun && target.Server == client.DefaultServer {
+		addr, stopServer, err := dryServer()
 		if err != nil {
 			return err
 		}
-		defer end()
-		at.Server = addr
+		defer stopServer()
+		target.Server = addr
 	}
-	server, err := at.API()
+	server, err := target.API()
 	if err != nil {
 		return err
 	}
@@ -66,13 +66,16 @@ func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.ChartID == "" {
 		c.ChartID = c.File.ChartID()
 	}
-	// No media type is sent: the server recognizes the format, and a file's extension may be wrong.
+
+	// Upload the file. No media type is sent: the server recognizes the format, and a file's extension may be wrong.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
 	maps.Copy(query, c.switches())
 	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
-	var bad *client.Problem
-	if errors.As(err, &bad) && len(bad.Problems) > 0 {
-		return c.refused(t, raw, bad)
+
+	// A response that lists problems means that the server has rejected the content of the file.
+	var rejection *client.Problem
+	if errors.As(err, &rejection) && len(rejection.Problems) > 0 {
+		return c.refused(t, raw, rejection)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File.Name(), err)
@@ -92,12 +95,12 @@ func (c *chartImportCmd) switches() map[string]string {
 }
 
 // refused prints how the file was read and every problem with its location, and returns the command's error.
-func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, bad *client.Problem) error {
-	var more struct {
+func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, rejection *client.Problem) error {
+	var details struct {
 		Total  int           `json:"problems_total"`
 		ReadAs charts.ReadAs `json:"read_as"`
 	}
-	if err := json.Unmarshal(raw, &more); err != nil {
+	if err := json.Unmarshal(raw, &details); err != nil {
 		return fmt.Errorf("the server's response: %w", err)
 	}
 	if c.JSON {
@@ -105,10 +108,10 @@ func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, bad *client.P
 			return err
 		}
 	} else {
-		printReadAs(t, more.ReadAs)
-		c.printProblems(t, bad.Problems)
+		printReadAs(t, details.ReadAs)
+		c.printProblems(t, rejection.Problems)
 	}
-	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), cli.Counted(max(more.Total, len(bad.Problems)), "problem"), bad.Status, bad.Code)
+	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), cli.Counted(max(details.Total, len(rejection.Problems)), "problem"), rejection.Status, rejection.Code)
 }
 
 // dryServer starts a server without data in this process. It serves dry runs only, and treats them as any other server

@@ -23,46 +23,48 @@ const (
 	maxProblemsShown = 100
 )
 
-// report prints what the server understood, its warnings, what was stored, and the next command to type.
+// report prints what the server understood, its warnings, what was stored, and the next command to type. status and raw are the HTTP
+// status and the body of the server's response.
 func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) error {
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
-	var a transport.ChartReport
-	if err := json.Unmarshal(raw, &a); err != nil {
+	var result transport.ChartReport
+	if err := json.Unmarshal(raw, &result); err != nil {
 		return fmt.Errorf("the server's response: %w", err)
 	}
 
 	// Print what the chart contains, how the file was read, and the warnings.
-	if a.Format != "" { // older servers do not describe the chart
-		c.printContents(t, &a)
+	if result.Format != "" { // older servers do not describe the chart
+		c.printContents(t, &result)
 	}
-	printReadAs(t, a.ReadAs)
-	c.printProblems(t, a.Warnings)
-	if len(a.Warnings) > 0 && strings.Contains(a.Warnings[0].Problem, "ask for its drawings") {
+	printReadAs(t, result.ReadAs)
+	c.printProblems(t, result.Warnings)
+	if len(result.Warnings) > 0 && strings.Contains(result.Warnings[0].Problem, "ask for its drawings") {
 		t.Printf("To ask for them, add --drawings.\n")
 	}
-	if len(a.Warnings) > 0 {
+	if len(result.Warnings) > 0 {
 		t.Printf("\n")
 	}
 
 	// Say what was stored, and suggest the next command.
-	if a.DryRun {
-		t.Printf("%s can be used%s; nothing was stored. To store it:\n\n  %s\n", c.File.Name(), warned(len(a.Warnings)), c.importCommand())
+	if result.DryRun {
+		t.Printf("%s can be used%s; nothing was stored. To store it:\n\n  %s\n", c.File.Name(), warned(len(result.Warnings)), c.importCommand())
 		return nil
 	}
 	outcome := "stored"
-	if status == http.StatusOK {
+	if status == http.StatusOK { // as opposed to 201 Created
 		outcome = "already exists"
 	}
 	t.Printf("chart %s %s: %d seats in %d sections, %d categories, %d areas, sha256 %s\n",
-		a.ChartID, outcome, a.Seats, a.Sections, a.ChartInfo.Categories, a.ChartInfo.Areas, a.SHA256)
-	if len(a.Contents.Categories) > 0 {
-		c.printNext(t, &a)
+		result.ChartID, outcome, result.Seats, result.Sections, result.ChartInfo.Categories, result.ChartInfo.Areas, result.SHA256)
+	if len(result.Contents.Categories) > 0 {
+		c.printNext(t, &result)
 	}
 	return nil
 }
 
+// warned returns a clause such as ", with 2 warnings", or "" if n is 0.
 func warned(n int) string {
 	if n == 0 {
 		return ""
@@ -71,51 +73,53 @@ func warned(n int) string {
 }
 
 // printContents prints a line of totals, and then tables of the categories, sections and standing areas.
-func (c *chartImportCmd) printContents(t *cli.Term, a *transport.ChartReport) {
-	in := &a.Contents
+func (c *chartImportCmd) printContents(t *cli.Term, result *transport.ChartReport) {
+	contents := &result.Contents
 	var pieces []string
-	if a.Seats > 0 {
-		pieces = append(pieces, fmt.Sprintf("%s in %s, %s", countedWithCommas(a.Seats, "seat"), countedWithCommas(a.Rows, "row"), countedWithCommas(a.Sections, "section")))
+	if result.Seats > 0 {
+		pieces = append(pieces, fmt.Sprintf("%s in %s, %s", countedWithCommas(result.Seats, "seat"), countedWithCommas(result.Rows, "row"), countedWithCommas(result.Sections, "section")))
 	}
 	standing := 0
-	for _, area := range in.Areas {
+	for _, area := range contents.Areas {
 		standing += area.Capacity
 	}
 	if standing > 0 {
-		pieces = append(pieces, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(a.ChartInfo.Areas, "area")))
+		pieces = append(pieces, fmt.Sprintf("%s in %s", countedWithCommas(standing, "standing place"), countedWithCommas(result.ChartInfo.Areas, "area")))
 	}
-	if in.Drawings > 0 {
-		pieces = append(pieces, countedWithCommas(in.Drawings, "drawing"))
+	if contents.Drawings > 0 {
+		pieces = append(pieces, countedWithCommas(contents.Drawings, "drawing"))
 	}
-	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), a.Format, strings.Join(pieces, "; "))
+	t.Printf("%s, read as %s: %s\n\n", c.File.Name(), result.Format, strings.Join(pieces, "; "))
 
 	categories := cli.NewGrid("CATEGORY", "SEATS", "STANDING", "ACCESSIBLE", "COMPANION", "RESTRICTED VIEW")
-	for i := range in.Categories {
-		g := &in.Categories[i]
-		categories.Add(g.Name, g.Seats, g.Standing, g.Accessible, g.Companion, g.RestrictedView)
+	for i := range contents.Categories {
+		category := &contents.Categories[i]
+		categories.Add(category.Name, category.Seats, category.Standing, category.Accessible, category.Companion, category.RestrictedView)
 	}
 	sections := cli.NewGrid("SECTION", "ROWS", "SEATS")
-	for _, s := range in.Sections[:min(len(in.Sections), maxSectionsShown)] {
+	for _, s := range contents.Sections[:min(len(contents.Sections), maxSectionsShown)] {
 		sections.Add(s.Name, s.Rows, s.Seats)
 	}
 	areas := cli.NewGrid("AREA", "PLACES")
-	for _, area := range in.Areas[:min(len(in.Areas), maxSectionsShown)] {
+	for _, area := range contents.Areas[:min(len(contents.Areas), maxSectionsShown)] {
 		areas.Add(area.Name, area.Capacity)
 	}
-	for _, g := range []struct {
-		*cli.Grid
-		total int
-		what  string
-	}{{categories, a.ChartInfo.Categories, "categories"}, {sections, a.Sections, "sections"}, {areas, a.ChartInfo.Areas, "areas"}} {
-		if len(g.Names) == 0 {
-			continue
-		}
-		t.Printf("%s\n", strings.Join(g.Lines(), "\n"))
-		if more := g.total - len(g.Names); more > 0 {
-			t.Printf("… and %s more %s; --json lists them\n", humanize.Comma(int64(more)), g.what)
-		}
-		t.Printf("\n")
+	printGrid(t, categories, result.ChartInfo.Categories, "categories")
+	printGrid(t, sections, result.Sections, "sections")
+	printGrid(t, areas, result.ChartInfo.Areas, "areas")
+}
+
+// printGrid prints a table, unless it has no rows. total is how many rows the complete table would have. If rows are missing, a
+// last line counts them, and calls them by the noun plural.
+func printGrid(t *cli.Term, grid *cli.Grid, total int, plural string) {
+	if len(grid.Names) == 0 {
+		return
 	}
+	t.Printf("%s\n", strings.Join(grid.Lines(), "\n"))
+	if more := total - len(grid.Names); more > 0 {
+		t.Printf("… and %s more %s; --json lists them\n", humanize.Comma(int64(more)), plural)
+	}
+	t.Printf("\n")
 }
 
 // countedWithCommas returns a number with its noun, such as "1 seat" or "39,616 seats".
@@ -134,12 +138,12 @@ func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 }
 
 // printNext prints the command that puts an event on sale. It lists every category, because one without a price is free.
-func (c *chartImportCmd) printNext(t *cli.Term, a *transport.ChartReport) {
+func (c *chartImportCmd) printNext(t *cli.Term, result *transport.ChartReport) {
 	t.Printf("\nNext, put an event on sale. Replace YYYY-MM-DD by its date, and each PRICE by an amount such as 25.00EUR:\n\n")
-	t.Printf("  usher event create --chart-id %s --venue-id %s --event-date YYYY-MM-DD%s", a.ChartID, a.ChartID, c.Arg())
-	for i := range a.Contents.Categories {
-		if g := &a.Contents.Categories[i]; g.Seats+g.Standing > 0 {
-			t.Printf(" \\\n    --price %s", cli.ShellQuoted(g.Name+"=PRICE"))
+	t.Printf("  usher event create --chart-id %s --venue-id %s --event-date YYYY-MM-DD%s", result.ChartID, result.ChartID, c.Arg())
+	for i := range result.Contents.Categories {
+		if category := &result.Contents.Categories[i]; category.Seats+category.Standing > 0 {
+			t.Printf(" \\\n    --price %s", cli.ShellQuoted(category.Name+"=PRICE"))
 		}
 	}
 	t.Printf("\n")

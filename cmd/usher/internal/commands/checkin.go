@@ -44,47 +44,55 @@ func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Choose how tickets are checked: by the server, or from the offline directory.
 	checkIn, err := c.online()
 	if c.Offline != "" {
-		var s *offlineScanner
-		s, err = openScanner(c.Offline)
+		var scanner *offlineScanner
+		scanner, err = openScanner(c.Offline)
 		if err != nil {
 			return fmt.Errorf("--offline: %w", err)
 		}
-		defer s.Close()
-		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) { return s.CheckIn(text, c.Door, c.Exit) }
+		defer scanner.Close()
+		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) {
+			return scanner.CheckIn(text, c.Door, c.Exit)
+		}
 	}
 	if err != nil {
 		return err
 	}
 
-	// Print a verdict for each line. A 4xx response refuses only that ticket, unless it is about the door's own credentials.
+	// Print a verdict for each line. Decoded converts input that Windows has encoded as UTF-16.
 	lines := bufio.NewScanner(system.Decoded(t.In))
 	for lines.Scan() && ctx.Err() == nil {
 		text := strings.TrimSpace(lines.Text())
 		if text == "" {
 			continue
 		}
-		in, err := checkIn(ctx, text)
+		accepted, err := checkIn(ctx, text)
 		var refused *refusedScanError
 		var problem *client.Problem
 		switch {
 		case err == nil:
 			way := "IN "
-			if in.Exit {
+			if accepted.Exit {
 				way = "OUT"
 			}
-			t.Line("%s %s", way, withCheckin(placeOf(&in.Ticket), in.CheckinID))
-			if in.ScannerFault != "" {
-				t.Notef("warning: %s", in.ScannerFault)
+			t.Line("%s %s", way, withCheckin(placeOf(&accepted.Ticket), accepted.CheckinID))
+			if accepted.ScannerFault != "" {
+				t.Notef("warning: %s", accepted.ScannerFault)
 			}
 		case errors.As(err, &refused):
 			t.Line("NO  %s", refused.Why)
-		case errors.As(err, &problem) && problem.Status != http.StatusUnauthorized && problem.Status != http.StatusForbidden && problem.Status < 500:
+		case errors.As(err, &problem) && refusesOnlyTicket(problem.Status):
 			t.Line("NO  %s", withCheckin(problem.Detail, problem.CheckinID))
 		default:
 			return err
 		}
 	}
 	return lines.Err()
+}
+
+// refusesOnlyTicket reports whether the HTTP status of an error is about the scanned ticket, so that the door can go on scanning.
+// The other errors are about the door's own credentials or about the server.
+func refusesOnlyTicket(status int) bool {
+	return status != http.StatusUnauthorized && status != http.StatusForbidden && status < 500
 }
 
 // withCheckin appends a check-in's id to a line of output, because usher checkin undo needs the id. The id may be empty.
@@ -101,6 +109,7 @@ func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checki
 	}, nil
 }
 
+// checkinBody is the body of POST /v1/checkins. Scanned is set only for a scan that was made offline.
 type checkinBody struct {
 	Ticket  string    `json:"ticket"`
 	Door    string    `json:"door,omitempty"`
@@ -153,17 +162,20 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	refused := 0
 	local := venueTime(c.Folder)
-	for _, s := range scans {
-		key := sha256.Sum256([]byte(s.At.Format(time.RFC3339Nano) + s.Door + s.Ticket))
-		in, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: s.Ticket, Door: s.Door, Scanned: s.At, Exit: s.Exit})
+	for _, scan := range scans {
+		key := sha256.Sum256([]byte(scan.At.Format(time.RFC3339Nano) + scan.Door + scan.Ticket))
+		accepted, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: scan.Ticket, Door: scan.Door, Scanned: scan.At, Exit: scan.Exit})
 		var problem *client.Problem
+
+		// Listed is the ticket as the door's downloaded list had it, and is empty in scans by older releases. If the server has
+		// checked in a ticket with another id, the ticket was replaced after the download.
 		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
 			refused++
-			t.Line("%s  %s  %s", cli.Time(local(s.At)), cmp.Or(placeOf(&s.Listed), s.Ticket), problem.Detail)
+			t.Line("%s  %s  %s", cli.Time(local(scan.At)), cmp.Or(placeOf(&scan.Listed), scan.Ticket), problem.Detail)
 		} else if err != nil {
 			return err
-		} else if s.Listed.TicketID != "" && s.Listed.TicketID != in.TicketID {
-			t.Line("%s  %s  was replaced, and the scan counts for %s", cli.Time(local(s.At)), placeOf(&s.Listed), placeOf(&in.Ticket))
+		} else if scan.Listed.TicketID != "" && scan.Listed.TicketID != accepted.TicketID {
+			t.Line("%s  %s  was replaced, and the scan counts for %s", cli.Time(local(scan.At)), placeOf(&scan.Listed), placeOf(&accepted.Ticket))
 		}
 	}
 	t.Printf("%s sent, %d of them refused\n", cli.Counted(len(scans), "scan"), refused)

@@ -44,13 +44,15 @@ type offlineScan struct {
 
 // offlineScanner checks the tickets of one event.
 type offlineScanner struct {
-	keys    map[string]ed25519.PublicKey
-	tickets map[string]*engine.Guest // by ticket id
-	passes  map[string]string        // ticket ids by engine.PassHash
-	lost    []engine.TicketRange     // tickets whose sale was lost when a backup was restored
-	scans   *os.File
-	local   func(time.Time) time.Time
-	now     func() time.Time
+	// These fields come from the downloaded files.
+	keys    map[string]ed25519.PublicKey // the keys that verify tickets, by key id
+	tickets map[string]*engine.Guest     // the valid tickets, by ticket id; scans update their check-in state
+	passes  map[string]string            // maps the hash of a pass (engine.PassHash) to the id of its ticket for this event
+	lost    []engine.TicketRange         // the ranges of ids of tickets whose sale was lost when a backup was restored
+
+	scans *os.File                  // scansFile, open for appending
+	local func(time.Time) time.Time // converts to the venue's time zone
+	now   func() time.Time
 }
 
 // openScanner reads a directory that usher tickets download has written.
@@ -61,7 +63,7 @@ func openScanner(folder string) (*offlineScanner, error) {
 	}
 	var list engine.DoorList
 	if data, err := os.ReadFile(filepath.Join(folder, lostFile)); err == nil && json.Unmarshal(data, &list) == nil {
-		s.lost = list.Lost // without it, lost tickets are rejected as unlisted
+		s.lost = list.Lost // if the file is missing, a lost ticket is refused as not being in the list
 	}
 
 	// Replay this door's earlier scans, so that a restart does not admit a ticket twice.
@@ -78,6 +80,105 @@ func openScanner(folder string) (*offlineScanner, error) {
 	return s, err
 }
 
+// CheckIn lets somebody in or out, or returns a *refusedScanError. Other errors mean that the scan could not be stored.
+func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin, error) {
+	// A barcode scanner types like a keyboard, and the wrong layout garbles the text. fault describes what was repaired.
+	text, fault := keyboard.Recover(strings.TrimSpace(text))
+	entry, err := s.admit(text, door, exit)
+	switch refused, ok := errors.AsType[*refusedScanError](err); {
+	case ok && fault != "":
+		return nil, &refusedScanError{fmt.Sprintf("%s; %s", refused.Why, fault)}
+	case err != nil:
+		return nil, err
+	}
+	return &engine.Checkin{Ticket: entry.Ticket, Exit: exit, ScannerFault: fault}, nil
+}
+
+// admit checks a scanned text against the list, stores the scan, and returns the ticket's entry.
+func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
+	// Find the ticket. For a pass, continue with the id of its ticket for this event. The scan then does not store the pass,
+	// which would admit to other nights too.
+	if pass, ok := engine.PassID(text); ok {
+		text = s.passes[engine.PassHash(pass)]
+		if text == "" {
+			return nil, &refusedScanError{"the pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
+		}
+	}
+	id, err := s.idIn(text)
+	if err != nil {
+		return nil, err
+	}
+	entry := s.tickets[id]
+
+	// Refuse a ticket that is not valid, or whose holder is already inside.
+	isSigned := strings.Contains(text, ".")
+	wasLost := slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
+	switch {
+	case isSigned && wasLost:
+		return nil, &refusedScanError{"the ticket is genuine, but its sale was lost when a backup was restored: send the guest to the box office"}
+	case entry == nil:
+		return nil, &refusedScanError{"the ticket is not in the list: it was cancelled or moved, or sold after the list was made"}
+	case !exit && entry.CheckedInAt != nil && entry.LeftAt == nil:
+		where := ""
+		if entry.Door != "" {
+			where = " at " + entry.Door
+		}
+		return nil, &refusedScanError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*entry.CheckedInAt)))}
+	}
+
+	// Store the scan before it takes effect.
+	scan := offlineScan{Ticket: text, Door: door, At: s.now().UTC(), Exit: exit, Listed: entry.Ticket}
+	line, err := json.Marshal(scan)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.scans.Write(append(line, '\n')); err != nil {
+		return nil, err
+	}
+	s.enter(entry, scan)
+	return entry, nil
+}
+
+// idIn returns the ticket id in a scanned JWT, after verifying its signature. Every JWT has dots, so text without a dot is taken
+// for an id that somebody has typed.
+func (s *offlineScanner) idIn(text string) (string, error) {
+	if !strings.Contains(text, ".") {
+		return strings.ToLower(text), nil
+	}
+	var claims jwt.RegisteredClaims
+	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &claims, func(t *jwt.Token) (any, error) {
+		id, _ := t.Header["kid"].(string)
+		if key := s.keys[id]; key != nil {
+			return key, nil
+		}
+		return nil, errors.New("unknown key")
+	})
+	switch {
+	// A ticket's audience is its event, and the scanner has only the keys of its own event.
+	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(claims.Audience) == 1:
+		return "", &refusedScanError{"the ticket is for another event: " + claims.Audience[0]}
+	case err != nil:
+		return "", &refusedScanError{"this is not a ticket for the event"}
+	}
+	return claims.ID, nil
+}
+
+// enter updates a ticket's check-in state in memory.
+func (s *offlineScanner) enter(entry *engine.Guest, scan offlineScan) {
+	if scan.Exit {
+		entry.LeftAt = &scan.At
+	} else {
+		entry.CheckedInAt = &scan.At
+		entry.Door = scan.Door
+		entry.LeftAt = nil
+	}
+}
+
+// refusedScanError says why somebody may not come in.
+type refusedScanError struct{ Why string }
+
+func (e *refusedScanError) Error() string { return e.Why }
+
 // venueTime returns a function that converts times to the time zone of the directory's event. Earlier releases did not download the
 // event. In that case it uses the zone of this machine, which stands at the venue's door.
 func venueTime(folder string) func(time.Time) time.Time {
@@ -92,6 +193,7 @@ func venueTime(folder string) func(time.Time) time.Time {
 // Close closes the file of the scans.
 func (s *offlineScanner) Close() error { return s.scans.Close() }
 
+// readKeys loads the public keys from a JSON Web Key Set.
 func (s *offlineScanner) readKeys(path string) error {
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -101,12 +203,12 @@ func (s *offlineScanner) readKeys(path string) error {
 	if err := json.Unmarshal(data, &set); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
-	for _, k := range set.Keys {
-		x, err := base64.RawURLEncoding.DecodeString(k.X)
-		if err != nil || len(x) != ed25519.PublicKeySize {
-			return fmt.Errorf("%s: the key %s is not an Ed25519 key", path, k.KeyID)
+	for _, key := range set.Keys {
+		public, err := base64.RawURLEncoding.DecodeString(key.X)
+		if err != nil || len(public) != ed25519.PublicKeySize {
+			return fmt.Errorf("%s: the key %s is not an Ed25519 key", path, key.KeyID)
 		}
-		s.keys[k.KeyID] = x
+		s.keys[key.KeyID] = public
 	}
 	if len(s.keys) == 0 {
 		return fmt.Errorf("%s has no keys", path)
@@ -114,10 +216,11 @@ func (s *offlineScanner) readKeys(path string) error {
 	return nil
 }
 
+// readList loads the valid tickets, and indexes them by id and by pass.
 func (s *offlineScanner) readList(path string) error {
-	return eachLine(path, func(g *engine.Guest) {
-		s.tickets[g.TicketID] = g
-		s.passes[g.PassHash] = g.TicketID
+	return eachLine(path, func(entry *engine.Guest) {
+		s.tickets[entry.TicketID] = entry
+		s.passes[entry.PassHash] = entry.TicketID
 	})
 }
 
@@ -146,99 +249,4 @@ func eachLine[T any](path string, do func(*T)) error {
 		do(v)
 	}
 	return lines.Err()
-}
-
-// refusedScanError says why somebody may not come in.
-type refusedScanError struct{ Why string }
-
-func (e *refusedScanError) Error() string { return e.Why }
-
-// idIn returns the ticket id in a scanned JWT, after verifying its signature. Text without a dot is taken for a typed id.
-func (s *offlineScanner) idIn(text string) (string, error) {
-	if !strings.Contains(text, ".") {
-		return strings.ToLower(text), nil
-	}
-	var claims jwt.RegisteredClaims
-	_, err := jwt.NewParser(jwt.WithValidMethods([]string{"EdDSA"})).ParseWithClaims(text, &claims, func(t *jwt.Token) (any, error) {
-		id, _ := t.Header["kid"].(string)
-		if key := s.keys[id]; key != nil {
-			return key, nil
-		}
-		return nil, errors.New("unknown key")
-	})
-	switch {
-	case errors.Is(err, jwt.ErrTokenUnverifiable) && len(claims.Audience) == 1:
-		return "", &refusedScanError{"the ticket is for another event: " + claims.Audience[0]}
-	case err != nil:
-		return "", &refusedScanError{"this is not a ticket for the event"}
-	}
-	return claims.ID, nil
-}
-
-// CheckIn lets somebody in or out, or returns a *refusedScanError. Other errors mean that the scan could not be stored.
-func (s *offlineScanner) CheckIn(text, door string, exit bool) (*engine.Checkin, error) {
-	// A barcode scanner types like a keyboard, and the wrong layout garbles the text. fault describes what was repaired.
-	text, fault := keyboard.Recover(strings.TrimSpace(text))
-	g, err := s.admit(text, door, exit)
-	switch refused, ok := errors.AsType[*refusedScanError](err); {
-	case ok && fault != "":
-		return nil, &refusedScanError{fmt.Sprintf("%s; %s", refused.Why, fault)}
-	case err != nil:
-		return nil, err
-	}
-	return &engine.Checkin{Ticket: g.Ticket, Exit: exit, ScannerFault: fault}, nil
-}
-
-// admit checks a scanned text against the list, stores the scan, and returns the ticket's entry.
-func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, error) {
-	// Find the ticket. A pass is replaced by its ticket for this event, because the pass would admit to other nights too.
-	if pass, ok := engine.PassID(text); ok {
-		text = s.passes[engine.PassHash(pass)]
-		if text == "" {
-			return nil, &refusedScanError{"the pass is not in the list: it does not include this event, or no longer, or was issued after the list was made"}
-		}
-	}
-	id, err := s.idIn(text)
-	if err != nil {
-		return nil, err
-	}
-	g := s.tickets[id]
-
-	// Refuse a ticket that is not valid, or whose holder is already inside.
-	isSigned := strings.Contains(text, ".")
-	switch {
-	case isSigned && slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To }):
-		return nil, &refusedScanError{"the ticket is genuine, but its sale was lost when a backup was restored: send the guest to the box office"}
-	case g == nil:
-		return nil, &refusedScanError{"the ticket is not in the list: it was cancelled or moved, or sold after the list was made"}
-	case !exit && g.CheckedInAt != nil && g.LeftAt == nil:
-		where := ""
-		if g.Door != "" {
-			where = " at " + g.Door
-		}
-		return nil, &refusedScanError{fmt.Sprintf("already checked in%s, %s", where, engine.FormatTime(s.local(*g.CheckedInAt)))}
-	}
-
-	// Store the scan before it takes effect.
-	scan := offlineScan{Ticket: text, Door: door, At: s.now().UTC(), Exit: exit, Listed: g.Ticket}
-	line, err := json.Marshal(scan)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := s.scans.Write(append(line, '\n')); err != nil {
-		return nil, err
-	}
-	s.enter(g, scan)
-	return g, nil
-}
-
-// enter updates a ticket's check-in state in memory.
-func (s *offlineScanner) enter(g *engine.Guest, scan offlineScan) {
-	if scan.Exit {
-		g.LeftAt = &scan.At
-	} else {
-		g.CheckedInAt = &scan.At
-		g.Door = scan.Door
-		g.LeftAt = nil
-	}
 }

@@ -39,47 +39,54 @@ func (c *clusterStatusCmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 // printCluster prints a table of the nodes, a table of the groups, and the problems.
-func printCluster(t *cli.Term, v *engine.ClusterView) {
+func printCluster(t *cli.Term, view *engine.ClusterView) {
 	switch {
-	case !v.Cluster.IsZero():
-		t.Printf("Cluster %s, version %d, seen by %s.\n\n", v.Cluster, v.Version, v.SeenBy)
-	case len(v.Nodes) > 1:
-		t.Printf("%d replicas of one process, seen by %s.\n\n", len(v.Nodes), v.SeenBy)
+	case !view.Cluster.IsZero():
+		t.Printf("Cluster %s, version %d, seen by %s.\n\n", view.Cluster, view.Version, view.SeenBy)
+	case len(view.Nodes) > 1:
+		t.Printf("%d replicas of one process, seen by %s.\n\n", len(view.Nodes), view.SeenBy)
 	default:
-		t.Printf("Node %s is not part of a cluster.\n\n", v.SeenBy)
+		t.Printf("Node %s is not part of a cluster.\n\n", view.SeenBy)
 	}
+
+	// List the nodes.
 	nodes := cli.Table{Header: "NODE\tSTATE\tHEALTH\tLEADS\tVOTES\tZONE\tVERSION\tCERTIFICATE UNTIL\tRAFT ADDRESS\tAPI"}
-	for _, n := range v.Nodes {
-		state := n.State
-		if n.ReadReplica {
+	for _, node := range view.Nodes {
+		state := node.State
+		if node.ReadReplica {
 			state += ", read replica"
 		}
-		health := n.Health
-		if len(n.Warnings) > 0 {
+		health := node.Health
+		if len(node.Warnings) > 0 {
 			health += ", see below"
 		}
-		nodes.Add(n.NodeID, state, health, n.Leads, n.Votes, n.Zone, n.Version, expiryDate(n.Certificate), n.Addr, n.API)
+		nodes.Add(node.NodeID, state, health, node.Leads, node.Votes, node.Zone, node.Version, expiryDate(node.Certificate), node.Addr, node.API)
 	}
 	nodes.Print(t)
 	t.Printf("\n")
+
+	// List the groups. Lag has an entry for each replica of a group, and Panics for each replica that a panic has stopped. Wanted
+	// lists the planned voters, and Others the read replicas.
 	groups := cli.Table{Header: "GROUP\tLEADER\tTERM\tVOTERS\tPLANNED VOTERS\tREAD REPLICAS\tCOMMITTED\tBEHIND\tSELLING"}
-	for _, g := range v.Groups {
-		leader := g.Leader
-		if !g.Quorum {
+	for _, group := range view.Groups {
+		leader := group.Leader
+		if !group.Quorum {
 			leader = strings.TrimSpace(leader + " NO QUORUM")
 		}
-		if allReplicasPanicked := len(g.Panics) > 0 && len(g.Panics) == len(g.Lag); allReplicasPanicked {
+		if allReplicasPanicked := len(group.Panics) > 0 && len(group.Panics) == len(group.Lag); allReplicasPanicked {
 			leader = strings.TrimSpace(leader + " HALTED")
 		}
-		groups.Add(cli.GroupName(g.Group), leader, g.Term, joinNames(g.Voters), joinNames(g.Wanted), joinNames(g.Others), g.Commit, listBehind(g.Lag), yesOrNo(g.Selling))
+		groups.Add(cli.GroupName(group.Group), leader, group.Term, joinNames(group.Voters), joinNames(group.Wanted), joinNames(group.Others), group.Commit, listBehind(group.Lag), yesOrNo(group.Selling))
 	}
 	groups.Print(t)
-	if v.Problem != "" {
-		t.Printf("\n%s\n", v.Problem)
+
+	// Print the cluster's problem and the nodes' warnings.
+	if view.Problem != "" {
+		t.Printf("\n%s\n", view.Problem)
 	}
-	for _, n := range v.Nodes {
-		for _, w := range n.Warnings {
-			t.Printf("\nNode %s: %s\n", n.NodeID, w)
+	for _, node := range view.Nodes {
+		for _, w := range node.Warnings {
+			t.Printf("\nNode %s: %s\n", node.NodeID, w)
 		}
 	}
 }
@@ -120,25 +127,29 @@ type nodeChange struct {
 	client.AdminWrite
 }
 
-// run asks the cluster to apply verb to the node. done completes the sentence "Node n1 …".
+// run asks the cluster to apply verb (add, drain or remove) to the node. done completes the sentence "Node n1 …", which is printed
+// after a success. force is the flag --force of usher cluster remove.
 func (c *nodeChange) run(ctx context.Context, t *cli.Term, verb, done string, force bool) error {
 	q := client.Query{"during_sales": client.IfSet(c.DuringSales), "force": client.IfSet(force)}
 	request := client.Post(q.On("/cluster/nodes/"+url.PathEscape(c.Node)+"/"+verb), nil)
 	return client.Show(ctx, t, c, request, func(t *cli.Term, _ *struct{}) { t.Printf("Node %s %s.\n", c.Node, done) })
 }
 
+// unforced is the argument force of the commands that have no --force.
+const unforced = false
+
 type clusterAddCmd struct{ nodeChange }
 
 // Run makes the node active, so that it gets its share of the voters.
 func (c *clusterAddCmd) Run(ctx context.Context, t *cli.Term) error {
-	return c.run(ctx, t, "add", "is active; its share of the voters moves to it, group by group (see usher cluster status)", false)
+	return c.run(ctx, t, "add", "is active; its share of the voters moves to it, group by group (see usher cluster status)", unforced)
 }
 
 type clusterDrainCmd struct{ nodeChange }
 
 // Run moves the node's votes to others.
 func (c *clusterDrainCmd) Run(ctx context.Context, t *cli.Term) error {
-	return c.run(ctx, t, "drain", "is draining; its voters move to other nodes, group by group (see usher cluster status)", false)
+	return c.run(ctx, t, "drain", "is draining; its voters move to other nodes, group by group (see usher cluster status)", unforced)
 }
 
 type clusterRemoveCmd struct {
@@ -160,11 +171,13 @@ type clusterTransferCmd struct {
 
 // Run moves the leadership of one group or of all groups of a node.
 func (c *clusterTransferCmd) Run(ctx context.Context, t *cli.Term) error {
-	if (c.Group < 0) == (c.From == "") {
+	hasGroup := c.Group >= 0 // the default of --group is negative, because 0 is a valid group
+	hasFrom := c.From != ""
+	if hasGroup == hasFrom {
 		return errors.New("give either --group or --from")
 	}
 	q := client.Query{"to": c.To, "from": c.From}
-	if c.Group >= 0 {
+	if hasGroup {
 		q["group"] = fmt.Sprint(c.Group)
 	}
 	return client.Show(ctx, t, c, client.Post(q.On("/cluster/transfer"), nil), func(t *cli.Term, moved *struct{ Groups []int }) {
@@ -185,21 +198,21 @@ func (c *clusterSpreadCmd) Run(ctx context.Context, t *cli.Term) error {
 	return err
 }
 
-func printSpread(t *cli.Term, s *engine.LeadSpread) {
-	for _, m := range s.Moved {
+func printSpread(t *cli.Term, spread *engine.LeadSpread) {
+	for _, m := range spread.Moved {
 		t.Printf("Group %s: %s is the leader instead of %s.\n", cli.GroupName(m.Group), m.To, m.From)
 	}
-	for _, m := range s.NotMoved {
+	for _, m := range spread.NotMoved {
 		t.Printf("Group %s stays with %s, as it could not move to %s: %s\n", cli.GroupName(m.Group), m.From, m.To, m.Problem)
 	}
-	for _, n := range s.LeftOut {
+	for _, n := range spread.LeftOut {
 		t.Printf("Node %s was left out: %s\n", n.NodeID, n.Why)
 	}
 	var leads []string
-	for _, id := range slices.Sorted(maps.Keys(s.Leads)) {
-		leads = append(leads, fmt.Sprintf("%s leads %d", id, s.Leads[id]))
+	for _, id := range slices.Sorted(maps.Keys(spread.Leads)) {
+		leads = append(leads, fmt.Sprintf("%s leads %d", id, spread.Leads[id]))
 	}
-	t.Printf("%s moved. Now %s.\n", cli.Counted(len(s.Moved), "group"), strings.Join(leads, ", "))
+	t.Printf("%s moved. Now %s.\n", cli.Counted(len(spread.Moved), "group"), strings.Join(leads, ", "))
 }
 
 type clusterSkipCmd struct {
@@ -209,17 +222,18 @@ type clusterSkipCmd struct {
 	client.AdminWrite
 }
 
-// Run skips the command, and fails if the group halts again.
+// Run resumes a group that has halted because a command in its Raft log panicked, by skipping that command. It fails if the group
+// halts again, at a later command, which the response names in Next.
 func (c *clusterSkipCmd) Run(ctx context.Context, t *cli.Term) error {
 	q := client.Query{"group": fmt.Sprint(c.Group), "entry": fmt.Sprint(c.Entry), "command": fmt.Sprint(c.Command)}
-	s, err := client.ShowAndReturn(ctx, t, c, client.Post(q.On("/cluster/skip"), nil), func(t *cli.Term, s *engine.SkippedCommand) {
-		t.Printf("Command %d of entry %d (%s) was skipped.\n", s.Command, s.Entry, s.Type)
-		if s.Next == nil {
-			t.Printf("Group %d has resumed.\n", s.Group)
+	skipped, err := client.ShowAndReturn(ctx, t, c, client.Post(q.On("/cluster/skip"), nil), func(t *cli.Term, skipped *engine.SkippedCommand) {
+		t.Printf("Command %d of entry %d (%s) was skipped.\n", skipped.Command, skipped.Entry, skipped.Type)
+		if skipped.Next == nil {
+			t.Printf("Group %d has resumed.\n", skipped.Group)
 		}
 	})
-	if err == nil && s.Next != nil {
-		err = fmt.Errorf("group %d has halted again, at entry %d, command %d (%s): see usher cluster status", s.Group, s.Next.Entry, s.Next.Command, s.Next.Type)
+	if err == nil && skipped.Next != nil {
+		err = fmt.Errorf("group %d has halted again, at entry %d, command %d (%s): see usher cluster status", skipped.Group, skipped.Next.Entry, skipped.Next.Command, skipped.Next.Type)
 	}
 	return err
 }

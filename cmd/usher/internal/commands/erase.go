@@ -34,26 +34,26 @@ func erasurePath(id string) string { return "/v1/erasures/" + url.PathEscape(id)
 func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Begin the erasure. With --status, only read it, which needs no idempotency key or reason.
 	body := onlyGiven(object{"holder_id": c.Holder, "email": c.Email, "event_id": c.Event})
-	var to client.Target = c
+	var target client.Target = c
 	request := client.Post("/v1/erasures", body)
 	if c.Status != "" {
-		to = c.ServerFlag
+		target = c.ServerFlag
 		request = client.Get(erasurePath(c.Status))
 	}
-	var e engine.Erasure
-	raw, err := client.Send(ctx, to, request, &e)
+	var erasure engine.Erasure
+	raw, err := client.Send(ctx, target, request, &erasure)
 
 	// With --wait, poll until the erasure is done.
-	if err == nil && c.Wait && e.Status != engine.ErasureDone {
-		t.Notef("waiting for erasure %s, which continues if you stop this command", e.ErasureID)
+	if err == nil && c.Wait && erasure.Status != engine.ErasureDone {
+		t.Notef("waiting for erasure %s, which continues if you stop this command", erasure.ErasureID)
 	}
-	for err == nil && c.Wait && e.Status != engine.ErasureDone {
+	for err == nil && c.Wait && erasure.Status != engine.ErasureDone {
 		if !cli.Sleep(ctx, erasureProgressEvery) {
 			return ctx.Err()
 		}
-		request = client.Get(erasurePath(e.ErasureID))
-		e = engine.Erasure{}
-		raw, err = client.Send(ctx, c.ServerFlag, request, &e)
+		request = client.Get(erasurePath(erasure.ErasureID))
+		erasure = engine.Erasure{}
+		raw, err = client.Send(ctx, c.ServerFlag, request, &erasure)
 	}
 	if err != nil {
 		return err
@@ -61,7 +61,7 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
-	printErasure(t, &e)
+	printErasure(t, &erasure)
 	return nil
 }
 
@@ -72,15 +72,15 @@ var erasureStates = map[engine.ErasureStatus]string{
 }
 
 func printErasure(t *cli.Term, e *engine.Erasure) {
-	n := e.Erased
+	erased := e.Erased
 	t.Field("erasure", e.ErasureID)
 	t.Field("status", fmt.Sprintf("%s: %s", e.Status, erasureStates[e.Status]))
 	if len(e.Venues) > 0 {
 		t.Field("venues", strings.Join(e.Venues, ", "))
 	}
 	t.Field("erased", fmt.Sprintf("%s, %s, %s, %s on waiting lists, %d in the audit log",
-		cli.Counted(n.Bookings, "booking"), cli.Counted(n.Holds, "hold"), cli.Counted(n.Invitations, "invitation"),
-		cli.Counted(n.WaitlistEntries, "place"), n.AuditEntries))
+		cli.Counted(erased.Bookings, "booking"), cli.Counted(erased.Holds, "hold"), cli.Counted(erased.Invitations, "invitation"),
+		cli.Counted(erased.WaitlistEntries, "place"), erased.AuditEntries))
 	t.Field("deadline", cli.Time(e.Deadline))
 	if len(e.PendingNodes) > 0 {
 		t.Field("pending", strings.Join(e.PendingNodes, ", "))

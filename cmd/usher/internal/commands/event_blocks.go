@@ -52,12 +52,15 @@ func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.Channel+c.ChannelKey != "" {
 		action = "allot"
 	}
-	r, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "override": c.Override, "reason": c.Reason})
+	request, err := c.request(object{"action": action, "channel": c.Channel, "channel_key": c.ChannelKey, "until": c.Until, "override": c.Override, "reason": c.Reason})
 	if err != nil {
 		return err
 	}
-	r.Path = client.Query{"shift_until": client.IfSet(c.ShiftUntil && c.several())}.On(r.Path)
-	return showChange(ctx, t, c, c.seriesFlags, c.Event, r, func(t *cli.Term, res *engine.BlockResult) {
+
+	// The series flags can select several nights (events of the same series). showChange then sends the request to all of them, and
+	// otherwise only to c.Event. --shift-until applies only to several nights.
+	request.Path = client.Query{"shift_until": client.IfSet(c.ShiftUntil && c.several())}.On(request.Path)
+	return showChange(ctx, t, c, c.seriesFlags, c.Event, request, func(t *cli.Term, res *engine.BlockResult) {
 		t.Line("%d taken off general sale", res.Changed)
 		if res.Warning != "" {
 			t.Warn([]chart.Problem{{Where: "waiting_room.guarantee", Problem: res.Warning}})
@@ -73,11 +76,11 @@ type eventUnblockCmd struct {
 
 // Run prints how many seats and places have returned to general sale.
 func (c *eventUnblockCmd) Run(ctx context.Context, t *cli.Term) error {
-	r, err := c.request(object{"action": "unblock", "channel": c.Channel, "reason": c.Reason})
+	request, err := c.request(object{"action": "unblock", "channel": c.Channel, "reason": c.Reason})
 	if err != nil {
 		return err
 	}
-	return showChange(ctx, t, c, c.seriesFlags, c.Event, r, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
+	return showChange(ctx, t, c, c.seriesFlags, c.Event, request, func(t *cli.Term, res *engine.BlockResult) { t.Line("%d put on general sale", res.Changed) })
 }
 
 // eventBlocksCmd prints GET /v1/events/{event_id}/blocks.
@@ -93,19 +96,19 @@ const listedSeats = 8
 func (c *eventBlocksCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(client.EventPath(c.Event)+"/blocks"), func(t *cli.Term, list *engine.BlockList) {
 		table := cli.Table{Empty: "Everything is on general sale.", Header: "CHANNEL\tREASON\tUNTIL\tSEATS AND PLACES"}
-		for _, g := range list.Items {
-			what := g.SeatIDs
-			if len(what) > listedSeats {
-				what = append(what[:listedSeats], fmt.Sprintf("%d more", len(what)-listedSeats))
+		for _, block := range list.Items {
+			places := block.SeatIDs
+			if len(places) > listedSeats {
+				places = append(places[:listedSeats], fmt.Sprintf("%d more", len(places)-listedSeats))
 			}
-			for _, a := range g.Areas {
-				what = append(what, fmt.Sprintf("%d × %s", a.Quantity, a.AreaID))
+			for _, a := range block.Areas {
+				places = append(places, fmt.Sprintf("%d × %s", a.Quantity, a.AreaID))
 			}
 			var until time.Time
-			if g.Until != nil {
-				until = *g.Until
+			if block.Until != nil {
+				until = *block.Until
 			}
-			table.Add(g.Channel, g.Reason, t.Time(c.Event, until), strings.Join(what, ", "))
+			table.Add(block.Channel, block.Reason, t.Time(c.Event, until), strings.Join(places, ", "))
 		}
 		table.Print(t)
 	})

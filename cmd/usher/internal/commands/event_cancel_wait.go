@@ -24,19 +24,11 @@ const (
 type refundWait struct {
 	term   *cli.Term
 	server client.Target
-	said   map[string]bool
+	said   map[string]bool // the lines that have been printed
 }
 
-// pendingRefunds returns how many refunds of a cancelled event have neither succeeded nor failed.
-func pendingRefunds(e *engine.Event) int {
-	if e.Refunds == nil {
-		return 0
-	}
-	return e.Refunds.Total - e.Refunds.Done - e.Refunds.Failed
-}
-
-// run polls the event into e until no refund is pending, and returns the JSON of the last response. raw is the JSON from which e
-// was decoded, and is returned if there is nothing to wait for.
+// run polls the event until no refund is pending, and overwrites e with each response. It returns the JSON of the last response. raw
+// is the JSON from which the caller has decoded e, and is returned if there is nothing to wait for.
 func (w *refundWait) run(ctx context.Context, e *engine.Event, raw json.RawMessage) (_ json.RawMessage, err error) {
 	for polls := 0; err == nil && pendingRefunds(e) > 0; polls++ {
 		if polls%pollsPerReport == 0 {
@@ -52,6 +44,15 @@ func (w *refundWait) run(ctx context.Context, e *engine.Event, raw json.RawMessa
 	return raw, err
 }
 
+// pendingRefunds returns how many refunds of a cancelled event have neither succeeded nor failed.
+func pendingRefunds(e *engine.Event) int {
+	if e.Refunds == nil {
+		return 0
+	}
+	return e.Refunds.Total - e.Refunds.Done - e.Refunds.Failed
+}
+
+// report says what the command is waiting for, and which refunds it does not wait for.
 func (w *refundWait) report(ctx context.Context, e *engine.Event) {
 	w.say("the event is cancelled, and its refunds continue if you stop waiting")
 	w.say("waiting for the payment provider to complete %s", cli.Counted(pendingRefunds(e), "refund"))
@@ -62,6 +63,8 @@ func (w *refundWait) report(ctx context.Context, e *engine.Event) {
 	if failed := e.Refunds.Failed; failed > 0 {
 		w.say("not waiting for %s that the provider has refused: usher payments open", cli.Counted(failed, "refund"))
 	}
+
+	// Owed counts the refunds that staff must pay out, and WithShop those of payments that a shop has collected itself.
 	if owed := e.Refunds.Owed + e.Refunds.WithShop; owed > 0 {
 		w.say("not waiting for %s that you must pay out: usher bookings list --event %s --owed", cli.Counted(owed, "refund"), e.EventID)
 	}
@@ -82,6 +85,7 @@ func (w *refundWait) openDisputes(ctx context.Context, eventID string) string {
 	return count
 }
 
+// say prints a note, unless the same note has been printed before.
 func (w *refundWait) say(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	if !w.said[line] {

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher event change. The flags become one JSON patch, in which null removes a setting. The patch goes to one
+// event or, if the series flags select several nights (events of the same series), to each of them.
+
 // eventChangeCmd changes an event's settings with PATCH /v1/events/{event_id}.
 type eventChangeCmd struct {
 	Event     string `arg:"" placeholder:"ID" help:"The event. Settings without a flag are unchanged."`
@@ -43,14 +46,20 @@ func (c *eventChangeCmd) AfterApply(k *kong.Context) error {
 
 // Run changes the event.
 func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
+	// Build the patch. Prices that were typed without a currency get the currency of the event.
 	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	change, err := c.change()
 	if err != nil {
 		return err
 	}
+
+	// For several nights, showChange prints a table of its own and does not call the function below. Warn of doubtful prices here
+	// instead.
 	if c.several() {
 		printWarnings(t, new(engine.Event), c.Price)
 	}
+
+	// Send the patch. The changed event says which of its buyers get mail, and the function that prints it saves that in mailTo.
 	var mailTo engine.MailTo
 	err = showChange(ctx, t, c, c.seriesFlags, c.Event, client.Patch(client.EventPath(c.Event), change), func(t *cli.Term, e *engine.Event) {
 		t.Printf("event %s changed: settings_version %d\n", e.EventID, e.SettingsVersion)
@@ -81,7 +90,7 @@ func (c *eventChangeCmd) noteMail(ctx context.Context, t *cli.Term, change objec
 		return
 	}
 	var mail struct{ Enabled bool }
-	if _, err := client.Send(ctx, c, client.Get("/v1/mail"), &mail); err == nil && mail.Enabled { // the change is made in any case
+	if _, err := client.Send(ctx, c, client.Get("/v1/mail"), &mail); err == nil && mail.Enabled { // an error is ignored, since the event is already changed
 		t.Notef("buyers who get mail (see mail_to) are sent %s", news)
 	}
 }
@@ -93,6 +102,8 @@ func (c *eventChangeCmd) change() (object, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// --remove names a whole setting, or one entry of a setting as SETTING.ENTRY.
 	for _, text := range c.Remove {
 		name, entry, nested := strings.Cut(text, ".")
 		name = strings.ReplaceAll(name, "-", "_")

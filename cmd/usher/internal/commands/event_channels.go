@@ -51,6 +51,8 @@ func (f *channelFlags) addPresales(body object) error {
 	from, errFrom := cli.Pairs(f.Presale, "--presale NAME=TIME, e.g. 'fanclub=2026-11-28 10:00'")
 	until, errUntil := cli.Pairs(f.PresaleUntil, "--presale-until NAME=TIME, e.g. 'fanclub=2026-11-30 18:00'")
 	seats, errSeats := cli.Pairs(f.PresaleSeats, "--presale-seats NAME=own or NAME=all")
+
+	// These functions return the nested objects channels.NAME and channels.NAME.presale of the body, and create them if necessary.
 	channel := func(name string) object { return nestedObject(nestedObject(body, "channels"), name) }
 	presale := func(name string) object { return nestedObject(channel(name), "presale") }
 	for name, which := range seats {
@@ -65,6 +67,8 @@ func (f *channelFlags) addPresales(body object) error {
 			presale(name)["until"] = nil
 		}
 	}
+
+	// --presale comes last, so that removing a presale also discards what the other two flags have set.
 	for name, at := range from {
 		presale(name)["from"] = at
 		if at == "" {

@@ -35,6 +35,8 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 		DryRun            bool                    `json:"dry_run,omitempty"`
 		Override          bool                    `json:"override,omitempty"`
 	}{ChartID: c.ChartID, ChartSHA256: c.ChartSHA256, IfVersion: c.IfVersion, DryRun: c.DryRun, Override: c.Override}
+
+	// Parse the repeatable flags. Prices that were typed without a currency get the currency of the event.
 	body.Renamed, err = cli.Pairs(c.Rename, "--rename OLD=NEW, e.g. A-1=A-101")
 	if err != nil {
 		return err
@@ -59,11 +61,13 @@ func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	})
 }
 
+// previewedMove is the response to a dry run: the event, and what the new chart would change.
 type previewedMove struct {
 	engine.Event
 	Move preview.ChartChange `json:"chart_move"`
 }
 
+// printChartMove prints the result of a dry run.
 func printChartMove(t *cli.Term, e *previewedMove) {
 	m := &e.Move
 	t.Line("event %s would have %s (%d added, %d removed) and %s", e.EventID, cli.Counted(m.Seats, "seat"), m.AddedSeats, m.RemovedSeats, cli.Counted(m.Standing, "standing place"))

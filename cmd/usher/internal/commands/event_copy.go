@@ -38,8 +38,11 @@ type eventCopyCmd struct {
 // at which the first was interrupted.
 const copyKey = "usher event copy"
 
-// Run creates the copies one by one in the order of their starts, and stops at the first that fails. A gap in a series would let
-// a stay be sold without one of its nights.
+// firstSettingsVersion is the version of settings that have not changed since the event was created.
+const firstSettingsVersion = 1
+
+// Run creates the copies one by one in the order of their starts, and stops at the first that fails. Going on would leave a gap in
+// the series, and a stay over consecutive events, as in a hotel, could then be sold without one of its nights.
 func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Plan the copies, and find out which of their slots are taken.
 	body, err := c.body(ctx)
@@ -66,7 +69,7 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 		// An unpublished event whose settings have never changed may be a copy that an earlier run left unfinished. Sending its
 		// request again, with the same idempotency key, completes it.
 		found, exists := existing[next.slot()]
-		mayBeIncomplete := exists && found.Unpublished && found.SettingsVersion == 1
+		mayBeIncomplete := exists && found.Unpublished && found.SettingsVersion == firstSettingsVersion
 		if exists && !mayBeIncomplete {
 			skipped++
 			continue
@@ -82,7 +85,8 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 				return err
 			}
 
-		// The copy's id is taken. That is an error only if a copy of a whole series would be left without this event.
+		// Another event has the copy's id. Skipping the copy is fine unless --whole-series would leave a gap in the new series. There is
+		// no gap if the slot is occupied, since checkSeriesOf has checked that event, or if the other event is in the same series.
 		case hasCode(err, "event_exists") && (exists || !c.WholeSeries || c.seriesHasIDOf(ctx, next)):
 			t.Notef("skipped %s: %v", next.slot(), err)
 		default:
@@ -104,12 +108,16 @@ func (c *eventCopyCmd) body(ctx context.Context) (object, error) {
 	c.Price = client.InCurrencyOf(ctx, c, client.EventPath(c.Event)).Prices(c.Price)
 	body["copy_blocks"] = !c.NoBlocks
 	body["copy_vouchers"] = !c.NoVouchers
-	return body, c.addSettings(addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished}), "")
+	addGiven(body, object{"series": c.Series, "unpublished": c.Unpublished})
+	const noDate = "" // send sets the date of each copy
+	return body, c.addSettings(body, noDate)
 }
 
 // existingEvents returns the events at the venues and dates of the copies, by slot. Cancelled events are left out.
 func (c *eventCopyCmd) existingEvents(ctx context.Context, copies []plannedCopy) (map[string]*engine.Event, error) {
 	existing := make(map[string]*engine.Event)
+
+	// List each venue once. The copies are sorted by date, so the period from a venue's first copy to the last of all covers them.
 	listed := make(map[string]bool)
 	for _, next := range copies {
 		if listed[next.venue] {
@@ -173,7 +181,8 @@ func (c *eventCopyCmd) listEvents(ctx context.Context, q client.Query) (all []en
 	}
 }
 
-// send requests one copy, and decodes the response into created.
+// send requests one copy, and decodes the response into created. It overwrites the date in body, which all copies share, and also
+// the show time and the series if they differ between copies.
 func (c *eventCopyCmd) send(ctx context.Context, next plannedCopy, body object, created *engine.Event) (json.RawMessage, error) {
 	body["event_date"] = next.date
 	if c.WholeSeries || len(c.Times) > 0 {
@@ -191,6 +200,7 @@ func (c *eventCopyCmd) send(ctx context.Context, next plannedCopy, body object, 
 	return raw, err
 }
 
+// print reports a new copy. A standalone event is only a waiting room, and has no seats to count.
 func (c *eventCopyCmd) print(t *cli.Term, e *engine.Event, raw json.RawMessage) error {
 	created := "created"
 	if c.WholeSeries {
@@ -207,10 +217,12 @@ func (c *eventCopyCmd) print(t *cli.Term, e *engine.Event, raw json.RawMessage) 
 	return nil
 }
 
+// slotOf returns the slot that an event occupies now. After a postponement, the slot differs from the id.
 func slotOf(e *engine.Event) string {
 	return plannedCopy{venue: e.VenueID, date: e.EventDate, showTime: e.ShowTime}.slot()
 }
 
+// hasCode reports whether err is an error response of the API with this code.
 func hasCode(err error, code string) bool {
 	p, ok := errors.AsType[*client.Problem](err)
 	return ok && p.Code == code

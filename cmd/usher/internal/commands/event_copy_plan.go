@@ -29,7 +29,7 @@ const (
 type plannedCopy struct {
 	source                string // the id of the event that it copies
 	venue, date, showTime string
-	series                string // if empty, the flags or the source decide
+	series                string // set only with --whole-series; otherwise --series or the source's series applies
 }
 
 // slot returns the venue, date and time in the form of an event's id.
@@ -67,6 +67,8 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 		return nil, fmt.Errorf("these are %d events, and one command creates at most %d: choose a shorter period", n, maxCopies)
 	}
 
+	// Plan a copy of each source for each date and time. With --whole-series, the date and time are those of the named event's copy,
+	// and each other copy is shifted by its source's distance from the named event.
 	for _, date := range dates {
 		for _, showTime := range times {
 			for _, source := range sources {
@@ -74,7 +76,8 @@ func (c *eventCopyCmd) plan(ctx context.Context, body object) (copies []plannedC
 				if c.WholeSeries {
 					next.series = c.seriesAt(&named, date, showTime)
 					offset := clockOf(source.EventDate, source.ShowTime).Sub(clockOf(named.EventDate, named.ShowTime))
-					next.moveBy(offset, source.ShowTime != "")
+					hasShowTime := source.ShowTime != ""
+					next.moveBy(offset, hasShowTime)
 				}
 				copies = append(copies, next)
 			}
@@ -124,10 +127,11 @@ func (c *eventCopyCmd) sources(ctx context.Context, named *engine.Event, times [
 // startInSeriesID matches the date and time that seriesAt appends to a series id.
 var startInSeriesID = regexp.MustCompile(`-\d{4}-\d\d-\d\d(-\d{4})?$`)
 
-// seriesAt returns the id of the new series in which the named event's copy has this date and time, e.g. line7-2030-05-04-0800.
+// seriesAt returns the id of the series for one copy of the whole series, e.g. line7-2030-05-04-0800. date and showTime are the
+// start of the named event's copy. They replace any date and time at the end of the original id.
 func (c *eventCopyCmd) seriesAt(named *engine.Event, date, showTime string) string {
 	if date == named.EventDate && showTime == named.ShowTime && c.Series == "" {
-		return named.Series // a period may include the source, which is then skipped
+		return named.Series // the dates include the original series, whose events exist and will be skipped
 	}
 	stem := cmp.Or(c.Series, startInSeriesID.ReplaceAllString(named.Series, ""))
 	return strings.TrimSuffix(stem+"-"+date+"-"+strings.ReplaceAll(showTime, ":", ""), "-")
@@ -140,7 +144,7 @@ func clockOf(date, showTime string) time.Time {
 	return clock
 }
 
-// moveBy moves the copy's start on the venue's clock.
+// moveBy shifts the copy's start by d on the venue's clock. Unless withShowTime is set, the copy keeps only its date.
 func (p *plannedCopy) moveBy(d time.Duration, withShowTime bool) {
 	start := clockOf(p.date, p.showTime).Add(d)
 	p.date = start.Format(time.DateOnly)
@@ -153,6 +157,7 @@ func (p *plannedCopy) moveBy(d time.Duration, withShowTime bool) {
 // dates returns the dates of the arguments, sorted and without repetitions.
 func (c *eventCopyCmd) dates() (dates []string, _ error) {
 	for _, text := range c.Dates {
+		// An argument is FIRST..LAST, or a single date, which is then both ends.
 		ends := strings.SplitN(text, "..", 2)
 		day, err := time.Parse(time.DateOnly, ends[0])
 		last, lastErr := time.Parse(time.DateOnly, ends[len(ends)-1])
@@ -193,7 +198,8 @@ func parseTimes(texts []string) (times []string, _ error) {
 // timeRangeForm matches FIRST..LAST/STEP, also with a dash.
 var timeRangeForm = regexp.MustCompile(`^(.+?)(?:\.\.|-|–)(.+)/(.+)$`)
 
-// parseTimeRange reads a time, or a range with its step. The results are in minutes.
+// parseTimeRange reads a range of times with its step, or a single time, which is a range of one. first and last are in minutes
+// since midnight, and step is in minutes.
 func parseTimeRange(text string) (first, last, step int, ok bool) {
 	groups := timeRangeForm.FindStringSubmatch(text)
 	if groups == nil {

@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher event create. An event normally sells the seats of a chart. A standalone event has no chart: it is only
+// a waiting room in front of another shop. The embedded flag structs hold the settings that other commands share.
+
 // eventCreateCmd creates an event with POST /v1/events.
 type eventCreateCmd struct {
 	VenueID     string `required:"" placeholder:"ID" help:"The venue, e.g. wembley."`

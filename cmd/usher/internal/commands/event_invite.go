@@ -72,12 +72,14 @@ func printFileWarnings(t *cli.Term, warnings []chart.Problem) {
 	}
 }
 
+// invited is the server's response: the invitations that were added or generated, and how an uploaded file was read.
 type invited struct {
 	engine.Invited
 	cli.Reading
 	Warnings []chart.Problem
 }
 
+// send posts body, which is either a file of codes or a JSON object that asks for new codes.
 func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []byte) (got invited, err error) {
 	path := client.EventPath(c.Event) + "/room/invitations"
 	if c.Seats != 0 {
@@ -91,12 +93,12 @@ func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []by
 // makeCodes has the server generate codes in batches, and writes them as CSV. It writes each batch at once, so that the codes made
 // so far are not lost after an error.
 func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *client.API) error {
-	if err := c.checkRoomFor(ctx, server); err != nil {
+	if err := c.checkInvitationLimit(ctx, server); err != nil {
 		return err
 	}
 
 	// Create the output file first. discard removes it again if no code is made.
-	to := io.Writer(t.Out)
+	output := io.Writer(t.Out)
 	discard := func() error { return nil }
 	if c.Out != "" {
 		file, err := os.OpenFile(c.Out, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) // whoever has a code can use it
@@ -104,12 +106,12 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 			return err
 		}
 		defer file.Close()
-		to = file
+		output = file
 		discard = func() error { return errors.Join(file.Close(), os.Remove(c.Out)) } // Windows removes no open file
 	}
 
 	// Request batches until there are enough codes.
-	out := csv.NewWriter(to)
+	out := csv.NewWriter(output)
 	made := 0
 	for made < c.Count {
 		got, err := c.send(ctx, server, fmt.Appendf(nil, `{"count":%d}`, min(c.Count-made, codesAtOnce)))
@@ -122,12 +124,12 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 		if made == 0 {
 			_ = out.Write([]string{"code", "seats"}) // out.Error reports a failure below
 		}
-		for _, v := range got.Made {
+		for _, invitation := range got.Made {
 			seats := ""
-			if v.Seats > 0 {
-				seats = strconv.Itoa(v.Seats)
+			if invitation.Seats > 0 {
+				seats = strconv.Itoa(invitation.Seats)
 			}
-			_ = out.Write([]string{v.Code, seats})
+			_ = out.Write([]string{invitation.Code, seats})
 		}
 		made += len(got.Made)
 		out.Flush()
@@ -144,8 +146,8 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 	return nil
 }
 
-// checkRoomFor fails if --count would exceed the waiting room's limit of invitations, before any code is generated.
-func (c *eventInviteCmd) checkRoomFor(ctx context.Context, server *client.API) error {
+// checkInvitationLimit fails if --count would exceed the waiting room's limit of invitations, before any code is generated.
+func (c *eventInviteCmd) checkInvitationLimit(ctx context.Context, server *client.API) error {
 	var room engine.Room
 	if _, err := server.Do(ctx, client.Get(client.EventPath(c.Event)+"/room"), &room); err != nil {
 		return err

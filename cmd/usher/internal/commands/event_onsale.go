@@ -15,9 +15,10 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// eventOnsaleCmd is usher event onsale. It prints the live numbers of a sale: the waiting room, bookings, revenue, and the
-// requests, in which waiting buyers say what seats they want. A waiting room has a general line, and may have a line for each
-// presale channel.
+// eventOnsaleCmd is usher event onsale. It prints the live numbers of a sale: the waiting room, bookings, revenue, and the requests,
+// in which waiting buyers say what seats they want. A waiting room has a general line (queue), and may have a line for each presale
+// channel. Buyers who come before the opening wait in its lobby, and admitted buyers are "inside". Several events, or nights, can
+// share a room.
 type eventOnsaleCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The event."`
 	History bool   `env:"-" xor:"history" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
@@ -60,6 +61,7 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
+// showLine prints the line that --line names, and the requests of its buyers.
 func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 	line, err := lineQuery(ctx, c, c.Event, c.Line)
 	if err != nil {
@@ -75,46 +77,52 @@ func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 // route.
 func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
 	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
-	if err := client.Show(ctx, t, c, client.Get(path), func(t *cli.Term, d *onsale.Requests) { printRequests(t, d, len(r.Events) > 1) }); err != nil {
+	isShared := len(r.Events) > 1
+	printDemand := func(t *cli.Term, demand *onsale.Requests) { printRequests(t, demand, isShared) }
+	if err := client.Show(ctx, t, c, client.Get(path), printDemand); err != nil {
 		t.Notef("warning: the requests could not be read: %v", err)
 	}
 }
 
 // printRequests prints how many tickets are wanted for each first choice of category, and how many parties there are of each size.
 // If byNight is set, the choices are also split by event.
-func printRequests(t *cli.Term, d *onsale.Requests, byNight bool) {
-	if d.Requests == 0 {
+func printRequests(t *cli.Term, demand *onsale.Requests, byNight bool) {
+	if demand.Requests == 0 {
 		return
 	}
-	tickets := map[string]int{}
-	parties := map[int]int{}
-	for _, item := range d.Items {
+
+	// Each item counts the requests that have the same event, category and quantity.
+	ticketsByChoice := map[string]int{}
+	partiesBySize := map[int]int{}
+	for _, item := range demand.Items {
 		choice := cmp.Or(item.Category, "any category")
 		if byNight {
 			choice = cmp.Or(item.EventID, "any night") + ", " + choice
 		}
-		tickets[choice] += item.Quantity * item.Requests
-		parties[item.Quantity] += item.Requests
+		ticketsByChoice[choice] += item.Quantity * item.Requests
+		partiesBySize[item.Quantity] += item.Requests
 	}
-	t.Field("requests", fmt.Sprintf("%d of %d waiting, for %s", d.Requests, d.People, cli.Counted(d.Tickets, "ticket")))
-	for _, choice := range slices.Sorted(maps.Keys(tickets)) {
-		t.Field("wanted", choice+": "+cli.Counted(tickets[choice], "ticket"))
+	t.Field("requests", fmt.Sprintf("%d of %d waiting, for %s", demand.Requests, demand.People, cli.Counted(demand.Tickets, "ticket")))
+	for _, choice := range slices.Sorted(maps.Keys(ticketsByChoice)) {
+		t.Field("wanted", choice+": "+cli.Counted(ticketsByChoice[choice], "ticket"))
 	}
 	var sizes []string
-	for _, size := range slices.Sorted(maps.Keys(parties)) {
-		sizes = append(sizes, fmt.Sprintf("%d for %s", parties[size], cli.Counted(size, "ticket")))
+	for _, size := range slices.Sorted(maps.Keys(partiesBySize)) {
+		sizes = append(sizes, fmt.Sprintf("%d for %s", partiesBySize[size], cli.Counted(size, "ticket")))
 	}
 	t.Field("parties", cli.Joined(sizes...))
 }
 
 func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
 
+// printWait prints the estimated wait of somebody who joins now, if there is an estimate.
 func printWait(t *cli.Term, s *onsale.Summary) {
 	if s.Demand != nil && s.Demand.Wait != nil {
 		t.Field("wait", fmt.Sprintf("%v to %v at the back of the line", seconds(s.Demand.Wait.Low), seconds(s.Demand.Wait.High)))
 	}
 }
 
+// printSaleSummary prints the tickets sold, the revenue, and the estimates of demand.
 func printSaleSummary(t *cli.Term, s *onsale.Summary) {
 	t.Field("tickets", fmt.Sprintf("%d sold, %d in the last minute", s.Tickets, s.TicketsLastMinute))
 	for _, net := range s.Revenue {
@@ -129,26 +137,29 @@ func printSaleSummary(t *cli.Term, s *onsale.Summary) {
 	}
 }
 
+// printHistory prints a row for each interval of the sale. Cells without data stay empty.
 func (c *eventOnsaleCmd) printHistory(t *cli.Term, s *onsale.Summary) {
 	table := cli.Table{Empty: "Nothing is sold yet.", Header: "UNTIL\tTICKETS\tBOOKINGS\tREVENUE\tWAITING\tINSIDE"}
-	for _, p := range s.History {
+	for _, point := range s.History {
 		var revenue, waiting, inside any = "", "", ""
 		if len(s.Revenue) > 0 {
-			revenue = inCurrency(p.Revenue, s.Revenue[0].Currency)
+			revenue = inCurrency(point.Revenue, s.Revenue[0].Currency)
 		}
-		if p.Line != nil {
-			waiting, inside = p.Line.Waiting, p.Line.Inside
+		if point.Line != nil {
+			waiting, inside = point.Line.Waiting, point.Line.Inside
 		}
-		table.Add(t.Time(c.Event, p.At), p.Tickets, p.Bookings, revenue, waiting, inside)
+		table.Add(t.Time(c.Event, point.At), point.Tickets, point.Bookings, revenue, waiting, inside)
 	}
 	table.Print(t)
 }
 
+// onSale is the response of GET /v1/events/{event_id}/onsale. StaleSeconds is positive if the node has lost contact with the leader.
 type onSale struct {
 	engine.OnSale
 	StaleSeconds int `json:"stale_seconds"`
 }
 
+// printQueue prints the waiting room, if the event has one.
 func (c *eventOnsaleCmd) printQueue(t *cli.Term, s *onSale) {
 	if s.StaleSeconds > 0 {
 		t.Notef("warning: the figures may be old: this node has had no contact with the leader for %d s", s.StaleSeconds)
@@ -158,12 +169,13 @@ func (c *eventOnsaleCmd) printQueue(t *cli.Term, s *onSale) {
 	}
 }
 
+// printOnSale prints the waiting room, and then the bookings, places, payments and latency.
 func (c *eventOnsaleCmd) printOnSale(t *cli.Term, s *onSale) {
 	c.printQueue(t, s)
 	t.Field("bookings", fmt.Sprintf("%d, %d in the last minute", s.Bookings, s.BookingsLastMinute))
 	t.Field("places", placesWords(s.Places))
-	for _, c := range s.Categories {
-		t.Field("category", cmp.Or(c.Name, "none")+": "+placesWords(c.Places))
+	for _, category := range s.Categories {
+		t.Field("category", cmp.Or(category.Name, "none")+": "+placesWords(category.Places))
 	}
 	t.Field("payments", fmt.Sprintf("%d declined and %d failed in the last 5 minutes, %d and %d in 24 hours",
 		s.Recent.Declined, s.Recent.Failed, s.LastDay.Declined, s.LastDay.Failed))
@@ -176,7 +188,7 @@ func placesWords(p onsale.Places) string {
 	return fmt.Sprintf("%d of %d free, %d held, %d booked, %d blocked", p.Free, p.Total, p.Held, p.Booked, p.Blocked)
 }
 
-// limitWords explains engine.Room.LimitedBy.
+// limitWords maps the values of engine.Room.LimitedBy, which names what currently limits admissions, to words for people.
 var limitWords = map[string]string{
 	"max_active":     "the most people inside (--max-active)",
 	"new_per_minute": "the most admissions a minute (--per-minute)",
@@ -187,27 +199,28 @@ var limitWords = map[string]string{
 	"shop":           "the shop's capacity, according to its health reports",
 }
 
-func printRoom(t *cli.Term, eventID string, r *engine.Room) {
-	t.Field("line", r.Channel)
-	t.Field("room", strings.TrimSuffix(r.State+": "+r.Reason, ": "))
-	if len(r.Events) > 1 {
-		t.Field("shared", "by "+cli.Counted(len(r.Events), "event"))
+// printRoom prints the state of one line of a waiting room, and a summary of each channel line that the response lists.
+func printRoom(t *cli.Term, eventID string, room *engine.Room) {
+	t.Field("line", room.Channel)
+	t.Field("room", strings.TrimSuffix(room.State+": "+room.Reason, ": "))
+	if len(room.Events) > 1 {
+		t.Field("shared", "by "+cli.Counted(len(room.Events), "event"))
 	}
-	t.Field("people", fmt.Sprintf("%d in the lobby, %d in line, %d inside", r.InLobby, r.Waiting, r.Admitted+r.InShop))
-	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", r.Pace, r.MaxActive, r.AdmittedMinute))
-	if r.Promised != nil {
-		t.Field("promised", cli.Counted(*r.Promised, "place"))
+	t.Field("people", fmt.Sprintf("%d in the lobby, %d in line, %d inside", room.InLobby, room.Waiting, room.Admitted+room.InShop))
+	t.Field("pace", fmt.Sprintf("%d a minute, at most %d inside; %d admitted in the last minute", room.Pace, room.MaxActive, room.AdmittedMinute))
+	if room.Promised != nil {
+		t.Field("promised", cli.Counted(*room.Promised, "place"))
 	}
-	t.Field("limited by", cmp.Or(limitWords[r.LimitedBy], r.LimitedBy))
-	if r.HealthReports == "stopped" {
+	t.Field("limited by", cmp.Or(limitWords[room.LimitedBy], room.LimitedBy))
+	if room.HealthReports == "stopped" {
 		t.Field("warning", "the shop has stopped reporting its health, so the pace does not rise")
 	}
-	t.Field("message", r.Message)
-	for _, l := range r.Lines {
+	t.Field("message", room.Message)
+	for _, line := range room.Lines {
 		opens := ""
-		if l.OpensAt != nil && l.OpensAt.After(r.ServerTime) {
-			opens = ", opens " + t.Time(eventID, *l.OpensAt)
+		if line.OpensAt != nil && line.OpensAt.After(room.ServerTime) {
+			opens = ", opens " + t.Time(eventID, *line.OpensAt)
 		}
-		t.Field("line", fmt.Sprintf("%s: %d waiting, %d inside%s (id %s)", l.Channel, l.Waiting, l.Inside, opens, l.LineID))
+		t.Field("line", fmt.Sprintf("%s: %d waiting, %d inside%s (id %s)", line.Channel, line.Waiting, line.Inside, opens, line.LineID))
 	}
 }

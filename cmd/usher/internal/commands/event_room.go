@@ -39,6 +39,7 @@ type roomFlags struct {
 // tierStart matches the beginning of a value of --room-tier.
 var tierStart = regexp.MustCompile(`^[^,=]+=[0-9]+:[0-9]`)
 
+// isGiven reports whether any of the flags is set.
 func (f *roomFlags) isGiven() bool { return !reflect.ValueOf(*f).IsZero() }
 
 // addRoom adds the flags that are given to the body of a request. size is the value of --waiting-room, and may be empty.
@@ -71,15 +72,6 @@ func (f *roomFlags) addRoom(body object, size string) (err error) {
 	return nil
 }
 
-// printRoomSettings prints the settings of an event's waiting room that usher event change can change.
-func printRoomSettings(t *cli.Term, e *engine.Event) {
-	room := e.WaitingRoom
-	t.Printf("waiting room of the %s: pace %s, sessions of %d s\n", room.Scope, room.Pace, room.SessionSeconds)
-	for _, url := range room.ReturnURLs {
-		t.Printf("returns to %s\n", url)
-	}
-}
-
 // fill copies the flags into room.
 func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	room.Scope = f.Scope
@@ -92,27 +84,39 @@ func (f *roomFlags) fill(room *engine.WaitingRoom) error {
 	room.Guarantee = f.Guarantee
 	room.Standalone = f.Standalone
 	if f.NoLobby {
-		room.Lobby = new(bool)
+		room.Lobby = new(false)
 	}
+
+	// Parse the priority tiers, each of the form NAME=A:B. The ratio A:B is left for the server to check.
 	for _, text := range cli.ValueList(f.Tier, tierStart.MatchString) {
 		i := strings.LastIndexByte(text, '=')
 		if i < 1 {
 			return fmt.Errorf("--room-tier %q: want NAME=A:B, e.g. gold=3:1", text)
 		}
-		if _, twice := room.Tiers[text[:i]]; twice {
-			return fmt.Errorf("--room-tier: %q is given twice", text[:i])
+		name, ratio := text[:i], text[i+1:]
+		if _, twice := room.Tiers[name]; twice {
+			return fmt.Errorf("--room-tier: %q is given twice", name)
 		}
 		if room.Tiers == nil {
 			room.Tiers = map[string]string{}
 		}
-		room.Tiers[text[:i]] = text[i+1:]
+		room.Tiers[name] = ratio
 	}
 	return nil
 }
 
+// printRoomSettings prints the settings of an event's waiting room that usher event change can change.
+func printRoomSettings(t *cli.Term, e *engine.Event) {
+	room := e.WaitingRoom
+	t.Printf("waiting room of the %s: pace %s, sessions of %d s\n", room.Scope, room.Pace, room.SessionSeconds)
+	for _, url := range room.ReturnURLs {
+		t.Printf("returns to %s\n", url)
+	}
+}
+
 var roomSize = regexp.MustCompile(`^([0-9]{1,9}),([0-9]{1,9})$`)
 
-// parseRoom reads MAX,PER-MINUTE.
+// parseRoom reads the value of --waiting-room, MAX,PER-MINUTE: the most people inside at once, and the most admissions a minute.
 func parseRoom(text string) (*engine.WaitingRoom, error) {
 	m := roomSize.FindStringSubmatch(text)
 	if m == nil {
@@ -148,7 +152,7 @@ func (c *eventRoomCmd) Validate() error {
 // Run changes the waiting room, and prints it.
 func (c *eventRoomCmd) Run(ctx context.Context, t *cli.Term) error {
 	if c.WithdrawMessage {
-		c.Message = new("")
+		c.Message = new("") // an empty message removes the current one
 	}
 	body := struct {
 		PerMinute *int    `json:"new_per_minute,omitempty"`

@@ -40,6 +40,8 @@ type seriesFlags struct {
 	DryRun bool `env:"-" help:"With a choice of nights: only show what would change on each."`
 }
 
+// changedNights is the response to a change of several nights. Items replaces the field of the embedded result, in order to decode
+// the error of each night. Made, in the embedded result, lists the vouchers that the change has generated.
 type changedNights struct {
 	engine.SeriesResult
 	Items []struct {
@@ -49,59 +51,60 @@ type changedNights struct {
 	Warnings []chart.Problem
 }
 
-// showChange sends r, a request that changes the event, and prints the response with print. If the flags select nights, it sends
-// the change to those nights instead, and prints a table of results.
-func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, f seriesFlags, event string, r client.Request, print func(*cli.Term, *T)) error {
-	if !f.several() {
-		if f.DryRun {
+// showChange sends a request that changes one event, and prints the response with print. If the flags select nights, it sends the
+// change to those nights instead and prints a table of results, without calling print. It then fails if any night has rejected the
+// change.
+func showChange[T any](ctx context.Context, t *cli.Term, c client.Command, flags seriesFlags, event string, request client.Request, print func(*cli.Term, *T)) error {
+	if !flags.several() {
+		if flags.DryRun {
 			return errors.New("--dry-run needs --all-nights, or another choice of nights")
 		}
-		return client.Show(ctx, t, c, r, print)
+		return client.Show(ctx, t, c, request, print)
 	}
 
 	// Turn /v1/events/ID/REST into /v1/events/ID/series/REST, and add the selection to its query.
-	rest, own, _ := strings.Cut(strings.TrimPrefix(r.Path, client.EventPath(event)), "?")
-	query, _ := url.ParseQuery(own) // it was just encoded
-	query["night"], query["weekday"] = f.Night, f.Weekday
-	for name, text := range map[string]string{"from": f.From, "to": f.To, "show_time": f.At, "dry_run": client.IfSet(f.DryRun)} {
+	rest, rawQuery, _ := strings.Cut(strings.TrimPrefix(request.Path, client.EventPath(event)), "?")
+	query, _ := url.ParseQuery(rawQuery) // it was just encoded
+	query["night"], query["weekday"] = flags.Night, flags.Weekday
+	for name, text := range map[string]string{"from": flags.From, "to": flags.To, "show_time": flags.At, "dry_run": client.IfSet(flags.DryRun)} {
 		if text != "" {
 			query.Set(name, text)
 		}
 	}
-	r.Path = strings.TrimSuffix(client.EventPath(event)+"/series"+rest+"?"+query.Encode(), "?")
-	res, err := client.ShowAndReturn(ctx, t, c, r, printChangedNights)
-	if err == nil && res.Rejected > 0 {
-		err = fmt.Errorf("%d of %s cannot take the change", res.Rejected, cli.Counted(len(res.Items), "night"))
+	request.Path = strings.TrimSuffix(client.EventPath(event)+"/series"+rest+"?"+query.Encode(), "?")
+	result, err := client.ShowAndReturn(ctx, t, c, request, printChangedNights)
+	if err == nil && result.Rejected > 0 {
+		err = fmt.Errorf("%d of %s cannot take the change", result.Rejected, cli.Counted(len(result.Items), "night"))
 	}
 	return err
 }
 
 // printChangedNights prints the result for each night. If the change has generated vouchers, it prints their codes instead, and
 // reports only the nights that did not take the change.
-func printChangedNights(t *cli.Term, res *changedNights) {
-	for _, v := range res.Made {
+func printChangedNights(t *cli.Term, result *changedNights) {
+	for _, v := range result.Made {
 		t.Line("%s", v.Code)
 	}
 	table := cli.Table{Header: "NIGHT\tRESULT\tDETAILS"}
-	for _, n := range res.Items {
+	for _, night := range result.Items {
 		var details []string
-		for _, d := range n.Changes {
-			details = append(details, fmt.Sprintf("%s: %s → %s", strings.Join(d.Path, "."), settingText(d.From), settingText(d.To)))
+		for _, change := range night.Changes {
+			details = append(details, fmt.Sprintf("%s: %s → %s", strings.Join(change.Path, "."), settingText(change.From), settingText(change.To)))
 		}
-		if n.Changed > len(details) {
-			details = append(details, fmt.Sprintf("%d in all", n.Changed))
+		if night.Changed > len(details) {
+			details = append(details, fmt.Sprintf("%d in all", night.Changed))
 		}
-		text := cmp.Or(n.Error.Detail, n.Reason, strings.Join(details, "; "))
-		table.Add(n.EventID, n.Status, text)
-		if len(res.Made) > 0 && n.Status != engine.ChangeApplied {
-			t.Notef("%s %s: %s", n.EventID, n.Status, text)
+		text := cmp.Or(night.Error.Detail, night.Reason, strings.Join(details, "; "))
+		table.Add(night.EventID, night.Status, text)
+		if len(result.Made) > 0 && night.Status != engine.ChangeApplied {
+			t.Notef("%s %s: %s", night.EventID, night.Status, text)
 		}
-		res.Warnings = withNewWarnings(res.Warnings, n.Warnings)
+		result.Warnings = withNewWarnings(result.Warnings, night.Warnings)
 	}
-	if len(res.Made) == 0 { // otherwise the output is a list of codes
+	if len(result.Made) == 0 { // otherwise the output is a list of codes
 		table.Print(t)
 	}
-	t.Warn(res.Warnings)
+	t.Warn(result.Warnings)
 }
 
 // withNewWarnings appends the warnings in more that are not yet in known. Most warnings are the same for all nights.
@@ -109,6 +112,7 @@ func withNewWarnings(known, more []chart.Problem) []chart.Problem {
 	return append(known, slices.DeleteFunc(more, func(w chart.Problem) bool { return slices.Contains(known, w) })...)
 }
 
+// settingText formats the old or new value of a setting: an amount as money, a missing value as "none", and anything else as JSON.
 func settingText(value json.RawMessage) string {
 	var amount engine.Money
 	if json.Unmarshal(value, &amount) == nil && amount.Currency != "" {
@@ -143,6 +147,7 @@ func (c *eventCalendarCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
+// firstPriceText formats the price that buyers are shown first, and says if tax is added to it.
 func firstPriceText(price *engine.Money, plusTax bool) string {
 	if plusTax {
 		return cli.MoneyText(price) + " plus tax"

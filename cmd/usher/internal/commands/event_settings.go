@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file turns the flags for the settings of an event into the JSON body of a request. --settings gives a JSON object to start
+// from, and the other flags are written over it.
+
 // settingFlags are the event settings that usher event create, change and copy share. Their methods turn them into a JSON request.
 type settingFlags struct {
 	Name           string      `help:"Name of the event, as buyers see it."`
@@ -92,7 +95,7 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 // addRelativeOffsale adds --offsale-before or --offsale-after.
 func (f *settingFlags) addRelativeOffsale(body object) error {
 	switch {
-	case f.OffsaleBefore == nil && f.OffsaleAfter == nil:
+	case f.OffsaleBefore == nil && f.OffsaleAfter == nil: // nothing to add
 	case f.OffsaleAt != "" || f.OffsaleBefore != nil && f.OffsaleAfter != nil:
 		return errors.New("a sale has one end: give only one of --offsale-at, --offsale-before and --offsale-after")
 	case f.OffsaleBefore != nil:
@@ -104,7 +107,7 @@ func (f *settingFlags) addRelativeOffsale(body object) error {
 }
 
 // addDisplayNames sets the display names of a setting's entries, from texts of the form KEY=NAME. An empty name becomes null, which
-// removes the name in a change.
+// removes the name in a change. want is the form that an error message asks for.
 func addDisplayNames(body object, setting string, texts []string, want string) error {
 	names, err := cli.Pairs(texts, want)
 	for key, name := range names {
@@ -115,46 +118,6 @@ func addDisplayNames(body object, setting string, texts []string, want string) e
 		}
 	}
 	return err
-}
-
-// checkoutWords describes what an event's checkout asks buyers for. It returns "" if the checkout asks for nothing.
-func checkoutWords(c *engine.Checkout) string {
-	if c == nil {
-		return ""
-	}
-	var asked []string
-	for _, field := range []struct{ label, value string }{
-		{"e-mail", string(c.Email)}, {"name", string(c.Name)}, {"ticket names", string(c.TicketNames)}, {"terms", c.TermsURL},
-	} {
-		if field.value != "" {
-			asked = append(asked, field.label+" "+field.value)
-		}
-	}
-	return cli.Joined(asked...)
-}
-
-// guestWords says on what condition buyers without an account can buy at an event. It returns "" if they cannot.
-func guestWords(e *engine.Event) string {
-	switch {
-	case !e.GuestCheckout:
-		return ""
-	case e.ConfirmEmail:
-		return "can buy with a confirmed e-mail address"
-	}
-	return "can buy"
-}
-
-// resaleWords describes how an event restricts resale. It returns "" if there is no restriction.
-func resaleWords(e *engine.Event) string {
-	switch {
-	case e.Resale == engine.ResaleOff:
-		return "off"
-	case e.Resale == engine.ResaleWhenSoldOut && e.ResaleClosed:
-		return "only when sold out, so not now"
-	case e.Resale == engine.ResaleWhenSoldOut:
-		return "only when sold out"
-	}
-	return ""
 }
 
 var (

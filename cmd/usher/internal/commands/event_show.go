@@ -15,6 +15,10 @@ import (
 )
 
 // This file implements usher event list and usher event show. The functions named …Words each describe one setting in a few words.
+//
+// A standalone event is only a waiting room, without seats. A ticket type, such as child, has prices of its own, and the type ""
+// stands for the base price. Term.Field prints nothing for an empty value, so a function returns "" for a setting that is not in
+// use.
 
 // eventListCmd prints a page of GET /v1/events.
 type eventListCmd struct {
@@ -133,6 +137,7 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 	t.Field("tax", taxWords(e.Taxes))
 }
 
+// typeWords describes a ticket type: its status, its period of sale, how many tickets are left, and its taxes.
 func typeWords(e *engine.Event, name string) string {
 	info := e.TicketTypeInfo[name]
 	state := e.TicketTypeStates[name]
@@ -149,9 +154,9 @@ func typeWords(e *engine.Event, name string) string {
 // periodWords describes a period in an event's settings. Either bound may be empty.
 func periodWords(e *engine.Event, from, until string) string {
 	var words []string
-	for _, bound := range [][2]string{{"from ", from}, {"until ", until}} {
-		if at, err := time.Parse(time.RFC3339, bound[1]); err == nil {
-			words = append(words, bound[0]+cli.Time(e.Local(at)))
+	for _, bound := range []struct{ label, text string }{{"from ", from}, {"until ", until}} {
+		if at, err := time.Parse(time.RFC3339, bound.text); err == nil {
+			words = append(words, bound.label+cli.Time(e.Local(at)))
 		}
 	}
 	return cli.Joined(words...)
@@ -194,11 +199,52 @@ func printEventStatus(t *cli.Term, e *engine.Event) {
 		t.Line("event %s is open", e.EventID)
 	}
 
-	// Refunds that the shop or its staff must pay out are not shown as done.
+	// Refunds that somebody must still pay out by hand are not shown as done. Staff must pay those in Owed, which Total leaves out.
+	// The shop must pay those in WithShop, which Done includes.
 	if r := e.Refunds; r != nil {
 		t.Printf("refunds: %d of %d done, %d failed\n", r.Done-r.WithShop, r.Total+r.Owed, r.Failed)
 		if owed := r.Owed + r.WithShop; owed > 0 {
 			t.Line("%d still to pay out: usher bookings list --event %s --owed", owed, e.EventID)
 		}
 	}
+}
+
+// checkoutWords describes what an event's checkout asks buyers for. It returns "" if the checkout asks for nothing.
+func checkoutWords(c *engine.Checkout) string {
+	if c == nil {
+		return ""
+	}
+	var asked []string
+	for _, field := range []struct{ label, value string }{
+		{"e-mail", string(c.Email)}, {"name", string(c.Name)}, {"ticket names", string(c.TicketNames)}, {"terms", c.TermsURL},
+	} {
+		if field.value != "" {
+			asked = append(asked, field.label+" "+field.value)
+		}
+	}
+	return cli.Joined(asked...)
+}
+
+// guestWords says on what condition buyers without an account can buy at an event. It returns "" if they cannot.
+func guestWords(e *engine.Event) string {
+	switch {
+	case !e.GuestCheckout:
+		return ""
+	case e.ConfirmEmail:
+		return "can buy with a confirmed e-mail address"
+	}
+	return "can buy"
+}
+
+// resaleWords describes how an event restricts resale. It returns "" if there is no restriction.
+func resaleWords(e *engine.Event) string {
+	switch {
+	case e.Resale == engine.ResaleOff:
+		return "off"
+	case e.Resale == engine.ResaleWhenSoldOut && e.ResaleClosed:
+		return "only when sold out, so not now"
+	case e.Resale == engine.ResaleWhenSoldOut:
+		return "only when sold out"
+	}
+	return ""
 }

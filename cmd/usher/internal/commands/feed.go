@@ -90,6 +90,7 @@ func (c *FeedCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 }
 
+// page fetches the changes after cursor. With --follow, the server waits up to feedWait for a change.
 func (c *FeedCmd) page(ctx context.Context, server *client.API, cursor string, limit int) (*feedPage, error) {
 	q := client.Query{"limit": strconv.Itoa(limit), "after": cursor, "news": client.IfSet(c.News)}
 	if c.Follow {
@@ -103,26 +104,29 @@ func (c *FeedCmd) page(ctx context.Context, server *client.API, cursor string, l
 	return page, err
 }
 
+// print prints one change as a line: its time, its type and what it is about.
 func (c *FeedCmd) print(t *cli.Term, raw json.RawMessage) error {
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
-	var it struct {
+	var change struct {
 		Type string
 		At   time.Time `json:"timestamp"`
 		Data json.RawMessage
 	}
-	if err := client.Decode(raw, &it); err != nil {
+	if err := client.Decode(raw, &change); err != nil {
 		return err
 	}
+
+	// The id of the change's event is needed to print the time in the venue's time zone.
 	var subjectIDs struct {
 		EventID string `json:"event_id"`
 	}
-	about, err := aboutChange(it.Type, it.Data)
-	if err := cmp.Or(err, client.Decode(it.Data, &subjectIDs)); err != nil {
+	about, err := aboutChange(change.Type, change.Data)
+	if err := cmp.Or(err, client.Decode(change.Data, &subjectIDs)); err != nil {
 		return err
 	}
-	t.Line("%s  %-23s %s", t.Time(subjectIDs.EventID, it.At), it.Type, about)
+	t.Line("%s  %-23s %s", t.Time(subjectIDs.EventID, change.At), change.Type, about)
 	return nil
 }
 

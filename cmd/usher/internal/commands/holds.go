@@ -13,6 +13,10 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// This file implements usher holds, except for holds change. Seats can be held for one event, for a package (a season ticket for
+// several events), or for a span (consecutive events up to --through, as in a hotel stay). A channel is a set of seats that is
+// reserved for buyers who know its key.
+
 // HoldsCmd groups the commands for seats that are kept for somebody, and not yet paid.
 type HoldsCmd struct {
 	Create  holdsCreateCmd  `cmd:"" help:"Hold seats: for minutes, or for days until an invoice is paid."`
@@ -99,7 +103,7 @@ func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	body.Override = c.Override
-	c.Counter = c.Counter || c.Override
+	c.Counter = c.Counter || c.Override // --override implies --counter
 	body.TTLSeconds = c.For.Seconds()
 	body.HolderID = c.Holder
 	body.WaiveFees = c.WaiveFee
@@ -117,6 +121,7 @@ func printPricedHold(t *cli.Term, h *pricedHold) {
 	printBill(t, &h.Breakdown, h.Amount)
 }
 
+// request checks the flags, and returns the fields of the body that a hold and a quote share.
 func (c *selectionFlags) request() (r holdRequest, err error) {
 	switch {
 	case len(c.Seats) == 0 && c.Best == 0 && len(c.Area) == 0:
@@ -168,8 +173,9 @@ func (c *holdsQuoteCmd) Run(ctx context.Context, t *cli.Term) error {
 
 func printHold(t *cli.Term, h *engine.Hold) {
 	t.Line("%s has %s until %s", h.HoldID, placesText(h.SeatIDs, h.Areas), t.Time(h.EventID, h.ExpiresAt))
-	printPackageOf(t, h.Package, max(len(h.Items), 1))
-	printSpanOf(t, h.EventID, h.Through, max(len(h.Items), 1))
+	events := max(len(h.Items), 1) // Items is empty for a hold of a single event
+	printPackageOf(t, h.Package, events)
+	printSpanOf(t, h.EventID, h.Through, events)
 	t.Warn(h.Warnings)
 }
 
@@ -232,8 +238,8 @@ type holdsExtendCmd struct {
 	client.WriteFlags
 }
 
-// Run sets the hold's end. The server demands the hold's fencing token, to fence off stale clients. That is not meant for
-// operators, so Run looks the token up first.
+// Run sets the hold's end. The server demands the hold's fencing token, a number with which a client proves that its view of the
+// hold is not stale. An operator does not have the token, so Run reads it from the hold first.
 func (c *holdsExtendCmd) Run(ctx context.Context, t *cli.Term) error {
 	var h engine.Hold
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {

@@ -39,15 +39,15 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	var h pricedHold
-	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &h); err != nil {
+	var hold pricedHold
+	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.HoldPath(c.Hold)), &hold); err != nil {
 		return err
 	}
-	if err := c.keepTypes(body, &h); err != nil {
+	if err := c.keepTypes(body, &hold); err != nil {
 		return err
 	}
 	c.Counter = c.Counter || c.AllFees || c.Override
-	body["fencing_token"] = h.FencingToken
+	body["fencing_token"] = hold.FencingToken
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
 }
 
@@ -68,6 +68,9 @@ func (c *holdsChangeCmd) request() (object, error) {
 	case c.NoSeats && len(c.Seats) > 0:
 		return nil, errors.New("name seats or give --no-seats, not both")
 	}
+
+	// Lists are appended to an empty slice, so that an empty list is encoded as [] and not as null. --ticket-type applies to the
+	// best seats if there are any, and otherwise to the one area.
 	body := object{}
 	if len(c.Seats) > 0 || c.NoSeats {
 		body["seats"] = append([]seatRequest{}, seatRequests(c.Seats)...)
@@ -97,51 +100,54 @@ func (c *holdsChangeCmd) request() (object, error) {
 	return body, nil
 }
 
-// keepTypes rewrites a request that only removes seats or places from the hold h, so that the remaining places keep their ticket
+// keepTypes rewrites a request that only removes seats or places from the hold, so that the remaining places keep their ticket
 // types. It leaves any other request unchanged.
-func (c *holdsChangeCmd) keepTypes(body object, h *pricedHold) error {
-	areas, _ := c.areas()                                                        // request has checked them
-	isNew := func(seat string) bool { return !slices.Contains(h.SeatIDs, seat) } // also true for SEAT=TYPE
+func (c *holdsChangeCmd) keepTypes(body object, hold *pricedHold) error {
+	areas, _ := c.areas() // the method request has already reported any error
+
+	// A seat that is given as SEAT=TYPE never equals a held seat's id, so it counts as new too.
+	isNew := func(seat string) bool { return !slices.Contains(hold.SeatIDs, seat) }
 	if len(c.TicketType) > 0 || c.Best != 0 || slices.ContainsFunc(c.Seats, isNew) {
 		return nil
 	}
 
-	dropsAllAreas := c.NoAreas && len(h.Areas) > 0
-	dropsSomeAreas := len(areas) > 0 && len(areas) < len(h.Areas)
-	dropsSeats := body["seats"] != nil && len(c.Seats) < len(h.SeatIDs)
+	// Find out whether the request removes anything. The loop below adds the areas whose quantity falls.
+	dropsAllAreas := c.NoAreas && len(hold.Areas) > 0
+	dropsSomeAreas := len(areas) > 0 && len(areas) < len(hold.Areas)
+	dropsSeats := body["seats"] != nil && len(c.Seats) < len(hold.SeatIDs)
 	shrinks := dropsAllAreas || dropsSomeAreas || dropsSeats
 
 	// For each area, count the held places by ticket type, up to the new quantity. The type "" is the base price.
-	var typed []object
-	for _, a := range areas {
-		types := map[string]int{}
+	var typedAreas []object
+	for _, wanted := range areas {
+		countByType := map[string]int{}
 		held := 0
-		for _, p := range h.Breakdown.Places {
-			if p.AreaID == a.AreaID {
-				types[p.TicketType] = min(types[p.TicketType]+1, a.Quantity)
+		for _, place := range hold.Breakdown.Places {
+			if place.AreaID == wanted.AreaID {
+				countByType[place.TicketType] = min(countByType[place.TicketType]+1, wanted.Quantity)
 				held++
 			}
 		}
-		shrinks = shrinks || a.Quantity < held
+		shrinks = shrinks || wanted.Quantity < held
 		switch {
-		case a.Quantity > held: // the request adds places
+		case wanted.Quantity > held: // the request adds places
 			return nil
-		case a.Quantity < held && types[""] == a.Quantity: // the places without a type stay
-			clear(types)
-		case a.Quantity < held && len(types) > 1:
-			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", a.AreaID)
+		case wanted.Quantity < held && countByType[""] == wanted.Quantity: // there are enough places at the base price, so keep only those
+			clear(countByType)
+		case wanted.Quantity < held && len(countByType) > 1:
+			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", wanted.AreaID)
 		}
-		area := object{"area_id": a.AreaID, "quantity": a.Quantity}
-		delete(types, "")
-		if len(types) > 0 {
-			area["ticket_types"] = types
+		area := object{"area_id": wanted.AreaID, "quantity": wanted.Quantity}
+		delete(countByType, "")
+		if len(countByType) > 0 {
+			area["ticket_types"] = countByType
 		}
-		typed = append(typed, area)
+		typedAreas = append(typedAreas, area)
 	}
 
 	// Name the areas with their types. Name the seats by id alone, which keeps their types.
-	if shrinks && len(typed) > 0 {
-		body["areas"] = typed
+	if shrinks && len(typedAreas) > 0 {
+		body["areas"] = typedAreas
 	}
 	if shrinks && len(c.Seats) > 0 {
 		delete(body, "seats")

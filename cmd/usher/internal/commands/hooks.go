@@ -42,7 +42,8 @@ type chosenHookMessages struct {
 
 // run posts the selection to path and prints how many messages it changed. done completes the sentence "2 messages …".
 func (c *chosenHookMessages) run(ctx context.Context, t *cli.Term, path, done string) error {
-	if c.All == (len(c.Message) > 0) {
+	hasIDs := len(c.Message) > 0
+	if c.All == hasIDs { // both or neither
 		return errors.New("give the ids of messages, as usher hooks failed lists them, or --all")
 	}
 	body := struct {

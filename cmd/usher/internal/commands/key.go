@@ -46,7 +46,7 @@ To rotate a key without downtime, create another one with the same name, deploy 
 
 // Run creates the key, and prints or saves its secret.
 func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
-	a, err := c.API()
+	server, err := c.API()
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 			return fmt.Errorf("--out: %w", err)
 		}
 	}
-	made, err := c.create(ctx, a)
+	made, err := c.create(ctx, server)
 	if err != nil {
 		if out != nil {
 			err = errors.Join(err, out.Close(), os.Remove(c.Out))
@@ -78,13 +78,13 @@ func (c *keyCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.report(t, made); err != nil {
 		return err
 	}
-	if c.isFirst(ctx, a) {
+	if c.isFirst(ctx, server) {
 		t.Notef("this is the server's first key: callers need one from now on, unless usher serve has --trust-callers")
 	}
 	return nil
 }
 
-func (c *keyCreateCmd) create(ctx context.Context, a *client.API) (*access.Created, error) {
+func (c *keyCreateCmd) create(ctx context.Context, server *client.API) (*access.Created, error) {
 	body := struct {
 		Name    string   `json:"name"`
 		Role    string   `json:"role"`
@@ -92,9 +92,9 @@ func (c *keyCreateCmd) create(ctx context.Context, a *client.API) (*access.Creat
 		Expires string   `json:"expires_at,omitempty"`
 	}{c.Name, c.Role, c.Venue, c.Expires}
 	made := &access.Created{}
-	_, err := a.Do(ctx, client.Post("/v1/keys", body), made)
+	_, err := server.Do(ctx, client.Post("/v1/keys", body), made)
 	if err == nil && made.Secret == "" {
-		err = a.Unexpected("not a key")
+		err = server.Unexpected("not a key")
 	}
 	return made, err
 }
@@ -121,9 +121,9 @@ func (c *keyCreateCmd) report(t *cli.Term, k *access.Created) error {
 }
 
 // isFirst reports whether the new key is the server's only one. It ignores errors, because the key has been created anyway.
-func (c *keyCreateCmd) isFirst(ctx context.Context, a *client.API) bool {
+func (c *keyCreateCmd) isFirst(ctx context.Context, server *client.API) bool {
 	var keys keyList
-	_, err := a.Do(ctx, client.Get("/v1/keys"), &keys)
+	_, err := server.Do(ctx, client.Get("/v1/keys"), &keys)
 	return err == nil && len(keys.Items) == 1
 }
 
@@ -165,7 +165,7 @@ type guestRotateCmd struct {
 	client.WriteFlags
 }
 
-// Run replaces the secret.
+// Run replaces the secret with which the cluster signs the tokens of guests, who are buyers without an account.
 func (c *guestRotateCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := map[string]int64{"overlap_seconds": int64(c.Overlap / time.Second)}
 	return client.Show(ctx, t, c, client.Post("/v1/guests/secret/rotate", body), func(t *cli.Term, s *guest.Secret) {

@@ -48,9 +48,9 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	// Group the prices by ticket type. The type "" is the base price.
 	byType := map[string][]string{"": c.Price}
 	for _, text := range c.TypePrice {
-		name, price, _ := strings.Cut(text, ":")
-		byType[name] = append(byType[name], price)
-		if name == "" || price == "" {
+		ticketType, price, _ := strings.Cut(text, ":")
+		byType[ticketType] = append(byType[ticketType], price)
+		if ticketType == "" || price == "" {
 			return fmt.Errorf("%q: want --type-price TYPE:CATEGORY=AMOUNT, e.g. 'child:Stalls=200.00 EUR'", text)
 		}
 	}
@@ -58,18 +58,20 @@ func (c *packagesSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// Parse each type's prices into the body. A price that was typed without a currency gets the currency of the event.
 	body := addGiven(object{"event_ids": nights}, object{"display_name": c.DisplayName})
-	for name, texts := range byType {
+	for ticketType, texts := range byType {
 		texts = currency.Prices(texts)
 		prices, err := parsePrices(texts)
 		if err != nil {
 			return err
 		}
-		printWarnings(t, new(engine.Event), texts)
-		if name == "" {
+		printWarnings(t, new(engine.Event), texts) // with an empty event, it warns only of doubtful prices
+		if ticketType == "" {
 			body["prices"] = prices
 		} else {
-			nestedObject(body, "ticket_types")[name] = prices
+			nestedObject(body, "ticket_types")[ticketType] = prices
 		}
 	}
 	return client.Show(ctx, t, c, client.Put(c.path(), body), printPackage)
@@ -104,6 +106,8 @@ func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 	return ids, err
 }
 
+// printPackage prints a package's status and its offers. An offer is the price for one category and ticket type. EventIDs lists all
+// events of the package, and Nights only those still to come.
 func printPackage(t *cli.Term, p *engine.Package) {
 	t.Line("package %s is %s: %d of %s to come", p.Name, p.Status, len(p.Nights), cli.Counted(len(p.EventIDs), "night"))
 	t.Field("name", p.DisplayName)

@@ -31,14 +31,16 @@ const renewalsEvery = 500 * time.Millisecond
 
 // Run starts the renewals, which continue in the background.
 func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
-	var r renewal.Report
+	var progress renewal.Report
 	body := onlyGiven(object{"from_event_id": c.From, "from_package": c.FromPackage, "deadline": c.Deadline, "channel": c.Channel, "dry_run": c.DryRun})
-	raw, err := client.Send(ctx, c, client.Post(c.path()+"/renewals", body), &r)
-	for err == nil && c.Wait && r.Status == renewal.Running {
+	raw, err := client.Send(ctx, c, client.Post(c.path()+"/renewals", body), &progress)
+
+	// With --wait, poll until the server has finished. Only the status and the counts are needed, so ask for the shortest page.
+	for err == nil && c.Wait && progress.Status == renewal.Running {
 		if !cli.Sleep(ctx, renewalsEvery) {
 			return ctx.Err()
 		}
-		raw, err = client.Send(ctx, c.ServerFlag, client.Get(c.path()+"/renewals?limit=1"), &r)
+		raw, err = client.Send(ctx, c.ServerFlag, client.Get(c.path()+"/renewals?limit=1"), &progress)
 	}
 	switch {
 	case err != nil:
@@ -46,18 +48,18 @@ func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
 	case c.JSON:
 		return t.RawJSON(raw)
 	case c.DryRun:
-		t.Line("would renew for %s", cli.Counted(r.Counts.Total, "subscriber"))
+		t.Line("would renew for %s", cli.Counted(progress.Counts.Total, "subscriber"))
 	default:
-		printRenewalCounts(t, c.Event, &r)
+		printRenewalCounts(t, c.Event, &progress)
 	}
 	return nil
 }
 
 func printRenewalCounts(t *cli.Term, eventID string, r *renewal.Report) {
-	n := r.Counts
+	counts := r.Counts
 	t.Line("renewals of %s: %s, deadline %s", r.Package, r.Status, t.Time(eventID, r.Deadline))
 	t.Line("%s: %d held, %d renewed, %d declined, %d expired, %d not held; %d with missed places",
-		cli.Counted(n.Total, "subscriber"), n.Held, n.Renewed, n.Declined, n.Expired, n.NotHeld, n.Incomplete)
+		cli.Counted(counts.Total, "subscriber"), counts.Held, counts.Renewed, counts.Declined, counts.Expired, counts.NotHeld, counts.Incomplete)
 }
 
 type packagesRenewalsCmd struct {
@@ -83,17 +85,19 @@ func (c *packagesRenewalsCmd) print(t *cli.Term, r *renewal.Report) {
 	}
 	printRenewalCounts(t, c.Event, r)
 	table := cli.Table{Next: r.Next, Empty: "No subscribers found.", Header: "SUBSCRIBER\tOLD CODE\tSTATUS\tHOLD OR BOOKING\tTO PAY\tSEATS\tMISSED"}
-	for _, it := range r.Items {
+	for _, subscriber := range r.Items {
 		var areas []engine.AreaRequest
-		for _, a := range it.Areas {
+		for _, a := range subscriber.Areas {
 			areas = append(areas, engine.AreaRequest{AreaID: a.AreaID, Quantity: a.Quantity})
 		}
+
+		// A missed place is a seat or standing place of last season that could not be held again.
 		var missed []string
-		for _, m := range it.Missed {
+		for _, m := range subscriber.Missed {
 			missed = append(missed, cmp.Or(m.SeatID, m.AreaID)+" ("+cli.Joined(string(m.Reason), m.EventID)+")")
 		}
-		table.Add(cmp.Or(it.BuyerName, it.Email, it.HolderID), it.FromCode, it.Status, cmp.Or(it.BookingID, it.HoldID), cli.MoneyText(it.Amount),
-			placesText(it.SeatIDs, areas), strings.Join(missed, ", "))
+		table.Add(cmp.Or(subscriber.BuyerName, subscriber.Email, subscriber.HolderID), subscriber.FromCode, subscriber.Status, cmp.Or(subscriber.BookingID, subscriber.HoldID), cli.MoneyText(subscriber.Amount),
+			placesText(subscriber.SeatIDs, areas), strings.Join(missed, ", "))
 	}
 	table.Print(t)
 }

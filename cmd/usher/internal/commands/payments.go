@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher payments open, end and ended. A checkout is the sequence of payment steps that turns a hold into a
+// booking. Its payment is "open" while Usher still waits for the provider to authorize, capture, void or refund it. An operator
+// "ends" a payment that was settled by hand, and Usher then stops asking the provider.
+
 // PaymentsCmd groups the commands for payments that a provider does not finish. They call the operations listener of any
 // node.
 type PaymentsCmd struct {

@@ -59,18 +59,22 @@ func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.Mismatc
 		return nil, false, err
 	}
 	all = &ledger.MismatchPage{Items: []ledger.Mismatch{}}
-	seen := make(map[[2]string]bool)
+	type paymentKey struct{ method, paymentID string }
+	seen := make(map[paymentKey]bool)
 	for after := ""; ; {
 		var page ledger.MismatchPage
 		query := client.Query{"since": c.Since.Format(time.RFC3339), "after": after}
 		if _, err := server.Do(ctx, client.Get(query.On("/payments/mismatches")), &page); err != nil {
 			return nil, false, err
 		}
-		listed = listed || page.Next != "" || page.Compared > 0 || len(page.Unsupported) == 0
+
+		// Unsupported names the payment methods whose providers cannot list their payments.
+		onlyUnsupported := len(page.Unsupported) > 0 && page.Compared == 0 && page.Next == ""
+		listed = listed || !onlyUnsupported
 		all.Compared += page.Compared
 		all.Unsupported = append(all.Unsupported, page.Unsupported...)
 		for _, m := range page.Items {
-			if id := [2]string{m.Method, m.PaymentID}; !seen[id] {
+			if id := (paymentKey{m.Method, m.PaymentID}); !seen[id] {
 				seen[id] = true
 				all.Items = append(all.Items, m)
 			}

@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// ReportCmd is usher report.
+// ReportCmd is usher report. A report has a total, and with --by a row for each category, section or other group. The server
+// computes it, and the commands print it or download it as a spreadsheet.
 type ReportCmd struct {
 	Event      reportEventCmd      `cmd:"" help:"Show an event's tickets and money."`
 	Venue      reportVenueCmd      `cmd:"" help:"Show the tickets and money of a venue's events."`
@@ -76,6 +77,7 @@ func (c *reportAttendanceCmd) Run(ctx context.Context, t *cli.Term) error {
 	return showReport(ctx, t, &c.reportOutput, client.EventPath(c.Event)+"/attendance", client.Query{"by": c.By}, printAttendance)
 }
 
+// firstColumn returns the heading of the column that names the rows: the value of --by, or OF if the report has only a total.
 func firstColumn(by report.By) string { return strings.ToUpper(string(cmp.Or(by, "of"))) }
 
 // printReport prints a sales report: for each currency its rows and a total, and below them the tax by rate.
@@ -90,21 +92,23 @@ func printReport(t *cli.Term, r *report.Report) {
 		table.Header += "\tTAX_IN_NET"
 	}
 	exchanged := slices.ContainsFunc(all, func(s report.Sales) bool {
-		return s.Total.Transferred.Amount != 0 || slices.ContainsFunc(s.Items, func(it report.Item) bool { return it.Transferred.Amount != 0 })
+		return s.Total.Transferred.Amount != 0 || slices.ContainsFunc(s.Items, func(item report.Item) bool { return item.Transferred.Amount != 0 })
 	})
 	if exchanged {
 		table.Header = strings.Replace(table.Header, "\tNET", "\tTRANSFERRED\tNET", 1)
 	}
+
+	// Add each currency's rows, followed by its total.
 	for _, sales := range all {
-		for _, it := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
-			it.Refunded.Amount -= it.Owed.Amount // a refund that staff have yet to pay out has its own column
-			row := []any{it.Name, it.Tickets, it.Paid.String(), it.Refunded.String(), it.ChargedBack.String(), it.Net.String(), it.Owed.String()}
+		for _, item := range append(sales.Items, report.Item{Name: "total", Figures: sales.Total}) {
+			item.Refunded.Amount -= item.Owed.Amount // a refund that staff have yet to pay out has its own column
+			row := []any{item.Name, item.Tickets, item.Paid.String(), item.Refunded.String(), item.ChargedBack.String(), item.Net.String(), item.Owed.String()}
 			if exchanged {
 				const netColumn = 5
-				row = slices.Insert(row, netColumn, any(inCurrency(it.Transferred.Amount, it.Net.Currency)))
+				row = slices.Insert(row, netColumn, any(inCurrency(item.Transferred.Amount, item.Net.Currency)))
 			}
-			if it.Tax != nil {
-				row = append(row, inCurrency(it.Tax.Amount, it.Net.Currency))
+			if item.Tax != nil {
+				row = append(row, inCurrency(item.Tax.Amount, item.Net.Currency))
 			} else if taxed {
 				row = append(row, "")
 			}
@@ -122,11 +126,13 @@ type rateTable struct {
 	hasRows bool
 }
 
-// newRateTable returns a table whose first columns say which amount a rate belongs to.
+// newRateTable returns an empty table. first holds the tab-separated headings of the leading columns, which say which amount a rate
+// belongs to.
 func newRateTable(first string) *rateTable {
 	return &rateTable{Table: cli.Table{Header: first + "\tRATE\tBASE\tTAX"}}
 }
 
+// add adds a row for each rate of b, which may be nil. first holds the cells of the leading columns.
 func (r *rateTable) add(b *tax.Breakdown, currency string, first ...any) {
 	for _, it := range cmp.Or(b, &tax.Breakdown{}).Rates {
 		r.Add(slices.Concat(first, []any{report.TaxKey(it.Key), inCurrency(it.Base, currency), inCurrency(it.Amount, currency)})...)

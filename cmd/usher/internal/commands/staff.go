@@ -36,6 +36,7 @@ func printStaffList(t *cli.Term, list *staffList) {
 
 func printStaff(t *cli.Term, p *access.Staff) { printStaffList(t, &staffList{[]access.Staff{*p}}) }
 
+// staffBody is the body of a request that adds or changes a person. A nil field is left out, and so stays unchanged.
 type staffBody struct {
 	Email  *string  `json:"email,omitzero"`
 	Name   *string  `json:"name,omitzero"`

@@ -37,8 +37,8 @@ func printSpanOf(t *cli.Term, first, last string, events int) {
 
 // stretch is a run of consecutive events on which a booking has the same places.
 type stretch struct {
-	first, last string
-	places      string
+	first, last string // event ids
+	places      string // the seats and standing places, formatted for printing
 }
 
 // stretchesOf divides the booking of a span into stretches, by date. There is only one stretch, unless single nights were changed.
@@ -47,19 +47,22 @@ func stretchesOf(b *engine.Booking) (all []stretch) {
 	places := map[string]string{b.EventID: placesText(b.SeatIDs, b.Areas)}
 	ended := make(map[string]bool)
 	exchanged := false
+	// Items lists the nights of the booking. Only a night that has ended has a status.
 	for _, night := range b.Items {
 		places[night.EventID] = placesText(night.SeatIDs, night.Areas)
 		ended[night.EventID] = night.Status != ""
 		exchanged = exchanged || night.Status == engine.ItemExchanged
 	}
 
+	// Walk through the nights by date. A night extends the current stretch if it directly follows a night with the same places.
+	// Only an exchange, which replaces a night by another event, can leave a gap in the dates.
 	previous := ""
 	for _, id := range slices.Sorted(maps.Keys(places)) {
 		followsSamePlaces := previous != "" && !ended[previous] && places[id] == places[previous]
 		switch {
 		case ended[id]: // an ended night belongs to no stretch
 		case !followsSamePlaces || exchanged && !isDayAfter(previous, id):
-			all = append(all, stretch{id, id, places[id]})
+			all = append(all, stretch{first: id, last: id, places: places[id]})
 		default:
 			all[len(all)-1].last = id
 		}
@@ -76,16 +79,17 @@ func isDayAfter(earlier, id string) bool {
 	return err == nil && id == strings.Replace(earlier, ":"+date, ":"+day.AddDate(0, 0, 1).Format(time.DateOnly), 1)
 }
 
-// eventsAndPlaces returns the cells for a booking's events and seats in a table of bookings.
+// eventsAndPlaces returns the cells for a booking's events and seats in a table of bookings. For a span, which has its last event in
+// Through, the cells list the stretches. For any other booking they hold its own event and places.
 func eventsAndPlaces(b *engine.Booking) (events, places string) {
-	var spans, rooms []string
+	var spans, stretchPlaces []string
 	if b.Through != "" {
 		for _, s := range stretchesOf(b) {
 			spans = append(spans, spanText(s.first, s.last))
-			rooms = append(rooms, s.places)
+			stretchPlaces = append(stretchPlaces, s.places)
 		}
 	}
-	return cmp.Or(strings.Join(spans, "; "), b.EventID), cmp.Or(strings.Join(slices.Compact(rooms), "; "), placesText(b.SeatIDs, b.Areas))
+	return cmp.Or(strings.Join(spans, "; "), b.EventID), cmp.Or(strings.Join(slices.Compact(stretchPlaces), "; "), placesText(b.SeatIDs, b.Areas))
 }
 
 // printStay prints a line for each stretch of a span, with its places, their price, the attendees' names and the first check-in.
@@ -93,7 +97,7 @@ func printStay(t *cli.Term, b *engine.Booking) {
 	for _, s := range stretchesOf(b) {
 		var price engine.Money
 		var names []string
-		in := ""
+		checkedIn := ""
 		for _, ticket := range b.Tickets {
 			if ticket.EventID < s.first || ticket.EventID > s.last {
 				continue
@@ -104,10 +108,10 @@ func printStay(t *cli.Term, b *engine.Booking) {
 			if ticket.Name != "" && !slices.Contains(names, ticket.Name) {
 				names = append(names, ticket.Name)
 			}
-			if ticket.CheckedInAt != nil && in == "" {
-				in = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
+			if ticket.CheckedInAt != nil && checkedIn == "" {
+				checkedIn = "checked in " + t.Time(ticket.EventID, *ticket.CheckedInAt)
 			}
 		}
-		t.Field("span", cli.Joined(spanText(s.first, s.last), s.places, cli.MoneyText(&price), strings.Join(names, ", "), in))
+		t.Field("span", cli.Joined(spanText(s.first, s.last), s.places, cli.MoneyText(&price), strings.Join(names, ", "), checkedIn))
 	}
 }

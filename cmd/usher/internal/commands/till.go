@@ -53,6 +53,7 @@ type tillReportCmd struct {
 	client.ReadFlags
 }
 
+// momentText formats a time for a query. It returns "" if the flag was not given.
 func momentText(m cli.Moment) string {
 	if m.IsZero() {
 		return ""
@@ -104,22 +105,23 @@ func (c *tillCloseCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 
 	// Read the open period. If the card total was not counted, take it from the ledger.
-	var open till.Report
-	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.Query{"seller": c.Seller, "from": momentText(c.From)}.On("/v1/till/report")), &open); err != nil {
+	var period till.Report
+	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.Query{"seller": c.Seller, "from": momentText(c.From)}.On("/v1/till/report")), &period); err != nil {
 		return err
 	}
-	for _, it := range open.Items {
-		if it.Method == "card" && findCount(counts, "card", it.Currency) < 0 {
-			counts = append(counts, till.Count{Method: "card", Currency: it.Currency, Counted: it.Net})
+	for _, item := range period.Items {
+		if item.Method == "card" && findCount(counts, "card", item.Currency) < 0 {
+			counts = append(counts, till.Count{Method: "card", Currency: item.Currency, Counted: item.Net})
 		}
 	}
 	body := struct {
 		till.Span
 		Counts []till.Count `json:"counts"`
-	}{open.Span, counts}
+	}{period.Span, counts}
 	return client.Show(ctx, t, c, client.Post("/v1/till/closings", body), func(t *cli.Term, closing *till.Closing) { printClosings(t, *closing) })
 }
 
+// findCount returns the index of the count for a payment method and a currency, or -1 if there is none.
 func findCount(counts []till.Count, method, currency string) int {
 	return slices.IndexFunc(counts, func(c till.Count) bool { return c.Method == method && c.Currency == currency })
 }
@@ -127,21 +129,23 @@ func findCount(counts []till.Count, method, currency string) int {
 // counts parses --cash, --card and --float. A float belongs to the cash count in the same currency.
 func (c *tillCloseCmd) counts() ([]till.Count, error) {
 	counts := []till.Count{}
+
+	// The floats come last, so that the cash counts to which they belong already exist.
 	for _, flag := range []struct {
 		name  string
 		texts []string
 	}{{"cash", c.Cash}, {"card", c.Card}, {"float", c.Float}} {
 		for _, text := range flag.texts {
-			m, problem := cli.ParseAmount(text)
-			switch drawer := findCount(counts, "cash", m.Currency); {
+			amount, problem := cli.ParseAmount(text)
+			switch drawer := findCount(counts, "cash", amount.Currency); {
 			case problem != "":
 				return nil, fmt.Errorf("--%s %q: %s", flag.name, text, problem)
 			case flag.name != "float":
-				counts = append(counts, till.Count{Method: flag.name, Currency: m.Currency, Counted: m.Amount})
+				counts = append(counts, till.Count{Method: flag.name, Currency: amount.Currency, Counted: amount.Amount})
 			case drawer < 0:
-				return nil, fmt.Errorf("--float %q needs --cash in %s", text, m.Currency)
+				return nil, fmt.Errorf("--float %q needs --cash in %s", text, amount.Currency)
 			default:
-				counts[drawer].Float = m.Amount
+				counts[drawer].Float = amount.Amount
 			}
 		}
 	}
@@ -164,20 +168,21 @@ func (c *tillClosingsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get(path), func(t *cli.Term, list *struct{ Items []till.Closing }) { printClosings(t, list.Items...) })
 }
 
+// printClosings prints a row for each payment method and currency of each closing, and below them the tax by rate.
 func printClosings(t *cli.Term, all ...till.Closing) {
 	table := cli.Table{Empty: "No closings found.", Header: "UNTIL\tCLOSED BY\tMETHOD\tFLOAT\tEXPECTED\tCOUNTED\tDIFFERENCE\tREASON"}
 	rates := newRateTable("UNTIL\tMETHOD")
-	for _, c := range all {
-		if len(c.Items) == 0 {
-			table.Add(c.To, c.ClosedBy, "", "", "", "", "", c.Reason)
+	for _, closing := range all {
+		if len(closing.Items) == 0 {
+			table.Add(closing.To, closing.ClosedBy, "", "", "", "", "", closing.Reason)
 		}
-		for _, b := range c.Items {
-			table.Add(c.To, c.ClosedBy, b.Method, inCurrency(b.Float, b.Currency), inCurrency(b.Expected, b.Currency), inCurrency(b.Counted, b.Currency),
-				inCurrency(b.Difference, b.Currency), c.Reason)
-			rates.add(b.Tax, b.Currency, c.To, b.Method)
+		for _, balance := range closing.Items {
+			table.Add(closing.To, closing.ClosedBy, balance.Method, inCurrency(balance.Float, balance.Currency), inCurrency(balance.Expected, balance.Currency), inCurrency(balance.Counted, balance.Currency),
+				inCurrency(balance.Difference, balance.Currency), closing.Reason)
+			rates.add(balance.Tax, balance.Currency, closing.To, balance.Method)
 		}
-		if c.TaxOmitted {
-			rates.Add(c.To, "", "too many rates: see usher till report", "", "")
+		if closing.TaxOmitted {
+			rates.Add(closing.To, "", "too many rates: see usher till report", "", "")
 			rates.hasRows = true
 		}
 	}

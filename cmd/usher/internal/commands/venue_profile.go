@@ -60,8 +60,9 @@ func (c *venueSetCmd) Help() string {
 
 // Run changes the logo, and then the other fields. It is idempotent.
 func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
-	var p venue.Profile
-	hasDetails := c.applyTo(&p)
+	// Applying the flags to an empty profile tells whether any flag besides --logo is given.
+	var profile venue.Profile
+	hasDetails := c.applyTo(&profile)
 	if !hasDetails && c.Logo == nil {
 		return errors.New("nothing to change: give a flag such as --name or --logo")
 	}
@@ -74,10 +75,10 @@ func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
 	if !hasDetails {
 		return client.Show(ctx, t, c, latest, printVenueProfile)
 	}
-	_, err := client.Send(ctx, c.ServerFlag, latest, &p)
+	_, err := client.Send(ctx, c.ServerFlag, latest, &profile)
 	if err == nil {
-		c.applyTo(&p)
-		err = client.Show(ctx, t, c, client.Put(c.path(""), p), printVenueProfile)
+		c.applyTo(&profile)
+		err = client.Show(ctx, t, c, client.Put(c.path(""), profile), printVenueProfile)
 	}
 	if err != nil && c.Logo != nil {
 		return fmt.Errorf("the logo was changed, but then: %w", err)
@@ -91,6 +92,8 @@ func (c *venueSetCmd) applyTo(p *venue.Profile) (given bool) {
 	if given {
 		p.Address = strings.Join(c.Address, "\n")
 	}
+
+	// Each key points to a field of the profile, and its value is the flag for that field, or nil if the flag is not given.
 	for field, flag := range map[*string]*string{&p.Name: c.Name, &p.ContactEmail: c.ContactEmail, &p.TermsURL: c.TermsURL, &p.PrivacyURL: c.PrivacyURL, &p.Language: c.Language} {
 		if flag != nil {
 			*field = *flag
@@ -100,6 +103,7 @@ func (c *venueSetCmd) applyTo(p *venue.Profile) (given bool) {
 	return given
 }
 
+// changeLogo uploads the file that --logo names, or removes the logo if the flag is empty.
 func (c *venueSetCmd) changeLogo(ctx context.Context, t *cli.Term) error {
 	if c.Logo == nil {
 		return nil

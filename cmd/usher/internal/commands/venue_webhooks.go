@@ -44,7 +44,8 @@ type contentFlags struct {
 	OtherVenue []string `env:"-" placeholder:"ID" help:"Also post bookings that include events of this other venue. Repeatable. An empty value removes all."`
 }
 
-// body returns a request with the flags that are given.
+// body returns a request with the flags that are given. Empty values of --other-venue are dropped, so that --other-venue "" sends an
+// empty list.
 func (f *contentFlags) body(url string) any {
 	return struct {
 		URL         string   `json:"url,omitempty"`
@@ -180,8 +181,10 @@ type chosenDeadLetters struct {
 	client.WriteFlags
 }
 
+// run applies action, retry or drop, to the selected messages. done completes the sentence "2 messages …".
 func (c *chosenDeadLetters) run(ctx context.Context, t *cli.Term, action, done string) error {
-	if c.All == (len(c.Message) > 0) {
+	hasIDs := len(c.Message) > 0
+	if c.All == hasIDs { // both or neither
 		return errors.New("give the ids of messages, as usher venue webhook failed lists them, or --all")
 	}
 	body := struct {

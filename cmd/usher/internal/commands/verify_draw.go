@@ -61,35 +61,41 @@ type drawEntrant struct {
 
 // Run reports the result, and fails if the draw differs from what was published.
 func (c *VerifyDrawCmd) Run(ctx context.Context, t *cli.Term) error {
-	id, err := c.locate(ctx)
+	entrantID, err := c.entrantID()
 	if err != nil {
+		return err
+	}
+	if err := c.locate(ctx); err != nil {
 		return err
 	}
 	draw, list, err := c.read(ctx)
 	if err != nil {
 		return err
 	}
+
+	// Replay the draw. If it matches, look up the position of --entrant. An entrant's Lane is the index of their priority tier, and
+	// Ordinal is the position that they drew.
 	mismatch := list.Verify(draw)
-	v := &drawVerdict{OK: mismatch == nil, Entrants: len(list.Entrants), Commitment: draw.Commitment, Digest: draw.Digest}
+	verdict := &drawVerdict{OK: mismatch == nil, Entrants: len(list.Entrants), Commitment: draw.Commitment, Digest: draw.Digest}
 	if mismatch != nil {
-		v.Problem = mismatch.Error()
+		verdict.Problem = mismatch.Error()
 	} else if c.Entrant != "" {
-		at := list.Find(id)
-		if at < 0 {
+		index := list.Find(entrantID)
+		if index < 0 {
 			return fmt.Errorf("--entrant %s was not in the draw", c.Entrant)
 		}
-		e := list.Entrants[at]
-		v.Entrant = &drawEntrant{c.Entrant, list.Tiers[e.Lane], e.Ordinal}
+		entrant := list.Entrants[index]
+		verdict.Entrant = &drawEntrant{c.Entrant, list.Tiers[entrant.Lane], entrant.Ordinal}
 	}
 	if c.JSON {
-		return errors.Join(t.JSON(v), mismatch)
+		return errors.Join(t.JSON(verdict), mismatch)
 	}
-	v.print(t)
+	verdict.print(t)
 	return mismatch
 }
 
-// locate checks the flags, fills in the addresses of draw and list, and parses the entrant's id.
-func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
+// entrantID parses --entrant. It returns the zero id if the flag is not given.
+func (c *VerifyDrawCmd) entrantID() (id [16]byte, err error) {
 	switch {
 	case c.Entrant == "":
 	case len(c.Entrant) != 2*len(id):
@@ -99,29 +105,39 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (id [16]byte, err error) {
 			return id, fmt.Errorf("--entrant %q: %w", c.Entrant, err)
 		}
 	}
+	return id, nil
+}
+
+// locate checks the flags that say where the draw and the list of entrants are. With --server, it creates the client, and sets
+// c.Draw and c.Entrants to their paths on that server.
+func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
 	if err := c.Trust(); err != nil {
-		return id, err
+		return err
 	}
 	if c.Server == "" {
 		if c.Draw == "" || c.Entrants == "" || c.Event+c.Line != "" {
-			return id, errors.New("give --draw and --entrants, or --server and --event")
+			return errors.New("give --draw and --entrants, or --server and --event")
 		}
-		return id, nil
+		return nil
 	}
 	if c.Event == "" || c.Draw != "" || c.Entrants != "" {
-		return id, errors.New("--server needs --event, and replaces --draw and --entrants")
+		return errors.New("--server needs --event, and replaces --draw and --entrants")
 	}
 	server := client.ServerFlag{Server: c.Server, KeyFlag: c.KeyFlag}
 	c.server, err = server.API()
 	if err != nil {
-		return id, err
+		return err
 	}
-	line, _ := lineQuery(ctx, server, c.Event, c.Line) // a buyer cannot read the room, and so gives the line's id
+
+	// Each line (queue) of a waiting room has its own draw. A buyer may not look up the lines by name, and gives the line's id
+	// instead. So the error is ignored: the query then treats --line as an id.
+	line, _ := lineQuery(ctx, server, c.Event, c.Line)
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")
-	return id, nil
+	return nil
 }
 
+// read reads the published draw, and then the list of entrants.
 func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawList, error) {
 	draw := &engine.Draw{}
 	list := &client.DrawList{}
@@ -155,6 +171,7 @@ func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.
 	return nil
 }
 
+// openFrom opens a file, or an http or https URL.
 func openFrom(ctx context.Context, from string) (io.ReadCloser, error) {
 	if !strings.HasPrefix(from, "http://") && !strings.HasPrefix(from, "https://") {
 		return os.Open(from)

@@ -14,6 +14,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// This file implements usher waitlist. A party is a group of people who want seats together, and has one entry in the list. When
+// seats become free, the party gets an offer: a hold that it can book until the hold expires.
+
 // WaitlistCmd groups the commands for the waiting lists of sold-out events.
 type WaitlistCmd struct {
 	List    waitlistListCmd    `cmd:"" help:"List the entries of an event's waiting list, with their status."`

@@ -41,6 +41,7 @@ var (
 	OfflineSlack = Slack{bytes: 64 << 20, percent: 25}
 )
 
+// slack is the Slack in effect, which followHeap reads at each poll.
 var slack atomic.Pointer[Slack]
 
 // SetSlack replaces the slack that Tune was given.
@@ -72,7 +73,7 @@ func followHeap(ctx context.Context) {
 		}
 		metrics.Read(live)
 		// SetGCPercent stops all goroutines for a moment, so small changes are skipped.
-		if want := growth(live[0].Value.Uint64(), *slack.Load()); want < percent*4/5 || want > percent*5/4 {
+		if want := growth(live[0].Value.Uint64(), *slack.Load()); differsMuch(want, percent) {
 			percent = want
 			debug.SetGCPercent(percent)
 		}
@@ -81,5 +82,10 @@ func followHeap(ctx context.Context) {
 
 // growth returns by how many percent the heap may grow, given the bytes of live data.
 func growth(live uint64, s Slack) int {
-	return int(min(max(s.bytes*100/max(live, 1), s.percent), gcPercent))
+	bytesAsPercent := s.bytes * 100 / max(live, 1)
+	allowed := max(bytesAsPercent, s.percent)
+	return int(min(allowed, gcPercent))
 }
+
+// differsMuch reports whether the wanted percentage is more than a fifth below or a quarter above the current one.
+func differsMuch(want, current int) bool { return want < current*4/5 || want > current*5/4 }

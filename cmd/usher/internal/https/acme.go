@@ -33,7 +33,7 @@ type Authority struct {
 	Domains   []string
 	Directory string // URL; "" for Let's Encrypt
 	Email     string // may be empty
-	CA        string // file with the CA of the authority's own certificate; "" for those of the system
+	CA        string // a file with the CA that signed the authority's own HTTPS certificate; "" trusts only the system's CAs
 	Folder    string // where certificates are kept
 }
 
@@ -41,8 +41,8 @@ type Authority struct {
 type ACME struct {
 	log      *slog.Logger
 	manager  *autocert.Manager
-	recorder *problemRecorder
-	domains  []string
+	recorder *problemRecorder // the HTTP transport to the authority, which keeps its last error
+	domains  []string         // in the order of the flags; the first is the default
 	byDomain map[string]*issued
 	tried    chan struct{} // closed when each domain has a certificate, or its first order has failed
 }
@@ -78,19 +78,19 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 		}
 	}
 	// Each authority gets its own directory, so that certificates of a test authority are not used once another authority is named.
-	kept := autocert.DirCache(filepath.Join(a.Folder, strings.ReplaceAll(directory.Host, ":", "_")))
+	cache := autocert.DirCache(filepath.Join(a.Folder, strings.ReplaceAll(directory.Host, ":", "_")))
 	m := &ACME{log: log, recorder: recorder, domains: domains, byDomain: map[string]*issued{}, tried: make(chan struct{})}
 	m.manager = &autocert.Manager{
-		Prompt: autocert.AcceptTOS, Cache: kept, HostPolicy: autocert.HostWhitelist(domains...), Email: a.Email,
+		Prompt: autocert.AcceptTOS, Cache: cache, HostPolicy: autocert.HostWhitelist(domains...), Email: a.Email,
 		Client: &acme.Client{DirectoryURL: a.Directory, UserAgent: "usher", HTTPClient: &http.Client{Transport: recorder, Timeout: time.Minute}},
 	}
 
 	// Use the stored certificates that are still valid. One file holds both the certificate and its key.
-	for _, d := range domains {
-		m.byDomain[d] = &issued{}
-		if text, err := kept.Get(context.Background(), d); err == nil {
-			if pair, err := parsePair(d, text, d, text); err == nil && isValidAt(pair.Leaf, time.Now()) {
-				m.byDomain[d].cert.Store(pair)
+	for _, domain := range domains {
+		m.byDomain[domain] = &issued{}
+		if text, err := cache.Get(context.Background(), domain); err == nil {
+			if pair, err := parsePair(domain, text, domain, text); err == nil && isValidAt(pair.Leaf, time.Now()) {
+				m.byDomain[domain].cert.Store(pair)
 			}
 		}
 	}
@@ -126,6 +126,7 @@ func (a *Authority) domains() (all []string, err error) {
 // same port.
 func (m *ACME) TLS() *tls.Config {
 	return &tls.Config{NextProtos: []string{acme.ALPNProto}, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+		// A handshake with only the ACME protocol is the authority verifying a challenge.
 		if slices.Equal(hello.SupportedProtos, []string{acme.ALPNProto}) {
 			return m.manager.GetCertificate(hello)
 		}
@@ -174,18 +175,22 @@ var backoff = []time.Duration{70 * time.Second, 5 * time.Minute, 15 * time.Minut
 
 // Run orders the certificates that are missing, and renews all when a third of their time is left.
 func (m *ACME) Run(ctx context.Context, warn func(text string)) {
-	m.recorder.until = ctx
-	var first sync.WaitGroup
+	m.recorder.until = ctx // requests to the authority end with ctx
+
+	// Start a goroutine for each domain, and release Wait once each has made its first attempt.
+	var firstAttempts sync.WaitGroup
 	for _, d := range m.domains {
-		first.Add(1)
-		go m.keep(ctx, d, sync.OnceFunc(first.Done))
+		firstAttempts.Add(1)
+		go m.keep(ctx, d, sync.OnceFunc(firstAttempts.Done))
 	}
 	go func() {
-		first.Wait()
+		firstAttempts.Wait()
 		close(m.tried)
 	}()
-	t := warner{m.log, warn, ""}
-	every(ctx, func() { t.tell(m.warning(time.Now())) })
+
+	// Check the certificates every second, and tell operators when the warning changes.
+	operators := warner{log: m.log, warn: warn}
+	every(ctx, func() { operators.tell(m.warning(time.Now())) })
 }
 
 // keep obtains and renews the certificate of one domain. It calls tried after each attempt. It may keep running for a while after
@@ -196,10 +201,10 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	if state.cert.Load() == nil {
 		m.log.Info("usher: requesting an HTTPS certificate. The certificate authority must reach this node on port 443 of the domain", "domain", domain, "authority", m.manager.Client.DirectoryURL)
 	}
-	failed := 0
-	next := time.Time{}
+	failures := 0
+	retryAt := time.Time{}
 	every(ctx, func() {
-		if time.Now().Before(next) {
+		if time.Now().Before(retryAt) {
 			return
 		}
 		// autocert returns its cached certificate, which it renews itself, or orders one now. Without an ECDSA cipher suite in the
@@ -210,15 +215,15 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 		}
 		defer tried()
 		if err != nil {
-			pause := backoff[min(failed, len(backoff)-1)]
-			failed++
-			next = time.Now().Add(pause)
+			pause := backoff[min(failures, len(backoff)-1)]
+			failures++
+			retryAt = time.Now().Add(pause)
 			why := cmp.Or(m.recorder.problem(), err.Error())
 			state.problem.Store(&why)
 			m.log.Warn("usher: no HTTPS certificate was issued", "domain", domain, "cause", why, "next_try_in", pause)
 			return
 		}
-		failed = 0
+		failures = 0
 		if old := state.cert.Swap(cert); old == nil || !bytes.Equal(old.Certificate[0], cert.Certificate[0]) {
 			m.log.Info("usher: a new HTTPS certificate is in use", "certificate", domain, "not_after", cert.Leaf.NotAfter.UTC())
 		}

@@ -16,12 +16,13 @@ import (
 
 // Files serves an HTTPS certificate and its private key from two files, and reloads them when they change.
 type Files struct {
-	cert, key string
+	cert, key string // the paths of the two files
 	log       *slog.Logger
 	inUse     atomic.Pointer[tls.Certificate]
 
-	used    string // the text of the files that is in use
-	last    string // what the last poll found: the files' text, or an error's
+	// After OpenFiles, only Run uses these fields.
+	used    string // the text from which the certificate in use was parsed
+	last    string // what the last poll found: the files' text, or an error message
 	problem error  // why the files cannot be used
 }
 
@@ -40,7 +41,8 @@ func OpenFiles(cert, key string, log *slog.Logger) (*Files, error) {
 	return f, nil
 }
 
-// read returns the files' text and the parsed certificate. The text is "" if a file cannot be read.
+// read returns the parsed certificate, and the text of both files joined together, which serves to detect changes. The text is "" if
+// a file cannot be read.
 func (f *Files) read() (text string, pair *tls.Certificate, err error) {
 	cert, err := readFile("--tls-cert", f.cert)
 	if err != nil {
@@ -54,6 +56,7 @@ func (f *Files) read() (text string, pair *tls.Certificate, err error) {
 	return string(cert) + "\x00" + string(key), pair, err
 }
 
+// use puts a certificate into use, and logs a warning if browsers will refuse it. text is what read returned with it.
 func (f *Files) use(text string, pair *tls.Certificate) {
 	f.used = text
 	f.last = text
@@ -71,7 +74,8 @@ func (f *Files) TLS() *tls.Config {
 // InUse returns the certificate in use.
 func (f *Files) InUse() *x509.Certificate { return f.inUse.Load().Leaf }
 
-// Host returns ip, or the certificate's first name if it does not cover ip.
+// Host returns the name under which callers find a listener at the address ip. That is ip itself if the certificate covers it, and
+// otherwise the certificate's first DNS name without a wildcard, if there is one.
 func (f *Files) Host(ip string) string {
 	c := f.InUse()
 	if c.VerifyHostname(ip) != nil {
@@ -84,12 +88,13 @@ func (f *Files) Host(ip string) string {
 	return ip
 }
 
-// Wait returns at once.
+// Wait returns at once, because OpenFiles has already loaded a certificate.
 func (f *Files) Wait(context.Context) {}
 
-// Run polls the files every second.
+// Run polls the files every second until ctx ends. It calls warn when the files become unusable or the certificate nears its expiry,
+// and with "" when the problem is over.
 func (f *Files) Run(ctx context.Context, warn func(text string)) {
-	t := warner{f.log, warn, ""}
+	operators := warner{log: f.log, warn: warn}
 	every(ctx, func() {
 		now := time.Now()
 		f.poll(now)
@@ -100,7 +105,7 @@ func (f *Files) Run(ctx context.Context, warn func(text string)) {
 		case text != "":
 			text += ": put a new one into " + f.cert
 		}
-		t.tell(text)
+		operators.tell(text)
 	})
 }
 

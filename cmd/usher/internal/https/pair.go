@@ -22,26 +22,6 @@ import (
 
 const maxFile = 1 << 20 // bytes
 
-// readFile returns a file's PEM text. Editors on Windows may have written it as UTF-16, or with a byte order mark.
-func readFile(flag, path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", flag, err)
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(system.Decoded(f), maxFile+1))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", flag, err)
-	}
-	switch {
-	case len(text) > maxFile:
-		return nil, fmt.Errorf("%s: %s is not a PEM file", flag, path)
-	case !bytes.Contains(text, []byte("-----BEGIN ")):
-		return nil, fmt.Errorf("%s: %s is not a PEM file, which would have a line -----BEGIN …-----. OpenSSL converts others: openssl x509 -inform DER for a certificate, openssl pkcs12 -nodes for a .pfx or .p12", flag, path)
-	}
-	return text, nil
-}
-
 // parsePair builds a TLS certificate from the text of two files, which may be the same. The paths are used in errors.
 func parsePair(certPath string, certText []byte, keyPath string, keyText []byte) (*tls.Certificate, error) {
 	chain, err := certificates(certPath, certText)
@@ -66,6 +46,26 @@ func parsePair(certPath string, certText []byte, keyPath string, keyText []byte)
 		pair.Certificate = append(pair.Certificate, c.Raw)
 	}
 	return pair, nil
+}
+
+// readFile returns a file's PEM text. Editors on Windows may have written it as UTF-16, or with a byte order mark.
+func readFile(flag, path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(system.Decoded(f), maxFile+1))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	switch {
+	case len(text) > maxFile:
+		return nil, fmt.Errorf("%s: %s is not a PEM file", flag, path)
+	case !bytes.Contains(text, []byte("-----BEGIN ")):
+		return nil, fmt.Errorf("%s: %s is not a PEM file, which would have a line -----BEGIN …-----. OpenSSL converts others: openssl x509 -inform DER for a certificate, openssl pkcs12 -nodes for a .pfx or .p12", flag, path)
+	}
+	return text, nil
 }
 
 // certificates returns the certificates in a PEM text. It fails if there are none.
@@ -125,11 +125,11 @@ func parseKey(der []byte) (crypto.Signer, error) {
 	if key, err := x509.ParseECPrivateKey(der); err == nil {
 		return key, nil
 	}
-	any, err := x509.ParsePKCS8PrivateKey(der)
+	parsed, err := x509.ParsePKCS8PrivateKey(der)
 	if err != nil {
 		return nil, errors.New("the private key is corrupt, or of a type that browsers do not support")
 	}
-	key, ok := any.(crypto.Signer)
+	key, ok := parsed.(crypto.Signer)
 	if !ok {
 		return nil, errors.New("the private key cannot sign, so it is not for HTTPS")
 	}

@@ -57,9 +57,9 @@ type nodeFlags struct {
 type node struct {
 	*server.Node
 	flags  *nodeFlags
-	dir    string
-	stop   context.CancelFunc
-	served chan error
+	dir    string             // holds the key files and the data directory
+	stop   context.CancelFunc // makes Serve return
+	served chan error         // receives the result of Serve
 }
 
 // startNode starts a node that serves until it is closed. It calls stopped when the node has stopped, also by itself.
@@ -77,17 +77,24 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	if err != nil {
 		return nil, err
 	}
-	// NoCalls keeps visitors from reaching other routes through the websocket than withQueue allows.
+
+	// Visitors may reach only the routes that the queue page needs (see withQueue). NoCalls turns off API calls over the websocket,
+	// which would get around that list.
 	site.Config = transport.Config{ClosedWithoutKeys: true, NoCalls: true, People: transport.PeopleCheck{Join: f.BotCheck}}
 	n := &node{Node: &server.Node{Site: site}, flags: f, dir: dir, served: make(chan error, 1)}
-	site.Config.Limits.Connections = server.HandlerConnections(log) / 2 // the other half stays free for those inside; further visitors poll
-	// The node sells nothing. Naming the sandbox avoids the warning that seats are free.
+
+	// Waiting visitors' websockets may take half of the gate's connections, and further visitors poll instead. The other half stays
+	// free for admitted visitors.
+	site.Config.Limits.Connections = server.HandlerConnections(log) / 2
+
+	// The node sells nothing. The engine would default to the sandbox payment method anyway, but would then warn that seats are free.
 	payments := map[string]payment.Provider{"sandbox": payment.NewSandbox(0)}
 	config := engine.Config{Dir: filepath.Join(dir, "node"), Groups: 1, Logger: log, Payments: payments}
 	if err := n.Open(ctx, config); err != nil {
 		return nil, server.InFlags(err)
 	}
 
+	// Serve until close is called, even after ctx has ended, so that the gate can still reach the node while it shuts down.
 	ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		n.served <- n.Serve(ctx)
@@ -142,7 +149,8 @@ func (n *node) key(ctx context.Context, file string, wanted access.NewKey) (stri
 	if err != nil {
 		return "", err
 	}
-	return created.Secret, disk.ReplaceFile(path, []byte(created.Secret+"\n"), true)
+	const durable = true
+	return created.Secret, disk.ReplaceFile(path, []byte(created.Secret+"\n"), durable)
 }
 
 // createRoom creates the event with the default waiting room, unless it exists.

@@ -98,7 +98,8 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	if err != nil {
 		return err
 	}
-	front, err := server.Listen(log, c.Listen, "", "", "")
+	const noAPI, noOperations, noMonitoring = "", "", "" // the gate opens none of a node's other listeners
+	front, err := server.Listen(log, c.Listen, noAPI, noOperations, noMonitoring)
 	if err != nil {
 		return err
 	}
@@ -131,23 +132,23 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	if err != nil {
 		return err
 	}
-	g, err := gate.New(config)
+	siteGate, err := gate.New(config)
 	if err != nil {
 		return errors.New(inFlags.Replace(err.Error()))
 	}
-	defer g.Close()
+	defer siteGate.Close()
 
 	// Serve as a reverse proxy, or answer another proxy's questions about who may enter. An embedded node also serves the queue
 	// page on the same port.
-	handler := g.ForwardAuth()
+	handler := siteGate.ForwardAuth()
 	if site == nil {
 		t.Printf("usher: serving %s for forward auth\n", front.URL())
 	} else {
-		handler = g.Wrap(newProxy(site, g, log))
+		handler = siteGate.Wrap(newProxy(site, siteGate, log))
 		t.Printf("usher: serving %s in front of %s\n", front.URL(), site)
 	}
 	if embedded != nil {
-		handler = withQueue(handler, embedded.Handler(), g)
+		handler = withQueue(handler, embedded.Handler(), siteGate)
 		embedded.announce(t)
 	}
 	if c.HTTPSByProxy {
@@ -203,6 +204,8 @@ func (c *Cmd) gateConfig(log *slog.Logger) (config gate.Config, err error) {
 	if err != nil {
 		return config, err
 	}
+
+	// With --forward-auth, a proxy on this machine is trusted to report the addresses of visitors.
 	if c.ForwardAuth {
 		config.TrustedProxies = append(config.TrustedProxies, loopback...)
 	}

@@ -20,10 +20,10 @@ import (
 type DoctorSettings struct {
 	Public         bool // other machines can reach the API
 	OpenOperations bool // other machines can reach the operations listener
-	TrustCallers   bool
+	TrustCallers   bool // callers without a key may do everything
 	HTTPS          bool // the node serves HTTPS itself
-	HTTPSByProxy   bool
-	TrustedProxies int
+	HTTPSByProxy   bool // a proxy terminates TLS
+	TrustedProxies int  // how many networks --trusted-proxy names
 
 	Payments      []string // names of the methods
 	StripeTestKey bool
@@ -31,7 +31,7 @@ type DoctorSettings struct {
 
 	CallsOut []string // the services that the node calls over HTTPS
 
-	PeersInsecure bool
+	PeersInsecure bool // the nodes talk to each other without TLS
 
 	DataDir         string
 	BackupDir       string // of a continuous backup to file://
@@ -48,8 +48,8 @@ type nodeFacts struct {
 	Now     time.Time
 	Started time.Time
 
-	Keys    []access.Key
-	Keyless int // calls without a key that were trusted although there are keys, since Started
+	Keys    []access.Key // all API keys, including expired and revoked ones
+	Keyless int          // how many calls without a key --trust-callers has let through since Started, although keys exist
 
 	Sales map[guest.Warning][]string // the ids of the events on sale, by what hinders their online sale
 
@@ -58,15 +58,15 @@ type nodeFacts struct {
 	Certificate *x509.Certificate // for HTTPS; nil if there is none
 	NoRoots     bool              // the system has no root certificates
 
-	Cluster    *engine.ClusterView
-	Warnings   []string  // Engine.Warnings
-	LastBackup time.Time // when the last backup file was made; zero if the audit log records none
+	Cluster    *engine.ClusterView // nil if it could not be read
+	Warnings   []string            // what the engine currently wants operators to know
+	LastBackup time.Time           // when the last backup file was made; zero if the audit log records none
 
 	Backup           engine.BackupStatus
 	BackupOnDataDisk bool // BackupDir is on the file system of DataDir
 
 	Mail     *mailFacts // nil if the node sends no mail
-	Isolated bool       // Engine.Isolated
+	Isolated bool       // the node is a restored copy that sends no mail or webhooks, and calls no payment provider
 
 	Capacity engine.Capacity
 	Memory   memoryFacts
@@ -108,6 +108,7 @@ func examine(f *nodeFacts) transport.Checkup {
 	return c
 }
 
+// rank returns the sort key of a finding. The most urgent findings have the lowest.
 func rank(f *transport.Finding) int {
 	switch {
 	case f.State == transport.FindingOpen && f.Required:

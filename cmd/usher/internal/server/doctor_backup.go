@@ -20,6 +20,7 @@ const (
 	backupLag = 10 * time.Second
 )
 
+// checkBackup checks the continuous backup if there is one, and otherwise the age of the last backup file.
 func checkBackup(f *nodeFacts) transport.Finding {
 	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and copy the file off site."
 	switch {
@@ -38,49 +39,55 @@ func checkBackup(f *nodeFacts) transport.Finding {
 // checkContinuousBackup checks that the continuous backup can be restored, is up to date, and has no gaps, which are periods that
 // cannot be restored.
 func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
-	b := &f.Backup
-	// Rounded up, because operators wait for 0.0 before they leave a region.
-	behind := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(b.Lag.Seconds()*10)/10)
+	backup := &f.Backup
+
+	// Prepare the sentences that the findings share. The lag is rounded up to a tenth of a second, so that 0.0 means that nothing is
+	// missing. Operators wait for that value before they leave a region.
+	behind := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(backup.Lag.Seconds()*10)/10)
 	cause := ""
-	if b.Error != "" {
-		cause = " It fails: " + b.Error
+	if backup.Error != "" {
+		cause = " It fails: " + backup.Error
 	}
 	const repair = "Check the store, its credentials and --backup-to on every node. The backup catches up once a node can write to the store."
 	const findCause = "The log of the node that shipped has the cause. Make sure that nothing else changes or deletes objects there."
-	gaps := b.Gaps()
+	gaps := backup.Gaps()
 	if len(gaps) > 0 {
 		behind += " It has gaps, which cannot be restored: " + listGaps(gaps) + "."
 	}
+
+	// Report the most serious problem.
 	switch {
-	case b.Conflict:
+	case backup.Conflict:
 		return mustDo(id, "Nothing is backed up: --backup-to has the backup of another cluster, such as the one that this was restored from.", "Start every node with an empty location in --backup-to, such as a new prefix.")
-	case !b.Restorable && b.Error != "":
+	case !backup.Restorable && backup.Error != "":
 		return mustDo(id, "No complete continuous backup is known. "+behind+cause, repair)
-	case !b.Restorable && len(gaps) > 0:
+	case !backup.Restorable && len(gaps) > 0:
 		return mustDo(id, behind, "Wait until the new snapshots are uploaded. "+findCause)
-	case !b.Restorable:
+	case !backup.Restorable:
 		return shouldDo(id, "The first continuous backup is not complete yet. "+behind, "Wait until the snapshots are uploaded, and run usher doctor again.")
-	case b.Lag > backupLag, b.Error != "":
+	case backup.Lag > backupLag, backup.Error != "":
 		return shouldDo(id, behind+" What was sold in that time would be lost with the disks."+cause, repair)
 	case len(gaps) > 0:
-		return shouldDo(id, fmt.Sprintf("%s All other moments since %s can be.", behind, when(b.Oldest)), findCause+" A gap is listed until the retention time has passed.")
+		return shouldDo(id, fmt.Sprintf("%s All other moments since %s can be.", behind, when(backup.Oldest)), findCause+" A gap is listed until the retention time has passed.")
 	}
-	return checkPassed(id, fmt.Sprintf("%s Any moment since %s can be restored.", behind, when(b.Oldest)))
+	return checkPassed(id, fmt.Sprintf("%s Any moment since %s can be restored.", behind, when(backup.Oldest)))
 }
 
 // listGaps formats the gaps, rounded outwards to seconds, so that each printed time is valid for usher restore --at.
 func listGaps(gaps []engine.BackupGap) string {
 	var all []string
 	for _, g := range gaps {
+		// Format truncates to seconds. So the end is rounded up, and the start becomes the last whole second before the gap.
 		to := "now"
 		if !g.To.IsZero() {
-			to = g.To.Add(time.Second - 1).UTC().Format(time.RFC3339)
+			to = g.To.Add(time.Second - time.Nanosecond).UTC().Format(time.RFC3339)
 		}
-		all = append(all, g.From.Add(-1).UTC().Format(time.RFC3339)+" to "+to)
+		all = append(all, g.From.Add(-time.Nanosecond).UTC().Format(time.RFC3339)+" to "+to)
 	}
 	return strings.Join(all, ", ")
 }
 
+// checkBackupLocation checks that a continuous backup to a directory would survive the loss of the data disk.
 func checkBackupLocation(f *nodeFacts) transport.Finding {
 	const id = "backup_location"
 	switch {
@@ -107,6 +114,7 @@ func checkBackupEncryption(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "The continuous backup is encrypted.")
 }
 
+// checkIsolation reports a node that was restored as an isolated copy of another cluster, which cannot sell.
 func checkIsolation(f *nodeFacts) transport.Finding {
 	if !f.Isolated {
 		return noFinding

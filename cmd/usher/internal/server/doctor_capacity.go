@@ -73,6 +73,7 @@ func checkGroups(f *nodeFacts) transport.Finding {
 		return noFinding
 	}
 	fullest := slices.Index(events, slices.Max(events))
-	return shouldDo(id, fmt.Sprintf("Group %d has had %d of the %d events that a group can have.", fullest+1, events[fullest], engine.MaxGroupEvents),
+	group := fullest + 1 // the list begins with group 1, because group 0 holds no events
+	return shouldDo(id, fmt.Sprintf("Group %d has had %d of the %d events that a group can have.", group, events[fullest], engine.MaxGroupEvents),
 		"Put new organizers on another cluster: see docs/operations/several-clusters.md.")
 }

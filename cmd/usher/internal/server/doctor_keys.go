@@ -51,6 +51,8 @@ func checkAdminKey(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "There is an admin key.")
 }
 
+// checkTrustedCallers reports --trust-callers, which lets callers without a key do everything. The advice depends on whether such
+// callers still come.
 func checkTrustedCallers(f *nodeFacts) transport.Finding {
 	const id, off = "trust_callers", "Start the node without --trust-callers"
 	switch {
@@ -64,6 +66,8 @@ func checkTrustedCallers(f *nodeFacts) transport.Finding {
 	return mustDo(id, fmt.Sprintf("--trust-callers is on: callers without a key may do everything. None came to this node since %s.", when(f.Started)), off+".")
 }
 
+// checkEndingKeys warns of keys that expire soon and have no replacement, which is an active key of the same name and role that
+// lasts longer.
 func checkEndingKeys(f *nodeFacts) transport.Finding {
 	const id = "ending_keys"
 	active := f.active()
@@ -71,18 +75,18 @@ func checkEndingKeys(f *nodeFacts) transport.Finding {
 		return noFinding
 	}
 	var ending []access.Key
-	for _, k := range active {
-		replaced := slices.ContainsFunc(active, func(o access.Key) bool {
-			return o.Name == k.Name && o.Role == k.Role && (o.ExpiresAt.IsZero() || o.ExpiresAt.After(k.ExpiresAt))
+	for _, key := range active {
+		replaced := slices.ContainsFunc(active, func(other access.Key) bool {
+			return other.Name == key.Name && other.Role == key.Role && (other.ExpiresAt.IsZero() || other.ExpiresAt.After(key.ExpiresAt))
 		})
-		if !k.ExpiresAt.IsZero() && k.ExpiresAt.Sub(f.Now) <= endsSoon && !replaced {
-			ending = append(ending, k)
+		if !key.ExpiresAt.IsZero() && key.ExpiresAt.Sub(f.Now) <= endsSoon && !replaced {
+			ending = append(ending, key)
 		}
 	}
 	if len(ending) > 0 {
-		k := ending[0]
+		key := ending[0]
 		return shouldDo(id, fmt.Sprintf("These keys expire within 14 days, and have no replacement of the same name: %s.", namedKeys(ending)),
-			fmt.Sprintf("usher key create --name %q --role %s --expires %s, with the same --venue, and deploy it wherever the old one is used", k.Name, k.Role, k.ExpiresAt.AddDate(1, 0, 0).Format(time.DateOnly)))
+			fmt.Sprintf("usher key create --name %q --role %s --expires %s, with the same --venue, and deploy it wherever the old one is used", key.Name, key.Role, key.ExpiresAt.AddDate(1, 0, 0).Format(time.DateOnly)))
 	}
 	return checkPassed(id, "No key expires within 14 days without a replacement.")
 }
@@ -103,6 +107,8 @@ func checkEndlessKeys(f *nodeFacts) transport.Finding {
 // unusedAfter is how long a node has to run before it says that nobody uses a key.
 const unusedAfter = 7 * 24 * time.Hour
 
+// checkUnusedKeys finds keys that nobody has used for a week. A node knows only of the calls that it has served since its start, so
+// in a cluster the result is uncertain.
 func checkUnusedKeys(f *nodeFacts) transport.Finding {
 	const id = "unused_keys"
 	active := f.active()
@@ -148,4 +154,5 @@ func namedKeys(keys []access.Key) string {
 	return strings.Join(names, ", ")
 }
 
+// when formats a time for a finding, in UTC and to the minute.
 func when(t time.Time) string { return engine.FormatTime(t.UTC().Truncate(time.Minute)) }

@@ -28,8 +28,9 @@ func (f *nodeFacts) voters() (all []engine.ClusterNode) {
 	return all
 }
 
+// checkCluster checks that all voting nodes are ready, and that there are enough of them to survive the loss of one.
 func checkCluster(f *nodeFacts) transport.Finding {
-	const id, more = "cluster", "Run three nodes: docs/operations/cluster.md says how."
+	const id, addNodes = "cluster", "Run three nodes: docs/operations/cluster.md says how."
 	if f.Cluster == nil {
 		return cannotTell(id, fmt.Sprintf("The cluster's state could not be read: %v", f.Unknown[id]), "usher cluster status")
 	}
@@ -40,9 +41,9 @@ func checkCluster(f *nodeFacts) transport.Finding {
 		return shouldDo(id, fmt.Sprintf("Node %s is not ready: %s.", notReady[0].NodeID, notReady[0].Health), "usher cluster status")
 	case len(nodes) == 1:
 		return shouldDo(id, "There is one node. While it is down nothing is sold, and its disk has the only copy of everything since the last backup.",
-			more+" This node keeps its data: run it with --raft-listen, and let the others --join it.")
-	case len(nodes) == 2 || f.Cluster.Voters < 3:
-		return shouldDo(id, "If one node fails, events are not sold until it is back.", more)
+			addNodes+" This node keeps its data: run it with --raft-listen, and let the others --join it.")
+	case len(nodes) == 2 || f.Cluster.Voters < 3: // Voters is the number of voters in each Raft group
+		return shouldDo(id, "If one node fails, events are not sold until it is back.", addNodes)
 	}
 	return checkPassed(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))
 }
@@ -68,23 +69,23 @@ func checkPanics(f *nodeFacts) transport.Finding {
 
 // checkZones warns if the failure of one zone, such as a rack, would take away a Raft group's majority.
 func checkZones(f *nodeFacts) transport.Finding {
-	const id, name = "zones", "Start each node with --zone and the name of its failure domain, such as its rack."
+	const id, nameZones = "zones", "Start each node with --zone and the name of its failure domain, such as its rack."
 	if f.Cluster == nil || len(f.voters()) < 3 {
 		return noFinding
 	}
 	zoneOf := map[string]string{}
 	for _, n := range f.voters() {
 		if n.Zone == "" {
-			return cannotTell(id, "Nodes have no --zone, so they may all be on one machine.", name)
+			return cannotTell(id, "Nodes have no --zone, so they may all be on one machine.", nameZones)
 		}
 		zoneOf[n.NodeID] = n.Zone
 	}
 	for _, g := range f.Cluster.Groups {
 		votes := map[string]int{}
-		for _, v := range g.Voters {
-			votes[zoneOf[v]]++
-			if 2*votes[zoneOf[v]] > len(g.Voters) {
-				return shouldDo(id, fmt.Sprintf("A majority of the voters of group %d is in zone %s. If that fails, the group has no leader, and its events are not sold.", g.Group, zoneOf[v]), "Put the nodes into three zones.")
+		for _, voter := range g.Voters {
+			votes[zoneOf[voter]]++
+			if 2*votes[zoneOf[voter]] > len(g.Voters) {
+				return shouldDo(id, fmt.Sprintf("A majority of the voters of group %d is in zone %s. If that fails, the group has no leader, and its events are not sold.", g.Group, zoneOf[voter]), "Put the nodes into three zones.")
 			}
 		}
 	}
@@ -94,7 +95,7 @@ func checkZones(f *nodeFacts) transport.Finding {
 func checkPeers(f *nodeFacts) transport.Finding {
 	const id = "peers"
 	switch {
-	case f.Cluster == nil || f.Cluster.Cluster.IsZero():
+	case f.Cluster == nil || f.Cluster.Cluster.IsZero(): // a single node has no cluster id
 		return noFinding
 	case f.PeersInsecure:
 		return shouldDo(id, "The nodes communicate without TLS, and are all on this machine.", "usher cert creates the files for --peer-cert, --peer-key and --peer-ca. Start the nodes with them, on machines of their own.")
@@ -102,6 +103,7 @@ func checkPeers(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "The nodes communicate over mutual TLS.")
 }
 
+// checkDisk reports the first node that has a problem with its disk space, or else the least free space of any node.
 func checkDisk(f *nodeFacts) transport.Finding {
 	const id = "disk"
 	if f.Cluster == nil {
@@ -138,16 +140,16 @@ func checkFiles(f *nodeFacts) transport.Finding {
 const clockMayBeOff = 10 * time.Second
 
 func checkClock(f *nodeFacts) transport.Finding {
-	const id, keep = "clock", "Run a time service, such as chrony. The start of sales, provider webhooks and buyers' tokens depend on this clock."
+	const id, runTimeService = "clock", "Run a time service, such as chrony. The start of sales, provider webhooks and buyers' tokens depend on this clock."
 	switch {
 	case errors.Is(f.Unknown[id], errors.ErrUnsupported):
 		return cannotTell(id, "Only on Linux does the node know whether the system clock is synchronized.", "Check that the system sets its time automatically.")
 	case f.Unknown[id] != nil:
-		return cannotTell(id, fmt.Sprintf("The system does not report whether its clock is synchronized: %v.", f.Unknown[id]), keep)
+		return cannotTell(id, fmt.Sprintf("The system does not report whether its clock is synchronized: %v.", f.Unknown[id]), runTimeService)
 	case !f.Clock.Kept:
-		return shouldDo(id, "The system clock is not synchronized.", keep)
+		return shouldDo(id, "The system clock is not synchronized.", runTimeService)
 	case f.Clock.Error > clockMayBeOff:
-		return shouldDo(id, fmt.Sprintf("The system's clock may be off by %v.", f.Clock.Error.Round(time.Second)), keep)
+		return shouldDo(id, fmt.Sprintf("The system's clock may be off by %v.", f.Clock.Error.Round(time.Second)), runTimeService)
 	}
 	return checkPassed(id, "The system clock is synchronized.")
 }

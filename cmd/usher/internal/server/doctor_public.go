@@ -14,16 +14,16 @@ import (
 // production, and shouldDo a lesser one.
 
 func checkHTTPS(f *nodeFacts) transport.Finding {
-	const id, flags = "https", "Start the node with --tls-cert and --tls-key, or with --acme-domain; or with --https-by-proxy if a proxy terminates TLS."
+	const id, advice = "https", "Start the node with --tls-cert and --tls-key, or with --acme-domain; or with --https-by-proxy if a proxy terminates TLS."
 	switch {
 	case f.HTTPS:
 		return checkPassed(id, "The node serves HTTPS.")
 	case f.HTTPSByProxy:
 		return checkPassed(id, "A proxy terminates TLS, according to --https-by-proxy. The node cannot verify that.")
 	case f.Public:
-		return mustDo(id, "The node serves plain HTTP, so keys and tickets can be read in transit.", flags)
+		return mustDo(id, "The node serves plain HTTP, so keys and tickets can be read in transit.", advice)
 	}
-	return cannotTell(id, "The node serves plain HTTP on loopback only. It does not know whether a proxy in front of it terminates TLS.", flags)
+	return cannotTell(id, "The node serves plain HTTP on loopback only. It does not know whether a proxy in front of it terminates TLS.", advice)
 }
 
 func checkCertificate(f *nodeFacts) transport.Finding {
@@ -35,11 +35,14 @@ func checkCertificate(f *nodeFacts) transport.Finding {
 		return mustDo(id, "There is no HTTPS certificate yet.", "Check the log for why the certificate authority has not issued one.")
 	}
 	end := f.Certificate.NotAfter
+
+	// overdue is how long before its end the certificate should have been renewed: 14 days, or less for a short-lived certificate.
+	// In the last seventh of that time, the renewal becomes urgent.
 	overdue := certs.Overdue(f.Certificate)
 	switch left := end.Sub(f.Now); {
 	case left <= 0:
 		return mustDo(id, fmt.Sprintf("The HTTPS certificate expired on %s, so browsers refuse the node.", when(end)), renew)
-	case left <= overdue/7: // two days, unless it is short-lived
+	case left <= overdue/7:
 		return mustDo(id, fmt.Sprintf("The HTTPS certificate expires on %s.", when(end)), renew)
 	case left <= overdue:
 		return shouldDo(id, fmt.Sprintf("The HTTPS certificate expires on %s.", when(end)), renew)
@@ -93,15 +96,16 @@ func checkPeople(f *nodeFacts) transport.Finding {
 	return checkPassed(id, "Bot protection is on.")
 }
 
+// checkOperationsListener checks who can reach the operations listener, the plain HTTP port for backups and cluster administration.
 func checkOperationsListener(f *nodeFacts) transport.Finding {
-	const id, close = "operations_listener", "Start the node without --admin-listen, which keeps the listener on this machine. Give --monitor-listen for probes and metrics."
+	const id, advice = "operations_listener", "Start the node without --admin-listen, which keeps the listener on this machine. Give --monitor-listen for probes and metrics."
 	switch {
 	case !f.OpenOperations:
 		return checkPassed(id, "Only this machine reaches the operations listener.")
 	case len(f.Keys) == 0:
-		return mustDo(id, "Other machines can reach the operations listener, and there are no keys: anyone can download all data and change the cluster.", close)
+		return mustDo(id, "Other machines can reach the operations listener, and there are no keys: anyone can download all data and change the cluster.", advice)
 	}
-	return shouldDo(id, "Other machines can reach the operations listener. They need an admin key, but send it over HTTP, where it can be read in transit.", close)
+	return shouldDo(id, "Other machines can reach the operations listener. They need an admin key, but send it over HTTP, where it can be read in transit.", advice)
 }
 
 func checkPayments(f *nodeFacts) transport.Finding {

@@ -14,7 +14,8 @@ import (
 // This file holds usher doctor's checks that buyers can really buy the events on sale. They need either a shop with an API key, or
 // guest checkout, which sells to buyers without an account.
 
-// saleWarnings returns the ids of the published events whose sale has not ended, by their warning.
+// saleWarnings returns the ids of the published events whose sale has not ended, grouped by what hinders their online sale. Events
+// without such a problem are listed under the empty warning.
 func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.Warning][]string, error) {
 	found := map[guest.Warning][]string{}
 	for filter := (engine.EventFilter{Status: engine.EventOpen}); ; {
@@ -24,7 +25,8 @@ func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.War
 		}
 		for i := range page.Items {
 			e := &page.Items[i]
-			if e.Unpublished || e.OffsaleAt != nil && !now.Before(*e.OffsaleAt) {
+			saleEnded := e.OffsaleAt != nil && !now.Before(*e.OffsaleAt)
+			if e.Unpublished || saleEnded {
 				continue
 			}
 			c, err := n.Engine.CheckSale(ctx, guest.SaleQuery{EventID: e.EventID, Trusting: n.TrustCallers})

@@ -72,7 +72,7 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 		}
 	}
 
-	// Validate the configuration by creating a mailer that is thrown away.
+	// Validate the configuration by creating a mailer that is thrown away. The placeholder URL goes only into the local copy.
 	m := &Mail{Limits: limits, config: c}
 	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost") // the node's own address is known only once it listens
 	_, err := mailer.New(c)

@@ -15,6 +15,11 @@ import (
 	"github.com/usherhq/usher/engine/payment/stripe"
 )
 
+// This file turns the flags of usher serve into payment providers and outgoing webhooks. Webhooks go in two directions. A provider
+// webhook, or notice, is a message from a payment provider to Usher. A hook (--hook) is a URL to which Usher posts changes of
+// bookings. Both kinds are signed with secrets from files. Secrets.read returns the lines of such a file, and calls the function
+// that it is given whenever the file changes later.
+
 const (
 	methodSandbox  = "sandbox"
 	methodExternal = "external"
@@ -22,6 +27,12 @@ const (
 	methodCard     = "card"
 	methodStripe   = "stripe"
 	maxStripeRate  = 10_000 // requests per second, the limit of stripe.Config.Rate
+)
+
+// These constants say how many secrets a file may hold.
+const (
+	oneSecret       = 1
+	oldAndNewSecret = 2 // during a rotation
 )
 
 // PaymentFlags set the payment methods and the webhooks. Secrets come only from files, because
@@ -144,11 +155,11 @@ func takeNotices(p interface{ TakeNotices(...signed.Secret) error }, flag, path 
 		}
 		return p.TakeNotices(all...)
 	}
-	lines, err := secrets.read(flag, path, 2, use)
+	lines, err := secrets.read(flag, path, oldAndNewSecret, use)
 	if err != nil {
 		return err
 	}
-	return use(lines, nil)
+	return use(lines, nil) // apply the first secrets; use does not need the engine
 }
 
 // stripe returns the Stripe provider. When its key or its webhook secret changes on disk, the provider gets the new value.
@@ -156,8 +167,10 @@ func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 	if f.StripeKeyFile == "" {
 		return nil, errors.New("--payments stripe needs --stripe-key-file")
 	}
+
+	// The functions that reload the secrets use p, which is assigned at the end, before any file is polled.
 	var p *stripe.Provider
-	keys, err := secrets.read("--stripe-key-file", f.StripeKeyFile, 1, func(lines []string, _ *engine.Engine) error {
+	keys, err := secrets.read("--stripe-key-file", f.StripeKeyFile, oneSecret, func(lines []string, _ *engine.Engine) error {
 		return inFile("--stripe-key-file", f.StripeKeyFile, p.UseAPIKey(lines[0]))
 	})
 	if err != nil {
@@ -173,7 +186,7 @@ func (f *PaymentFlags) stripe(secrets *Secrets) (payment.Provider, error) {
 	}
 	if f.StripeWebhookSecretFile != "" {
 		const flag = "--stripe-webhook-secret-file"
-		cfg.WebhookSecrets, err = secrets.read(flag, f.StripeWebhookSecretFile, 2, func(lines []string, _ *engine.Engine) error {
+		cfg.WebhookSecrets, err = secrets.read(flag, f.StripeWebhookSecretFile, oldAndNewSecret, func(lines []string, _ *engine.Engine) error {
 			return inFile(flag, f.StripeWebhookSecretFile, p.TakeNotices(lines...))
 		})
 		if err != nil {
@@ -225,21 +238,21 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	}
 
 	// Build the webhooks. A file that several of them share is read only once.
-	read := make(map[string][]signed.Secret) // by file
+	secretsByFile := make(map[string][]signed.Secret)
 	var all []engine.Hook
 	for i, u := range urls {
 		if j := slices.Index(urls[:i], u); j >= 0 {
 			return nil, fmt.Errorf("--hook number %d has the same URL as number %d", i+1, j+1)
 		}
-		path := files[min(i, len(files)-1)]
-		if read[path] == nil {
+		path := secretFileOf(i, files)
+		if secretsByFile[path] == nil {
 			var err error
-			read[path], err = hookSecrets(path, urlsOf(path, urls, files), secrets)
+			secretsByFile[path], err = hookSecrets(path, urlsOf(path, urls, files), secrets)
 			if err != nil {
 				return nil, err
 			}
 		}
-		h := engine.Hook{URL: u, Secrets: read[path], Private: f.HookPrivate, SetAsideAfter: f.HookSetAsideAfter, News: f.HookNews, Imported: f.HookImported, Venues: f.HookVenue}
+		h := engine.Hook{URL: u, Secrets: secretsByFile[path], Private: f.HookPrivate, SetAsideAfter: f.HookSetAsideAfter, News: f.HookNews, Imported: f.HookImported, Venues: f.HookVenue}
 		if f.HookSetAsideAfter == 0 {
 			h.SetAsideAfter = -1 // retry forever; 0 would select the engine's default
 		}
@@ -251,10 +264,13 @@ func (f *PaymentFlags) hooks(secrets *Secrets) ([]engine.Hook, error) {
 	return all, nil
 }
 
+// secretFileOf returns the secret file of the hook at an index. files holds one file for each hook, or a single file for all.
+func secretFileOf(hook int, files []string) string { return files[min(hook, len(files)-1)] }
+
 // urlsOf returns the URLs whose messages are signed with the secrets in path.
 func urlsOf(path string, urls, files []string) (all []string) {
 	for i, u := range urls {
-		if files[min(i, len(files)-1)] == path {
+		if secretFileOf(i, files) == path {
 			all = append(all, u)
 		}
 	}
@@ -265,7 +281,7 @@ func urlsOf(path string, urls, files []string) (all []string) {
 // changes.
 func hookSecrets(path string, urls []string, secrets *Secrets) ([]signed.Secret, error) {
 	const flag = "--hook-secret-file"
-	lines, err := secrets.read(flag, path, 2, func(lines []string, e *engine.Engine) error {
+	lines, err := secrets.read(flag, path, oldAndNewSecret, func(lines []string, e *engine.Engine) error {
 		all, err := webhookSecrets(flag, path, lines)
 		for _, u := range urls {
 			if err == nil {

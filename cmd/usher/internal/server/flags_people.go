@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync/atomic"
 
-	"github.com/usherhq/usher/engine"
 	"github.com/usherhq/usher/transport"
 )
 
@@ -25,15 +23,15 @@ type PeopleFlags struct {
 }
 
 // People returns the settings of bot protection. It reads the CAPTCHA secret through secrets, which reloads it on a change.
-func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err error) {
+func (f *PeopleFlags) People(secrets *Secrets) (check transport.PeopleCheck, err error) {
 	for _, given := range f.CheckPeople {
 		switch strings.ToLower(strings.TrimSpace(given)) {
 		case "join":
-			p.Join = true
+			check.Join = true
 		case "hold":
-			p.Hold = true
+			check.Hold = true
 		default:
-			return p, fmt.Errorf("--check-people %s: want join, hold or both", given)
+			return check, fmt.Errorf("--check-people %s: want join, hold or both", given)
 		}
 	}
 
@@ -41,37 +39,31 @@ func (f *PeopleFlags) People(secrets *Secrets) (p transport.PeopleCheck, err err
 	serviceFlags := f.CheckURL + f.CheckName + f.CheckSiteKey + f.CheckSecretFile + f.CheckAction + strings.Join(f.CheckHostname, "")
 	switch {
 	case serviceFlags == "" && f.CheckMinScore == nil:
-		return p, nil
-	case !p.Join && !p.Hold:
-		return p, errors.New("--check-url needs --check-people, which says which actions are protected")
+		return check, nil
+	case !check.Join && !check.Hold:
+		return check, errors.New("--check-url needs --check-people, which says which actions are protected")
 	case f.CheckURL == "" || f.CheckSecretFile == "":
-		return p, errors.New("--check-url and --check-secret-file need each other")
+		return check, errors.New("--check-url and --check-secret-file need each other")
 	}
-	p.Verifier = transport.Verifier{URL: f.CheckURL, Name: f.CheckName, SiteKey: f.CheckSiteKey, Action: f.CheckAction}
+	check.Verifier = transport.Verifier{URL: f.CheckURL, Name: f.CheckName, SiteKey: f.CheckSiteKey, Action: f.CheckAction}
 	if score := f.CheckMinScore; score != nil {
-		if !(*score >= 0 && *score <= 1) {
-			return p, fmt.Errorf("--check-min-score %g: want a number from 0 to 1", *score)
+		if !(*score >= 0 && *score <= 1) { // this form also rejects NaN
+			return check, fmt.Errorf("--check-min-score %g: want a number from 0 to 1", *score)
 		}
-		p.Verifier.MinScore = cmp.Or(*score, -1) // -1 accepts any score; 0 would select the default
+		check.Verifier.MinScore = cmp.Or(*score, -1) // -1 accepts any score; 0 would select the default
 	}
 	for _, given := range f.CheckHostname {
 		host := strings.TrimSpace(given)
 		if host == "" || strings.ContainsAny(host, "/:*") {
-			return p, fmt.Errorf("--check-hostname %s: want a host without scheme, port or wildcard, such as shop.example", given)
+			return check, fmt.Errorf("--check-hostname %s: want a host without scheme, port or wildcard, such as shop.example", given)
 		}
-		p.Verifier.Hostnames = append(p.Verifier.Hostnames, host)
+		check.Verifier.Hostnames = append(check.Verifier.Hostnames, host)
 	}
 
 	// Read the service's secret, and keep it current when its file changes.
-	var secret atomic.Pointer[string]
-	lines, err := secrets.read("--check-secret-file", f.CheckSecretFile, 1, func(lines []string, _ *engine.Engine) error {
-		secret.Store(&lines[0])
-		return nil
-	})
+	check.Verifier.Secret, err = secrets.current("--check-secret-file", f.CheckSecretFile)
 	if err != nil {
-		return p, err
+		return check, err
 	}
-	secret.Store(&lines[0])
-	p.Verifier.Secret = func() string { return *secret.Load() }
-	return p, nil
+	return check, nil
 }

@@ -51,6 +51,7 @@ func (f *TraceFlags) Traces(ctx context.Context, service, instance string, log *
 	return startExport(ctx, c)
 }
 
+// ratio parses --trace-sample, a fraction or a percentage, and returns a share from 0 to 1.
 func (f *TraceFlags) ratio() (float64, error) {
 	number, percent := strings.CutSuffix(strings.TrimSpace(f.TraceSample), "%")
 	ratio, err := strconv.ParseFloat(strings.TrimSpace(number), 64)
@@ -79,6 +80,9 @@ func (f *TraceFlags) url() (string, error) {
 // not quote it, since it may contain a secret.
 func collectorFromEnv() (string, error) {
 	env := func(name string) string { return strings.TrimSpace(os.Getenv(name)) }
+
+	// The variable for traces holds a complete URL, and takes precedence. The general variable holds a base URL, to which the path
+	// for traces is added.
 	const base, traces = "OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"
 	name := traces
 	if env(name) == "" {

@@ -36,37 +36,6 @@ func (n *Node) OpsHandler() http.Handler { return n.server.OpsHandler() }
 // CloseHandlers closes the websockets of a node whose handlers were mounted in another server.
 func (n *Node) CloseHandlers() { n.server.Close() }
 
-// HandlerConnections returns how many connections ServeHandler accepts. A proxied request needs a second socket, and a node in this
-// process must still be able to open its files.
-func HandlerConnections(log *slog.Logger) int {
-	return boundConnections(log, transport.Limits{}).OpenFiles / 2
-}
-
-// shedIdle turns keep-alive off while a server has many connections, so that the idle connections of a crowd keep nobody out.
-func shedIdle(server *http.Server, many int) {
-	var mu sync.Mutex
-	open := 0
-	shedding := false
-	server.ConnState = func(_ net.Conn, state http.ConnState) {
-		if state == http.StateActive || state == http.StateIdle {
-			return
-		}
-		mu.Lock()
-		defer mu.Unlock()
-		if state == http.StateNew {
-			open++
-		} else {
-			open--
-		}
-		shouldStart := !shedding && open >= many
-		shouldStop := shedding && open < many/2
-		if shouldStart || shouldStop {
-			shedding = !shedding
-			server.SetKeepAlivesEnabled(!shedding)
-		}
-	}
-}
-
 // ServeHandler serves h on the main listener until ctx ends, and then waits for the requests in flight. Bodies have no deadlines,
 // because the uploads and streams of another site may take any time.
 func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
@@ -80,7 +49,7 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	}
 	most := HandlerConnections(s.Log)
 	listener := netutil.LimitListener(retrying(s.Listener, s.Log), most)
-	shedIdle(server, most/3) // the others are for websockets and for requests in flight
+	shedIdle(server, most/3) // the other two thirds of the connections are for websockets and for requests in flight
 
 	// Serve, and keep the certificates up to date.
 	var running sync.WaitGroup
@@ -107,4 +76,36 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 		return server.Close()
 	}
 	return nil
+}
+
+// HandlerConnections returns how many connections ServeHandler accepts. A proxied request needs a second socket, and a node in this
+// process must still be able to open its files.
+func HandlerConnections(log *slog.Logger) int {
+	return boundConnections(log, transport.Limits{}).OpenFiles / 2
+}
+
+// shedIdle turns keep-alive off while a server has many connections, so that the idle connections of a crowd keep nobody out.
+// Keep-alive goes off when the number of open connections reaches many, and on again when it falls below half of that.
+func shedIdle(server *http.Server, many int) {
+	var mu sync.Mutex
+	open := 0
+	shedding := false
+	server.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateActive || state == http.StateIdle {
+			return
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if state == http.StateNew {
+			open++
+		} else {
+			open--
+		}
+		shouldStart := !shedding && open >= many
+		shouldStop := shedding && open < many/2
+		if shouldStart || shouldStop {
+			shedding = !shedding
+			server.SetKeepAlivesEnabled(!shedding)
+		}
+	}
 }

@@ -22,9 +22,9 @@ const maxMonitorConns = 256
 type monitor struct {
 	ln      net.Listener
 	server  *http.Server
-	handler atomic.Pointer[http.Handler]
-	why     atomic.Pointer[string] // the response to probes while there is no engine
-	ended   chan struct{}
+	handler atomic.Pointer[http.Handler] // replaced by serveFrom once the real server exists
+	why     atomic.Pointer[string]       // the response to probes while there is no engine
+	ended   chan struct{}                // closed when serve has returned
 }
 
 // openMonitor starts to serve on addr, with responses that say that the server is starting. It returns nil if addr is "" or "off".
@@ -37,14 +37,16 @@ func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 		return nil, err
 	}
 	m := &monitor{ln: ln, ended: make(chan struct{})}
+
+	// Until serveFrom is called, probes get the operations handler of a server that is starting, which reports the reason in m.why.
 	m.note("starting")
 	_, starting := transport.Starting(func() string { return *m.why.Load() })
 	probes := http.NewServeMux()
 	for _, path := range []string{"/livez", "/readyz", "/metrics"} {
 		probes.Handle(path, starting)
 	}
-	var waits http.Handler = probes
-	m.handler.Store(&waits)
+	var untilStarted http.Handler = probes
+	m.handler.Store(&untilStarted)
 	m.server = &http.Server{
 		Handler:           http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { (*m.handler.Load()).ServeHTTP(w, r) }),
 		ReadHeaderTimeout: 3 * time.Second, ReadTimeout: 10 * time.Second, WriteTimeout: 30 * time.Second, MaxHeaderBytes: 16 << 10,

@@ -29,12 +29,12 @@ func (n *Node) Open(ctx context.Context, cfg engine.Config) error {
 		n.closeListeners()
 		return errors.Join(err, n.monitor.close())
 	}
-	server := n.serverConfig()
+	serverConfig := n.serverConfig()
 	if !n.NoConsole {
-		server.Console = console.Handler()
+		serverConfig.Console = console.Handler()
 	}
-	server.Engine = transport.View(n.Engine)
-	n.server, err = transport.New(server)
+	serverConfig.Engine = transport.View(n.Engine)
+	n.server, err = transport.New(serverConfig)
 	if err != nil {
 		n.closeListeners()
 		return errors.Join(err, n.Engine.Close(), n.monitor.close())
@@ -50,14 +50,14 @@ func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, er
 	}
 
 	// Temporary servers borrow the listeners while the engine waits for its cluster.
-	l := serveStarting(n.Log, n.tls(), n.Listener, n.API, n.Operators)
+	temporary := serveStarting(n.Log, n.tls(), n.Listener, n.API, n.Operators)
 	cfg.Assembling = func(why string) {
-		l.note(why)
+		temporary.note(why)
 		n.monitor.note(why)
 		n.Log.Info("usher: no cluster yet", "why", why)
 	}
 	e, err := engine.Start(ctx, cfg)
-	if stopErr := l.close(); stopErr != nil {
+	if stopErr := temporary.close(); stopErr != nil {
 		if err == nil {
 			err = e.Close()
 		}

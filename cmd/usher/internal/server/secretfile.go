@@ -22,9 +22,10 @@ type flagFile struct {
 	maxSecrets int
 	use        func(lines []string, e *engine.Engine) error // replaces the secrets in use
 
-	inUse   []string
-	last    string // what the last poll found: the lines, or an error's text
-	problem string // why the file's present content is not in use; "" if it is
+	// Secrets.poll keeps its state between polls in these fields.
+	inUse   []string // the secrets that are in use
+	last    string   // what the last poll found: the lines, or an error message
+	problem string   // why the file's present content is not in use; "" if it is
 }
 
 // secretStart matches a secret that was given instead of its file's name. No message may contain it.

@@ -18,38 +18,40 @@ import (
 
 // starting is the set of temporary servers.
 type starting struct {
-	why     atomic.Pointer[string]
+	why     atomic.Pointer[string] // the reason that the responses give
 	servers []*http.Server
-	lent    []*lentListener
-	done    chan error
+	lent    []*lentListener // lent[i] is the listener of servers[i]
+	done    chan error      // receives the result of each server's Serve
 }
 
 // serveStarting starts a temporary server on each listener that is not nil. If secure is not nil, main and api use HTTPS.
 func serveStarting(log *slog.Logger, secure *tls.Config, main, api, ops net.Listener) *starting {
 	l := &starting{done: make(chan error, 3)}
 	l.note("starting")
-	ofAPI, ofOps := transport.Starting(func() string { return *l.why.Load() })
-	for _, s := range []struct {
+	apiHandler, opsHandler := transport.Starting(func() string { return *l.why.Load() })
+	for _, port := range []struct {
 		ln      net.Listener
 		handler http.Handler
 		secure  *tls.Config
-	}{{main, ofAPI, secure}, {api, ofAPI, secure}, {ops, ofOps, nil}} {
-		if s.ln == nil {
+	}{{main, apiHandler, secure}, {api, apiHandler, secure}, {ops, opsHandler, nil}} {
+		if port.ln == nil {
 			continue
 		}
-		lent := &lentListener{Listener: s.ln}
-		server := &http.Server{Handler: s.handler, ReadHeaderTimeout: 3 * time.Second, IdleTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, MaxHeaderBytes: 16 << 10}
+		lent := &lentListener{Listener: port.ln}
+		server := &http.Server{Handler: port.handler, ReadHeaderTimeout: 3 * time.Second, IdleTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, MaxHeaderBytes: 16 << 10}
 		server.SetKeepAlivesEnabled(false) // the next server cannot take over connections
-		l.lent, l.servers = append(l.lent, lent), append(l.servers, server)
+		l.lent = append(l.lent, lent)
+		l.servers = append(l.servers, server)
 		ln := retrying(lent, log)
-		if s.secure != nil {
-			ln = tls.NewListener(ln, s.secure)
+		if port.secure != nil {
+			ln = tls.NewListener(ln, port.secure)
 		}
 		go func() { l.done <- server.Serve(ln) }()
 	}
 	return l
 }
 
+// note sets the reason that the responses give.
 func (l *starting) note(why string) { l.why.Store(&why) }
 
 // close stops serving and leaves the listeners open for the next server.
@@ -57,6 +59,9 @@ func (l *starting) close() error {
 	var errs []error
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
+
+	// Stop the servers one at a time. Giving a listener back makes its Serve return, and Shutdown then waits for the requests in
+	// flight.
 	for i, s := range l.servers {
 		l.lent[i].giveBack()
 		if err := <-l.done; err != nil && !errors.Is(err, errGivenBack) && !errors.Is(err, http.ErrServerClosed) {
@@ -100,6 +105,7 @@ func (l *lentListener) deadline(t time.Time) error {
 	return nil
 }
 
+// giveBack makes the current and all later calls of Accept fail, without closing the listener.
 func (l *lentListener) giveBack() {
 	l.given.Store(true)
 	_ = l.deadline(time.Unix(1, 0)) // a past deadline unblocks Accept; it cannot fail for a TCP listener

@@ -55,6 +55,9 @@ func startExport(ctx context.Context, c exportConfig) (_ trace.TracerProvider, s
 	if err != nil {
 		return nil, nil, err
 	}
+
+	// A span without a parent is sampled at c.Ratio. A span with a parent follows its parent's decision, but at most maxFollowed
+	// times a second if the parent is in another process.
 	provider := sdk.NewTracerProvider(
 		sdk.WithResource(process),
 		sdk.WithSampler(sdk.ParentBased(sdk.TraceIDRatioBased(c.Ratio), sdk.WithRemoteParentSampled(limited{rate.NewLimiter(maxFollowed, maxFollowed)}))),
