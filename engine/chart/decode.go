@@ -8,7 +8,39 @@ import (
 )
 
 // This file parses Usher's own JSON format for charts; Decode is the entry point. Each kind of object has a table of its fields, in
-// which jsonread.Need is a required field and jsonread.May an optional one.
+// which jsonread.Need is a required field and jsonread.May an optional one. The reader does not stop at an error: it notes a "structural"
+// problem and goes on. Besides Text, Number and Bool, the tables use these methods of the reader:
+//
+//   - Name reads a string, or a number that was written without quotes.
+//   - Shared reads a string, and reuses the previous string's memory if the two are equal.
+//   - Whole reads an integer.
+//   - Numbered reads a string and returns its number in the list Texts. A View is such a number: it stands for the URL of a
+//     picture of the view from a seat.
+
+// Decode parses Usher's JSON format. If the document is well formed, it returns the chart as written, without
+// validating it. Otherwise it returns a *BadChart that lists the structural errors (unknown, duplicate or missing
+// fields, and wrong types) and whatever Validate finds in the rest. Invalid JSON, or data after the chart, is reported
+// as one problem with its line and column. Decode does not retain data.
+func Decode(data []byte) (*Chart, error) {
+	const lenient = false // unknown fields and numbers in quotes are errors
+	r, malformed := jsonread.New(data, lenient)
+	if malformed != nil {
+		return nil, bad([]Problem{Problem(*malformed)})
+	}
+	c := new(Chart)
+	jsonread.Object(r, chartFields, c)
+	c.Views = r.Texts()
+
+	// A reader stops if the document exceeds a limit. Only the beginning of the chart was then read, so it is not validated.
+	structural := Problems(r.Problems())
+	if r.Stopped() {
+		return nil, bad(structural)
+	}
+	if len(structural) > 0 {
+		return nil, bad(append(structural, c.ValidateBeyond(structural, Place.String)...))
+	}
+	return c, nil
+}
 
 // The fields of Usher's JSON format, by object. Categories, sections and areas are optional: a hall may have no
 // standing room, and a festival field no seats.
@@ -76,13 +108,15 @@ func readSeat(r *jsonread.Reader, s *Seat)         { jsonread.Object(r, seatFiel
 func readArea(r *jsonread.Reader, a *Area)         { jsonread.Object(r, areaFields, a) }
 func readPoint(r *jsonread.Reader, p *Point)       { jsonread.Object(r, pointFields, p) }
 
+// readRowKind reads the name of a kind of row. It notes an unknown name as a problem, and then returns RowOrdinary.
 func readRowKind(r *jsonread.Reader) RowKind {
 	name := r.Shared()
 	i := slices.Index(rowKinds, name)
 	if i < 0 {
 		r.Note(quoteShort(name) + " is not a kind of row: use table, booth or box, or omit it")
+		return RowOrdinary
 	}
-	return RowKind(max(i, 0))
+	return RowKind(i)
 }
 
 // orZero returns 0 for a coordinate that could not be read. The reader has already recorded the problem.
@@ -91,28 +125,6 @@ func orZero(v *float64) float64 {
 		return 0
 	}
 	return *v
-}
-
-// Decode parses Usher's JSON format. If the document is well formed, it returns the chart as written, without
-// validating it. Otherwise it returns a *BadChart that lists the structural errors (unknown, duplicate or missing
-// fields, and wrong types) and whatever Validate finds in the rest. Invalid JSON, or data after the chart, is reported
-// as one problem with its line and column. Decode does not retain data.
-func Decode(data []byte) (*Chart, error) {
-	r, p := jsonread.New(data, false)
-	if p != nil {
-		return nil, bad([]Problem{Problem(*p)})
-	}
-	c := new(Chart)
-	jsonread.Object(r, chartFields, c)
-	c.Views = r.Texts()
-	structural := Problems(r.Problems())
-	if r.Stopped() {
-		return nil, bad(structural)
-	}
-	if len(structural) > 0 {
-		return nil, bad(append(structural, c.ValidateBeyond(structural, Place.String)...))
-	}
-	return c, nil
 }
 
 // Problems converts a reader's problems to a chart's.
@@ -136,12 +148,15 @@ func (c *Chart) ValidateBeyond(structural []Problem, name func(Place) string) []
 		reported[p.Where] = true
 		categoriesRead = categoriesRead && !strings.HasPrefix(p.Where, "categories")
 	}
-	if reported["chart"] {
+	if reported["chart"] { // the document as a whole is wrong, and every other location is inside it
 		return nil
 	}
-	whole := name(Place{})
+
+	// A problem of the whole chart, such as having no seats, may follow from any structural problem.
+	wholeChart := name(Place{})
 	return slices.DeleteFunc(c.check(name, categoriesRead), func(p Problem) bool {
-		return len(structural) > 0 && p.Where == whole || inside(p.Where, reported)
+		mayBeConsequence := len(structural) > 0 && p.Where == wholeChart
+		return mayBeConsequence || inside(p.Where, reported)
 	})
 }
 
@@ -151,7 +166,7 @@ func inside(path string, named map[string]bool) bool {
 		if named[path] {
 			return true
 		}
-		path = path[:max(0, strings.LastIndexAny(path, ".["))]
+		path = path[:max(0, strings.LastIndexAny(path, ".["))] // drop the last field or index
 	}
 	return false
 }

@@ -17,21 +17,21 @@ const (
 // A Drawing is something on the seat map that is not sold: a stage, a wall, the top of a table, a sign. It is data, never markup.
 // Drawings are painted in the order of Chart.Drawings, under the seats. Lengths are in the units of the chart's coordinates.
 //
-// Kind determines which fields a drawing needs and may have; see kindFields. Where a colour, StrokeWidth or TextSize is absent, the
-// seat map's theme decides.
+// Kind determines which fields a drawing needs and may have; the table kindFields lists them. Where a colour, StrokeWidth or TextSize is
+// absent, the seat map's theme decides.
 type Drawing struct {
 	Kind  DrawingKind
 	Role  Role
 	Floor string // empty: every floor
 
-	Section, Row string // the names of what RoleSection and RoleTable refer to
-	AreaID       string // what RoleArea refers to
+	Section, Row string // the section that a shape with RoleSection outlines, or the section and row of a RoleTable
+	AreaID       string // the standing area that a shape with RoleArea shows
 
 	X, Y          *float64 // the centre
 	Width, Height float64  // before rotation
 	Rotation      float64  // degrees clockwise about the centre, −360…360
 	CornerRadius  float64
-	Points        []Point
+	Points        []Point // the corners of a polygon or a line
 
 	Fill, Stroke string // "#rrggbb"
 	StrokeWidth  float64
@@ -71,7 +71,8 @@ const (
 	RoleArea    Role = "area"    // the shape of the standing area AreaID
 )
 
-// Icons lists the names of the icons that the seat map can draw. A new one needs a new cluster version.
+// Icons lists the names of the icons that the seat map can draw. A new icon needs a new cluster version, which is the level
+// of features that all nodes support.
 var Icons = []string{
 	"stage", "entrance", "exit", "stairs", "elevator", "restrooms", "restrooms-men", "restrooms-women", "wheelchair",
 	"food", "bar", "cafe", "cloakroom", "first-aid", "info", "warning",
@@ -86,18 +87,18 @@ func (c *Chart) HasPresentation() bool {
 		})
 }
 
-// Plain returns the chart without what only changes how it is shown: drawings, display names, the kinds of rows and
-// Section.Unnamed. It sells the same seats in the same order. The two charts share their seats and areas.
+// Plain returns a copy of the chart without the details that only affect its display: drawings, display names, the kinds of rows and
+// Section.Unnamed. The copy sells the same seats in the same order. The two charts share their seats and areas.
 func (c *Chart) Plain() *Chart {
-	p := *c
-	p.Drawings = nil
-	p.Categories = slices.Clone(c.Categories)
-	p.Sections = slices.Clone(c.Sections)
-	for i := range p.Categories {
-		p.Categories[i].DisplayName = ""
+	plain := *c
+	plain.Drawings = nil
+	plain.Categories = slices.Clone(c.Categories)
+	plain.Sections = slices.Clone(c.Sections)
+	for i := range plain.Categories {
+		plain.Categories[i].DisplayName = ""
 	}
-	for i := range p.Sections {
-		s := &p.Sections[i]
+	for i := range plain.Sections {
+		s := &plain.Sections[i]
 		s.DisplayName = ""
 		s.Unnamed = false
 		s.Rows = slices.Clone(s.Rows)
@@ -105,7 +106,7 @@ func (c *Chart) Plain() *Chart {
 			s.Rows[j].Kind = RowOrdinary
 		}
 	}
-	return &p
+	return &plain
 }
 
 // LongColor converts a CSS colour name, "#rgb" or "#RRGGBB" to "#rrggbb", as drawings need it. ok is false for anything
@@ -118,49 +119,8 @@ func LongColor(color string) (long string, ok bool) {
 	if hex == "" || !isColor(hex) {
 		return color, false
 	}
-	if len(hex) == 4 {
+	if len(hex) == len("#rgb") {
 		hex = string([]byte{'#', hex[1], hex[1], hex[2], hex[2], hex[3], hex[3]})
 	}
 	return strings.ToLower(hex), true
-}
-
-// owners finds the sections, rows and areas that drawings refer to.
-type owners struct {
-	sections map[string]*Section
-	areas    map[string]*Area
-}
-
-func (c *Chart) owners() owners {
-	o := owners{make(map[string]*Section, len(c.Sections)), make(map[string]*Area, len(c.Areas))}
-	for i := range c.Sections {
-		o.sections[c.Sections[i].Name] = &c.Sections[i]
-	}
-	for i := range c.Areas {
-		o.areas[c.Areas[i].AreaID] = &c.Areas[i]
-	}
-	return o
-}
-
-// floor returns the floor of the section or area that a drawing refers to, or false if there is none.
-func (o owners) floor(d *Drawing) (string, bool) {
-	if s := o.sections[d.Section]; s != nil && (d.Role == RoleSection || d.Role == RoleTable) {
-		return s.Floor, true
-	}
-	if a := o.areas[d.AreaID]; a != nil && d.Role == RoleArea {
-		return a.Floor, true
-	}
-	return "", false
-}
-
-// arrangeDrawings puts each drawing of a section, table or area on the floor of that section or area.
-func (c *Chart) arrangeDrawings() {
-	if len(c.Drawings) == 0 {
-		return
-	}
-	o := c.owners()
-	for i := range c.Drawings {
-		if d := &c.Drawings[i]; d.Floor == "" {
-			d.Floor, _ = o.floor(d)
-		}
-	}
 }

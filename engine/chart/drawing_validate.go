@@ -1,22 +1,19 @@
 package chart
 
 import (
-	"encoding/base64"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
-
-	"github.com/usherhq/usher/engine/internal/picture"
 )
 
 // This file validates a chart's drawings, such as a stage or a wall: their fields, their total size, and the sections, rows and areas
-// that they refer to. A checker collects each problem with its Place, the location in the chart.
+// that they refer to. A checker collects each problem with its Place, the location in the chart: v.note records a problem, and
+// p.of(field) is the location of one field of the element at p.
 
 // kindFields lists, for each kind of drawing, its required fields and its optional ones. Every drawing may also have kind, floor and
 // opacity.
-var kindFields = map[DrawingKind]struct{ needs, may []string }{
+var kindFields = map[DrawingKind]struct{ required, optional []string }{
 	DrawRect:    {boxFields, slices.Concat(shapeFields, []string{"rotation", "corner_radius"})},
 	DrawEllipse: {boxFields, slices.Concat(shapeFields, []string{"rotation"})},
 	DrawPolygon: {[]string{"points"}, shapeFields},
@@ -27,7 +24,9 @@ var kindFields = map[DrawingKind]struct{ needs, may []string }{
 }
 
 var (
-	boxFields   = []string{"x", "y", "width", "height"}
+	// boxFields give the position and size of a drawing.
+	boxFields = []string{"x", "y", "width", "height"}
+	// shapeFields are optional for all closed shapes.
 	shapeFields = []string{"role", "section", "row", "area_id", "fill", "stroke", "stroke_width", "text", "text_size", "text_color"}
 )
 
@@ -41,14 +40,18 @@ func (d *Drawing) Check() error {
 	return nil
 }
 
+// drawings checks all drawings of a chart. It stops at the first drawing that takes their total size over a limit.
 func (v *checker) drawings(c *Chart) {
 	if len(c.Drawings) == 0 {
 		return
 	}
+
+	// Index the names that drawings may use. The empty floor is always valid: it means every floor.
 	refs := references{owners: c.owners(), floors: map[string]bool{"": true}, rows: map[*Section]map[string]bool{}}
 	for _, floor := range c.Floors() {
 		refs.floors[floor] = true
 	}
+
 	var size DrawingsSize
 	for i := range c.Drawings {
 		p := Place{Kind: ADrawing, I: i}
@@ -62,42 +65,13 @@ func (v *checker) drawings(c *Chart) {
 	}
 }
 
-// DrawingsSize counts a chart's drawings against the limits. The zero value has counted none.
-type DrawingsSize struct{ drawings, points, images, bytes, pixels int }
-
-// Add counts a drawing. If that would exceed a limit, it counts nothing and returns an error that names the limit.
-func (s *DrawingsSize) Add(d *Drawing) error {
-	next := DrawingsSize{s.drawings + 1, s.points + len(d.Points), s.images, s.bytes, s.pixels}
-	if d.Kind == DrawImage {
-		next.images++
-	}
-	if strings.HasPrefix(d.URL, "data:") {
-		next.bytes += len(d.URL)
-	}
-	switch {
-	case next.drawings > MaxDrawings:
-		return fmt.Errorf("is one too many: a chart may have %d drawings", MaxDrawings)
-	case next.points > MaxPoints:
-		return fmt.Errorf("has too many points: a chart may have %d in all its drawings", MaxPoints)
-	case next.images > MaxImages:
-		return fmt.Errorf("is one too many: a chart may have %d images", MaxImages)
-	case next.bytes > MaxImageBytes:
-		return fmt.Errorf("is too large: a chart's data: URLs may have %d bytes in all, so put the picture on a web server", MaxImageBytes)
-	}
-	pixels := picture.FromURL(d.URL).Pixels()
-	if pixels > int64(MaxImagePixels-s.pixels) {
-		return fmt.Errorf("has %d pixels: a chart's data: URLs may have %d million pixels in all, so scale the picture down", pixels, MaxImagePixels/1_000_000)
-	}
-	next.pixels += int(pixels)
-	*s = next
-	return nil
-}
-
 // drawing checks the fields of one drawing, apart from what they refer to.
 func (v *checker) drawing(p Place, d *Drawing) {
 	if !v.drawingFields(p, d) {
 		return
 	}
+
+	// Check that the numbers are within their ranges.
 	if d.X != nil && d.Y != nil {
 		v.position(p, d.X, d.Y)
 	}
@@ -113,11 +87,15 @@ func (v *checker) drawing(p Place, d *Drawing) {
 	if d.Opacity != nil {
 		v.between(p.of("opacity"), *d.Opacity, 0.01, 1)
 	}
-	for _, f := range [...][2]string{{"fill", d.Fill}, {"stroke", d.Stroke}, {"text_color", d.TextColor}} {
-		if long, ok := LongColor(f[1]); f[1] != "" && (!ok || long != f[1]) {
-			v.note(p.of(f[0]), "%s is not a colour of the form #rrggbb", quoteShort(f[1]))
+
+	// A colour must already be in the form that LongColor returns: "#rrggbb", in lower case.
+	for _, f := range [...]struct{ name, color string }{{"fill", d.Fill}, {"stroke", d.Stroke}, {"text_color", d.TextColor}} {
+		if long, ok := LongColor(f.color); f.color != "" && (!ok || long != f.color) {
+			v.note(p.of(f.name), "%s is not a colour of the form #rrggbb", quoteShort(f.color))
 		}
 	}
+
+	// Check the content: points, text, icon and image.
 	v.points(p.of("points"), d)
 	v.text(p.of("text"), d.Text)
 	if d.Icon != "" && !slices.Contains(Icons, d.Icon) {
@@ -131,7 +109,7 @@ func (v *checker) drawing(p Place, d *Drawing) {
 }
 
 // drawingFields checks that a drawing has the fields of its kind, and no others. It returns false if the kind is unknown. A
-// number counts as absent if the canonical form omits it.
+// number counts as absent if it rounds to 0 at two decimals, because Chart.Encode then omits it. Only x and y may be 0.
 func (v *checker) drawingFields(p Place, d *Drawing) bool {
 	kind, known := kindFields[d.Kind]
 	if !known {
@@ -148,22 +126,24 @@ func (v *checker) drawingFields(p Place, d *Drawing) bool {
 		{"fill", d.Fill != ""}, {"stroke", d.Stroke != ""}, {"stroke_width", Round(d.StrokeWidth) != 0},
 		{"text", d.Text != ""}, {"text_size", Round(d.TextSize) != 0}, {"text_color", d.TextColor != ""}, {"icon", d.Icon != ""}, {"url", d.URL != ""},
 	} {
-		switch needed := slices.Contains(kind.needs, f.name); {
+		switch needed := slices.Contains(kind.required, f.name); {
 		case needed && !f.given:
 			v.note(p.of(f.name), "%s is missing or empty: a drawing of the kind %s needs it", f.name, d.Kind)
-		case !needed && f.given && !slices.Contains(kind.may, f.name):
+		case !needed && f.given && !slices.Contains(kind.optional, f.name):
 			v.note(p.of(f.name), "a drawing of the kind %s has no %s", d.Kind, f.name)
 		}
 	}
 	return true
 }
 
+// between checks that from ≤ value ≤ to.
 func (v *checker) between(p Place, value, from, to float64) {
 	if math.IsNaN(value) || value < from || value > to {
 		v.note(p, "%s %v is not between %v and %.0f", p.Field, value, from, to)
 	}
 }
 
+// points checks that a polygon or a line has enough points, and reports the first point that is out of range.
 func (v *checker) points(p Place, d *Drawing) {
 	least := 2
 	if d.Kind == DrawPolygon {
@@ -179,9 +159,9 @@ func (v *checker) points(p Place, d *Drawing) {
 
 // references holds the names by which drawings refer to the rest of the chart.
 type references struct {
-	owners
-	floors map[string]bool
-	rows   map[*Section]map[string]bool // filled when first needed
+	owners                              // the sections by name, and the standing areas by id
+	floors map[string]bool              // the names of the floors
+	rows   map[*Section]map[string]bool // the names of each section's rows; hasRow fills it when first needed
 }
 
 func (r references) hasRow(s *Section, name string) bool {
@@ -200,6 +180,8 @@ func (v *checker) references(p Place, d *Drawing, r references) {
 		v.note(p.of("role"), "%s is not a role: use stage, pitch, table, section or area", quoteShort(string(d.Role)))
 		return
 	}
+
+	// A section, a row and an area must each exist if the role needs it, and must not be named otherwise.
 	section := r.sections[d.Section]
 	ofSection := d.Role == RoleSection || d.Role == RoleTable
 	switch {
@@ -220,37 +202,11 @@ func (v *checker) references(p Place, d *Drawing, r references) {
 	case d.Role != RoleArea && d.AreaID != "":
 		v.note(p.of("area_id"), "area_id needs the role area")
 	}
+
+	// The floor must exist. If the drawing stands for a section, table or area, it must not name a floor other than theirs.
 	if !r.floors[d.Floor] {
 		v.note(p.of("floor"), "%s is not the floor of any section or area", quoteShort(d.Floor))
 	} else if floor, owned := r.floor(d); owned && d.Floor != "" && d.Floor != floor {
 		v.note(p.of("floor"), "the %s is on floor %s", d.Role, quoteShort(floor))
 	}
-}
-
-// CheckImage returns an error if a string is not a valid URL of an image drawing. A valid one begins with https://, is a path on
-// the origin of the page that shows the chart, or is a base64 data: URL of a PNG, JPEG or WebP file. An SVG file is markup, and
-// cannot be part of a chart. Only browsers fetch the URL.
-func CheckImage(address string) error {
-	rest, inline := strings.CutPrefix(address, "data:")
-	if !inline {
-		if err := CheckView(address); err != nil {
-			return err
-		}
-		if !strings.HasPrefix(address, "/") && !strings.HasPrefix(address, "https://") {
-			return errors.New("must begin with https://, because browsers block other images on a secure page")
-		}
-		return nil
-	}
-	mediaType, encoded, _ := strings.Cut(rest, ";base64,")
-	if !slices.Contains([]string{"image/png", "image/jpeg", "image/webp"}, mediaType) {
-		return errors.New("must begin with data:image/png;base64, or the same with jpeg or webp: convert other pictures, such as SVG, to one of these")
-	}
-	file, err := base64.StdEncoding.DecodeString(encoded)
-	if err != nil || strings.ContainsAny(encoded, "\r\n") {
-		return errors.New("is not valid base64 on one line")
-	}
-	if picture.File(file).Type() != mediaType {
-		return fmt.Errorf("does not contain a file of the type %s", mediaType)
-	}
-	return nil
 }

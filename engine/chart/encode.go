@@ -13,7 +13,8 @@ import (
 // again, so the Sum of the bytes identifies the chart. The chart should be valid: a coordinate that is not finite is
 // omitted, and invalid UTF-8 becomes U+FFFD.
 func (c *Chart) Encode() []byte {
-	e := encoder(make([]byte, 0, 256+96*c.Seats()))
+	const baseBytes, bytesPerSeat = 256, 96 // an estimate, for the buffer's capacity
+	e := encoder(make([]byte, 0, baseBytes+bytesPerSeat*c.Seats()))
 	e.open('{')
 	e.text("name", c.Name)
 	e.list("categories", len(c.Categories), func(i int) { e.category(&c.Categories[i]) })
@@ -31,10 +32,12 @@ func (c *Chart) Encode() []byte {
 func Sum(canonical []byte) [32]byte { return sha256.Sum256(canonical) }
 
 // Round rounds v as the canonical form does: to two decimals, with −0 as 0.
-func Round(v float64) float64 { return math.Round(v*100)/100 + 0 }
+func Round(v float64) float64 { return math.Round(v*100)/100 + 0 } // adding 0 turns −0 into 0
 
 // An encoder appends JSON to itself. It does not use encoding/json, which may write numbers and escapes differently in a later release, while a
 // chart's sha256 must stay the same.
+//
+// The methods category, section, seat and area write only the fields of an object; list writes the braces around them.
 type encoder []byte
 
 func (e *encoder) category(c *Category) {
@@ -43,10 +46,11 @@ func (e *encoder) category(c *Category) {
 	e.text("color", c.Color)
 }
 
+// section writes a section with its rows and seats. A View is the number of a picture in c, and is written as that picture's URL.
 func (e *encoder) section(c *Chart, s *Section) {
 	e.text("name", s.Name)
 	e.optional("display_name", s.DisplayName)
-	e.mark("unnamed", s.Unnamed)
+	e.flag("unnamed", s.Unnamed)
 	e.optional("floor", s.Floor)
 	e.optional("view", c.Address(s.View))
 	e.coordinate("x", s.X)
@@ -55,7 +59,7 @@ func (e *encoder) section(c *Chart, s *Section) {
 		row := &s.Rows[i]
 		e.text("name", row.Name)
 		e.optional("kind", row.Kind.String())
-		e.mark("whole", row.Whole)
+		e.flag("whole", row.Whole)
 		e.optional("view", c.Address(row.View))
 		e.list("seats", len(row.Seats), func(k int) { e.seat(c, &row.Seats[k]) })
 	})
@@ -67,9 +71,9 @@ func (e *encoder) seat(c *Chart, s *Seat) {
 	e.text("category", s.Category)
 	e.coordinate("x", s.X)
 	e.coordinate("y", s.Y)
-	e.mark("accessible", s.Accessible)
-	e.mark("companion", s.Companion)
-	e.mark("restricted_view", s.RestrictedView)
+	e.flag("accessible", s.Accessible)
+	e.flag("companion", s.Companion)
+	e.flag("restricted_view", s.RestrictedView)
 	e.optional("view", c.Address(s.View))
 }
 
@@ -84,6 +88,7 @@ func (e *encoder) area(a *Area) {
 	e.coordinate("y", a.Y)
 }
 
+// points writes a list of points, or nothing if the list is empty.
 func (e *encoder) points(key string, points []Point) {
 	if len(points) > 0 {
 		e.list(key, len(points), func(i int) {
@@ -93,7 +98,7 @@ func (e *encoder) points(key string, points []Point) {
 	}
 }
 
-// list writes n objects. Each call of object writes the fields of one.
+// list writes n objects. It calls object with each index, to write the fields of that object.
 func (e *encoder) list(key string, n int, object func(i int)) {
 	e.key(key)
 	e.open('[')
@@ -106,24 +111,28 @@ func (e *encoder) list(key string, n int, object func(i int)) {
 	e.close(']')
 }
 
+// text writes a string field, even if it is empty.
 func (e *encoder) text(key, value string) {
 	e.key(key)
 	e.quote(value)
 }
 
+// optional writes a string field, unless it is empty.
 func (e *encoder) optional(key, value string) {
 	if value != "" {
 		e.text(key, value)
 	}
 }
 
-func (e *encoder) mark(key string, on bool) {
+// flag writes a boolean field, unless it is false.
+func (e *encoder) flag(key string, on bool) {
 	if on {
 		e.key(key)
 		*e = append(*e, "true"...)
 	}
 }
 
+// coordinate writes a number rounded to two decimals, unless it is nil or not finite.
 func (e *encoder) coordinate(key string, v *float64) {
 	if v == nil || math.IsNaN(*v) || math.IsInf(*v, 0) {
 		return
@@ -132,6 +141,7 @@ func (e *encoder) coordinate(key string, v *float64) {
 	*e = strconv.AppendFloat(*e, Round(*v), 'f', -1, 64)
 }
 
+// key begins a field. The key is not escaped.
 func (e *encoder) key(key string) {
 	e.comma()
 	*e = append(*e, '"')
@@ -162,7 +172,7 @@ func (e *encoder) quote(s string) {
 			*e = append(*e, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
 		case c < utf8.RuneSelf:
 			*e = append(*e, c)
-		default:
+		default: // a rune of several bytes, or an invalid byte, which becomes U+FFFD
 			r, size := utf8.DecodeRuneInString(s[i:])
 			*e = utf8.AppendRune(*e, r)
 			i += size - 1

@@ -14,8 +14,8 @@ type Problem struct {
 
 func (p Problem) String() string { return p.Where + ": " + p.Problem }
 
-// BadChart is the error for an invalid chart. It lists at least one problem. Structural errors come before those that
-// Validate finds.
+// BadChart is the error for an invalid chart. It lists at least one problem. Structural errors, such as a missing field or a
+// wrong type, come before the problems that Validate finds.
 type BadChart struct {
 	Problems []Problem
 }
@@ -43,6 +43,7 @@ func bad(problems []Problem) error {
 // Kind is the kind of element that a Place points at. It determines which of the indexes I, J and K are used.
 type Kind uint8
 
+// The kinds of elements. Each comment names the indexes that the kind uses.
 const (
 	TheChart    Kind = iota // no index
 	ACategory               // I
@@ -103,4 +104,5 @@ func (p Place) of(field string) Place {
 	return p
 }
 
+// at returns the path of a list's element, such as "rows[3]".
 func at(list string, i int) string { return list + "[" + strconv.Itoa(i) + "]" }

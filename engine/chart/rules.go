@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 )
 
+// This file holds the rules for single values in a chart, such as ids, colours, names and coordinates, and small helpers of validation.
+
 // IsID reports whether s is a valid seat_id or area_id: 1–64 of the characters A-Z a-z 0-9 . _ -
 func IsID(s string) bool {
 	if len(s) == 0 || len(s) > MaxID {
@@ -30,7 +32,8 @@ func isColor(s string) bool {
 	if s == "" {
 		return true
 	}
-	if s[0] != '#' || len(s) != 4 && len(s) != 7 {
+	hasColorLength := len(s) == len("#rgb") || len(s) == len("#rrggbb")
+	if s[0] != '#' || !hasColorLength {
 		return false
 	}
 	_, err := strconv.ParseUint(s[1:], 16, 32)
@@ -69,7 +72,8 @@ func (s *Section) hasPositions() bool {
 
 // quoteShort quotes untrusted text, truncated to fit in a problem message.
 func quoteShort(s string) string {
-	if len(s) > MaxID+16 {
+	const slack = 16 // an id that is only a little too long is still shown in full
+	if len(s) > MaxID+slack {
 		return fmt.Sprintf("%+q…", s[:MaxID])
 	}
 	return strconv.Quote(s)

@@ -9,30 +9,39 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread"
 )
 
+// This file validates a chart. A checker visits every element and collects all problems, instead of stopping at the first. A Place is
+// the location of an element in the chart, by the indexes I, J and K: for a seat, those of its section, its row and the seat itself.
+// p.of(field) is the location of one of the element's fields, and the zero Place is the chart as a whole.
+
 // Validate checks what parsing alone cannot ensure: ids and names are well formed and unique, every category exists,
 // sizes are within the limits, a seat has both coordinates or none, floors are named everywhere or nowhere, views
 // are URLs, and drawings have the fields of their kind and refer to what exists.
 //
 // The error is a *BadChart with one problem for each invalid seat or field, in chart order. It lists the first 100,000
 // and counts the rest. Locations are paths in Usher's JSON format.
-func (c *Chart) Validate() error { return bad(c.check(Place.String, true)) }
+func (c *Chart) Validate() error { return c.ValidateNaming(Place.String) }
 
 // ValidateNaming validates a chart that was read from another format. name returns the location in that document from which an element
 // of the chart came, and is used in place of the paths that Validate reports.
-func (c *Chart) ValidateNaming(name func(Place) string) error { return bad(c.check(name, true)) }
+func (c *Chart) ValidateNaming(name func(Place) string) error {
+	const categoriesRead = true
+	return bad(c.check(name, categoriesRead))
+}
 
-// check returns the problems. known is false if the categories could not be read; the categories of seats and areas are
-// then not checked.
-func (c *Chart) check(name func(Place) string, known bool) []Problem {
+// check returns the chart's problems. categoriesRead is false if the list of categories could not be parsed; the categories of seats and
+// areas are then not checked.
+func (c *Chart) check(name func(Place) string, categoriesRead bool) []Problem {
 	v := &checker{
 		name:             name,
-		categoriesUnread: !known,
+		categoriesUnread: !categoriesRead,
 		ids:              make(map[string]Place, c.Seats()+len(c.Areas)),
 		categories:       make(map[string]Place, len(c.Categories)),
 		sections:         make(map[string]Place, len(c.Sections)),
 		views:            c.Views,
 		viewChecked:      make([]bool, len(c.Views)),
 	}
+
+	// Check each element. The categories come first, because seats and areas refer to them.
 	v.text(Place{Field: "name"}, c.Name)
 	for i := range c.Categories {
 		v.category(Place{Kind: ACategory, I: i}, &c.Categories[i])
@@ -46,9 +55,12 @@ func (c *Chart) check(name func(Place) string, known bool) []Problem {
 	for i := range c.FocalPoints {
 		v.position(Place{Kind: AFocalPoint, I: i}, &c.FocalPoints[i].X, &c.FocalPoints[i].Y)
 	}
+
+	// Check the rules that involve several elements.
 	v.floors(c)
 	v.drawings(c)
 	v.whole(c)
+
 	if v.unlisted > 0 {
 		more := fmt.Sprintf("has %d more problems, not listed", v.unlisted)
 		v.problems = append(v.problems, Problem{Where: v.name(Place{}), Problem: more})
@@ -58,14 +70,19 @@ func (c *Chart) check(name func(Place) string, known bool) []Problem {
 
 // A checker collects problems and remembers the first location of each id and name.
 type checker struct {
-	name                      func(Place) string
-	problems                  []Problem
-	unlisted                  int
-	categoriesUnread          bool // the categories could not be read
+	name     func(Place) string // describes a location in a problem
+	problems []Problem
+	unlisted int // how many more problems were found after the list was full
+
+	// These maps hold the location at which each id or name first occurred, to report duplicates.
 	ids, categories, sections map[string]Place
-	hints                     map[string]string // for unknown categories: see suggestCategory
-	views                     []string
-	viewChecked               []bool
+
+	categoriesUnread bool              // the list of categories could not be parsed, so references to it are not checked
+	hints            map[string]string // the hint that suggestCategory made for each unknown category
+
+	// Many seats share a view, a picture of what they see, so each URL is checked only once.
+	views       []string // Chart.Views
+	viewChecked []bool   // by index in views
 }
 
 // whole checks the size of the chart as a whole.
@@ -107,7 +124,8 @@ func (v *checker) section(p Place, s *Section) {
 	}
 }
 
-// row checks a row's name. It may be empty, because a section's only row often has no name.
+// row checks a row without its seats, and adds it to rows, the section's rows so far by name. The name may be empty, because a
+// section's only row often has no name.
 func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 	v.text(p.of("name"), r.Name)
 	v.view(p, r.View)
@@ -129,7 +147,7 @@ func (v *checker) row(p Place, r *Row, rows map[string]Place) {
 func (v *checker) seat(p Place, s *Seat, drawn bool) {
 	v.id(p.of("seat_id"), s.SeatID)
 	v.text(p.of("number"), s.Number)
-	v.known(p.of("category"), s.Category)
+	v.knownCategory(p.of("category"), s.Category)
 	v.view(p, s.View)
 	v.position(p, s.X, s.Y)
 	if drawn && s.X == nil && s.Y == nil {
@@ -140,7 +158,7 @@ func (v *checker) seat(p Place, s *Seat, drawn bool) {
 func (v *checker) area(p Place, a *Area) {
 	v.id(p.of("area_id"), a.AreaID)
 	v.text(p.of("name"), a.Name)
-	v.known(p.of("category"), a.Category)
+	v.knownCategory(p.of("category"), a.Category)
 	v.position(p, a.X, a.Y)
 	if a.Capacity < 1 || a.Capacity > MaxCapacity {
 		v.note(p.of("capacity"), "capacity %d is not between 1 and %d", a.Capacity, MaxCapacity)
@@ -160,7 +178,7 @@ func (v *checker) id(p Place, id string) {
 	v.ids[id] = p
 }
 
-// unique checks that a name is not empty and does not occur twice.
+// unique checks that a name is not empty and does not occur twice, and adds it to taken. what is "category" or "section".
 func (v *checker) unique(p Place, what, name string, taken map[string]Place) {
 	if name == "" {
 		v.note(p, "%s name is empty", what)
@@ -173,8 +191,8 @@ func (v *checker) unique(p Place, what, name string, taken map[string]Place) {
 	taken[name] = p
 }
 
-// known checks that a seat's or area's category is one of the chart's.
-func (v *checker) known(p Place, category string) {
+// knownCategory checks that a seat's or area's category is one of the chart's.
+func (v *checker) knownCategory(p Place, category string) {
 	if _, ok := v.categories[category]; !ok && !v.categoriesUnread {
 		v.note(p, "%s is not a category of this chart%s", quoteShort(category), v.suggestCategory(category))
 	}
@@ -185,16 +203,18 @@ const maxHints = 10
 
 // suggestCategory returns a hint for an unknown category: the known one that differs only in letter case or white space, or else a few of the known ones.
 func (v *checker) suggestCategory(category string) string {
-	if hint, known := v.hints[category]; known || len(v.hints) >= maxHints {
+	if hint, cached := v.hints[category]; cached || len(v.hints) >= maxHints {
 		return hint
 	}
 	names := slices.Sorted(maps.Keys(v.categories))
 	hint := ""
-	if i := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(withoutSpaces(name), withoutSpaces(category)) }); i >= 0 && category != "" {
+	isSimilar := func(name string) bool { return strings.EqualFold(withoutSpaces(name), withoutSpaces(category)) }
+	if i := slices.IndexFunc(names, isSimilar); i >= 0 && category != "" {
 		hint = ": write it as " + quoteShort(names[i]) + ", as in the list of categories"
 	} else if len(names) > 0 {
+		const maxListed = 5
 		var some []string
-		for _, name := range names[:min(len(names), 5)] {
+		for _, name := range names[:min(len(names), maxListed)] {
 			some = append(some, quoteShort(name))
 		}
 		if len(names) > len(some) {
@@ -211,12 +231,14 @@ func (v *checker) suggestCategory(category string) string {
 
 func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }
 
+// text checks that a name is valid UTF-8, is not too long, and has no control characters.
 func (v *checker) text(p Place, s string) {
 	if flaw := textProblem(s); flaw != "" {
 		v.note(p, "%s %s", p.Field, flaw)
 	}
 }
 
+// position checks that x and y are both absent, or both present and within range.
 func (v *checker) position(p Place, x, y *float64) {
 	if x != nil && !isCoordinate(*x) {
 		v.note(p.of("x"), "%v is not a finite number of at most ±%.0f", *x, MaxCoordinate)
@@ -232,6 +254,7 @@ func (v *checker) position(p Place, x, y *float64) {
 	}
 }
 
+// note records a problem at p. Once the list is full, it only counts the problem.
 func (v *checker) note(p Place, format string, args ...any) {
 	if len(v.problems) >= jsonread.MaxProblems {
 		v.unlisted++

@@ -31,7 +31,7 @@ const (
 	MaxPicturesBytes = 12 << 20 // of all their URLs
 )
 
-// Draft describes a save.
+// Draft describes the latest save of a draft, without its design and pictures.
 type Draft struct {
 	ChartID    string    `json:"chart_id"`
 	Revision   string    `json:"revision"`              // opaque, and never used again
@@ -43,14 +43,14 @@ type Draft struct {
 	SavedBy    string    `json:"saved_by,omitempty"` // the name of the caller's identity
 }
 
-// WithDesign is a whole draft.
+// WithDesign is a draft together with its design and pictures.
 type WithDesign struct {
 	Draft
 	Design   json.RawMessage   `json:"design"`
 	Pictures map[string]string `json:"pictures"` // never nil
 }
 
-// Save creates or replaces a draft.
+// Save is a request that creates or replaces a draft.
 type Save struct {
 	ChartID    string
 	IfRevision string          // the revision that it replaces; empty: there must be no draft
@@ -59,16 +59,18 @@ type Save struct {
 	Seats      int             // the number of seats, shown in lists of drafts
 	Edited     bool            // false while the design equals the version BaseSHA256
 	Design     json.RawMessage // a JSON object, which Usher does not interpret
-	// Pictures are base64 data: URLs of PNG, JPEG or WebP files, by name. They replace all earlier ones. With nil, those stay.
+	// Pictures are base64 data: URLs of PNG, JPEG or WebP files, by name. They replace all earlier ones. If Pictures is nil,
+	// the earlier pictures stay.
 	Pictures map[string]string
 	// IdempotencyKey prevents a retry of a draft's first save from recreating the draft, for 24 hours after it was deleted.
 	IdempotencyKey string
 }
 
-// Deletion deletes a draft.
+// Deletion is a request that deletes a draft.
 type Deletion struct {
 	ChartID string
-	// IfRevision is the only revision to delete; empty: any. With it, a draft that is already gone is no error.
+	// IfRevision is the only revision to delete. If it is empty, any revision is deleted. If it is set, a draft that is already gone
+	// is not an error.
 	IfRevision string
 	// IdempotencyKey makes a retry succeed for 24 hours, and leave a new draft alone.
 	IdempotencyKey string
@@ -87,6 +89,7 @@ type Page struct {
 	Next  string  `json:"next,omitempty"`
 }
 
+// describe converts a stored draft to its public form. An all-zero Base means that the design did not begin from a chart.
 func describe(r *directory.Draft) Draft {
 	d := Draft{
 		ChartID: r.ChartID, Revision: fmt.Sprintf("%016x", r.Revision), Name: r.Name, Seats: int(r.Seats), Edited: r.Edited,

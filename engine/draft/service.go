@@ -24,12 +24,20 @@ type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
+// service implements Service. Drafts are recorded in the directory, the Raft group that holds the cluster's shared data.
 type service struct {
-	catalog *catalog.Catalog
-	ready   func(context.Context, ...error) error
-	venues  func(context.Context) []string
-	key     keyFunc
+	catalog *catalog.Catalog // gives access to charts, drafts, the caller's identity and this node's replicas
+
+	// ready returns an error if the engine cannot serve a call, or if one of the given results of input checks is an error.
+	ready func(context.Context, ...error) error
+	// venues returns the venues that share the caller's quotas.
+	venues func(context.Context) []string
+	// key returns the caller's idempotency key for an operation.
+	key keyFunc
 }
+
+// directoryGroup is the number of the directory's Raft group.
+const directoryGroup = 0
 
 // serviceOf unwraps a Service. It returns nil for a nil or zero one, so that methods panic only if they need its state.
 func serviceOf(svc *Service) (s *service) {
@@ -59,15 +67,20 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	if err := s.beginWrite(ctx, r.ChartID, invalid, r.check()); err != nil {
 		return Draft{}, err
 	}
+
+	// Build the command. Without an idempotency key it gets a random key, so that it can be proposed again if its result is lost.
 	cmd := &directory.SaveDraft{
 		ChartID: r.ChartID, By: s.venues(ctx), Revision: newRevision(), IfRevision: replaces, KeepPictures: r.Pictures == nil,
 		Key:          s.key(ctx, "save draft", r.IdempotencyKey).OrRandom(r.ChartID),
 		DraftContent: directory.DraftContent{Name: r.Name, Seats: uint32(r.Seats), Edited: r.Edited},
 	}
 	_, _ = hex.Decode(cmd.Base[:], []byte(r.BaseSHA256)) // it was checked
-	if i := s.catalog.Identity(ctx); i != nil {
-		cmd.SavedBy = strings.ToValidUTF8(i.Name[:min(len(i.Name), directory.MaxDraftText)], "")
+	if caller := s.catalog.Identity(ctx); caller != nil {
+		name := caller.Name[:min(len(caller.Name), directory.MaxDraftText)]
+		cmd.SavedBy = strings.ToValidUTF8(name, "") // the cut may have split a character
 	}
+
+	// Store the draft. Here and below, ForeignChart turns the error for another venue's chart into engine.ErrForbidden.
 	var pictures []byte
 	if len(r.Pictures) > 0 {
 		pictures, _ = json.Marshal(r.Pictures) // strings always have an encoding
@@ -76,8 +89,9 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 	if err != nil {
 		return Draft{}, catalog.ForeignChart(err)
 	}
+
 	// Build the result from the command. Reading the draft back could return another editor's revision, and this editor would then
-	// overwrite that save.
+	// overwrite that save. The state machine returns the revision in the generic field Token, and the time of the save in Expires.
 	return describe(&directory.Draft{ChartID: r.ChartID, Revision: res.Token, SavedAt: res.Expires, DraftContent: cmd.DraftContent}), nil
 }
 
@@ -89,7 +103,7 @@ func (svc *Service) Delete(ctx context.Context, r Deletion) error {
 		return err
 	}
 	key := s.key(ctx, "delete draft", r.IdempotencyKey).OrRandom(r.ChartID + " " + r.IfRevision)
-	_, err := s.catalog.Replicas.Commit(ctx, 0, &directory.DeleteDraft{ChartID: r.ChartID, By: s.venues(ctx), IfRevision: revision, Key: key})
+	_, err := s.catalog.Replicas.Commit(ctx, directoryGroup, &directory.DeleteDraft{ChartID: r.ChartID, By: s.venues(ctx), IfRevision: revision, Key: key})
 	return catalog.ForeignChart(err)
 }
 
@@ -99,8 +113,10 @@ func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
 	return serviceOf(svc).beginWrite(ctx, chartID, input.CheckID("chart_id", chartID))
 }
 
-// beginWrite returns an error if a write may not be proposed. It checks the chart's owner, although the state machine does so too. The
-// state machine knows only the venues that share the caller's quotas, and a page's web origin can limit the caller to fewer.
+// beginWrite returns an error if a write may not be proposed. invalid holds the results of the caller's input checks.
+//
+// It checks the chart's owner, although the state machine does so too. The state machine
+// knows only the venues that share the caller's quotas, and a page's web origin can limit the caller to fewer.
 func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err
@@ -111,6 +127,7 @@ func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...err
 	return s.catalog.Replicas.AwaitVersion(ctx, raftfsm.Version16, "drafts")
 }
 
+// newRevision returns a random revision. It is never 0, which stands for no revision.
 func newRevision() uint64 {
 	var b [8]byte
 	rand.Read(b[:])
@@ -127,11 +144,11 @@ func (svc *Service) Get(ctx context.Context, chartID string) (WithDesign, error)
 	if err != nil {
 		return WithDesign{}, err
 	}
-	r, design, pictures, err := s.catalog.Charts.Draft(ctx, chartID, venues)
+	stored, design, pictures, err := s.catalog.Charts.Draft(ctx, chartID, venues)
 	if err != nil {
 		return WithDesign{}, catalog.ForeignChart(err)
 	}
-	whole := WithDesign{Draft: describe(r), Design: design, Pictures: map[string]string{}}
+	whole := WithDesign{Draft: describe(stored), Design: design, Pictures: map[string]string{}}
 	if pictures != nil {
 		if err := json.Unmarshal(pictures, &whole.Pictures); err != nil {
 			return WithDesign{}, fmt.Errorf("%w: the pictures of the draft of %s: %w", disk.ErrDamaged, chartID, err)
@@ -154,17 +171,19 @@ func (svc *Service) List(ctx context.Context, f Filter) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
+
+	// The drafts are sorted by chart id, and the cursor is the last id of the previous page.
 	page := Page{Items: []Draft{}}
 	matches := catalog.ChartSearch(f.Query)
-	for _, r := range all {
-		if r.ChartID <= f.After || !matches(r.ChartID, r.Name) {
+	for _, stored := range all {
+		if stored.ChartID <= f.After || !matches(stored.ChartID, stored.Name) {
 			continue
 		}
 		if len(page.Items) == f.Limit {
 			page.Next = page.Items[f.Limit-1].ChartID
 			break
 		}
-		page.Items = append(page.Items, describe(r))
+		page.Items = append(page.Items, describe(stored))
 	}
 	return page, nil
 }

@@ -24,13 +24,14 @@ type Layout struct {
 // that its seats and areas use, in the order of first use.
 func Chart(l Layout) *chart.Chart {
 	c := &chart.Chart{Name: "Hall", Areas: slices.Clone(l.Areas)}
-	use := func(category string) {
+	addCategory := func(category string) {
 		if !slices.ContainsFunc(c.Categories, func(x chart.Category) bool { return x.Name == category }) {
 			c.Categories = append(c.Categories, chart.Category{Name: category})
 		}
 	}
 	perRow := cmp.Or(l.PerRow, 10)
 	for i := range l.Seats {
+		// Begin a new section and a new row where they are due.
 		if l.PerSection > 0 && i%l.PerSection == 0 {
 			c.Sections = append(c.Sections, chart.Section{Name: fmt.Sprint("S", i/l.PerSection)})
 		} else if i == 0 {
@@ -40,6 +41,8 @@ func Chart(l Layout) *chart.Chart {
 		if i%perRow == 0 {
 			section.Rows = append(section.Rows, chart.Row{Name: rowName(i / perRow)})
 		}
+
+		// Add the seat to the last row.
 		row := &section.Rows[len(section.Rows)-1]
 		number := fmt.Sprint(i%perRow + 1)
 		seat := chart.Seat{SeatID: row.Name + "-" + number, Number: number, Category: "seated"}
@@ -47,10 +50,10 @@ func Chart(l Layout) *chart.Chart {
 			l.Seat(i, &seat)
 		}
 		row.Seats = append(row.Seats, seat)
-		use(seat.Category)
+		addCategory(seat.Category)
 	}
 	for _, a := range l.Areas {
-		use(a.Category)
+		addCategory(a.Category)
 	}
 	return c
 }

@@ -16,12 +16,12 @@ import (
 // payment provider or a webhook is called again ends when it has passed on this clock or in real time.
 type Clock struct {
 	start   time.Time
-	running bool         // real time since start counts too
-	skipped atomic.Int64 // by Advance, in nanoseconds
+	running bool         // if true, the real time since start counts too
+	skipped atomic.Int64 // the total time that Advance has added, in nanoseconds
 
-	moving  sync.Mutex // held by Advance
-	mu      sync.Mutex // guards engines
-	engines []*engine.Engine
+	moving  sync.Mutex       // held by Advance
+	mu      sync.Mutex       // guards engines
+	engines []*engine.Engine // the engines that Advance waits for
 }
 
 var _ engine.Clock = (*Clock)(nil)
@@ -55,6 +55,8 @@ func (c *Clock) Advance(d time.Duration) {
 	}
 	c.moving.Lock()
 	defer c.moving.Unlock()
+
+	// Move from one due job to the next, and let the engines run their jobs after every step, including the last.
 	for next := c.catchUp(); d > 0; next = c.catchUp() {
 		step := min(next, d)
 		c.skipped.Add(int64(step))

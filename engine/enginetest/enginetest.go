@@ -88,8 +88,8 @@ func open(t testing.TB, cfg engine.Config) *engine.Engine {
 }
 
 // Drain returns when the engines' background work is idle: holds that are due have expired, payments are captured or
-// refunded, webhooks are delivered, and whatever failed waits for its retry, which Clock.Advance brings nearer. So it also
-// waits for calls to payment providers and webhooks. It ends the test if they are not idle within a minute.
+// refunded, webhooks are delivered, and whatever failed waits for its retry, which Clock.Advance brings nearer. Drain thus also
+// waits for calls to payment providers and webhooks. It ends the test if the engines are not idle within a minute.
 func Drain(t testing.TB, engines ...*engine.Engine) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -104,7 +104,7 @@ func Drain(t testing.TB, engines ...*engine.Engine) {
 // Check verifies the invariants of an engine's current state, as `usher check` does for a data directory.
 func Check(e *engine.Engine) error { return eachGroup(e, testhook.Group.Check) }
 
-// Snapshot makes an engine take a snapshot of each group, so that it starts from those when it is opened again.
+// Snapshot makes an engine take a snapshot of each Raft group, so that it starts from the snapshots when it is opened again.
 func Snapshot(e *engine.Engine) error { return eachGroup(e, testhook.Group.Snapshot) }
 
 func eachGroup(e *engine.Engine, do func(testhook.Group) error) error {

@@ -11,6 +11,10 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
+// The settings below use these terms. A claim is a request for seats, and a hold keeps the seats of a successful claim while its holder,
+// the buyer, pays. A place is room for one person: a seat, or one unit of a standing area. A guest is a buyer without an account. A
+// channel is a set of seats that is reserved for buyers who know its key. A group is one of the cluster's Raft groups.
+
 // Spec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
 // event's id is venue_id:event_date[:show_time].
 type Spec struct {

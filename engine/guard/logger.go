@@ -21,7 +21,7 @@ func Logger(l *slog.Logger) *slog.Logger {
 type handler struct {
 	inner    slog.Handler
 	fallback slog.Handler // with the attributes and groups of inner
-	first    *sync.Once
+	first    *sync.Once   // reports the first panic; shared with all handlers derived from this one
 }
 
 // runSafely calls f and reports whether f returned without a panic.
@@ -63,6 +63,7 @@ func (h *handler) WithGroup(name string) slog.Handler {
 	return h.with(func(base slog.Handler) slog.Handler { return base.WithGroup(name) })
 }
 
+// with returns a handler in which add was applied to both inner and fallback. If inner panics, the new handler uses only the fallback.
 func (h *handler) with(add func(slog.Handler) slog.Handler) slog.Handler {
 	next := &handler{fallback: add(h.fallback), first: h.first}
 	if !h.runSafely(func() { next.inner = add(h.inner) }) {

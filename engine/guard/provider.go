@@ -36,11 +36,12 @@ func (g *Guard) GatedProvider(method string, p payment.Provider, gate func(conte
 	return &guarded
 }
 
+// provider is the guarded form of a payment.Provider.
 type provider struct {
-	guard *Guard
-	name  string
-	inner payment.Provider
-	gate  func(context.Context) error
+	guard *Guard                      // its Run method turns a panic into an error
+	name  string                      // the setting that supplied the provider, for reports of panics
+	inner payment.Provider            // the embedder's provider
+	gate  func(context.Context) error // can refuse a call; may be nil
 }
 
 // notifier is a separate type, because callers check for payment.Notifier to find out whether a provider sends

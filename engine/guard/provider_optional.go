@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file forwards the optional methods of a payment provider. provider wraps the embedder's provider, p.inner, and p.guard.Run turns
+// a panic in it into an error. p.run and call do the same, but first consult a gate that can refuse the call.
+
 // A guarded provider implements all optional interfaces of payment.Provider. For those that the wrapped provider lacks,
 // it accepts every price, has no limits and reports no failed refunds; its other lists return errors.ErrUnsupported.
 var (
@@ -70,6 +73,8 @@ func (p *provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 	return call(ctx, p, "FailedRefunds", func() ([]payment.FailedRefund, error) { return inner.FailedRefunds(ctx) })
 }
 
+// SeeTo implements payment.RefundWatcher. A provider that does not watch refunds knows no failed refund, so the result is then
+// payment.ErrUnknownPayment.
 func (p *provider) SeeTo(ctx context.Context, refund, how string) error {
 	inner, ok := p.inner.(payment.RefundWatcher)
 	if !ok {

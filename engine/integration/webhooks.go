@@ -22,6 +22,8 @@ import (
 
 // This file creates, changes and lists a venue's webhooks. They are stored in the directory, the Raft group (number 0) that holds the
 // cluster's shared data. Creating and changing go through put, a compare-and-swap. Delivering the messages is not done here.
+// s.read returns the stored webhooks of all venues, and s.outbox gives access to the replicas, the clock and the state of deliveries.
+// Service is the exported handle, and serviceOf returns its implementation.
 
 var (
 	// ErrUnknownWebhook means that the venue has no webhook with this id.
@@ -81,11 +83,13 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 	request, err := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
 	w, err := s.put(ctx, n.VenueID, id, func(w *directory.Webhook) (changed bool, err error) {
-		if w.Revision == 0 {
+		if w.Revision == 0 { // the webhook does not exist yet
 			w.Secret = newSecret()
 			w.Created = s.outbox.Wall().UnixMilli()
 			return true, s.set(w, n.Settings)
 		}
+
+		// This is a retry, so it must ask for the same settings.
 		if old := settingsOf(w); !old.equal(&n.Settings) {
 			err = inventory.ErrIdempotencyMismatch
 		}
@@ -95,8 +99,10 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 }
 
 // ChangeWebhook calls change with a webhook's settings, and stores them unless it returns an error. If the webhook is changed
-// meanwhile, change is called again. The webhook keeps its position and its dead letters, and its deliveries are retried at
-// once. Errors: ErrUnknownWebhook, ErrWebhookExists.
+// meanwhile, change is called again. The webhook keeps its position in the feed of changes and its dead letters (the messages that
+// were given up on), and its deliveries are retried at once.
+//
+// Errors: ErrUnknownWebhook, ErrWebhookExists.
 func (svc *Service) ChangeWebhook(ctx context.Context, r Ref, change func(*Settings) error) (Webhook, error) {
 	s := serviceOf(svc)
 	w, err := s.update(ctx, r, func(w *directory.Webhook) (bool, error) {
@@ -127,7 +133,7 @@ func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, erro
 		err = input.Invalid("overlap_seconds", "is not between 0 and %d", MaxOverlap/time.Second)
 	}
 	return s.withSecret(s.update(ctx, r.Ref, func(w *directory.Webhook) (bool, error) {
-		if w.Rotation == request {
+		if w.Rotation == request { // a retry of the latest rotation
 			return false, nil
 		}
 		w.OldSecret = ""
@@ -147,7 +153,7 @@ func (svc *Service) DeleteWebhook(ctx context.Context, r Ref) error {
 	s := serviceOf(svc)
 	w, err := s.find(ctx, r)
 	if err == nil {
-		_, err = s.outbox.Replicas.Commit(ctx, 0, &directory.DeleteWebhook{ID: w.ID, Venue: w.Venue})
+		_, err = s.outbox.Replicas.Commit(ctx, directoryGroup, &directory.DeleteWebhook{ID: w.ID, Venue: w.Venue})
 	}
 	return err
 }
@@ -173,12 +179,12 @@ func (svc *Service) CheckWebhook(ctx context.Context, r Ref) error {
 // Webhooks returns a venue's webhooks, the oldest first.
 func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, error) {
 	s := serviceOf(svc)
-	x, err := s.read(ctx, venueID)
+	stored, err := s.read(ctx, venueID)
 	if err != nil {
 		return nil, err
 	}
 	all := []Webhook{}
-	for _, w := range x.Webhooks {
+	for _, w := range stored.Webhooks {
 		if w.Venue == venueID {
 			one, err := s.withProgress(ctx, w)
 			if err != nil {
@@ -190,7 +196,8 @@ func (svc *Service) Webhooks(ctx context.Context, venueID string) ([]Webhook, er
 	return all, nil
 }
 
-// id returns the id in the log. No webhook has the zero id.
+// id decodes WebhookID to the id under which the webhook is stored. For a malformed WebhookID it returns the zero id, which no
+// webhook has.
 func (r Ref) id() (id [10]byte) {
 	digits, ok := strings.CutPrefix(r.WebhookID, webhooks.WebhookPrefix)
 	if b, err := publicid.Encoding.DecodeString(digits); ok && err == nil && len(b) == len(id) {
@@ -200,10 +207,11 @@ func (r Ref) id() (id [10]byte) {
 }
 
 // find returns a webhook. It may just have been created through another node, so only the leader can say that it does not exist.
+// find therefore reads twice if need be: first as ctx says, and then from the leader. It fails if one of invalid is an error.
 func (s *service) find(ctx context.Context, r Ref, invalid ...error) (*directory.Webhook, error) {
 	for _, ctx := range []context.Context{ctx, withLeaderRead(ctx)} {
-		x, err := s.read(ctx, r.VenueID, invalid...)
-		if w := x.Webhook(r.VenueID, r.id()); w != nil || err != nil {
+		stored, err := s.read(ctx, r.VenueID, invalid...)
+		if w := stored.Webhook(r.VenueID, r.id()); w != nil || err != nil {
 			return w, err
 		}
 	}
@@ -227,23 +235,29 @@ func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...err
 // gets a new one with Revision 0. invalid holds the results of the caller's input checks; if one is an error, put fails with it.
 func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
 	for conflicts := 0; ; conflicts++ { // a write whose result was lost can conflict with itself
-		x, err := s.read(withLeaderRead(ctx), venueID, invalid...)
+		stored, err := s.read(withLeaderRead(ctx), venueID, invalid...)
 		if err != nil {
 			return nil, replicas.AfterSteps(conflicts, err)
 		}
-		c := &directory.PutWebhook{Webhook: *cmp.Or(x.Webhook(venueID, id), &directory.Webhook{ID: id, Venue: venueID})}
+
+		// Edit a copy of the webhook, inside the command that will store it.
+		current := cmp.Or(stored.Webhook(venueID, id), &directory.Webhook{ID: id, Venue: venueID})
+		c := &directory.PutWebhook{Webhook: *current}
 		if changed, err := change(&c.Webhook); err != nil || !changed {
 			return &c.Webhook, err
 		}
+
+		// The command succeeds only if the stored webhook still has the revision that was read.
 		c.Replaces = c.Revision
 		c.Revision++
-		if _, err := s.outbox.Replicas.Commit(ctx, 0, c); !errors.Is(err, directory.ErrConflict) {
+		if _, err := s.outbox.Replicas.Commit(ctx, directoryGroup, c); !errors.Is(err, directory.ErrConflict) {
 			return &c.Webhook, replicas.AfterSteps(conflicts, err)
 		}
 	}
 }
 
-// requestID returns what identifies a request and its retries.
+// requestID returns a hash that identifies a request and its retries; without a key, the hash is random. The error is that of an
+// invalid key.
 func requestID(operation, venueID, idempotencyKey string) ([16]byte, error) {
 	return input.HalfFingerprint(operation, venueID, cmp.Or(idempotencyKey, rand.Text())), input.CheckOptionalText("Idempotency-Key", idempotencyKey)
 }
@@ -291,6 +305,7 @@ func (s *service) shown(w *directory.Webhook) Webhook {
 	return out
 }
 
+// withSecret returns the public form of a webhook including its secret, or err if that is not nil.
 func (s *service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
 	if err != nil {
 		return Webhook{}, err
@@ -300,6 +315,7 @@ func (s *service) withSecret(w *directory.Webhook, err error) (Webhook, error) {
 	return out, nil
 }
 
+// withProgress returns the public form of a webhook with PendingSince set.
 func (s *service) withProgress(ctx context.Context, w *directory.Webhook) (Webhook, error) {
 	out := s.shown(w)
 	at, err := s.outbox.OldestPending(ctx, w)

@@ -12,7 +12,7 @@ import (
 	"syscall"
 )
 
-// kind is one cause of failure.
+// kind is one cause of failure, with the error numbers that report it.
 type kind struct {
 	posix  []syscall.Errno
 	native []syscall.Errno // the numbers of a system that does not use those of POSIX
@@ -62,10 +62,12 @@ func ReadOnly(err error) bool { return readOnly.wrappedBy(err) || readOnly.quote
 // FileInUse reports whether a file could not be opened, renamed or removed because it is open elsewhere. Only Windows has this error.
 func FileInUse(err error) bool { return fileInUse.wrappedBy(err) }
 
+// wrappedBy reports whether err wraps one of the kind's error numbers.
 func (k kind) wrappedBy(err error) bool {
 	return err != nil && k.any(func(errno syscall.Errno) bool { return errors.Is(err, errno) })
 }
 
+// quotedBy reports whether the text of err contains the message of one of the kind's error numbers.
 func (k kind) quotedBy(err error) bool {
 	return err != nil && k.any(func(errno syscall.Errno) bool { return strings.Contains(err.Error(), errno.Error()) })
 }

@@ -6,16 +6,17 @@ import (
 	"time"
 )
 
-// Clock is a clock.Clock whose readings a test sets. The test may write to its fields while nothing else
-// reads the clock.
+// Clock is a clock.Clock whose readings a test sets. It simulates the three clocks of a machine: the wall clock, the monotonic clock,
+// and the boot clock, which returns an id of the current boot and the time since then. The test may write to the fields
+// while nothing else reads the clock.
 type Clock struct {
 	mu    sync.Mutex
-	Now   time.Time     // of the wall clock
-	Mono  time.Duration // of the monotonic clock
-	ID    string        // of this boot
+	Now   time.Time     // the reading of the wall clock
+	Mono  time.Duration // the reading of the monotonic clock
+	ID    string        // the id of the current boot
 	Since time.Duration // the time since that boot
 	Asked int           // how often the boot clock was read
-	Told  time.Duration // what the boot clock said last
+	Told  time.Duration // the value of Since that Boot last returned
 }
 
 // NewClock returns the clock of a machine that was booted an hour ago.
@@ -77,6 +78,7 @@ func (c *Clock) Standstill(rng *rand.Rand, d time.Duration) {
 		c.Since += d
 	}
 	if effects&bootGoesBack != 0 {
+		// Go back to between a nanosecond and an hour before the last reading.
 		c.Since = c.Told - 1 - time.Duration(rng.Int64N(int64(time.Hour)))
 	}
 }

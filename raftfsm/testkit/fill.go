@@ -15,11 +15,15 @@ func FillDisk(t *testing.T, path string, left int) {
 		t.Fatal(err)
 	}
 	defer f.Close()
+
+	// Write until not even one byte fits. Each failure halves the chunk, so that the last block is used too.
 	for chunk := make([]byte, 1<<20); len(chunk) > 0; {
 		if _, err := f.Write(chunk); err != nil {
-			chunk = chunk[:len(chunk)/2] // so that the last block is used too
+			chunk = chunk[:len(chunk)/2]
 		}
 	}
+
+	// Shorten the file again, to free the bytes that are to be left.
 	info, err := f.Stat()
 	if err != nil {
 		t.Fatal(err)

@@ -23,17 +23,21 @@ func RunWithOwnMounts(t *testing.T) bool {
 	if os.Getenv(inNamespaceEnv) != "" {
 		return true
 	}
+
+	// Run only this test in the child, within the time that remains.
 	args := []string{"-test.run=^" + t.Name() + "$", "-test.v"}
 	if end, ok := t.Deadline(); ok {
 		args = append(args, fmt.Sprint("-test.timeout=", time.Until(end)))
 	}
 	cmd := exec.CommandContext(t.Context(), os.Args[0], args...)
 	cmd.Env = append(os.Environ(), inNamespaceEnv+"=1")
+
 	// Pdeathsig kills the child when the thread that started it ends, so this thread has to stay.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Unshareflags: syscall.CLONE_NEWNS}
 	if os.Geteuid() != 0 {
+		// Only root may mount, so make the child root in a user namespace of its own.
 		cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
 		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Geteuid(), Size: 1}}
 		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getegid(), Size: 1}}

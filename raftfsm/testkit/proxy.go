@@ -12,14 +12,14 @@ import (
 // for concurrent use.
 type Proxy struct {
 	ln   net.Listener
-	to   atomic.Value // string: where connections go; empty: nowhere
-	mute atomic.Bool
+	to   atomic.Value // the target's address, a string; if it is empty, new connections are closed
+	mute atomic.Bool  // responses are dropped
 
-	stall atomic.Pointer[stall]
+	stall atomic.Pointer[stall] // the latest Stall, or nil
 
-	mu    sync.Mutex
-	conns []net.Conn
-	wg    sync.WaitGroup
+	mu    sync.Mutex     // guards conns
+	conns []net.Conn     // both sides of each connection, for Cut
+	wg    sync.WaitGroup // counts the goroutines, for Close
 }
 
 // stall holds back the requests of the connections that began with prefix, until ended is closed.
@@ -45,11 +45,11 @@ func NewProxy(t testing.TB) *Proxy {
 	p.to.Store("")
 	p.wg.Go(func() {
 		for {
-			in, err := p.ln.Accept()
+			client, err := p.ln.Accept()
 			if err != nil {
 				return
 			}
-			p.wg.Go(func() { p.carry(in) })
+			p.wg.Go(func() { p.carry(client) })
 		}
 	})
 	return p
@@ -72,45 +72,45 @@ func (p *Proxy) Stall(prefix []byte) (resume func()) {
 func (p *Proxy) Addr() string { return p.ln.Addr().String() }
 
 // carry connects an accepted connection to the target, and copies the responses back until either side ends.
-func (p *Proxy) carry(in net.Conn) {
-	defer in.Close()
+func (p *Proxy) carry(client net.Conn) {
+	defer client.Close()
 	to := p.to.Load().(string)
 	if to == "" {
 		return
 	}
-	out, err := net.Dial("tcp", to)
+	target, err := net.Dial("tcp", to)
 	if err != nil {
 		return
 	}
-	defer out.Close()
+	defer target.Close()
 	p.mu.Lock()
-	p.conns = append(p.conns, in, out)
+	p.conns = append(p.conns, client, target)
 	p.mu.Unlock()
 	p.wg.Go(func() {
-		p.carryRequests(out, in)
-		out.Close()
+		p.carryRequests(target, client)
+		target.Close()
 	})
 	buf := make([]byte, 32<<10)
 	for {
-		n, err := out.Read(buf)
+		n, err := target.Read(buf)
 		if err != nil {
 			return
 		}
 		if p.mute.Load() {
 			continue
 		}
-		if _, err := in.Write(buf[:n]); err != nil {
+		if _, err := client.Write(buf[:n]); err != nil {
 			return
 		}
 	}
 }
 
 // carryRequests copies the requests to the target, and waits while a Stall applies. It returns when either connection has ended.
-func (p *Proxy) carryRequests(out, in net.Conn) {
-	var first []byte
+func (p *Proxy) carryRequests(target, client net.Conn) {
+	var first []byte // the data of the first read, which a stall's prefix is compared with
 	buf := make([]byte, 32<<10)
 	for {
-		n, err := in.Read(buf)
+		n, err := client.Read(buf)
 		if err != nil {
 			return
 		}
@@ -120,7 +120,7 @@ func (p *Proxy) carryRequests(out, in net.Conn) {
 		if s := p.stall.Load(); s != nil && bytes.HasPrefix(first, s.prefix) {
 			<-s.ended
 		}
-		if _, err := out.Write(buf[:n]); err != nil {
+		if _, err := target.Write(buf[:n]); err != nil {
 			return
 		}
 	}

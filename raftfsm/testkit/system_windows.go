@@ -25,5 +25,8 @@ func CPUTime(t testing.TB) time.Duration {
 	if err := windows.GetProcessTimes(windows.CurrentProcess(), &created, &exited, &kernel, &user); err != nil {
 		t.Fatal(err)
 	}
-	return time.Duration(kernel.Nanoseconds() + user.Nanoseconds() - 2*new(windows.Filetime).Nanoseconds()) // without the epoch of dates
+
+	// Nanoseconds treats a Filetime as a date, and shifts it to the Unix epoch. These two are durations, so undo the shift for each.
+	shift := new(windows.Filetime).Nanoseconds()
+	return time.Duration(kernel.Nanoseconds() + user.Nanoseconds() - 2*shift)
 }

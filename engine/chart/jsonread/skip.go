@@ -6,7 +6,11 @@ import (
 	"github.com/usherhq/usher/engine/chart/jsonread/scan"
 )
 
-// text returns the document for package scan, without copying its megabytes. No part of it may be kept.
+// This file moves the Reader through the document. Each function of package scan takes an offset, and scan.Space and scan.Value return
+// the offset after the white space or the value that begins there.
+
+// text returns the document for package scan, without copying its megabytes. The string shares the caller's bytes, so no substring
+// of it may be kept.
 func (r *Reader) text() string { return unsafe.String(unsafe.SliceData(r.data), len(r.data)) }
 
 // Skip steps past the next value, whatever its type.

@@ -8,7 +8,8 @@ import (
 )
 
 // This file reads single values: strings, numbers and booleans. A value of the wrong type is noted as a problem and skipped, and the
-// method returns a zero value, so that reading can continue.
+// method returns a zero value, so that reading can continue. r.data is the document, which is known to be well-formed JSON, and r.at is
+// the offset of the next byte to read. r.next skips white space and returns that byte without consuming it.
 
 // Text reads a string.
 func (r *Reader) Text() string {
@@ -26,9 +27,13 @@ func (r *Reader) Shared() string {
 		r.wrong("a string")
 		return ""
 	}
-	// A backslash in the document starts an escape, so with one, equal bytes do not mean equal text.
-	end := r.at + 1 + len(r.lastText)
-	if end < len(r.data) && r.data[end] == '"' && string(r.data[r.at+1:end]) == r.lastText && !strings.Contains(r.lastText, `\`) {
+
+	// Compare the document's bytes with the previous string. A backslash in the document starts an escape, so if the previous string
+	// contains a backslash, equal bytes do not mean equal text.
+	start := r.at + 1 // after the opening quote
+	end := start + len(r.lastText)
+	sameBytes := end < len(r.data) && r.data[end] == '"' && string(r.data[start:end]) == r.lastText
+	if sameBytes && !strings.Contains(r.lastText, `\`) {
 		r.at = end + 1
 		return r.lastText
 	}
@@ -52,7 +57,7 @@ func (r *Reader) Numbered() uint32 {
 // Texts returns the strings that Numbered has read, in the order of their numbers.
 func (r *Reader) Texts() []string { return r.texts }
 
-// Label reads a string or a number, as Name does. Equal strings in succession share their memory, as with Shared.
+// Label reads a string, or a number as it is written. Equal strings in succession share their memory.
 func (r *Reader) Label() string {
 	if r.next() == '"' {
 		return r.Shared()
@@ -97,7 +102,7 @@ func (r *Reader) Number() *float64 {
 	return &v
 }
 
-// Whole reads an integer. It notes a number with a fraction or an exponent.
+// Whole reads an integer. A number with a fraction or an exponent is noted as a problem.
 func (r *Reader) Whole() int {
 	literal, ok := r.literal("a whole number")
 	if !ok {
@@ -112,7 +117,7 @@ func (r *Reader) Whole() int {
 }
 
 // literal returns a number as it is written. A lenient Reader also accepts a number in quotes, and drops the ".0" that
-// some applications append to whole numbers.
+// some applications append to whole numbers. For any other value, literal notes that it must be want, and returns false.
 func (r *Reader) literal(want string) (string, bool) {
 	c := r.next()
 	if r.lenient && c == '"' {
@@ -121,7 +126,7 @@ func (r *Reader) literal(want string) (string, bool) {
 		if _, err := strconv.ParseFloat(text, 64); err == nil {
 			return strings.TrimSuffix(text, ".0"), true
 		}
-		r.at = before
+		r.at = before // the string is not a number, so go back and report it below
 	}
 	if c != '-' && (c < '0' || c > '9') {
 		r.wrong(want)
