@@ -14,7 +14,7 @@ const googleIssuer = "https://accounts.google.com"
 
 var errUnverified = errors.New("has an e-mail address that the identity provider does not mark as verified")
 
-// emailMarks are the claims that say whether the address is verified. Entra has only the second, and only on request.
+// emailMarks are the claims that say whether the address is verified. Microsoft Entra sends only xms_edov, and only on request.
 var emailMarks = []string{"email_verified", "xms_edov"}
 
 // marksEmail reports whether some claim marks the address as verified (if verified is true) or as unverified (if it is false). A
@@ -31,12 +31,16 @@ func (c claims) dropEmailMarks() {
 
 // checkEmail returns an error unless the person's address may give them a role.
 func (p *Provider) checkEmail(c claims) error {
-	if !c.marksEmail(true) || c.marksEmail(false) {
+	saysVerified := c.marksEmail(true)
+	saysUnverified := c.marksEmail(false)
+	if !saysVerified || saysUnverified {
 		return errUnverified
 	}
 	// A private Google account can have any address, which stays marked as verified after its owner has lost the mailbox.
 	_, domain, _ := strings.Cut(c.text("email"), "@")
-	if p.cfg.Issuer == googleIssuer && c.text("hd") == "" && domain != "gmail.com" && domain != "googlemail.com" {
+	inWorkspace := c.text("hd") != "" // the hosted domain, which only the accounts of a Google Workspace have
+	isGmail := domain == "gmail.com" || domain == "googlemail.com"
+	if p.cfg.Issuer == googleIssuer && !inWorkspace && !isGmail {
 		return errors.New("has an e-mail address of neither Gmail nor a Google Workspace, so Google cannot vouch for it")
 	}
 	return nil

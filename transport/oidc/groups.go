@@ -16,6 +16,9 @@ import (
 
 // This file turns what an OpenID Connect provider says about a person, its claims, into their name and role in the console. The
 // operator maps the provider's groups to roles.
+//
+// The subject is the provider's permanent id for a person. A provider may mark an e-mail address as verified, as unverified, or not at
+// all: marksEmail(true) and marksEmail(false) test for the first two.
 
 // personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
 // with that role.
@@ -26,6 +29,8 @@ func (p *Provider) personOf(subject string, c claims) (access.Person, error) {
 		p.cfg.Logger.Warn("usher: a person gets no role from the identity provider", "subject", subject, "why", err)
 		return person, fmt.Errorf("%w: %s %w", access.ErrForbidden, person.Name, err)
 	}
+
+	// Take the strongest role, and unite the venues of the groups that give it. No venues mean all venues.
 	person.Role = slices.MaxFunc(own, func(a, b Group) int { return slices.Index(roles, a.Role) - slices.Index(roles, b.Role) }).Role
 	for _, g := range own {
 		if g.Role != person.Role {
@@ -84,7 +89,8 @@ func (g Group) validate() error {
 // claims are what the provider says about a person.
 type claims map[string]any
 
-// at returns a claim. Its name may have dots itself, as the URLs do that some providers use as names.
+// at returns the claim with a name, or nil. Dots in the name lead into nested objects. The whole name is tried first, because some
+// providers use URLs, which contain dots, as names.
 func (c claims) at(name string) any {
 	if value, ok := c[name]; ok {
 		return value
@@ -107,7 +113,7 @@ func (c claims) has(name, text string) bool {
 	return c.at(name) == any(text) || slices.Contains(list, any(text))
 }
 
-// complete adds the claims of the UserInfo endpoint.
+// complete asks the provider's UserInfo endpoint about the person, and adds the claims that c, from the ID token, lacks.
 func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens *oauth2.Token, subject string) error {
 	var more claims
 	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
@@ -120,7 +126,9 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 	if info.Subject != subject {
 		return fmt.Errorf("%w: the identity provider has described another user", access.ErrUnauthenticated)
 	}
-	// A source vouches only for the address that it names itself.
+
+	// A mark of verification counts only for the address that came with it. So the token's mark is dropped if the token names no
+	// address (unless it says unverified), and the endpoint's mark is dropped if the endpoint names a different address.
 	if c["email"] == nil && !c.marksEmail(false) {
 		c.dropEmailMarks()
 	} else if !sameAddress(c.text("email"), more.text("email")) {
@@ -134,6 +142,7 @@ func (c claims) complete(ctx context.Context, provider *gooidc.Provider, tokens 
 	return nil
 }
 
+// lacksClaims reports whether the groups, the name, or a needed verification of the address is missing from the claims.
 func (p *Provider) lacksClaims(c claims) bool {
 	name, _ := p.nameIn(c)
 	return c.at(p.cfg.GroupsClaim) == nil || name == "" || p.cfg.GroupsClaim == "email" && !c.marksEmail(true)
@@ -172,8 +181,8 @@ func (p *Provider) nameOf(subject string, c claims) string {
 	return string(name) + string(suffix)
 }
 
-// groupsOf returns at least one of the mapped groups, or why the person has none. The error continues a sentence that begins
-// with their name, which is not logged.
+// groupsOf returns the configured groups that the person is in. If there are none, it returns an error, whose text continues a
+// sentence that begins with the person's name. The name is left out so that the error can be logged.
 func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 	claim := p.cfg.GroupsClaim
 	if c.at(claim) == nil {
@@ -182,6 +191,8 @@ func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 		}
 		return nil, fmt.Errorf("has no claim %q from the identity provider: ask an admin to give you a group or role there, or to check which claim has them", claim)
 	}
+
+	// Match each configured group. If the groups claim is "email", the name of a group is one person's address.
 	why := errors.New("is in no group that may use the console: ask an admin to add you to one")
 	if claim == "email" {
 		if err := p.checkEmail(c); err != nil {

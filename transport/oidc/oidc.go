@@ -125,7 +125,7 @@ func (p *Provider) Identify(ctx context.Context, a identity.Attempt, code string
 		return access.Person{}, fmt.Errorf("%w: the ID token is invalid: %v", access.ErrUnauthenticated, err)
 	case subtle.ConstantTimeCompare([]byte(token.Nonce), []byte(a.Nonce)) != 1 || token.Subject == "":
 		return access.Person{}, fmt.Errorf("%w: the ID token is for another sign-in", access.ErrUnauthenticated)
-	case said["azp"] != nil && said["azp"] != any(p.cfg.ClientID):
+	case said["azp"] != nil && said["azp"] != any(p.cfg.ClientID): // azp is the authorized party
 		return access.Person{}, fmt.Errorf("%w: the ID token was issued to another client", access.ErrUnauthenticated)
 	}
 	if p.lacksClaims(said) && provider.UserInfoEndpoint() != "" { // some providers keep their ID tokens small
@@ -159,7 +159,8 @@ func (p *Provider) discover(ctx context.Context, a identity.Attempt) (*gooidc.Pr
 	return provider, client, nil
 }
 
-// exchangeError leaves out the body of the provider's response, since anybody may ask.
+// exchangeError explains why a code could not be redeemed. It leaves out the body of the provider's response, because anybody can
+// attempt a sign-in and read the error.
 func exchangeError(err error) error {
 	var rejected *oauth2.RetrieveError
 	switch {

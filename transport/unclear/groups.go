@@ -25,16 +25,18 @@ type Groups struct {
 	listed  []member // the first maxSingle of each group
 }
 
+// member is a problem that may be listed, with the group that it belongs to.
 type member struct {
 	Question
 	of    *group
-	first bool
+	first bool // whether it is the first problem of its group
 }
 
+// group counts similar problems, and records the lines that have them.
 type group struct {
 	text   string // of the first problem
 	count  int
-	ranges [][2]int // the lines after the first
+	ranges [][2]int // the lines of all problems but the first, as inclusive ranges
 	cut    bool     // some lines are missing from ranges
 }
 
@@ -43,13 +45,13 @@ func (g *Groups) Add(q Question) {
 	to := g.groupOf(q)
 	to.count++
 	if to.count <= maxSingle {
-		g.listed = append(g.listed, member{q, to, to.count == 1})
+		g.listed = append(g.listed, member{Question: q, of: to, first: to.count == 1})
 	}
 
 	// Record the line: extend the last range if the line continues it, or else begin a new range.
 	line, ok := lineOf(q.Where)
 	switch n := len(to.ranges); {
-	case to.count == 1:
+	case to.count == 1: // the first problem is listed with its own line
 	case n > 0 && (to.ranges[n-1][1] == line-1 || to.ranges[n-1][1] == line):
 		to.ranges[n-1][1] = line
 	case ok && n < maxRanges:
@@ -59,11 +61,15 @@ func (g *Groups) Add(q Question) {
 	}
 }
 
+// groupOf returns the group for a problem. Among the groups of the problem's shape, that is the group with the same text, or else a
+// new group if Examples allows one, or else the last group.
 func (g *Groups) groupOf(q Question) *group {
 	if g.byShape == nil {
 		g.byShape = map[string][]*group{}
 	}
-	shape := withoutValues(strings.ReplaceAll(q.Where, ".", " ") + " " + q.Problem) // a path in JSON keeps its last field
+
+	// Dots become spaces so that a JSON path such as "rows[3].name" loses only the word with the index, and keeps "name".
+	shape := withoutValues(strings.ReplaceAll(q.Where, ".", " ") + " " + q.Problem)
 	similar := g.byShape[shape]
 	if i := slices.IndexFunc(similar, func(to *group) bool { return to.text == q.Problem }); i >= 0 {
 		return similar[i]
@@ -86,6 +92,7 @@ func lineOf(where string) (line int, ok bool) {
 func withoutValues(text string) string {
 	kept := make([]byte, 0, len(text))
 	for previous := ""; text != ""; text = strings.TrimLeft(text, " ,…") {
+		// A quoted cell is skipped whole. Any other word ends at a space or a quote, and is kept unless it is a value.
 		word, err := strconv.QuotedPrefix(text)
 		if err != nil {
 			word = text

@@ -30,7 +30,8 @@ var tree embed.FS
 
 var pageFiles = sync.OnceValue(func() map[string]*content.File { return load(tree) })
 
-// policy also allows seat view images, which are hosted on the venue's own servers.
+// policy is the page's Content-Security-Policy. It extends the server's default to allow images of the view from a seat, which are
+// hosted on the venue's own servers.
 var policy = strings.Replace(content.SecurityPolicy, "img-src 'self'", "img-src 'self' https:", 1)
 
 // stripePolicy also allows what Stripe's elements need
@@ -42,11 +43,12 @@ var stripePolicy = strings.NewReplacer(
 	"require-trusted-types-for 'script'", "frame-src https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com",
 ).Replace(policy)
 
+// page is the handler that serves the buyer's page and its files.
 type page struct {
-	files  map[string]*content.File // by their path
-	policy string
-	opener string
-	banner func(*http.Request) template.HTML // nil: none
+	files  map[string]*content.File          // by their URL path
+	policy string                            // the Content-Security-Policy header
+	opener string                            // the Cross-Origin-Opener-Policy header
+	banner func(*http.Request) template.HTML // returns markup for the top of the page; may be nil
 }
 
 // Handler serves the page at /, the client at /usher.js with its modules under /client/ and its types at /usher.d.ts, the
@@ -112,7 +114,7 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	isIndex := f == p.files["/"]
-	f = f.Below(proxy.BasePath(r))
+	f = f.Below(proxy.BasePath(r)) // a reverse proxy may serve the site under a path prefix
 	if p.banner != nil && isIndex {
 		f = content.NewFile("index.html", bytes.Replace(f.Plain, []byte("<body>"), []byte("<body>\n  "+p.banner(r)), 1))
 	}

@@ -53,8 +53,9 @@ func Calendar(m *mail.Message, site Site, organizer string, now time.Time) strin
 
 // calendarEntry is one event, or the runs of consecutive events of a span.
 type calendarEntry struct {
-	id   string // unique within the order, and unchanged by a postponement or a change of the span, so that calendars replace the entry
-	runs [][]mail.Event
+	// id is unique within the order. A postponement or a change of the span keeps it, so that calendars replace the old entry.
+	id   string
+	runs [][]mail.Event // the entry's events, with a gap between each run and the next
 }
 
 // entriesOf returns an entry for each event of an order, or one for a span.
@@ -66,7 +67,8 @@ func entriesOf(o *mail.Order) (all []calendarEntry) {
 		return all
 	}
 
-	// A night that is not on the passes may be any event of the series, so it continues no run.
+	// The nights that the passes admit to form runs. A night with separate tickets need not be adjacent to those, so it is a run
+	// of its own. If no night is left, one event stands for the order, so that the entry can be cancelled.
 	runs := runsOf(o, isOnPass)
 	for _, ev := range o.Events {
 		if admits(&ev) && !isOnPass(&ev) {

@@ -18,20 +18,25 @@ import (
 
 // content is what the templates lay out, in this order. Each text is one line.
 type content struct {
-	Language, Dir, Align, AlignEnd string
-	Subject                        string
+	// These fields apply to the whole message.
+	Language        string // the language's code, such as "en"
+	Dir             string // the direction of writing: "ltr" or "rtl"
+	Align, AlignEnd string // the sides at which a line of text begins and ends: "left" or "right"
+	Subject         string
 
+	// These fields are the body.
 	Logo    *Image
-	Sender  string
+	Sender  string // the venue's name, or the console's address in a message to staff
 	Title   string
-	Intro   []string
-	Code    string
+	Intro   []string // the greeting and the first paragraphs
+	Code    string   // a confirmation code for the reader to enter
 	Notices []string // what the reader must not miss
 	Button  *link
 	Events  []eventCard
-	Summary []summaryRow
-	Notes   []string
+	Summary []summaryRow // the receipt, or the totals of held tickets
+	Notes   []string     // closing remarks
 
+	// These fields are the footer, which is about the venue.
 	Address []string
 	Contact *link
 	Legal   []link
@@ -39,16 +44,19 @@ type content struct {
 
 type link struct{ Label, URL string }
 
+// fact is a value with its label.
 type fact struct{ Label, Value string }
 
+// summaryRow is one row of the table of totals.
 type summaryRow struct {
 	Label, Value string
 	Breakdown    []fact // amounts that add up to Value
 }
 
+// eventCard is the box that shows one event, with the tickets for it.
 type eventCard struct {
 	Name, When, Where string
-	Status            string   // if the reader has no tickets for it any more
+	Status            string   // why the reader has no tickets for the event any more, or empty
 	GivenBack         []string // what has become of each place that was listed for resale
 	Note              string
 	Link              *link
@@ -64,11 +72,11 @@ type writer struct {
 	site Site
 	now  time.Time
 
-	isSpan bool // the message is about the order of a span
+	isSpan bool // the order is for consecutive events that were sold together, such as a hotel stay
 
-	ticketsLeft  int // how many more QR codes the message has room for
-	ticketsShown int
-	images       []*Image
+	ticketsLeft  int      // how many more QR codes the message has room for
+	ticketsShown int      // how many QR codes it has so far
+	images       []*Image // the inline images to attach
 }
 
 // write fills in the content for the message's kind.
@@ -83,6 +91,7 @@ func (w *writer) write() error {
 		w.AlignEnd = "left"
 	}
 	w.venue()
+
 	switch m := w.msg; {
 	case isAboutOrder(m):
 		return w.order(&m.Orders[0])
@@ -104,6 +113,7 @@ func (w *writer) write() error {
 	return nil
 }
 
+// hasOrders reports whether a message has at least one order, and each of its orders has an event.
 func hasOrders(m *mail.Message) bool {
 	return len(m.Orders) > 0 && !slices.ContainsFunc(m.Orders, func(o mail.Order) bool { return len(o.Events) == 0 })
 }
@@ -153,7 +163,14 @@ func (w *writer) turn() {
 		w.leadBack(w.texts.BookNow, w.texts.TurnInShop)
 		return
 	}
-	why := map[string]string{"no_seats": w.texts.NoSeats, "too_expensive": w.texts.TooExpensive, "limit": w.texts.OverLimit, "not_on_sale": w.texts.NotOnSale}
+
+	// Nothing is held, so the reader must choose. If they had asked for seats, the message first says why they got none.
+	why := map[string]string{
+		"no_seats":      w.texts.NoSeats,
+		"too_expensive": w.texts.TooExpensive,
+		"limit":         w.texts.OverLimit,
+		"not_on_sale":   w.texts.NotOnSale,
+	}
 	choose := w.texts.TurnChoose
 	if m.Guaranteed > 0 {
 		choose = w.fill(w.texts.TurnKept, strconv.Itoa(m.Guaranteed))
@@ -172,6 +189,8 @@ func (w *writer) renewal() {
 	if m.Missed > 0 {
 		w.Notices = append(w.Notices, w.texts.RenewMissed)
 	}
+
+	// The card that held has added is for the season's first event. Make it stand for the whole season.
 	w.Events[0].Name = Line(m.Package.DisplayName)
 	w.Events[0].When = w.fill(w.texts.FirstDate, w.when(m.Event))
 	address := w.site.eventURL(m.Event.EventID, "", "") + "&package=" + url.QueryEscape(m.Package.Name) + "#offer=" + url.QueryEscape(m.Link)
@@ -179,7 +198,8 @@ func (w *writer) renewal() {
 	w.Notes = []string{w.texts.KeepPrivate}
 }
 
-// held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets.
+// held says what is held, and until when. The places are a plain list, so that nobody takes them for tickets. ends is the sentence
+// that takes the deadline, and typesDropped is the notice to add if a ticket type was not available.
 func (w *writer) held(ends, typesDropped string) {
 	card := w.event(w.msg.Event)
 	m := w.msg
@@ -257,6 +277,7 @@ func (w *writer) deadline() string {
 	return w.dateAndTime(at) + " (" + w.isolate(zone) + ")"
 }
 
+// event returns the card of an event, without tickets.
 func (w *writer) event(ev *mail.Event) eventCard {
 	return eventCard{Name: eventName(ev), When: w.when(ev), Where: where(ev)}
 }
@@ -272,6 +293,7 @@ func eventName(ev *mail.Event) string {
 	return Line(cmp.Or(ev.Name, ev.Venue.Name, ev.Venue.VenueID, ev.EventID))
 }
 
+// where returns the name and address of an event's venue as one line.
 func where(ev *mail.Event) string {
 	return Line(strings.Join(lines(ev.Venue.Name+"\n"+ev.Venue.Address), ", "))
 }

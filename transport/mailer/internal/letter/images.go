@@ -11,6 +11,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/qrcode"
 )
 
+// This file makes the images of an e-mail: the tickets' QR codes and the venue's logo. They are attached to the message, and its HTML
+// refers to them by ID.
+
 // Sizes on the screen, in CSS pixels.
 const (
 	qrSide                      = 240
@@ -42,10 +45,11 @@ func (w *writer) qrCode(text string, number int) (*Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	return w.embed(&Image{Name: fmt.Sprintf("ticket-%d.png", number), Type: "image/png", Data: code.PNG(3 * qrSide), Width: qrSide, Height: qrSide}), nil
+	const pixelsPerCSSPixel = 3
+	return w.embed(&Image{Name: fmt.Sprintf("ticket-%d.png", number), Type: "image/png", Data: code.PNG(pixelsPerCSSPixel * qrSide), Width: qrSide, Height: qrSide}), nil
 }
 
-// logo returns nil if the venue has none that can be read.
+// logo attaches the venue's logo and returns it. It returns nil if the venue has no logo that can be decoded.
 func (w *writer) logo() *Image {
 	i := &Image{Name: "logo.png", Type: "image/png", Data: w.msg.Logo.Data}
 	decode := png.DecodeConfig
@@ -58,6 +62,8 @@ func (w *writer) logo() *Image {
 	if err != nil {
 		return nil
 	}
+
+	// Shrink the displayed size to fit the limits, keeping the proportions, and round it to whole pixels.
 	width, height := float64(size.Width), float64(size.Height)
 	scale := min(1, maxLogoWidth/width, maxLogoHeight/height)
 	i.Width, i.Height = max(1, int(width*scale+0.5)), max(1, int(height*scale+0.5))

@@ -17,6 +17,9 @@ import (
 	"golang.org/x/text/number"
 )
 
+// This file chooses the language of a message, and formats values in that language. The translated sentences themselves are in a texts
+// value, one for each language.
+
 // locale formats texts, dates and money for a reader.
 type locale struct {
 	texts *texts
@@ -41,7 +44,8 @@ func (l locale) rightToLeft() bool { return l.texts == &arabic }
 
 func (l locale) american() bool { return l.tag.String() == "en-US" }
 
-// isolate keeps a value in another script from being mixed up with the words around it.
+// isolate keeps a value in another script from being mixed up with the words around it. In right-to-left text, it wraps the value in
+// Unicode's FIRST STRONG ISOLATE and POP DIRECTIONAL ISOLATE.
 func (l locale) isolate(value string) string {
 	if l.rightToLeft() {
 		return "\u2068" + value + "\u2069"
@@ -85,7 +89,8 @@ func (l locale) time(at time.Time) string {
 	return at.Format("15:04")
 }
 
-// money returns "" for nil. Package currency has the symbols, but does not know where a language puts them.
+// money formats an amount with its currency symbol, and returns "" for nil. Package currency knows the symbols, but not where a
+// language puts them.
 func (l locale) money(m *payment.Money) string {
 	if m == nil {
 		return ""
@@ -99,6 +104,8 @@ func (l locale) money(m *payment.Money) string {
 		symbol = message.NewPrinter(l.tag).Sprint(currency.Symbol(unit))
 	}
 	value := l.numbers().Sprint(number.Decimal(float64(m.Amount)/math.Pow10(digits), number.Scale(digits)))
+
+	// English puts the symbol first, with a no-break space after letters such as "CHF". The other languages put it last.
 	switch last, _ := utf8.DecodeLastRuneInString(symbol); {
 	case l.texts != &english:
 		return value + "\u00a0" + symbol
@@ -112,6 +119,7 @@ func (l locale) percent(p tax.Percent) string {
 	return l.numbers().Sprint(number.Percent(float64(p)/tax.MaxPercent, number.MaxFractionDigits(4)))
 }
 
+// numbers returns the printer that writes numbers with the reader's separators.
 func (l locale) numbers() *message.Printer {
 	if l.texts == &arabic {
 		return message.NewPrinter(language.English) // the same digits as in dates, seats and codes

@@ -17,16 +17,19 @@ import (
 
 // ticketCard is one ticket or pass as the message shows it.
 type ticketCard struct {
-	Position, Place, Details, Name, ID string
-	QRCode                             *Image
-	QRLabel                            string
+	Position string // such as "Ticket 1 of 3"
+	Place    string // the seat or the standing area
+	Details  string // the category, the ticket type and the price
+	Name, ID string // the name on the ticket, and the ticket's id
+	QRCode   *Image // nil if the ticket has no code
+	QRLabel  string
 }
 
 var orderKinds = []mail.Kind{mail.Tickets, mail.OrderChanged, mail.OrderCancelled, mail.EventPostponed, mail.EventCancelled}
 
 func isAboutOrder(m *mail.Message) bool { return slices.Contains(orderKinds, m.Kind) && hasOrders(m) }
 
-// order fills in a message about an order.
+// order fills in a message about an order. whole is the order with all its nights.
 func (w *writer) order(whole *mail.Order) error {
 	// Limit the message to the nights that have changed. A span is always shown as a whole.
 	o := newsOf(whole)
@@ -37,18 +40,20 @@ func (w *writer) order(whole *mail.Order) error {
 
 	// Write the introduction, the money, and the notices.
 	valid, codes := countTickets(o)
-	all, _ := countTickets(whole)
-	hasOtherTickets := all+whole.ForResale > valid+o.ForResale
+	validInWhole, _ := countTickets(whole)
+	stillOwned := validInWhole + whole.ForResale // a ticket that is offered for resale is not valid, but is still the buyer's
+	hasOtherTickets := stillOwned > valid+o.ForResale
+	onlySomeNights := len(o.Events) < len(whole.Events)
 	w.introduce(o, valid, hasOtherTickets)
 	w.receipt(o)
-	w.refunds(o, len(o.Events) < len(whole.Events))
+	w.refunds(o, onlySomeNights)
 	if codes > w.ticketsLeft {
 		w.Notices = append(w.Notices, w.fill(w.texts.MoreTickets, strconv.Itoa(w.ticketsLeft), strconv.Itoa(codes)))
 	}
 	if o.ForResale > 0 && valid > 0 {
 		w.Notices = append(w.Notices, w.forResale(o))
 	}
-	if all+whole.ForResale > 0 {
+	if stillOwned > 0 {
 		w.Button = w.orderLink(whole)
 		w.Notes = append(w.Notes, w.texts.KeepPrivate)
 	}
@@ -74,6 +79,8 @@ func newsOf(whole *mail.Order) *mail.Order {
 	if len(o.Events) == 0 || len(o.Events) == len(whole.Events) {
 		return whole
 	}
+
+	// What describes the order as a whole does not apply to a selection of its nights.
 	o.Package = mail.Package{}
 	o.Passes = nil
 	o.ForResale = 0
@@ -120,15 +127,15 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	}
 
 	// List the places that were given back for resale.
-	for _, place := range w.places(ev.ResoldPlaces, false) {
+	for _, place := range w.places(ev.ResoldPlaces, withOwnCode) {
 		card.GivenBack = append(card.GivenBack, w.texts.Resold+w.texts.Colon+place)
 	}
-	for _, place := range w.places(ev.ListedPlaces, false) {
+	for _, place := range w.places(ev.ListedPlaces, withOwnCode) {
 		card.GivenBack = append(card.GivenBack, w.texts.ForResale+w.texts.Colon+place)
 	}
 
 	// List the night's places that a pass admits to, if they differ from the passes' own places.
-	if places := w.places(ev.Tickets, true); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, false)) {
+	if places := w.places(ev.Tickets, coveredByPass); len(places) > 0 && !slices.Equal(places, w.places(o.Passes, withOwnCode)) {
 		card.Held = places
 		if !o.IsSpan { // the note speaks of a season pass
 			card.Note = w.texts.OnPass
@@ -136,6 +143,12 @@ func (w *writer) night(o *mail.Order, ev *mail.Event) eventCard {
 	}
 	return card
 }
+
+// The values of the parameter onPass of places.
+const (
+	coveredByPass = true  // the tickets for which a pass is shown at the door
+	withOwnCode   = false // all other tickets, and the passes themselves
+)
 
 // places returns the sorted descriptions of the tickets' places: of the tickets that are on a pass if onPass is true, and otherwise
 // of the rest.
@@ -149,7 +162,7 @@ func (w *writer) places(tickets []mail.Ticket, onPass bool) (all []string) {
 	return all
 }
 
-// addCard adds a card with as many of its QR codes as the message has room for.
+// addCard adds a card with as many of the tickets' QR codes as the message has room for. total counts the QR codes of all cards.
 func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error {
 	for i := range tickets {
 		if tickets[i].OnPass || w.ticketsLeft == 0 {
@@ -167,6 +180,7 @@ func (w *writer) addCard(card eventCard, tickets []mail.Ticket, total int) error
 	return nil
 }
 
+// topicOf returns what a subject calls an order: the name of its package, such as a season, or else that of its main event.
 func topicOf(o *mail.Order) string {
 	return cmp.Or(Line(o.Package.DisplayName), eventName(mainEvent(o))+others(len(currentEvents(o))))
 }
@@ -183,6 +197,8 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 		w.Notices = append(w.Notices, w.texts.OthersStay)
 		changed = w.texts.NightsIntro
 	}
+
+	// Two cases have an introduction of their own: a corrected time zone, and an order whose tickets are all offered for resale.
 	if w.msg.ZoneCorrected {
 		w.begin(w.texts.Zone, topic, w.texts.ZoneIntro)
 		return
@@ -191,13 +207,14 @@ func (w *writer) introduce(o *mail.Order, tickets int, hasOthers bool) {
 		w.begin(w.texts.Changed, topic, w.forResale(o))
 		return
 	}
+
 	switch w.msg.Kind {
 	case mail.OrderChanged:
 		w.begin(w.texts.Changed, topic, changed)
 	case mail.OrderCancelled:
 		w.begin(w.texts.Cancelled, topic, w.texts.CancelledIntro)
 	case mail.EventPostponed:
-		intro := w.texts.MovedOneOf // the message does not say which
+		intro := w.texts.MovedOneOf // the message's data does not say which event has moved
 		if len(o.Events) == 1 {
 			intro = w.fill(w.texts.MovedIntro, w.when(&o.Events[0]))
 		}
@@ -224,6 +241,7 @@ func (w *writer) forResale(o *mail.Order) string {
 	return w.fill(w.texts.ForResaleNote, strconv.Itoa(o.ForResale))
 }
 
+// ticket returns the card of a ticket, with its QR code. number counts from 1 to total.
 func (w *writer) ticket(t *mail.Ticket, number, total int) (card ticketCard, err error) {
 	card = ticketCard{
 		Position: w.fill(w.texts.Nth, strconv.Itoa(number), strconv.Itoa(total)), Place: w.place(t),
@@ -267,10 +285,11 @@ func (w *writer) orderLink(o *mail.Order) *link {
 	return &link{w.texts.ShowTickets, w.site.eventURL(mainEvent(o).EventID, "order", o.Link)}
 }
 
+// reference returns the code by which the buyer and the box office refer to an order.
 func reference(o *mail.Order) string { return Line(cmp.Or(o.Code, o.BookingID)) }
 
-// currentEvents returns the events that an order is named after: those for which it has tickets, valid or for resale. Without any,
-// they are those that were not exchanged, or else all.
+// currentEvents returns the events that an order is named after: the events for which it has tickets, valid or for resale. If there
+// are none, it returns the events that were not exchanged, and failing that all events.
 func currentEvents(o *mail.Order) []mail.Event {
 	if current := eventsWhere(o, func(ev mail.Event) bool { return len(ev.Tickets) > 0 || ev.ForResale > 0 }); len(current) > 0 {
 		return current
@@ -287,7 +306,7 @@ func mainEvent(o *mail.Order) *mail.Event {
 	return &current[max(0, slices.IndexFunc(current, func(ev mail.Event) bool { return len(ev.Tickets) > 0 }))]
 }
 
-// cancelledEvents leaves out the nights that the buyer has exchanged for others.
+// cancelledEvents returns an order's cancelled events, except the nights that the buyer has exchanged for others.
 func cancelledEvents(o *mail.Order) []mail.Event {
 	return eventsWhere(o, func(ev mail.Event) bool { return ev.Cancelled && !ev.Exchanged })
 }

@@ -6,10 +6,13 @@ import (
 	"unicode"
 )
 
+// This file cleans text that other people have entered, such as names and addresses, before it goes into an e-mail's headers or body.
+
 // maxLine is in characters. It keeps a header without spaces within the 998 bytes of RFC 5322.
 const maxLine = 300
 
-// Line returns somebody's text as one line of limited length, without control characters and those that reorder the text around it.
+// Line returns a text as one line of at most maxLine characters. The result has no control characters, and no characters that change
+// the direction of the text around them.
 func Line(text string) string {
 	line := unlimitedLine(text)
 	if runes := []rune(line); len(runes) > maxLine {
@@ -18,6 +21,7 @@ func Line(text string) string {
 	return line
 }
 
+// unlimitedLine replaces control characters with spaces, drops the marks of direction, and collapses white space.
 func unlimitedLine(text string) string {
 	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		switch {

@@ -49,17 +49,20 @@ func (w *writer) withTax(label string, total *payment.Money, b *tax.Breakdown) s
 	return row
 }
 
-// refunds says how far each refund has come. someNights means that o has only the nights that the message is about.
+// refunds adds notices that say how far each refund has come. someNights is true if o is not the whole order, but only the nights that
+// the message is about.
 func (w *writer) refunds(o *mail.Order, someNights bool) {
 	note := func(text string, amount *payment.Money) {
 		if amount != nil {
 			w.Notices = append(w.Notices, w.fill(text, w.money(amount)))
 		}
 	}
+
+	// A confirmation or a postponement does not report refunds that are made or under way.
 	if w.msg.Kind != mail.Tickets && w.msg.Kind != mail.EventPostponed {
 		if someNights {
 			w.refundsOfNights(o)
-		} else if o.Refunds == (mail.Refunds{}) { // an application has made the message, and has not divided its refunds
+		} else if o.Refunds == (mail.Refunds{}) { // an application built the message, and gave only the total of the refunds
 			note(w.texts.RefundNote, o.Refunded)
 		} else {
 			note(w.texts.RefundNote, o.Refunds.Made)
@@ -68,6 +71,8 @@ func (w *writer) refunds(o *mail.Order, someNights bool) {
 		note(w.texts.ChargedBackNote, o.ChargedBack)
 		note(w.texts.OnHoldNote, o.Refunds.OnHold)
 	}
+
+	// Every message reports money that the buyer has to ask for.
 	note(w.texts.RefusedNote, o.Refunds.Refused)
 	note(w.texts.OwedNote, o.Owed)
 	if outlook := w.refundOutlook(o); outlook != "" {
@@ -84,8 +89,9 @@ func (w *writer) refundsOfNights(o *mail.Order) {
 	}
 }
 
-// refundOutlook returns what a cancellation means for money that has no refund so far, or "". The cancellation of an event may
-// be sent before its refunds are recorded, and need not have any.
+// refundOutlook returns the notice that tells the buyer what to expect after a cancellation, if their money has not been refunded so
+// far. It returns "" if there is nothing to say. The message that an event is cancelled may be sent before the refunds are recorded,
+// and the event need not refund automatically at all (Event.Refunds).
 func (w *writer) refundOutlook(o *mail.Order) string {
 	if w.msg.Kind == mail.OrderCancelled && o.Amount != nil && o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil {
 		return w.texts.AskForRefund

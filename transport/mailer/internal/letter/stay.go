@@ -10,9 +10,12 @@ import (
 // This file presents an order for a span in a message. A span is consecutive events (nights) that were sold together, such as a
 // hotel stay or a journey. It is shown as one card with its first and last date, and with its passes: a pass is one QR code for the
 // same place on all nights. A run is a sequence of consecutive nights.
+//
+// A card is a box in the message that shows a name, dates and tickets. A night is given back if the buyer has offered its places for
+// resale. w.texts holds the sentences in the reader's language.
 
-// stay adds the card that has a span's passes, and a card for each night that needs more words. codes counts the order's
-// QR codes.
+// stay adds the cards of a span. The first card shows the passes or, if none is left, the cancelled nights. A further card follows for
+// each night that the first does not describe fully. whole is the order with all its nights, and codes counts its QR codes.
 func (w *writer) stay(whole *mail.Order, codes int) error {
 	if len(whole.Passes) > 0 {
 		if err := w.addCard(w.passCard(whole), whole.Passes, codes); err != nil {
@@ -39,11 +42,15 @@ func (w *writer) passCard(o *mail.Order) eventCard {
 	runs := runsOf(o, isOnPass)
 	card := eventCard{Name: stayName(slices.Concat(runs...)), When: w.whenOfAll(runs), Where: where(mainEvent(o))}
 
-	placesOf := func(ev *mail.Event) string { return strings.Join(w.places(ev.Tickets, true), "; ") }
-	ofPasses := strings.Join(w.places(o.Passes, false), "; ")
-	if !slices.ContainsFunc(o.Events, func(ev mail.Event) bool { return isOnPass(&ev) && placesOf(&ev) != ofPasses }) {
+	// Usually every night has the places that the passes name, and the card needs no list.
+	placesOf := func(ev *mail.Event) string { return strings.Join(w.places(ev.Tickets, coveredByPass), "; ") }
+	ofPasses := strings.Join(w.places(o.Passes, withOwnCode), "; ")
+	hasOtherPlaces := func(ev mail.Event) bool { return isOnPass(&ev) && placesOf(&ev) != ofPasses }
+	if !slices.ContainsFunc(o.Events, hasOtherPlaces) {
 		return card
 	}
+
+	// Otherwise, list each stretch of nights that have the same places.
 	for _, same := range stretchesOf(o, placesOf) {
 		card.Held = append(card.Held, w.whenOf(same)+w.texts.Colon+placesOf(&same[0]))
 	}
@@ -61,7 +68,7 @@ func (w *writer) needsOwnCard(ev *mail.Event) bool {
 
 // voidNights returns the runs of nights whose tickets a message reports as cancelled.
 func voidNights(whole *mail.Order) [][]mail.Event {
-	news := newsOf(whole)
+	news := newsOf(whole) // the order with only the nights that the message is about
 	return runsOf(whole, func(ev *mail.Event) bool {
 		isNews := slices.ContainsFunc(news.Events, func(other mail.Event) bool { return other.EventID == ev.EventID })
 		return isNews && len(ev.Tickets) == 0 && !ev.Exchanged && !ev.Cancelled && !isGivenBack(ev)
@@ -80,6 +87,7 @@ func (w *writer) stayTopic(whole *mail.Order) (name, when string) {
 	return stayName(slices.Concat(runs...)), w.whenOfAll(runs)
 }
 
+// isOnPass reports whether a pass admits to a night.
 func isOnPass(ev *mail.Event) bool {
 	return slices.ContainsFunc(ev.Tickets, func(t mail.Ticket) bool { return t.OnPass })
 }
@@ -133,6 +141,7 @@ func stayName(nights []mail.Event) string {
 	return first + " … " + last
 }
 
+// whenOfAll returns the dates of several runs as one text.
 func (w *writer) whenOfAll(runs [][]mail.Event) string {
 	var texts []string
 	for _, run := range runs {
