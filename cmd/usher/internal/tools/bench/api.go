@@ -66,6 +66,7 @@ type apiSpeed struct {
 	Limit float64 `json:"limit_per_second,omitempty"`
 }
 
+// maxAPIRate is an upper bound on the claims per second. It determines how many events are created.
 const maxAPIRate = 500_000 // claims a second
 
 // Run measures and reports; it fails on any error or double allocation.
@@ -93,7 +94,7 @@ func (c *APICmd) validate() error {
 func (c *APICmd) batchSenders() int { return cmp.Or(c.Senders, 2) }
 func (c *APICmd) websockets() int   { return cmp.Or(c.Senders, 1) }
 
-// newLoad creates the events and the key that the claims need.
+// newLoad prepares the clients, and creates the API key and the stage (the set of events on sale) that their claims need.
 func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err error) {
 	l = &apiLoad{resume: c.TLS == "resumed"}
 	var shop access.Created
@@ -104,14 +105,18 @@ func (c *APICmd) newLoad(ctx context.Context, e *engine.Engine) (l *apiLoad, err
 		}
 		l.headers = "Authorization: Bearer " + shop.Secret + "\r\n"
 	}
+
+	// Plain claims need all their events before the clock starts. Real claims open one event for each wave of buyers.
 	if !c.Real {
 		events := eventsFor(maxAPIRate*float64(len(c.Over)), c.Duration, c.Seats)
 		l.stage, err = newStage(ctx, e, plainChart(c.Seats), engine.EventSpec{}, 1, events)
 		return l, err
 	}
-	sale, err := newRealStage(ctx, e, Stadium(c.Seats&^1), 1, false) // an even number of seats, one event at a time, no tax
+	const eventsOnSale, taxed = 1, false
+	evenSeats := c.Seats &^ 1 // seats are sold in pairs
+	sale, err := newRealStage(ctx, e, Stadium(evenSeats), eventsOnSale, taxed)
 	l.stage = sale.stage
-	l.sale = &apiSale{sale, shop, c.Best}
+	l.sale = &apiSale{realStage: sale, shop: shop, best: c.Best}
 	return l, err
 }
 

@@ -17,6 +17,10 @@ import (
 // This file holds the clients of usher bench api. There is one apiCaller for each way to call the API: HTTP requests, batches, and
 // a websocket. Plain claims take the next free seat. With --real, claims come from buyers who were admitted by a waiting room
 // beforehand, in waves of one event each.
+//
+// The embedded stage holds the events on sale, and a ledger of the seats that clients were granted, which is audited at the end.
+// The embedded load runs the client goroutines, called workers. Its Take method hands out consecutive numbers, each of which
+// stands for one seat or, with --real, for one buyer of the wave.
 
 // apiLoad simulates clients of the API. They cost as little as possible: requests are put together from prepared text,
 // and of a response only the id, the status and the seats are read. Each client is one goroutine with one connection.
@@ -49,26 +53,33 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 	l.load = &load{}
 	work := func(ctx context.Context, w worker) error { return l.client(ctx, d, way, w) }
 	if l.sale == nil {
-		l.Take(int(l.claims)) // earlier ways have sold these seats
+		l.Take(int(l.claims)) // skips the seats that earlier ways have sold
 		l.Run(ctx, clients, d, work)
 		l.soldOut = l.SoldOut(l.load)
 	}
-	// Real buyers are admitted one event after the other, with the clock stopped.
+
+	// Real buyers come in waves. Only their claims are timed: admitting them and checking their seats are not.
+	_, buyersCallDirectly := way.(httpCaller)
 	for l.sale != nil && l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
 		l.soldOut = l.sale.isFull()
 		if l.soldOut {
 			break
 		}
-		_, signed := way.(httpCaller)
-		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = l.sale.nextWave(ctx, signed) })
+		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = l.sale.nextWave(ctx, buyersCallDirectly) })
 		if err != nil {
 			return nil, err
 		}
 		l.Run(ctx, clients, d-l.Elapsed, work)
-		if served := l.wave[:min(l.Rewind(), len(l.wave))]; l.Err() == nil {
+
+		// The time may have run out within the wave, so check only the buyers whose numbers were handed out.
+		handedOut := l.Rewind()
+		served := l.wave[:min(handedOut, len(l.wave))]
+		if l.Err() == nil {
 			pprof.Do(ctx, pprof.Labels("phase", "admit"), func(context.Context) { l.Fail(l.sale.record(served)) })
 		}
 	}
+
+	// Add the results to the sums over all ways.
 	t := l.Totals()
 	l.claims += t.Wins
 	l.faults.AddErrors(l.load)
@@ -139,15 +150,15 @@ func (l *apiLoad) claim(to []byte) ([]byte, apiClaim, bool) {
 }
 
 // granted records the response to a claim. Any status but 201 Created is an error.
-func (l *apiLoad) granted(c apiClaim, status int, response []byte) error {
+func (l *apiLoad) granted(claim apiClaim, status int, response []byte) error {
 	if status != 201 {
 		return fmt.Errorf("%d: %.300s", status, response)
 	}
-	if b := c.buyer; b != nil {
+	if b := claim.buyer; b != nil {
 		_, seats, _ := bytes.Cut(response, seatsField)
 		b.got = string(seats[:max(0, bytes.IndexByte(seats, ']'))])
 	} else if !l.dry {
-		c.event.Grant(c.seat)
+		claim.event.Grant(claim.seat)
 	}
 	return nil
 }
@@ -190,6 +201,7 @@ func (h httpCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	}
 }
 
+// appendPost appends an HTTP/1.1 POST request with a JSON body.
 func appendPost(to []byte, path, headers string, body []byte) []byte {
 	to = append(append(to, "POST "...), path...)
 	to = append(append(to, " HTTP/1.1\r\nHost: usher\r\n"...), headers...)
@@ -201,7 +213,8 @@ func appendPost(to []byte, path, headers string, body []byte) []byte {
 // callBytes is room for a real claim in a batch or a frame, so that buffers need not grow while the clock runs.
 const callBytes = 768
 
-// appendCall appends a call whose id is the claim's index in a list.
+// appendCall appends the next claim as a JSON call for a batch or a websocket frame. The server repeats id in its response.
+// appendCall returns false if the run has ended.
 func (l *apiLoad) appendCall(to []byte, id int) ([]byte, apiClaim, bool) {
 	to = strconv.AppendInt(append(to, `{"id":`...), int64(id), 10)
 	to, claim, ok := l.claim(append(to, `,"call":"POST /v1/reservations","body":`...))
@@ -225,6 +238,7 @@ func readResponse(text []byte) (id, status int, rest []byte, ok bool) {
 	return id, status, rest, ok
 }
 
+// leadingNumber parses the decimal digits at the start of text.
 func leadingNumber(text []byte) (n int, rest []byte) {
 	for len(text) > 0 && text[0] >= '0' && text[0] <= '9' {
 		n = 10*n + int(text[0]-'0')
@@ -244,6 +258,8 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	var res Response
 	for {
 		begun := time.Now()
+
+		// Fill a batch. The id of each call is its index in claims.
 		body = append(body[:0], `{"calls":[`...)
 		for claims = claims[:0]; len(claims) < b.size; {
 			longer, claim, ok := l.appendCall(body, len(claims))
@@ -255,6 +271,8 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		if len(claims) == 0 {
 			return nil
 		}
+
+		// Close the list in place of its last comma, and send the batch.
 		body = append(body[:len(body)-1], "]}"...)
 		out = appendPost(out[:0], "/v1/batch", l.headers, body)
 		if _, err := c.Write(out); err != nil {
@@ -263,6 +281,8 @@ func (b batchCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		if err := res.Read(in); err != nil {
 			return err
 		}
+
+		// The responses come in the order of the calls.
 		responses := res.Body
 		for i, claim := range claims {
 			id, status, rest, ok := readResponse(responses)
@@ -286,8 +306,10 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 	if err := l.openWebsocket(c, in); err != nil {
 		return err
 	}
+
+	// Each claim in flight occupies a slot of claims and begun. The index of the slot is the id of its call.
 	claims := make([]apiClaim, s.inFlight)
-	open := 0
+	unanswered := 0
 	begun := make([]time.Time, s.inFlight)
 	now := time.Now()
 	out := make([]byte, 0, s.inFlight*callBytes)
@@ -300,13 +322,13 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		if ok {
 			out = appendFrame(out, frame)
 			begun[id] = now
-			open++
+			unanswered++
 		}
 	}
 	for id := range claims {
 		send(id)
 	}
-	for open > 0 {
+	for unanswered > 0 {
 		// Write the buffered claims only when no more responses are waiting, so that many frames share a system call.
 		if in.Buffered() == 0 && len(out) > 0 {
 			if _, err := c.Write(out); err != nil {
@@ -314,6 +336,8 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 			}
 			out = out[:0]
 		}
+
+		// Record the next response, and reuse its slot for a new claim.
 		text, err := readFrame(in)
 		if err != nil {
 			return err
@@ -327,12 +351,13 @@ func (s socketCaller) call(l *apiLoad, c net.Conn, w worker) error {
 		}
 		now = time.Now()
 		w.Count(now.Sub(begun[id]), 1, 0)
-		open--
+		unanswered--
 		send(id)
 	}
 	return nil
 }
 
+// openWebsocket upgrades the connection to a websocket.
 func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
 	request := "GET /v1/live HTTP/1.1\r\nHost: usher\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" + l.headers +
 		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n"
@@ -347,12 +372,19 @@ func (l *apiLoad) openWebsocket(c net.Conn, in *bufio.Reader) error {
 	return err
 }
 
-// appendFrame appends a final text frame (0x81). RFC 6455 requires a client to mask it (0x80); a zero mask changes nothing.
+// These values occur in the first two bytes of a websocket frame (RFC 6455).
+const (
+	finalTextFrame = 0x81
+	maskedBit      = 0x80
+	extendedLength = 126 // two more bytes hold the real length
+)
+
+// appendFrame appends a final text frame. A client must mask its frames, so the frame has a mask of zeros, which changes nothing.
 func appendFrame(to, text []byte) []byte {
-	if len(text) < 126 {
-		to = append(to, 0x81, 0x80|byte(len(text)))
+	if len(text) < extendedLength {
+		to = append(to, finalTextFrame, maskedBit|byte(len(text)))
 	} else {
-		to = binary.BigEndian.AppendUint16(append(to, 0x81, 0x80|126), uint16(len(text)))
+		to = binary.BigEndian.AppendUint16(append(to, finalTextFrame, maskedBit|extendedLength), uint16(len(text)))
 	}
 	return append(append(to, 0, 0, 0, 0), text...)
 }
@@ -364,11 +396,11 @@ func readFrame(in *bufio.Reader) ([]byte, error) {
 		return nil, err
 	}
 
-	// The first byte is the frame's type, and the second its length. The length 126 means that two more bytes hold the real length.
+	// The first byte is the frame's type, and the second its length.
 	kind := head[0]
 	length := int(head[1])
 	skip := 2
-	if length == 126 {
+	if length == extendedLength {
 		head, err = in.Peek(4)
 		if err != nil {
 			return nil, err
@@ -380,7 +412,7 @@ func readFrame(in *bufio.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if kind != 0x81 {
+	if kind != finalTextFrame {
 		return nil, fmt.Errorf("the server sent a frame of kind %#x: %.100q", kind, text)
 	}
 	_, err = in.Discard(skip + length)

@@ -19,7 +19,7 @@ import (
 type apiSale struct {
 	*realStage
 	shop access.Created // signs the buyers' tokens, and sends batches and frames for them
-	best bool
+	best bool           // buyers ask for the best available seats instead of naming them
 }
 
 // apiBuyer is a buyer whose claim is ready to be sent.
@@ -55,6 +55,7 @@ func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error)
 	return wave, nil
 }
 
+// claimBody returns the JSON body of the buyer's claim, for named seats or for the best available.
 func claimBody(b *realBuyer) string {
 	if b.best == nil {
 		return buyer.ClaimBody(b.event.ID, b.holder, b.seats[0], b.seats[1])

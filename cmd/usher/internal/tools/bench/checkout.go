@@ -40,8 +40,8 @@ The command fails if a sale failed, if a seat was sold twice, or if the callers'
 }
 
 const (
-	maxCheckoutRate = 120_000 // bookings a second; events for this rate are created before the clock starts
-	checkoutPrice   = 2500
+	maxCheckoutRate = 120_000         // bookings a second; events for this rate are created before the clock starts
+	checkoutPrice   = 2500            // cents
 	maxDelay        = 5 * time.Second // so that authorize ends within the timeout of Book
 )
 
@@ -92,24 +92,27 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	if err != nil {
 		return nil, err
 	}
-	r := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
-	l := &checkoutLoad{stage: stage, orders: r.Orders}
+	report := &checkoutReport{Bench: "checkout", CheckoutCmd: *c, Events: len(stage.Events), Orders: !c.NoOrder, DelayMS: float64(c.Delay.Microseconds()) / 1000}
+	callers := &checkoutLoad{stage: stage, orders: report.Orders}
 
 	// Run the buyers. Payments are captured in the background, so wait for them before reading the CPU time.
 	err = c.Profiled(func() error {
-		before := entries(e)
+		entriesBefore := entries(e)
 		start := time.Now()
-		used := system.CPUTime()
-		l.Run(ctx, c.Callers, c.Duration, l.caller)
-		sales := l.Totals()
+		cpuBefore := system.CPUTime()
+		callers.Run(ctx, c.Callers, c.Duration, callers.caller)
+		sales := callers.Totals()
 		captured, err := awaitCaptures(ctx, reg, sales.Wins)
-		r.Bookings = sales.Wins
-		r.BookingsPerSecond = sales.WinsPerSecond
-		r.Latency = sales.Won
-		r.Seconds = sales.Seconds
-		r.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
-		r.CPU = microsEach(system.CPUTime()-used, captured)
-		r.Entries = math.Round(1e4*float64(entries(e)-before)/float64(max(r.Bookings, 1))) / 1e4
+
+		// Fill in the rates. The time and CPU time of a captured sale include the wait for the captures.
+		report.Bookings = sales.Wins
+		report.BookingsPerSecond = sales.WinsPerSecond
+		report.Latency = sales.Won
+		report.Seconds = sales.Seconds
+		report.CapturedPerSecond = math.Round(float64(captured) / time.Since(start).Seconds())
+		report.CPU = microsEach(system.CPUTime()-cpuBefore, captured)
+		newEntries := entries(e) - entriesBefore                                                    // of the Raft log
+		report.Entries = math.Round(1e4*float64(newEntries)/float64(max(report.Bookings, 1))) / 1e4 // four decimals
 		return err
 	})
 	if err != nil {
@@ -117,17 +120,17 @@ func (c *CheckoutCmd) measure(ctx context.Context, e *engine.Engine, provider *p
 	}
 
 	// Check the seats against the callers' own records, and the bookings against the provider's.
-	r.SoldOut = stage.SoldOut(&l.load)
-	r.AddErrors(&l.load)
-	r.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...)
+	report.SoldOut = stage.SoldOut(&callers.load)
+	report.AddErrors(&callers.load)
+	report.Audit, err = stage.Audit(ctx, maxLag, seatBooked, stage.Events...)
 	if err != nil {
 		return nil, err
 	}
-	r.moneyAudit = newMoneyAudit(provider)
-	return r, r.auditBookings(ctx, stage)
+	report.moneyAudit = newMoneyAudit(provider)
+	return report, report.auditBookings(ctx, stage)
 }
 
-// Verdict also fails unless the bookings and the money match.
+// Verdict fails for any error or double allocation, and unless the bookings and the money match.
 func (r *checkoutReport) Verdict() error {
 	return cmp.Or(
 		r.faults.Verdict(),

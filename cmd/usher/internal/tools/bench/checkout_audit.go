@@ -56,11 +56,12 @@ type moneyAudit struct {
 	charges map[string]payment.Payment // by hold id; the charges not yet matched to a booking
 }
 
-func newMoneyAudit(t *provider) moneyAudit {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	a := moneyAudit{charges: maps.Clone(t.taken), CapturedTwice: t.again}
-	for _, p := range t.taken {
+// newMoneyAudit starts an audit with a copy of the charges that the provider has captured.
+func newMoneyAudit(sandbox *provider) moneyAudit {
+	sandbox.mu.Lock()
+	defer sandbox.mu.Unlock()
+	a := moneyAudit{charges: maps.Clone(sandbox.taken), CapturedTwice: sandbox.again}
+	for _, p := range sandbox.taken {
 		a.Taken += p.Amount.Amount
 	}
 	return a
@@ -69,13 +70,17 @@ func newMoneyAudit(t *provider) moneyAudit {
 // auditBookings audits the bookings of all events.
 func (a *moneyAudit) auditBookings(ctx context.Context, s *stage) error {
 	for _, event := range s.Events {
-		for q, more := (engine.BookingQuery{EventID: event.ID, Limit: 1000}), true; more; more = q.After != "" {
+		q := engine.BookingQuery{EventID: event.ID, Limit: 1000}
+		for {
 			page, err := s.Engine.Bookings(ctx, q)
 			if err != nil {
 				return err
 			}
 			for i := range page.Items {
 				a.booking(&page.Items[i])
+			}
+			if page.Next == "" {
+				break
 			}
 			q.After = page.Next
 		}

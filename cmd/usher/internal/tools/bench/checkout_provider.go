@@ -16,7 +16,7 @@ type provider struct {
 	delay time.Duration
 
 	mu    sync.Mutex
-	taken map[string]payment.Payment // by charge
+	taken map[string]payment.Payment // the captured payments, by the id of their charge
 	again int64                      // captures of charges that had been captured before
 }
 

@@ -39,6 +39,7 @@ With --chart, parties have 1 (20 %), 2 (50 %), 3 (10 %) or 4 (20 %) people, and 
 The CPU time per win is that of the whole process: all replicas and the clients.`
 }
 
+// claimsReport holds the results and the flags of a run. A win is a claim that got its seats.
 type claimsReport struct {
 	Bench string `json:"bench"`
 	totals
@@ -119,7 +120,8 @@ func (c *ClaimsCmd) realChart(t *cli.Term) (venue *chart.Chart, err error) {
 	return venue, nil
 }
 
-// clientsOr returns the number of callers that the user wants, or the default: few, if each has many claims in a call.
+// clientsOr returns wanted, the value of --clients, or the default if wanted is nil. The default is lower with --batch, because
+// each caller then has many claims in flight.
 func clientsOr(wanted *int, batch int) *int {
 	switch {
 	case wanted != nil:
@@ -139,7 +141,7 @@ func (c *ClaimsCmd) events() int {
 	if c.Batch > 0 {
 		rate = maxBatchRate
 	}
-	return (eventsFor(rate, c.Duration, c.Seats) + c.OnSale - 1) / c.OnSale * c.OnSale
+	return ceilDiv(eventsFor(rate, c.Duration, c.Seats), c.OnSale) * c.OnSale
 }
 
 // measure runs the load, and then compares the clients' own ledger of grants with the engine's seat maps. If venue is nil, the

@@ -22,10 +22,10 @@ const (
 // diskLimit measures a lower bound for the latency of a durable claim on this disk. For one node, that is one append with fsync. For
 // several, it is two sequential appends, the leader's and a follower's, and a round trip over loopback.
 type diskLimit struct {
-	logs    [2]*os.File // the leader's and the follower's
-	at      int64       // where the next append goes
-	conn    net.Conn
-	buf     [limitWrite]byte
+	logs    [2]*os.File      // the leader's and the follower's
+	at      int64            // where the next append goes
+	conn    net.Conn         // to the follower; nil for a single node
+	buf     [limitWrite]byte // the data of each append
 	latency Histogram
 
 	spent, cpu time.Duration // the time and CPU time of the sampling, which the benchmark subtracts
@@ -45,6 +45,8 @@ func newDiskLimit(dir string, nodes int) (*diskLimit, error) {
 	for i := range l.buf {
 		l.buf[i] = 1
 	}
+
+	// Create the log of the leader and, in a cluster, the log of one follower.
 	for i := range l.logs[:min(nodes, len(l.logs))] {
 		f, err := system.ScratchFile(dir, "usher-bench-limit-")
 		if err != nil {
@@ -104,7 +106,7 @@ func (l *diskLimit) measure() (err error) {
 		l.latency.Add(time.Since(start), 1)
 	}
 	l.spent += time.Since(begin)
-	l.cpu = l.cpu + system.CPUTime() - used
+	l.cpu += system.CPUTime() - used
 	return err
 }
 
@@ -132,6 +134,7 @@ func appendDurably(f *os.File, b []byte, at int64) error {
 	return f.Sync()
 }
 
+// nextAppend returns the offset of the append after the one at the given offset. It wraps around before the end of the file.
 func nextAppend(at int64) int64 { return (at + limitWrite) % (limitFile - limitWrite) }
 
 func (l *diskLimit) close() error {

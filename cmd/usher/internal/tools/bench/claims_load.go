@@ -58,11 +58,12 @@ func (l *claimLoad) measurePlain(ctx context.Context, e *engine.Engine, r *claim
 
 func holderName(w worker) string { return fmt.Sprintf("client-%d", w.No) }
 
-// client claims until the time is up.
+// client is the loop of one client, which claims one seat with each call until the time is up.
 func (l *claimLoad) client(ctx context.Context, w worker) error {
 	rng := rand.New(rand.NewPCG(uint64(w.No), 42))
 	holder := holderName(w)
 	for n := 0; l.Running(); n++ {
+		// A single client alternates between sampling the disk and making as many claims.
 		if l.limit != nil && n%limitSamples == 0 {
 			if err := l.limit.measure(); err != nil {
 				return err
@@ -78,9 +79,12 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: buyer.HoldTTL})
 		if failed := w.Record(time.Since(start), err); failed != nil {
 			return failed
-		} else if err != nil {
+		}
+		if err != nil {
 			continue // the seat was taken
 		}
+
+		// Record the seat in the clients' ledger. A hot seat is given back at once.
 		event.Grant(seat)
 		if l.cmd.Hot > 0 {
 			event.Free(seat)
@@ -96,22 +100,25 @@ func (l *claimLoad) batchClient(ctx context.Context, w worker) error {
 	size := l.cmd.Batch
 	events := make([]*Event, size)
 	seats := make([]int, size)
-	rs := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: buyer.HoldTTL}}, size)
+	requests := slices.Repeat([]engine.HoldRequest{{HolderID: holderName(w), TTL: buyer.HoldTTL}}, size)
 	for l.Running() {
+		// Fill the batch. It stays short if the seats run out.
 		n := 0
 		for ; n < size; n++ {
 			events[n], seats[n] = l.pick(rng)
 			if events[n] == nil {
 				break
 			}
-			rs[n].EventID = events[n].ID
-			rs[n].SeatIDs = l.SeatIDs[seats[n] : seats[n]+1]
+			requests[n].EventID = events[n].ID
+			requests[n].SeatIDs = l.SeatIDs[seats[n] : seats[n]+1]
 		}
 		if n == 0 {
 			break
 		}
+
+		// Make the claims, and record the seats that were won in the clients' ledger.
 		start := time.Now()
-		results := l.Engine.HoldMany(context.Background(), rs[:n])
+		results := l.Engine.HoldMany(context.Background(), requests[:n])
 		l.Fail(w.RecordMany(time.Since(start), results))
 		for k := range results {
 			if results[k].Err == nil {
@@ -137,7 +144,7 @@ func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engin
 	return cmp.Or(l.Engine.ReleaseMany(ctx, releases)...)
 }
 
-// pick returns the next free seat, or a random one of the hot seats.
+// pick returns the next free seat or, with --hot, a random hot seat. The event is nil if all seats are sold.
 func (l *claimLoad) pick(rng *rand.Rand) (e *Event, seat int) {
 	if l.cmd.Hot > 0 {
 		return l.Events[0], rng.IntN(l.cmd.Hot)

@@ -16,6 +16,9 @@ import (
 
 // This file is usher bench claims --real. Each claim comes from a new buyer who has an admission from a waiting room. Buyers either
 // want one pair of seats each or, with --chart, sell out a given chart in parties of various sizes.
+//
+// A wave is a set of buyers who are admitted together and then claim. The stage holds the events, and a ledger of the seats that
+// were granted. Its Series field is the number of events on sale at a time, and its Open method creates more events.
 
 const (
 	// claimTimeout is the deadline of a real claim. Claims that come through a server always have one.
@@ -53,7 +56,8 @@ func (claims *claimLoad) measureReal(ctx context.Context, e *engine.Engine, venu
 	claims.stage = sale.stage
 	l := &realLoad{claimLoad: claims, sale: sale}
 	return l.cmd.Profiled(func() (err error) {
-		for rng := rand.New(rand.NewPCG(1, 42)); err == nil && l.Elapsed < l.cmd.Duration && l.Err() == nil; {
+		rng := rand.New(rand.NewPCG(1, 42))
+		for err == nil && l.Elapsed < l.cmd.Duration && l.Err() == nil {
 			r.SoldOut = sale.isFull()
 			if r.SoldOut {
 				break
@@ -88,7 +92,9 @@ func (l *realLoad) eventsOfWave(d time.Duration) int {
 
 	// Extrapolate from the events sold so far, limit the wave's size, and round up to the number of events on sale at a time.
 	events := float64(len(l.Events)) * float64(d-l.Elapsed) / float64(l.Elapsed)
-	events = min(events, float64(maxWave/buyer.PairsOf(len(l.SeatIDs)).Buyers()), 64)
+	const maxWaveEvents = 64
+	buyersPerEvent := buyer.PairsOf(len(l.SeatIDs)).Buyers()
+	events = min(events, float64(maxWave/buyersPerEvent), maxWaveEvents)
 	return max(1, int(math.Ceil(events/float64(l.Series)))) * l.Series
 }
 
@@ -100,6 +106,7 @@ type stock struct {
 	largest  int // the largest party size that may still get seats
 }
 
+// newStocks returns a full stock for each category of each event.
 func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {
 	seats := map[string]int{}
 	for i := range uint32(len(l.SeatIDs)) {
@@ -107,7 +114,7 @@ func (l *realLoad) newStocks(events []*Event) (stocks []*stock) {
 	}
 	for _, event := range events {
 		for _, c := range l.Index.Chart().Categories {
-			stocks = append(stocks, &stock{event, c.Name, seats[c.Name], math.MaxInt})
+			stocks = append(stocks, &stock{event: event, category: c.Name, free: seats[c.Name], largest: math.MaxInt})
 		}
 	}
 	return stocks
@@ -123,13 +130,13 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	for l.Err() == nil {
 		// Divide the free seats of each stock among random parties.
 		var wave []realBuyer
-		from := map[*engine.BestRequest]*stock{}
+		stockOf := map[*engine.BestRequest]*stock{}
 		for _, s := range stocks {
 			for left := s.free; left > 0 && s.largest > 0; {
 				size := min(int(sellOutHabits.New(rng).Party), s.largest, left)
 				b := l.sale.party(s.event, size, s.category)
 				wave = append(wave, b)
-				from[b.best] = s
+				stockOf[b.best] = s
 				left -= size
 			}
 		}
@@ -143,7 +150,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 
 		// Update the stocks. A refusal shows that no party of that size fits any more.
 		for i, b := range l.wave {
-			s := from[b.best]
+			s := stockOf[b.best]
 			s.free -= len(l.granted[i])
 			if l.granted[i] == nil {
 				s.largest = min(s.largest, b.best.Quantity-1)
@@ -165,10 +172,15 @@ func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) 
 		return err
 	}
 	l.admitted += time.Since(start)
+
+	// Let the clients claim. They take the buyers of the wave by index.
 	l.wave = wave
 	l.granted = make([][]string, len(wave))
 	l.Run(ctx, *l.cmd.Clients, d, l.client)
-	l.wave = wave[:min(l.Rewind(), len(wave))]
+
+	// The time may have run out within the wave, so keep only the buyers whose indexes were handed out.
+	handedOut := l.Rewind()
+	l.wave = wave[:min(handedOut, len(wave))]
 	for i, b := range l.wave {
 		l.Grant(b.event, l.granted[i])
 	}
@@ -178,26 +190,26 @@ func (l *realLoad) sell(ctx context.Context, wave []realBuyer, d time.Duration) 
 // client claims for the next buyers of the wave until none is left or the time is up.
 func (l *realLoad) client(_ context.Context, w worker) error {
 	size := max(1, l.cmd.Batch)
-	var rs []engine.HoldRequest
+	var requests []engine.HoldRequest
 	for l.Running() {
 		from := l.Take(size)
 		if from >= len(l.wave) {
 			break
 		}
 		// The parent is not the run's context, whose mutex all clients would share.
-		call, cancel := context.WithTimeout(context.Background(), claimTimeout)
+		callCtx, cancel := context.WithTimeout(context.Background(), claimTimeout)
 		if l.cmd.Batch == 0 {
 			start := time.Now()
-			h, err := l.Engine.Hold(call, l.sale.request(&l.wave[from]))
+			h, err := l.Engine.Hold(callCtx, l.sale.request(&l.wave[from]))
 			l.Fail(w.Record(time.Since(start), err))
 			l.keep(from, &h, err)
 		} else {
-			rs = rs[:0]
+			requests = requests[:0]
 			for k := from; k < min(from+size, len(l.wave)); k++ {
-				rs = append(rs, l.sale.request(&l.wave[k]))
+				requests = append(requests, l.sale.request(&l.wave[k]))
 			}
 			start := time.Now()
-			results := l.Engine.HoldMany(call, rs)
+			results := l.Engine.HoldMany(callCtx, requests)
 			l.Fail(w.RecordMany(time.Since(start), results))
 			for k, r := range results {
 				l.keep(from+k, r.Hold, r.Err)

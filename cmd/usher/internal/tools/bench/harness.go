@@ -52,8 +52,9 @@ type RequestsFlag struct {
 // CheckRequests checks the value of the flag.
 func (f RequestsFlag) CheckRequests() error { return InRange("--requests", f.Requests, 0, 1) }
 
-// HasRequest reports whether the person with a number has a request. Multiples of the golden ratio spread these people evenly, and
-// use no random numbers, so the flag changes nothing else about a crowd.
+// HasRequest reports whether the person with the given number has a request. It does if the fractional part of the number times
+// the golden ratio is below the wanted share. That spreads these people evenly and uses no random numbers, so the flag changes
+// nothing else about a crowd.
 func (f RequestsFlag) HasRequest(person int) bool {
 	const goldenRatio = 2654435769 // its fractional digits, times 2^32
 	return float64(uint32(person)*goldenRatio) < f.Requests*(1<<32)
@@ -72,6 +73,8 @@ func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, in
 	if f.Nodes != 1 && f.Nodes != 3 && f.Nodes != 5 {
 		return fmt.Errorf("--nodes %d: want 1, 3 or 5", f.Nodes)
 	}
+
+	// Open the engine in an empty directory.
 	dir, remove, err := EmptyDir(f.Dir)
 	if err != nil {
 		return err
@@ -89,6 +92,8 @@ func runBenchmark[R Report](ctx context.Context, t *cli.Term, f *engineFlags, in
 	if err != nil {
 		return err
 	}
+
+	// Measure. The results count only if the engine stayed healthy and closes without an error.
 	var report R
 	err = whileBackingUp(ctx, t, e, func() (err error) {
 		report, err = measure(e)

@@ -12,10 +12,10 @@ import (
 // stays correct: anything that it trusts for a limited time only ends earlier than necessary.
 type fastClock struct {
 	mu     sync.Mutex
-	start  time.Time // the wall clock when passed was 0
-	passed time.Duration
-	since  time.Time // real time when passed was last updated
-	rate   float64
+	start  time.Time     // the wall clock when passed was 0
+	passed time.Duration // simulated time since start, as of the last update
+	since  time.Time     // real time when passed was last updated
+	rate   float64       // simulated seconds per real second
 }
 
 var _ engine.Clock = (*fastClock)(nil)

@@ -10,6 +10,7 @@ import (
 // Histogram counts latencies of up to one minute, in microseconds.
 type Histogram struct{ *hdrhistogram.Histogram }
 
+// NewHistogram returns an empty histogram with a precision of three significant digits.
 func NewHistogram() Histogram { return Histogram{hdrhistogram.New(1, 60_000_000, 3)} }
 
 // Add records n equal latencies. A latency outside the histogram's range is clamped to it.
@@ -19,7 +20,8 @@ func (h Histogram) Add(took time.Duration, n int) {
 
 // Latency returns the percentiles.
 func (h Histogram) Latency() Latency {
-	return Latency{float64(h.ValueAtQuantile(50)) / 1000, float64(h.ValueAtQuantile(99)) / 1000, float64(h.Max()) / 1000}
+	toMillis := func(micros int64) float64 { return float64(micros) / 1000 }
+	return Latency{P50: toMillis(h.ValueAtQuantile(50)), P99: toMillis(h.ValueAtQuantile(99)), Max: toMillis(h.Max())}
 }
 
 // Latency holds the percentiles that a report shows, in milliseconds.

@@ -19,8 +19,8 @@ const maxLag = 5 * time.Second
 // how the engine stores seats.
 type Event struct {
 	ID      string
-	granted []atomic.Uint64
-	doubles atomic.Int64
+	granted []atomic.Uint64 // a bit set, indexed by the seat's position in the chart
+	doubles atomic.Int64    // grants of a seat that was already granted
 }
 
 // NewEvent returns a ledger in which all seats are free.
@@ -30,7 +30,9 @@ func NewEvent(id string, seats int) *Event {
 
 // Grant records that a seat was granted, and counts a double allocation if somebody has it already.
 func (e *Event) Grant(seat int) {
-	if bit := uint64(1) << (seat % 64); e.granted[seat/64].Or(bit)&bit != 0 {
+	bit := uint64(1) << (seat % 64)
+	before := e.granted[seat/64].Or(bit)
+	if before&bit != 0 {
 		e.doubles.Add(1)
 	}
 }

@@ -46,11 +46,13 @@ type worker struct {
 	pending *[]refusalSample // buffers refusals, which are too fast to lock the shard for each
 }
 
+// refusalSample is the latency of one call, and how many of its claims were refused.
 type refusalSample struct {
 	took    time.Duration
 	refused int
 }
 
+// maxPending is how many refusalSamples a worker buffers.
 const maxPending = 32
 
 // Run calls work in n goroutines that start together, and waits for them. After d, after an error of any of them, and when ctx
@@ -58,6 +60,8 @@ const maxPending = 32
 func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(context.Context, worker) error) {
 	ctx, cancel := context.WithTimeout(ctx, d+CallTimeout)
 	defer cancel()
+
+	// Prepare the histograms. A load that has failed in an earlier run stays stopped.
 	for len(l.shards) < min(n, 8*runtime.GOMAXPROCS(0)) {
 		l.shards = append(l.shards, latencyShard{won: NewHistogram(), refused: NewHistogram()})
 	}
@@ -83,7 +87,7 @@ func (l *load) Run(ctx context.Context, n int, d time.Duration, work func(contex
 	defer time.AfterFunc(d, l.Stop).Stop()
 	workers.Wait()
 	l.Elapsed += time.Since(start)
-	l.CPU = l.CPU + system.CPUTime() - used
+	l.CPU += system.CPUTime() - used
 }
 
 // Running reports whether workers may begin another call.
@@ -162,6 +166,7 @@ func (w worker) RecordMany(took time.Duration, results []engine.HoldResult) (fai
 	return failed
 }
 
+// flush moves the worker's buffered refusals into its shard's histogram.
 func (w worker) flush() {
 	w.shard.mu.Lock()
 	defer w.shard.mu.Unlock()

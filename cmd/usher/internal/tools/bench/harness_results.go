@@ -21,17 +21,18 @@ type totals struct {
 	Refused           int64   `json:"refused"`
 	Seconds           float64 `json:"duration_s"`
 
-	All, Won Latency `json:"-"`
+	All, Won Latency `json:"-"` // of won and refused attempts together, and of won attempts alone
 }
 
-// Totals sums up all runs.
+// Totals merges the latencies that the load's workers have recorded over all runs, and computes the rates.
 func (l *load) Totals() totals {
-	all, won := NewHistogram(), NewHistogram()
+	refused, won := NewHistogram(), NewHistogram()
 	for i := range l.shards {
-		all.Merge(l.shards[i].refused.Histogram)
+		refused.Merge(l.shards[i].refused.Histogram)
 		won.Merge(l.shards[i].won.Histogram)
 	}
-	t := totals{Wins: won.TotalCount(), Refused: all.TotalCount(), Seconds: max(l.Elapsed, 1).Seconds()}
+	t := totals{Wins: won.TotalCount(), Refused: refused.TotalCount(), Seconds: max(l.Elapsed, 1).Seconds()}
+	all := refused // the refusals are counted, so their histogram can be reused
 	all.Merge(won.Histogram)
 	t.Attempts = t.Wins + t.Refused + l.errors.Load()
 	t.All = all.Latency()

@@ -30,10 +30,10 @@ type stage struct {
 	Series  int              // the number of series; one event of each is on sale at a time
 	Index   *chart.Index
 	SeatIDs []string // in chart order
-	Events  []*Event
+	Events  []*Event // each with the clients' own ledger of granted seats
 
-	stride   int // from one claimed seat to the next; coprime with the seat count, so each seat comes once
-	firstDay time.Time
+	stride   int       // from one claimed seat to the next; coprime with the seat count, so each seat comes once
+	firstDay time.Time // the date of event 0; each further event is a day later
 }
 
 // newStage stores the chart, and creates n events.
@@ -72,6 +72,7 @@ func (s *stage) Open(ctx context.Context, n int) error {
 	return wg.Wait()
 }
 
+// create creates event number i. Consecutive events belong to the series in turn.
 func (s *stage) create(ctx context.Context, i int) error {
 	day := s.firstDay.AddDate(0, 0, i)
 	spec := s.Spec
@@ -94,6 +95,8 @@ func (s *stage) create(ctx context.Context, i int) error {
 // turns, and consecutive seats are far apart in the chart, as real buyers' seats are.
 func (s *stage) Seat(n int) (e *Event, seat int) {
 	seats := len(s.SeatIDs)
+
+	// Claims fill one batch of s.Series events after the other. Within a batch, they go to the events in turn.
 	soldOut := n / (s.Series * seats) * s.Series // events that the claims before n have filled
 	if i := soldOut + n%s.Series; i < len(s.Events) {
 		nthInEvent := n / s.Series % seats
@@ -103,7 +106,10 @@ func (s *stage) Seat(n int) (e *Event, seat int) {
 }
 
 // SoldOut reports whether a load has asked Seat for more seats than there are.
-func (s *stage) SoldOut(l *load) bool { return l.Take(0) > len(s.Events)*len(s.SeatIDs) }
+func (s *stage) SoldOut(l *load) bool {
+	asked := l.Take(0) // taking no numbers only reads the load's counter
+	return asked > len(s.Events)*len(s.SeatIDs)
+}
 
 // plainChart returns a chart with rows of a hundred seats, and sections of a hundred rows.
 func plainChart(seats int) *chart.Chart {

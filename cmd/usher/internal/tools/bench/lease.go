@@ -79,7 +79,9 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 		return nil, err
 	}
 	l := &leaseLoad{stage: stage, cmd: c, ledger: newLeaseLedger(8 * runtime.GOMAXPROCS(0))}
-	// The measured time ends with the last attempt. The clients then still have calls in their schedules.
+
+	// The measured time ends with the last attempt. Each client then still has renewals and releases scheduled, and finishes
+	// them in a goroutine of its own.
 	var finishing sync.WaitGroup
 	err = c.Profiled(func() error {
 		l.start = time.Now()
@@ -97,21 +99,23 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 	}
 
 	// Check the clients' records for leases that overlap.
-	r := &leaseReport{Bench: "lease", totals: l.Totals(), leaseCounts: l.counts, LeaseCmd: *c, LeaseMS: leaseTTL.Milliseconds()}
-	r.AllP50 = r.All.P50
-	r.P50 = r.Won.P50
-	r.AllP99 = r.All.P99
-	r.P99 = r.Won.P99
-	r.Max = r.All.Max
-	r.Audit = l.ledger.verify()
-	r.AddErrors(&l.load)
-	// Leases are not recorded in the stage's ledger, so each difference from the seat map is a seat that is still taken.
+	report := &leaseReport{Bench: "lease", totals: l.Totals(), leaseCounts: l.counts, LeaseCmd: *c, LeaseMS: leaseTTL.Milliseconds()}
+	report.AllP50 = report.All.P50
+	report.P50 = report.Won.P50
+	report.AllP99 = report.All.P99
+	report.P99 = report.Won.P99
+	report.Max = report.All.Max
+	report.Audit = l.ledger.verify()
+	report.AddErrors(&l.load)
+
+	// Check that every seat is free again. stage.Audit compares the seat map with the stage's own ledger of grants, which is
+	// empty because leases are recorded in l.ledger instead. So each "lost grant" is a seat that is still taken.
 	stuck, err := stage.Audit(ctx, 2*leaseTTL+maxLag, seatTaken, stage.Events...)
-	r.StuckSeats = stuck.LostGrants
-	return r, err
+	report.StuckSeats = stuck.LostGrants
+	return report, err
 }
 
-// Verdict also fails if a lease outlived its end.
+// Verdict fails for any error or double allocation, and if a lease outlived its end.
 func (r *leaseReport) Verdict() error {
 	return cmp.Or(
 		r.faults.Verdict(),

@@ -16,6 +16,9 @@ import (
 // schedules what to do with each lease later: release it, renew it, or use its token after it has ended, which must not work. When
 // it is done with a lease, it adds a record to the ledger, which is checked for overlapping leases at the end. "Log time" is the
 // engine's clock, as stamped on its responses.
+//
+// A scheduledCall holds a client's record of one lease, and the next action on it. The embedded load provides Running, Take (a
+// shared counter of attempts) and Fail, which ignores a nil error. The embedded worker records latencies.
 
 const (
 	// One lease in oneIn is released early, and one in oneIn is renewed. Independently of that,
@@ -54,6 +57,7 @@ type leaseClient struct {
 	requests []engine.HoldRequest
 }
 
+// client returns the client for a worker, with requests that are complete except for their seats.
 func (l *leaseLoad) client(ctx context.Context, w worker) *leaseClient {
 	n := max(1, l.cmd.Batch)
 	holder := holderName(w)
@@ -68,7 +72,9 @@ func (l *leaseLoad) client(ctx context.Context, w worker) *leaseClient {
 func (c *leaseClient) work() {
 	c.now = time.Since(c.start)
 	for size := max(attemptsTaken, c.cmd.Batch); c.Running(); {
-		n := min(size, int(c.cmd.Attempts)-c.Take(size))
+		// Reserve some of the run's attempts, and make them one call at a time.
+		reservedBefore := c.Take(size)
+		n := min(size, int(c.cmd.Attempts)-reservedBefore)
 		if n <= 0 {
 			return
 		}
@@ -97,32 +103,33 @@ func (c *leaseClient) runDueConcurrently() {
 	var helpers []*leaseClient
 	var calls sync.WaitGroup
 	for c.schedule.due(c.now) {
-		a := c.schedule.pop()
-		h := &leaseClient{leaseLoad: c.leaseLoad, ctx: c.ctx, worker: c.worker, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 44)), seen: c.seen}
-		helpers = append(helpers, h)
-		calls.Go(func() { h.runCall(a) })
+		call := c.schedule.pop()
+		helper := &leaseClient{leaseLoad: c.leaseLoad, ctx: c.ctx, worker: c.worker, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 44)), seen: c.seen}
+		helpers = append(helpers, helper)
+		calls.Go(func() { helper.runCall(call) })
 	}
 	if helpers == nil {
 		return
 	}
 	calls.Wait()
 	c.now = time.Since(c.start)
-	for _, h := range helpers {
-		c.seen = max(c.seen, h.seen)
-		for _, a := range h.schedule {
-			c.schedule.add(a, a.do, a.at)
+	for _, helper := range helpers {
+		c.seen = max(c.seen, helper.seen)
+		for _, call := range helper.schedule {
+			c.schedule.add(call, call.do, call.at)
 		}
 	}
 }
 
-// finish runs the calls that are still in the schedule, each at its time.
+// finish runs the calls that are still in the schedule, each at its time. If the run has failed or was cancelled, it only records
+// their leases.
 func (c *leaseClient) finish() {
 	for len(c.schedule) > 0 {
-		a := c.schedule.pop()
-		if c.Err() == nil && cli.Sleep(c.ctx, a.at-time.Since(c.start)) {
-			c.runCall(a)
+		call := c.schedule.pop()
+		if c.Err() == nil && cli.Sleep(c.ctx, call.at-time.Since(c.start)) {
+			c.runCall(call)
 		} else {
-			c.ledger.add(c.No, a.leaseRecord)
+			c.ledger.add(c.No, call.leaseRecord)
 		}
 	}
 }
@@ -161,17 +168,17 @@ func (c *leaseClient) attempt(limit int) int {
 // granted records a new lease, and draws whether its holder will release it, renew it, or let it run out.
 func (c *leaseClient) granted(now time.Duration, seat int, h *engine.Hold) {
 	c.noteLogTime(h.ServerTime)
-	l := scheduledCall{holdID: h.HoldID, leaseRecord: leaseRecord{
+	lease := scheduledCall{holdID: h.HoldID, leaseRecord: leaseRecord{
 		token: h.FencingToken, held: h.HeldAt.UnixMilli(), end: h.ExpiresAt.UnixMilli(), seat: uint32(seat), learnedAt: micros(now),
 	}}
-	l.late = c.rng.IntN(oneIn) == 0
+	lease.late = c.rng.IntN(oneIn) == 0
 	switch c.rng.IntN(oneIn) {
 	case 0:
-		c.schedule.add(l, (*leaseClient).release, now+c.withinLease())
+		c.schedule.add(lease, (*leaseClient).release, now+c.withinLease())
 	case 1:
-		c.schedule.add(l, (*leaseClient).renew, now+c.withinLease())
+		c.schedule.add(lease, (*leaseClient).renew, now+c.withinLease())
 	default:
-		c.endUse(l, now+leaseTTL+lateAfter)
+		c.endUse(lease, now+leaseTTL+lateAfter)
 	}
 }
 
@@ -180,56 +187,57 @@ func (c *leaseClient) withinLease() time.Duration {
 	return time.Duration(c.rng.Int64N(int64(leaseTTL) * 9 / 10))
 }
 
-// endUse records that the holder is done with a lease. If the holder is to come back too late, endUse schedules that first.
-func (c *leaseClient) endUse(l scheduledCall, at time.Duration) {
-	if !l.late {
-		c.ledger.add(c.No, l.leaseRecord)
+// endUse adds a lease whose holder is done with it to the ledger. If the holder is one who comes back late, endUse instead
+// schedules a late renewal or release for the time at, and that call adds the lease.
+func (c *leaseClient) endUse(lease scheduledCall, at time.Duration) {
+	if !lease.late {
+		c.ledger.add(c.No, lease.leaseRecord)
 		return
 	}
-	l.late = false
+	lease.late = false
 	if c.rng.IntN(2) == 0 {
-		c.schedule.add(l, (*leaseClient).lateRenew, at)
+		c.schedule.add(lease, (*leaseClient).lateRenew, at)
 	} else {
-		c.schedule.add(l, (*leaseClient).lateRelease, at)
+		c.schedule.add(lease, (*leaseClient).lateRelease, at)
 	}
 }
 
 func (c *leaseClient) runCall(a scheduledCall) { a.do(c, a) }
 
 // renew extends a lease, which may have ended already if the caller is slow.
-func (c *leaseClient) renew(l scheduledCall) {
-	c.extend(&l)
-	c.endUse(l, time.Since(c.start)+leaseTTL+lateAfter)
+func (c *leaseClient) renew(lease scheduledCall) {
+	c.extend(&lease)
+	c.endUse(lease, time.Since(c.start)+leaseTTL+lateAfter)
 }
 
-// release gives a lease back early.
-func (c *leaseClient) release(l scheduledCall) {
+// release gives a lease back early, and then reads the hold to learn at what log time the lease ended.
+func (c *leaseClient) release(lease scheduledCall) {
 	seen := c.seen
 	asked := micros(time.Since(c.start))
-	if err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token}); err != nil {
+	if err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: lease.holdID, FencingToken: lease.token}); err != nil {
 		c.Fail(err)
-	} else if h, err := c.Engine.HoldByID(c.ctx, l.holdID); err != nil {
+	} else if h, err := c.Engine.HoldByID(c.ctx, lease.holdID); err != nil {
 		c.Fail(err)
 	} else {
-		l.end = leaseEnd(l.end, seen, h.ExpiresAt.UnixMilli())
+		lease.end = leaseEnd(lease.end, seen, h.ExpiresAt.UnixMilli())
 		if h.Status == engine.HoldReleased {
-			l.releaseAskedAt = asked
+			lease.releaseAskedAt = asked
 			atomic.AddInt64(&c.counts.Released, 1)
 		}
 	}
-	c.endUse(l, time.Since(c.start)+lateAfter)
+	c.endUse(lease, time.Since(c.start)+lateAfter)
 }
 
 // lateRenew tries to renew a lease that has ended.
-func (c *leaseClient) lateRenew(l scheduledCall) {
-	c.extend(&l)
-	c.ledger.add(c.No, l.leaseRecord)
+func (c *leaseClient) lateRenew(lease scheduledCall) {
+	c.extend(&lease)
+	c.ledger.add(c.No, lease.leaseRecord)
 }
 
 // lateRelease releases a lease that has ended. That is not an error and must change nothing: if it
 // freed the seat of a later lease, the ledger would show that lease and the next as a double.
-func (c *leaseClient) lateRelease(l scheduledCall) {
-	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: l.holdID, FencingToken: l.token})
+func (c *leaseClient) lateRelease(lease scheduledCall) {
+	err := c.Engine.Release(context.Background(), engine.ReleaseRequest{HoldID: lease.holdID, FencingToken: lease.token})
 	switch {
 	case err == nil:
 		atomic.AddInt64(&c.counts.LateIgnored, 1)
@@ -238,25 +246,25 @@ func (c *leaseClient) lateRelease(l scheduledCall) {
 	default:
 		c.Fail(err)
 	}
-	c.ledger.add(c.No, l.leaseRecord)
+	c.ledger.add(c.No, lease.leaseRecord)
 }
 
 // extend asks for a renewal of the lease.
-func (c *leaseClient) extend(l *scheduledCall) {
-	h, err := c.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: l.holdID, FencingToken: l.token, TTL: leaseTTL})
-	c.extended(l, h, err)
+func (c *leaseClient) extend(lease *scheduledCall) {
+	h, err := c.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: lease.holdID, FencingToken: lease.token, TTL: leaseTTL})
+	c.extended(lease, h, err)
 }
 
 // extended evaluates the response to a renewal. A renewal that succeeds although the lease had
 // ended or was released, by the log time of the response, is a fault.
-func (c *leaseClient) extended(l *scheduledCall, h engine.Hold, err error) {
+func (c *leaseClient) extended(lease *scheduledCall, h engine.Hold, err error) {
 	switch {
-	case err == nil && h.ServerTime.UnixMilli() >= l.end:
+	case err == nil && h.ServerTime.UnixMilli() >= lease.end:
 		atomic.AddInt64(&c.counts.LateBelieved, 1)
 	case err == nil:
 		atomic.AddInt64(&c.counts.Renewed, 1)
 		c.noteLogTime(h.ServerTime)
-		l.end = h.ExpiresAt.UnixMilli()
+		lease.end = h.ExpiresAt.UnixMilli()
 	case isHoldEnded(err):
 		atomic.AddInt64(&c.counts.LateRefused, 1)
 	default:

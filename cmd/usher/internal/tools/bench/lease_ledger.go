@@ -9,6 +9,9 @@ import (
 
 // This file checks the outcome of usher bench lease: no two leases, which are short holds, may have had the same seat at the same
 // time.
+//
+// "Log time" is the engine's clock, which it stamps on the entries of its Raft log. A fencing token is the number of a grant
+// within its event.
 
 // leaseRecord is one lease as its holder knows it. Log times are Unix milliseconds. The
 // client's own clock counts microseconds since the run began.
@@ -31,9 +34,8 @@ type leaseRecord struct {
 //   - The log's clock. A grant has the time at which it was made and its end, and a renewal
 //     has the new end. So both are exact, and held < end of any earlier lease of the seat is
 //     a double allocation. The end of a released lease comes from a query after the release.
-//     It counts only as far as it is not before the newest log time that the holder knew
-//     when it asked for the release (leaseEnd), because a release cannot take effect
-//     earlier.
+//     A release cannot take effect before it is sent, so leaseEnd raises that end to the
+//     newest log time that the holder had seen when it asked for the release.
 //   - The clients' clock. If a holder knew of its grant before the holder of an earlier lease
 //     asked for the release, both had the seat at the same time, whatever the log's clock says.
 //
@@ -104,13 +106,13 @@ func (l *leaseLedger) sorted() []leaseRecord {
 // all earlier leases had ended. It compares a grant with all earlier leases, because the
 // last one may have ended before another.
 func seatDoubles(leases []leaseRecord) (doubles int64) {
-	end, asked := leases[0].end, leases[0].releaseAskedAt
+	latestEnd, latestReleaseAsked := leases[0].end, leases[0].releaseAskedAt
 	for i := 1; i < len(leases); i++ {
-		r := &leases[i]
-		if r.held < end || r.learnedAt < asked {
+		lease := &leases[i]
+		if lease.held < latestEnd || lease.learnedAt < latestReleaseAsked {
 			doubles++
 		}
-		end, asked = max(end, r.end), max(asked, r.releaseAskedAt)
+		latestEnd, latestReleaseAsked = max(latestEnd, lease.end), max(latestReleaseAsked, lease.releaseAskedAt)
 	}
 	return doubles
 }
@@ -126,11 +128,13 @@ func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 		low = min(low, all[i].token)
 		high = max(high, all[i].token)
 	}
-	span := int64(high-low) + 1
-	if span > int64(len(all))*64+1024 { // far too sparse to be worth a bitmap
-		return 0, span - int64(len(all))
+
+	// Every token from low to high should occur once. Count the distinct tokens in a bitmap.
+	expected := int64(high-low) + 1
+	if expected > int64(len(all))*64+1024 { // far too sparse to be worth a bitmap
+		return 0, expected - int64(len(all))
 	}
-	seen := make([]uint64, (span+63)/64)
+	seen := make([]uint64, (expected+63)/64)
 	distinct := int64(0)
 	for i := range all {
 		n := all[i].token - low
@@ -139,8 +143,9 @@ func tokenFaults(all []leaseRecord) (repeated, lost int64) {
 			distinct++
 		}
 	}
-	return int64(len(all)) - distinct, span - distinct
+	return int64(len(all)) - distinct, expected - distinct
 }
 
-// micros converts a time since the start into microseconds as in leaseRecord; never 0.
+// micros converts a time since the start of the run to the clients' clock in leaseRecord. It adds 1, because 0 means "never"
+// there.
 func micros(since time.Duration) uint32 { return uint32(since.Microseconds()) + 1 }

@@ -19,17 +19,18 @@ type scheduledCall struct {
 // leaseSchedule holds one client's scheduled calls, sorted so that the earliest is last and can be removed cheaply.
 type leaseSchedule []scheduledCall
 
-// add schedules do for the lease a, at the given time.
-func (g *leaseSchedule) add(a scheduledCall, do func(*leaseClient, scheduledCall), at time.Duration) {
-	a.do = do
-	a.at = at
+// add schedules do for the lease in call, at the given time.
+func (g *leaseSchedule) add(call scheduledCall, do func(*leaseClient, scheduledCall), at time.Duration) {
+	call.do = do
+	call.at = at
 	i, _ := slices.BinarySearchFunc(*g, at, func(x scheduledCall, at time.Duration) int { return int(at - x.at) })
-	*g = slices.Insert(*g, i, a)
+	*g = slices.Insert(*g, i, call)
 }
 
 // due reports whether the time of the earliest call has come.
 func (g leaseSchedule) due(now time.Duration) bool { return len(g) > 0 && g[len(g)-1].at <= now }
 
+// pop removes and returns the earliest call. The schedule must not be empty.
 func (g *leaseSchedule) pop() scheduledCall {
 	last := len(*g) - 1
 	a := (*g)[last]

@@ -66,6 +66,7 @@ func (c *OnsaleCmd) validate() error {
 	)
 }
 
+// seats returns the number of seats of one night at the chosen scale.
 func (c *OnsaleCmd) seats() int { return int(math.Ceil(onsaleSeats * c.Scale)) }
 
 // roomOf returns the waiting room's settings. At scale 1 it admits 5,500 people a minute. If 70% of them buy 2.6 seats each, 270,000
@@ -80,22 +81,24 @@ func (c *OnsaleCmd) roomOf() engine.WaitingRoom {
 
 // holdSales runs the wanted sales one after the other, and fills in the report's columns.
 func (c *OnsaleCmd) holdSales(ctx context.Context, t *cli.Term, e *engine.Engine, clock *fastClock, rep *onsaleReport) error {
-	for _, kind := range []struct {
-		name string
-		to   **onsaleColumn
-	}{{"with", &rep.With}, {"without", &rep.Without}} {
-		if c.Only != "both" && c.Only != kind.name {
+	for _, kind := range []string{"with", "without"} {
+		if c.Only != "both" && c.Only != kind {
 			continue
 		}
-		s, err := newOnsale(ctx, e, clock, c, kind.name == "with")
+		withRoom := kind == "with"
+		sale, err := newOnsale(ctx, e, clock, c, withRoom)
 		if err == nil {
-			s.progress = t.Err
-			err = s.run(ctx)
+			sale.progress = t.Err
+			err = sale.run(ctx)
 		}
 		if err != nil {
-			return fmt.Errorf("%s the waiting room: %w", kind.name, err)
+			return fmt.Errorf("%s the waiting room: %w", kind, err)
 		}
-		*kind.to = s.sumUp()
+		if withRoom {
+			rep.With = sale.sumUp()
+		} else {
+			rep.Without = sale.sumUp()
+		}
 	}
 	return nil
 }

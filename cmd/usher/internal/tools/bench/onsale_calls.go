@@ -11,26 +11,30 @@ import (
 
 // usher bench onsale simulates a crowd in one goroutine, which must never block. This file makes its calls of the engine on a pool
 // of goroutines: the simulation sends an engineCall to todo, and later reads it from done, with the response filled in.
+//
+// A person may join the waiting room with a request, which names the seats that they want. Their admission then tries to hold such
+// seats, and that hold is called an offer. s.line is the engine's handle on the waiting room, and nil in a sale without one.
 
 var sandboxPayment = json.RawMessage(`{"method":"sandbox"}`)
 
 const (
-	maxCalls    = 512
-	joinsAtOnce = 8192
+	maxCalls    = 512  // goroutines in the pool
+	joinsAtOnce = 8192 // people in one joinCall, at most
 )
 
 // engineCall is one call of the engine for a person in the sale, with its response.
 type engineCall struct {
 	what   callKind
-	who    []uint32 // indexes in onsale.fans: one person, or several for joinCall
-	night  int
-	req    engine.HoldRequest // for claimCall
-	joins  []engine.JoinRequest
-	ticket uint32
+	who    []uint32             // indexes in onsale.fans: one person, or several for joinCall
+	night  int                  // index in onsale.events
+	req    engine.HoldRequest   // for claimCall
+	joins  []engine.JoinRequest // for joinCall
+	ticket uint32               // the number of the person's queue ticket
 
-	hold      engine.Hold  // the granted hold, or the one to book or release
-	position  engine.Place // of offerCall and enterCall
-	positions []engine.Joined
+	// The pool fills in these fields with the response.
+	hold      engine.Hold     // the granted hold, or the one to book or release
+	position  engine.Place    // of offerCall and enterCall
+	positions []engine.Joined // the results of joinCall, in the order of who
 	took      time.Duration
 	err       error
 }
@@ -88,22 +92,22 @@ func (s *onsale) call(ctx context.Context, call *engineCall) (err error) {
 	case offerCall:
 		call.position, call.hold, err = readOffer(ctx, e, s.line, call.ticket)
 	case enterCall:
-		var p engine.Place
-		p, err = s.line.Place(ctx, call.ticket)
+		var position engine.Place
+		position, err = s.line.Place(ctx, call.ticket)
 		if err != nil {
 			return err
 		}
-		if p.AdmissionToken == "" {
+		if position.AdmissionToken == "" {
 			return engine.ErrAdmissionExpired
 		}
-		call.position = p
+		call.position = position
 
 		// An admission that has made a hold begins with accepting it. Any other begins with presenting its token.
-		if p.HoldID != "" {
-			call.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: p.HoldID, HolderID: FanName(call.who[0])})
+		if position.HoldID != "" {
+			call.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: position.HoldID, HolderID: FanName(call.who[0])})
 			return err
 		}
-		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: p.EventID, HolderID: FanName(call.who[0]), Token: p.AdmissionToken, Start: true})
+		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: position.EventID, HolderID: FanName(call.who[0]), Token: position.AdmissionToken, Start: true})
 	case claimCall:
 		call.hold, err = e.Hold(ctx, call.req)
 	case bookCall:

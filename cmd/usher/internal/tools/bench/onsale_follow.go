@@ -11,20 +11,23 @@ import (
 // Those who come before the opening wait in the lobby until a draw gives them a position. Then they read their estimated wait (ETA)
 // now and then, and either give up or are admitted to the shop, where onsale_shop.go takes over. Times are in milliseconds since
 // the opening.
+//
+// who is a person's index in s.fans, and a ticket is the number under which the waiting room knows the person. s.line is the
+// engine's handle on the waiting room, and nil in a sale without one. Capitalized fields of s are counters for the report.
 
 // runDue runs the simulated people's steps that are due. now is in milliseconds since the opening.
 func (s *onsale) runDue(now int64) error {
 	var needETA []fanStep // these steps share one view of the waiting room
 	for {
-		e, ok := s.schedule.due(now)
+		step, ok := s.schedule.due(now)
 		if !ok {
 			break
 		}
-		if e.what == toAskETA || e.what == toReconsider {
-			needETA = append(needETA, e)
+		if step.what == toAskETA || step.what == toReconsider {
+			needETA = append(needETA, step)
 			continue
 		}
-		s.act(e, now)
+		s.act(step, now)
 	}
 	if len(needETA) == 0 {
 		return nil
@@ -32,43 +35,44 @@ func (s *onsale) runDue(now int64) error {
 
 	// A person either notes the estimate, to compare it with the real wait later, or uses it to decide whether to stay.
 	return s.line.View(func(v engine.LineView) {
-		for _, e := range needETA {
-			person := &s.fans[e.who]
+		for _, step := range needETA {
+			person := &s.fans[step.who]
 			if person.state != fanWaits {
 				continue
 			}
 			eta := v.ETA(person.ticket)
-			if e.what == toAskETA {
+			if step.what == toAskETA {
 				person.estimatedAt = int32(now)
 				if eta != nil {
+					// The estimate is the middle of the range, converted from seconds to milliseconds.
 					person.estimate = int32(int64(eta.Low+eta.High) * second / 2)
 				}
 			} else {
-				s.stayOrLeave(e.who, person, eta, now)
+				s.stayOrLeave(step.who, person, eta, now)
 			}
 		}
 	})
 }
 
 // act carries out a step that needs no estimate of the wait.
-func (s *onsale) act(e fanStep, now int64) {
-	person := &s.fans[e.who]
-	switch e.what {
+func (s *onsale) act(step fanStep, now int64) {
+	person := &s.fans[step.who]
+	switch step.what {
 	case toArrive:
-		s.arrive(e.who, person, now)
+		s.arrive(step.who, person, now)
 	case toGiveUp:
 		if person.state == fanInLobby && now < 0 {
 			s.LeftLobby++
-			s.quit(e.who, person)
+			s.quit(step.who, person)
 		}
 	case toEnterShop:
 		if person.state == fanAdmitted {
-			s.send(&engineCall{what: enterCall, who: []uint32{e.who}, ticket: person.ticket})
+			s.send(&engineCall{what: enterCall, who: []uint32{step.who}, ticket: person.ticket})
 		}
 	case toChoose:
-		s.choose(e.who, person, now)
+		s.choose(step.who, person, now)
 	case toDecide:
-		s.decide(e.who, person)
+		s.decide(step.who, person)
 	}
 }
 
@@ -117,16 +121,16 @@ func (s *onsale) sendJoins() {
 func (s *onsale) joined(call *engineCall, now int64) {
 	for i, who := range call.who {
 		person := &s.fans[who]
-		n, ok := s.line.Number(call.positions[i].Ticket)
+		ticket, ok := s.line.Number(call.positions[i].Ticket)
 		if !ok {
 			s.failed(engine.ErrUnknownTicket)
 			return
 		}
-		person.ticket = n
-		for int(n) >= len(s.fanByTicket) {
+		person.ticket = ticket
+		for int(ticket) >= len(s.fanByTicket) {
 			s.fanByTicket = append(s.fanByTicket, 0)
 		}
-		s.fanByTicket[n] = who
+		s.fanByTicket[ticket] = who
 
 		// A person in the lobby may give up before the opening.
 		if call.positions[i].State == engine.QueueLobby && !s.drawn {
@@ -148,6 +152,8 @@ func (s *onsale) placed(who uint32, person *fan, now int64) {
 	s.schedule.add(now+s.rng.Int64N(s.reconsiderInterval()), who, toReconsider)
 }
 
+// reconsiderInterval returns the mean time between two decisions of a person whether to keep waiting. It grows with crowds above
+// checkCrowd.
 func (s *onsale) reconsiderInterval() int64 {
 	return int64(float64(checkEvery) * max(1, float64(len(s.fans))/checkCrowd))
 }
@@ -179,6 +185,7 @@ func (s *onsale) quit(who uint32, person *fan) {
 // pollRoom handles new admissions, and checks the room's limits.
 func (s *onsale) pollRoom(now int64) error {
 	return s.line.View(func(v engine.LineView) {
+		// Once the draw is done, everybody in the lobby learns their position.
 		if !s.drawn && v.Drawn() {
 			s.drawn = true
 			for who := range s.fans {
@@ -187,15 +194,20 @@ func (s *onsale) pollRoom(now int64) error {
 				}
 			}
 		}
+
+		// Track how full the shop gets.
 		s.InsideMost = max(s.InsideMost, v.Inside())
 		s.OverActive = max(s.OverActive, v.Inside()-s.room.MaxActive)
-		v.Admitted(func(n uint32, deadline int64, started bool) {
-			if int(n) >= len(s.fanByTicket) || started {
+
+		// Find the admissions that have not been used yet. Each must be used within firstUseSeconds, so its deadline tells when it was
+		// made.
+		v.Admitted(func(ticket uint32, deadline int64, started bool) {
+			if int(ticket) >= len(s.fanByTicket) || started {
 				return
 			}
 			// A person may be admitted before the response to their join is here: the next poll finds them.
-			who := s.fanByTicket[n]
-			if person := &s.fans[who]; person.ticket == n && (person.state == fanWaits || person.state == fanInLobby) {
+			who := s.fanByTicket[ticket]
+			if person := &s.fans[who]; person.ticket == ticket && (person.state == fanWaits || person.state == fanInLobby) {
 				s.recordAdmission(who, person, deadline-firstUseSeconds*second, now)
 			}
 		})
@@ -208,15 +220,19 @@ func (s *onsale) recordAdmission(who uint32, person *fan, at, now int64) {
 	person.state = fanAdmitted
 	s.Admitted++
 	s.admissions = append(s.admissions, at)
+
+	// Compare the estimate with the real wait, if that took a minute or more.
 	if person.estimate > 0 {
 		if waited := at - s.opens.UnixMilli() - int64(person.estimatedAt); waited >= minute {
-			off := float64(int64(person.estimate)-waited) / float64(waited)
-			s.etaErrors = append(s.etaErrors, off)
-			if off >= -0.2 && off <= 0.2 {
+			relativeError := float64(int64(person.estimate)-waited) / float64(waited)
+			s.etaErrors = append(s.etaErrors, relativeError)
+			if relativeError >= -0.2 && relativeError <= 0.2 {
 				s.etasWithin++
 			}
 		}
 	}
+
+	// If the person asked for seats on joining, the admission may have held some. Read that hold before the person is told.
 	if s.cmd.HasRequest(int(who)) {
 		s.send(&engineCall{what: offerCall, who: []uint32{who}, ticket: person.ticket})
 	} else {

@@ -90,14 +90,14 @@ const (
 // fan is one person. It is kept small, because there may be millions.
 type fan struct {
 	buyer.Buyer
-	arrives     int32
-	placedAt    int32 // when the person learned their position
-	estimatedAt int32
-	estimate    int32 // estimated wait at estimatedAt; 0: none
-	ticket      uint32
-	first       uint8 // night wanted most
-	otherNights uint8 // how many other nights they would take, in order after first
-	tier        uint8 // index in fanTiers
+	arrives     int32  // when the person comes
+	placedAt    int32  // when the person learned their position
+	estimatedAt int32  // when the person read the estimated wait
+	estimate    int32  // estimated wait at estimatedAt; 0: none
+	ticket      uint32 // the number of the person's queue ticket; 0 before joining
+	first       uint8  // night wanted most
+	otherNights uint8  // how many other nights they would take, in order after first
+	tier        uint8  // index in fanTiers
 	state       fanState
 }
 
@@ -114,6 +114,7 @@ func newCrowdOf(scale float64, seed uint64) []fan {
 	return fans
 }
 
+// newFan draws the arrival, the acceptable nights and the tier of a person whose first choice is night.
 func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 	f := fan{Buyer: b, first: night, arrives: int32(arrival(rng))}
 	switch x := rng.Float64(); {
@@ -122,6 +123,8 @@ func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 	case x < flexibleAll+flexibleOne:
 		f.otherNights = 1
 	}
+
+	// One person in a hundred is in the platinum tier, and five are in the gold tier.
 	switch x := rng.Float64(); {
 	case x < 0.01:
 		f.tier = 2
@@ -131,12 +134,14 @@ func newFan(rng *rand.Rand, b buyer.Buyer, night uint8) fan {
 	return f
 }
 
+// fanTiers lists the waiting room's priority tiers. The empty name stands for no tier.
 var fanTiers = [...]string{"", "gold", "platinum"}
 
 // arrival draws when a person comes: in the lobby before the opening, in the spike just after it, or in the long tail.
 func arrival(rng *rand.Rand) int64 {
 	switch x := rng.Float64(); {
 	case x < inLobby:
+		// The square root makes arrivals more frequent as the opening comes closer.
 		return -int64(float64(lobbyOpens) * (1 - math.Sqrt(rng.Float64())))
 	case x < inLobby+atOpening:
 		return exponential(rng, spikeMean)

@@ -23,9 +23,11 @@ func (s *onsale) printProgress(now int64) {
 	for _, n := range s.Sold {
 		sold += n
 	}
-	fmt.Fprintf(s.progress, "%s, %s: %d of %d seats sold, %s\n", s.name(), sinceOpening(now), sold, onsaleNights*len(s.heldUntil[0]), s.crowdNow())
+	seatsPerNight := len(s.heldUntil[0])
+	fmt.Fprintf(s.progress, "%s, %s: %d of %d seats sold, %s\n", s.name(), sinceOpening(now), sold, onsaleNights*seatsPerNight, s.crowdNow())
 }
 
+// name says which of the two sales this is.
 func (s *onsale) name() string {
 	if s.line == nil {
 		return "without the waiting room"
@@ -42,6 +44,7 @@ func sinceOpening(ms int64) string {
 	return fmt.Sprintf("%v after the opening", d)
 }
 
+// crowdNow describes the crowd: how many people wait and are in the shop or, without a waiting room, how many came.
 func (s *onsale) crowdNow() string {
 	text := fmt.Sprintf("%d people came", s.People)
 	if s.line != nil {

@@ -10,6 +10,9 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
+// People who come before the opening wait in a lobby, and then in a line until they are admitted to the shop. A request names the
+// seats that a person wants on joining, so that the admission can hold them. An ETA is the estimated wait that the room showed.
+
 // onsaleReport is the report of usher bench onsale. It compares the same simulated sale with a waiting room and without.
 type onsaleReport struct {
 	Bench string `json:"bench"`
@@ -23,16 +26,20 @@ type onsaleReport struct {
 
 // onsaleColumn holds the results of one sale. Times are those of the simulated clock, except for the latencies and real_s.
 type onsaleColumn struct {
-	Ended        string            `json:"ended"`
-	People       int64             `json:"people"` // people who came before the sale ended
-	PeakArrivals int               `json:"peak_arrivals_per_second"`
-	Admitted     int64             `json:"admitted"`
-	AdmittedPeak int               `json:"admitted_peak_per_second"`
-	AdmittedMean float64           `json:"admitted_mean_per_second"`
-	MinuteMost   int               `json:"admitted_most_in_60_s"`
-	InsideMost   int               `json:"inside_most"`
-	OverActive   int               `json:"over_max_active"`
-	OverMinute   int               `json:"over_new_per_minute"`
+	Ended        string `json:"ended"`
+	People       int64  `json:"people"` // people who came before the sale ended
+	PeakArrivals int    `json:"peak_arrivals_per_second"`
+
+	// These fields describe the admissions. The Over fields say by how many people a limit of the room was exceeded.
+	Admitted     int64   `json:"admitted"`
+	AdmittedPeak int     `json:"admitted_peak_per_second"`
+	AdmittedMean float64 `json:"admitted_mean_per_second"`
+	MinuteMost   int     `json:"admitted_most_in_60_s"`
+	InsideMost   int     `json:"inside_most"`
+	OverActive   int     `json:"over_max_active"`
+	OverMinute   int     `json:"over_new_per_minute"`
+
+	// These fields describe the claims and the sales.
 	P50          float64           `json:"hold_p50_ms"`
 	P99          float64           `json:"hold_p99_ms"`
 	Attempts     int64             `json:"attempts"`
@@ -43,14 +50,20 @@ type onsaleColumn struct {
 	Sold         [onsaleNights]int `json:"sold"`                 // by night
 	Buyers       int64             `json:"buyers"`
 	Audit
+
+	// These fields describe how good the estimated waits were.
 	ETAs       int     `json:"etas"`
 	ETAsWithin float64 `json:"etas_within_20_percent"` // share
 	ETAMedian  float64 `json:"eta_median_error"`       // as a share of the real wait; positive if the estimate was too long
-	LeftLobby  int64   `json:"left_lobby"`
-	LeftLine   int64   `json:"left_line"`
-	Lapsed     int64   `json:"lapsed"`            // admitted, but did not come in time
-	Wasted     int64   `json:"left_shop_empty"`   // entered the shop, and bought nothing
-	NoSeats    int64   `json:"nothing_left"`      // the people in Wasted for whom no seats were left
+
+	// These fields count the people who left without seats.
+	LeftLobby int64 `json:"left_lobby"`
+	LeftLine  int64 `json:"left_line"`
+	Lapsed    int64 `json:"lapsed"`          // admitted, but did not come in time
+	Wasted    int64 `json:"left_shop_empty"` // entered the shop, and bought nothing
+	NoSeats   int64 `json:"nothing_left"`    // the people in Wasted for whom no seats were left
+
+	// These fields say how long the sale took, in seconds.
 	NoneFree   float64 `json:"none_free_s"`       // since the opening, when no seat was free for the first time; 0: never
 	NearlySold float64 `json:"sold_99_percent_s"` // varies much less than SoldOut, which depends on the last few buyers
 	SoldOut    float64 `json:"sold_out_s"`        // since the opening, when the last seat was booked; 0: never
@@ -75,7 +88,8 @@ func (s *onsale) sumUp() *onsaleColumn {
 	c.AdmittedPeak, c.MinuteMost = mostWithin(s.admissions, second), mostWithin(s.admissions, minute)
 	if n := len(s.admissions); n > 1 {
 		c.OverMinute = max(c.MinuteMost-s.room.NewPerMinute, 0)
-		c.AdmittedMean = float64(n) / (float64(max(s.admissions[n-1]-s.admissions[0], 1)) / 1000)
+		firstToLastMS := max(s.admissions[n-1]-s.admissions[0], 1)
+		c.AdmittedMean = float64(n) / (float64(firstToLastMS) / 1000)
 	}
 	return &c
 }
@@ -92,7 +106,7 @@ func mostWithin(times []int64, span int64) (most int) {
 	return most
 }
 
-// Verdict also fails if the waiting room exceeded a limit.
+// Verdict fails if the audit of either sale found a fault, or if the waiting room exceeded a limit.
 func (r *onsaleReport) Verdict() (err error) {
 	for _, c := range []*onsaleColumn{r.With, r.Without} {
 		if c != nil {
@@ -135,45 +149,51 @@ func (c *onsaleColumn) cell(format func(*onsaleColumn) string, notApplicable boo
 	return format(c)
 }
 
+// A row of the table applies to both sales, or only to the sale with a waiting room.
+const (
+	bothSales = false
+	roomOnly  = true
+)
+
 // onsaleRows lists the rows of the printed table.
 var onsaleRows = []struct {
 	name   string
-	room   bool // only of a sale with a waiting room
+	room   bool // whether the row is roomOnly
 	format func(*onsaleColumn) string
 }{
-	{"people who came", false, func(c *onsaleColumn) string { return fmt.Sprint(c.People) }},
-	{"peak arrivals/s", false, func(c *onsaleColumn) string { return fmt.Sprint(c.PeakArrivals) }},
-	{"admitted", true, func(c *onsaleColumn) string { return fmt.Sprint(c.Admitted) }},
-	{"admitted/s, peak", true, func(c *onsaleColumn) string { return fmt.Sprint(c.AdmittedPeak) }},
-	{"admitted/s, mean", true, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.AdmittedMean) }},
-	{"admitted in 60 s, most", true, func(c *onsaleColumn) string { return fmt.Sprint(c.MinuteMost) }},
-	{"inside, most", true, func(c *onsaleColumn) string { return fmt.Sprint(c.InsideMost) }},
-	{"over max_active", true, func(c *onsaleColumn) string { return fmt.Sprint(c.OverActive) }},
-	{"over new_per_minute", true, func(c *onsaleColumn) string { return fmt.Sprint(c.OverMinute) }},
-	{"hold p50, ms", false, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P50) }},
-	{"hold p99, ms", false, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P99) }},
-	{"attempts", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Attempts) }},
-	{"refused", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Refused) }},
-	{"… after nothing fitted", true, func(c *onsaleColumn) string { return fmt.Sprint(c.RefusedNoFit) }},
-	{"requests with a hold", true, func(c *onsaleColumn) string { return fmt.Sprint(c.Offers) }},
-	{"requests without", true, func(c *onsaleColumn) string { return fmt.Sprint(c.NoFit) }},
-	{"sold, night 1", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[0]) }},
-	{"sold, night 2", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[1]) }},
-	{"sold, night 3", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[2]) }},
-	{"buyers", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Buyers) }},
-	{"double allocations", false, func(c *onsaleColumn) string { return fmt.Sprint(c.DoubleAllocations) }},
-	{"lost grants", false, func(c *onsaleColumn) string { return fmt.Sprint(c.LostGrants) }},
-	{"estimated waits", true, func(c *onsaleColumn) string { return fmt.Sprint(c.ETAs) }},
-	{"of these within 20 %", true, func(c *onsaleColumn) string { return fmt.Sprintf("%.1f %%", 100*c.ETAsWithin) }},
-	{"median error of these", true, func(c *onsaleColumn) string { return fmt.Sprintf("%+.0f %%", 100*c.ETAMedian) }},
-	{"left the lobby", true, func(c *onsaleColumn) string { return fmt.Sprint(c.LeftLobby) }},
-	{"left the line", true, func(c *onsaleColumn) string { return fmt.Sprint(c.LeftLine) }},
-	{"did not come in time", true, func(c *onsaleColumn) string { return fmt.Sprint(c.Lapsed) }},
-	{"left the shop empty", false, func(c *onsaleColumn) string { return fmt.Sprint(c.Wasted) }},
-	{"… as nothing was left", false, func(c *onsaleColumn) string { return fmt.Sprint(c.NoSeats) }},
-	{"no seat free after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.NoneFree) }},
-	{"99 % sold after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.NearlySold) }},
-	{"sold out after, s", false, func(c *onsaleColumn) string { return secondsOrNever(c.SoldOut) }},
+	{"people who came", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.People) }},
+	{"peak arrivals/s", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.PeakArrivals) }},
+	{"admitted", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.Admitted) }},
+	{"admitted/s, peak", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.AdmittedPeak) }},
+	{"admitted/s, mean", roomOnly, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.AdmittedMean) }},
+	{"admitted in 60 s, most", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.MinuteMost) }},
+	{"inside, most", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.InsideMost) }},
+	{"over max_active", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.OverActive) }},
+	{"over new_per_minute", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.OverMinute) }},
+	{"hold p50, ms", bothSales, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P50) }},
+	{"hold p99, ms", bothSales, func(c *onsaleColumn) string { return fmt.Sprintf("%.2f", c.P99) }},
+	{"attempts", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Attempts) }},
+	{"refused", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Refused) }},
+	{"… after nothing fitted", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.RefusedNoFit) }},
+	{"requests with a hold", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.Offers) }},
+	{"requests without", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.NoFit) }},
+	{"sold, night 1", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[0]) }},
+	{"sold, night 2", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[1]) }},
+	{"sold, night 3", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Sold[2]) }},
+	{"buyers", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Buyers) }},
+	{"double allocations", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.DoubleAllocations) }},
+	{"lost grants", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.LostGrants) }},
+	{"estimated waits", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.ETAs) }},
+	{"of these within 20 %", roomOnly, func(c *onsaleColumn) string { return fmt.Sprintf("%.1f %%", 100*c.ETAsWithin) }},
+	{"median error of these", roomOnly, func(c *onsaleColumn) string { return fmt.Sprintf("%+.0f %%", 100*c.ETAMedian) }},
+	{"left the lobby", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.LeftLobby) }},
+	{"left the line", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.LeftLine) }},
+	{"did not come in time", roomOnly, func(c *onsaleColumn) string { return fmt.Sprint(c.Lapsed) }},
+	{"left the shop empty", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.Wasted) }},
+	{"… as nothing was left", bothSales, func(c *onsaleColumn) string { return fmt.Sprint(c.NoSeats) }},
+	{"no seat free after, s", bothSales, func(c *onsaleColumn) string { return secondsOrNever(c.NoneFree) }},
+	{"99 % sold after, s", bothSales, func(c *onsaleColumn) string { return secondsOrNever(c.NearlySold) }},
+	{"sold out after, s", bothSales, func(c *onsaleColumn) string { return secondsOrNever(c.SoldOut) }},
 }
 
 func secondsOrNever(seconds float64) string {

@@ -10,6 +10,9 @@ import (
 
 // This file simulates the people in usher bench onsale who have a request: on joining the waiting room, they say what seats they
 // want. Their admission then tries to hold such seats for them, which is called an offer.
+//
+// who is a person's index in s.fans, and now is in milliseconds since the opening. call holds the engine's response. Capitalized
+// fields of s are counters for the report.
 
 // offered handles the result of an admitted person's request. The benchmark's ledger of grants gets the hold even if its buyer
 // never comes.
@@ -17,7 +20,7 @@ func (s *onsale) offered(call *engineCall, who uint32, now int64) {
 	switch {
 	case call.err != nil:
 		s.failed(call.err)
-	case call.position.NoHold != "":
+	case call.position.NoHold != "": // the reason why no seats fitted the request
 		s.NoFit++
 	case call.hold.Status != engine.HoldHeld: // the admission has ended meanwhile
 	case !slices.Contains(call.position.Events, call.hold.EventID):
@@ -37,6 +40,8 @@ func (s *onsale) accepted(call *engineCall, who uint32, person *fan, now int64) 
 	s.holds[who] = call
 	call.night = slices.Index(s.events, call.hold.EventID)
 	s.setHeldUntil(call, call.hold.ExpiresAt.UnixMilli())
+
+	// Draw the two pauses that a buyer without a request would make: after entering, and after getting a hold.
 	_, looking := person.Next(s.habits, s.rng, buyer.Entered)
 	_, deciding := person.Next(s.habits, s.rng, buyer.Held)
 	s.schedule.add(now+min(looking+deciding, longestDecision).Milliseconds(), who, toDecide)

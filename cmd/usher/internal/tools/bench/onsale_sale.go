@@ -18,6 +18,9 @@ import (
 // This file is the main loop of usher bench onsale, which simulates a crowd buying three nights from the real engine, on a fast
 // clock. Each tick collects the responses of the engine, runs the people's steps that are due, and sends their next calls. Times of
 // type int64 are milliseconds of the simulated clock since the opening, unless a comment says otherwise.
+//
+// A fan is a simulated person. The ledger, heldUntil, is the benchmark's own record of who has which seat. The capitalized fields
+// come from the embedded onsaleColumn, which holds the results.
 
 const (
 	onsaleTick   = 10 * time.Millisecond
@@ -57,16 +60,16 @@ type onsale struct {
 	callers         *onsaleCallers
 
 	// The shop.
-	tokens    map[uint32]string      // the admission tokens of the people inside
-	holds     map[uint32]*engineCall // of people who have not decided yet
-	heldUntil [onsaleNights][]int64  // the ledger: when the hold of each seat ends, unix ms
-	maps      [onsaleNights]*engine.SeatMap
-	free      [onsaleNights]int // on the map
-	seenAt    time.Time         // when the maps were read
+	tokens    map[uint32]string             // the admission tokens of the people inside
+	holds     map[uint32]*engineCall        // of people who have not decided yet
+	heldUntil [onsaleNights][]int64         // the ledger: when the hold of each seat ends, unix ms
+	maps      [onsaleNights]*engine.SeatMap // the seat maps that people see, by night
+	free      [onsaleNights]int             // the free seats on each of those maps
+	seenAt    time.Time                     // when the maps were read
 
 	// The waiting room.
 	roomReadAt time.Time // when the room was polled
-	drawn      bool
+	drawn      bool      // the people who came before the opening have got their positions
 	room       engine.WaitingRoom
 
 	// Statistics for the report.
@@ -76,8 +79,8 @@ type onsale struct {
 	progress   io.Writer
 	progressAt time.Time // when progress was last printed
 	etaErrors  []float64 // of each estimated wait, as a share of the real one
-	etasWithin int
-	err        error // of the first call that failed
+	etasWithin int       // estimates that were off by 20 % at most
+	err        error     // of the first call that failed
 	onsaleColumn
 }
 
@@ -87,6 +90,8 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 		engine: e, clock: clock, cmd: c, habits: onsaleHabits(gated), rng: rand.New(rand.NewPCG(c.Seed, 2)), fans: newCrowdOf(c.Scale, c.Seed),
 		tokens: map[uint32]string{}, holds: map[uint32]*engineCall{}, latency: NewHistogram(), perSec: map[int64]int{}, fanByTicket: make([]uint32, 1),
 	}
+
+	// Store the chart, and set the opening so that the lobby starts to fill in a minute.
 	seats := c.seats()
 	layout := plainChart(seats)
 	if _, _, err := e.PutChart(ctx, "onsale", layout); err != nil {
@@ -94,6 +99,8 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 	}
 	s.index = chart.NewIndex(layout)
 	s.opens = clock.Wall().Add(time.Duration(lobbyOpens+minute) * time.Millisecond).Truncate(time.Millisecond)
+
+	// Create the nights. Both sales use the same engine and venue, so each has its own series and show time.
 	series := "open"
 	if gated {
 		series = "gated"
@@ -114,6 +121,8 @@ func newOnsale(ctx context.Context, e *engine.Engine, clock *fastClock, c *Onsal
 		s.events = append(s.events, ev.EventID)
 		s.heldUntil[night] = make([]int64, seats)
 	}
+
+	// Schedule the arrivals.
 	for i := range s.fans {
 		s.schedule.add(int64(s.fans[i].arrives), uint32(i), toArrive)
 	}
@@ -238,13 +247,14 @@ func countFree(m *engine.SeatMap) (n int) {
 	return n
 }
 
-// endIfOver ends the sale if it is over.
+// endIfOver sets s.Ended if all seats are sold, no buyers are left, or the sale has closed.
 func (s *onsale) endIfOver(now int64) {
-	left := len(s.heldUntil[0]) * onsaleNights
+	allSeats := len(s.heldUntil[0]) * onsaleNights
+	left := allSeats
 	for _, n := range s.Sold {
 		left -= n
 	}
-	if s.NearlySold == 0 && 100*left <= len(s.heldUntil[0])*onsaleNights {
+	if s.NearlySold == 0 && 100*left <= allSeats { // 99 % are sold
 		s.NearlySold = float64(now) / 1000
 	}
 
@@ -290,9 +300,9 @@ func (s *onsale) dispatch() {
 func (s *onsale) collect() {
 	for {
 		select {
-		case x := <-s.callers.done:
+		case call := <-s.callers.done:
 			s.callsInProgress--
-			s.returned(x)
+			s.returned(call)
 		default:
 			return
 		}

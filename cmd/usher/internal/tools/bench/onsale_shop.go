@@ -12,6 +12,9 @@ import (
 // release the hold or let it expire. Calls of the engine are asynchronous. A step sends an engineCall, and returned handles its
 // response later. who is a person's index in onsale.fans, and now is in milliseconds since the opening. The ledger, heldUntil, is
 // the benchmark's own record of who has which seat.
+//
+// Capitalized fields of s are counters for the report. Wasted counts the people who entered the shop and bought nothing, and
+// Lapsed those who came too late for their admission.
 
 // returned handles the response to a call.
 func (s *onsale) returned(call *engineCall) {
@@ -51,6 +54,7 @@ func isAdmissionEnded(err error) bool {
 func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 	switch {
 	case call.err == nil && call.hold.HoldID != "":
+		// The person asked for seats on joining the waiting room, and the admission has held them.
 		s.accepted(call, who, person, now)
 	case call.err == nil:
 		person.state = fanInside
@@ -128,6 +132,8 @@ func (s *onsale) claimed(call *engineCall, who uint32, person *fan, now int64) {
 		s.advance(who, person, buyer.Held, now)
 	case errors.Is(call.err, engine.ErrSeatsUnavailable), errors.Is(call.err, engine.ErrNotOnSale):
 		s.countRefusal(who)
+
+		// If even the best available seats were refused when they need not be adjacent, the party does not fit at all.
 		outcome := buyer.Refused
 		if call.req.Best != nil && call.req.Best.Apart {
 			outcome = buyer.NoRoom
@@ -156,6 +162,7 @@ func (s *onsale) recordGrant(call *engineCall) {
 	}
 }
 
+// setHeldUntil records in the ledger until when the seats of the call's hold are taken, in Unix milliseconds. 0 frees them.
 func (s *onsale) setHeldUntil(call *engineCall, until int64) {
 	for _, id := range call.hold.SeatIDs {
 		if seat, ok := s.index.Find(id); ok {
@@ -164,9 +171,10 @@ func (s *onsale) setHeldUntil(call *engineCall, until int64) {
 	}
 }
 
-// advance schedules the next step of a person in the shop.
-func (s *onsale) advance(who uint32, person *fan, last buyer.Outcome, now int64) {
-	switch step, pause := person.Next(s.habits, s.rng, last); step {
+// advance asks the buyer model what a person does after the given outcome, and after what pause. It schedules that step, or lets
+// the person leave.
+func (s *onsale) advance(who uint32, person *fan, outcome buyer.Outcome, now int64) {
+	switch step, pause := person.Next(s.habits, s.rng, outcome); step {
 	case buyer.Claim:
 		s.schedule.add(now+pause.Milliseconds(), who, toChoose)
 	case buyer.Leave:

@@ -115,19 +115,19 @@ func (c *PatternsCmd) measure(ctx context.Context, e *engine.Engine, gate *admis
 		return nil, err
 	}
 	kinds := c.saleKinds()
-	held := make([][]patternRow, len(kinds))
+	rowsByKind := make([][]patternRow, len(kinds))
 	for range c.Rounds {
-		for i, k := range kinds {
-			s, err := stadium.open(ctx, c, k, gate)
+		for i, kind := range kinds {
+			sale, err := stadium.open(ctx, c, kind, gate)
 			if err != nil {
 				return nil, err
 			}
-			r, err := s.run(ctx)
+			row, err := sale.run(ctx)
 			if err = errors.Join(err, e.Err(), ctx.Err()); err != nil {
-				return nil, fmt.Errorf("%s: %w", k.name, err)
+				return nil, fmt.Errorf("%s: %w", kind.name, err)
 			}
-			held[i] = append(held[i], r)
+			rowsByKind[i] = append(rowsByKind[i], row)
 		}
 	}
-	return c.sumUp(stadium, kinds, held), nil
+	return c.sumUp(stadium, kinds, rowsByKind), nil
 }

@@ -12,12 +12,14 @@ import (
 
 // In usher bench patterns, simulated buyers choose their seats from a seat map that may be a little old, as a browser's would be.
 // The board is that shared map.
+//
+// Rows are identified by their rank: their position in the order in which buyers prefer them.
 
 // boardView is a seat map as buyers see it. It is never modified.
 type boardView struct {
 	seats *engine.SeatMap
-	room  []uint8 // longest run of free seats in each row, by rank; 255 means 255 or more
-	read  time.Time
+	room  []uint8   // longest run of free seats in each row, by rank; 255 means 255 or more
+	read  time.Time // when the map was fetched
 }
 
 // board caches the seat map that the buyers of a sale share. It is refreshed when a buyer finds it older than stale.
@@ -28,7 +30,7 @@ type board struct {
 	view    atomic.Pointer[boardView]
 	mu      sync.Mutex // held by the buyer who reads the map
 
-	heat heatBoard
+	heat heatBoard // caches the engine's heat map, for buyers who avoid contended seats
 }
 
 // look returns a view that is not stale, and whose version is at least the given one. A buyer learns of a newer version from a
@@ -57,8 +59,8 @@ func (b *board) isFresh(v *boardView, version uint64) bool {
 	return v != nil && v.seats.Version >= version && time.Since(v.read) <= b.stale
 }
 
-// next applies the changes since the last view. Reading the whole map each time would cost more than the measured
-// claims.
+// next returns a new view: old with the changes since its version, or the whole map if old is nil. Reading the whole map each time
+// would cost more than the measured claims.
 func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	if old == nil {
 		return b.first(ctx)
@@ -84,6 +86,7 @@ func (b *board) next(ctx context.Context, old *boardView) (*boardView, error) {
 	return v, nil
 }
 
+// first reads the whole seat map.
 func (b *board) first(ctx context.Context) (*boardView, error) {
 	m, err := b.stadium.Engine.SeatMap(ctx, b.event, 0)
 	if err != nil {

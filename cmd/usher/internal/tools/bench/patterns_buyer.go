@@ -15,6 +15,8 @@ import (
 
 // This file simulates one buyer of usher bench patterns, which compares ways to ask for seats in a flash sale. The buyer picks
 // seats on a shared and slightly old map (the board), thinks, claims them in the sale's mode, and pays or tries again.
+//
+// b.kind describes the sale. If b.kind.over is 0, all buyers come at once; otherwise their arrivals are spread over that time.
 
 const (
 	leaseFor = time.Second
@@ -28,11 +30,11 @@ type flashBuyer struct {
 	ctx    context.Context
 	worker worker
 	holder string
-	hold   engine.Hold
+	hold   engine.Hold // the result of the last claim
 	rng    *rand.Rand
-	token  string // for the waiting room
-	viewer *engine.HeatViewer
-	known  uint64 // the event's version according to the last refusal; 0 before any refusal
+	token  string             // the admission token, in the sale with a waiting room
+	viewer *engine.HeatViewer // tells the heat map what the buyer looks at; nil if all buyers come at once
+	known  uint64             // the event's version according to the last refusal; 0 before any refusal
 }
 
 func (s *flashSale) buyer(ctx context.Context, w worker, no int) *flashBuyer {
@@ -63,6 +65,8 @@ func (b *flashBuyer) shop() (err error) {
 		}
 		defer b.viewer.Close()
 	}
+
+	// Visit asks for one step after the other, a claim or a payment, until the buyer is done or gives up.
 	return b.Visit(b.ctx, &b.habits, b.rng, func(step buyer.Step) (buyer.Outcome, error) {
 		if step == buyer.Pay {
 			return b.pay()
@@ -73,23 +77,24 @@ func (b *flashBuyer) shop() (err error) {
 
 // pick chooses seats and returns the version of the map they were chosen from.
 func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
+	// Until a claim is refused, the buyer reads the board for first attempts, which may be older than the sale's main board.
 	from := b.board
 	if b.known == 0 {
 		from = b.first
 	}
-	v, err := from.look(b.ctx, b.known)
+	view, err := from.look(b.ctx, b.known)
 	if err != nil {
 		return nil, 0, err
 	}
 	if b.kind.heat {
-		seats, err = b.chooseByHeat(v)
+		seats, err = b.chooseByHeat(view)
 	} else {
-		seats = b.Choose(b.rng, v.seats.Packed, v.room, int(b.Party), anyRow)
+		seats = b.Choose(b.rng, view.seats.Packed, view.room, int(b.Party), anyRow)
 		if seats != nil && b.viewer != nil {
 			err = b.lookAt(seats)
 		}
 	}
-	return seats, v.seats.Version, err
+	return seats, view.seats.Version, err
 }
 
 func (b *flashBuyer) lookAt(seats []int) error {
@@ -115,17 +120,19 @@ func (b *flashBuyer) claim() (buyer.Outcome, error) {
 		return buyer.Done, err
 	}
 	b.think()
-	r := engine.HoldRequest{EventID: b.event.ID, SeatIDs: buyer.SeatIDs(b.Index, seats), HolderID: b.holder, TTL: buyer.HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
+	request := engine.HoldRequest{EventID: b.event.ID, SeatIDs: buyer.SeatIDs(b.Index, seats), HolderID: b.holder, TTL: buyer.HoldTTL, Mode: b.kind.mode, AdmissionToken: b.token}
 	switch b.kind.mode {
 	case engine.ModeLease:
-		r.TTL = leaseFor
+		request.TTL = leaseFor
 	case engine.ModeOptimistic:
-		r.IfVersion = &version
+		request.IfVersion = &version
 	case engine.ModeSkipLocked:
-		r.Accept = engine.AcceptSubstitute
+		request.Accept = engine.AcceptSubstitute
 	}
+
+	// Claim the seats. A refusal tells the buyer how new the next map must be.
 	start := time.Now()
-	b.hold, err = b.Engine.Hold(context.Background(), r) // a deadline would slow the caller down
+	b.hold, err = b.Engine.Hold(context.Background(), request) // a deadline would slow the caller down
 	took := time.Since(start)
 	var taken *engine.SeatsUnavailableError
 	var changed *engine.VersionConflictError
@@ -163,6 +170,8 @@ func (b *flashBuyer) pay() (_ buyer.Outcome, err error) {
 	} else if err != nil {
 		return buyer.Done, err
 	}
+
+	// Record the sale in the benchmark's ledger of grants, and count it.
 	b.Grant(b.event, h.SeatIDs)
 	atomic.AddInt64(&b.visits.seated, 1)
 	atomic.AddInt64(&b.visits.seats, int64(len(h.SeatIDs)))

@@ -22,9 +22,9 @@ const (
 // heatBoard caches the heat map for a sale's buyers.
 type heatBoard struct {
 	mu        sync.Mutex
-	read      time.Time
-	contended map[string]bool // sections with less than the wanted chance
-	frames    *engine.HeatFrames
+	read      time.Time          // when contended was computed
+	contended map[string]bool    // sections with less than the wanted chance
+	frames    *engine.HeatFrames // computes the chance for given seats; created at first use
 }
 
 // sections returns the sections in which the chance to get a seat is below the given one.
@@ -69,8 +69,9 @@ func (b *board) chance(ctx context.Context, at engine.HeatFocus) (float64, error
 	return looks[0].Chance, nil
 }
 
-// chooseByHeat looks at up to heatChoices choices. It takes the first that has the wanted chance, else the one with the best
-// chance. The buyer keeps looking at the chosen seats.
+// chooseByHeat considers up to heatChoices sets of seats, and prefers rows outside the contended sections. It takes the first set
+// that has the wanted chance, or else the set with the best chance. The buyer keeps looking at the chosen seats, which the heat
+// map counts.
 func (b *flashBuyer) chooseByHeat(v *boardView) (best []int, err error) {
 	contended, err := b.board.sections(b.ctx, b.cmd.HeatChance)
 	if err != nil {

@@ -77,6 +77,7 @@ type metric struct {
 	decimals int
 }
 
+// measured lists the fields of the row of which a median is taken. The order is the same for every row.
 func (l *patternRow) measured() []metric {
 	return []metric{
 		{&l.AttemptsPerSecond, 0}, {&l.P50, 3}, {&l.P99, 3}, {&l.GrantedP50, 3}, {&l.GrantedP99, 3}, {&l.Conversion, 4}, {&l.FirstTry, 4},
@@ -91,10 +92,10 @@ func medianRow(name string, rows []patternRow) patternRow {
 		out.DoubleAllocations += rows[i].DoubleAllocations
 		out.LostGrants += rows[i].LostGrants
 	}
-	for f, m := range out.measured() {
+	for field, m := range out.measured() {
 		var all []float64
 		for i := range rows {
-			all = append(all, *rows[i].measured()[f].v)
+			all = append(all, *rows[i].measured()[field].v)
 		}
 		*m.v = rounded(median(all), m.decimals)
 	}
@@ -111,15 +112,15 @@ func median(x []float64) float64 {
 	return (x[(len(x)-1)/2] + x[len(x)/2]) / 2
 }
 
-// sumUp makes the report of all rounds.
-func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]patternRow) *patternsReport {
-	r := &patternsReport{Bench: "patterns", PatternsCmd: *c, Seats: h.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds(), ThinkS: c.Think.Seconds()}
-	for i, k := range kinds {
-		row := medianRow(k.name, held[i])
+// sumUp makes the report. rowsByKind[i] holds the results of kinds[i], one row for each round.
+func (c *PatternsCmd) sumUp(stadium *rankedStadium, kinds []saleKind, rowsByKind [][]patternRow) *patternsReport {
+	r := &patternsReport{Bench: "patterns", PatternsCmd: *c, Seats: stadium.Index.Len(), StaleMS: float64(c.Stale.Microseconds()) / 1000, OverS: c.Over.Seconds(), ThinkS: c.Think.Seconds()}
+	for i, kind := range kinds {
+		row := medianRow(kind.name, rowsByKind[i])
 		switch {
-		case k.mapEvery > 0:
+		case kind.mapEvery > 0:
 			r.Maps = append(r.Maps, row)
-		case k.over > 0:
+		case kind.over > 0:
 			r.Heat = append(r.Heat, row)
 		default:
 			r.Patterns = append(r.Patterns, row)
@@ -146,9 +147,9 @@ func (c *PatternsCmd) sumUp(h *rankedStadium, kinds []saleKind, held [][]pattern
 
 // Verdict returns the first fault of any sale.
 func (r *patternsReport) Verdict() error {
-	for _, l := range slices.Concat(r.Patterns, r.Heat, r.Maps) {
-		if err := l.Verdict(); err != nil {
-			return fmt.Errorf("%s: %w", l.Pattern, err)
+	for _, row := range slices.Concat(r.Patterns, r.Heat, r.Maps) {
+		if err := row.Verdict(); err != nil {
+			return fmt.Errorf("%s: %w", row.Pattern, err)
 		}
 	}
 	return nil
@@ -177,9 +178,9 @@ func (r *patternsReport) Print(t *cli.Term) {
 // printTimed prints sales that should have lasted for --over.
 func (r *patternsReport) printTimed(t *cli.Term, rows []patternRow) {
 	printRows(t, rows)
-	for _, l := range rows {
-		if l.Duration > r.OverS+float64(r.Tries)*r.ThinkS+paceSlack {
-			t.Printf("  %s: the machine was too slow, so buyers came later than they should; give a longer --over\n", l.Pattern)
+	for _, row := range rows {
+		if row.Duration > r.OverS+float64(r.Tries)*r.ThinkS+paceSlack {
+			t.Printf("  %s: the machine was too slow, so buyers came later than they should; give a longer --over\n", row.Pattern)
 		}
 	}
 }
@@ -190,8 +191,8 @@ const paceSlack = 2
 func printRows(t *cli.Term, rows []patternRow) {
 	t.Printf("  %-13s %11s %8s %8s %8s %11s %9s %15s %8s %8s %7s %8s\n", "", "attempts/s", "p50 ms", "p99 ms", "won p50", "with seats", "first try", "attempts/buyer", "refused", "seats", "took s", "doubles")
 	for i := range rows {
-		l := &rows[i]
+		row := &rows[i]
 		t.Printf("  %-13s %11.0f %8.2f %8.2f %8.2f %9.1f %% %7.1f %% %15.2f %6.1f %% %8.0f %7.1f %8d\n",
-			l.Pattern, l.AttemptsPerSecond, l.P50, l.P99, l.GrantedP50, 100*l.Conversion, 100*l.FirstTry, l.AttemptsPerBuyer, 100*l.Refused, l.SeatsSold, l.Duration, l.DoubleAllocations)
+			row.Pattern, row.AttemptsPerSecond, row.P50, row.P99, row.GrantedP50, 100*row.Conversion, 100*row.FirstTry, row.AttemptsPerBuyer, 100*row.Refused, row.SeatsSold, row.Duration, row.DoubleAllocations)
 	}
 }

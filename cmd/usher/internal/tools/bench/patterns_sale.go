@@ -29,23 +29,27 @@ type saleKind struct {
 // flashSale is one event on sale, with its buyers.
 type flashSale struct {
 	*rankedStadium
-	load   load
+	load   load // runs the clients, and hands out the numbers of the buyers
 	cmd    *PatternsCmd
 	kind   saleKind
 	habits buyer.Habits
-	event  *Event
+	event  *Event // with the benchmark's own ledger of granted seats
 	board  *board
-	first  *board // for first attempts
-	gate   *admissions
+	first  *board        // the map for first attempts; the same as board unless kind.mapEvery is set
+	gate   *admissions   // issues the admission tokens in the sale with a waiting room
 	slots  chan struct{} // a semaphore for the buyers whom the waiting room has admitted
 	visits visits
 }
 
 // visits counts how the buyers' visits ended. Buyers add to it atomically.
 type visits struct {
-	buyers, seats, leasesLost         int64
-	seated, substituted, foundNothing int64 // buyers
-	firstTry                          int64 // buyers who got seats with the first attempt
+	buyers       int64 // buyers who came
+	seats        int64 // seats that were sold
+	leasesLost   int64 // leases that ended before the payment
+	seated       int64 // buyers who left with seats
+	substituted  int64 // buyers who got other seats than they chose
+	foundNothing int64 // buyers who saw no room for their party
+	firstTry     int64 // buyers who got seats with the first attempt
 }
 
 // run lets the buyers in, with no more in the shop than there are clients, and waits until the last one has left.
@@ -62,10 +66,10 @@ func (s *flashSale) run(ctx context.Context) (patternRow, error) {
 		}
 		return nil
 	})
-	l := rowOf(s.load.Totals(), s.visits)
+	row := rowOf(s.load.Totals(), s.visits)
 	var err error
-	l.Audit, err = s.Audit(ctx, maxLag, seatBooked, s.event)
-	return l, cmp.Or(s.load.Err(), err)
+	row.Audit, err = s.Audit(ctx, maxLag, seatBooked, s.event)
+	return row, cmp.Or(s.load.Err(), err)
 }
 
 // rankedStadium is the chart of usher demo, with its rows ranked by how much buyers want them.

@@ -9,6 +9,9 @@ import (
 	"github.com/usherhq/usher/engine"
 )
 
+// A ticket here is a queue ticket: a person's entry in the waiting room. The "places" in the help and the report are positions in
+// the line.
+
 // QueueCmd is usher bench queue, which measures a waiting room. People join its lobby before the opening, a draw gives them their
 // positions, some are admitted, and more join the line.
 type QueueCmd struct {
@@ -86,9 +89,9 @@ func (c *QueueCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// run takes the steps in order. Each fills in its part of the report.
+// run takes the benchmark's steps in order. Each step fills in its fields of the report.
 func (q *queueStage) run(ctx context.Context, rep *queueReport) error {
-	q.empty = heapInUse()
+	q.empty = heapInUse() // the baseline for measureMemory
 	for _, step := range []func(context.Context, *queueReport) error{
 		q.joinLobby, q.joinAgain, q.open, q.joinLine, q.pause, q.measureMemory, q.timePositions, q.compare, q.checkRequests, q.checkOffers, q.redraw,
 	} {

@@ -14,6 +14,8 @@ import (
 
 // This file holds the last steps of usher bench queue, which run once everybody has joined the waiting room and admissions are
 // paused. They measure memory and lookups, and check the positions. Queue tickets are numbered from 1.
+//
+// q.line is the engine's handle on the waiting room. A view is read access to the room's state on one replica.
 
 const (
 	positionLookups   = 200_000
@@ -87,6 +89,7 @@ func (q *queueStage) compare(ctx context.Context, rep *queueReport) error {
 	return err
 }
 
+// positionSeen is what one replica reports about a ticket.
 type positionSeen struct {
 	state    engine.QueueState
 	position int
@@ -95,11 +98,11 @@ type positionSeen struct {
 // differing counts how often a replica disagrees with the first replica about one of the tickets.
 func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 	first := make([]positionSeen, len(tickets))
-	for r := range q.line.Replicas() {
-		err := q.line.ViewReplica(r, func(v engine.LineView) {
+	for replica := range q.line.Replicas() {
+		err := q.line.ViewReplica(replica, func(v engine.LineView) {
 			for i, ticket := range tickets {
 				state, position := v.At(ticket)
-				if seen := (positionSeen{state, position}); r == 0 {
+				if seen := (positionSeen{state, position}); replica == 0 {
 					first[i] = seen
 				} else if seen != first[i] {
 					n++

@@ -52,6 +52,7 @@ func queueEvent(seats int) (*chart.Chart, engine.EventSpec) {
 // measurement.
 type queueParties [509]engine.SeatRequest
 
+// newQueueParties draws the pool: each request has a party size, some categories, and one or two ticket types.
 func newQueueParties() *queueParties {
 	parties := new(queueParties)
 	rng := rand.New(rand.NewPCG(3, 3))
@@ -69,6 +70,7 @@ func newQueueParties() *queueParties {
 	return parties
 }
 
+// requestBuffer is reusable memory for one person's request and the maximum price that it points to.
 type requestBuffer struct {
 	request engine.SeatRequest
 	price   engine.Money
@@ -81,20 +83,21 @@ func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 		return nil
 	}
 	b.request = q.parties[person%len(q.parties)]
-	b.price = inEuros(6000 + int64(person)*7919%250_000)
+	const lowestPrice, distinctPrices, scatteringPrime = 6000, 250_000, 7919
+	b.price = inEuros(lowestPrice + int64(person)*scatteringPrime%distinctPrices)
 	b.request.MaxPrice = &b.price
 	return &b.request
 }
 
-// checkRequests reads the requests of the sample back.
+// checkRequests reads back the requests of the people in q.sample, and compares them with the requests that were sent.
 func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
 	for person, ticket := range q.sample {
-		p, err := q.engine.QueuePlace(ctx, ticket)
+		position, err := q.engine.QueuePlace(ctx, ticket)
 		if err != nil {
 			return err
 		}
-		if want := q.request(person, new(requestBuffer)); !reflect.DeepEqual(p.Request, want) {
-			return fmt.Errorf("%s has requested %+v, but the place has %+v", FanName(uint32(person)), want, p.Request)
+		if want := q.request(person, new(requestBuffer)); !reflect.DeepEqual(position.Request, want) {
+			return fmt.Errorf("%s has requested %+v, but the place has %+v", FanName(uint32(person)), want, position.Request)
 		}
 	}
 	return nil
@@ -110,22 +113,22 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	}
 	held := make([]bool, q.index.Len())
 	for _, n := range admitted {
-		p, h, err := readOffer(ctx, q.engine, q.line, n)
+		position, hold, err := readOffer(ctx, q.engine, q.line, n)
 		if err != nil {
 			return err
 		}
-		if h.Status != engine.HoldHeld {
+		if hold.Status != engine.HoldHeld {
 			continue
 		}
 		rep.Offers++
-		for _, id := range h.SeatIDs {
+		for _, id := range hold.SeatIDs {
 			seat, _ := q.index.Find(id)
 			if held[seat] {
 				return fmt.Errorf("seat %s was allocated twice", id)
 			}
 			held[seat] = true
-			if c := q.index.Category(seat); !slices.Contains(p.Request.Categories, c) || queuePrice(c) > p.Request.MaxPrice.Amount {
-				return fmt.Errorf("a seat of the category %q is held for the request %+v", c, p.Request)
+			if c := q.index.Category(seat); !slices.Contains(position.Request.Categories, c) || queuePrice(c) > position.Request.MaxPrice.Amount {
+				return fmt.Errorf("a seat of the category %q is held for the request %+v", c, position.Request)
 			}
 		}
 	}
@@ -133,17 +136,17 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 }
 
 // readOffer returns the status of queue ticket n, and the hold that its admission has made, if any. It does not accept the hold.
-func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (p engine.Place, h engine.Hold, err error) {
-	p, err = line.Place(ctx, n)
-	if err != nil || p.Request == nil || p.State != engine.QueueAdmitted {
-		return p, h, err
+func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (position engine.Place, hold engine.Hold, err error) {
+	position, err = line.Place(ctx, n)
+	if err != nil || position.Request == nil || position.State != engine.QueueAdmitted {
+		return position, hold, err
 	}
-	if p.HoldID == "" {
-		return p, h, Fault(p.NoHold == "", "the admission of ticket %d has ignored its request", n)
+	if position.HoldID == "" {
+		return position, hold, Fault(position.NoHold == "", "the admission of ticket %d has ignored its request", n)
 	}
-	h, err = e.HoldByID(ctx, p.HoldID)
-	if err != nil || h.Status != engine.HoldHeld {
-		return p, h, err
+	hold, err = e.HoldByID(ctx, position.HoldID)
+	if err != nil || hold.Status != engine.HoldHeld {
+		return position, hold, err
 	}
-	return p, h, Fault(len(h.SeatIDs) != p.Request.Quantity, "%d seats are held for a request of %d", len(h.SeatIDs), p.Request.Quantity)
+	return position, hold, Fault(len(hold.SeatIDs) != position.Request.Quantity, "%d seats are held for a request of %d", len(hold.SeatIDs), position.Request.Quantity)
 }

@@ -26,7 +26,7 @@ const (
 type queueStage struct {
 	RequestsFlag
 	index   *chart.Index
-	parties *queueParties
+	parties *queueParties // with --requests: the seats that people ask for on joining
 	engine  *engine.Engine
 	clock   *fastClock
 	event   string
@@ -54,55 +54,58 @@ func newQueueStage(ctx context.Context, e *engine.Engine, clock *fastClock, c *Q
 	}, err
 }
 
-// nameAll gives the requests the holder ids fan-N, counting up from from. The ids are slices of one string, so that allocations do
+// nameAll gives the requests the holder ids fan-N, counting up from firstPerson. The ids are slices of one string, so that allocations do
 // not distort the measurement.
-func nameAll(rs []engine.JoinRequest, from int) {
-	names := make([]byte, 0, 16*len(rs))
-	ends := make([]int, len(rs))
-	for i := range rs {
-		names = strconv.AppendInt(append(names, "fan-"...), int64(from+i), 10)
+func nameAll(joins []engine.JoinRequest, firstPerson int) {
+	names := make([]byte, 0, 16*len(joins))
+	ends := make([]int, len(joins))
+	for i := range joins {
+		names = strconv.AppendInt(append(names, "fan-"...), int64(firstPerson+i), 10)
 		ends[i] = len(names)
 	}
 	all := string(names)
 	start := 0
 	for i, end := range ends {
-		rs[i].HolderID = all[start:end]
+		joins[i].HolderID = all[start:end]
 		start = end
 	}
 }
 
-// join lets n people join, with numbers starting at from, and returns the finished load.
-func (q *queueStage) join(ctx context.Context, from, n int) (*load, error) {
+// join lets the given number of people join, numbered from firstPerson. Several callers take batches of them from a shared
+// counter. It returns the load that ran the callers, which holds their elapsed time and CPU time.
+func (q *queueStage) join(ctx context.Context, firstPerson, people int) (*load, error) {
 	var l load
 	l.Run(ctx, queueCallers, time.Hour, func(ctx context.Context, _ worker) (err error) { // ctx has the real limit
-		rs := make([]engine.JoinRequest, queueBatch)
+		joins := make([]engine.JoinRequest, queueBatch)
 		buffers := make([]requestBuffer, queueBatch)
-		for at := l.Take(queueBatch); at < n && err == nil; at = l.Take(queueBatch) {
-			for i := range rs {
-				rs[i].Request = q.request(from+at+i, &buffers[i])
+		for offset := l.Take(queueBatch); offset < people && err == nil; offset = l.Take(queueBatch) {
+			for i := range joins {
+				joins[i].Request = q.request(firstPerson+offset+i, &buffers[i])
 			}
-			err = q.call(ctx, rs[:min(queueBatch, n-at)], from+at, n)
+			err = q.call(ctx, joins[:min(queueBatch, people-offset)], firstPerson+offset, people)
 		}
 		return err
 	})
-	q.joined += n
+	q.joined += people
 	return &l, l.Err()
 }
 
-// call joins one batch of people, out of n in all, and keeps a sample of their tickets.
-func (q *queueStage) call(ctx context.Context, rs []engine.JoinRequest, from, n int) error {
-	nameAll(rs, from)
-	positions, err := q.engine.JoinMany(ctx, q.event, rs)
+// call joins one batch, whose people are numbered from firstPerson, and adds some of their tickets to q.sample. people is the
+// total over all batches, which determines how sparse the sample is.
+func (q *queueStage) call(ctx context.Context, joins []engine.JoinRequest, firstPerson, people int) error {
+	nameAll(joins, firstPerson)
+	positions, err := q.engine.JoinMany(ctx, q.event, joins)
 	if err != nil {
 		return fmt.Errorf("joining: %w", err)
 	}
 
 	// Sample the people whose number is a multiple of stride.
-	stride := max(n/queueSample, 1)
+	stride := max(people/queueSample, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for i := (stride - from%stride) % stride; i < len(positions); i += stride {
-		q.sample[from+i] = strings.Clone(positions[i].Ticket) // a substring would keep the whole response in memory
+	firstSampled := (stride - firstPerson%stride) % stride // an index in the batch
+	for i := firstSampled; i < len(positions); i += stride {
+		q.sample[firstPerson+i] = strings.Clone(positions[i].Ticket) // a substring would keep the whole response in memory
 	}
 	return nil
 }
@@ -118,12 +121,12 @@ func (q *queueStage) joinLobby(ctx context.Context, rep *queueReport) error {
 
 // joinAgain lets the people in the sample join once more: each must get the ticket they have.
 func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
-	var rs []engine.JoinRequest
+	var joins []engine.JoinRequest
 	var had []string
 	for i, ticket := range q.sample {
-		rs, had = append(rs, engine.JoinRequest{HolderID: FanName(uint32(i))}), append(had, ticket)
+		joins, had = append(joins, engine.JoinRequest{HolderID: FanName(uint32(i))}), append(had, ticket)
 	}
-	positions, err := q.engine.JoinMany(ctx, q.event, rs)
+	positions, err := q.engine.JoinMany(ctx, q.event, joins)
 	if err != nil {
 		return err
 	}

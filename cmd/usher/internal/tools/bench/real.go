@@ -30,7 +30,7 @@ type realBuyer struct {
 	admission string // set by admit
 	seats     []string
 	best      *engine.BestRequest    // instead of seats
-	tickets   []engine.TicketRequest // one buyer.ChildTicket: the first of seats, or one of the best
+	tickets   []engine.TicketRequest // one child ticket, for the first named seat or for one of the best available
 }
 
 // newRealStage stores the chart. It creates no event yet. series is the number of events that are on sale at a time.
@@ -60,17 +60,19 @@ func minSeats(real bool) int {
 // Each buyer wants two seats: the best available, or a pair that nobody else wants, far from that of the buyer before.
 func (s *realStage) pairs(first int, best bool) []realBuyer {
 	pairs := buyer.PairsOf(len(s.SeatIDs))
-	each := pairs.Buyers()
-	buyers := make([]realBuyer, each*(len(s.Events)-first))
+	perEvent := pairs.Buyers()
+	buyers := make([]realBuyer, perEvent*(len(s.Events)-first))
 	for i := range buyers {
 		// s.Series events are on sale at a time, and buyers take them in turns.
-		filled := i / (s.Series * each) * s.Series
+		filled := i / (s.Series * perEvent) * s.Series // events that have all their buyers
 		event := s.Events[first+filled+i%s.Series]
 		if best {
-			buyers[i] = s.party(event, 2, "")
+			const anyCategory = ""
+			buyers[i] = s.party(event, 2, anyCategory)
 			continue
 		}
-		seat := pairs.Seat(i / s.Series % each)
+		nthInEvent := i / s.Series % perEvent
+		seat := pairs.Seat(nthInEvent)
 		b := s.newBuyer(event)
 		b.seats, b.tickets[0].SeatID = s.SeatIDs[seat:seat+2], s.SeatIDs[seat]
 		buyers[i] = b

@@ -126,7 +126,8 @@ func (y *years) measurePresent(ctx context.Context, r *yearsReport) (err error) 
 	return err
 }
 
-// measureBackups starts the node again, and makes both kinds of backup.
+// measureBackups restarts the node with a continuous backup to a local directory, and then writes a backup file. It measures the
+// start and the writing of the file.
 func (y *years) measureBackups(ctx context.Context, r *yearsReport) (err error) {
 	y.term.Notef("measuring a start and a backup")
 	if err := y.close(); err != nil {
@@ -143,6 +144,8 @@ func (y *years) measureBackups(ctx context.Context, r *yearsReport) (err error) 
 	if err := y.FlushBackup(ctx); err != nil {
 		return err
 	}
+
+	// Write the backup file, and close the node for the offline commands.
 	file, err := os.Create(y.path("backup"))
 	if err != nil {
 		return err
@@ -170,6 +173,8 @@ func (y *years) measureOffline(ctx context.Context, r *yearsReport) error {
 		{"restore --file", &r.RestoreFile, func() (uint64, error) { return y.restoreFile(ctx, restored) }},
 		{"restore --from", &r.RestoreFrom, func() (uint64, error) { return y.restoreFrom(ctx, restored) }},
 	}
+
+	// Measure each command. Each must find every booking that was sold.
 	for _, step := range steps {
 		y.term.Notef("measuring %s", step.name)
 		var bookings uint64
@@ -188,6 +193,7 @@ func (y *years) measureOffline(ctx context.Context, r *yearsReport) error {
 	return errors.Join(os.RemoveAll(y.path("store")), os.Remove(y.path("backup")))
 }
 
+// check does what usher check does. It adds the problems that it finds to the report, and returns the number of bookings.
 func (y *years) check(ctx context.Context, r *yearsReport) (bookings uint64, _ error) {
 	found, err := inspect.Folders(ctx, y.config.Dir)
 	if err != nil {

@@ -22,6 +22,10 @@ import (
 // This file fills the node of usher bench years with ten years of sales, on a clock that jumps ahead. Stadiums are sold out in
 // pairs of seats by imports, which is the fastest way to create bookings with a name, an address and an order number. Cinema
 // screenings sell through a hold and a checkout. The engine evicts past events from memory as the clock advances.
+//
+// Past stadiums are sold in rounds of stadiumsInRound, and the clock jumps ahead after each round. A group is one of the Raft
+// groups over which a node spreads its events; the events of a series share a group. The probed event is the event whose claims
+// the benchmark later times.
 
 const (
 	oneDay = 24 * time.Hour
@@ -123,6 +127,8 @@ func (y *years) sellPast(ctx context.Context) error {
 	bar := y.term.Progress("past bookings")
 	defer bar.End()
 	var sold atomic.Int64
+
+	// Sell round after round, but do not get too far ahead of the evictions.
 	for first := 0; first < y.stadiums; first += stadiumsInRound {
 		if err := y.awaitEvicted(ctx, first-unevictedAtMost); err != nil {
 			return err
@@ -156,10 +162,13 @@ func (y *years) sellCurrent(ctx context.Context) error {
 	})
 }
 
-// sellStadium creates stadium number no, and imports its bookings.
+// sellStadium creates stadium number no, and imports the given number of bookings, with order numbers from firstOrder on. It calls
+// progress with the size of each imported batch.
 func (y *years) sellStadium(ctx context.Context, no, firstOrder, bookings int, progress func(more int)) error {
+	// The venue and the show time make the event's id unique: a venue has one stadium event for each minute of the day.
+	const minutesPerDay = 24 * 60
 	spec := engine.EventSpec{
-		VenueID: "arena-" + strconv.Itoa(no/1440), EventDate: y.dateIn(3), ShowTime: timeOfDay(no), ChartID: "stadium", Prices: yearsPrices,
+		VenueID: "arena-" + strconv.Itoa(no/minutesPerDay), EventDate: y.dateIn(3), ShowTime: timeOfDay(no), ChartID: "stadium", Prices: yearsPrices,
 	}
 	if no < len(y.oldest) {
 		spec.Series = probedSeries
@@ -171,6 +180,8 @@ func (y *years) sellStadium(ctx context.Context, no, firstOrder, bookings int, p
 	if no < len(y.oldest) {
 		y.oldest[no] = event.EventID
 	}
+
+	// Import the bookings in batches. Each booking takes the next pair of seats.
 	for pair := 0; pair < bookings; {
 		var batch engine.ImportRequest
 		for ; pair < bookings && len(batch.Items) < importAtOnce; pair++ {
@@ -215,8 +226,12 @@ func (y *years) sellScreenings(ctx context.Context) error {
 	var sold atomic.Int64
 	err := inParallel(ctx, y.cmd.Events, 256, func(i int) error {
 		film := fmt.Sprintf("film-%d-%d", i/7000, i%20) // 20 films a week
+		const screens, showsPerDay = 200, 5
+		screen := i % screens
+		day := i / (screens * showsPerDay)
+		hour := 12 + i/screens%showsPerDay*2 // every two hours from noon
 		event, err := y.CreateEvent(ctx, engine.EventSpec{
-			VenueID: "screen-" + strconv.Itoa(i%200), EventDate: y.dateIn(3 + i/1000), ShowTime: timeOfDay(60 * (12 + i/200%5*2)),
+			VenueID: "screen-" + strconv.Itoa(screen), EventDate: y.dateIn(3 + day), ShowTime: timeOfDay(60 * hour),
 			ChartID: "screen", Name: film, Series: film, Prices: yearsPrices,
 		})
 		if err != nil {
@@ -226,12 +241,15 @@ func (y *years) sellScreenings(ctx context.Context) error {
 		return y.checkOut(ctx, newOrder(event.EventID, y.cmd.Evicted+y.cmd.Current+i, 0))
 	})
 	bar.End()
+
+	// With many screenings, wait until the node has unloaded the idle ones, so that its memory is measured at rest.
 	if err == nil && y.cmd.Events > 1000 && !cli.Sleep(ctx, idleAfter) {
 		return ctx.Err()
 	}
 	return err
 }
 
+// checkOut sells an order through a hold and a payment.
 func (y *years) checkOut(ctx context.Context, order engine.ImportItem) error {
 	hold, err := y.Hold(ctx, engine.HoldRequest{EventID: order.EventID, SeatIDs: order.SeatIDs, HolderID: order.HolderID, IdempotencyKey: order.PaymentID})
 	if err != nil {

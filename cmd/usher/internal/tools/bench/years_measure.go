@@ -80,6 +80,8 @@ type afterCreation struct {
 	AutoClaimMS float64 `json:"auto_claim_ms"`
 }
 
+// measureAfterCreation creates events, and times each creation and the call that follows it: a list of events, or a claim in the
+// new event.
 func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error) {
 	const rounds = 21
 	date := y.dateIn(5)
@@ -121,6 +123,8 @@ type claimWaits struct {
 	ErasureMS float64 `json:"claim_during_erasure_ms"` // until no read shows the data; the purge that follows is a round of snapshots
 }
 
+// measureClaimWaits times claims in three situations: alone, while an order of an evicted event is looked up, and while an evicted
+// event is erased.
 func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error) {
 	w.AloneMS, err = y.longestClaim(ctx, func() error {
 		cli.Sleep(ctx, time.Second)
@@ -150,7 +154,8 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	return w, y.awaitErasure(ctx, erasure.ErasureID, engine.ErasureDone)
 }
 
-// longestClaim returns the longest claim during do, in ms.
+// longestClaim runs do in the background, and meanwhile claims and releases seats of the probed event, one after the other. It
+// returns the longest latency of any of these calls, in milliseconds.
 func (y *years) longestClaim(ctx context.Context, do func() error) (float64, error) {
 	claim := func(seat int) (time.Duration, error) {
 		start := time.Now()
@@ -165,6 +170,7 @@ func (y *years) longestClaim(ctx context.Context, do func() error) (float64, err
 	if _, err := claim(0); err != nil { // the first one loads the event's chart
 		return 0, err
 	}
+
 	done := make(chan error, 1)
 	go func() { done <- do() }()
 	var longest time.Duration

@@ -13,12 +13,17 @@ import (
 
 // outcome holds both sides of a finished sale: what people were told, and the nodes' state.
 type outcome struct {
-	records         []personRecord
-	maps, wrongMaps int
-	room            engine.Room
-	seats           engine.SeatMap
+	// These fields come from the people.
+	records   []personRecord
+	maps      int // live seat maps that were compared with the true map
+	wrongMaps int // compared maps that differed
+
+	// These fields come from the nodes.
+	room  engine.Room
+	seats engine.SeatMap
 }
 
+// admitted returns how many people the waiting room has admitted. Nobody leaves the line in any other way.
 func (o *outcome) admitted() int { return o.room.Joined - o.room.Waiting }
 
 // checks holds the counts by which a report judges its sales.
@@ -31,6 +36,7 @@ type checks struct {
 	WrongMaps     int `json:"wrong_maps"`
 }
 
+// add judges the seats, the maps and the positions of one sale, and adds the counts to c.
 func (c *checks) add(o *outcome) {
 	o.auditSeats(&c.Audit, engine.SeatBooked)
 	c.Maps += o.maps
@@ -40,7 +46,10 @@ func (c *checks) add(o *outcome) {
 
 // addPositions counts the lost positions. The drawn positions must be the numbers from 1 to the size of the crowd, each once.
 func (c *checks) addPositions(o *outcome) {
+	// The room must have exactly one entry for each person.
 	c.LostPositions += max(o.room.Joined-len(o.records), len(o.records)-o.room.Joined)
+
+	// Each person must have a position of their own, and must have kept it.
 	taken := make([]bool, len(o.records)+1)
 	for _, r := range o.records {
 		inRange := r.Drawn >= 1 && r.Drawn < len(taken)
@@ -75,10 +84,13 @@ func (o *outcome) auditSeats(sum *bench.Audit, want engine.SeatStatus) {
 			ledger.Grant(seat)
 		}
 	}
-	exact := ledger.Compare(&o.seats, func(s engine.SeatStatus) bool { return s == want })
-	claimed := ledger.Compare(&o.seats, func(s engine.SeatStatus) bool { return s == engine.SeatHeld || s == engine.SeatBooked })
-	sum.DoubleAllocations += exact.DoubleAllocations
-	sum.LostGrants += max(exact.LostGrants, claimed.LostGrants)
+
+	// Compare the seats that people were granted with the seat map twice: with the seats that have the wanted status, and with all
+	// seats that are held or booked. The worse result counts.
+	againstWanted := ledger.Compare(&o.seats, func(s engine.SeatStatus) bool { return s == want })
+	againstTaken := ledger.Compare(&o.seats, func(s engine.SeatStatus) bool { return s == engine.SeatHeld || s == engine.SeatBooked })
+	sum.DoubleAllocations += againstWanted.DoubleAllocations
+	sum.LostGrants += max(againstWanted.LostGrants, againstTaken.LostGrants)
 }
 
 // Verdict returns an error for any fault.

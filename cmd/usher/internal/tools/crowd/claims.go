@@ -38,8 +38,10 @@ type claimCost struct {
 	Connecting float64 `json:"connecting_node_cpu_us"` // opening the connection, and fetching the admission token
 }
 
+// claims runs the scenario. A site is the running installation, and a sale is one event with its crowd, whose steps do nothing
+// after the first error.
 func (s *site) claims(ctx context.Context) (bench.Report, error) {
-	r := &claimsReport{heading: s.heading()}
+	report := &claimsReport{heading: s.heading()}
 	leader, err := s.leader(ctx)
 	if err != nil {
 		return nil, err
@@ -50,10 +52,10 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		websocket bool
 		cost      *claimCost
 	}{
-		{"HTTP to the leader", process.Tier{leader}, false, &r.HTTP.Direct},
-		{"HTTP to gateways", s.gateways, false, &r.HTTP.Gateway},
-		{"websockets to the leader", process.Tier{leader}, true, &r.Websocket.Direct},
-		{"websockets to gateways", s.gateways, true, &r.Websocket.Gateway},
+		{"HTTP to the leader", process.Tier{leader}, false, &report.HTTP.Direct},
+		{"HTTP to gateways", s.gateways, false, &report.HTTP.Gateway},
+		{"websockets to the leader", process.Tier{leader}, true, &report.Websocket.Direct},
+		{"websockets to gateways", s.gateways, true, &report.Websocket.Gateway},
 	}
 
 	// The ways take turns. Each gets a new sale whose buyers are all admitted, and who first connect and then claim.
@@ -61,22 +63,24 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 		way := ways[i%len(ways)]
 		sale := s.admitAll(ctx, size{people: s.Connected}, way.servers)
 		enter := sale.measure(way.name, "connections", &sale.tally.Connections, func() { sale.order(order{Step: stepEnter, Websocket: way.websocket}) })
-		claim := sale.measure(way.name, "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim, 0) })
+		claim := sale.measure(way.name, "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim) })
 		sale.readSeats()
 		sale.leave()
 		if sale.err != nil {
 			return nil, sale.err
 		}
-		sale.outcome.auditSeats(&r.Audit, engine.SeatHeld)
+		sale.outcome.auditSeats(&report.Audit, engine.SeatHeld)
+
+		// Add this round's share to the mean. each divides by the number of buyers, and 1e6 converts seconds to microseconds.
 		way.cost.Nodes += claim.each(1e6*claim.NodeCPU) / claimRounds
 		way.cost.Gateways += claim.each(1e6*claim.GatewayCPU) / claimRounds
 		way.cost.Connecting += enter.each(1e6*enter.NodeCPU) / claimRounds
 	}
-	for _, c := range []*comparison{&r.HTTP, &r.Websocket} {
+	for _, c := range []*comparison{&report.HTTP, &report.Websocket} {
 		c.Ratio = ratio(c.Direct.Nodes, c.Gateway.Nodes)
 		c.WithConnecting = ratio(c.Direct.Nodes+c.Direct.Connecting, c.Gateway.Nodes+c.Gateway.Connecting)
 	}
-	return r, nil
+	return report, nil
 }
 
 func (r *claimsReport) Print(t *cli.Term) {

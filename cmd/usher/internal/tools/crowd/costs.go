@@ -15,6 +15,10 @@ import (
 // This file is the scenario "costs" of usher bench crowd. It measures the servers' CPU time for one activity at a time: joining the
 // waiting room, reading positions, claiming, and following live seat maps. runStep has the simulated people carry out one step, and
 // measure records a phase of the report around it.
+//
+// The arguments of measure are the phase's name, the name of its unit, a pointer to the number of units by which its cost is
+// divided, and the work itself. A watcher is a person who follows the live seat map. s.front() returns the servers that people
+// connect to: the gateways if there are any, and otherwise the nodes.
 
 // timedWatchers is about how many watchers note when each change reaches them.
 const timedWatchers = 200
@@ -44,19 +48,27 @@ func (s *site) costs(ctx context.Context) (bench.Report, error) {
 
 // lineCosts measures the waiting room: joins, websockets, and both ways to fetch a position.
 func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
-	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected}, s.front(), true)
-	n := &sale.tally
+	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected}, s.front(), withLobby)
+	counts := &sale.tally
+
+	// overHTTP measures a step whose connections are opened beforehand, so that their handshakes do not count.
 	overHTTP := func(name, unit string, units *int64, step step) {
-		sale.runStep(stepDial, 0)
-		sale.measure(name, unit, units, func() { sale.runStep(step, 0) })
+		sale.runStep(stepDial)
+		sale.measure(name, unit, units, func() { sale.runStep(step) })
 	}
+
+	// Measure the idle servers as a baseline, and then the joins and the websockets.
 	sale.measure("idle", inSeconds, new(int64(1)), func() { cli.Sleep(ctx, time.Second) })
-	overHTTP("lobby", "joins", &n.Joins, stepJoin)
-	sale.measure("connect", "websockets", &n.Connections, func() { sale.runStep(stepConnect, 0) })
+	overHTTP("lobby", "joins", &counts.Joins, stepJoin)
+	sale.measure("connect", "websockets", &counts.Connections, func() { sale.runStep(stepConnect) })
+
+	// Draw the positions. Measure fetching them from the published draw, as the page does, and then by queue ticket.
 	sale.draw()
-	sale.runStep(stepAwaitLine, 0)
-	overHTTP("places", "fetches", &n.PositionFetches, stepFetchPositions)
-	overHTTP("tickets", "fetches", &n.PositionFetches, stepFetchTickets)
+	sale.runStep(stepAwaitLine)
+	overHTTP("places", "fetches", &counts.PositionFetches, stepFetchPositions)
+	overHTTP("tickets", "fetches", &counts.PositionFetches, stepFetchTickets)
+
+	// Check that nobody has lost their position.
 	sale.readRoom()
 	sale.verifyPositions()
 	sale.leave()
@@ -67,8 +79,8 @@ func (s *site) lineCosts(ctx context.Context, r *costsReport) *sale {
 // claimCosts measures the claims of buyers who are already admitted and connected.
 func (s *site) claimCosts(ctx context.Context, r *costsReport) *sale {
 	sale := s.admitAll(ctx, size{people: s.Connected}, s.front())
-	sale.runStep(stepEnter, 0)
-	sale.measure("claims", "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim, 0) })
+	sale.runStep(stepEnter)
+	sale.measure("claims", "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim) })
 	sale.readSeats()
 	sale.leave()
 	if sale.err == nil {
@@ -83,11 +95,11 @@ func (c *Cmd) pacedBuyers() int { return (warmUpSeconds + int(c.Duration.Seconds
 // mapCosts measures live seat maps. All watchers are admitted, so they get frames at the full rate. Others claim at a fixed pace.
 func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 	sale := s.admitAll(ctx, size{people: s.Watchers + s.pacedBuyers(), connected: s.Watchers}, s.front())
-	sale.runStep(stepFollowTopics, 0)
-	sale.measure("pages", "websockets", &sale.tally.Connections, func() { sale.runStep(stepConnect, 0) })
-	sale.runStep(stepWatch, s.Watchers)
-	sale.runStep(stepTimeMaps, timedWatchers)
-	sale.runStep(stepEnter, 0)
+	sale.runStep(stepFollowTopics)
+	sale.measure("pages", "websockets", &sale.tally.Connections, func() { sale.runStep(stepConnect) })
+	sale.runStepN(stepWatch, s.Watchers)
+	sale.runStepN(stepTimeMaps, timedWatchers)
+	sale.runStep(stepEnter)
 
 	// Measure the maps without any claims, and then with claims.
 	sale.read(slices.Concat(s.nodes, s.gateways).LiveMemory) // forces a garbage collection before the measurement
@@ -111,6 +123,8 @@ func (s *site) mapCosts(ctx context.Context, r *costsReport) *sale {
 func mapAge(changes []seatChange, arrivals []frameArrival) bench.Latency {
 	slices.SortFunc(changes, func(a, b seatChange) int { return cmp.Compare(a.Version, b.Version) })
 	h := bench.NewHistogram()
+
+	// A frame brought all changes with versions above a.From, up to a.To.
 	for _, a := range arrivals {
 		i, _ := slices.BinarySearchFunc(changes, a.From+1, func(c seatChange, v uint64) int { return cmp.Compare(c.Version, v) })
 		for ; i < len(changes) && changes[i].Version <= a.To; i++ {

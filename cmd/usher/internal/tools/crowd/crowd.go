@@ -80,6 +80,8 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
+
+	// Start the processes, and run the scenario. The lab stops the processes when the function returns.
 	var report bench.Report
 	err = process.Lab{Dir: s.dir}.Run(ctx, func(ctx context.Context, lab *process.Lab) (err error) {
 		if err = s.start(ctx, lab); err == nil {
@@ -109,6 +111,8 @@ func (c *Cmd) validate() error {
 		bench.InRange("--callers", c.Callers, 1, 4096),
 		c.CheckRequests(),
 	)
+
+	// The remaining limits depend on the scenario. Each buyer takes two seats.
 	if c.Scenario == "claims" {
 		return cmp.Or(err,
 			bench.Fault(c.Gateways == 0, "--gateways 0: the claims scenario needs a gateway"),
@@ -124,8 +128,11 @@ func (c *Cmd) validate() error {
 			bench.InRange("--seats", c.Seats, 2*c.pacedBuyers(), bench.MaxSeats),
 		)
 	}
-	buyers := int(c.Duration.Seconds()+2) * c.Admissions // in one --duration, with time to stop
-	// Failovers and pauses take time on a busy machine, and the sale goes on meanwhile.
+
+	// The event of the scenarios onsale and scaling must not sell out. buyers is how many people are admitted in one --duration,
+	// plus two seconds for stopping. The sale runs for two such periods, and gets 30 more seconds for failovers and pauses on a busy
+	// machine. At the end, finalChanges free seats are blocked.
+	buyers := int(c.Duration.Seconds()+2) * c.Admissions
 	seats := 2*min(c.People, 2*buyers+30*c.Admissions) + finalChanges
 	return cmp.Or(err,
 		bench.InRange("--watchers", c.Watchers, 0, c.Connected),

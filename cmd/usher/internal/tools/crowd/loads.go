@@ -13,9 +13,9 @@ import (
 // loads are the child processes that simulate the crowd of usher bench crowd. Each receives an order, which is a step to run, and
 // returns a tally of results. Both travel as gob over the child's standard input and output.
 type loads struct {
-	process.Tier
-	orders  []*gob.Encoder
-	tallies []*gob.Decoder
+	process.Tier                // the processes
+	orders       []*gob.Encoder // one for each process, like tallies
+	tallies      []*gob.Decoder
 }
 
 // start starts n processes. When ctx ends, their connections are closed, which ends any wait for them.

@@ -16,6 +16,9 @@ import (
 
 // This file is the default scenario of usher bench crowd: a whole sale, with failures. runStep has the simulated people carry out
 // one step, and measure records the servers' costs for a phase of the report. After the first error, all steps do nothing.
+//
+// The arguments of measure are the phase's name, the name of its unit, a pointer to the number of units by which its cost is
+// divided, and the work itself. s.front() returns the servers that people connect to.
 
 // finalChanges is how many seats are blocked after the sale, one by one, while all connected people watch.
 const finalChanges = 4
@@ -37,54 +40,54 @@ type onsaleReport struct {
 
 // onsale runs the default scenario: a whole sale from the lobby on, during which a gateway and the leader are killed.
 func (s *site) onsale(ctx context.Context) (bench.Report, error) {
-	r := &onsaleReport{heading: s.heading()}
-	sale := s.newSale(ctx, size{s.People, s.Connected, s.Watchers, s.Polls}, s.front(), true)
-	n := &sale.tally
+	report := &onsaleReport{heading: s.heading()}
+	sale := s.newSale(ctx, size{people: s.People, connected: s.Connected, watchers: s.Watchers, polls: s.Polls}, s.front(), withLobby)
+	counts := &sale.tally
 
 	// People join the lobby of the waiting room, and some of them keep a websocket open.
-	empty := sale.read(s.front().LiveMemory)
-	sale.measure("lobby", "joins", &n.Joins, func() { sale.runStep(stepJoin, 0) })
-	sale.measure("connect", "websockets", &n.Connections, func() { sale.runStep(stepConnect, 0) })
-	r.IdleBytes = (sale.read(s.front().LiveMemory) - empty) / int64(s.Connected)
-	sale.measure("topics", "websockets", new(int64(s.Connected)), func() { sale.runStep(stepFollowTopics, 0) })
+	memoryBefore := sale.read(s.front().LiveMemory)
+	sale.measure("lobby", "joins", &counts.Joins, func() { sale.runStep(stepJoin) })
+	sale.measure("connect", "websockets", &counts.Connections, func() { sale.runStep(stepConnect) })
+	report.IdleBytes = (sale.read(s.front().LiveMemory) - memoryBefore) / int64(s.Connected)
+	sale.measure("topics", "websockets", new(int64(s.Connected)), func() { sale.runStep(stepFollowTopics) })
 
 	// The draw gives everybody a position. People without a websocket fetch theirs, and poll until their turn is near.
 	sale.measure("draw", "websockets", new(int64(s.Connected)), sale.draw)
-	sale.runStep(stepAwaitLine, 0)
-	sale.measure("places", "fetches", &n.PositionFetches, func() { sale.runStep(stepFetchPositions, 0) })
-	sale.runStep(stepApproach, 0)
-	sale.measure("progress", "polls", &n.Polls, func() { sale.runStep(stepPoll, maxSample) })
+	sale.runStep(stepAwaitLine)
+	sale.measure("places", "fetches", &counts.PositionFetches, func() { sale.runStep(stepFetchPositions) })
+	sale.runStep(stepApproach)
+	sale.measure("progress", "polls", &counts.Polls, func() { sale.runStepN(stepPoll, maxSample) })
 
 	// Admit buyers for a while. Then kill a gateway and the leader, and go on selling.
-	sale.runStep(stepWatch, s.Watchers)
-	r.OpenBefore = sale.read(sale.websockets)
-	sale.measure("sale", "bookings", &n.Bookings, func() {
+	sale.runStepN(stepWatch, s.Watchers)
+	report.OpenBefore = sale.read(sale.websockets)
+	sale.measure("sale", "bookings", &counts.Bookings, func() {
 		sale.open()
 		sale.wait()
 	})
-	sale.measure("failover", "bookings", &n.Bookings, func() {
-		r.Killed = sale.kill()
+	sale.measure("failover", "bookings", &counts.Bookings, func() {
+		report.Killed = sale.kill()
 		sale.wait()
 		sale.close()
 	})
 
 	// Check that everybody's seat map and position are still right.
-	sale.measure("maps", "snapshots", &n.Snapshots, func() {
-		sale.runStep(stepWatch, s.Connected)
+	sale.measure("maps", "snapshots", &counts.Snapshots, func() {
+		sale.runStepN(stepWatch, s.Connected)
 		sale.compareMaps(s.Connected)
 	})
-	sale.measure("changes", "deltas", &n.Deltas, sale.blockSeats)
-	sale.measure("recheck", "fetches", &n.PositionFetches, sale.recheck)
+	sale.measure("changes", "deltas", &counts.Deltas, sale.blockSeats)
+	sale.measure("recheck", "fetches", &counts.PositionFetches, sale.recheck)
 	sale.verifyPositions()
 
 	// Read the servers' own numbers, and judge the outcome.
-	r.OpenAfter = sale.read(sale.websockets)
-	r.GatewayPeak = sale.read(func(context.Context) (int64, error) { return s.gateways.PeakMemory() })
-	r.NodePeak = sale.read(func(context.Context) (int64, error) { return s.nodes.PeakMemory() })
+	report.OpenAfter = sale.read(sale.websockets)
+	report.GatewayPeak = sale.read(func(context.Context) (int64, error) { return s.gateways.PeakMemory() })
+	report.NodePeak = sale.read(func(context.Context) (int64, error) { return s.nodes.PeakMemory() })
 	sale.leave()
-	r.Phases = sale.phases
-	r.add(&sale.outcome)
-	return r, sale.err
+	report.Phases = sale.phases
+	report.add(&sale.outcome)
+	return report, sale.err
 }
 
 // kill kills a gateway and the leader, each only if another can take over, and waits for a new leader. It returns their names.
@@ -95,7 +98,8 @@ func (sale *sale) kill() (names []string) {
 	}
 	if sale.Nodes > 1 {
 		leader, err := sale.leader(sale.ctx)
-		if sale.err = cmp.Or(sale.err, err); sale.err != nil {
+		sale.err = cmp.Or(sale.err, err)
+		if sale.err != nil {
 			return nil
 		}
 		victims = append(victims, leader)
@@ -110,7 +114,8 @@ func (sale *sale) kill() (names []string) {
 	return names
 }
 
-// blockSeats makes the final changes, and waits for each to reach everybody.
+// blockSeats blocks the last finalChanges free seats, one at a time, and waits for each change to reach the map of every connected
+// person.
 func (sale *sale) blockSeats() {
 	index := chart.NewIndex(bench.Stadium(sale.Seats))
 	healthy := func() bool { return sale.err == nil && sale.outcome.wrongMaps == 0 }

@@ -48,27 +48,28 @@ func (*PeopleCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // share is the people of one load process at one event.
 type share struct {
-	crowdPlan
-	recorder
-	protocol
-	ctx     context.Context // ends when the people leave
-	leave   context.CancelFunc
-	running sync.WaitGroup
+	crowdPlan                 // the whole crowd, and which process this is
+	recorder                  // collects the tally for the current order
+	protocol                  // which subscriptions the people's websockets make
+	ctx       context.Context // ends when the people leave
+	leave     context.CancelFunc
+	running   sync.WaitGroup // the goroutines of browsers and pollers
 
 	tls     *tls.Config // nil: plain HTTP
 	chart   *chart.Index
 	people  []*person  // by number
 	away    away       // the people who wait without a connection
 	callers []httpConn // shared connections; closed between steps, except after stepDial
-	paced   int        // people of the whole crowd who have had their turn in stepKeepClaiming
+	paced   int        // how many people of the whole crowd have already claimed in stepKeepClaiming
 }
 
 // person is a member of the crowd. While it has a browser, its personRecord is guarded by the browser's mutex.
 type person struct {
 	personRecord
-	token, ticket string
-	browser       atomic.Pointer[browser] // nil for those who have never connected
-	claimant      *claimant
+	token    string                  // the buyer token that the shop has signed
+	ticket   string                  // the queue ticket
+	browser  atomic.Pointer[browser] // the person's websocket client; nil if the person has never connected
+	claimant *claimant               // the connection of a person who only claims; set by stepEnter
 }
 
 func (p *person) holder() string { return bench.FanName(uint32(p.No)) }
@@ -147,13 +148,13 @@ func (s *share) portion(n int) int { return (n - s.Process + s.Processes - 1) / 
 // first returns this process's people among the first n of the crowd.
 func (s *share) first(n int) []*person { return s.people[:s.portion(min(n, s.People))] }
 
-// each calls do for people, Callers at a time, and stops at the first error.
+// each calls do for each of the people, with s.Callers calls at a time, and stops at the first error.
 func (s *share) each(people []*person, do func(*person) error) error {
 	return s.eachOverHTTP(people, func(_ *httpConn, p *person) error { return do(p) })
 }
 
-// eachOverHTTP calls do for people, Callers at a time, and stops at the first error. Each call gets one of the shared connections,
-// like those that a load balancer keeps open.
+// eachOverHTTP calls do for each of the people, with s.Callers calls at a time, and stops at the first error. Each call gets one
+// of the shared connections, like those that a load balancer keeps open.
 func (s *share) eachOverHTTP(people []*person, do func(*httpConn, *person) error) error {
 	var next atomic.Int64
 	callers, ctx := errgroup.WithContext(s.ctx)

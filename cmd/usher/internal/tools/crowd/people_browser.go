@@ -23,18 +23,22 @@ type browser struct {
 	*person
 	share *share
 
-	mu        sync.Mutex
-	ws        *websocket.Conn // nil between connections
-	lost      error           // why the last connection ended
-	following time.Time       // since when this connection has followed the ticket; zero before
-	position  int             // in line, as last told; 0 in the lobby and after the admission
-	watcher   bool            // follows the seats even while not buying
-	seats     seatMap
-	low       bool // this connection has asked for seat updates at low priority
-	timed     bool // reports when frames of seats arrive
-	purchase
+	mu sync.Mutex // guards the fields below
 
-	hasSettings, hasHolder bool // on this connection
+	// These fields describe the current connection.
+	ws          *websocket.Conn // nil between connections
+	lost        error           // why the last connection ended
+	following   time.Time       // when this connection got its first frame about the queue ticket; zero before that
+	low         bool            // this connection has asked for seat updates at low priority
+	hasSettings bool            // this connection has received the event's settings
+	hasHolder   bool            // this connection has received the holder's own state
+
+	// These fields describe the person's visit, and outlast a connection.
+	position int     // in line, as last told; 0 in the lobby and after the admission
+	watcher  bool    // the person follows the seats even while not buying
+	seats    seatMap // the browser's own copy of the seat map
+	timed    bool    // the browser reports when frames of seats arrive
+	purchase         // the admission, the hold, and the call in flight
 }
 
 // open starts a person's browser. The first s.Connected people stay to the end; the others disconnect once they have paid.
@@ -83,6 +87,7 @@ func (s *share) connectAll() error {
 	return s.awaitTopics(people)
 }
 
+// connect starts a person's browser, and waits until it follows the queue ticket.
 func (s *share) connect(p *person) error {
 	s.open(p, 0)
 	return s.await([]*person{p}, "a connection", (*browser).isConnected)
@@ -124,7 +129,7 @@ func (b *browser) session() error {
 	s.record(func(t *tally) { t.Connections++ })
 	b.mu.Lock()
 	b.ws = ws
-	b.greet()
+	b.greet() // sends the token and the subscriptions
 	b.mu.Unlock()
 
 	// The permanently connected people stay after paying.
@@ -168,10 +173,11 @@ func (b *browser) receive(ws *websocket.Conn) error {
 type reply struct {
 	ID, Status       int
 	Body             json.RawMessage
-	Settings, Holder *struct{}
+	Settings, Holder *struct{} // not nil if the frame belongs to that subscription
 	Error            *struct{ Code string }
 }
 
+// onReply handles a text frame that is not about the queue ticket. The frame's id says which request it responds to.
 func (b *browser) onReply(frame []byte) error {
 	var r reply
 	b.share.fail(json.Unmarshal(frame, &r))
@@ -190,7 +196,8 @@ func (b *browser) onReply(frame []byte) error {
 	return nil
 }
 
-// resume continues on a connection whose token was accepted.
+// resume runs once the server has accepted the token of a new connection. It resends the call that was in flight when the last
+// connection ended, if any.
 func (b *browser) resume() {
 	if !b.share.noBatch.Load() {
 		b.share.record(func(t *tally) { t.OneStepOpens++ })
@@ -209,7 +216,7 @@ func (b *browser) onPosition(frame []byte) error {
 	b.notePosition(frame)
 	b.position = number(frame, `"position":`)
 	b.share.record(func(t *tally) { t.QueueFrames++ })
-	if b.admission != "" {
+	if b.admission != "" { // the purchase has already begun
 		return nil
 	}
 	switch string(field(frame, `"state":`)) {

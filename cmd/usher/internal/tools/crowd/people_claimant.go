@@ -17,15 +17,16 @@ import (
 
 // claimant is an admitted buyer who does nothing but claim, over a connection of its own.
 type claimant struct {
-	do        func(call) ([]byte, error)
-	admission string
+	do        func(call) ([]byte, error) // makes a call over the connection, and returns the body of the response
+	admission string                     // the admission token
 }
 
 // enter opens a connection for an admitted person, and fetches their admission token over it.
 func (s *share) enter(p *person, overWebsocket bool) error {
 	p.claimant = &claimant{}
 	if overWebsocket {
-		ws, err := s.openSocket(p, true)
+		const atFront = true // of the line, since the person is admitted
+		ws, err := s.openSocket(p, atFront)
 		if err != nil {
 			return err
 		}
@@ -46,6 +47,8 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 // keepClaiming lets perSecond more people claim each second, however slow the responses, with up to Callers calls in flight.
 func (s *share) keepClaiming(perSecond, seconds int) error {
 	start := time.Now()
+
+	// The first s.Connected people only watch, and the next s.paced have claimed in earlier calls. Take the people after them.
 	first := s.Connected + s.paced
 	s.paced += perSecond * seconds
 	claimants := s.first(s.Connected + s.paced)[s.portion(first):] // this process's people, from number first on
@@ -58,7 +61,9 @@ func (s *share) keepClaiming(perSecond, seconds int) error {
 
 // claim asks for a pair that nobody else wants, far from that of the buyer before.
 func (s *share) claim(p *person) error {
-	hold, err := p.claimant.do(s.claimCall(p, p.claimant.admission, buyer.PairsOf(s.Seats).Seat(p.No), 1))
+	const attempt = 1
+	seat := buyer.PairsOf(s.Seats).Seat(p.No)
+	hold, err := p.claimant.do(s.claimCall(p, p.claimant.admission, seat, attempt))
 	if err == nil {
 		_, err = s.granted(p, hold)
 	}

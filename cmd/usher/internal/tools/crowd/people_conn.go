@@ -37,7 +37,7 @@ func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	for order := rand.Perm(len(servers)); ; order = order[1:] {
 		c, err := d.DialContext(s.ctx, "tcp", servers[order[0]])
 		if err == nil {
-			c = (&countedConn{c, &s.received})
+			c = &countedConn{Conn: c, received: &s.received}
 			if secure != nil {
 				c = tls.Client(c, secure)
 			}
@@ -49,6 +49,7 @@ func (s *share) dial(servers []string, secure *tls.Config) (net.Conn, error) {
 	}
 }
 
+// countedConn adds the bytes that it reads to a counter.
 type countedConn struct {
 	net.Conn
 	received *atomic.Int64
@@ -115,8 +116,9 @@ func (c *httpConn) do(token string, r call) ([]byte, error) {
 	}
 }
 
+// roundTrip sends a call once, and reads the response into c.response. It reconnects first if necessary.
 func (c *httpConn) roundTrip(token string, r call) error {
-	if c.response.Last {
+	if c.response.Last { // the server has announced that it closes the connection
 		c.close()
 	}
 	if c.conn == nil {
@@ -124,16 +126,20 @@ func (c *httpConn) roundTrip(token string, r call) error {
 			return err
 		}
 	}
+
+	// Format the request. Headers without a value are left out.
 	c.out = fmt.Appendf(c.out[:0], "%s %s HTTP/1.1\r\nHost: localhost\r\n", r.method, r.path)
 	for _, h := range [][2]string{{"Authorization: Bearer ", token}, {"Idempotency-Key: ", r.key}, {"Admission-Token: ", r.admission}} {
-		if h[1] != "" {
-			c.out = append(append(append(c.out, h[0]...), h[1]...), "\r\n"...)
+		if prefix, value := h[0], h[1]; value != "" {
+			c.out = append(append(append(c.out, prefix...), value...), "\r\n"...)
 		}
 	}
 	if r.body != "" {
 		c.out = fmt.Appendf(c.out, "Content-Type: application/json\r\nContent-Length: %d\r\n", len(r.body))
 	}
 	c.out = append(append(c.out, "\r\n"...), r.body...)
+
+	// Send the request, and read the response.
 	if err := c.conn.SetDeadline(time.Now().Add(bench.CallTimeout)); err != nil {
 		return err
 	}
@@ -149,7 +155,7 @@ func (c *httpConn) open() (err error) {
 	} else {
 		c.conn, err = s.dial(s.Servers, s.tls)
 	}
-	c.in = bufio.NewReaderSize(c.conn, 5<<10) // a chunk of the draw takes one read
+	c.in = bufio.NewReaderSize(c.conn, 5<<10) // large enough for one 4 KiB chunk of the published queue positions, with its headers
 	return err
 }
 
@@ -170,6 +176,7 @@ func (s *share) dialCallers() error {
 	return dials.Wait()
 }
 
+// reset closes the connection, and forgets its buffers and settings.
 func (c *httpConn) reset() {
 	c.close()
 	*c = httpConn{share: c.share}

@@ -12,6 +12,9 @@ import (
 
 // This file defines the messages between usher bench crowd and its load processes, which simulate the people. The parent sends an
 // order, and each process responds with a tally of what its people did and were told.
+//
+// A draw gives everybody in the waiting room's lobby a position. The connected people keep a websocket open throughout. The others
+// poll the progress document, a public summary of how far the line has advanced, and connect when their turn is near.
 
 // step is what an order asks for.
 type step int
@@ -45,16 +48,16 @@ const (
 // order is an instruction to all load processes. Its numbers count the whole crowd, not one process's share.
 type order struct {
 	Step      step
-	Plan      crowdPlan
-	N         int
-	Seconds   int
-	Map       []byte // packed
-	Websocket bool   // stepEnter uses a websocket instead of HTTP
+	Plan      crowdPlan // for stepBegin
+	N         int       // a count whose meaning the step's constant gives
+	Seconds   int       // for stepKeepClaiming
+	Map       []byte    // for stepCompareMaps: the true seat map, packed
+	Websocket bool      // stepEnter uses a websocket instead of HTTP
 }
 
 // crowdPlan describes the crowd at one event. People are numbered from 0, and dealt to the processes in turn.
 type crowdPlan struct {
-	Process, Processes int
+	Process, Processes int            // this process's index, and the number of load processes
 	Servers            []string       // HOST:PORT
 	Certificate        []byte         // of the servers, if they have TLS
 	Nodes              []string       // HOST:PORT
@@ -62,7 +65,7 @@ type crowdPlan struct {
 	Shop               access.Created // signs the buyers' tokens
 	EventID            string
 	Seats              int
-	People, Connected  int
+	People, Connected  int // all people, and how many of them keep a websocket open
 	Callers            int // calls in flight in this process
 	bench.RequestsFlag
 }
@@ -172,6 +175,7 @@ func (r *recorder) fail(err error) {
 	}
 }
 
+// takeTally returns what was recorded since the last call, and starts a new tally.
 func (r *recorder) takeTally() (taken tally) {
 	r.record(func(t *tally) {
 		taken = *t

@@ -18,6 +18,8 @@ import (
 // In usher bench crowd, most people wait without a connection. They poll the waiting room's progress document, which is the same
 // for everybody and says how far the line has advanced, and open a websocket only when their turn is near. This file simulates
 // them.
+//
+// A share is the set of simulated people in this process. Its open method starts the websocket of a person.
 
 // maxPollers is how many connections of a process poll during a sale.
 const maxPollers = 32
@@ -31,6 +33,7 @@ type away struct {
 	stop     context.CancelFunc // ends keepPolling
 }
 
+// fill sets the people who wait without a connection. Their drawn positions must be known.
 func (a *away) fill(people []*person) {
 	a.document = nil // makes the next poll evaluate the document for these people
 	a.people = slices.SortedFunc(slices.Values(people), func(p, q *person) int { return p.Drawn - q.Drawn })
@@ -43,24 +46,26 @@ func (s *share) poll(c *httpConn) error {
 		return err
 	}
 	s.record(func(t *tally) { t.Polls++ })
-	a := &s.away
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if bytes.Equal(text, a.document) {
+	waiting := &s.away
+	waiting.mu.Lock()
+	defer waiting.mu.Unlock()
+	if bytes.Equal(text, waiting.document) {
 		return nil
 	}
-	a.document = append(a.document[:0], text...)
-	var d progress.Document
-	if err := json.Unmarshal(text, &d); err != nil {
+	waiting.document = append(waiting.document[:0], text...)
+	var document progress.Document
+	if err := json.Unmarshal(text, &document); err != nil {
 		return err
 	}
-	for len(a.people) > 0 {
-		ticket := progress.Ticket{Drawn: a.people[0].Drawn, Events: []string{s.EventID}}
-		if !d.IsNear(ticket) {
+
+	// Connect people from the front of the list, until one is not near yet.
+	for len(waiting.people) > 0 {
+		ticket := progress.Ticket{Drawn: waiting.people[0].Drawn, Events: []string{s.EventID}}
+		if !document.IsNear(ticket) {
 			break
 		}
-		s.open(a.people[0], d.Position(ticket))
-		a.people = a.people[1:]
+		s.open(waiting.people[0], document.Position(ticket))
+		waiting.people = waiting.people[1:]
 	}
 	return nil
 }
@@ -94,6 +99,8 @@ func (s *share) approach() error {
 func (s *share) keepPolling(perSecond int) {
 	var ctx context.Context
 	ctx, s.away.stop = context.WithCancel(s.ctx)
+
+	// Spread this process's portion of the polls over several connections, each of which starts at a random offset.
 	perSecond = max(1, s.portion(perSecond))
 	pollers := min(perSecond, maxPollers)
 	interval := time.Duration(pollers) * time.Second / time.Duration(perSecond)

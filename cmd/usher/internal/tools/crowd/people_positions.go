@@ -10,6 +10,8 @@ import (
 // In usher bench crowd, a draw gives everybody in the waiting room's lobby a position. This file lets the simulated people without
 // a websocket fetch theirs. They either ask with their queue ticket, or read it from the published draw, a table of positions that
 // is served in cacheable chunks.
+//
+// A share is the set of simulated people in this process.
 
 // unconnected returns this process's people who do not keep a websocket open.
 func (s *share) unconnected() []*person { return s.people[len(s.first(s.Connected)):] }
@@ -28,6 +30,7 @@ func (s *share) fetchPositions() error {
 	return err
 }
 
+// readTicket fetches a person's position with their queue ticket, and records it.
 func (s *share) readTicket(c *httpConn, p *person) error {
 	position, err := s.fetchPosition(c, p)
 	p.notePosition(position)
@@ -41,11 +44,16 @@ func (s *share) readTicket(c *httpConn, p *person) error {
 // servers, so that verifyPositions also checks the documented format.
 func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	const perChunk = 1024
+
+	// Decode the ticket's number, which counts from 1. Characters 11 to 17 of a ticket are base32 digits. Of their 35 bits, the number
+	// is the 32 bits before the last bit.
 	var digits uint64
-	for _, digit := range p.ticket[11:18] { // these base32 digits contain the ticket's number, which counts from 1
+	for _, digit := range p.ticket[11:18] {
 		digits = digits<<5 | uint64(strings.IndexRune("0123456789abcdefghjkmnpqrstvwxyz", digit))
 	}
-	index := int(uint32(digits>>1) - 1) // of the 35 bits, the number is the 32 before the last
+	index := int(uint32(digits>>1) - 1)
+
+	// Fetch the chunk that has the ticket's entry, and read the position from it.
 	chunk, err := c.do("", call{method: http.MethodGet, path: fmt.Sprintf("/v1/events/%s/room/draw/%s/%d", s.EventID, drawID, index/perChunk)})
 	if err != nil {
 		return err

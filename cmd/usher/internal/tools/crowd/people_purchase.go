@@ -12,6 +12,10 @@ import (
 
 // This file simulates the purchase of an admitted person in usher bench crowd. It is driven by the frames of the person's
 // websocket: the admission, the seat map, and the response to each call. The browser's mutex is held in all on… methods.
+//
+// A browser is one person's websocket client, and a share is the set of people in this process. A watcher follows the seat map
+// even while not buying. In a Browsing crowd, nobody with a websocket buys. prioritize asks the server for seat updates at normal
+// priority while the buyer is choosing, and at low priority otherwise.
 
 // purchase is the state of a buyer, who picks a pair on the live map, claims it and pays, without time to think. If the buyer asked
 // for seats on joining and the admission has made a hold, called an offer, the buyer accepts that hold instead.
@@ -79,6 +83,7 @@ func (b *browser) advance(last buyer.Outcome) error {
 	return nil
 }
 
+// claimCall returns the claim for seat and its neighbour. Each attempt has its own idempotency key.
 func (s *share) claimCall(p *person, admission string, seat, attempt int) call {
 	return call{
 		method: http.MethodPost, path: "/v1/reservations", key: fmt.Sprint("order-", p.No, "-", attempt), admission: admission,
@@ -86,6 +91,7 @@ func (s *share) claimCall(p *person, admission string, seat, attempt int) call {
 	}
 }
 
+// start sends a call, and keeps it as pending so that it can be sent again.
 func (b *browser) start(c call) {
 	b.pending = &c
 	send(b.ws, c.frame(callID))
@@ -94,6 +100,8 @@ func (b *browser) start(c call) {
 // onResponse handles the response to the pending call, which is a claim, an acceptance or the payment.
 func (b *browser) onResponse(status int, body []byte) (err error) {
 	s := b.share
+	code := string(field(body, `"code":`))
+	succeeded := status == http.StatusCreated || status == http.StatusOK && b.offered // accepting an offer creates nothing
 	switch {
 	case b.pending == nil:
 		return fmt.Errorf("%s got a response without a call: %.300s", b.holder(), body)
@@ -103,12 +111,12 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 				send(b.ws, b.pending.frame(callID))
 			}
 		})
-	case string(field(body, `"code":`)) == "seats_unavailable", string(field(body, `"code":`)) == "orphan_seats":
+	case code == "seats_unavailable", code == "orphan_seats":
 		s.record(func(t *tally) { t.Conflicts++ })
 		return b.advance(buyer.Refused)
-	case status != http.StatusCreated && (status != http.StatusOK || !b.offered):
+	case !succeeded:
 		return b.pending.rejected(status, body)
-	case b.Seats == nil: // the claim or the acceptance has succeeded
+	case b.Seats == nil: // the person has no seats yet, so the call was the claim or the acceptance
 		b.holdID, err = s.granted(b.person, body)
 		if err != nil {
 			return err
@@ -118,6 +126,8 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 		b.Paid = true
 		b.pending = nil
 		s.record(func(t *tally) { t.Bookings++ })
+
+		// A buyer who subscribed to the seats only to choose some unsubscribes now.
 		if !b.watcher && !b.offered {
 			b.low = false
 			send(b.ws, fmt.Appendf(nil, `{"id":%d,"unsubscribe":{"event_id":"%s"}}`, unsubscribeID, s.EventID))
@@ -126,7 +136,8 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 	return nil
 }
 
-// retryAfter calls retry after a delay, unless a new connection has sent everything again by then.
+// retryAfter calls retry after a delay. It does not if the connection has changed by then, because a new connection resends
+// everything itself.
 func (b *browser) retryAfter(delay time.Duration, retry func()) {
 	ws := b.ws
 	b.share.record(func(t *tally) { t.Retries++ })

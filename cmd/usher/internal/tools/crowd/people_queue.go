@@ -11,7 +11,10 @@ import (
 
 // This file lets the simulated people of usher bench crowd join the waiting room, and read their positions over HTTP. A person may
 // join with a request for seats. Their admission then holds such seats, which is called an offer.
+//
+// A share is the set of simulated people in this process.
 
+// join signs a person's buyer token, joins the waiting room, and stores the queue ticket.
 func (s *share) join(c *httpConn, p *person) error {
 	p.token = buyer.Token(s.Shop.KeyID, s.Shop.SigningKey, p.holder(), s.EventID)
 	position, err := c.do(p.token, call{method: http.MethodPost, path: "/v1/events/" + s.EventID + "/queue", body: s.joinBody(p)})
@@ -28,6 +31,8 @@ func (s *share) joinBody(p *person) string {
 	if !s.HasRequest(p.No) {
 		return `{"holder_id":"` + p.holder() + `"}`
 	}
+
+	// The maximum price, in cents, varies from person to person so that the requests differ.
 	price := 10_000 + p.No%20_000
 	if p.bidsTooLow() {
 		price = 5000
@@ -39,6 +44,7 @@ func (s *share) joinBody(p *person) string {
 // bidsTooLow reports whether the person is the one in 20 whose request names a maximum price that no seat meets.
 func (p *person) bidsTooLow() bool { return p.No%20 == 19 }
 
+// getsOffer reports whether the person's admission is expected to hold seats.
 func (s *share) getsOffer(p *person) bool { return s.HasRequest(p.No) && !p.bidsTooLow() }
 
 func (p *person) positionCall() call {
@@ -63,7 +69,8 @@ func (s *share) recheck(c *httpConn, p *person) error {
 	return err
 }
 
-// notePosition records the drawn position in a response or frame, if it has one.
+// notePosition records the drawn position in a response or frame, if it has one. It sets r.Moved if that position differs from the
+// one recorded earlier.
 func (r *personRecord) notePosition(position []byte) {
 	if drawn := number(position, `"drawn_place":`); r.Drawn == 0 {
 		r.Drawn = drawn

@@ -17,6 +17,9 @@ import (
 
 // This file lets the simulated browsers of usher bench crowd follow the live seat map. A browser gets a snapshot and then deltas
 // over its websocket, and keeps its own copy. Buyers follow the map while they buy, and watchers all the time.
+//
+// A share is the set of simulated people in this process, and its tally counts what happens to them. A buyer whose admission has
+// already held seats (b.offered) needs no map.
 
 // seatMap is a browser's own copy of the seats. Packed is nil before the first snapshot.
 type seatMap engine.SeatMap
@@ -54,6 +57,7 @@ func (b *browser) seatsRequest() string {
 	return fmt.Sprintf(`{"id":%d,"subscribe":{"event_id":"%s"%s}}`, seatsID, b.share.EventID, since)
 }
 
+// onSeats applies a binary frame of the seat map, and counts it. The caller holds b.mu.
 func (b *browser) onSeats(frame []byte) error {
 	f, err := transport.ParseBinFrame(frame)
 	if err != nil {
@@ -65,7 +69,7 @@ func (b *browser) onSeats(frame []byte) error {
 	}
 	b.share.record(func(t *tally) {
 		if b.timed {
-			t.Arrivals = append(t.Arrivals, frameArrival{from, b.seats.Version, time.Now()})
+			t.Arrivals = append(t.Arrivals, frameArrival{From: from, To: b.seats.Version, At: time.Now()})
 		}
 		t.MapBytes += int64(len(frame))
 		if f.Delta == nil {

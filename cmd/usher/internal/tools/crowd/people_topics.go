@@ -11,13 +11,16 @@ import (
 
 // This file sends the subscriptions of a simulated browser in usher bench crowd. Like the buyers' real page, a browser follows its
 // queue ticket, the seats, and two further topics: the event's settings, and its holder's own state.
+//
+// Each kind of request has a fixed id, such as authID or seatsID, which the server repeats in its reply. A share is the set of
+// simulated people in this process.
 
 // protocol says how a process's browsers subscribe. Once an older server rejects batches or priorities, all browsers stop sending
 // them, since that server's own page would never send them.
 type protocol struct {
 	pages      atomic.Bool // websockets also follow the event's settings and their holder, as those of the page do
-	noBatch    atomic.Bool
-	noPriority atomic.Bool
+	noBatch    atomic.Bool // a server has rejected several requests in one frame
+	noPriority atomic.Bool // a server has rejected a priority for seat updates
 }
 
 func (p *person) authRequest() string {
@@ -61,12 +64,12 @@ func (b *browser) request(requests ...string) {
 
 // prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
-	low := b.admission == "" || b.holdID != ""
-	level := "normal"
+	low := b.admission == "" || b.holdID != "" // the person still waits, or already has seats
 	if low == b.low || !b.followsSeats() || b.share.noPriority.Load() {
 		return
 	}
 	b.low = low
+	level := "normal"
 	if low {
 		level = "low"
 	}
@@ -76,12 +79,12 @@ func (b *browser) prioritize() {
 // onRefusal handles a rejected request. An error ends the connection.
 func (b *browser) onRefusal(id int, code string, frame []byte) error {
 	switch invalid := code == "bad_request"; {
-	case invalid && id == batchID:
+	case invalid && id == batchID: // an older server: subscribe again, one request at a time
 		b.share.noBatch.Store(true)
 		b.greet()
-	case invalid && id == priorityID:
+	case invalid && id == priorityID: // an older server: do without priorities
 		b.share.noPriority.Store(true)
-	case invalid, code == "unknown_ticket":
+	case invalid, code == "unknown_ticket": // a retry cannot help, so the benchmark fails
 		err := fmt.Errorf("%s was rejected: %s", b.holder(), frame)
 		b.share.fail(err)
 		return err

@@ -33,6 +33,7 @@ type phase struct {
 // inSeconds is the unit of a phase whose cost depends on how long it lasts.
 const inSeconds = "seconds"
 
+// delay summarizes how long admissions took to reach their holders.
 type delay struct {
 	Admissions int `json:"admissions"`
 	bench.Latency
@@ -46,7 +47,9 @@ func delayOf(samples []time.Duration) delay {
 	return delay{len(samples), h.Latency()}
 }
 
-// measure runs steps as a phase. Its costs are divided by *units, which is read afterwards and may point into x.tally.
+// measure runs steps as a phase, and with --profiles also saves a CPU profile of each server. The costs of the phase are divided
+// by *units. That is a pointer because the number is known only afterwards: it usually points to a counter in x.tally, where the
+// load processes' counts are summed.
 func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) {
 	if x.Profiles == "" || x.err != nil {
 		return x.timed(name, unit, units, steps)
@@ -61,24 +64,26 @@ func (x *sale) measure(name, unit string, units *int64, steps func()) (p phase) 
 // timed runs steps, and adds their duration, CPU times and counts to x.phases.
 func (x *sale) timed(name, unit string, units *int64, steps func()) phase {
 	// Collect and discard what the load processes have counted before the phase.
-	x.runStep(stepReport, 0)
+	x.runStep(stepReport)
 	if x.err != nil {
 		return phase{}
 	}
 	x.tally = tally{}
+
+	// Run the steps, and collect the counts that are still outstanding.
 	start := time.Now()
-	gateways := x.gateways.CPU()
-	nodes := x.nodes.CPU()
-	loads := x.loads.CPU()
+	gatewaysBefore := x.gateways.CPU()
+	nodesBefore := x.nodes.CPU()
+	loadsBefore := x.loads.CPU()
 	steps()
-	x.runStep(stepReport, 0)
+	x.runStep(stepReport)
 	if x.err != nil {
 		x.err = fmt.Errorf("%s: %w", name, x.err)
 		return phase{}
 	}
 	p := phase{
 		Name: name, Unit: unit, Units: *units, Seconds: time.Since(start).Seconds(), Counts: x.tally.Counts,
-		GatewayCPU: (x.gateways.CPU() - gateways).Seconds(), NodeCPU: (x.nodes.CPU() - nodes).Seconds(), LoadCPU: (x.loads.CPU() - loads).Seconds(),
+		GatewayCPU: (x.gateways.CPU() - gatewaysBefore).Seconds(), NodeCPU: (x.nodes.CPU() - nodesBefore).Seconds(), LoadCPU: (x.loads.CPU() - loadsBefore).Seconds(),
 		Delay: delayOf(x.tally.Delays), AwayDelay: delayOf(x.tally.AwayDelays),
 	}
 	x.phases = append(x.phases, p)
@@ -97,6 +102,7 @@ func ratio(a, b float64) float64 {
 	return a / b
 }
 
+// printPhases prints a table of the costs, and then details of the phases that have any.
 func printPhases(t *cli.Term, phases []phase) {
 	table := cli.Table{Header: "PHASE\tSECONDS\tCOUNT\tEACH: GATEWAYS' CPU\tNODES' CPU\tLOAD'S CPU\tBYTES SENT", Indent: "  "}
 	for _, p := range phases {
@@ -134,7 +140,9 @@ type heading struct {
 	Loads int `json:"load_processes"`
 }
 
-func (s *site) heading() heading { return heading{"crowd", *s.Cmd, len(s.loads.Tier)} }
+func (s *site) heading() heading {
+	return heading{Bench: "crowd", Cmd: *s.Cmd, Loads: len(s.loads.Tier)}
+}
 
 func (h heading) setup() string {
 	nodes, gateways := cli.Counted(h.Nodes, "node"), cli.Counted(h.Gateways, "gateway")

@@ -31,12 +31,18 @@ type sale struct {
 	size
 	ctx  context.Context
 	err  error
-	path string // of the event
+	path string // the event's path in the API
 
-	tally   tally // since the current phase began
-	phases  []phase
-	outcome outcome
+	tally   tally   // since the current phase began
+	phases  []phase // the measurements so far
+	outcome outcome // what people were told and the nodes' final state, for the checks
 }
+
+// These are the values of newSale's argument lobby. In a lobby, people wait for a draw that gives them their positions.
+const (
+	withLobby    = true
+	withoutLobby = false
+)
 
 // newSale creates an event, whose crowd will connect to servers. With a lobby, nobody is admitted before open is called;
 // without one, everybody is admitted at once.
@@ -44,7 +50,7 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 	s.events++
 
 	// Create the event. A lobby needs a sale that has not opened yet.
-	spec := bench.RealSpec(bench.Stadium(0))
+	spec := bench.RealSpec(bench.Stadium(0)) // only the chart's categories matter here, so it needs no seats
 	spec.VenueID = venue
 	spec.ChartID = venue
 	spec.EventDate = time.Now().AddDate(1, 0, s.events).Format(time.DateOnly)
@@ -77,8 +83,8 @@ func (s *site) newSale(ctx context.Context, crowd size, servers process.Tier, lo
 
 // admitAll returns a sale whose people are all admitted. Those with a websocket only look at the seats.
 func (s *site) admitAll(ctx context.Context, crowd size, servers process.Tier) *sale {
-	x := s.newSale(ctx, crowd, servers, false)
-	x.runStep(stepJoin, 0)
+	x := s.newSale(ctx, crowd, servers, withoutLobby)
+	x.runStep(stepJoin)
 	x.awaitRoom("the admissions", func(room engine.Room) bool { return room.Admitted == x.people })
 	return x
 }
@@ -98,13 +104,19 @@ func (x *sale) read(measure func(context.Context) (int64, error)) (value int64) 
 	return value
 }
 
+// request calls a node as the shop, and decodes the result into response unless that is nil.
 func (x *sale) request(r client.Request, response any) {
 	x.try(func() error { return x.call(x.ctx, r, response) })
 }
 
+// order sends an order to all load processes, and adds the counts that they return to x.tally.
 func (x *sale) order(o order) { x.try(func() error { return x.loads.order(o, &x.tally) }) }
 
-func (x *sale) runStep(step step, n int) { x.order(order{Step: step, N: n}) }
+// runStep has all load processes carry out a step that takes no number, and waits for them.
+func (x *sale) runStep(step step) { x.order(order{Step: step}) }
+
+// runStepN has all load processes carry out a step, and waits for them. The step's constant says what n counts.
+func (x *sale) runStepN(step step, n int) { x.order(order{Step: step, N: n}) }
 
 func (x *sale) setRoom(state string) {
 	x.request(client.Patch(x.path+"/room", map[string]string{"state": state}), nil)
@@ -127,12 +139,12 @@ func (x *sale) awaitRoom(what string, done func(engine.Room) bool) {
 func (x *sale) draw() {
 	x.request(client.Patch(x.path, map[string]time.Time{"onsale_at": time.Now()}), nil)
 	x.awaitRoom("the draw", func(r engine.Room) bool { return r.Phase == "line" })
-	x.runStep(stepAwaitDraw, 0)
+	x.runStep(stepAwaitDraw)
 }
 
 // open begins the admissions.
 func (x *sale) open() {
-	x.runStep(stepKeepPolling, x.polls)
+	x.runStepN(stepKeepPolling, x.polls)
 	x.setRoom("open")
 }
 
@@ -148,9 +160,10 @@ func (x *sale) wait() {
 func (x *sale) close() {
 	x.setRoom("paused")
 	x.readRoom()
-	x.runStep(stepAwaitBuyers, x.outcome.admitted())
+	x.runStepN(stepAwaitBuyers, x.outcome.admitted())
 }
 
+// readRoom reads the current state of the waiting room into x.outcome.
 func (x *sale) readRoom() {
 	x.request(client.Get(x.path+"/room?consistency=linearizable"), &x.outcome.room)
 }
@@ -168,7 +181,7 @@ func (x *sale) readSeats() {
 		}
 		defer body.Close()
 		packed, err := io.ReadAll(body)
-		if err == nil && len(packed) != (x.Seats+3)/4 {
+		if err == nil && len(packed) != (x.Seats+3)/4 { // a packed map has four seats in a byte
 			return fmt.Errorf("the map of %d seats has %d bytes", x.Seats, len(packed))
 		}
 		x.outcome.seats = engine.SeatMap{Seats: x.Seats, Packed: packed}
@@ -185,14 +198,16 @@ func (x *sale) compareMaps(n int) {
 	x.outcome.wrongMaps = max(x.outcome.wrongMaps, x.tally.WrongMaps)
 }
 
-func (x *sale) recheck() { x.runStep(stepRecheck, x.connected+maxSample) }
+// recheck has the connected people, and a sample of the others, fetch their positions again.
+func (x *sale) recheck() { x.runStepN(stepRecheck, x.connected+maxSample) }
 
-// verifyPositions checks a sample of queue positions directly at the nodes. It is large enough to cover each chunk of the draw.
-func (x *sale) verifyPositions() { x.runStep(stepVerifyPositions, max(2000, x.people/200)) }
+// verifyPositions checks a sample of queue positions directly at the nodes. The draw is published in chunks, and the sample is
+// large enough to cover each chunk.
+func (x *sale) verifyPositions() { x.runStepN(stepVerifyPositions, max(2000, x.people/200)) }
 
 // leave disconnects the crowd, and waits until the servers have closed its websockets, so that the next sale does not measure that.
 func (x *sale) leave() {
-	x.runStep(stepLeave, 0)
+	x.runStep(stepLeave)
 	x.outcome.records = x.tally.Records
 	x.try(func() error {
 		return waitFor(x.ctx, "the websockets to close", func() (bool, error) {

@@ -9,6 +9,8 @@ import (
 
 // This file is the scenario "scaling" of usher bench crowd. It shows whether a booking costs the nodes more when many more people
 // wait.
+//
+// runStep has the simulated people carry out one step. After the first error, all steps of a sale do nothing.
 
 // scale is how many times the large crowd is larger than the small one.
 const scale = 100
@@ -24,21 +26,25 @@ type scalingReport struct {
 // drift of the machine's speed cancels out.
 func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 	r := &scalingReport{heading: s.heading()}
-	var cost [3]float64
+	var cpuPerBooking [3]float64
 	for i, crowd := range []struct {
 		name    string
 		divisor int
 	}{{"small crowd", scale}, {"large crowd", 1}, {"small crowd again", scale}} {
 		// Bring the crowd into the waiting room, up to the moment before the first admission.
-		sale := s.newSale(ctx, size{s.People / crowd.divisor, s.Connected / crowd.divisor, s.Watchers / crowd.divisor, s.Polls / crowd.divisor}, s.front(), true)
-		sale.runStep(stepJoin, 0)
-		sale.runStep(stepFollowTopics, 0)
-		sale.runStep(stepConnect, 0)
+		scaled := size{
+			people: s.People / crowd.divisor, connected: s.Connected / crowd.divisor,
+			watchers: s.Watchers / crowd.divisor, polls: s.Polls / crowd.divisor,
+		}
+		sale := s.newSale(ctx, scaled, s.front(), withLobby)
+		sale.runStep(stepJoin)
+		sale.runStep(stepFollowTopics)
+		sale.runStep(stepConnect)
 		sale.draw()
-		sale.runStep(stepAwaitLine, 0)
-		sale.runStep(stepFetchPositions, 0)
-		sale.runStep(stepApproach, 0)
-		sale.runStep(stepWatch, sale.watchers)
+		sale.runStep(stepAwaitLine)
+		sale.runStep(stepFetchPositions)
+		sale.runStep(stepApproach)
+		sale.runStepN(stepWatch, sale.watchers)
 		sale.read(s.nodes.LiveMemory) // forces a garbage collection before the measurement
 
 		// Measure the sale alone.
@@ -57,9 +63,10 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		}
 		r.add(&sale.outcome)
 		r.Phases = append(r.Phases, p)
-		cost[i] = p.each(p.NodeCPU)
+		cpuPerBooking[i] = p.each(p.NodeCPU)
 	}
-	r.Ratio = ratio(cost[1], (cost[0]+cost[2])/2)
+	smallBefore, large, smallAfter := cpuPerBooking[0], cpuPerBooking[1], cpuPerBooking[2]
+	r.Ratio = ratio(large, (smallBefore+smallAfter)/2)
 	return r, nil
 }
 

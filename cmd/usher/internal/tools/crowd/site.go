@@ -30,11 +30,11 @@ type site struct {
 	dir  string
 	self string // this binary
 
-	nodes, gateways  process.Tier
+	nodes, gateways  process.Tier // a Tier is a list of processes of one kind
 	loads            loads
-	shop             access.Created
-	certificate      []byte // of the gateways, with --tls
-	events, profiles int    // how many were created so far
+	shop             access.Created // the API key with which the benchmark calls the nodes
+	certificate      []byte         // of the gateways, with --tls
+	events, profiles int            // how many were created so far
 }
 
 // start starts the nodes, stores the chart, and then starts the gateways and enough load processes for all sockets.
@@ -59,6 +59,8 @@ func (s *site) start(ctx context.Context, lab *process.Lab) (err error) {
 			return err
 		}
 	}
+
+	// Start at least two load processes, and enough for all sockets.
 	sockets := max(s.Connected, s.Watchers) + 60*s.Admissions // people connect a minute before their turn
 	return s.loads.start(ctx, lab, s.self, max(2, (sockets+socketsPerProcess-1)/socketsPerProcess))
 }
@@ -68,7 +70,8 @@ func (s *site) startGateways(ctx context.Context, lab *process.Lab) (err error) 
 		return err
 	}
 	upstreams := s.nodes
-	if s.Scenario == "claims" || s.Scenario == "costs" { // a follower would add the cost of forwarding to one side of a comparison
+	if s.Scenario == "claims" || s.Scenario == "costs" {
+		// These scenarios compare costs, so their gateways talk only to the leader. A follower would add the cost of forwarding.
 		leader, err := s.leader(ctx)
 		if err != nil {
 			return err
@@ -134,7 +137,7 @@ func (s *site) call(ctx context.Context, r client.Request, response any) error {
 	}
 }
 
-// leader returns the node that leads the events' group.
+// leader returns the node that leads Raft group 1, the group of the events. Group 0 is the cluster's directory.
 func (s *site) leader(ctx context.Context) (*process.Process, error) {
 	at := -1
 	err := waitFor(ctx, "a leader", func() (bool, error) {
@@ -151,6 +154,7 @@ func (s *site) leader(ctx context.Context) (*process.Process, error) {
 	return s.nodes[at], nil
 }
 
+// waitFor polls done until it returns true or an error, for at most two minutes.
 func waitFor(ctx context.Context, what string, done func() (bool, error)) error {
 	const timeout = 2 * time.Minute
 	for start := time.Now(); ; {

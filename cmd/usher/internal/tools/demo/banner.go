@@ -57,7 +57,7 @@ func (sale *onSale) banner(query url.Values, followed string, quorum bool) banne
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)
 	b := banner{Note: "Payments are simulated."}
-	if !query.Has("venue") {
+	if !query.Has("venue") { // the page shows one event, and not a venue's list
 		b.OnSaleRoom = "/console/events/" + url.PathEscape(current) + "/onsale"
 		b.Panel = current == home.id || isRush(current)
 	}
@@ -71,7 +71,8 @@ func (sale *onSale) banner(query url.Values, followed string, quorum bool) banne
 		if query.Has("lang") {
 			link["lang"] = query["lang"]
 		}
-		b.Tabs = append(b.Tabs, tab{s.tab, "/?" + link.Encode(), s.id == current || s == home && b.Panel})
+		isCurrent := s.id == current || s == home && b.Panel // a rush appears under the first show's tab
+		b.Tabs = append(b.Tabs, tab{Name: s.tab, URL: "/?" + link.Encode(), Current: isCurrent})
 		if s.id == current {
 			b.Note = s.note(sale.crowd)
 		}
@@ -102,7 +103,7 @@ func (s *show) note(c *crowd) string {
 	switch {
 	case c == nil:
 		note = "Payments are simulated."
-	case s.gated:
+	case s.gated: // the show has a waiting room
 		return "The people in the queue and all payments are simulated. Join them."
 	case s.soldOut():
 		return "Join the waiting list: simulated buyers give tickets back within seconds."

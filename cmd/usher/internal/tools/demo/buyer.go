@@ -18,7 +18,7 @@ import (
 // How buyers behave.
 const (
 	asksBest  = 0.25 // share of buyers who ask for a section's best available seats instead of choosing
-	smallHall = 2000 // seats; up to this size nobody asks for the best, so that they stay for the visitor
+	smallHall = 2000 // seats; up to this size no buyer asks for the best seats, which are left for the human visitor
 	family    = 3    // people; a party of this size or more has a child
 	shopTTL   = 60 * time.Second
 	leaveTTL  = 20 * time.Second // for abandoned holds; short, so that a visitor can watch them expire
@@ -46,29 +46,34 @@ type shopper struct {
 
 // visit takes the buyer through the shop. The first buyers decide sooner, so that seats are sold from the first second.
 func (b *shopper) visit(ctx context.Context) {
-	h := habits
-	h.Deciding = func(rng *rand.Rand) time.Duration { return min(habits.Deciding(rng), time.Since(b.crowd.begun)) }
-	b.Buyer = h.New(b.rng)
+	ownHabits := habits
+	ownHabits.Deciding = func(rng *rand.Rand) time.Duration { return min(habits.Deciding(rng), time.Since(b.crowd.begun)) }
+	b.Buyer = ownHabits.New(b.rng)
 	b.crowd.add(func(t *crowdCounts) { t.Buyers++ })
-	b.crowd.failed(ctx, b.Visit(ctx, &h, b.rng, func(step buyer.Step) (_ buyer.Outcome, err error) {
-		switch {
-		case step == buyer.Claim && b.offered != "":
-			return b.accept(ctx)
-		case step == buyer.Claim:
-			return b.claim(ctx)
-		case b.crowd.limit.Wait(ctx) != nil: // the demo is ending
-		case step == buyer.Pay:
-			b.book(ctx, b.hold, drawCard(b.rng))
-		case step == buyer.Release:
-			if err = b.crowd.engine().Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, FencingToken: b.hold.FencingToken}); err == nil {
-				b.crowd.add(func(t *crowdCounts) { t.Released++ })
-			}
-		}
-		return buyer.Done, err
-	}))
+	err := b.Visit(ctx, &ownHabits, b.rng, func(step buyer.Step) (buyer.Outcome, error) { return b.takeStep(ctx, step) })
+	b.crowd.failed(ctx, err) // counts err unless it is nil
 }
 
-// accept takes the seats that were held for the buyer's request.
+// takeStep carries out one step of the visit. The visit ends after any step but a claim.
+func (b *shopper) takeStep(ctx context.Context, step buyer.Step) (_ buyer.Outcome, err error) {
+	switch {
+	case step == buyer.Claim && b.offered != "":
+		return b.accept(ctx)
+	case step == buyer.Claim:
+		return b.claim(ctx)
+	case b.crowd.limit.Wait(ctx) != nil:
+		// All other steps first wait for the crowd's rate limit. That fails only when the demo is ending.
+	case step == buyer.Pay:
+		b.book(ctx, b.hold, drawCard(b.rng))
+	case step == buyer.Release:
+		if err = b.crowd.engine().Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, FencingToken: b.hold.FencingToken}); err == nil {
+			b.crowd.add(func(t *crowdCounts) { t.Released++ })
+		}
+	}
+	return buyer.Done, err
+}
+
+// accept takes the seats that the admission has held for the buyer, who asked for them on joining the waiting room.
 func (b *shopper) accept(ctx context.Context) (_ buyer.Outcome, err error) {
 	r := engine.AcceptRequest{HoldID: b.offered, HolderID: b.name}
 	b.offered = ""
@@ -104,6 +109,8 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 	if !cli.Sleep(ctx, time.Duration(b.rng.IntN(900))*time.Millisecond) || b.crowd.limit.Wait(ctx) != nil {
 		return buyer.Done, nil
 	}
+
+	// Claim the seats, and report the latency to the demo's plots.
 	begun := time.Now()
 	b.hold, err = b.crowd.engine().Hold(ctx, b.request(m, seats))
 	refused := errors.Is(err, engine.ErrSeatsUnavailable) || errors.Is(err, engine.ErrOrphanSeats)
@@ -133,15 +140,15 @@ func (b *shopper) request(m *engine.SeatMap, seats []int) engine.HoldRequest {
 	if b.Intent == buyer.Abandon {
 		r.TTL = leaveTTL
 	}
-	child := engine.TicketRequest{Type: childTicket}
+	childSeat := engine.TicketRequest{Type: childTicket}
 	if m.Seats > smallHall && b.rng.Float64() < asksBest {
 		r.Best = &engine.BestRequest{Quantity: len(seats), Section: m.Chart.Section(uint32(seats[0]))}
 	} else {
 		r.SeatIDs = buyer.SeatIDs(m.Chart, seats)
-		child.SeatID = r.SeatIDs[0]
+		childSeat.SeatID = r.SeatIDs[0]
 	}
 	if b.show.child && len(seats) >= family {
-		r.Tickets = []engine.TicketRequest{child}
+		r.Tickets = []engine.TicketRequest{childSeat}
 	}
 	return r
 }

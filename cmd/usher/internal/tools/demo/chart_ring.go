@@ -77,11 +77,13 @@ func (r ring) point(length, d float64) chart.Point {
 	_, i, share := r.find(length, d)
 	x := r.long / 2
 	y := r.short / 2
-	// The ring is the set of points at the distance radius + d from this rectangle. A corner piece begins and ends at one vertex.
+
+	// The row is the set of points at the distance radius + d from an inner rectangle with the vertices (±x, ±y). Piece i of legs
+	// runs along that rectangle from path[i] to path[i+1]. A corner piece stays at one vertex, so each vertex is listed twice.
 	path := [...]chart.Point{{X: 0, Y: y}, {X: -x, Y: y}, {X: -x, Y: y}, {X: -x, Y: -y}, {X: -x, Y: -y}, {X: x, Y: -y}, {X: x, Y: -y}, {X: x, Y: y}, {X: x, Y: y}, {X: 0, Y: y}}
 
 	// Move outwards from the rectangle. The direction turns by a quarter circle along each corner.
-	quarters := float64(i / 2)
+	quarters := float64(i / 2) // the corners before piece i
 	if legs[i] == corner {
 		quarters += share
 	}

@@ -15,6 +15,10 @@ import (
 // This file gives the sample stadium of usher demo its coordinates. The stands form a ring around a football pitch (chart_ring.go
 // has the geometry). Aisles cut the ring into wedges, and each wedge holds one or two blocks of seats. ring.project converts a
 // distance along one row to the distance at which the same aisle crosses another row.
+//
+// A depth, d, is the distance of a row behind the front of the stands, so the front has depth 0. front.project(length, a, b) takes
+// a length along the row at depth a, and returns the matching length at depth b. A variable named pitch is the length of the
+// football pitch, whereas chart.SeatPitch and widestPitch are distances between seats.
 
 // The stadium's price categories.
 const (
@@ -32,7 +36,7 @@ const (
 	widestPitch = 1.45 * chart.SeatPitch
 	// The dimensions of the front of the stands, as fractions of the football pitch's length.
 	longFront, shortFront, cornerRadius = 0.78, 0.42, 0.19
-	pitchShape                          = 68.0 / 105
+	pitchShape                          = 68.0 / 105 // the pitch's width divided by its length
 )
 
 // block is a section with the distance of each of its rows from the front of the stands.
@@ -69,16 +73,21 @@ func stadiumChart() (*chart.Chart, error) {
 	front, pitch := fit(wedges)
 	c.Drawings = surroundings(front, pitch)
 	for _, w := range wedges {
-		category := categoryAt(front.point(front.project((w.from+w.to)/2, 0, standDepth/2), standDepth/2), pitch)
+		const middleDepth = standDepth / 2
+		middle := front.point(front.project((w.from+w.to)/2, 0, middleDepth), middleDepth)
+		category := categoryAt(middle, pitch)
 		for _, b := range w.blocks {
 			c.Drawings = append(c.Drawings, b.layOut(front, w.from, w.to, category))
 		}
 	}
-	// The boxes overlook the middle of the west stand, in two storeys.
+
+	// The boxes overlook the middle of the west stand, in two storeys. They span the last wedge and the first two, so the
+	// start of the last wedge is moved back by one lap.
+	const lowerBoxRow, upperBoxRow = 22, 27
 	from := wedges[len(wedges)-1].from - front.around(0)
 	to := wedges[1].to
-	c.Drawings = append(c.Drawings, stands.layOutBoxes(front, from, to, 22, "1", "2", "3_5", "6", "7")...)
-	c.Drawings = append(c.Drawings, stands.layOutBoxes(front, from, to, 27, "8", "9", "10", "11")...)
+	c.Drawings = append(c.Drawings, stands.layOutBoxes(front, from, to, lowerBoxRow, "1", "2", "3_5", "6", "7")...)
+	c.Drawings = append(c.Drawings, stands.layOutBoxes(front, from, to, upperBoxRow, "8", "9", "10", "11")...)
 	return c, nil
 }
 
@@ -159,8 +168,8 @@ func (s stands) wedges() (all []wedge) {
 
 // fit returns the smallest ring that the wedges fit on, and the length of its pitch. It sets the wedges' from and to.
 func fit(wedges []wedge) (front ring, pitch float64) {
-	// run arranges the wedges side by side, and reports whether the last one ends before the first begins.
-	run := func(pitch float64) bool {
+	// arrange puts the wedges side by side, and reports whether the last one ends before the first begins.
+	arrange := func(pitch float64) bool {
 		front = ring{long: longFront * pitch, short: shortFront * pitch, radius: cornerRadius * pitch}
 		start := -wedges[0].end(front, 0) / 2
 		s := start
@@ -177,13 +186,13 @@ func fit(wedges []wedge) (front ring, pitch float64) {
 	small := 1000.0
 	large := 10_000.0
 	for large-small > 0.1 {
-		if middle := (small + large) / 2; run(middle) {
+		if middle := (small + large) / 2; arrange(middle) {
 			large = middle
 		} else {
 			small = middle
 		}
 	}
-	run(large)
+	arrange(large)
 	return front, large
 }
 
@@ -193,7 +202,8 @@ func (w *wedge) end(front ring, s float64) float64 {
 	for _, b := range w.blocks {
 		for i, d := range b.depths {
 			width := chart.SeatPitch*float64(len(b.Rows[i].Seats)-1) + aisle
-			end = max(end, front.project(front.project(s, 0, d)+width, d, 0))
+			rowEnd := front.project(s, 0, d) + width
+			end = max(end, front.project(rowEnd, d, 0))
 		}
 	}
 	return end
@@ -234,7 +244,8 @@ func (b block) layOut(front ring, from, to float64, category string) chart.Drawi
 	return outline(b.Name, band(edge(b.depths[0]-margin), edge(b.depths[len(b.depths)-1]+margin), pieces))
 }
 
-// layOutBoxes puts boxes side by side between from and to, on a straight side of the ring, and returns their outlines.
+// layOutBoxes puts the boxes with the given numbers side by side between from and to, on a straight side of the ring, and returns
+// their outlines. The boxes begin at the depth of the given row, and are stretched to fill the width.
 func (s stands) layOutBoxes(front ring, from, to float64, row int, numbers ...string) (outlines []chart.Drawing) {
 	var boxes []wedge
 	needed := 0.0

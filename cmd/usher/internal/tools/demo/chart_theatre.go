@@ -9,6 +9,9 @@ import (
 )
 
 // This file builds the seat map of usher demo's theatre.
+//
+// A position is given by the radius of its row, and by a length along that row from its middle, which is negative on the left.
+// chart.SeatPitch is the distance between neighbouring seats.
 
 // The theatre's price categories.
 const (
@@ -80,7 +83,8 @@ func centred(n int, middle float64) (lengths []float64) {
 	return lengths
 }
 
-// arcOutline returns the outline of rows between two radii, whose outermost seats are these lengths from the middle.
+// arcOutline returns the outline of the rows from frontRadius to backRadius. frontHalf and backHalf are the distances from the
+// middle of the first and of the last row to their outermost seats.
 func arcOutline(section string, frontRadius, frontHalf, backRadius, backHalf float64) chart.Drawing {
 	edge := func(radius, half float64) func(float64) chart.Point {
 		return func(t float64) chart.Point { return onArc(radius, (2*t-1)*(half+labelMargin)) }
@@ -88,6 +92,7 @@ func arcOutline(section string, frontRadius, frontHalf, backRadius, backHalf flo
 	return outline(section, band(edge(frontRadius-labelMargin, frontHalf), edge(backRadius+theatreMargin, backHalf), 24))
 }
 
+// addStalls adds the rows in front of the stage. The first row has firstWidth seats, and each further row has one more.
 func addStalls(c *chart.Chart) {
 	const names, frontRows, firstWidth = "ABCDEFGHJKLMN", 6, 22 // theatres leave out row I, which reads like 1
 	stalls := chart.Section{Name: "stalls", DisplayName: "Stalls"}
@@ -107,8 +112,10 @@ func addStalls(c *chart.Chart) {
 	}
 	const last = len(names) - 1
 	c.Sections = append(c.Sections, stalls)
-	c.Drawings = append(c.Drawings, arcOutline(stalls.Name,
-		stallsRadius, chart.SeatPitch*(firstWidth-1)/2, stallsRadius+rowSpacing*float64(last), chart.SeatPitch*float64(firstWidth+last-1)/2))
+	const frontHalf = chart.SeatPitch * (firstWidth - 1) / 2
+	backRadius := stallsRadius + rowSpacing*float64(last)
+	backHalf := chart.SeatPitch * float64(firstWidth+last-1) / 2
+	c.Drawings = append(c.Drawings, arcOutline(stalls.Name, stallsRadius, frontHalf, backRadius, backHalf))
 }
 
 // addBox adds a box of four chairs, two by two.
@@ -127,6 +134,7 @@ func addBox(c *chart.Chart, name string, at chart.Point) {
 
 // addBalcony adds rows of three blocks, with two aisles. The ends of the last row are behind pillars.
 func addBalcony(c *chart.Chart) {
+	// Each row has a middle block and two wings, with these numbers of seats. wingAt is the centre of the right wing.
 	const names, middle, wing, gangway = "ABCDE", 18, 9, 12.0
 	const wingAt = chart.SeatPitch*(middle+wing)/2 + gangway
 	balcony := chart.Section{Name: "balcony", DisplayName: "Balcony"}

@@ -58,7 +58,8 @@ func newControls(ctx context.Context, nodes *cluster.Cluster, m *messages, hall 
 	return c, nil
 }
 
-// follow makes the panel show an event, and sends clients to a node that does not lead the event's group.
+// follow makes the panel show an event. It also sends clients to a node that does not lead the event's Raft group, so that they
+// stay connected when the visitor kills the leader.
 func (c *controls) follow(w watched) {
 	c.cluster.PreferFollower(w.group)
 	c.meter.follow(w)
@@ -83,7 +84,11 @@ func (c *controls) inBackground(f func()) {
 	}
 }
 
-func (c *controls) hasQuorum() bool { return cluster.HasQuorum(c.cluster.Status(0)) }
+// hasQuorum reports whether a majority of the nodes is connected.
+func (c *controls) hasQuorum() bool {
+	const anyGroup = 0 // a node's state is the same for all Raft groups
+	return cluster.HasQuorum(c.cluster.Status(anyGroup))
+}
 
 // startRush puts a new event on sale, and sends a crowd to it. It replaces the current rush.
 func (c *controls) startRush(ctx context.Context, waitingRoom bool, lobby time.Duration) (*rush.Rush, error) {

@@ -11,7 +11,8 @@ import (
 
 // This file implements the buttons of usher demo's panel that kill a node, cut it off from the network, and bring it back.
 
-// leaderName stands for the id of the node that leads the group of the panel's event.
+// leaderName can be passed to breakNode instead of a node's id. It stands for the node that leads the Raft group of the event that
+// the panel shows.
 const leaderName = "leader"
 
 var errNoLeader = errors.New("no node leads at the moment")

@@ -15,12 +15,12 @@ const (
 
 // cpuUse measures the process's CPU time, and derives the pace of the simulated buyers from it.
 type cpuUse struct {
-	begun   time.Time
+	begun   time.Time     // when start was called
 	used    time.Duration // CPU time at begun
-	last    time.Time
-	lastCPU time.Duration
-	cores   float64 // moving average
-	pace    float64 // 0…1: the share of --buyers-per-second that may come
+	last    time.Time     // when measure was last called
+	lastCPU time.Duration // CPU time at last
+	cores   float64       // the cores in use, as an exponential moving average
+	pace    float64       // 0…1: the share of --buyers-per-second that may come
 }
 
 func (b *cpuUse) start() {

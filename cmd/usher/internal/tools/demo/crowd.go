@@ -30,10 +30,10 @@ const (
 
 // crowd simulates the everyday buyers of all shows.
 type crowd struct {
-	engine serving
+	engine serving // returns the engine of a node that is up
 	shows  []*show
-	tastes []*buyer.SectionTaste
-	rate   float64 // buyers per second, on average
+	tastes []*buyer.SectionTaste // by show: which sections its buyers prefer
+	rate   float64               // buyers per second, on average
 	begun  time.Time
 	limit  *rate.Limiter // limits all writes of the crowd
 	pace   atomic.Uint64 // the bits of a float64, 0…1: the share of rate that the CPU can afford
@@ -43,7 +43,7 @@ type crowd struct {
 	onClaim func(eventID string, took time.Duration, granted bool)
 
 	mu       sync.Mutex
-	bookings [][]string // by show
+	bookings [][]string // by show: the ids of bookings that may be cancelled later
 	tally    crowdCounts
 }
 
@@ -68,8 +68,10 @@ type crowdCounts struct {
 }
 
 func newCrowd(node serving, shows []*show, perSecond float64) *crowd {
+	const writesPerBuyer = 6
+	limit := rate.NewLimiter(rate.Limit(writesPerBuyer*perSecond+5), int(writesPerBuyer*perSecond)+10)
 	c := &crowd{
-		engine: node, shows: shows, rate: perSecond, begun: time.Now(), limit: rate.NewLimiter(rate.Limit(6*perSecond+5), int(6*perSecond)+10),
+		engine: node, shows: shows, rate: perSecond, begun: time.Now(), limit: limit,
 		busy: make(chan struct{}, maxBuyers), bookings: make([][]string, len(shows)), tastes: make([]*buyer.SectionTaste, len(shows)),
 	}
 	c.onClaim = func(string, time.Duration, bool) {}
@@ -118,10 +120,10 @@ func (c *crowd) run(ctx context.Context) {
 }
 
 // startRegulars starts the buyers who belong to one show: the people in its waiting room, or on its waiting list.
-func (c *crowd) startRegulars(ctx context.Context, no int) error {
-	switch s := c.shows[no]; {
-	case s.gated:
-		c.wg.Go(func() { newDemoLine(c, no).run(ctx) })
+func (c *crowd) startRegulars(ctx context.Context, showIndex int) error {
+	switch s := c.shows[showIndex]; {
+	case s.gated: // the show has a waiting room
+		c.wg.Go(func() { newDemoLine(c, showIndex).run(ctx) })
 	case s.soldOut():
 		night, err := newSoldOut(ctx, c, s.id)
 		if err != nil {
@@ -153,6 +155,7 @@ func (c *crowd) shop(ctx context.Context) {
 	b.visit(ctx)
 }
 
+// pickShow returns the index of a random show, weighted by the shows' shares of the buyers.
 func (c *crowd) pickShow(rng *rand.Rand) int {
 	at := rng.Float64()
 	for i, s := range c.shows {
@@ -165,8 +168,8 @@ func (c *crowd) pickShow(rng *rand.Rand) int {
 }
 
 // maybeReturn cancels an earlier booking if the hall is full enough.
-func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, no int) {
-	m, err := c.shows[no].look(ctx)
+func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, showIndex int) {
+	m, err := c.shows[showIndex].look(ctx)
 	if err != nil {
 		c.failed(ctx, err)
 		return
@@ -174,7 +177,7 @@ func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, no int) {
 	if rng.Float64() >= (soldShare(m)-returnsFrom)/returnsSpan {
 		return
 	}
-	id := c.takeBooking(rng, no)
+	id := c.takeBooking(rng, showIndex)
 	if id == "" || c.limit.Wait(ctx) != nil {
 		return
 	}
@@ -185,19 +188,20 @@ func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, no int) {
 	c.add(func(t *crowdCounts) { t.Cancelled++ })
 }
 
-func (c *crowd) remember(no int, bookingID string) {
+// remember stores the id of a booking, so that maybeReturn can cancel it later.
+func (c *crowd) remember(showIndex int, bookingID string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.bookings[no]) < maxBookings {
-		c.bookings[no] = append(c.bookings[no], bookingID)
+	if len(c.bookings[showIndex]) < maxBookings {
+		c.bookings[showIndex] = append(c.bookings[showIndex], bookingID)
 	}
 }
 
 // takeBooking removes a random one of the remembered bookings and returns its id, or "" if there is none.
-func (c *crowd) takeBooking(rng *rand.Rand, no int) string {
+func (c *crowd) takeBooking(rng *rand.Rand, showIndex int) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	list := c.bookings[no]
+	list := c.bookings[showIndex]
 	if len(list) == 0 {
 		return ""
 	}
@@ -205,10 +209,11 @@ func (c *crowd) takeBooking(rng *rand.Rand, no int) string {
 	last := len(list) - 1
 	id := list[i]
 	list[i] = list[last]
-	c.bookings[no] = list[:last]
+	c.bookings[showIndex] = list[:last]
 	return id
 }
 
+// add calls f to update the counts, with the mutex held.
 func (c *crowd) add(f func(*crowdCounts)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -74,6 +74,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		out = t.Err
 	}
 
+	// Open the ports, start the nodes, and run until the demo ends.
 	d := &demo{cmd: c, messages: &messages{w: out}, halls: halls}
 	if err := d.listen(); err != nil {
 		return err
@@ -91,6 +92,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 		return errors.New("the demo has ended before the rush began")
 	}
 
+	// Report. With --rush, the result of the audit decides the exit code.
 	if c.JSON {
 		if err := t.JSON(d.report()); err != nil {
 			return err
@@ -122,13 +124,13 @@ func (c *Cmd) validate() error {
 type demo struct {
 	cmd       *Cmd
 	messages  *messages
-	halls     []*demoHall
+	halls     []*demoHall // the venues
 	public    net.Listener
 	operators net.Listener // nil with --admin-listen off
 	cluster   *cluster.Cluster
 	onSale    atomic.Pointer[onSale] // nil until the shows are on sale
-	cpuUse    cpuUse
-	result    *rushResult // of --rush; nil without it
+	cpuUse    cpuUse                 // slows the everyday buyers down when the process is too busy
+	result    *rushResult            // of --rush; nil without it
 }
 
 // onSale holds the state of the demo that exists only once the shows are on sale.
@@ -189,7 +191,8 @@ func (d *demo) checkup(n *server.Node, dir string) func(context.Context) transpo
 	}
 }
 
-// run serves requests while the shows are on sale. It returns an error if a node halts or a listener fails.
+// run serves requests while the shows are on sale. The context interrupted ends on Ctrl-C. run returns an error if a node halts or
+// a listener fails.
 func (d *demo) run(interrupted context.Context) error {
 	running, ctx := errgroup.WithContext(d.cluster.Context())
 	serving, stopServing := context.WithCancel(ctx)

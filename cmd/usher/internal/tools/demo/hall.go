@@ -12,19 +12,22 @@ import (
 )
 
 // This file defines the venues of usher demo, with their prices and their programmes of shows.
+//
+// In a programme, days is the show's date counted from today, share is its share of the simulated buyers, gated gives it a waiting
+// room, presold is the share of its seats that are sold at the start, and run adds further nights.
 
 // demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {
 	what      string        // its description in messages, such as "A stadium"
 	venue     string        // id of the venue and of the chart
 	profile   venue.Profile // without its id
-	zone      string
+	zone      string        // the time zone
 	chart     *chart.Chart
 	prices    map[string]engine.Money
-	fee       int64 // per ticket, in cents
-	students  bool  // it has a reduced ticket type for students
-	voucher   string
-	checkout  *engine.Checkout
+	fee       int64            // per ticket, in cents
+	students  bool             // it has a reduced ticket type for students
+	voucher   string           // a discount code; empty if there is none
+	checkout  *engine.Checkout // what buyers must enter; nil if nothing
 	programme []showSpec
 }
 

@@ -51,7 +51,9 @@ func (in *inbox) Send(_ context.Context, m *mail.Message) error {
 	}
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	in.latest = append([]received{{rand.Text(), m.To, subject, time.Now(), html}}, in.latest[:min(len(in.latest), inboxSize-1)]...)
+	newest := received{ID: rand.Text(), To: m.To, Subject: subject, At: time.Now(), html: html}
+	kept := in.latest[:min(len(in.latest), inboxSize-1)]
+	in.latest = append([]received{newest}, kept...)
 	return nil
 }
 
@@ -78,7 +80,8 @@ func (in *inbox) serve(w http.ResponseWriter, id string) {
 	_ = inboxMarkup.Execute(w, map[string]any{"Messages": all, "Size": inboxSize})
 }
 
-// buyersPage is a handler of package web. The server preloads what First returns.
+// buyersPage is the handler that serves the buyers' page, from package web. The interface includes First, whose results the server
+// preloads, so that wrapping the handler in pages does not hide that method.
 type buyersPage interface {
 	http.Handler
 	First(eventID, chartID, chartSHA256 string) []string

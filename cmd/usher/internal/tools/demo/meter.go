@@ -28,7 +28,7 @@ const (
 // watched is an event that the panel follows.
 type watched struct {
 	eventID string
-	group   int
+	group   int        // the Raft group of the event
 	rush    *rush.Rush // nil for the first show
 }
 
@@ -99,9 +99,9 @@ func (m *meter) restartCounts(now time.Time) {
 func (m *meter) run(ctx context.Context) {
 	for cli.Sleep(ctx, sampleEvery) {
 		event := m.following()
-		s := measurement{Behind: entriesBehind(m.cluster.Status(event.group))}
-		s.InLine, s.Inside = m.countPeople(event)
-		m.add(event, s)
+		sample := measurement{Behind: entriesBehind(m.cluster.Status(event.group))}
+		sample.InLine, sample.Inside = m.countPeople(event)
+		m.add(event, sample)
 	}
 }
 
@@ -144,7 +144,7 @@ func (m *meter) countPeople(event watched) (inLine, inside int) {
 	return last.InLine, last.Inside
 }
 
-// entriesBehind returns how far each node's replica is behind the most advanced one.
+// entriesBehind returns, for each node, how many log entries its replica is behind the most advanced one.
 func entriesBehind(nodes []cluster.Status) []uint64 {
 	var newest uint64
 	for _, n := range nodes {
@@ -159,7 +159,7 @@ func entriesBehind(nodes []cluster.Status) []uint64 {
 
 // add completes a sample with the claims since the previous sample, and stores it. It drops the sample if the meter has just been
 // turned to another event.
-func (m *meter) add(event watched, s measurement) {
+func (m *meter) add(event watched, sample measurement) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := time.Now()
@@ -167,19 +167,19 @@ func (m *meter) add(event watched, s measurement) {
 	if m.event != event || elapsed < sampleEvery/2 { // follow has just been called
 		return
 	}
-	s.At = now.UnixMilli()
-	s.Granted = math.Round(float64(m.granted) / elapsed.Seconds())
-	s.Refused = math.Round(float64(m.refused) / elapsed.Seconds())
+	sample.At = now.UnixMilli()
+	sample.Granted = math.Round(float64(m.granted) / elapsed.Seconds())
+	sample.Refused = math.Round(float64(m.refused) / elapsed.Seconds())
 	if m.granted+m.refused > 0 {
 		latency := m.latency.Latency()
-		s.P50 = &latency.P50
-		s.P99 = &latency.P99
+		sample.P50 = &latency.P50
+		sample.P99 = &latency.P99
 	}
 	m.restartCounts(now)
 	if len(m.samples) == samplesKept {
 		m.samples = m.samples[1:]
 	}
-	m.samples = append(m.samples, s)
+	m.samples = append(m.samples, sample)
 }
 
 // latest returns the last sample, which is zero if there is none.

@@ -43,8 +43,9 @@ func (d *demo) panelHandler() http.Handler {
 	}
 	control("/demo/rush", startVisitorsRush)
 	control("/demo/reset", func(ctx context.Context, c *controls, _ *http.Request) error { return c.reset(ctx) })
-	control("/demo/audit", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, false) })
-	control("/demo/plant", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, true) })
+	const honest, withFalseSales = false, true // false sales are planted to show that an audit can fail
+	control("/demo/audit", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, honest) })
+	control("/demo/plant", func(ctx context.Context, c *controls, _ *http.Request) error { return c.auditNow(ctx, withFalseSales) })
 	for verb, f := range map[string]fault{"stop": stopNode, "cut": cutNode} {
 		control("/demo/nodes/{id}/"+verb, func(_ context.Context, c *controls, r *http.Request) error {
 			_, err := c.breakNode(r.PathValue("id"), f)
@@ -55,6 +56,8 @@ func (d *demo) panelHandler() http.Handler {
 	return onlyOwnPages(mux)
 }
 
+// startVisitorsRush starts a rush from the panel, and audits it once it has sold out. With a waiting room, the sale opens later,
+// so that the visitor has time to join the line.
 func startVisitorsRush(ctx context.Context, c *controls, r *http.Request) error {
 	waitingRoom := r.URL.Query().Get("waiting_room") != "false"
 	lobby := scriptLobby

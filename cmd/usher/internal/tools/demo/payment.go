@@ -32,13 +32,14 @@ type card struct {
 	slow    bool
 }
 
+// drawCard draws whether a payment is declined, is slow, or succeeds at once.
 func drawCard(rng *rand.Rand) card {
 	switch at := rng.Float64(); {
 	case at < declineShare:
 		return card{options: demoDecline}
 	case at < declineShare+slowShare:
 		delay := slowFrom + time.Duration(rng.Int64N(int64(slowTo-slowFrom)))
-		return card{json.RawMessage(fmt.Sprintf(`{"method":%q,"delay_ms":%d}`, demoMethod, delay.Milliseconds())), true}
+		return card{options: json.RawMessage(fmt.Sprintf(`{"method":%q,"delay_ms":%d}`, demoMethod, delay.Milliseconds())), slow: true}
 	}
 	return card{options: demoPayment}
 }
@@ -48,12 +49,12 @@ func (b *shopper) book(ctx context.Context, h engine.Hold, pay card) {
 	if pay.slow {
 		b.crowd.add(func(t *crowdCounts) { t.Slow++ })
 	}
-	bk, err := b.crowd.engine().Book(ctx, engine.BookRequest{
+	booking, err := b.crowd.engine().Book(ctx, engine.BookRequest{
 		HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: demoMethod, PaymentOptions: pay.options,
 	})
 	switch {
 	case err == nil:
-		b.crowd.remember(b.no, bk.BookingID)
+		b.crowd.remember(b.no, booking.BookingID)
 		b.crowd.add(func(t *crowdCounts) { t.Booked++ })
 	case errors.Is(err, engine.ErrPaymentDeclined):
 		b.crowd.add(func(t *crowdCounts) { t.Declined++ })

@@ -14,6 +14,8 @@ import (
 
 // This file simulates the people in the waiting room of usher demo's queue show. Every second, some people join, and those who have
 // been admitted go to the shop. A visitor can stand in line among them.
+//
+// A ticket here is the number of a person's entry in the waiting room. crowd.failed counts an error, and ignores nil.
 
 const (
 	roomOpensIn  = 75 * time.Second // after the start of the demo
@@ -55,6 +57,8 @@ func (l *demoLine) line(ctx context.Context) (*engine.Line, error) {
 // run lets people stand in line until ctx ends, and waits for the last to leave the shop.
 func (l *demoLine) run(ctx context.Context) {
 	defer l.wg.Wait()
+
+	// rate is the number of people who join each second. Before the opening, roomFans people are spread over the time that is left.
 	rate := roomLate
 	if wait := time.Until(l.opens); wait > time.Second {
 		rate = roomFans / wait.Seconds()
@@ -77,19 +81,19 @@ func (l *demoLine) join(ctx context.Context) error {
 	if n == 0 {
 		return nil
 	}
-	m, err := l.crowd.shows[l.no].look(ctx)
+	seatMap, err := l.crowd.shows[l.no].look(ctx)
 	if err != nil {
 		return err
 	}
-	rs := make([]engine.JoinRequest, n)
-	for i := range rs {
-		rs[i].HolderID = fmt.Sprintf("fan-%x-%d", rand.Uint32(), l.joined)
+	joins := make([]engine.JoinRequest, n)
+	for i := range joins {
+		joins[i].HolderID = fmt.Sprintf("fan-%x-%d", rand.Uint32(), l.joined)
 		if rand.Float64() < roomRequests {
-			rs[i].Request = drawRequest(m)
+			joins[i].Request = drawRequest(seatMap)
 		}
 		l.joined++
 	}
-	positions, err := l.crowd.engine().JoinMany(ctx, l.crowd.shows[l.no].id, rs)
+	positions, err := l.crowd.engine().JoinMany(ctx, l.crowd.shows[l.no].id, joins)
 	if err != nil {
 		return err
 	}
@@ -101,7 +105,7 @@ func (l *demoLine) join(ctx context.Context) error {
 	}
 	for i, p := range positions {
 		if no, ok := line.Number(p.Ticket); ok {
-			l.names[no] = rs[i].HolderID
+			l.names[no] = joins[i].HolderID
 		}
 	}
 	l.crowd.add(func(t *crowdCounts) { t.Joined += int64(n) })
@@ -125,29 +129,30 @@ func (l *demoLine) letIn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var next []uint32
+	var admitted []uint32
 	err = line.View(func(v engine.LineView) {
-		v.Admitted(func(n uint32, _ int64, started bool) {
-			if _, waits := l.names[n]; waits && !started {
-				next = append(next, n)
+		v.Admitted(func(ticket uint32, _ int64, started bool) {
+			if _, waits := l.names[ticket]; waits && !started {
+				admitted = append(admitted, ticket)
 			}
 		})
 	})
-	for _, n := range next {
-		name := l.names[n]
-		delete(l.names, n)
+	for _, ticket := range admitted {
+		name := l.names[ticket]
+		delete(l.names, ticket)
 		l.crowd.add(func(t *crowdCounts) { t.Admitted++ })
 		if rand.Float64() >= roomNeverUse {
-			l.wg.Go(func() { l.shop(ctx, n, name) })
+			l.wg.Go(func() { l.shop(ctx, ticket, name) })
 		}
 	}
 	return err
 }
 
 // shop runs the visit of an admitted person. At most roomInside people are in the shop at once.
-func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
+func (l *demoLine) shop(ctx context.Context, ticket uint32, name string) {
 	rng := rand.New(rand.NewPCG(rand.Uint64(), rand.Uint64()))
-	if !cli.Sleep(ctx, time.Duration((2+8*rng.Float64())*float64(time.Second))) {
+	noticing := time.Duration((2 + 8*rng.Float64()) * float64(time.Second)) // 2 to 10 seconds
+	if !cli.Sleep(ctx, noticing) {
 		return
 	}
 	line, err := l.line(ctx)
@@ -155,18 +160,18 @@ func (l *demoLine) shop(ctx context.Context, n uint32, name string) {
 		l.crowd.failed(ctx, err)
 		return
 	}
-	p, err := line.Place(ctx, n)
+	position, err := line.Place(ctx, ticket)
 	if err != nil {
 		l.crowd.failed(ctx, err)
 		return
 	}
-	if p.AdmissionToken == "" {
+	if position.AdmissionToken == "" {
 		return // the admission has expired, as the machine was too busy
 	}
-	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: p.AdmissionToken, offered: p.HoldID}
+	b := &shopper{crowd: l.crowd, show: l.crowd.shows[l.no], no: l.no, rng: rng, name: name, token: position.AdmissionToken, offered: position.HoldID}
 	b.visit(ctx)
 	if ctx.Err() == nil {
 		// A person who has booked has left already, and this changes nothing.
-		l.crowd.failed(ctx, l.crowd.engine().LeaveQueue(ctx, p.Ticket))
+		l.crowd.failed(ctx, l.crowd.engine().LeaveQueue(ctx, position.Ticket))
 	}
 }

@@ -11,6 +11,8 @@ import (
 
 // This file sets up the theatre's season in usher demo: further nights in the same series as its first show, and a package, or
 // season ticket, with one night of each play.
+//
+// A run is a series of nights at one venue.
 
 // runSpec describes the nights that follow a show in its series. Simulated buyers leave those nights to visitors.
 type runSpec struct {
@@ -19,7 +21,8 @@ type runSpec struct {
 	nights []showSpec // their days count from the show's date
 }
 
-// The other plays begin at another time, so that a demo with kept data never takes one of them for the show.
+// chekhovSeason follows the theatre's first show, The Cherry Orchard. The other plays begin at another time of day, because an
+// event's id consists of venue, date and time: a demo with kept data must not mistake one of them for the first show.
 var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: []showSpec{
 	{name: "The Cherry Orchard", days: 1, time: "19:30"},
 	{name: "The Cherry Orchard", days: 2, time: "14:30"},
@@ -39,10 +42,10 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 	}
 	nights := make([]engine.Event, len(run.nights))
 	var opening errgroup.Group
-	for i, b := range run.nights {
-		b.run = run
+	for i, night := range run.nights {
+		night.run = run
 		opening.Go(func() (err error) {
-			nights[i], err = h.nightOn(ctx, e, &b, date.AddDate(0, 0, b.days))
+			nights[i], err = h.nightOn(ctx, e, &night, date.AddDate(0, 0, night.days))
 			return err
 		})
 	}
@@ -52,12 +55,13 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 
 	// The package consists of the first show, and the nights of the other plays.
 	ids := []string{first.EventID}
-	for i, b := range run.nights {
-		if b.name != run.nights[0].name {
+	for i, night := range run.nights {
+		if night.name != run.nights[0].name {
 			ids = append(ids, nights[i].EventID)
 		}
 	}
-	// A visitor of an earlier run may have changed the package or its nights.
+
+	// Keep a package that is stored already: with kept data, a visitor may have changed the package or its nights.
 	if stored, err := e.Packages(ctx, first.EventID); err != nil || len(stored.Items) > 0 {
 		return err
 	}

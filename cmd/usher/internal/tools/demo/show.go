@@ -21,9 +21,9 @@ const (
 	// freeShare is the share of free seats that an event from an earlier run (--data) needs to be reused. A fuller one is skipped,
 	// because this run cancels only its own bookings.
 	freeShare = 0.4
-	maxNights = 200
-	perHolder = 10 // seats of one show
-	mapAge    = 300 * time.Millisecond
+	maxNights = 200                    // how many dates openNight tries
+	perHolder = 10                     // seats of one show
+	mapAge    = 300 * time.Millisecond // how long a show's cached seat map is used
 )
 
 // showSpec is one show on the demo's programme.
@@ -54,8 +54,8 @@ type show struct {
 	opens   time.Time // if it has a waiting room
 
 	mu   sync.Mutex
-	seen *engine.SeatMap
-	at   time.Time
+	seen *engine.SeatMap // the cached seat map
+	at   time.Time       // when seen was read
 }
 
 // openHalls opens the shows of all halls at once, and returns them in the halls' order.
@@ -84,24 +84,28 @@ func openShows(ctx context.Context, node serving, h *demoHall) (_ []*show, err e
 	var shows []*show
 	var runs errgroup.Group
 	defer func() { err = errors.Join(err, runs.Wait()) }()
-	for _, b := range h.programme {
-		ev, err := h.openNight(ctx, e, &b)
+	for _, entry := range h.programme {
+		event, err := h.openNight(ctx, e, &entry)
 		if err != nil {
 			return nil, err
 		}
-		if b.run != nil && ev.Series == b.run.series { // the data of an earlier release has no series
-			runs.Go(func() error { return h.openRun(ctx, e, b.run, ev) })
+
+		// Open the further nights of a series in the background.
+		if entry.run != nil && event.Series == entry.run.series { // the data of an earlier release has no series
+			runs.Go(func() error { return h.openRun(ctx, e, entry.run, event) })
 		}
-		s := &show{showSpec: b, engine: node, id: ev.EventID, voucher: h.voucher, child: ev.TicketTypes[childTicket] != nil}
-		if ev.OnsaleAt != nil {
-			s.opens = *ev.OnsaleAt
+
+		// Describe the show, and sell its presold seats unless an earlier run has done so.
+		s := &show{showSpec: entry, engine: node, id: event.EventID, voucher: h.voucher, child: event.TicketTypes[childTicket] != nil}
+		if event.OnsaleAt != nil {
+			s.opens = *event.OnsaleAt
 		}
-		m, err := s.look(ctx)
+		seatMap, err := s.look(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if b.presold > 0 && ev.Seats.Booked == 0 {
-			if err := presell(ctx, e, m, b.presold); err != nil {
+		if entry.presold > 0 && event.Seats.Booked == 0 {
+			if err := presell(ctx, e, seatMap, entry.presold); err != nil {
 				return nil, err
 			}
 		}
@@ -111,11 +115,11 @@ func openShows(ctx context.Context, node serving, h *demoHall) (_ []*show, err e
 }
 
 // openNight returns the first night from a show's date on that has enough free seats. It creates the night if necessary.
-func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *showSpec) (engine.Event, error) {
-	first := time.Now().AddDate(0, 0, b.days)
+func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, entry *showSpec) (engine.Event, error) {
+	first := time.Now().AddDate(0, 0, entry.days)
 	for i := range maxNights {
-		ev, err := h.nightOn(ctx, e, b, first.AddDate(0, 0, i))
-		if err != nil || b.soldOut() || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
+		ev, err := h.nightOn(ctx, e, entry, first.AddDate(0, 0, i))
+		if err != nil || entry.soldOut() || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
 			return ev, err
 		}
 	}
@@ -123,21 +127,21 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, b *showSpec)
 }
 
 // nightOn returns a show's event on a date, and creates it if necessary.
-func (h *demoHall) nightOn(ctx context.Context, e *engine.Engine, b *showSpec, date time.Time) (engine.Event, error) {
-	spec := h.eventSpec(b, date)
+func (h *demoHall) nightOn(ctx context.Context, e *engine.Engine, entry *showSpec, date time.Time) (engine.Event, error) {
+	spec := h.eventSpec(entry, date)
 	ev, err := e.CreateEvent(ctx, spec)
 	if errors.Is(err, engine.ErrEventExists) {
-		id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, b.time)
+		id := fmt.Sprintf("%s:%s:%s", h.venue, spec.EventDate, entry.time)
 		ev, err = e.Event(ctx, id)
 	}
 	return ev, err
 }
 
 // eventSpec returns the settings of a show's event on a date.
-func (h *demoHall) eventSpec(b *showSpec, date time.Time) engine.EventSpec {
+func (h *demoHall) eventSpec(entry *showSpec, date time.Time) engine.EventSpec {
 	spec := engine.EventSpec{
-		VenueID: h.venue, EventDate: date.Format(time.DateOnly), ShowTime: b.time,
-		Timezone: h.zone, ChartID: h.venue, Name: b.name, HoldSeconds: 120, Prices: h.prices,
+		VenueID: h.venue, EventDate: date.Format(time.DateOnly), ShowTime: entry.time,
+		Timezone: h.zone, ChartID: h.venue, Name: entry.name, HoldSeconds: 120, Prices: h.prices,
 		PriceSettings: h.priceSettings(), Limits: &engine.Limits{PerHolder: perHolder}, Checkout: h.checkout, MailTo: engine.MailToEveryone,
 	}
 	if h.checkout != nil {
@@ -146,10 +150,10 @@ func (h *demoHall) eventSpec(b *showSpec, date time.Time) engine.EventSpec {
 	}
 	end := date.AddDate(1, 0, 0) // a demo may be left running beyond its nights
 	spec.OffsaleAt = &end
-	if b.run != nil {
-		spec.Series = b.run.series
+	if entry.run != nil {
+		spec.Series = entry.run.series
 	}
-	if b.gated {
+	if entry.gated {
 		opens := time.Now().Add(roomOpensIn).Truncate(time.Second)
 		spec.OnsaleAt = &opens
 		spec.WaitingRoom = demoWaitingRoom()

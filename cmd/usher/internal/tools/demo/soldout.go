@@ -24,13 +24,14 @@ const (
 
 // soldOut simulates the buyers of the sold-out night: some give tickets back, and others wait for them. Only one goroutine uses it.
 type soldOut struct {
-	engine serving
+	engine serving // returns the engine of a node that is up
 	event  string
 	rng    *rand.Rand
-	owners map[string]string // seat id → booking id, for the seats of simulated buyers
-	count  func(func(*crowdCounts))
+	owners map[string]string        // seat id → booking id, for the seats of simulated buyers
+	count  func(func(*crowdCounts)) // updates the crowd's statistics
 }
 
+// newSoldOut reads the bookings of the event, to learn which seats belong to simulated buyers.
 func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
 	s := &soldOut{engine: c.engine, event: event, rng: rand.New(rand.NewPCG(rand.Uint64(), 2)), owners: map[string]string{}, count: c.add}
 	q := engine.BookingQuery{EventID: event, Status: engine.BookingBooked, Limit: 1000}
@@ -49,6 +50,7 @@ func newSoldOut(ctx context.Context, c *crowd, event string) (*soldOut, error) {
 	}
 }
 
+// own records the seats of a simulated buyer's booking, which may be given back later. It ignores visitors' bookings.
 func (s *soldOut) own(b *engine.Booking) {
 	if isSimulated(b.HolderID) {
 		for _, id := range b.SeatIDs {
@@ -136,7 +138,8 @@ func (s *soldOut) book(ctx context.Context, holdID string) error {
 	return err
 }
 
-// giveBack lists seats for resale that suit the first party for whom simulated buyers have any. Usher makes the offer.
+// giveBack finds the first waiting party that some seats of simulated buyers suit, and lists those seats for resale. Usher then
+// makes the offer.
 func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) error {
 	m, err := s.engine().SeatMap(ctx, s.event, 0)
 	if err != nil {
@@ -167,6 +170,8 @@ func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []str
 	suits := func(i int) bool {
 		return s.owners[m.Chart.ID(uint32(i))] != "" && (party.Category == "" || party.Category == m.Chart.Category(uint32(i)))
 	}
+
+	// Try every seat, in random order, as the first of adjacent seats.
 	for _, first := range s.rng.Perm(m.Seats) {
 		if seats := sideBySide(m, first, party); seats != nil && !slices.ContainsFunc(seats, func(i int) bool { return !suits(i) }) {
 			return buyer.SeatIDs(m.Chart, seats)
@@ -203,21 +208,23 @@ func sideBySide(m *engine.SeatMap, first int, party *engine.WaitlistEntry) (seat
 	if first+party.Quantity > int(to) || whole && int(to-from) != party.Quantity {
 		return nil
 	}
-	accessible, companion := party.Accessible, party.Companion
+
+	// Count down the accessible and companion seats that the party wants. Both numbers must match exactly.
+	accessibleLeft, companionLeft := party.Accessible, party.Companion
 	for i := first; i < first+party.Quantity; i++ {
 		seat := m.Chart.Seat(uint32(i))
 		if i > first && !whole && isAisle(m.Chart.Seat(uint32(i-1)), seat) {
 			return nil
 		}
 		if seat.Accessible {
-			accessible--
+			accessibleLeft--
 		}
 		if seat.Companion {
-			companion--
+			companionLeft--
 		}
 		seats = append(seats, i)
 	}
-	if accessible != 0 || companion != 0 {
+	if accessibleLeft != 0 || companionLeft != 0 {
 		return nil
 	}
 	return seats

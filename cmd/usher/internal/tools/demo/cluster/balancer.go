@@ -66,8 +66,10 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node := c.Serving()
 		if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
+			// Close the connection when the node becomes unreachable. A websocket outlives its handler, so only a plain request
+			// cancels that on return.
 			cancelClosing := context.AfterFunc(node.Reachable, func() { _ = conn.Close() }) // the client may have closed it
-			if r.Header.Get("Upgrade") == "" {                                              // a websocket outlives its handler
+			if r.Header.Get("Upgrade") == "" {
 				defer cancelClosing()
 			}
 		}
@@ -75,6 +77,7 @@ func (c *Cluster) balance(handlerOf func(*Endpoint) http.Handler) http.Handler {
 	})
 }
 
+// connKey is the context key under which Serve stores a request's connection, for balance.
 type connKey struct{}
 
 // Serve serves h, which includes Handler or OpsHandler, until ctx ends. It closes ln.

@@ -66,6 +66,7 @@ func (n *network) heal(node string) {
 	n.set(node, healthy)
 }
 
+// set records a node's fault, and applies it to all connections. The caller holds mu.
 func (n *network) set(node string, f fault) {
 	n.faults[node] = f
 	for c := range n.conns {
@@ -76,7 +77,9 @@ func (n *network) set(node string, f fault) {
 // update applies the faults of its two nodes to a connection. The caller holds mu.
 func (n *network) update(c *conn) {
 	f := max(n.faults[c.from], n.faults[c.to])
-	lostBytes := f == healthy && c.muted.Load() // the stream has a gap, so it must not go on
+
+	// A muted connection has dropped bytes, so its stream has a gap. It is closed, and not resumed, when its nodes are healthy again.
+	lostBytes := f == healthy && c.muted.Load()
 	if f != healthy {
 		c.muted.Store(true)
 	}
@@ -107,7 +110,7 @@ func (l *listener) Close() error { return l.close() }
 type conn struct {
 	net.Conn
 	network  *network
-	from, to string
+	from, to string      // the node that dialed, and the node that accepted
 	in       io.Reader   // the header, and then the rest of Conn; nil before the first Read
 	muted    atomic.Bool // once it is set, nothing passes in either direction
 }

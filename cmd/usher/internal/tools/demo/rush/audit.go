@@ -70,12 +70,14 @@ func (r *Rush) Audit(ctx context.Context) (*Audit, error) {
 	return cluster.Retry(ctx, r.cfg.Cluster, func(context.Context, *engine.Engine) (*Audit, error) { return r.auditOnce() })
 }
 
+// auditOnce makes one attempt at an audit. It fails if a node goes down meanwhile.
 func (r *Rush) auditOnce() (*Audit, error) {
 	// The record is read first, so that a linearizable read on any node must show all of it.
 	sales, planted := r.record.read()
 	a := &Audit{Sales: len(sales), Planted: planted}
 	found := findings{soldTwice: map[string]bool{}, lost: map[int]bool{}}
 
+	// Compare the record with each node that is connected, and then compare the nodes with each other.
 	for _, node := range r.cfg.Cluster.Status(r.Group) {
 		replica := ReplicaAudit{Node: node.ID, Checked: node.State.Connected()}
 		if replica.Checked {
@@ -153,6 +155,7 @@ func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*s
 	return stored, nil
 }
 
+// seatChanges lists the entries of a booking's history that explain why it no longer has the seats that were sold.
 var seatChanges = []history.Type{history.Moved, history.TicketsCancelled, history.Cancelled, history.Listed, history.Resold, history.EventCancelled}
 
 // findings collects the faults that the comparisons with all replicas find.
@@ -163,6 +166,8 @@ type findings struct {
 
 // compare adds what is wrong between the record and one replica. It returns how many sales the replica has lost.
 func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost int) {
+	// Every acknowledged sale must be on the replica, and no seat may have been promised twice. A seat that its booking has given up
+	// on purpose may be sold again.
 	promised := map[string]bool{}
 	for i, s := range sales {
 		b := stored[s.bookingID]
@@ -178,7 +183,7 @@ func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost
 		}
 	}
 
-	// The replica also has the visitor's bookings, which the record lacks.
+	// No seat may be in two of the replica's bookings either. These include the visitor's bookings, which the record lacks.
 	booked := map[string]bool{}
 	for _, b := range stored {
 		for _, seat := range b.seatIDs {
@@ -209,6 +214,8 @@ func (r *Rush) compareDigests(a *Audit) error {
 	if err != nil {
 		return err
 	}
+
+	// All checksums must be of the same log entry. If they are not, the error ErrStarting counts as an outage, so Audit tries again.
 	a.DigestsAgree = true
 	for i, checksum := range checksums {
 		if a.DigestIndex == 0 {

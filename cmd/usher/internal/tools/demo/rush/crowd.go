@@ -67,7 +67,8 @@ func newPeople(rng *rand.Rand, from, to int) []person {
 	return people
 }
 
-// awaitOpening lets people into the shop at once. They choose on the empty map, and claim when the sale has opened.
+// awaitOpening lets people into the shop of a sale without a waiting room, and schedules their first claims for shortly after the
+// opening.
 func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person) {
 	r.inside.Add(int64(len(people)))
 	for i := range people {

@@ -16,6 +16,9 @@ import (
 // This file simulates one person of a rush, usher demo's on-sale, from the admission to leaving. Package buyer decides each next
 // step and the pause before it. When the pause is over, one of a fixed pool of goroutines, the callers, carries the step out
 // against the cluster.
+//
+// cluster.Retry makes a call on a node that is up, and repeats it after an outage. A request is what a person asked for on joining
+// the waiting room; their admission then holds such seats.
 
 var (
 	// habits are those of people who have been admitted.
@@ -28,7 +31,7 @@ var (
 	// openHabits are the same without a waiting room, except that people keep trying until the last seat is sold.
 	openHabits = func() buyer.Habits {
 		h := habits
-		h.Tries = 0
+		h.Tries = 0 // no limit
 		return h
 	}()
 	// reacting is how long people take to notice their turn.
@@ -89,6 +92,7 @@ func (r *Rush) serveDue(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// takeStep carries out a person's current step, and then schedules the next one or lets the person leave.
 func (r *Rush) takeStep(ctx context.Context, rng *rand.Rand, p *person) (err error) {
 	outcome := buyer.Done
 	switch p.step {
@@ -155,7 +159,7 @@ func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 		case err != nil:
 			return buyer.Done, err
 		case position.State == engine.QueueWaiting || position.State == engine.QueueLobby:
-			return buyer.Done, engine.ErrStarting // this node is behind the one that has reported the admission
+			return buyer.Done, engine.ErrStarting // this node lags behind the one that reported the admission, so retry
 		case position.AdmissionToken == "":
 			return buyer.Done, engine.ErrAdmissionExpired
 		}
@@ -195,6 +199,7 @@ func (r *Rush) claim(ctx context.Context, rng *rand.Rand, p *person) (buyer.Outc
 	case errors.Is(err, engine.ErrLimitExceeded): // staff may change the event's rules during the rush
 		outcome = buyer.NoRoom
 	case errors.Is(err, engine.ErrSeatsUnavailable), errors.Is(err, engine.ErrOrphanSeats), tooEarly:
+		// The outcome stays Refused.
 	default:
 		return buyer.Done, err
 	}

@@ -56,19 +56,19 @@ type Rush struct {
 	Group   int // the Raft group of the event
 
 	cfg    Config
-	opens  time.Time
-	taste  buyer.RowTaste
-	seen   atomic.Pointer[seatView]
-	due    chan *person // people whose pause is over; it has room for all
-	record record
+	opens  time.Time                // when the sale opens
+	taste  buyer.RowTaste           // ranks the rows by how much people want them
+	seen   atomic.Pointer[seatView] // the seat map that the crowd shares
+	due    chan *person             // people whose pause is over; it has room for all
+	record record                   // the purchases that were acknowledged to the buyers, for the audit
 
 	inside atomic.Int64 // people in the shop, if there is no waiting room
-	paying atomic.Int64 // payments whose response the record has yet to get
+	paying atomic.Int64 // payments in flight, which are not in record yet
 
-	end  context.CancelCauseFunc
-	done chan struct{}
+	end  context.CancelCauseFunc // ends the rush; the first cause becomes the outcome
+	done chan struct{}           // closed when all goroutines of the rush have returned
 
-	mu      sync.Mutex
+	mu      sync.Mutex // guards the fields below
 	granted int64
 	refused int64
 	latency bench.Histogram
@@ -89,7 +89,7 @@ func Start(ctx context.Context, cfg Config) (*Rush, error) {
 		return nil, err
 	}
 	r.taste = buyer.NewRowTaste(m.Chart)
-	r.see(m)
+	r.see(m) // publishes the map to the crowd
 	r.due = make(chan *person, cfg.People)
 
 	running, end := context.WithCancelCause(cfg.Cluster.Context())

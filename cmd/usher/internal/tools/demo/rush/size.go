@@ -22,6 +22,7 @@ const (
 // CrowdSize returns how many people this machine can play now. It takes a quarter of a second.
 func CrowdSize() int { return crowdFor(spareCores()) }
 
+// crowdFor returns a crowd in proportion to the spare cores, in whole thousands, between smallestCrowd and FullCrowd.
 func crowdFor(cores float64) int {
 	thousands := int(FullCrowd / 1000 * cores / fullCores)
 	return min(max(1000*thousands, smallestCrowd), FullCrowd)
