@@ -15,25 +15,26 @@ import (
 type activeTable struct {
 	pages []*activePage
 
-	// Snapshots leave out these indexes.
+	// Snapshots leave out these indexes. A DenseMap returns 0 for a missing key, and deletes a key that is set to 0.
 	byTicket  table.DenseMap // maps a ticket to 1 + the number of its record
 	byHold    table.DenseMap // maps a holdRef.key to the ticket whose session has the hold
 	free      []uint32       // the numbers of unused records
-	deadlines deadlines
+	deadlines deadlines      // a min-heap; an entry is outdated if its admission has ended or has a new deadline
 }
 
 // admissionRecord is the state of a queue ticket that is admitted or in its shopping session.
 type admissionRecord struct {
 	ticket   uint32
 	deadline int64     // when the session must have begun or, once it has, when it ends; in unix ms
-	holds    []holdRef // the session's holds, incomplete if there are more than maxHolds; replaced, and never changed
+	holds    []holdRef // the session's holds, copied for each change, because snapshots share the list
 	offer    Offer     // the result of the ticket's request for seats, if it had one
 	activeExtras
 }
 
-// activeExtras holds the fields of an admission that need OptionsVersion. Snapshots and digests leave them out while they are zero.
+// activeExtras holds the fields of an admission that exist only from cluster version OptionsVersion on. Snapshots and digests leave
+// them out while they are zero. The first two serve external shops, which report a browser's activity by Visit commands.
 type activeExtras struct {
-	session uint64  // the Visit.Session that the admission is bound to; 0 if it is not bound
+	session uint64  // identifies the one browser that may use the admission; 0 if any may
 	lastEnd int64   // the latest deadline that a Visit can set, in unix ms; 0 if the session has no idle timeout
 	promise promise // the places that a room with a guarantee keeps for the buyer
 }
@@ -59,7 +60,8 @@ const (
 	activeShift  = 8
 	activeInPage = 1 << activeShift
 
-	// maxHolds is how many holds of a session are counted. With more, a booking cannot finish the session.
+	// maxHolds is how many holds a session tracks. A booking normally ends a session that has no other active hold. A longer list may
+	// be incomplete, so such a session is not ended by a booking.
 	maxHolds = 64
 )
 
@@ -149,7 +151,7 @@ func (a *admissionRecord) sum() uint64 {
 	return h
 }
 
-// dueBy reports whether a deadline has passed at now. That deadline may be outdated.
+// dueBy reports whether the earliest entry of the heap has passed at now. The entry may be outdated, so no admission need be overdue.
 func (t *activeTable) dueBy(now int64) bool { return len(t.deadlines) > 0 && t.deadlines[0].at <= now }
 
 // firstOverdue returns the record with the earliest deadline if that has passed at now, and otherwise nil. It drops the outdated

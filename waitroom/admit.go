@@ -3,6 +3,10 @@ package waitroom
 // This file admits waiting queue tickets: it lets their buyers into the sale. A ticket waits at a slot of a lane (the general queue or
 // a priority queue), and wants some of the room's events. It is passed over while all of those are sold out. If the ticket has a
 // request for seats, its admission also makes an offer: a hold of those seats. A set of events is a bit mask over Room.events.
+//
+// Admissions happen while a Raft log entry is applied, so expensive work has a budget for each entry. A ticket is barred, which ends
+// it without an admission, if at its turn none of its events sells to its buyer any more. A room with a guarantee promises places to
+// each buyer whom it admits.
 
 // admit admits as many of the next tickets as the room's limits allow, at most limit, and returns how many it admitted.
 func (r *Room) admit(now int64, limit int) uint32 {
@@ -24,14 +28,14 @@ func (r *Room) admit(now int64, limit int) uint32 {
 
 	// Only tickets that want an event with seats left can be admitted.
 	withSeats := r.eventsWithSeats(now)
-	quota = min(quota, r.notePossible(withSeats))
+	quota = min(quota, r.notePossible(withSeats)) // counts those tickets, and caches the count
 	if quota == 0 {
 		return 0
 	}
 
 	admitted := r.admitInTurn(now, quota, limit, withSeats)
 
-	// The admissions count against both rate limits: the pace, and the maximum per minute.
+	// The admissions count against both rate limits: the pace, which is a token bucket of credit, and the maximum per minute.
 	if admitted > 0 {
 		r.credit = r.creditNow(now) - int64(admitted)*creditPerAdmission
 		r.creditAt = now
@@ -44,7 +48,8 @@ func (r *Room) admit(now int64, limit int) uint32 {
 // admitInTurn admits up to quota tickets in the order of their turns, and returns how many. On the way it bars up to maxBarred
 // tickets. withSeats is the set of events with seats left.
 func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uint64) (admitted uint32) {
-	// Offers and bars are expensive, so a log entry has a budget for them, which its rooms share.
+	// Offers and bars are expensive, so a log entry may spend only offerWork on them, and rs.entryWork is what it has spent so far.
+	// This room may add an equal share among the rs.sharing rooms that compete, plus 1 so that the share is never empty.
 	rs := r.rooms
 	budget := min(offerWork, rs.entryWork+1+offerWork/max(rs.sharing, 1))
 
@@ -76,7 +81,7 @@ func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uin
 		admitted++
 
 		// If the offer took an event's last seats, fewer tickets can be admitted, and the order must be found again.
-		if withSeats != turns.left {
+		if withSeats != turns.left { // turns.left is the set that the order was found for
 			turns = r.pick(withSeats)
 			quota = min(quota, admitted+r.notePossible(withSeats))
 		}
@@ -95,7 +100,7 @@ func (r *Room) admitTicket(now int64, lane uint8, slot uint32, withSeats uint64,
 	r.setTicketState(number, Admitted)
 	t := r.ticket(number)
 	r.countSet(r.wanted(number).Set(), -1)
-	r.sum += r.active.put(r.rooms.gen, number, now+r.cfg.FirstUse)
+	r.sum += r.active.put(r.rooms.gen, number, now+r.cfg.FirstUse) // the new record's hash joins the room's digest
 
 	// The admission brings what the buyer or the room asks for: held seats, promised places and a mail.
 	if t.quantity() > 0 {
@@ -130,7 +135,8 @@ func (r *Room) allowedAdmissions(now int64) uint32 {
 func (r *Room) countInside() uint32 { return r.inState[Admitted] + r.inState[InShop] }
 
 // isExcluded reports whether ticket n belongs to a guest (a buyer without an account) to whom none of its wanted events sells any
-// more. Only guests' tickets have a network mark, and none has before cluster version network.Since.
+// more. A guest's ticket has a mark, which names the guest's network. Other tickets have the mark 0, and so do all tickets from before
+// cluster version network.Since.
 func (r *Room) isExcluded(now int64, n uint32) bool {
 	mark := r.mark(n)
 	if mark == 0 {

@@ -14,9 +14,12 @@ import (
 // memory. So no result or digest depends on what is archived, and each replica can evict on its own.
 //
 // An eviction has three steps, so that the slow one does not block commands: EvictableRooms, Eviction.Store, and Evict.
+//
+// A command is anything that changes the rooms, and runs while nothing else uses them. A room's digest is a hash of its whole state.
+// Its block is its encoded form in the archive, a sequence of checksummed frames as in a snapshot.
 
 // EvictableRooms returns up to limit rooms that can follow their events to the archive. archived reports whether an event is there,
-// which implies that its sale is over. The call counts as a command.
+// which implies that its sale is over. Like a command, the call needs exclusive access to the rooms.
 func (rs *Rooms) EvictableRooms(archived func(event uint32) bool, limit int) (list []Eviction) {
 	for r := range rs.inMemory() {
 		if len(list) < limit && r.evictable(archived) {
@@ -24,7 +27,8 @@ func (rs *Rooms) EvictableRooms(archived func(event uint32) bool, limit int) (li
 		}
 	}
 	if len(list) > 0 {
-		rs.gen++ // so that commands copy what they change of these rooms
+		// The evictions share pages with the rooms. In a new generation, commands copy such a page before they change it.
+		rs.gen++
 	}
 	return list
 }
@@ -34,7 +38,9 @@ func (r *Room) evictable(archived func(event uint32) bool) bool {
 	if r.phase != Opened || r.countInside() > 0 || !allArchived(r.events, archived) {
 		return false
 	}
-	return r.LastContact() == 0 // the job that removes contacts does not read the archive
+
+	// A room stays while it holds e-mail addresses of buyers, because the job that removes them does not read the archive.
+	return r.LastContact() == 0
 }
 
 func allArchived(events []uint32, archived func(event uint32) bool) bool {
@@ -87,7 +93,7 @@ type archivedRoom struct {
 	stored frame.Stored // the room's block: its snapshot frames, in the archive
 	digest uint64
 	left   Left
-	eras   uint32 // the length of the room's list of eras
+	eras   uint32 // the length of the room's list of eras, to which each restore from a backup adds one
 }
 
 // roomKeys holds the values by which a room is found.
@@ -159,7 +165,7 @@ func (rs *Rooms) load(no uint32) *Room {
 	return frame.Parsed(a.stored, a.id, rs.parser(no, a))
 }
 
-// Loader returns the loader of archived room no, or nil if the room is in memory. Read-only.
+// Loader returns an object that loads and parses archived room no, or nil if the room is in memory. Read-only.
 func (rs *Rooms) Loader(no uint32) frame.Loader {
 	if a := rs.archived[no]; a != nil {
 		return frame.NewLoader(a.stored, rs.parser(no, a))
@@ -175,7 +181,8 @@ func (rs *Rooms) parser(no uint32, a *archivedRoom) func([]byte) (*Room, error) 
 		if f.Read() != frameRoom {
 			f.Fail("it does not begin with a room")
 		}
-		// The pages get generation 0, which is below that of any rooms, so that a command copies what it changes.
+		// Reading into an empty Rooms gives the pages generation 0. That is older than any real generation, so a command copies
+		// each page before it changes it.
 		r, _ := new(Rooms).read(f, no)
 		if f.Err == nil && r.digestOfAll() != a.digest {
 			f.Fail("the digest is %016x, recomputed %016x", a.digest, r.digestOfAll())

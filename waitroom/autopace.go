@@ -14,16 +14,19 @@ import (
 type AdjustPace struct {
 	Room uint32
 	From uint32 // the pace that the leader has read, so that it does not undo an operator's change
-	To   uint32
+	To   uint32 // the new pace
 	Pacing
 }
 
+// apply stores the new pace together with its explanation.
 func (c *AdjustPace) apply(rs *Rooms, now int64) Result {
 	r, err := rs.room(c.Room)
 	if err != nil {
 		return Result{Err: err}
 	}
-	if r.pace != c.From || c.Bottleneck > SlowShop || c.Reports > ReportsStopped {
+	isOutdated := r.pace != c.From
+	hasUnknownValue := c.Bottleneck > SlowShop || c.Reports > ReportsStopped
+	if isOutdated || hasUnknownValue {
 		return Result{Err: ErrBadRequest}
 	}
 	if err := rs.Set(now, c.AsSet()); err != nil {
@@ -70,7 +73,8 @@ const (
 	SlowShop     Bottleneck = 3 // the shop is the limit
 )
 
-// Reports says whether a shop reports its health. The numbers are in the log and never change.
+// Reports says whether an external shop, to which the room admits buyers, reports its health. The numbers are in the log and never
+// change.
 type Reports uint8
 
 const (
@@ -90,7 +94,7 @@ func (r *Room) restartPace() {
 	if r.cfg.Auto && r.rooms.version() >= OptionsVersion {
 		r.pace = min(r.pace, StartPace)
 	}
-	r.credit = min(r.credit, creditCap(r.pace))
+	r.credit = min(r.credit, creditCap(r.pace)) // a lower pace can save up fewer admissions
 }
 
 // HasAutoPace reports whether the room has Config.Auto. It costs less than Info.
@@ -99,6 +103,7 @@ func (r *Room) HasAutoPace() bool { return r.cfg.Auto }
 // AdmittedBetween counts the admissions between two times of the last minute, in unix ms. Both are rounded down to a tenth of a second,
 // so adjacent periods count each admission once.
 func (r *Room) AdmittedBetween(from, to int64) (admitted uint32) {
+	// The counter is a ring with a bucket for each tenth of a second. Limit the period to the buckets that the ring still holds.
 	counter := &r.admissions
 	first := max(bucketOf(from), counter.newest-buckets+1, 0)
 	last := min(bucketOf(to)-1, counter.newest)

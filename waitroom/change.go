@@ -9,8 +9,9 @@ import (
 // This file lets a command of another package add a waiting room to events that are on sale already. That command carries a packed
 // OpenRoom, and first asks RefuseEvents, so that either all its events get the room or none does.
 
-// RefuseEvents returns the error that Open would return for one of the events if they all shared the room of c, or nil. events must
-// include the events that the room has already, except deleted ones. Errors: ErrBadRequest, ErrTooManyNights. Read-only.
+// RefuseEvents checks whether all the events can share the room that c opens, or the existing room with c's ID. It returns the error
+// that Rooms.Open would return for one of them, or nil. events must include the events that the room has already, except deleted ones.
+// Errors: ErrBadRequest, ErrTooManyNights (too many events for one room). Read-only.
 func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 	no, exists := rs.byID[c.ID]
 	hasOtherRoom := func(event uint32) bool {
@@ -27,7 +28,7 @@ func (rs *Rooms) RefuseEvents(c *OpenRoom, events []uint32) error {
 		return ErrBadRequest
 	case slices.ContainsFunc(events, hasOtherRoom):
 		return ErrBadRequest
-	case exists && rs.Room(no).channel != "": // the id is that of a channel's room
+	case exists && rs.Room(no).channel != "": // the room serves only one sales channel, so it takes no events directly
 		return ErrBadRequest
 	case !exists && len(rs.list) >= maxRooms:
 		return ErrBadRequest

@@ -52,6 +52,8 @@ func (r *Room) Stamp(n uint32) uint64 {
 	if !r.hasTicket(n) {
 		return 0
 	}
+
+	// A contact, the address that is mailed at the admission, inverts the hash of the request for seats.
 	request := r.request(n)
 	if r.Contact(n) != nil {
 		return ^requestSum(n, &request)

@@ -14,6 +14,10 @@ import (
 // This file gives a sales channel, such as a presale, a waiting room of its own, with its own lobby, draw and pace. That room admits
 // buyers while the channel has seats for them. It shares the events, the secret and the invitations of the general room, which serves
 // all other buyers. A general room and the rooms of its channels are a family.
+//
+// The lobby holds the buyers who come before a room opens, the draw puts them in random order, and the pace is the rate of admissions.
+// A room's secret is the key for its ticket ids and admission tokens, and a token is valid only in the room's current epoch, a random
+// value.
 
 // OpenChannel is the command that makes a channel's room in the family of an event's room. It is idempotent.
 type OpenChannel struct {
@@ -64,7 +68,8 @@ func (r *Room) newChannelRoom(now int64, no uint32, channel string, opensAt int6
 	room.keyNo = r.keyNo
 	room.message = r.message
 
-	// A room that a restore has lost may have had the same number. A salt of its own gives this room's tickets different ids.
+	// After a restore from a backup, this room may get the number of a room that the backup lacks. Public ticket ids are salted by
+	// era, so an era with a salt of its own keeps this room's ids different from those of the lost room.
 	room.eras = append(room.eras, Era{First: 1, Salt: [16]byte(epochAndSalt[16:])})
 	room.setState(now, &Set{State: r.state, Reason: r.reason})
 	return room
@@ -74,6 +79,7 @@ var opOpenChannel = opcode.Define[OpenChannel](opcode.Op{Number: 223, Since: req
 
 func (*OpenChannel) Op() *opcode.Op { return opOpenChannel }
 
+// Fields encodes or decodes the command, depending on f.
 func (c *OpenChannel) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Event)
 	fields.Blob(f, fields.Len8, &c.Channel, maxChannelName)
@@ -81,7 +87,7 @@ func (c *OpenChannel) Fields(f *fields.Fields) {
 
 // Limits of the rooms of channels.
 const (
-	MaxChannelRooms = 15 // in one family; a TicketSubject has four bits for the room
+	MaxChannelRooms = 15 // in one family; an event's feed has four bits to say which room a ticket is in
 	maxChannelName  = 64 // bytes
 )
 

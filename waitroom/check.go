@@ -13,6 +13,11 @@ import (
 // This file verifies the waiting rooms. It recounts everything that a room derives from its queue tickets, admissions and invitations,
 // and compares the result with what the commands have maintained. It runs in tests, on restore and in usher check. A lane is one of a
 // room's queues, and a slot is a ticket's fixed index in its lane; the messages call a slot a place.
+//
+// A ticket's holder, or entrant, is the buyer who has it, and a ticket is live until it ends. Tickets that come before the opening
+// wait in the lobby, until the draw gives them slots in random order. A deferred ticket is kept out of both, because its buyer's
+// network has too many tickets. A room's nights are its events, and its digest is a sum of one hash for each record. A general room
+// serves an event's buyers, and a sales channel may have a further room for the same events.
 
 // Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
 //
@@ -70,10 +75,10 @@ func (rs *Rooms) check(scope checkScope) error {
 
 // recount holds what a check has counted in a room so far.
 type recount struct {
-	states  [ticketStates]uint32
-	sets    map[uint64]uint32 // the waiting tickets, by the set of events that they want
+	states  [ticketStates]uint32 // the tickets, by state
+	sets    map[uint64]uint32    // the waiting tickets, by the set of events that they want
 	lanes   [1 + MaxTiers]laneRecount
-	demand  demand
+	demand  demand // the seats that waiting buyers have requested
 	entered uint32 // the tickets that are flagged as in the draw
 	sum     uint64 // the digest
 }
@@ -160,6 +165,7 @@ func (r *Room) checkTicket(n uint32) error {
 	t := r.ticket(n)
 	state := t.current()
 	request := r.request(n)
+	// A contact is the address that is mailed at the admission. It is always removed when a ticket ends in these two states.
 	keepsNoContact := state == Lapsed || state == Finished
 	if !r.acceptsRequest(&request) || keepsNoContact && r.Contact(n) != nil {
 		return fmt.Errorf("in state %d it has an invalid request, or a contact", state)
@@ -167,6 +173,8 @@ func (r *Room) checkTicket(n uint32) error {
 	if err := r.checkSlot(n); err != nil {
 		return err
 	}
+
+	// The index must find this ticket or a newer one of its entrant, and only the newest may be live.
 	newest := r.index.find(r, &t.id)
 	if newest < n || newest != n && state.live() {
 		return fmt.Errorf("it is in state %d, but its entrant's newest ticket is %d", state, newest)
@@ -197,7 +205,8 @@ func (r *Room) checkSlot(n uint32) error {
 
 	// With a lobby, no ticket has a slot before the draw. Without a lobby, each ticket gets its slot at once, unless it is deferred.
 	neverQueued := !hasSlot && t.state&wasDeferred != 0
-	if r.phase == Before && !neverQueued && hasSlot == r.cfg.Lobby {
+	needsSlot := !r.cfg.Lobby
+	if r.phase == Before && !neverQueued && hasSlot != needsSlot {
 		return fmt.Errorf("place %d before the opening of a room whose lobby is %v", slot, r.cfg.Lobby)
 	}
 	return nil
@@ -245,6 +254,7 @@ func (r *Room) offerIsValid(admission *admissionRecord) bool {
 
 // checkInvitations recounts the invitations, and adds them to the recounted digest.
 func (r *Room) checkInvitations(c *recount) error {
+	// Only a general room for invited buyers stores invitations.
 	if !r.cfg.Invited || r.channel != "" {
 		if r.lastInvitation != 0 || len(r.invited.byCode)+len(r.invited.byHolder) > 0 {
 			return fmt.Errorf("it has %d invitations, but is not for invited people only", len(r.invited.byCode))
@@ -305,6 +315,8 @@ func (r *Room) checkLanes(c *recount) error {
 		if l.waiting != waiting || l.leftUndrawn != counted.leftUndrawn {
 			return fmt.Errorf("lane %d has %d waiting and %d that left undrawn, counted %d and %d", i, l.waiting, l.leftUndrawn, waiting, counted.leftUndrawn)
 		}
+
+		// The lane keeps prefix sums in trees. Summed over the whole lane, they must give the totals.
 		if got := l.requested.below(uint32(len(l.blockNights))); got != counted.requested {
 			return fmt.Errorf("lane %d has requests for %d, its tree says %d", i, counted.requested, got)
 		}

@@ -17,7 +17,7 @@ type Config struct {
 	Invited      bool   // whether joining needs an invitation code
 	Tiers        []Tier // sorted by name; tier i has lane i+1, and lane 0 is the general lane
 
-	// These options need OptionsVersion, and never change.
+	// These options need a cluster version of at least OptionsVersion. They cannot be changed after the room is opened.
 	Standalone bool   // the room ignores the seats, and admits until the sales of its events end
 	PerHolder  uint32 // the most places that one holder may have in all events of the room; 0 means no limit
 	Guarantee  bool   // a buyer is admitted only while the free places suffice for everybody inside
@@ -75,7 +75,7 @@ const OptionsVersion = 18
 
 func (c *Config) hasOptions() bool { return c.Standalone || c.PerHolder != 0 || c.Guarantee }
 
-// listOptions encodes or decodes the options.
+// listOptions encodes or decodes the options, depending on f.
 func (c *Config) listOptions(f *fields.Fields) {
 	f.Bool(&c.Standalone)
 	f.U32(&c.PerHolder)

@@ -10,6 +10,10 @@ import (
 
 // This file stores whom to mail when a queue ticket is admitted, and triggers that mail. It is for ballots, whose entrants do not
 // watch the queue.
+//
+// A ballot is a sale in which a random draw orders the buyers, the entrants. A room does not send mail itself: it puts an entry into
+// an event's feed, the event's list of changes, which the mailer follows. An event can have several rooms, one for each sales channel
+// besides the general one, which are called its family. Each of them is one line.
 
 // Contact is the recipient of a ticket's mail. It takes several times the memory of a ticket, and is removed when the ticket ends,
 // unless Room.lastingContact keeps it.
@@ -85,6 +89,7 @@ func (c *SetContact) apply(rs *Rooms, now int64) Result {
 
 // Contact returns the contact of ticket n, or nil if it has none. The ticket must exist. Callers must not change the contact.
 func (r *Room) Contact(n uint32) *Contact {
+	// Tickets are numbered from 1, and stored in pages of ticketsInPage.
 	return r.pages[(n-1)>>ticketShift].contact((n - 1) & (ticketsInPage - 1))
 }
 
@@ -111,8 +116,9 @@ func (p *ticketPage) setContact(offset uint32, c *Contact) {
 	p.contacts[offset] = c
 }
 
-// lastingContact returns the contact that ticket n keeps when its admission ends, or nil. A contact outlasts a session that leaves a
-// hold behind. The mailed link still opens that hold, so a correction or an erasure of the address must still be able to end the link.
+// lastingContact returns the contact that ticket n keeps when its admission ends, or nil. A ticket keeps its contact if its shopping
+// session ends while one of its holds is still active. The mailed link still opens that hold, and the contact is needed to revoke the
+// link if the address is corrected or erased.
 func (r *Room) lastingContact(n uint32) *Contact {
 	contact := r.Contact(n)
 	if contact == nil || r.ticket(n).current() != InShop || r.rooms.version() < endedLinksSince {
@@ -156,7 +162,7 @@ const ticketSubjectBit = 1 << 31
 // Announced returns the ticket that a TicketSubject refers to. It returns false if the ticket does not exist any more. Read-only.
 func (rs *Rooms) Announced(event, subject uint32) (TicketRef, bool) {
 	family := rs.Family(event)
-	line := int(subject &^ ticketSubjectBit / maxTickets)
+	line := int((subject &^ ticketSubjectBit) / maxTickets)
 	ticket := subject%maxTickets + 1
 	if subject < ticketSubjectBit || line >= len(family) || !rs.Room(family[line]).hasTicket(ticket) {
 		return TicketRef{}, false

@@ -16,6 +16,10 @@ import (
 //   - Its network is below its share again: promoteWithin.
 //   - The bound on networks is lifted: promoteIfLifted.
 //   - The room has nobody else to admit: promoteToSpare.
+//
+// Tickets that come before the opening wait in the lobby for the draw, which puts them in random order. Later tickets go to the end of
+// a lane, one of the room's queues. A confirmed guest has confirmed an e-mail address, and an anonymous guest has not. withSeats is
+// the bit set of the room's events that have seats left.
 
 // mustDefer reports whether a new ticket with a mark must be deferred. It may not overtake the deferred tickets with the same mark.
 func (r *Room) mustDefer(mark network.Mark, rules network.Rules) bool {
@@ -111,8 +115,9 @@ func (r *Room) promoteIfLifted(now int64, limit int) {
 	}
 }
 
-// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. They may fill half of
-// MaxActive, and be promised half of the free places, so that the buyers of other networks are still admitted when they come.
+// spareAdmissions returns how many deferred tickets the room could admit beyond their networks' shares. Such tickets may fill only
+// half of MaxActive, so that the buyers of other networks are still admitted when they come. If the room guarantees places to the
+// buyers whom it admits, the same bound applies to half of the free places.
 func (r *Room) spareAdmissions(now int64) uint32 {
 	half := (r.cfg.MaxActive + 1) / 2
 	if r.phase != Opened || r.inState[Deferred] == 0 || r.countInside() >= half {

@@ -8,6 +8,10 @@ import (
 // This file updates waiting rooms when events are deleted. Queue tickets refer to a room's events, its nights, by index. So a deleted
 // event stays in the room's list, with its sale over, until a new event reuses its index. The parameter deleted reports whether an
 // event was deleted.
+//
+// An event has a general room, and may have further rooms for its sales channels. Together they are a family, and share one list of
+// events. A ticket is live until it ends. A room's version increases with each change, and its sum is a digest with one hash for each
+// ticket.
 
 // EventDeleted discards the tickets and invitations of an event's rooms, if all their events are deleted. Each room keeps its number
 // and stays closed, and its id becomes free for a new room.
@@ -36,7 +40,8 @@ func (rs *Rooms) empty(now int64, old *Room) {
 	r.channel = old.channel
 	r.generalNo = old.generalNo
 
-	// The version continues, and the change log makes the followers of the old room read everything again.
+	// The version continues. The list of changed tickets begins only now, so processes that follow the old room's tickets must read
+	// all of them again.
 	r.version = old.version + 1
 	r.changes.floor = r.version
 	r.setState(now, &Set{State: Closed})
@@ -46,8 +51,8 @@ func (rs *Rooms) empty(now int64, old *Room) {
 	rs.byID[r.id] = no
 }
 
-// ReuseNight gives the event of c the index of a deleted event, if the room has at least NarrowNights events. Call it before c is
-// applied.
+// ReuseNight keeps a long-running room from filling up with deleted events. If c is about to add an event to a room that has at least
+// NarrowNights events, one of which is deleted, the new event takes the deleted event's index. Call it before c is applied.
 func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) bool) {
 	no, exists := rs.byID[c.ID]
 	if _, hasRoom := rs.byEvent[c.Event]; hasRoom || !exists || rs.Room(no).channel != "" {
@@ -99,7 +104,7 @@ func (r *Room) replaceWanted(n uint32, wanted Nights) {
 	r.sum += page.sum(n)
 	r.noteChange(n)
 
-	// Move the ticket in every count that is kept by night.
+	// Move the ticket in every count that is kept by night: -1 under its old nights, and +1 under the new ones.
 	state := r.ticket(n).current()
 	if state.waits() {
 		request := r.request(n)

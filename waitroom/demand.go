@@ -7,6 +7,9 @@ import (
 
 // This file adds up the requests of a room's waiting buyers. A request says which seats to hold at the buyer's turn. Staff see the
 // totals as demand, and a buyer learns how many places are requested ahead of them.
+//
+// A waiting buyer is in the lobby before the room opens, and afterwards in a lane, one of the room's queues. A position counts from 1
+// in the order of admission over all lanes, and a rank counts from 1 within one lane. A night is one of the room's events.
 
 // Demand returns what the buyers in the lobby and in line have requested, ordered by night, category and quantity.
 func (r *Room) Demand() []Demand { return r.demand.list() }
@@ -45,6 +48,8 @@ func (d *demand) add(wanted Nights, request *PackedRequest, by int32) {
 	if request.Quantity() == 0 {
 		return
 	}
+
+	// The empty set of wanted events means any event, which is counted as night 0.
 	night := 0
 	if wanted.Set() != 0 {
 		night = 1 + wanted.choice(0)
@@ -53,7 +58,7 @@ func (d *demand) add(wanted Nights, request *PackedRequest, by int32) {
 		d.byChoice = append(d.byChoice, nightDemand{})
 	}
 	d.requests += uint32(by)
-	firstCategory := request.rest() & MaxCategoryNames
+	firstCategory := request.rest() & MaxCategoryNames // the lowest bits of rest hold the preferred category
 	d.byChoice[night][firstCategory][request.Quantity()] += uint32(by)
 }
 

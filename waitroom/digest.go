@@ -17,11 +17,13 @@ func (rs *Rooms) Digest() (sum uint64) {
 	return sum
 }
 
-// digestOfAll returns the room's share of the digest. Commands keep the sum for tickets, admissions and invitations up to date. The
-// hash of the head, which is small and changes often, is computed here.
+// digestOfAll returns the room's share of the digest. Commands keep r.sum, which covers tickets, admissions and invitations, up to
+// date. The rest is small and changes often, so it is hashed here: the head, which holds the settings and counters, and the schedules
+// by which the room's queues (lanes) take turns.
 func (r *Room) digestOfAll() uint64 { return r.sum + r.head.headSum(r.schedules()) }
 
-// headSum returns the hash of a room's head and of its lanes' schedules. It encodes them as a frame that is never written out.
+// headSum returns the hash of a room's head and of its lanes' schedules. It encodes them as a snapshot would, into a
+// buffer (a frame) that is hashed and never written out.
 func (h *head) headSum(sched []schedule) uint64 {
 	f := frame.NewWriter(discard{})
 	f.Begin(frameRoom)

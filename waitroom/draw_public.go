@@ -12,7 +12,7 @@ import (
 // Draw returns what is public about the room's draw. The seed stays secret until the draw is done.
 func (r *Room) Draw() DrawInfo {
 	info := DrawInfo{Commitment: sha256.Sum256(r.seed[:])}
-	if r.drawAt != 0 && r.phase == Opened {
+	if r.drawAt != 0 && r.phase == Opened { // drawAt is 0 if the room has had no draw
 		info.Done = true
 		info.Seed = r.seed
 		info.Entrants = r.entrants
@@ -45,6 +45,8 @@ func (r *Room) Entrants(from uint32, limit int, each func(DrawEntry)) (next uint
 	if r.phase != Opened || r.drawAt == 0 || from == 0 {
 		return 0
 	}
+
+	// r.scanned is the last ticket that the draw has looked at. No later ticket is in the draw.
 	for number := from; number <= r.scanned; number++ {
 		limit--
 		if limit < 0 {

@@ -37,8 +37,10 @@ func (rs *Rooms) countEras(no int) uint32 {
 	return uint32(len(rs.list[no].eras))
 }
 
-// beginEra derives a new salt for ticket ids, and a new epoch for tokens.
+// beginEra gives the room a new salt for ticket ids, and a new epoch. The epoch is a random value to which admission tokens are bound,
+// so changing it invalidates them.
 func (r *Room) beginEra(seed [32]byte) {
+	// One hash yields both values: its first half is the salt, and its second half the epoch.
 	text := slices.Concat([]byte("usher room era\x00"), seed[:], []byte(r.id), r.epoch[:])
 	sum := sha256.Sum256(text)
 	era := Era{First: r.tickets + 1, Salt: [16]byte(sum[:16])}

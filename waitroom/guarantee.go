@@ -10,6 +10,9 @@ import (
 // This file implements a waiting room's guarantee: whoever is admitted can buy. A room with Config.Guarantee has one event. It promises
 // each queue ticket that it admits an allowance of that event's free places, and admits only while the unpromised places cover another
 // allowance. The event refuses everything else that would take promised places. The rooms of sales channels promise nothing.
+//
+// A place is a seat, or room for one person in a standing area. A buyer is inside from the admission until it ends. The room knows a
+// buyer, the entrant, only by a keyed hash of the holder's name. An offer is a hold that the room makes for a buyer at the admission.
 
 // coveredAdmissions returns how many more tickets the unpromised places allow inside. Without a guarantee, there is no such limit.
 func (r *Room) coveredAdmissions(now int64) uint32 {
@@ -32,7 +35,7 @@ func (r *Room) coveredByHalf(now int64) uint32 {
 		return math.MaxUint32
 	}
 	spare, limit := r.unpromised(now)
-	half := (spare + r.promised) / 2
+	half := (spare + r.promised) / 2 // of all free places, promised or not
 	if limit == 0 || r.promised >= half {
 		return 0
 	}
@@ -109,14 +112,15 @@ func (rs *Rooms) NoteTaken(room uint32, entrant [16]byte, places int) {
 		return
 	}
 	updated := admission.promise
-	updated.left = uint32(min(max(int(updated.left)-places, 0), int(updated.places)))
+	left := int(updated.left) - places
+	updated.left = uint32(min(max(left, 0), int(updated.places)))
 	r.setPromise(admission.ticket, updated)
 	r.noteChange(admission.ticket)
 	r.version++
 }
 
-// guaranteed returns how many more places the buyer of an admission can count on. That is what is left of the promise, unless staff
-// have lowered a limit, or have overridden the guarantee.
+// guaranteed returns how many more places the buyer of an admission can count on. That is what is left of the promise, or less if
+// staff have since lowered a limit, or have taken promised places by overriding the guarantee.
 func (r *Room) guaranteed(now int64, admission *admissionRecord) uint32 {
 	if admission.promise.left == 0 {
 		return 0

@@ -78,6 +78,7 @@ func (t *indexTable) seekFrom(r *Room, id *[16]byte, tag uint32, home int, bucke
 
 // home returns the number of the bucket where the search for a tag begins. Tags are spread evenly over the buckets, in ascending order.
 func (t *indexTable) home(tag uint32) int {
+	// This scales the tag from the range 0…2³²-1 to the number of buckets, without a division.
 	return int(uint64(tag) * uint64(t.bucketCount()) >> 32)
 }
 
@@ -158,8 +159,8 @@ func (ix *index) preload(entrants []Entrant) {
 	ix.sink = sum
 }
 
-// spreadPages is the size at which each table grows by a different amount. Otherwise all tables would grow at the same time, and
-// the memory per ticket would jump.
+// spreadPages is the number of pages at which, once in its life, each table grows by a different amount, which depends on the table's
+// number. Otherwise all tables would always grow at the same time, and the memory per ticket would jump.
 const spreadPages = 28
 
 // grow makes table t, whose number is no, half as large again. Between two growths 57 to 85 % of its slots are used. With more,
@@ -198,7 +199,7 @@ func (ix *index) grow(t *indexTable, no uint8) {
 		ix.spare = append(ix.spare, page)
 	}
 
-	clear(ix.ahead[:])
+	clear(ix.ahead[:]) // the buckets that preload found may belong to the old pages
 }
 
 // newPage returns an empty page, which is a spare one if possible.

@@ -3,6 +3,10 @@ package waitroom
 import "slices"
 
 // This file reports the state of a whole waiting room, for its status page, metrics and estimates. Nothing here changes the room.
+//
+// A buyer's queue ticket waits in the lobby until the opening, when a draw orders the early buyers. It then waits in line until it is
+// admitted, and the first use of the admission begins a shopping session. An event has a general room, and may have a further room for
+// each sales channel. A room with a guarantee promises places to each buyer whom it admits.
 
 // Info returns the room's state at now.
 func (r *Room) Info(now int64) RoomInfo {
@@ -63,6 +67,7 @@ func (r *Room) Info(now int64) RoomInfo {
 
 // RoomInfo is a copy of a room's state.
 type RoomInfo struct {
+	// These fields hold the room's identity, settings and keys.
 	No      uint32 // the room's number in its Raft group
 	ID      string
 	Events  []uint32
@@ -71,19 +76,20 @@ type RoomInfo struct {
 	Reason  string // why the room is paused or closed
 	Message string // shown to everybody who waits
 	Phase   Phase
-	Pace    uint32 // the admissions per minute that the room aims at: NewPerMinute, or less with Auto
-	Pacing  Pacing
-	Version uint64 // increases when the room or a ticket changes
-	KeyNo   uint32 // the number of the key that signs tokens, from 1; tokens of key KeyNo-1 are still valid
-	Epoch   [16]byte
-	Secret  [32]byte
-	Eras    []Era // at least one
+	Pace    uint32   // the admissions per minute that the room aims at: NewPerMinute, or less with Auto
+	Pacing  Pacing   // why an automatic pace is below NewPerMinute
+	Version uint64   // increases when the room or a ticket changes
+	KeyNo   uint32   // the number of the key that signs tokens, from 1; tokens of key KeyNo-1 are still valid
+	Epoch   [16]byte // admission tokens are valid only while the room has this value
+	Secret  [32]byte // the key for ticket ids and tokens
+	Eras    []Era    // the salts of ticket ids; at least one, and another for each restore from a backup
 
+	// These fields say whom the room serves, and what its buyers can get.
 	Channel       string // the sales channel whose buyers the room serves; empty in a general room
 	General       uint32 // the number of the general room for the same events, which may be No
 	Left          uint64 // the Events with seats left, as a bit set
 	TakesRequests bool   // whether buyers may ask for seats while they wait
-	Names         Names  // callers must not change them
+	Names         Names  // numbers the categories and ticket types in requests; callers must not change it
 	Requests      uint32 // how many tickets in the lobby and in line have a request
 
 	Joined   uint32 // how many queue tickets were ever given; the following fields count them by state
@@ -102,9 +108,10 @@ type RoomInfo struct {
 	Invitations uint32 // how many invitations are not withdrawn
 	Invited     uint32 // how many of the Invitations were used
 
+	// These measurements are for estimating how long a buyer will wait.
 	AdmittedMinute uint32 // the admissions in the last 60 s
 	GaveUpMinute   uint32 // the tickets that left while they waited, in the last 60 s
-	Near           uint32 // the Waiting tickets that the pace admits within 30 minutes
+	Near           uint32 // the Waiting tickets that the pace will admit within 30 minutes
 	GaveUpNear     uint32 // the tickets in GaveUpMinute that were Near
 	WindowMS       int64  // how long the room has been admitting without interruption, ms; at most 60,000
 }

@@ -5,6 +5,10 @@ import "strings"
 // This file manages the invitations of a room with Config.Invited, which only buyers with a code may join. An invitation is unused
 // until a holder joins with it, and then belongs to that holder. The invitations are stored in an event's general room, and also
 // serve the rooms of its sales channels.
+//
+// A holder is a buyer's name, and an entrant is the keyed hash of that name, by which queue tickets know the buyer. Invitations are
+// numbered from 1, so the index byCode returns 0 for an unknown code. Every change increases the room's version, by which other
+// processes notice it.
 
 // Invitation is a code that lets one holder into a room with Config.Invited.
 type Invitation struct {
@@ -142,8 +146,9 @@ func (r *Room) leaveFamily(now int64, entrant [16]byte) {
 	}
 }
 
-// EraseInvitation removes personal data from invitation n of an event's room. A used invitation gets holder in place of its holder's
-// name, and stays used. If holder is empty, the invitation is withdrawn instead, which also removes its code.
+// EraseInvitation removes personal data from invitation n of an event's room. The parameter holder is a replacement name: a used
+// invitation gets it instead of the real name, and stays used. If holder is empty, the invitation is withdrawn, which also removes its
+// code.
 func (rs *Rooms) EraseInvitation(now int64, event, n uint32, holder string) {
 	r := rs.roomOfEvent(event)
 	if r == nil {
@@ -173,6 +178,8 @@ func (rs *Rooms) SeatsAllowed(event uint32, holder []byte) uint32 {
 func (r *Room) SeatsOfEntrant(id [16]byte, code string) uint32 {
 	list := &r.general().invited
 	allowed := list.byEntrant[id]
+
+	// The further code counts only if it is known and unused. allowed is a copy, so nothing is stored.
 	if n := list.byCode[CodeKey(code)]; n != 0 && list.at(n).holder == "" {
 		allowed.add(list.at(n), 1)
 	}
@@ -190,6 +197,7 @@ func (r *Room) Invitation(code string) (InvitationInfo, bool) {
 
 // InvitationAt returns invitation n. It returns false if there is none, or if it was withdrawn.
 func (r *Room) InvitationAt(n uint32) (info InvitationInfo, ok bool) {
+	// The range holds just n, and is empty if n is 0 or has not been given.
 	eachInvitation(r.invited.pages, max(n, 1), min(n, r.lastInvitation), func(_ uint32, v *invitation) bool {
 		info = v.info()
 		ok = true

@@ -8,6 +8,9 @@ import (
 
 // This file defines and encodes the log commands of a waiting room that only buyers with an invitation code may join. A Fields method
 // both encodes and decodes, depending on its argument.
+//
+// An op is a command's number in the log, with the first cluster version that knows it. Work estimates a command's cost, in units of
+// about one hold. An entrant is a buyer who joins. Later releases gave entrants optional fields, and each addition has its own op.
 
 // Invite adds invitations. A code that is known already keeps its holder, and gets the new number of seats.
 type Invite struct {
@@ -57,9 +60,13 @@ func (c *Withdraw) apply(rs *Rooms, now int64) Result { return Result{Err: rs.Wi
 
 // JoinInvited gives a queue ticket to each invitee who has a usable code, and no live ticket yet.
 type JoinInvited struct {
-	Room                   uint32
-	Invitees               []Invitee
-	Requests, Wide, Marked bool // which optional fields of an Entrant are encoded, as in Join
+	Room     uint32
+	Invitees []Invitee
+
+	// These flags say which optional fields of an Entrant are encoded.
+	Requests bool // the seats to hold at the admission
+	Wide     bool // those seats, and wanted events beyond the first NarrowNights
+	Marked   bool // the network of a buyer without an account
 }
 
 // Invitee is an entrant with the code of an invitation.
@@ -104,6 +111,8 @@ func (c *JoinInvited) Op() *opcode.Op {
 
 func (c *JoinInvited) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
+
+	// When decoding, the op (the variant) implies the flags. Only the newest op stores them.
 	if f.Reading() {
 		c.Requests = f.Variant() == opJoinInvitedRequests.Number
 		c.Wide = f.Variant() == opJoinInvitedWide.Number

@@ -38,7 +38,7 @@ func (rs *Rooms) JoinInvited(now int64, c *JoinInvited) ([]Joined, error) {
 		r.version++
 	}
 
-	// In a room with space, the new tickets need not wait for the leader's next step.
+	// In a room with space, admit the new tickets at once, without waiting for the leader's next Admit command.
 	r.admit(now, admitOnTheWay)
 	return results, nil
 }
@@ -60,6 +60,7 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 		return Joined{}
 	}
 
+	// In the general room, the invitee joins first, and the code is used only if that yields a ticket.
 	record := r.invited.at(number)
 	joined := r.join(&invitee.Entrant, nil, all, onSale, invitedRules)
 	if joined.Ticket != 0 && record.holder == "" {
@@ -71,8 +72,9 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 	return joined
 }
 
-// useInvitation gives a usable code to a holder who waits elsewhere, and reports whether the code is now used. An invitation records
-// the ticket for which it was used, so the holder gets a ticket in this room, and gives it up at once.
+// useInvitation marks a code of the general room r as used by a holder who waits elsewhere: in a channel's room, or on a waiting list.
+// It reports whether the code is now used. An invitation must record the ticket for which it was used, so the holder gets a ticket in
+// r, and gives it up at once.
 func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) bool {
 	if info, known := r.Invitation(code); !known || info.Holder != "" || r.tickets >= maxTickets {
 		return info.Holder != ""

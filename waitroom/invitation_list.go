@@ -4,6 +4,9 @@ import "github.com/usherhq/usher/shard/frame"
 
 // This file stores the invitation codes of a waiting room, and keeps the total number of places that each holder's codes allow. The
 // records are kept in pages that are copied on write, because a snapshot may share them.
+//
+// Each snapshot begins a new generation, gen, and a page of an older generation is copied before it is changed. The room's digest, by
+// which replicas compare their state, is a sum of one hash for each record.
 
 // invitationList holds the invitations of a room. They are numbered from 1 in the order in which they were added, and no number is
 // given twice.

@@ -5,6 +5,10 @@ import "github.com/usherhq/usher/shard/network"
 // This file lets buyers join and leave a waiting room. A buyer who joins is an entrant, and gets a numbered queue ticket. The ticket
 // goes into the lobby if a draw is still to come, and otherwise to the end of its lane: the general queue or a priority queue. A
 // guest, who has no account, carries the mark of a network, and is deferred if that network has too many tickets.
+//
+// The lobby holds the tickets that come before the opening, and the draw puts them in random order. A ticket in a lane has a slot, its
+// fixed index there. A ticket is live until it ends, and a deferred ticket waits outside the lobby and the lanes. Room.sum is a digest
+// with one hash for each ticket.
 
 // Join gives tickets to the entrants, and returns the results in the same order. Errors: ErrUnknownRoom, ErrInvitationRequired,
 // ErrRoomFull; then no entrant got a ticket.
@@ -42,7 +46,7 @@ func (rs *Rooms) Join(now int64, c *Join) ([]Joined, error) {
 		r.version++
 	}
 
-	// In a room with space, the new tickets need not wait for the leader's next step.
+	// In a room with space, admit the new tickets at once, without waiting for the leader's next Admit command.
 	r.admit(now, admitOnTheWay)
 	return results, nil
 }
@@ -92,7 +96,7 @@ func (r *Room) join(e *Entrant, bucket *indexBucket, all, onSale uint64, rules n
 
 // enqueue puts a ticket into the lobby, or at the end of its lane. The caller updates Room.inState and the digest.
 func (r *Room) enqueue(number uint32, t *ticket, wanted Nights, request *PackedRequest, mark network.Mark) {
-	t.state &^= stateMask
+	t.state &^= stateMask // clears the TicketState, and keeps the flags in the same byte
 	if r.phase == Before && r.cfg.Lobby {
 		t.state |= uint8(InLobby)
 		r.lobby[t.lane]++
@@ -102,6 +106,8 @@ func (r *Room) enqueue(number uint32, t *ticket, wanted Nights, request *PackedR
 		r.lanes[t.lane].setQuantity(t.slot, t.quantity())
 		r.countSet(wanted.Set(), 1)
 	}
+
+	// The ticket now counts towards the requested seats, and towards its network's share.
 	r.demand.add(wanted, request, 1)
 	r.byNetwork.add(mark.Network())
 }
@@ -163,7 +169,7 @@ func (r *Room) leaveLobby(now int64, n uint32) {
 // leaveLane ends a ticket that waits at a slot.
 func (r *Room) leaveLane(now int64, n uint32) {
 	t := r.ticket(n)
-	near := r.position(t.lane, t.slot) <= r.countNear()
+	near := r.position(t.lane, t.slot) <= r.countNear() // whether its turn would have come within nearMinutes
 	r.leaveSlot(&r.lanes[t.lane], t.slot)
 	r.countSet(r.wanted(n).Set(), -1)
 	r.endTicket(now, n, GaveUp)

@@ -9,6 +9,9 @@ import (
 // This file defines and encodes the log command by which a batch of buyers joins a waiting room. Later releases gave an entrant more
 // fields. Each addition has its own op number, so a command that does not use the new fields stays small, and older nodes can read it.
 // A Fields method both encodes and decodes, depending on its argument.
+//
+// A night is one of the room's events. Wanted.Low can name the first NarrowNights of them, and Wanted.High the others. Fields.Limit
+// makes encoding fail unless its argument is true.
 
 // Join gives each entrant a queue ticket, unless the entrant has a live one already. The flags say which optional fields are encoded.
 type Join struct {
@@ -92,6 +95,8 @@ const entrantsInWork = 4
 
 func (c *Join) Fields(f *fields.Fields) {
 	fields.Fixed32(f, &c.Room)
+
+	// When decoding, the op (the variant) implies the flags. Only the newest op stores them.
 	if f.Reading() {
 		c.Requests = f.Variant() == opJoinRequests.Number
 		c.Wide = f.Variant() == opJoinWide.Number

@@ -1,7 +1,8 @@
 package waitroom
 
 // This file defines a lane, which is one queue within a waiting room, and how the lanes take turns. Lane 0 is the general lane, and the
-// others are priority tiers. A tier with the ratio every:share gets share admissions for each every admissions from the general lane.
+// others are priority tiers. A tier's ratio is two numbers, every and share. With every = 3 and share = 1, the tier gets one admission
+// for each three from the general lane.
 //
 // The lanes share a virtual clock, Room.clock, which ticks once for each admission from the general lane. So that lane's m-th waiting
 // ticket is due at clock + m. A tier's j-th waiting ticket is due at
@@ -46,6 +47,8 @@ func (l *lane) dueBy(at uint64) uint64 {
 	if at <= l.base {
 		return 0
 	}
+
+	// The tier has earned sinceBase admissions. Subtract those that it has had, without going below 0.
 	sinceBase := (at - l.base) * l.share / l.every
 	return min(max(sinceBase, l.served)-l.served, uint64(l.countPresent()))
 }

@@ -54,7 +54,7 @@ func (c *networkCounts) remove(id network.ID) {
 	}
 }
 
-// bytes estimates the memory of the counts. A map is between half and seven eighths full.
+// bytes estimates the memory of the counts. An entry takes about 14 bytes, given that a map is between half and seven eighths full.
 func (c *networkCounts) bytes() int { return 14 * len(c.tickets) }
 
 // NetworkTickets returns how many tickets of a network are in the lobby, in line or admitted, and how many are deferred. Read-only.
@@ -143,6 +143,7 @@ func (r *Room) checkNetworks() error {
 		if mark != 0 && !t.current().live() {
 			return fmt.Errorf("ticket %d has ended, and still has a mark", n)
 		}
+		// A deferred ticket has a known network, has no slot in the queue, and has no flag in its state but wasDeferred.
 		mayBeDeferred := mark.Network() != 0 && t.slot == noSlot && t.state&^stateMask == wasDeferred
 		if t.current() == Deferred && !mayBeDeferred {
 			return fmt.Errorf("ticket %d is deferred with mark %x, place %d and state %x", n, mark, t.slot, t.state)

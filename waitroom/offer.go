@@ -10,6 +10,10 @@ import (
 // This file manages offers. A waiting buyer can make a request for seats. When the buyer's queue ticket is admitted, the best seats
 // that fit are held for it, and that hold is the offer. A room knows only the hash of a holder, so the offer is pending until a call
 // names the holder and accepts it.
+//
+// Offers are made while a Raft log entry is applied, so each entry has a budget of work for them. The hold is made by the Seller, the
+// seat inventory of the same Raft group. An admission's first use begins a shopping session. Room.sum is the room's digest, and
+// activeTable.change returns the amount by which an update changes it.
 
 // Offer is the result of a search for a request's seats: either a hold, or the reason why there is none.
 type Offer struct {
@@ -71,7 +75,7 @@ type Turn struct {
 const (
 	offerWork    = 4000 // the budget for all offers in one log entry; the search at one event may exceed it
 	releaseWork  = 4    // cost of ending a pending offer
-	nightsInWork = 16   // barring a ticket costs one unit more for this many events, whose rules for guests are read
+	nightsInWork = 16   // barring a guest to whom no event sells reads the events' rules, at one unit for this many events
 )
 
 // BeginEntry renews the budget for offers. Call it before the first command of each log entry.
@@ -114,8 +118,8 @@ func (rs *Rooms) AdmissionOf(event, hold uint32, holder []byte) (TicketRef, bool
 	return TicketRef{}, false
 }
 
-// SettleOffer records that the pending offer of a session was accepted (miss is 0), or has ended for the reason miss. The session then
-// lasts at least until the given time in unix ms, so that the ticket names the hold for as long as it was offered.
+// SettleOffer records that the pending offer of a session was accepted (miss is 0), or has ended for the reason miss. It extends the
+// session to at least until, in unix ms, so that the buyer's ticket keeps showing the hold for as long as the hold was offered.
 func (rs *Rooms) SettleOffer(ref TicketRef, miss Miss, until int64) {
 	r := rs.roomForWrite(ref.Room)
 	r.sum += r.active.change(rs.gen, ref.Ticket, func(a *admissionRecord) {
@@ -123,7 +127,9 @@ func (rs *Rooms) SettleOffer(ref TicketRef, miss Miss, until int64) {
 		if miss != 0 {
 			a.offer = Offer{Miss: miss}
 		}
-		if a.lastEnd != 0 { // otherwise the next Visit would take the time back
+
+		// A session with an idle timeout has a latest end, which must move too, or the next Visit would shorten the session again.
+		if a.lastEnd != 0 {
 			a.lastEnd = max(a.lastEnd, until)
 		}
 		if until > a.deadline {

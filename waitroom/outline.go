@@ -6,6 +6,10 @@ import "math/bits"
 // position without asking a node. They know the ticket's ordinal, which is its fixed number in its lane (the general queue or a
 // priority queue): its slot plus 1. The outline says about how many tickets still wait below each ordinal. It divides a lane into
 // runs, within which the waiting tickets are taken to be evenly spread, and its size grows with the logarithm of the queue's length.
+//
+// A ticket's rank counts the waiting tickets of its own lane up to itself, and its position counts those of all lanes. The first slots
+// of a lane are reserved for the draw, which puts the buyers who came before the opening in random order. A night is one of the room's
+// events, and its front is the lowest ordinal that still waits for it.
 
 // Outline returns the outline of the room's queue at now. last is the zero value, or an earlier outline of this room from any replica.
 func (r *Room) Outline(now int64, last Outline) Outline {
@@ -83,7 +87,8 @@ func (c *runCutter) pointAt(slot uint32) cutPoint {
 	l := &c.room.lanes[c.lane]
 	before := l.rank(slot)
 
-	// Buyers who left during the draw have no slots yet. They count as if they had the draw's last slots.
+	// Buyers who left during the draw have no slots yet, so rank still counts them as waiting. Subtract them as if they had the
+	// draw's last slots.
 	if firstVacant := l.drawSlots - l.leftUndrawn; slot > firstVacant {
 		before -= min(slot-firstVacant, l.leftUndrawn)
 	}
@@ -148,6 +153,8 @@ func (r *Room) frontSlot(l *lane, from uint32, wanted uint64) uint32 {
 	if r.phase == Drawing && l.filled < l.drawSlots {
 		stop = l.filled
 	}
+
+	// waitBits has a bit for each slot whose ticket waits. blockNights says which nights may be wanted in each block of slots.
 	slot := max(from, l.firstCandidate)
 	for slot < stop {
 		switch word := l.waitBits[slot/64] >> (slot % 64); {

@@ -4,7 +4,10 @@ import "slices"
 
 // This file applies a waiting room's rules to the waiting lists of its events. A waiting list is a different queue, kept by the box
 // office: its parties get seats that become free, without an admission. So a party must meet the room's conditions for joining, and
-// must not overtake the queue tickets that were there before it. All methods here count as commands.
+// must not overtake the queue tickets that were there before it. All methods here may write, so they need exclusive access.
+//
+// A party is a buyer on a waiting list, and a holder is a buyer's name. A room may be for invited buyers only, who need a code. Queue
+// tickets are numbered by arrival, and are live until they end.
 
 // RefuseParty returns why a holder may not join the waiting list of an event, or nil. A holder who has used an invitation need not
 // give a code. seats is the most places that the holder's invitations will allow once the code is used, or 0 for no limit.
@@ -75,6 +78,7 @@ func (rs *Rooms) HoldsUp(event, newest, own uint32) bool {
 	}
 
 	// The oldest live ticket decides, unless it is the party's own. Then the second oldest does.
+	// r.front caches where the last search for each event has stopped.
 	night := slices.Index(r.events, event)
 	oldest := &r.front[night]
 	oldest.first = r.nextLive(max(oldest.first, 1), newest, night)
@@ -105,6 +109,7 @@ func (r *Room) nextLive(from, to uint32, night int) uint32 {
 
 // noteMoved queues the room's events for TakeMoved. It must be called when a ticket ends, or the room's state changes.
 func (r *Room) noteMoved() {
+	// toReport counts the room's events that TakeMoved has yet to return. It is 0 if the room is not queued.
 	if rs := r.rooms; r.toReport == 0 {
 		rs.moved = append(rs.moved, r)
 	}

@@ -4,6 +4,11 @@ import "math/bits"
 
 // This file finds the next queue ticket to admit. A room has several lanes (the general queue and priority queues), whose tickets wait
 // at numbered slots. Each lane proposes its first ticket that wants an event with seats left, and the lane that is due first wins.
+//
+// The lanes take turns by a virtual clock: the general lane, lane 0, is due at the next tick, and a priority lane is due according to
+// its ratio. The draw gives the first slots of each lane to the buyers who came before the opening, in random order, and may still be
+// running. A lane has a bit for each slot whose ticket waits, and a summary for each block of slots: a superset of the events that are
+// wanted there.
 
 // picker returns the tickets to admit, one after the other. It is valid only while the same events have seats left.
 type picker struct {

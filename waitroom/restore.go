@@ -11,11 +11,17 @@ import (
 // This file reads a snapshot of a group's waiting rooms. A snapshot is a sequence of checksummed frames: a header, the frames of each
 // room, and a trailer with the digest, which is a hash of the whole state. The frame.Reader keeps its first error in Err, and returns
 // zeros afterwards, so the code checks Err only before it relies on what it has read.
+//
+// A room's head holds its settings and counters, and its records are its queue tickets, admissions and invitations. A mark names the
+// network of a buyer without an account. The archive keeps finished rooms out of memory, each as a compressed block. The draw orders
+// the buyers who came before the opening, its entrants: it first scans the tickets to list the entrants, and then draws a slot in the
+// queue for each.
 
 // Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest and
 // every invariant. It returns either the rooms that were frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
 //
-// A room whose events are all archived goes to the archive to as soon as it is read, so that such rooms are never in memory together.
+// A room whose events are all archived is moved to an archive, the parameter to, as soon as it is read. So such rooms are never
+// in memory together.
 // If the snapshot has such a room as a compressed block, the block is only copied, and verifying it is left to Check. With a nil
 // archive all rooms stay in memory, and archived is not called.
 func Restore(in io.Reader, inv Inventory, to frame.Archive, archived func(event uint32) bool) (*Rooms, error) {
@@ -134,7 +140,8 @@ func holdsRecords(kind frame.Kind) bool {
 }
 
 // readEvicted reads a room that the snapshot stores as a summary, which is the current frame, and a compressed block. It returns the
-// kind of the frame after the room. The block goes to the archive to, and is parsed only if one of the room's events is in memory.
+// kind of the frame after the room. The block is copied to the given archive, and is parsed only if one of the room's events is in
+// memory.
 func (rs *Rooms) readEvicted(f *frame.Reader, to frame.Archive, archived func(event uint32) bool) frame.Kind {
 	summary := new(archivedRoom)
 	no := uint32(len(rs.list))

@@ -5,6 +5,10 @@ import "github.com/usherhq/usher/shard/frame"
 // This file rebuilds the state of a waiting room that a snapshot leaves out, because it follows from the queue tickets: the lanes
 // (the room's queues, in which each ticket has a slot), the counts, the index of entrants, and the working memory of a draw. The draw
 // is the shuffle that gives slots to the tickets that came before the opening.
+//
+// An entrant is a buyer with a ticket. The early tickets wait in the lobby. The draw first scans the tickets to list those entrants,
+// and then shuffles the list step by step, so a snapshot may catch it in either stage. r.scanned, r.listed and r.drawn record its
+// progress, out of r.entrants. The digest, r.sum, is a sum of one hash for each record.
 
 // finishRestore rebuilds the derived state of a room whose records have been read. It verifies only what it needs, and Check does the
 // rest.
@@ -149,7 +153,7 @@ func (r *Room) resumeDraw(f *frame.Reader) {
 // different slot than the shuffle gives it.
 func (r *Room) repeatDraw(f *frame.Reader) {
 	given := make([]uint32, len(r.lanes))
-	r.draw.sink += shuffle(r.draw.rng, r.draw.list, 0, r.drawn)
+	r.draw.sink += shuffle(r.draw.rng, r.draw.list, 0, r.drawn) // sink only keeps the shuffle's prefetching reads alive
 	for _, n := range r.draw.list[:r.drawn] {
 		t := r.ticket(n)
 		if t.slot != given[t.lane] {

@@ -8,6 +8,10 @@ import (
 // This file reads the records of one waiting room from a snapshot: its queue tickets, admissions and invitations. Each function reads
 // the current frame, and records its first error in the frame.Reader. Equal rooms must have equal snapshots, and an optional list is
 // written only if it has content, so an empty one is an error.
+//
+// A frame is one checksummed piece of the snapshot. A ticket waits at a slot of a lane, one of the room's queues, and wants some of
+// the room's events, its nights. An admission is a ticket's permission to claim seats, and its offer is a hold that the room made for
+// it. r.rooms.gen is the current generation of copy-on-write pages, to which all restored pages belong.
 
 // readTickets reads one page of tickets.
 func (r *Room) readTickets(f *frame.Reader) {
@@ -40,6 +44,8 @@ func (r *Room) readTickets(f *frame.Reader) {
 	for i := range list {
 		list[i].state = f.U8()
 	}
+
+	// lowNights can name only the first NarrowNights events. In a larger room, a flag says whether the further bits follow.
 	if len(r.events) > NarrowNights && f.Flag() {
 		for i := range used {
 			page.setWanted(i, Nights{list[i].lowNights, f.U64()})
@@ -191,7 +197,9 @@ func (r *Room) readInvitations(f *frame.Reader) {
 	isFirst := frameNo == 0
 	ticketsAreRead := len(r.pages)*ticketsInPage >= int(r.tickets)
 	withinLimits := lastNumber <= maxTickets && count <= invitationsInFrame
-	inOrder := r.cfg.Invited == !isFirst && uint64(frameNo)*invitationsInFrame == uint64(len(list.byCode))
+	hadEarlierFrame := r.cfg.Invited
+	earlierFramesAreFull := uint64(frameNo)*invitationsInFrame == uint64(len(list.byCode))
+	inOrder := hadEarlierFrame != isFirst && earlierFramesAreFull
 	continuesList := isFirst || lastNumber == r.lastInvitation && count > 0
 	if !ticketsAreRead || !withinLimits || !inOrder || !continuesList {
 		f.Fail("%d invitations in frame %d of room %s, %d before, %d numbers given", count, frameNo, r.id, len(list.byCode), lastNumber)

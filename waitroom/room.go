@@ -3,6 +3,9 @@ package waitroom
 // This file defines a waiting room, which orders a crowd and admits it to the sale of some events at a limited pace. Those events are
 // the room's nights, and a set of them is a uint64 with bit i for events[i]. Each buyer (an entrant) has a numbered queue ticket. It
 // is in the unordered lobby before the opening, then waits in a lane (the general queue or a priority queue), and is then admitted.
+//
+// At the opening, the draw gives the lobby's tickets their slots (fixed indexes in their lanes) in random order. A ticket is inside
+// from its admission until that ends, and is live until it ends in any way. A guest is a buyer without an account.
 
 // Room is one waiting room. Its exported methods only read; commands change it through Rooms.
 //
@@ -27,8 +30,8 @@ type Room struct {
 	inState [ticketStates]uint32 // how many tickets are in each TicketState
 	sets    setCounts            // how many waiting tickets want each set of nights
 	lobby   []uint32             // how many tickets of each lane are in the lobby, until the draw begins
-	draw    drawing
-	demand  demand // the seats that waiting buyers have asked for
+	draw    drawing              // the working memory of a draw in progress
+	demand  demand               // the seats that waiting buyers have asked for
 
 	// The guests of one network may have only a share of the tickets. Their further tickets are deferred.
 	byNetwork networkCounts
@@ -37,9 +40,9 @@ type Room struct {
 	entrantKey EntrantKey // hashes a holder to an entrant's id
 	promised   uint32     // the places that a guarantee keeps for all admissions together
 
-	// The waiting lists of the room's events must not overtake its tickets: see party.go.
-	front    [MaxNights]oldestLive
-	toReport int // how many of the room's events TakeMoved has yet to return
+	// The waiting lists of the room's events must not overtake its tickets, so they ask for the oldest live ones.
+	front    [MaxNights]oldestLive // for each night, where the search for those tickets has stopped
+	toReport int                   // how many of the room's events TakeMoved has yet to return
 
 	changes changeLog // the latest changes, for other processes that follow tickets
 }
@@ -55,7 +58,7 @@ type head struct {
 	secret [32]byte // the key for ids and tokens
 	seed   [32]byte // the seed of the draw
 	epoch  [16]byte // tokens are valid in one epoch, which a restore from a backup ends
-	eras   []Era
+	eras   []Era    // the salts of public ticket ids; each restore from a backup adds one
 
 	// Operators set these fields.
 	cfg     Config
@@ -88,8 +91,8 @@ type extras struct {
 	generalNo     uint32        // in a channel's room, the number of the general room
 	takesRequests bool          // whether buyers may ask for seats while they wait
 	names         Names         // numbers the categories and ticket types in requests
-	search        partialSearch // needs cluster version 18
-	pacing        Pacing        // needs cluster version 18
+	search        partialSearch // a search for requested seats that continues in the next log entry; needs version 18
+	pacing        Pacing        // why an automatic pace is below the maximum; needs version 18
 }
 
 // newRoom makes room number no, with the one event of c.

@@ -10,6 +10,9 @@ import (
 
 // This file holds the waiting rooms of one Raft group, creates them, and finds them by number, id or event. A general room serves an
 // event or a series. A sales channel can have a further room for the same events, and together these rooms are a family.
+//
+// A room's events are also called its nights. A finished room may be archived: it leaves memory, and is loaded again when needed. The
+// Raft leader takes a step in the rooms whenever time makes work due, such as an opening or an expiry.
 
 // Rooms is the set of a group's waiting rooms. Len, Find, ForEvent, Room, Due, Check, Digest and the methods marked Read-only may run
 // concurrently. All other methods are commands: they run one at a time, and no read may run meanwhile.
@@ -28,9 +31,9 @@ type Rooms struct {
 	byEvent  map[uint32]uint32   // maps an event to its general room
 	families map[uint32][]uint32 // maps a general room to all rooms of its family
 
-	entryWork int     // the work that the current log entry has spent, out of offerWork
+	entryWork int     // the work that the current log entry has spent on holding seats, out of its budget offerWork
 	sharing   int     // how many rooms share offerWork in the current step; 0 outside a step
-	moved     []*Room // the rooms whose events TakeMoved has yet to return
+	moved     []*Room // the rooms whose queues have moved, so that their events' waiting lists may proceed
 
 	// OnWrite, FollowVersion and FollowGuestRules set these functions.
 	onWrite    func(event uint32)
@@ -90,6 +93,8 @@ func (rs *Rooms) Open(now int64, c *OpenRoom) (no uint32, err error) {
 func (rs *Rooms) addEvent(no, event uint32) error {
 	general := rs.roomForWrite(no)
 	nights := len(general.events)
+
+	// Before cluster version seasonsSince, a room had the lower limit NarrowNights.
 	if nights >= MaxNights || nights >= NarrowNights && rs.version() < seasonsSince {
 		return ErrTooManyNights
 	}

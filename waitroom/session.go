@@ -5,6 +5,10 @@ import "slices"
 // This file follows an admission, the permission to claim seats that a queue ticket gets at its turn, from its first use to its end.
 // The first use begins a shopping session. An admission expires if it is not used in time. A session ends when its time is up, when
 // the buyer leaves, or when a booking leaves it without an active hold.
+//
+// A ticket is Admitted before the first use, and InShop after it. A pending offer is a hold that the room made for the buyer, who has
+// not accepted it yet. Deadlines are kept in a heap, in which an entry becomes outdated when its admission ends or gets a new
+// deadline. noteWrite tells the Raft leader, which drives expiry, that a room's next deadline may have changed.
 
 // Enter checks an admission for an event, and returns when its session ends, in unix ms. The first call begins the session.
 // Errors: ErrUnknownRoom, ErrUnknownTicket, ErrOtherEvent, ErrNotAdmitted, ErrLapsed, ErrSessionOver.
@@ -53,8 +57,8 @@ func (rs *Rooms) refuseEntry(now int64, ref TicketRef, event uint32) error {
 	}
 }
 
-// inside returns a ticket's room and the record of its admission. The record is nil if there is none. Every claim calls this, so
-// unlike Rooms.room it notes no write, which would cost a call for each event of the room.
+// inside returns a ticket's room and the record of its admission. The record is nil if there is none. Every claim calls inside, so it
+// does not call noteWrite as Rooms.room does, which would cost a call for each event of the room.
 func (rs *Rooms) inside(ref TicketRef) (*Room, *admissionRecord) {
 	if int(ref.Room) >= len(rs.list) || rs.list[ref.Room] == nil { // nobody is inside an archived room
 		return nil, nil
@@ -162,7 +166,8 @@ func (r *Room) endAdmission(now int64, n uint32, final TicketState) {
 	}
 	r.endPromise(now, n)
 
-	// Ending a ticket removes its contact, so a contact that must outlast the session is put back.
+	// Ending a ticket removes its contact, the buyer's e-mail address. The contact is put back if a mailed link still opens one of
+	// the session's holds.
 	contact := r.lastingContact(n)
 	r.sum -= r.active.remove(r.rooms.gen, n)
 	r.endTicket(now, n, final)

@@ -4,6 +4,10 @@ import "slices"
 
 // This file tracks the holds of each shopping session, which is the time that an admitted buyer has for claiming seats. The room needs
 // them to see when the buyer is done: a booking that leaves no other active hold ends the session early, and lets the next buyer in.
+//
+// A session's holds are listed in the record of its admission, and r.active.byHold maps each hold back to the queue ticket, or to 0. A
+// record is updated through r.active.change, which returns the difference to add to the room's digest, r.sum. An offer is a hold that
+// the room itself made for the buyer.
 
 // NoteHold records that a hold was granted to a session. A hold that belongs to another session stays there.
 func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
@@ -26,8 +30,8 @@ func (rs *Rooms) NoteHold(ref TicketRef, event, hold uint32) {
 	r.active.byHold.Set(added.key(), ref.Ticket)
 }
 
-// forgetEndedHolds makes space in a session's list of holds, which a second choice of seats for a season would overflow. The hold of
-// the admission's offer stays in the list, because AdmissionOf must still find it.
+// forgetEndedHolds makes space in a session's list of holds. A season has a hold for each event, so a buyer who chooses its seats a
+// second time would overflow the list. The hold of the admission's offer stays in the list, because AdmissionOf must still find it.
 func (r *Room) forgetEndedHolds(a *admissionRecord) {
 	var kept []holdRef
 	for _, h := range a.holds {

@@ -7,6 +7,9 @@ import (
 
 // This file changes the settings of a running room: its limits, its state, its message and its opening time. Most changes to an
 // event's general room also go to the rooms of that event's sales channels.
+//
+// The pace is the number of admissions per minute that a room aims at. It equals NewPerMinute, unless Config.Auto lets the engine
+// lower it. Time earns credit at that pace, and each admission spends some. A general room and the rooms of its channels are a family.
 
 // Set changes the settings that the command names. A general room forwards them, except for the pace, to the rooms of its channels.
 // Errors: ErrUnknownRoom, ErrBadRequest; then no setting has changed.
@@ -71,6 +74,7 @@ func (r *Room) set(now int64, c *Set) {
 
 // setState pauses, closes, drains or reopens the room.
 func (r *Room) setState(now int64, c *Set) {
+	// admitsSince records since when the room has been admitting without interruption.
 	admits := func(s State) bool { return s == Open || s == Draining }
 	if !admits(c.State) {
 		r.admitsSince = 0
@@ -79,7 +83,7 @@ func (r *Room) setState(now int64, c *Set) {
 	}
 	r.state = c.State
 	r.reason = c.Reason
-	r.noteMoved()
+	r.noteMoved() // a paused or closed room holds up the waiting lists of its events
 }
 
 // valid reports whether the command changes something, and all its values are allowed in room r.

@@ -11,6 +11,9 @@ import (
 // This file writes a snapshot of a group's waiting rooms. Freeze captures the rooms cheaply between two commands, and WriteTo can then
 // encode them while further commands run. A snapshot is a sequence of checksummed frames: a header, the frames of each room, and a
 // trailer with the digest, which is a hash of the whole state. docs/internals/formats.md specifies the bytes.
+//
+// A finished room may be archived: only a summary of it stays in memory, and its frames are kept in the archive as one compressed
+// block.
 
 // Freeze returns the rooms as they are now. It copies only the references to pages, about one for each thousand tickets. It also begins
 // a new generation, so commands copy an older page before they write to it.
@@ -23,8 +26,9 @@ func (rs *Rooms) Freeze() *Frozen {
 	return frozen
 }
 
-// FreezeWithBlocks freezes the rooms for a snapshot that stores finished rooms as compressed blocks. Those are the archived rooms, and
-// the rooms that could be archived if every event for which isHistory is true were. scratch compresses the latter, and must not fail.
+// FreezeWithBlocks freezes the rooms for a snapshot that stores finished rooms as compressed blocks. A room is finished if it is
+// archived, or if it is idle and isHistory is true for all its events. A finished room that is still in memory is compressed by
+// storing it in scratch, which must not fail.
 func (rs *Rooms) FreezeWithBlocks(scratch frame.Archive, isHistory func(event uint32) bool) *Frozen {
 	frozen := rs.Freeze()
 	frozen.scratch = scratch
@@ -39,8 +43,8 @@ func (rs *Rooms) FreezeWithBlocks(scratch frame.Archive, isHistory func(event ui
 
 // Frozen holds the rooms as they were at one moment. One goroutine may read it and write it out while commands change the rooms.
 type Frozen struct {
-	rooms    []*frozenRoom // by number; nil for a room that is in archived
-	archived []*archivedRoom
+	rooms    []*frozenRoom   // by number; nil for an archived room
+	archived []*archivedRoom // by number; nil for a room in memory
 
 	// Only FreezeWithBlocks sets these.
 	scratch frame.Archive
@@ -50,10 +54,10 @@ type Frozen struct {
 // frozenRoom holds what a snapshot stores of one room. Its pages are shared with the room, and never change.
 type frozenRoom struct {
 	head
-	sched   []schedule // one for each lane
-	pages   []ticketPage
-	active  []*activePage
-	invited []*invitationPage
+	sched   []schedule        // how far each of the room's queues has had its turns
+	pages   []ticketPage      // the queue tickets
+	active  []*activePage     // the admissions
+	invited []*invitationPage // the invitation codes
 }
 
 func (r *Room) freeze() frozenRoom {
@@ -86,9 +90,9 @@ const (
 	frameTickets     frame.Kind = 3 // one page of queue tickets
 	frameActive      frame.Kind = 4 // admissions
 	frameTrailer     frame.Kind = 5
-	frameInvitations frame.Kind = 6 // only of a room with Config.Invited, which has at least one
+	frameInvitations frame.Kind = 6 // a room has at least one such frame if and only if it has Config.Invited
 	frameMessage     frame.Kind = 7 // directly after frameRoom, and only of a room with a message
-	frameEvicted     frame.Kind = 8 // in place of a room's frames: its summary, which its block follows
+	frameEvicted     frame.Kind = 8 // replaces a room's frames with its summary; the room's block follows
 	frameMarks       frame.Kind = 9 // after a frameTickets that has live tickets of guests
 )
 

@@ -12,6 +12,10 @@ import (
 // This file encodes one waiting room for a snapshot or the archive: its head (the settings and counters), its pages of queue tickets,
 // its admissions and its invitations. Equal rooms must give equal bytes, so records are written in a fixed order, and optional data
 // only if there is some. The digest that the functions return is a sum of hashes, by which a reader verifies the room.
+//
+// A frame is one checksummed piece of the output. A lane is one of the room's queues, and a night is one of its events. A ticket may
+// have optional data: a request for seats, a contact to mail at the admission, and a mark that names the network of a guest, who has
+// no account. Extras are fields that later releases added. A Fields method both encodes and decodes.
 
 // write writes the frames of a room, and returns the room's digest.
 func (z *frozenRoom) write(f *frame.Writer) uint64 {
@@ -37,7 +41,8 @@ func (z *frozenRoom) write(f *frame.Writer) uint64 {
 		page.write(f, uint32(i), used, len(z.events) > NarrowNights)
 		page.writeMarks(f, used)
 		for k := range used {
-			sum += page.sum(uint32(i)*ticketsInPage + k + 1)
+			number := uint32(i)*ticketsInPage + k + 1
+			sum += page.sum(number)
 		}
 	}
 	sum += z.writeActive(f)
@@ -154,7 +159,8 @@ func (p *ticketPage) write(f *frame.Writer, no, used uint32, wide bool) {
 		f.U8(list[i].state)
 	}
 
-	// Optional data is written only if a ticket of the page has some. Contacts need the requests before them.
+	// Optional data is written only if a ticket of the page has some. A reader finds the contacts after the requests, so
+	// the requests are written whenever there are contacts.
 	if wide {
 		hasHighNights := p.highNights != nil && *p.highNights != [ticketsInPage]uint64{}
 		f.Flag(hasHighNights)

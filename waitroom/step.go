@@ -5,6 +5,10 @@ import "math"
 // This file does the work that time alone makes due in waiting rooms: opening them, continuing their draws, ending expired admissions
 // and admitting buyers. The rooms have no clock. The leader asks when work is due, and then writes an Admit command to the log, which
 // makes every replica take the same step. Times are in unix ms.
+//
+// A draw puts the buyers who came before the opening in random order. It is done in pieces of bounded size, one in each step. A
+// waiting buyer may make a request for seats, and the hold that the admission then makes is an offer. The pace is a room's rate of
+// admissions. A deferred ticket is kept out of the queue because its buyer's network has too many tickets, until it is promoted.
 
 // Step does the work that is due in all rooms. In each room it ends at most limit admissions, does one piece of a draw, and admits at
 // most limit tickets. more reports whether further work is due at once.
@@ -38,7 +42,7 @@ func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 
 	// Divide the limits among them.
 	if due > roomsInStep {
-		limit = (limit*roomsInStep + due - 1) / due
+		limit = (limit*roomsInStep + due - 1) / due // rounded up
 	}
 	rs.sharing = withRequests
 	defer func() { rs.sharing = 0 }()
@@ -55,7 +59,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 			continue
 		}
 
-		// Space and candidates come first: admissions end, and tickets get their slots.
+		// Before admitting, make space by ending expired admissions, and fill the queue from the draw and the deferred tickets.
 		r.noteWrite()
 		r.openIfDue(now)
 		r.expire(now, limit)
@@ -76,7 +80,7 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 func (rs *Rooms) DropOutdated(now int64, all bool) {
 	for r := range rs.inMemory() {
 		if all || r.takesRequests {
-			r.active.firstOverdue(now)
+			r.active.firstOverdue(now) // called for its side effect of dropping outdated deadlines
 		}
 	}
 }

@@ -12,16 +12,19 @@ import (
 //
 // Room.sum is a digest by which replicas compare their state. It is the sum of one hash for each ticket, so code that changes a
 // ticket subtracts the old hash and adds the new one.
+//
+// The draw puts the lobby's tickets in random order at the opening. A guest is a buyer without an account, and a guest's ticket has a
+// mark that names the guest's network.
 
 // ticket is the stored form of a queue ticket. Its 28 bytes are kept together, because most readers need all of them. Data that few
 // tickets have is beside it, in the ticketPage.
 type ticket struct {
 	id        [16]byte // the entrant's id, a keyed hash of the buyer
 	slot      uint32   // the ticket's fixed index in its lane, or noSlot
-	lowNights uint32   // Nights.Low of the events that the entrant wants; Room.wanted adds the rest
+	lowNights uint32   // the low bits of the packed set of events (nights) that the entrant wants
 	lane      uint8    // an index in Room.lanes
 	state     uint8    // a TicketState, combined with the flags inDraw and wasDeferred
-	request   uint16   // the first two bytes of the PackedRequest, which fit into the padding
+	request   uint16   // the first two bytes of the entrant's request for seats, which fit into the padding
 }
 
 // TicketState is the state of a queue ticket. The numbers are in snapshots and never change.

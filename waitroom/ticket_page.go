@@ -4,6 +4,10 @@ import "github.com/usherhq/usher/shard/network"
 
 // This file stores a room's queue tickets in pages. Pages are copied on write: a snapshot shares them with the room and increases the
 // generation, Rooms.gen, and the room copies a page of an older generation before it changes that page.
+//
+// A ticket's optional data is a request for seats, a contact to mail, the mark that names the network of a guest (a buyer without an
+// account), and the high bits of Nights, the packed set of events that the buyer wants. Tickets are numbered from 1, so ticket n is at
+// index n-1.
 
 // ticketPage holds 1024 consecutive tickets. Each optional array is nil until a ticket of the page needs it. The generation is not
 // beside the tickets, so that checking it does not load their memory.

@@ -9,6 +9,9 @@ import (
 
 // This file serves shops that use only the waiting room, and keep their own inventory. Such a shop makes no claims, so it reports
 // itself which browser uses an admission, and that the visitor is still there.
+//
+// An admission is the permission to shop that a queue ticket gets at its turn. Its first use begins a session, which has a deadline.
+// r.active.change updates the admission's record, and returns the difference to add to the room's digest, r.sum.
 
 // Visit begins or checks the session of an admission, as Enter does. It can also bind the admission to one browser, and end the
 // session when the visitor is idle. Errors: those of Rooms.Enter, ErrInUse, ErrBadRequest.

@@ -39,7 +39,9 @@ func components(sources string) (map[string][]byte, error) {
 		if err != nil {
 			return nil, err
 		}
-		// The version is that of content.File, so that browsers keep the file, and never pair it with another release's.
+
+		// The version is the hash by which the server (content.File) knows the file. With that hash in the URL, browsers can cache
+		// the file, and never combine it with the files of another release.
 		sum := sha256.Sum256(made[0].Contents)
 		files[name] = made[0].Contents
 		versions[name] = "?v=" + base64.RawURLEncoding.EncodeToString(sum[:16])
@@ -82,12 +84,15 @@ var stylesAsText = api.Plugin{Name: "styles as text", Setup: func(b api.PluginBu
 	})
 }}
 
-// onDemand leaves out what is imported dynamically, and loads it from below root. queries has what follows each file's name.
+// onDemand returns a plugin that leaves dynamically imported modules out of the bundle, and makes the bundle load them from below the
+// path root. queries maps a file's name to the query string to append, and may be nil.
 func onDemand(root string, queries map[string]string) api.Plugin {
 	return apart(func(i api.OnResolveArgs) string {
 		if i.Kind != api.ResolveJSDynamicImport {
 			return ""
 		}
+
+		// An import that retries a failed load has a query of its own, which is kept only if the URL has a version.
 		name, retry, _ := strings.Cut(filepath.Base(i.Path), "?")
 		if filepath.Base(i.ResolveDir) == "texts" {
 			return root + "texts/" + name
@@ -111,10 +116,11 @@ func clientApart(sources string) api.Plugin {
 	})
 }
 
-// importsApart bundles nothing.
+// importsApart is a plugin that leaves every import as it is, so that only the entry point is bundled.
 var importsApart = apart(func(i api.OnResolveArgs) string { return i.Path })
 
-// apart returns a plugin that keeps an import as an import of the path that pathOf returns. With "" the module is bundled.
+// apart returns a plugin that calls pathOf for each import. If pathOf returns a path, the module stays out of the bundle, and is
+// imported from that path. If pathOf returns "", the module is bundled.
 func apart(pathOf func(api.OnResolveArgs) string) api.Plugin {
 	return api.Plugin{Name: "apart", Setup: func(b api.PluginBuild) {
 		b.OnResolve(api.OnResolveOptions{Filter: "."}, func(i api.OnResolveArgs) (api.OnResolveResult, error) {

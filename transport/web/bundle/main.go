@@ -4,7 +4,7 @@
 //
 //	app.js       the page with everything that it imports
 //	elements.js  the web components with everything that they import, for a <script>
-//	package/*.js the web components and those for React, for a shop's bundler. They import the client, so it has only one
+//	package/*.js the web components and those for React, for a shop's bundler. They import the client, so that a shop has one copy of it
 //	texts/*.js   the languages. All but English are loaded on demand
 //	onsale.js    waiting rooms and presales, loaded on demand
 //	season.js    a run's calendar, and the sale and tickets of packages, loaded on demand
@@ -39,6 +39,7 @@ func main() {
 	}
 }
 
+// run replaces the directory out with the bundles of the modules in the directory sources.
 func run(sources, out string) error {
 	if err := os.RemoveAll(out); err != nil {
 		return err
@@ -128,6 +129,7 @@ func clientExports(sources string) (map[string][]string, error) {
 // exported returns the name that a line declares as an export, "" if it declares none. The client's modules export
 // nothing in any other way.
 func exported(line string) string {
+	// In "export function name(" or "export const name =", the name is the third word.
 	words := strings.FieldsFunc(strings.Replace(line, "async ", "", 1), func(r rune) bool { return strings.ContainsRune(" (=;\n{", r) })
 	if len(words) < 3 || words[0] != "export" {
 		return ""
@@ -156,4 +158,5 @@ func handedOn(module string, names []string) string {
 	return "export { " + strings.Join(list, ", ") + " } from '../usher.js';\n"
 }
 
+// alias returns the name under which usher.js exports a name of one of the client's modules.
 func alias(module, name string) string { return "$" + module + "_" + name }
