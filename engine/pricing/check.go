@@ -246,7 +246,9 @@ func (s *Settings) checkTaxes(*Venue) error {
 		}
 		seen := make(map[string]string)
 		for _, name := range sorted(rates) {
-			switch p, other := rates[name].Percent, seen[normalized(name)]; {
+			p := rates[name].Percent
+			other := seen[normalized(name)]
+			switch {
 			case !isName(name, boxoffice.MaxTypeName):
 				return bad(field+"."+name, "a name must have 1–%d bytes, no control characters, and no leading or trailing spaces", boxoffice.MaxTypeName)
 			case other != "": // a patch that misspells a tax would otherwise charge it twice

@@ -9,19 +9,23 @@ import (
 
 // This file prepares an event's prices for use, and computes fees. A Line is one charge: the price of a ticket, or a fee. Tax is
 // rounded for each charge by itself. Amounts are in minor units, such as cents.
+//
+// A sale is made online or at the counter, and some fees apply to only one of these kinds. A package or a span sells several events
+// ("nights") as a whole, and each night then has a List that prices its share.
 
 // List is Settings prepared for pricing many claims of one kind of sale. The Settings must not change while it is in use.
 type List struct {
 	*Settings
 	currency  string
-	step      int64      // discounts, fees and taxes are multiples of it
-	fees      []namedFee // those of this kind of sale, in the order of their names
-	taxed     bool
-	taxes     *tax.Set
-	typeTaxes map[string]*tax.Set
-	share     *share // this night's share of a sale over several nights; nil for single tickets
+	step      int64               // the smallest amount that can be charged; discounts, fees and taxes are multiples of it
+	fees      []namedFee          // the fees of this kind of sale, in the order of their names
+	taxed     bool                // the event has prices, and some ticket or fee has a tax
+	taxes     *tax.Set            // the event's taxes; nil if it has none
+	typeTaxes map[string]*tax.Set // by ticket type, in place of taxes
+	share     *share              // this night's share of a sale over several nights; nil for single tickets
 }
 
+// namedFee is a fee with the taxes that apply to it. Staff at the counter may have waived it.
 type namedFee struct {
 	name string
 	Fee

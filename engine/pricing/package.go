@@ -62,7 +62,8 @@ type share struct {
 	off     int64 // this night's share of the discount
 }
 
-// discount returns what a voucher takes off a night whose places cost sum. The share may be nil.
+// discount returns what a voucher takes off a night whose places cost sum. Single tickets, whose share is nil, compute the discount
+// themselves, as does a night of a span with a percentage. Other nights use their precomputed share.
 func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	switch {
 	case s == nil, s.isSpan && v.Amount == nil:
@@ -96,7 +97,7 @@ func (s *List) InPackage(sale PackageSale) *List {
 		price, _ := p.Price(place.Category, place.Type)
 		step := payment.Step(price.Currency)
 		for night := range p.Nights {
-			if sale.Nights>>night&1 != 0 {
+			if sale.Nights>>night&1 != 0 { // this night is sold
 				amount := shareOf(price.Amount, step, night, p.Nights)
 				byNight[night] += amount
 				total += amount

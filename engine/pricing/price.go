@@ -9,6 +9,9 @@ import (
 
 // This file computes the bill for a set of places: their prices, less a voucher's discount, plus fees and taxes. List.PriceWith does
 // the work. Amounts are in minor units, such as cents, and are rounded to a step, the smallest amount that can be charged.
+//
+// A package sells the same seat on several events ("nights") at one price, and a span sells consecutive nights at their usual prices.
+// In both, each night makes its own bill, and List.share says what falls to it. A Line is one charge: a ticket's price or a fee.
 
 // Place is a seat, or one place in an area.
 type Place struct {
@@ -152,6 +155,7 @@ type billMemory struct {
 
 // newBill returns a bill for the given number of places, with room for the fees and the taxes.
 func (s *List) newBill(places int) *Bill {
+	// A bill with taxes takes the memory for them from the same allocation.
 	var memory *billMemory
 	if s.taxed {
 		m := new(struct {
@@ -227,7 +231,8 @@ func spread(amounts []int64, sum, off, step int64) {
 		step = 1
 	}
 
-	// Round the running total of the discount rather than each share, so that the shares add up exactly.
+	// Round the running total of the discount rather than each share, so that the shares add up exactly. before is the sum of the
+	// amounts so far, and until is the discount on them, before × off / sum, rounded down to a step.
 	before, taken := int64(0), int64(0)
 	for i, amount := range amounts {
 		before += amount

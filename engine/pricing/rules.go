@@ -79,6 +79,8 @@ func (s *Settings) unaccompanied(name string, count map[string]int) int {
 			company += n
 		}
 	}
+
+	// Each ticket of the company covers PerNeeded tickets, or any number if PerNeeded is 0.
 	if company > 0 && (rule.PerNeeded == 0 || rule.PerNeeded >= count[name]) {
 		return 0
 	}

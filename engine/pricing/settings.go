@@ -19,7 +19,7 @@ type Settings struct {
 	TicketRules   map[string]TicketRule       // by ticket type
 	Taxes         tax.Rates                   // of all tickets and fees that have none of their own
 	TypeTaxes     map[string]tax.Rates        // by ticket type, in place of Taxes
-	Packages      map[string]Package          // those that the event is a night of, by name
+	Packages      map[string]Package          // the packages, such as season tickets, that include this event, by name
 	// AnyAmount rounds discounts and fees to the minor unit, and not to payment.Step. It is for settings from before cluster
 	// version 17, whose bookings must keep their prices.
 	AnyAmount bool

@@ -6,6 +6,9 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
+// This file prices a span: consecutive events ("nights") that are sold together, such as a hotel stay. Each night makes its own bill
+// from its own List of prices, and ShareSpan divides among the nights what counts only once.
+
 // SpanShare is one night's share of the sale of a span, such as a stay. Each night has its usual prices, but the fees per booking
 // and a voucher with a fixed amount count once for all nights. Amounts are in minor units.
 type SpanShare struct {

@@ -35,10 +35,10 @@ type Document struct {
 	FirstUseSeconds int `json:"first_use_seconds"` // how long an admission waits for its holder
 	PollSeconds     int `json:"poll_seconds"`      // the longest safe interval between two reads of the document
 	SpreadSeconds   int `json:"spread_seconds"`    // holders read their drawn positions at random within this time from OpensAt
-	Near            int `json:"near"`              // positions, see IsNear
+	Near            int `json:"near"`              // a holder this close to the front should connect; see IsNear
 
 	Pace   Pace    `json:"pace"`
-	Clock  int64   `json:"clock"`  // a logical clock, in general admissions: see Lane
+	Clock  int64   `json:"clock"`  // a logical clock that ticks once for each admission from the general lane
 	Nights []Night `json:"nights"` // the waiting room's published events
 	Lanes  []Lane  `json:"lanes"`  // the general lane, then the tiers by name
 	// Requested lists pairs of numbers, ascending: a position, and how many tickets are requested up to and including it, for any night.
@@ -46,7 +46,7 @@ type Document struct {
 	Requested []int `json:"requested,omitempty"`
 
 	indexed sync.Once
-	marks   [][]mark // by lane: the start of each run, and the end of the last one
+	marks   [][]mark // by lane: the running totals of Lane.Runs, built on first use
 }
 
 // Night is an event of a waiting room.
@@ -59,7 +59,8 @@ type Night struct {
 
 // Lane is one line of a waiting room: the general one, or that of a tier. Admissions alternate between the lanes.
 type Lane struct {
-	// A tier gets Share admissions per Every general admissions. It has had Served since Document.Clock was at Base.
+	// A tier is a class of buyers with priority; Tier is empty for the general lane. A tier gets Share admissions for every Every
+	// general admissions. Served counts its admissions since Document.Clock had the value Base.
 	Tier   string `json:"tier,omitempty"`
 	Every  int64  `json:"every,omitempty"`
 	Share  int64  `json:"share,omitempty"`

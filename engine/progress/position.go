@@ -32,7 +32,7 @@ func (d *Document) laneOf(t Ticket) (int, bool) {
 func (d *Document) position(lane, drawn int) int {
 	rank := d.rank(lane, drawn)
 	due := d.Clock + rank // due is the value of Clock at which the position is admitted
-	n := rank
+	n := rank             // the position so far
 	if l := &d.Lanes[lane]; lane > 0 {
 		// A tier's ticket is due at the tick, rounded up, at which the tier has earned Served+rank admissions. One general ticket goes
 		// first for each tick until then.
@@ -76,7 +76,8 @@ func (d *Document) rank(lane, drawn int) int64 {
 	return from.waiting + (ahead-from.tickets)*(to.waiting-from.waiting)/(to.tickets-from.tickets) + 1
 }
 
-// index turns each lane's Runs into running totals, which rank can search.
+// index turns each lane's Runs into running totals, which rank can search. Runs divides the lane into stretches, and lists two numbers
+// for each: its length, and how many of its tickets still wait.
 func (d *Document) index() {
 	for _, l := range d.Lanes {
 		marks := make([]mark, 1+len(l.Runs)/2)

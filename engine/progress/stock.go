@@ -1,5 +1,8 @@
 package progress
 
+// This file lets a buyer in a waiting room compare what is left with what the people ahead have requested. Both come from the Document
+// that all waiting buyers share. A room may serve several events, its "nights".
+
 // Stock says what an event has for those who wait in a line.
 type Stock struct {
 	Left       int        `json:"left"`               // free seats and places; held ones may come back
@@ -23,18 +26,19 @@ type Category struct {
 	LaterMaxPrice int64 `json:"later_max_price,omitempty"`
 }
 
-// RequestedAhead returns how many tickets have been requested, for any night, by the people ahead of a waiting ticket. Requested gives
-// running totals at some positions, and the result is interpolated between them. Holders without a request do not count.
+// RequestedAhead returns how many tickets have been requested, for any night, by the people ahead of a waiting ticket. Requested lists
+// pairs of a position and the running total up to it, and the result is interpolated between them. Holders without a request do not
+// count.
 func (d *Document) RequestedAhead(t Ticket) int {
 	ahead := int64(max(d.Position(t)-1, 0))
 	var position, tickets int64
 	for i := 0; i+1 < len(d.Requested); i += 2 {
-		next, more := int64(d.Requested[i]), int64(d.Requested[i+1])
-		if ahead < next {
-			return int(tickets + (ahead-position)*(more-tickets)/(next-position))
+		nextPosition, nextTickets := int64(d.Requested[i]), int64(d.Requested[i+1])
+		if ahead < nextPosition {
+			return int(tickets + (ahead-position)*(nextTickets-tickets)/(nextPosition-position))
 		}
-		position = next
-		tickets = more
+		position = nextPosition
+		tickets = nextTickets
 	}
 	return int(tickets)
 }

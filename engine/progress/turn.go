@@ -5,6 +5,8 @@ import "slices"
 // This file tells a waiting buyer, from the progress document that all buyers share, whether their turn is near or has come. A waiting
 // room may serve several events ("nights"), and has a lane for each priority tier. The "front" of a lane is its first position that
 // still waits for a given night.
+//
+// Ticket.Drawn is the ticket's fixed position in its lane. A ticket is skipped while its nights have nothing left.
 
 // Night returns the event that a ticket would buy: the first wanted one with something left, or else the first wanted one.
 // NothingLeft and SaleOver are set if they are true of all wanted events. ok is false if the document lists none of them.
@@ -29,7 +31,13 @@ func (d *Document) Night(t Ticket) (n Night, ok bool) {
 // Lane.CheckUpTo.
 func (d *Document) Passed(t Ticket) bool {
 	lane, ok := d.laneOf(t)
-	return ok && (t.Drawn <= d.Lanes[lane].CheckUpTo || d.anyFront(lane, t, func(_ Night, front int) bool { return t.Drawn < front }))
+	if !ok {
+		return false
+	}
+
+	// The fronts do not show admissions for unpublished nights. CheckUpTo is the last position that has such an admission.
+	frontIsPast := func(_ Night, front int) bool { return t.Drawn < front }
+	return t.Drawn <= d.Lanes[lane].CheckUpTo || d.anyFront(lane, t, frontIsPast)
 }
 
 // IsNear reports whether the holder should connect: admission has passed the ticket, or is fewer than Near positions away

@@ -34,7 +34,7 @@ func (d *Document) ETA(t Ticket) *Span {
 	if d.Phase == "before" && d.OpensAt != nil {
 		opensIn = max(d.OpensAt.Sub(d.ServerTime), 0)
 	}
-	if t.Drawn == 0 {
+	if t.Drawn == 0 { // the ticket is in the lobby, where it waits for the draw to give it a position
 		return d.Pace.LobbyWait(d.InLobby, opensIn)
 	}
 	return d.Pace.Wait(d.Position(t), opensIn)

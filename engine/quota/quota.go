@@ -63,6 +63,10 @@ func (e *Error) Error() string {
 // Unwrap returns ErrExceeded.
 func (*Error) Unwrap() error { return ErrExceeded }
 
+// directoryGroup is the Raft group of the directory, the cluster's record of events, charts and quotas. The directory calls what a
+// quota limits a Resource, and keeps limits and usage in arrays that are indexed by it.
+const directoryGroup = 0
+
 // cluster is what Quotas needs of the replicas.
 type cluster interface {
 	Reader(group int) *raftfsm.Group
@@ -118,11 +122,11 @@ func (quotas *Quotas) Usage(ctx context.Context, venueID string) (Usage, error) 
 	if err := q.ready(ctx, input.CheckID("venue_id", venueID)); err != nil {
 		return Usage{}, err
 	}
-	if err := q.replicas.AwaitFreshness(ctx, 0); err != nil {
+	if err := q.replicas.AwaitFreshness(ctx, directoryGroup); err != nil {
 		return Usage{}, err
 	}
 	u := Usage{VenueID: venueID, Quotas: make(map[Name]Use)}
-	return u, q.replicas.Reader(0).ViewDirectory(func(d *directory.Directory) {
+	return u, q.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) {
 		used, counted := d.Usage(venueID, q.venues(ctx))
 		for r, limit := range d.Limits(venueID) {
 			use := Use{Used: used[r], Counted: counted[r], Limit: limit, Default: limit == Default}
@@ -147,6 +151,8 @@ func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
 	if err := q.ready(ctx, input.CheckID("venue_id", c.VenueID)); err != nil {
 		return Usage{}, err
 	}
+
+	// Build a command that changes only the named limits.
 	cmd := &directory.SetQuota{Venue: c.VenueID}
 	for r := range cmd.Limits {
 		cmd.Limits[r] = directory.Unchanged
@@ -161,10 +167,12 @@ func (quotas *Quotas) Set(ctx context.Context, c Change) (Usage, error) {
 		}
 		cmd.Limits[r] = c.Limits[name]
 	}
-	if _, err := q.replicas.Commit(ctx, 0, cmd); err != nil {
+
+	// Commit the command, and wait until this node has applied it. Applied marks the later errors as coming after a successful change.
+	if _, err := q.replicas.Commit(ctx, directoryGroup, cmd); err != nil {
 		return Usage{}, err
 	}
-	if err := q.replicas.AwaitWrites(ctx, 0); err != nil {
+	if err := q.replicas.AwaitWrites(ctx, directoryGroup); err != nil {
 		return Usage{}, replicas.Applied(err)
 	}
 	u, err := quotas.Usage(ctx, c.VenueID)

@@ -21,10 +21,10 @@ import (
 
 // booking holds what reports need of a booking's record in one event. It shares no memory that the state changes.
 type booking struct {
-	billing.Share
-	number uint32
-	seats  []seat         // one for each of the night's tickets
-	ledger *ledger.Ledger // the event's share, set by complete; nil if nothing has a price
+	billing.Share                // the whole Booking, the index of this event's Night in it, and that night's tickets in Detail
+	number        uint32         // of the booking's record in the event
+	seats         []seat         // one for each of the night's tickets
+	ledger        *ledger.Ledger // the event's share, set later by service.complete; nil if nothing has a price
 }
 
 // seat says where a ticket is, and whether it was used.
@@ -36,7 +36,8 @@ type seat struct {
 	enteredAt int64 // unix ms
 }
 
-// readBooking reads booking n, which must not be the record of a payment for a move.
+// readBooking copies booking record n of the viewed event. A surcharge for a move to other seats has a record of its own, and n must
+// not be such a record.
 func readBooking(v txn.View, n uint32) (booking, error) {
 	share, err := billing.LoadShare(v, n)
 	if err != nil {
@@ -44,17 +45,19 @@ func readBooking(v txn.View, n uint32) (booking, error) {
 	}
 	b := booking{Share: share, number: n, seats: make([]seat, len(share.Detail.Tickets))}
 	for i := range b.seats {
-		t := &share.Detail.Tickets[i]
+		ticket := &share.Detail.Tickets[i]
 		s := &b.seats[i]
-		if no, _, inArea := inventory.SplitCode(t.Seat); inArea {
-			area := &v.Chart.Areas()[no]
+
+		// A ticket's Seat is either the number of a seat, or a code for a standing area. An area counts as a section.
+		if areaNo, _, inArea := inventory.SplitCode(ticket.Seat); inArea {
+			area := &v.Chart.Areas()[areaNo]
 			s.category = area.Category
 			s.section = area.AreaID
 		} else {
-			s.category = v.Chart.Category(t.Seat)
-			s.section = v.Chart.Section(t.Seat)
+			s.category = v.Chart.Category(ticket.Seat)
+			s.section = v.Chart.Section(ticket.Seat)
 		}
-		if entry, used := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: n, Code: t.Key}); used {
+		if entry, used := v.Office.CheckinOf(boxoffice.TicketRef{Event: v.No, Booking: n, Code: ticket.Key}); used {
 			s.checkedIn = true
 			s.door = entry.Door
 			s.enteredAt = entry.At
@@ -86,30 +89,27 @@ func (b *booking) count() (sold, valid int) {
 // entryPeriod is the length of the items of ByTime. All time zones differ from UTC by a multiple of it.
 const entryPeriod = 5 * time.Minute
 
-// adder adds bookings up.
+// adder adds up the bookings of one event.
 type adder struct {
-	cells
-	zone        *time.Location
-	currency    string // of the event
-	lastMovedAt int64  // when money last moved, unix ms
+	cells                      // the sums so far, one for each item
+	zone        *time.Location // of the event
+	currency    string         // of the event
+	lastMovedAt int64          // when money last moved, unix ms
 
+	// Tax is summed apart from the cells.
 	taxes   taxSums
-	taxKeys map[tax.Key]string // the results of TaxKey
+	taxKeys map[tax.Key]string // caches the results of TaxKey
 
+	// repeats counts the bookings that an earlier night counts too, so that a report on several events can subtract them.
 	repeats repeats
-	earlier eventList // the earlier nights of the booking that is being added
-	tickets []sums    // what each ticket of that booking adds
 
-	day            string // the last result of dayOf, which holds from dayFrom until before dayTo
+	// These fields describe the booking that is being added.
+	earlier eventList // its nights before this event
+	tickets []sums    // what each of its tickets adds
+
+	// dayOf caches its last result, which is valid for the times from dayFrom until before dayTo.
+	day            string
 	dayFrom, dayTo time.Time
-}
-
-// addItem adds sums of the booking that is being added to an item.
-func (a *adder) addItem(h heading, s *sums) {
-	a.add(h, s)
-	if s.bookings > 0 && a.earlier != "" {
-		a.repeats.add(repeat{h, a.earlier}, s.bookings)
-	}
 }
 
 // addBooking adds a booking to the event's total, and to its items in every grouping.
@@ -118,7 +118,7 @@ func (a *adder) addBooking(b *booking) {
 	if b.ledger != nil {
 		currency = b.ledger.Currency
 	}
-	add := func(by By, key string, s *sums) { a.addItem(heading{by, key, currency}, s) }
+	add := func(by By, key string, amounts *sums) { a.addItem(heading{by, key, currency}, amounts) }
 	figures := b.Booking.TicketFigures(b.Night, b.ledger)
 	a.setTickets(b, figures)
 	a.earlier = earlierNights(b.Booking.Nights[:b.Night])
@@ -127,35 +127,35 @@ func (a *adder) addBooking(b *booking) {
 	var whole sums
 	hasOneVoucher := true
 	for i := range a.tickets {
-		s := &a.tickets[i]
-		t, place := b.ticket(i)
-		whole.add(s)
-		add(ByCategory, place.category, s)
-		add(BySection, place.section, s)
-		add(ByTicketType, t.Type, s)
-		add(ByChannel, t.Channel, s)
-		if s.checkedIn > 0 {
+		amounts := &a.tickets[i]
+		ticket, place := b.ticket(i)
+		whole.add(amounts)
+		add(ByCategory, place.category, amounts)
+		add(BySection, place.section, amounts)
+		add(ByTicketType, ticket.Type, amounts)
+		add(ByChannel, ticket.Channel, amounts)
+		if amounts.checkedIn > 0 {
 			entered := &sums{tickets: 1, checkedIn: 1}
 			add(ByDoor, place.door, entered)
 			add(ByTime, localtime.FromLog(place.enteredAt).Truncate(entryPeriod).In(a.zone).Format(time.RFC3339), entered)
 		}
-		hasOneVoucher = hasOneVoucher && t.Voucher == b.Detail.Voucher
+		hasOneVoucher = hasOneVoucher && ticket.Voucher == b.Detail.Voucher
 	}
 	add("", "", &whole) // the event's total
 	if hasOneVoucher {
 		add(ByVoucher, b.Detail.Voucher, &whole)
 	} else { // exchanges have brought tickets of sales with different vouchers together
 		for i := range a.tickets {
-			t, _ := b.ticket(i)
-			add(ByVoucher, t.Voucher, &a.tickets[i])
+			ticket, _ := b.ticket(i)
+			add(ByVoucher, ticket.Voucher, &a.tickets[i])
 		}
 	}
 
 	// The counts go with the sale's payment, and the money with each entry of the ledger.
-	addPayment := func(e *ledger.Entry, s *sums) {
-		add(ByPaymentMethod, e.Method, s)
-		add(BySeller, e.Seller, s)
-		add(ByDay, a.dayOf(cmp.Or(e.At, b.sale().At)), s)
+	addPayment := func(e *ledger.Entry, amounts *sums) {
+		add(ByPaymentMethod, e.Method, amounts)
+		add(BySeller, e.Seller, amounts)
+		add(ByDay, a.dayOf(cmp.Or(e.At, b.sale().At)), amounts)
 	}
 	whole.Figures = account.Figures{}
 	addPayment(b.sale(), &whole)
@@ -173,7 +173,16 @@ func (a *adder) addBooking(b *booking) {
 	a.lastMovedAt = max(a.lastMovedAt, lastMovement(b.ledger))
 }
 
-// setTickets sets a.tickets to what each of a booking's tickets adds. The booking itself counts with its first ticket that is left.
+// addItem adds sums of the booking that is being added to an item.
+func (a *adder) addItem(h heading, s *sums) {
+	a.add(h, s)
+	if s.bookings > 0 && a.earlier != "" {
+		a.repeats.add(repeat{h, a.earlier}, s.bookings)
+	}
+}
+
+// setTickets sets a.tickets to what each of a booking's tickets adds. The booking itself is counted with its first ticket that is not
+// cancelled, or with its first ticket if all are.
 func (a *adder) setTickets(b *booking, figures []account.TicketFigures) {
 	a.tickets = a.tickets[:0]
 	for i := range figures {
@@ -193,7 +202,8 @@ func (a *adder) setTickets(b *booking, figures []account.TicketFigures) {
 	}
 }
 
-// ticket returns the ticket that an element of account.Booking.TicketFigures is for. A night without tickets has an empty one.
+// ticket returns the ticket and the seat for element i of account.Booking.TicketFigures. A night without tickets still has one
+// element, for which ticket returns an empty ticket and seat.
 func (b *booking) ticket(i int) (*account.Ticket, *seat) {
 	if i == len(b.seats) {
 		return &account.Ticket{Voucher: b.Detail.Voucher}, new(seat)
@@ -201,7 +211,8 @@ func (b *booking) ticket(i int) (*account.Ticket, *seat) {
 	return &b.Detail.Tickets[i], &b.seats[i]
 }
 
-// dayOf returns a time's date in the event's zone. Most bookings were made within minutes of the one before.
+// dayOf returns a time's date in the event's zone. The date cannot change within an entryPeriod, and most bookings were made within
+// minutes of the previous booking, so the result is cached for that period.
 func (a *adder) dayOf(t time.Time) string {
 	if t.Before(a.dayFrom) || !t.Before(a.dayTo) {
 		a.dayFrom = t.Truncate(entryPeriod)

@@ -1,13 +1,14 @@
 package report
 
 import (
-	"cmp"
 	"context"
 	"sync"
 
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 	"github.com/usherhq/usher/engine/internal/core/replicas"
 )
+
+// This file caches the sums from which reports are made, so that an event that has not changed is not read again.
 
 const (
 	// maxCells bounds the memory of all tallies, at about 120 bytes for each cell.
@@ -20,16 +21,16 @@ const (
 // keeps the layouts of charts. It is safe for concurrent use.
 type cache struct {
 	mu      sync.Mutex
-	events  map[string]*entry
-	cells   int
-	layouts map[[32]byte]*layout
+	events  map[string]*entry    // by event id
+	cells   int                  // the sum of the sizes of all entries
+	layouts map[[32]byte]*layout // the sections and categories of each chart, by the chart's hash
 }
 
 // entry is an event's slot in the cache.
 type entry struct {
 	turn  chan struct{} // a lock: full while the tally is recomputed, so that concurrent callers share the work
 	tally *tally        // guarded by turn
-	size  int           // guarded by cache.mu
+	size  int           // of the tally, in cells; guarded by cache.mu
 }
 
 // renew calls fn with an event's cached tally, which may be nil, and stores the tally that fn returns. Calls for one event take turns.
@@ -47,6 +48,7 @@ func (c *cache) renew(ctx context.Context, eventID string, fn func(old *tally) (
 	return t, err
 }
 
+// entry returns an event's slot, and creates the slot if there is none.
 func (c *cache) entry(eventID string) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -80,65 +82,21 @@ func (c *cache) resize(eventID string, e *entry, size int) {
 	}
 }
 
-// layout lists the categories and sections of a chart, in the chart's order, with their capacities.
-type layout struct {
-	capacity int
-	zones    map[By][]zone
-}
-
-// zone is a category or a section.
-type zone struct {
-	key, name string
-	capacity  int
-}
-
-func (c *cache) layoutOf(ref *catalog.Event) *layout {
+// layoutOf returns the layout of an event's chart. Layouts are cached by the hash of the chart, and all are dropped when there are too
+// many.
+func (c *cache) layoutOf(event *catalog.Event) *layout {
 	c.mu.Lock()
-	l := c.layouts[ref.ChartSum]
+	l := c.layouts[event.ChartSum]
 	c.mu.Unlock()
 	if l != nil {
 		return l
 	}
-	l = newLayout(ref)
+	l = newLayout(event)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.layouts == nil || len(c.layouts) == maxLayouts {
 		c.layouts = make(map[[32]byte]*layout)
 	}
-	c.layouts[ref.ChartSum] = l
-	return l
-}
-
-func newLayout(ref *catalog.Event) *layout {
-	c := ref.Chart.Shown().Chart()
-	l := &layout{zones: make(map[By][]zone)}
-	ofCategory := make(map[string]int)
-	add := func(by By, key, name string, capacity int) {
-		l.zones[by] = append(l.zones[by], zone{key, cmp.Or(name, key), capacity})
-	}
-	for _, s := range c.Sections {
-		seats := 0
-		for _, row := range s.Rows {
-			seats += len(row.Seats)
-			for i := range row.Seats {
-				ofCategory[row.Seats[i].Category]++
-			}
-		}
-		add(BySection, s.Name, s.DisplayName, seats)
-		l.capacity += seats
-	}
-	for _, a := range c.Areas {
-		add(BySection, a.AreaID, a.Name, a.Capacity)
-		ofCategory[a.Category] += a.Capacity
-		l.capacity += a.Capacity
-	}
-	for _, k := range c.Categories {
-		if ofCategory[k.Name] > 0 {
-			add(ByCategory, k.Name, k.DisplayName, ofCategory[k.Name])
-		}
-	}
-	if ofCategory[""] > 0 {
-		add(ByCategory, "", "", ofCategory[""])
-	}
+	c.layouts[event.ChartSum] = l
 	return l
 }

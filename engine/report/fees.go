@@ -16,15 +16,19 @@ func (svc *Service) Fees(ctx context.Context, bookingID string) (map[string]int6
 	if err := s.ready(ctx); err != nil {
 		return nil, err
 	}
+
+	// Load the booking with all its events ("nights"). OneRead makes the reads wait only once for each group's replica to be current.
 	ctx = replicas.OneRead(ctx)
-	ref, n, err := catalog.BookingID(bookingID)(ctx, s.catalog)
+	event, number, err := catalog.BookingID(bookingID)(ctx, s.catalog)
 	if err != nil {
 		return nil, err
 	}
-	whole, err := billing.Read(ctx, ref, n, txn.Fresh, nil)
+	whole, err := billing.Read(ctx, event, number, txn.Fresh, nil)
 	if err != nil {
 		return nil, err
 	}
+
+	// Add up the fees of each night whose tickets were loaded.
 	fees := map[string]int64{}
 	for i, night := range whole.Nights {
 		if night.Detail == nil {

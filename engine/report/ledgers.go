@@ -55,22 +55,24 @@ func (svc *Service) Ledgers(ctx context.Context, q LedgerQuery, fn func(Share)) 
 
 // sharesOf calls fn for each ledger in one block of an event's bookings that has moved money at or after since, in unix ms.
 func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64, fn func(Share)) error {
-	ref, err := s.catalog.Event(ctx, t.id)
+	event, err := s.catalog.Event(ctx, t.id)
 	if err != nil {
 		return err
 	}
-	list, err := txn.Get(ctx, ref, func(v txn.View) ([]booking, error) { return readBlock(v, block, t.records) })
+	bookings, err := txn.Get(ctx, event, func(v txn.View) ([]booking, error) { return readBlock(v, block, t.records) })
 	if err == nil {
-		list, err = s.complete(ctx, ref, list, make(sources))
+		bookings, err = s.complete(ctx, event, bookings, make(sources))
 	}
 	if err != nil {
 		return err
 	}
-	for _, b := range list {
+
+	// Report the ledgers. A booking over several events has a Link to its first event, which knows the id of the whole booking.
+	for _, b := range bookings {
 		if b.ledger == nil || lastMovement(b.ledger) < since {
 			continue
 		}
-		share := Share{EventID: ref.ID, BookingID: ref.BookingID(b.number), Ledger: b.ledger}
+		share := Share{EventID: event.ID, BookingID: event.BookingID(b.number), Ledger: b.ledger}
 		share.Sold, share.Tickets = b.count()
 		if b.Link != nil {
 			share.BookingID = b.Link.BookingID

@@ -11,11 +11,14 @@ import (
 // cached sums, of each. A report on several events must count it only with the first of them, and which that is depends on the
 // report's dates and on its caller. So a tally also notes which earlier nights its bookings have, and the report subtracts the
 // repeats.
+//
+// A "heading" names one sum: a grouping (by), a key in that grouping, and a currency. An empty grouping means the total. A "sheet" is
+// a report in one currency while it is being added up.
 
-// eventList is a list of events that can be a map's key. Each takes keySize bytes.
+// eventList is a list of events, encoded as a string so that it can be a map's key. Each event takes keySize bytes.
 type eventList string
 
-const keySize = 2 + 4 // a group and an event's number
+const keySize = 2 + 4 // the event's Raft group, and its number in that group
 
 // earlierNights encodes the given nights as an eventList, and omits the nights that have ended.
 func earlierNights(nights []account.Night) eventList {
@@ -35,7 +38,8 @@ func earlierNights(nights []account.Night) eventList {
 // hasAnyOf reports whether one of the events is in a set.
 func (l eventList) hasAnyOf(events map[catalog.Key]bool) bool {
 	for rest := []byte(l); len(rest) > 0; rest = rest[keySize:] {
-		if events[catalog.Key{Group: int(binary.BigEndian.Uint16(rest)), No: binary.BigEndian.Uint32(rest[2:])}] {
+		event := catalog.Key{Group: int(binary.BigEndian.Uint16(rest)), No: binary.BigEndian.Uint32(rest[2:])}
+		if events[event] {
 			return true
 		}
 	}

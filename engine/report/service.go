@@ -15,13 +15,16 @@ import (
 )
 
 // This file has the entry points for reports. Each finds the "tally" of every event concerned, which is that event's sums for all
-// groupings, and adds the tallies up. Tallies are cached, and recomputed only when the event's "stamp" has changed.
+// groupings, and adds the tallies up. Tallies are cached, and recomputed only when the event's "stamp", a fingerprint of
+// its state and settings, has changed.
 
 // Service makes reports. Its methods are safe for concurrent use, and read at the consistency level of their context.
 type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
+// service is the state behind a Service. Its ready function returns an error if the engine cannot serve a call, or if one of the given
+// results of input checks is an error.
 type service struct {
 	catalog *catalog.Catalog
 	ready   func(context.Context, ...error) error
@@ -44,6 +47,7 @@ func New(c engineCatalog, ready func(context.Context, ...error) error) *Service 
 	return &Service{&service{catalog: c, ready: ready}}
 }
 
+// salesBy lists the groupings that a report on sales can have.
 var salesBy = []By{ByCategory, BySection, ByTicketType, ByChannel, ByVoucher, ByPaymentMethod, BySeller, ByDay, ByTax}
 
 // Event returns the sales of an event as they were at one moment. Errors: engine.ErrUnknownEvent, *engine.InvalidError, read errors.
@@ -107,15 +111,16 @@ func checkDates(from, to string) error {
 	return nil
 }
 
+// ofEvent checks that a query asks for an allowed grouping, and returns the current tally of its event.
 func (s *service) ofEvent(ctx context.Context, q EventQuery, allowed ...By) (*tally, error) {
 	if err := s.ready(ctx, input.OneOf("by", q.By, allowed...)); err != nil {
 		return nil, err
 	}
-	ref, _, err := catalog.EventID(q.EventID)(ctx, s.catalog)
+	event, _, err := catalog.EventID(q.EventID)(ctx, s.catalog)
 	if err != nil {
 		return nil, err
 	}
-	return s.tallyOf(replicas.OneRead(ctx), ref.ID, ref.Group)
+	return s.tallyOf(replicas.OneRead(ctx), event.ID, event.Group)
 }
 
 // eachEvent calls fn with the tallies of the events that the caller is staff of, by date.
@@ -128,14 +133,14 @@ func (s *service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tall
 		return err
 	}
 	caller := s.catalog.Identity(ctx)
-	for l := range events {
-		if !caller.IsStaffOf(l.ID) {
+	for listed := range events {
+		if !caller.IsStaffOf(listed.ID) {
 			continue
 		}
-		if l.Halted {
-			return outcome.ErrHalted // a sum that lacks some money would be taken for the whole
+		if listed.Halted {
+			return outcome.ErrHalted // the event's group has stopped, and a sum without the event would look complete
 		}
-		t, err := s.tallyOf(ctx, l.ID, int(l.Group))
+		t, err := s.tallyOf(ctx, listed.ID, int(listed.Group))
 		if err == nil {
 			err = fn(t)
 		}
@@ -146,30 +151,32 @@ func (s *service) eachEvent(ctx context.Context, f catalog.Filter, fn func(*tall
 	return nil
 }
 
-// tallyOf returns the current sums of an event. If it has not changed, it is not loaded, and stays in the archive.
+// tallyOf returns the current sums of an event. An event that has not changed since its cached tally is not loaded, so an archived
+// event stays out of memory.
 func (s *service) tallyOf(ctx context.Context, eventID string, group int) (*tally, error) {
 	if err := s.catalog.Replicas.AwaitFreshness(ctx, group); err != nil {
 		return nil, err
 	}
 	return s.cache.renew(ctx, eventID, func(old *tally) (_ *tally, err error) {
-		// The cached tally is current if neither the event nor the other events of its bookings have changed.
+		// A booking over several events keeps its ledger with the first event, so a tally has those events as its sources. The cached
+		// tally is current if neither the event nor its sources have changed.
 		var now stamp
-		var partsChanged bool
+		var ledgersChanged bool
 		if old != nil {
-			partsChanged, err = old.sources.changed(ctx, s)
+			ledgersChanged, err = old.sources.changed(ctx, s)
 			if err == nil {
 				now, err = s.stampOf(eventID, group)
 			}
-			isCurrent := !partsChanged && now == old.stamp && now != (stamp{})
+			isCurrent := !ledgersChanged && now == old.stamp && now != (stamp{})
 			if err != nil || isCurrent {
 				return old, err
 			}
 		}
-		ref, err := s.catalog.Event(ctx, eventID)
+		event, err := s.catalog.Event(ctx, eventID)
 		if err != nil {
 			return nil, err
 		}
-		return s.newTally(ctx, ref, old, partsChanged)
+		return s.newTally(ctx, event, old, ledgersChanged)
 	})
 }
 

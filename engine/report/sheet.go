@@ -16,6 +16,59 @@ import (
 // for each item of each grouping. The cells of the requested grouping become the rows of a "sheet", and there is one sheet for each
 // currency.
 
+// newReport adds up the tallies of some events, grouped as by says. A positive top limits the number of items.
+func newReport(by By, top int, tallies []*tally) Report {
+	main := mainCurrency(tallies)
+	sheets := make(map[string]*sheet)
+	sheetOf := func(currency string) *sheet {
+		currency = cmp.Or(currency, main)
+		if sheets[currency] == nil {
+			sheets[currency] = &sheet{by: by, byKey: make(map[string]*row)}
+		}
+		return sheets[currency]
+	}
+
+	// Add up the cells, and then the tax.
+	for _, t := range tallies {
+		sheetOf(t.currency).addEvent(t)
+		for i := range t.cells {
+			if c := &t.cells[i]; c.by == "" || c.by == by {
+				sheetOf(c.currency).addCell(t, c)
+			}
+		}
+	}
+	for _, t := range tallies {
+		for h, sum := range t.taxes {
+			// A currency has no sheet if all its bookings came to nothing, such as those whose payment failed.
+			if s := sheets[h.currency]; s != nil {
+				s.addTax(t, h, sum)
+			}
+		}
+	}
+
+	// A booking over several of these events has been counted in each. Keep it only in the first.
+	events := make(map[catalog.Key]bool, len(tallies))
+	for _, t := range tallies {
+		events[t.key] = true
+	}
+	for _, t := range tallies {
+		for r, bookings := range t.repeats {
+			if (r.by == "" || r.by == by) && r.earlier.hasAnyOf(events) {
+				sheetOf(r.currency).subtractRepeats(r, bookings)
+			}
+		}
+	}
+
+	// Convert the sheets, the main currency first.
+	r := Report{By: by, Events: len(tallies), Sales: sheetOf(main).sales(main, top)}
+	for _, currency := range slices.Sorted(maps.Keys(sheets)) {
+		if currency != main {
+			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency, top))
+		}
+	}
+	return r
+}
+
 // sheet collects the rows of a report in one currency.
 type sheet struct {
 	by    By
@@ -24,6 +77,7 @@ type sheet struct {
 	byKey map[string]*row
 }
 
+// row is an item of a report, or its total, while it is being added up.
 type row struct {
 	sums
 	key, name string
@@ -40,6 +94,7 @@ func (s *sheet) fold(key string) string {
 	return key
 }
 
+// row returns the row for a key, and adds it if there is none.
 func (s *sheet) row(key string) *row {
 	r := s.byKey[s.fold(key)]
 	if r == nil {
@@ -59,12 +114,12 @@ func (s *sheet) addEvent(t *tally) {
 	if s.by == ByEvent {
 		zones = []zone{{t.id, t.title, t.layout.capacity}}
 	}
-	for _, p := range zones {
-		r := s.row(p.key)
-		r.name = p.name
+	for _, z := range zones {
+		r := s.row(z.key)
+		r.name = z.name
 		r.ordered = true
 		if !t.basis.cancelled {
-			r.capacity += p.capacity
+			r.capacity += z.capacity
 		}
 	}
 }
@@ -72,6 +127,7 @@ func (s *sheet) addEvent(t *tally) {
 // houseSeats is the channel through which the console's counter sells blocked seats.
 const houseSeats = "counter.house-seats"
 
+// addCell adds a cell of tally t to the total or to its row. It ignores the cells of other groupings.
 func (s *sheet) addCell(t *tally, c *cell) {
 	switch {
 	case c.by == "" && s.by == ByEvent: // a cell without by is its event's total
@@ -135,6 +191,8 @@ func (s *sheet) cut(top int) (rest row) {
 	return rest
 }
 
+// sales converts the sheet to its public form. If top is positive, at most that many rows become items, and the others are summed up
+// as the rest.
 func (s *sheet) sales(currency string, top int) Sales {
 	if s.by == ByTax {
 		s.completeRates()
@@ -157,60 +215,8 @@ func (s *sheet) sales(currency string, top int) Sales {
 	return out
 }
 
-// newReport adds up the tallies of some events.
-func newReport(by By, top int, tallies []*tally) Report {
-	main := mainCurrency(tallies)
-	sheets := make(map[string]*sheet)
-	sheetOf := func(currency string) *sheet {
-		currency = cmp.Or(currency, main)
-		if sheets[currency] == nil {
-			sheets[currency] = &sheet{by: by, byKey: make(map[string]*row)}
-		}
-		return sheets[currency]
-	}
-
-	// Add up the cells, and then the tax.
-	for _, t := range tallies {
-		sheetOf(t.currency).addEvent(t)
-		for i := range t.cells {
-			if c := &t.cells[i]; c.by == "" || c.by == by {
-				sheetOf(c.currency).addCell(t, c)
-			}
-		}
-	}
-	for _, t := range tallies {
-		for h, sum := range t.taxes {
-			// A currency has no sheet if all its bookings came to nothing, such as those whose payment failed.
-			if s := sheets[h.currency]; s != nil {
-				s.addTax(t, h, sum)
-			}
-		}
-	}
-
-	// A booking over several of these events has been counted in each. Keep it only in the first.
-	events := make(map[catalog.Key]bool, len(tallies))
-	for _, t := range tallies {
-		events[t.key] = true
-	}
-	for _, t := range tallies {
-		for r, bookings := range t.repeats {
-			if (r.by == "" || r.by == by) && r.earlier.hasAnyOf(events) {
-				sheetOf(r.currency).subtractRepeats(r, bookings)
-			}
-		}
-	}
-
-	// Convert the sheets, the main currency first.
-	r := Report{By: by, Events: len(tallies), Sales: sheetOf(main).sales(main, top)}
-	for _, currency := range slices.Sorted(maps.Keys(sheets)) {
-		if currency != main {
-			r.OtherCurrencies = append(r.OtherCurrencies, sheets[currency].sales(currency, top))
-		}
-	}
-	return r
-}
-
-// hideKeys replaces the items' keys by numbers. It sorts by revenue first, because alphabetical order would hint at the keys.
+// hideKeys replaces the items' keys, which are voucher codes, by numbers. It sorts by revenue first, because alphabetical order would
+// hint at the codes. The item without a key stays last and unchanged.
 func (r *Report) hideKeys() {
 	n := 0
 	for _, sales := range append([]Sales{r.Sales}, r.OtherCurrencies...) {

@@ -24,6 +24,9 @@ import (
 // group's feed tells which bookings have changed meanwhile, and their blocks are read again. The walk ends under a lock in which
 // no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold again during the walk counts once.
 // The next report continues from there.
+//
+// The feed is the group's log of changed bookings, numbered by seq. An event numbers its booking records from 1, and v.No is the
+// event's own number in its group. A "cell" is the sums of one item of a report, such as one category.
 
 const (
 	blockSize = 64 // booking records
@@ -38,10 +41,11 @@ const (
 	keptBlocks = 8
 )
 
-// stamp changes whenever the sums of an event may have, except for its shares of other events' ledgers.
+// stamp is a fingerprint of an event. It changes whenever the event's sums may have, unless the change is in a ledger that another
+// event stores.
 type stamp struct {
-	digest    uint64
-	settings  uint32
+	digest    uint64 // a hash of the event's state
+	settings  uint32 // the version of its settings
 	cancelled bool
 }
 
@@ -51,24 +55,28 @@ func stampOf(o *boxoffice.Office, event uint32) stamp {
 
 // tally holds the sums of one event. It never changes.
 type tally struct {
+	// These fields describe the event.
 	key                 catalog.Key
 	id, title, currency string
 	layout              *layout
 	types               map[string]eventspec.TicketTypeInfo
-	cells               []cell
-	taxes               taxSums
-	repeats             repeats
-	lastMovedAt         int64 // when money last moved, unix ms
 
-	movements [][]Movement // by block
+	// These fields hold the sums of all blocks.
+	cells       []cell
+	taxes       taxSums
+	repeats     repeats // the bookings that an earlier event counts too
+	lastMovedAt int64   // when money last moved, unix ms
 
-	stamp   stamp // zero if the sums are not those of one moment
-	sources sources
+	movements [][]Movement // the sales of each second, by block
+
+	// These fields tell whether the tally is still current.
+	stamp   stamp   // zero if the sums are not those of one moment
+	sources sources // the other events from which ledgers were read, with their digests
 
 	// These let the next walk continue.
 	basis   basis
-	seq     uint64 // the blocks include the feed's changes up to here
-	records uint32
+	seq     uint64  // the blocks include the feed's changes up to here
+	records uint32  // how many booking records the blocks cover
 	blocks  []block // nil for a small event
 }
 
@@ -85,26 +93,26 @@ type block struct {
 
 // basis holds the inputs that all blocks share. If one of them changes, all blocks are read again.
 type basis struct {
-	epoch     [16]byte
-	era       uint64
-	settings  uint32
+	epoch     [16]byte // of the event; a restore changes it
+	era       uint64   // of the feed; changes that were read in another era may be missing from it
+	settings  uint32   // the version of the event's settings
 	cancelled bool
-	channels  uint64
+	channels  uint64 // a hash of which seats are in which channel
 }
 
 // walk makes an event's next tally.
 type walk struct {
 	tally
-	ref      *catalog.Event
-	outdated []bool // by block
-	left     int    // how many blocks are outdated
-	next     int    // no earlier block is outdated
+	ref      *catalog.Event // the event that is added up
+	outdated []bool         // by block
+	left     int            // how many blocks are outdated
+	next     int            // no earlier block is outdated
 	adder    adder
-	changes  []inventory.FeedEntry
+	changes  []inventory.FeedEntry // a buffer for reading the feed
 }
 
-// newTally returns an event's current sums. old is its previous tally, or nil. partsChanged says whether the other events have changed
-// that store the ledgers of its multi-event bookings.
+// newTally returns an event's current sums. old is its previous tally, or nil. A booking over several events keeps its ledger with the
+// first event, and partsChanged says whether one of those first events has changed since old.
 func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, partsChanged bool) (*tally, error) {
 	w := &walk{ref: ref}
 	w.sources = make(sources)
@@ -115,7 +123,8 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 	following := true
 	done := false
 	for steps := 0; !done; steps++ {
-		following = following && steps <= 3*len(w.blocks)+32
+		maxSteps := 3*len(w.blocks) + 32 // enough to read each block three times, with a margin for small events
+		following = following && steps <= maxSteps
 
 		// Under the lock, find out what has changed and copy the next block. Add it up without the lock.
 		var read map[int][]booking
@@ -136,6 +145,8 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 		if err != nil {
 			return nil, err
 		}
+
+		// Let other work run between two steps, and stop if the caller has left.
 		runtime.Gosched()
 		if err := cmp.Or(ctx.Err(), replicas.Use(ctx, 0)); err != nil {
 			return nil, err
@@ -144,6 +155,8 @@ func (s *service) newTally(ctx context.Context, ref *catalog.Event, old *tally, 
 	return w.finish(&s.cache), nil
 }
 
+// resume takes over the blocks of the previous tally, if it kept any. If ledgers in other events have changed, the blocks that depend
+// on such ledgers are outdated.
 func (w *walk) resume(old *tally, partsChanged bool) {
 	if old.blocks == nil {
 		return
@@ -164,6 +177,7 @@ func (w *walk) resume(old *tally, partsChanged bool) {
 	}
 }
 
+// outdate marks a block to be read again.
 func (w *walk) outdate(block int) {
 	if !w.outdated[block] {
 		w.outdated[block] = true
@@ -174,15 +188,18 @@ func (w *walk) outdate(block int) {
 
 func blockOf(record uint32) int { return int((record - 1) / blockSize) }
 
-// follow marks the blocks that have changed, and reports whether it has seen all changes.
+// follow marks the blocks that have changed, and reports whether it has seen all changes. first is true in the first step of a walk,
+// which alone hashes the channels.
 func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 	s := v.Seats()
 	ev := v.Inventory()
-	now := basis{ev.Epoch(), s.FeedEra(), v.Version, v.Office.IsCancelled(v.No), w.basis.channels}
+	now := basis{epoch: ev.Epoch(), era: s.FeedEra(), settings: v.Version, cancelled: v.Office.IsCancelled(v.No), channels: w.basis.channels}
 	if first {
 		now.channels = channelsOf(ev)
 	}
-	// Start over if the feed cannot tell what has changed: it is empty, too far ahead, or that of a replica that is behind.
+
+	// Start over if the basis has changed, or if the feed cannot tell what has changed: the feed is empty, is too far ahead, or
+	// belongs to a replica that is behind the tally.
 	end := s.FeedEnd()
 	feedIsEmpty := end == 0 && first
 	replicaIsBehind := end < w.seq || ev.Bookings() < w.records
@@ -209,7 +226,8 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 		w.records = ev.Bookings()
 	}
 
-	// Mark the blocks of the bookings in the feed's new changes. The payment for a move changes the booking that it is for.
+	// Mark the blocks of the bookings in the feed's new changes. A record that only pays a surcharge also changes the booking that it
+	// pays for.
 	if w.seq == s.FeedEnd() {
 		return true
 	}
@@ -254,7 +272,7 @@ func channelsOf(ev *inventory.Event) (hash uint64) {
 	return hash
 }
 
-// readNext reads the bookings of the first outdated block, or of all if they are few.
+// readNext reads the bookings of the first outdated block, or of all outdated blocks if they are few. The result is keyed by block.
 func (w *walk) readNext(v txn.View) (map[int][]booking, error) {
 	n := 1
 	read := make(map[int][]booking)
@@ -281,7 +299,7 @@ func readBlock(v txn.View, block int, last uint32) ([]booking, error) {
 	list := make([]booking, 0, max(last+1, from)-from)
 	for n := from; n <= last; n++ {
 		if v.Seats().PaidFor(v.No, n) != 0 {
-			continue // it is in the ledger of the booking that it is for
+			continue // this record is a surcharge, which the ledger of its booking includes
 		}
 		b, err := readBooking(v, n)
 		if err != nil {
@@ -299,15 +317,20 @@ func (w *walk) addUp(ctx context.Context, s *service, i int, list []booking) (er
 	if err != nil {
 		return err
 	}
+
+	// Reset the adder but keep its buffers, and add the bookings up.
 	a := &w.adder
 	*a = adder{cells: a.cells, taxKeys: a.taxKeys, tickets: a.tickets, zone: localtime.Zone(w.ref.Settings.Timezone), currency: w.ref.Prices.Currency}
 	for i := range list {
 		a.addBooking(&list[i])
 	}
-	w.blocks[i] = block{a.take(), a.taxes, a.repeats, a.lastMovedAt, hasParts, movementsOf(list)}
+	w.blocks[i] = block{
+		cells: a.take(), taxes: a.taxes, repeats: a.repeats, lastMovedAt: a.lastMovedAt, hasParts: hasParts, movements: movementsOf(list),
+	}
 	return nil
 }
 
+// finish adds the blocks up, and returns the completed tally.
 func (w *walk) finish(c *cache) *tally {
 	t := w.tally
 	t.title = w.ref.Settings.Title()

@@ -12,6 +12,9 @@ import (
 // This file adds tax to reports. An adder collects it while bookings are added up, under the same "headings" (grouping, key and
 // currency) as the other sums, and a sheet puts it into the rows of a report. Tax is kept apart from the other sums, and untaxed money
 // is derived as the rest of a sum, so that bookings without tax cost nothing here.
+//
+// The empty grouping stands for the total. A tax.Breakdown splits an amount into its net and its tax by rate; a rate's "base" is the
+// net amount that it applies to.
 
 // TaxKey returns the key of a rate's item in a report ByTax, such as "VAT 7% included" or "Sales tax 8.875% added".
 func TaxKey(k tax.Key) string {
@@ -24,6 +27,7 @@ func TaxKey(k tax.Key) string {
 // taxSums maps each heading to its tax. The zero value is empty.
 type taxSums map[heading]*tax.Breakdown
 
+// add adds a breakdown to the sum under a heading (sign 1), or subtracts it (sign -1).
 func (all *taxSums) add(h heading, more *tax.Breakdown, sign int64) {
 	sum := (*all)[h]
 	if sum == nil {
@@ -44,10 +48,11 @@ func (all taxSums) size() (n int) {
 	return n
 }
 
-// addTax adds a booking whose ledger has tax.
+// addTax adds the tax of a booking whose ledger has some: to the total, and for each ledger entry to the items of its payment method,
+// seller, day and rates.
 func (a *adder) addTax(b *booking) {
 	l := b.ledger
-	a.taxes.add(heading{"", "", l.Currency}, l.Tax, 1)
+	a.taxes.add(heading{currency: l.Currency}, l.Tax, 1)
 	for i := range l.Entries {
 		if e := &l.Entries[i]; e.Tax != nil {
 			a.taxes.add(heading{ByPaymentMethod, e.Method, l.Currency}, e.Tax, e.Sign())
@@ -63,7 +68,10 @@ func (a *adder) addTax(b *booking) {
 	for i, counts := range a.tickets {
 		t, _ := b.ticket(i)
 		if i == 0 || t.Type != b.Detail.Tickets[i-1].Type {
-			rates = charges.Total(charges.TicketLines(nil, 1, t.Type)[0]).Rates // any price but 0 lists the type's rates
+			// Find the rates of this ticket type by pricing a sample ticket, without its fees. Any price but 0 will do.
+			const samplePrice = 1
+			sample := charges.TicketLines(nil, samplePrice, t.Type)[0]
+			rates = charges.Total(sample).Rates
 		}
 		if len(rates) > 0 {
 			counts.Figures = account.Figures{}
@@ -95,6 +103,7 @@ func (a *adder) addMoneyByRate(e *ledger.Entry, currency string) {
 	a.add(heading{ByTax, TaxOverlap, currency}, &sums{Figures: account.FiguresOfEntry(e, overlap)})
 }
 
+// taxKey returns TaxKey(k), and builds each key only once.
 func (a *adder) taxKey(k tax.Key) string {
 	key, known := a.taxKeys[k]
 	if !known {
@@ -117,7 +126,8 @@ func (r *row) addTax(more *tax.Breakdown) {
 	r.tax.Add(more, 1)
 }
 
-// addTax adds one of an event's tax sums. It can add a row, because a tax adjustment may be all that happened on a day.
+// addTax adds one of the tax sums of an event, whose cached sums are t. The event's total is also its item in a report ByEvent. addTax
+// can add a row, because a tax adjustment may be all that happened on a day.
 func (s *sheet) addTax(t *tally, h heading, sum *tax.Breakdown) {
 	if h.by == "" {
 		s.total.addTax(sum)

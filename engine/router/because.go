@@ -37,7 +37,8 @@ var (
 	}
 )
 
-// explainOn explains why a signal is on.
+// explainOn explains why a signal is on, given its measured value x and its band b. The value is beyond Enter, or has gone back beyond
+// Leave within the dwell time, or lies between the two.
 func explainOn(m measure, x float64, in *Inputs, b Band, t *Table) string {
 	enter := "at least "
 	leave := "not yet below "

@@ -5,6 +5,9 @@ import "fmt"
 // This file chooses how a request gets its seats (its Pattern) when the caller leaves that to Usher. The event's State holds signals
 // that are on or off, such as "many claims lose", and the Table holds their thresholds. A "flood" is so much load that the event needs
 // a waiting room.
+//
+// Each pattern's signal has a Band, its pair of thresholds. The explain functions word why a signal is on or off; their first argument
+// (lost, perSecond, slowness or remaining) says what it measures. An event is "contested" while many attempts on it lose.
 
 // Decision is a pattern and the reason for it: a sentence with the numbers that decided.
 type Decision struct {
@@ -19,8 +22,8 @@ func Decide(in Inputs, prev State, now int64, t *Table) (Decision, State) {
 	return Choose(&in, s, t), s
 }
 
-// Choose decides a request from the event's state, in the order that the package
-// documentation describes.
+// Choose decides a request from the event's state. A flood at an event with a waiting room means Queue. Otherwise the number of nights
+// in the request selects the rules.
 func Choose(in *Inputs, s State, t *Table) Decision {
 	flood := whyFlooded(in, &s, t)
 	switch {

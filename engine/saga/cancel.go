@@ -5,6 +5,9 @@ import "time"
 // This file handles pending payments that are no longer wanted, because the buyer has given them up or their hold has expired. A judge
 // decides what follows from one response of the payment provider. Its empty Verdict writes nothing to the log, and the flags that it
 // sets in Memory choose the next call.
+//
+// In Memory, Doubt makes the next call a lookup of the payment, voidNext makes it a void, and At is its earliest time. The checkout's
+// Until is the end of its hold, on the clock of the log.
 
 const (
 	// redirectWait is how long a buyer may still pay on another site, in milliseconds of log time after the hold's end. Voiding at
@@ -35,7 +38,8 @@ func (j *judge) awaitsRedirect() bool {
 	return j.payment.Redirect && !j.mem.Cancelled && j.now.Log < j.checkout.Until+redirectWait
 }
 
-// pollLate schedules the next lookup of such a payment.
+// pollLate schedules the next lookup of a payment that stays open after its hold has expired. The delay is random, from half of
+// latePoll to all of it.
 func (j *judge) pollLate() Verdict {
 	j.mem.PaymentID = j.payment.ID
 	j.mem.Doubt = true

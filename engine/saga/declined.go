@@ -6,8 +6,12 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A declined payment ends its hold in the log. If the decline is temporary, or the event lets the buyer try again, the
-// payment is recorded as failed instead, which keeps the hold, and this stored prefix marks it as a decline.
+// This file lets a hold outlive a declined payment. A shard.Settle is the command that reports a payment's state to the log, and its
+// Word is that state.
+
+// keptDeclinePrefix marks the reason of a failed payment that was really declined. The log ends the hold of a declined payment, but
+// keeps the hold of a failed payment. So a decline is recorded as a failure if it is temporary, or if the event lets the buyer try
+// again.
 const keptDeclinePrefix = shard.KeptDecline
 
 // KeepHold changes the report of a declined payment so that its hold stays held until it expires. It changes no other report.

@@ -20,7 +20,10 @@ func (j *judge) refusedAsDisputed() Verdict {
 	v := j.lookUpLater()
 	v.Alarm = "a refund was refused because the payment is disputed; do not refund the buyer another way"
 	v.Why = j.err
-	if j.checkout.Disputes.Covered > 0 { // the chargeback has been deducted, so the buyer is owed this amount
+
+	// Covered is the amount that chargebacks have paid in place of refunds. If the refund was already reduced by it, the buyer is
+	// still owed the rest, and this counts as an ordinary refusal.
+	if j.checkout.Disputes.Covered > 0 {
 		v.Alarm = refundRefused
 		j.mem.refusals++
 	}

@@ -18,6 +18,10 @@ import (
 //
 // An empty Verdict writes nothing, and leaves the next call to the flags in Memory. Chiefly, Doubt makes that call a Lookup, and
 // Refused holds a rejection that a Lookup must confirm.
+//
+// A verdict's Settle is the log command that reports the payment's state, and its Word names that state. In the checkout's record,
+// Until is the end of the hold, Taken says that an unwanted payment was captured, Returned is what was refunded so far, and Refunding
+// is the amount of the current refund. Disputes.Covered is what chargebacks have paid in place of refunds.
 
 // Answer is the result of a call.
 type Answer struct {
@@ -36,6 +40,7 @@ type Verdict struct {
 // JudgeAnswer processes the result of a step that Next returned. If there is nothing to settle, Next says how to
 // continue, possibly after a delay.
 func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) Verdict {
+	// Forget what applied only to the call that has just ended.
 	m.Buyer = nil
 	m.Other = nil
 	m.voidNext = false
@@ -43,6 +48,8 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		m.Redirected = a.Payment.Redirect && len(a.Payment.Next) > 0
 	}
 	m.Redirected = m.Redirected && now.Log < c.Until+redirectWait
+
+	// Do not act on a response that the log could not store.
 	if a.Err == nil && !canStore(&a.Payment) {
 		m.Later(now)
 		return Verdict{Alarm: "the provider's response is invalid"}
@@ -134,7 +141,8 @@ func (j *judge) afterCall(ask Ask) Verdict {
 	return j.lookUpAgain("the provider reported success, but the payment is not in the expected state")
 }
 
-// lookUpAgain schedules a lookup of the payment after a delay.
+// lookUpAgain schedules a lookup of the payment after a delay. refused is the rejection that the lookup must confirm, or empty if
+// there was none.
 func (j *judge) lookUpAgain(refused string) Verdict {
 	j.mem.Refused = refused
 	j.mem.Later(j.now)
@@ -291,6 +299,7 @@ func (j *judge) whileUnwinding() Verdict {
 		return j.report(shard.ReportVoided)
 	}
 	// Authorized or Pending: void now, or after a delay if that was rejected before.
+	// If the log says that the money was captured, the two disagree, so look the payment up again instead.
 	j.mem.Doubt = j.checkout.Taken
 	return j.tryAgain("")
 }
@@ -406,11 +415,13 @@ func (j *judge) afterEnd() Verdict {
 	return v
 }
 
-// unknownPayment handles ErrUnknownPayment.
+// unknownPayment handles a provider that does not know the payment. After a lookup, that often means only that the checkout's real
+// call is still to be made.
 func (j *judge) unknownPayment(ask Ask) Verdict {
 	j.mem.PaymentID = ""
 	switch {
 	case j.checkout.State == shard.CheckoutPaying && ask == Lookup:
+		// The lookup confirms a rejection. Without a rejection, the payment is still to be authorized.
 		if j.mem.Refused != "" {
 			return j.paymentFailed()
 		}
@@ -442,6 +453,7 @@ func (j *judge) unknownPayment(ask Ask) Verdict {
 // lostPayment handles a payment that the provider does not know at all. A payment that was never made may
 // still appear, but after a day the checkout stops waiting for it.
 func (j *judge) lostPayment() Verdict {
+	// asked is the log time of the last call.
 	overdue := j.mem.asked >= j.checkout.Until+giveUpAfter
 	switch {
 	case overdue && j.checkout.State == shard.CheckoutBooked:
@@ -473,6 +485,7 @@ func (j *judge) callRejected(ask Ask, err error) Verdict {
 	return Verdict{}
 }
 
+// paymentFailed returns the verdict that the provider has rejected the payment, which keeps the hold.
 func (j *judge) paymentFailed() Verdict {
 	j.mem.Spoken = true
 	return Verdict{Settled: true, Settle: shard.Settle{Checkout: j.checkout.Number, Word: shard.ReportFailed, Reason: j.refusal()}}
@@ -488,7 +501,8 @@ const cancelledReason = "it was cancelled at the payment provider"
 // refusal returns a human-readable reason why a call was rejected.
 func (j *judge) refusal() []byte { return reason(cmp.Or(j.mem.Words, refusedReason)) }
 
-// report returns the verdict that writes the payment's state to the log.
+// report returns the verdict that writes the payment's state to the log. It sets Memory.Spoken, by which Next notices if the record
+// does not change.
 func (j *judge) report(w shard.Report) Verdict {
 	j.mem.Spoken = true
 	s := shard.Settle{Checkout: j.checkout.Number, Word: w, Payment: []byte(j.payment.ID)}

@@ -38,13 +38,18 @@ type Times struct {
 // Memory is what a driver knows about a checkout beyond its record. It may be lost at any time; a
 // driver then starts with New.
 type Memory struct {
-	// Doubt is set if the outcome of the last call is unknown.
+	// The outcome of the last call.
+	//
+	// Doubt is set if that outcome is unknown, so that the payment must be looked up.
 	Doubt bool
 	// Refused is why the provider rejected the last call, for operators. A lookup must confirm the rejection. Words is the
 	// explanation for buyers, if the provider gave one.
 	Refused, Words string
 	// Unknown is set if the provider did not know the payment at the last look-up.
 	Unknown bool
+
+	// The progress of a refund.
+	//
 	// Left is how much of the captured amount can still be refunded, and LeftIn its currency. Both are valid if LeftKnown.
 	Left      int64
 	LeftIn    string
@@ -57,38 +62,43 @@ type Memory struct {
 	Stuck    string
 	// Failed is set if a refund has failed. It is not retried; staff must refund the buyer.
 	Failed bool
+
 	// Other is a payment of the wrong amount that must be voided or refunded. OtherSeen is set once that has been tried.
 	Other     *payment.Payment
 	OtherSeen bool
-	// Tries counts consecutive failed calls. Polls counts the look-ups that found the payment pending, or its refund in
-	// progress.
+
+	// The timing of the next call.
+	//
+	// Tries counts consecutive failed calls. Polls counts the look-ups that found the payment pending, or its refund in progress.
 	Tries, Polls int
 	// At is the earliest time for the next call, in Times.Run.
 	At time.Duration
+
 	// Buyer is the action that the provider requires of the buyer while the payment is pending.
 	Buyer json.RawMessage
 	// PaymentID is the provider's id of a payment that is pending, and therefore not in the record. Finding a payment by its
 	// key may take the provider more requests.
 	PaymentID string
-	// Spoken is set if a verdict had something to settle that the record does not reflect yet.
+	// Spoken is set if the last verdict had something to write to the log, and the record does not reflect it yet.
 	Spoken bool
 	// Cancelled is set if the buyer has given the payment up. It is then voided if it still waits for the buyer.
 	Cancelled bool
 	// Redirected is set if the last successful response was that the buyer is on another site, and may still pay.
 	Redirected bool
 
-	voidNext, voidTried bool // for a cancelled payment: the next call is a void; a void was the last thing tried
-	refusals            int  // how often in a row the provider has refused the refund
+	voidNext  bool // the next call voids the cancelled payment
+	voidTried bool // the last attempt to end the cancelled payment was a void, so the next is a poll
+	refusals  int  // how often in a row the provider has refused the refund
 
-	step  recordStep
-	asked int64 // log time of the last call
+	step  recordStep // when the record leaves this step, the memory is cleared
+	asked int64      // log time of the last call
 }
 
 // recordStep identifies the step of the record to which the memory belongs.
 type recordStep struct {
 	state    shard.CheckoutState
-	returned int64
-	taken    bool
+	returned int64 // the amount refunded so far
+	taken    bool  // an unwanted payment was captured
 	disputes dispute.Totals
 }
 
@@ -159,7 +169,7 @@ func (m *Memory) notBefore(now Times, after time.Duration) {
 	m.At = max(m.At, now.Run+after+time.Duration(now.Jitter*float64(after)/4))
 }
 
-// spread returns a duration from half of d to d, after limiting d.
+// spread caps d at limit, and returns a duration between half of that and all of it, as jitter chooses.
 func spread(d, limit time.Duration, jitter float64) time.Duration {
 	d = min(d, limit)
 	return d/2 + time.Duration(jitter*float64(d/2))

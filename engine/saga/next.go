@@ -13,6 +13,9 @@ import (
 // This file chooses the next call to a payment provider, from a checkout's record in the log and its driver's Memory. The usual
 // sequence is Authorize and then Capture. A checkout that is "unwinding" must give its payment back: by Void, or by Refund if the
 // money was already taken. Whenever the outcome of a call is in doubt, a Lookup comes first.
+//
+// In the record, Until is the end of the hold, Taken says that the money was captured, and Disputes.Covered is what chargebacks have
+// paid in place of refunds. In Memory, Left is what the provider can still refund, in the currency LeftIn.
 
 // Ask is a kind of call to a provider.
 type Ask uint8
@@ -59,6 +62,8 @@ func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
 		m.backOff(now)
 		return Step{}
 	}
+
+	// While a chargeback forbids refunds, only watch the payment.
 	if ask == Refund && c.Disputes.Withholds() {
 		ask = Lookup
 	}
@@ -83,6 +88,7 @@ func Look(hold string, c *shard.CheckoutInfo) Step {
 // Wants returns the call that a busy checkout ultimately needs, ignoring any lookups before it.
 func Wants(c *shard.CheckoutInfo) Ask { return new(Memory).ask(c) }
 
+// ask chooses the kind of the next call. What the driver remembers takes precedence over the checkout's state.
 func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 	switch {
 	case m.Other != nil && m.Other.Status == payment.Captured: // Other is a payment of the wrong amount
@@ -109,6 +115,7 @@ func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 	return Void
 }
 
+// charge returns the arguments of an Authorize or a Lookup.
 func charge(hold string, c *shard.CheckoutInfo) payment.Charge {
 	return payment.Charge{
 		Key: ChargeKey(hold, c.Try), Reference: hold, Amount: money(c, c.Amount),
@@ -116,6 +123,7 @@ func charge(hold string, c *shard.CheckoutInfo) payment.Charge {
 	}
 }
 
+// call returns the arguments of a Capture, a Void or a Refund.
 func (m *Memory) call(hold string, c *shard.CheckoutInfo, ask Ask) payment.Call {
 	key := ChargeKey(hold, c.Try)
 	call := payment.Call{Charge: key, PaymentID: cmp.Or(c.Payment, m.PaymentID), Amount: money(c, c.Amount), Began: began(c)}
@@ -158,6 +166,7 @@ func (m *Memory) refund(charge string, c *shard.CheckoutInfo) (key string, amoun
 	return key, amount
 }
 
+// money returns an amount in the checkout's currency, or zero Money if the checkout has no currency.
 func money(c *shard.CheckoutInfo, amount int64) payment.Money {
 	if c.Currency == [3]byte{} {
 		return payment.Money{}

@@ -8,6 +8,10 @@ import (
 
 // This file handles a refund that the provider refuses, for example because the payment is too old. That can last until staff pay
 // the buyer in another way, so such a refund must cost the provider's rate limits almost nothing.
+//
+// A judge interprets one response of the payment provider, and returns a Verdict: what to write to the log, and which alarm to raise.
+// It counts the refusals in the driver's Memory, which may be lost. A lasting refusal is therefore also reported to the log, which
+// sets RefundRefused in the checkout's record.
 
 const (
 	refundRefused = "the refund was refused" // the alarm
@@ -41,11 +45,11 @@ func (j *judge) countRefusal(v Verdict) Verdict {
 // RefundReport returns the report that is due if the checkout's record is wrong about whether the provider refuses its refund. It
 // is apart from the Verdict because the checkout continues without it: a cluster below shard.RefusedRefundVersion cannot store it.
 func RefundReport(c *shard.CheckoutInfo, m *Memory) (report shard.Settle, due bool) {
-	report = shard.Settle{Checkout: c.Number, Step: c.Returned}
+	report = shard.Settle{Checkout: c.Number, Step: c.Returned} // the amount refunded before identifies the refund
 	switch {
 	case Wants(c) != Refund:
 		return report, false
-	case m.OnItsWay:
+	case m.OnItsWay: // the provider has accepted the refund, so a recorded refusal must be cleared
 		report.Word = shard.ReportRefundAccepted
 		return report, c.RefundRefused
 	}

@@ -107,8 +107,8 @@ func (b *Breakdown) Add(other *Breakdown, sign int64) {
 	}
 }
 
-// Sum returns the breakdown of gross, given those of some of its shares, which may be nil. The rest is untaxed. The result is nil
-// if all shares are.
+// Sum returns the breakdown of the amount gross, given the breakdowns of some shares of it. Whatever the shares do not cover is
+// untaxed. Nil shares are skipped, and the result is nil if all shares are nil.
 func Sum(gross int64, shares ...*Breakdown) (sum *Breakdown) {
 	for _, share := range shares {
 		if share == nil {
@@ -132,6 +132,8 @@ func (b *Breakdown) item(k *Key) *Item {
 			return it
 		}
 	}
+
+	// Append a new item, and move it forward to its sorted position.
 	i := len(b.Rates)
 	b.Rates = append(b.Rates, Item{Key: *k})
 	for ; i > 0 && k.Compare(b.Rates[i-1].Key) < 0; i-- {

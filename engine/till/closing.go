@@ -26,6 +26,9 @@ import (
 //
 // The audit log cannot reject a conflicting entry. So Close writes its entry, reads the log back, and confirms the entry only if no
 // overlapping closing came first. A closing covers the venues of its caller, and an empty list of venues means all.
+//
+// A till is the money of one seller, and the ledgers of the bookings say what it should hold. Times are those of the audit log's
+// clock.
 
 // ErrClosed means that a span does not begin where the till's last closing ended: somebody else has closed it meanwhile.
 var ErrClosed = errors.New("usher: the till has been closed meanwhile")
@@ -80,138 +83,6 @@ type Balance struct {
 	Tax *tax.Breakdown `json:"tax,omitempty"`
 }
 
-// record is a closing as the audit log stores it. The entry itself has the time, the person and the reason.
-type record struct {
-	Closing
-	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
-	// After is the number of the till's newest closing when the sums were read, or 0 if there was none.
-	After uint32    `json:"after,omitempty"`
-	Tax   storedTax `json:"tax,omitzero"`
-
-	number    uint32
-	confirmed bool // its writer has seen that no other closing came first
-}
-
-func venuesOf(ctx context.Context) []string {
-	if i := engine.CallerFrom(ctx).Identity; i != nil {
-		return i.Venues
-	}
-	return nil
-}
-
-// concerns reports whether the closing has a venue in common with the given venues, where none means all. Two organizers can each have
-// a "till 1".
-func (r *record) concerns(venues []string) bool {
-	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
-}
-
-// isWithin reports whether a caller for these venues may see the sums.
-func (r *record) isWithin(venues []string) bool {
-	return len(venues) == 0 || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(v string) bool { return !slices.Contains(venues, v) })
-}
-
-// overlaps reports whether a closing that is earlier in the log may have some of the same money.
-func (r *record) overlaps(earlier record) bool {
-	return earlier.concerns(r.Venues) && (earlier.To.After(r.From) || r.After != 0 && earlier.number > r.After)
-}
-
-// spanStarts says when a span begins in each venue.
-type spanStarts struct {
-	byVenue map[string]time.Time
-	others  time.Time
-}
-
-// spanStartsOf returns from for all venues, unless a closing ended exactly then. In that case each venue continues from the
-// last closing that covered it. Otherwise one organizer's closing would hide what a till of the same name took in other venues.
-func spanStartsOf(from time.Time, closings []record) spanStarts {
-	if last := lastUntil(closings, from); last == nil || !last.To.Equal(from) {
-		return spanStarts{others: from}
-	}
-	b := spanStarts{byVenue: map[string]time.Time{}}
-	for _, r := range slices.SortedStableFunc(slices.Values(closings), func(x, y record) int { return x.To.Compare(y.To) }) {
-		if r.To.After(from) {
-			continue
-		}
-		if len(r.Venues) == 0 {
-			clear(b.byVenue)
-			b.others = r.To
-		}
-		for _, venue := range r.Venues {
-			b.byVenue[venue] = r.To
-		}
-	}
-	return b
-}
-
-func (b spanStarts) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
-
-// earliest returns the earliest start in these venues, or in all if venues is empty.
-func (b spanStarts) earliest(venues []string) time.Time {
-	if len(venues) == 0 {
-		return b.others
-	}
-	return b.in(slices.MinFunc(venues, func(x, y string) int { return b.in(x).Compare(b.in(y)) }))
-}
-
-// closingsOf returns the closings of the caller's till with this name, the oldest first. Of two that were written at once for the
-// same money, the first in the log counts.
-func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, error) {
-	venues := venuesOf(ctx)
-	all, err := s.recordsOf(ctx, seller, venues)
-	if slices.ContainsFunc(all, func(r record) bool { return !r.confirmed && !r.isWithin(venues) }) {
-		all, err = s.recordsOf(ctx, seller, nil) // it may have lost to a closing of other venues
-	}
-	valid := all[:0]
-	for _, r := range all {
-		if r.confirmed || !slices.ContainsFunc(valid, r.overlaps) {
-			valid = append(valid, r)
-		}
-	}
-	return slices.DeleteFunc(valid, func(r record) bool { return !r.concerns(venues) }), err
-}
-
-// recordsOf returns the attempts to close a till that concern these venues and were not rejected, the oldest first.
-func (s *Service) recordsOf(ctx context.Context, seller string, venues []string) ([]record, error) {
-	entries, err := s.audit.NotesOf(ctx, action, seller, venues)
-	all := make([]record, 0, len(entries))
-	for _, e := range entries {
-		r := record{number: e.Number, confirmed: e.Status == http.StatusCreated}
-		if json.Unmarshal([]byte(e.Note), &r) == nil {
-			r.ClosedAt, r.ClosedBy = e.At, e.Name
-			r.Tax.restore(r.Items)
-			_, r.Reason, _ = strings.Cut(e.Reason, "\n")
-			all = append(all, r)
-		}
-	}
-	return all, err
-}
-
-// lastUntil returns the closing that ended last, up to a time; nil if there is none.
-func lastUntil(all []record, until time.Time) (last *record) {
-	for i := range all {
-		if r := &all[i]; !r.To.After(until) && (last == nil || !r.To.Before(last.To)) {
-			last = r
-		}
-	}
-	return last
-}
-
-// Closings returns a till's closings that the audit log still has, the newest first. seller is as in a Span. Errors: as for Report.
-func (s *Service) Closings(ctx context.Context, seller string) ([]Closing, error) {
-	seller, err := sellerOf(ctx, seller)
-	if err != nil {
-		return nil, err
-	}
-	all, err := s.closingsOf(engine.WithConsistency(ctx, engine.Linearizable), seller)
-	var shown []Closing
-	for _, r := range slices.Backward(all) {
-		if r.isWithin(venuesOf(ctx)) {
-			shown = append(shown, r.Closing)
-		}
-	}
-	return shown, err
-}
-
 // Close records a till's counts beside its sums from the ledgers. The same request by the same person returns the first closing.
 // Errors: ErrClosed, access.ErrForbidden without the permission to run sales, *engine.InvalidError, consensus errors.
 func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
@@ -255,7 +126,8 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 		return Closing{}, &outcome.Error{Outcome: outcome.Unknown, Err: err}
 	}
 
-	// Confirm the entry if it has won, and reject it otherwise.
+	// Confirm the entry if it has won, and reject it otherwise. If it has lost to another attempt of the same request, that attempt's
+	// closing is the result.
 	first, found := q.findIn(ctx, all)
 	if first.number == number {
 		s.audit.End(number, http.StatusCreated, "")
@@ -268,6 +140,7 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	return first.Closing, nil
 }
 
+// check validates a request and the caller's permission. It also normalizes the request: it sorts the counts, and completes the span.
 func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	switch {
 	case !engine.CallerFrom(ctx).Identity.May(access.Run):
@@ -294,6 +167,145 @@ func (s *Service) check(ctx context.Context, q *CloseRequest) error {
 	}
 	q.Counts = slices.SortedFunc(slices.Values(q.Counts), func(a, b Count) int { return compareKinds(a.Currency, a.Method, b.Currency, b.Method) })
 	return q.complete(ctx)
+}
+
+// record is a closing as the audit log stores it. The entry itself has the time, the person and the reason.
+type record struct {
+	Closing
+	Venues []string `json:"venues,omitempty"` // whose events it covers; empty: all
+	// After is the number of the till's newest closing when the sums were read, or 0 if there was none.
+	After uint32    `json:"after,omitempty"`
+	Tax   storedTax `json:"tax,omitzero"`
+
+	number    uint32 // of its entry in the audit log
+	confirmed bool   // its writer has seen that no other closing came first
+}
+
+// venuesOf returns the venues to which the caller is restricted, or nil if the caller may act for all.
+func venuesOf(ctx context.Context) []string {
+	if i := engine.CallerFrom(ctx).Identity; i != nil {
+		return i.Venues
+	}
+	return nil
+}
+
+// concerns reports whether the closing has a venue in common with the given venues, where none means all. Two organizers can each have
+// a "till 1".
+func (r *record) concerns(venues []string) bool {
+	return len(venues) == 0 || len(r.Venues) == 0 || slices.ContainsFunc(r.Venues, func(v string) bool { return slices.Contains(venues, v) })
+}
+
+// isWithin reports whether all venues of the closing are among the given venues, so that their caller may see its sums.
+func (r *record) isWithin(venues []string) bool {
+	return len(venues) == 0 || len(r.Venues) > 0 && !slices.ContainsFunc(r.Venues, func(v string) bool { return !slices.Contains(venues, v) })
+}
+
+// overlaps reports whether a closing that is earlier in the log may cover some of the same money: it shares a venue with r, and either
+// ends after r begins, or was written after r's sums were read.
+func (r *record) overlaps(earlier record) bool {
+	return earlier.concerns(r.Venues) && (earlier.To.After(r.From) || r.After != 0 && earlier.number > r.After)
+}
+
+// spanStarts says when a span begins in each venue.
+type spanStarts struct {
+	byVenue map[string]time.Time
+	others  time.Time // for the venues that byVenue lacks
+}
+
+// spanStartsOf returns when a span that nominally begins at from begins in each venue. Usually that is from everywhere. But if a
+// closing ended exactly at from, the span continues that closing, and each venue begins at the end of the last closing that covered
+// it. Otherwise one organizer's closing would hide what a till of the same name took in other venues.
+func spanStartsOf(from time.Time, closings []record) spanStarts {
+	if last := lastUntil(closings, from); last == nil || !last.To.Equal(from) {
+		return spanStarts{others: from}
+	}
+	starts := spanStarts{byVenue: map[string]time.Time{}}
+	for _, closing := range slices.SortedStableFunc(slices.Values(closings), func(x, y record) int { return x.To.Compare(y.To) }) {
+		if closing.To.After(from) {
+			continue
+		}
+		if len(closing.Venues) == 0 {
+			clear(starts.byVenue)
+			starts.others = closing.To
+		}
+		for _, venue := range closing.Venues {
+			starts.byVenue[venue] = closing.To
+		}
+	}
+	return starts
+}
+
+func (b spanStarts) in(venue string) time.Time { return cmp.Or(b.byVenue[venue], b.others) }
+
+// earliest returns the earliest start in these venues, or in all if venues is empty.
+func (b spanStarts) earliest(venues []string) time.Time {
+	if len(venues) == 0 {
+		return b.others
+	}
+	return b.in(slices.MinFunc(venues, func(x, y string) int { return b.in(x).Compare(b.in(y)) }))
+}
+
+// closingsOf returns the valid closings of a seller's till in the caller's venues, the oldest first. If two closings were written
+// concurrently for the same money, only the first in the log is valid.
+func (s *Service) closingsOf(ctx context.Context, seller string) ([]record, error) {
+	venues := venuesOf(ctx)
+	all, err := s.recordsOf(ctx, seller, venues)
+
+	// An unconfirmed closing that also covers other venues may have lost to a closing of those venues, so read the closings of all.
+	if slices.ContainsFunc(all, func(r record) bool { return !r.confirmed && !r.isWithin(venues) }) {
+		all, err = s.recordsOf(ctx, seller, nil)
+	}
+
+	// Keep the confirmed closings, and the unconfirmed closings that overlap no earlier valid one.
+	valid := all[:0]
+	for _, r := range all {
+		if r.confirmed || !slices.ContainsFunc(valid, r.overlaps) {
+			valid = append(valid, r)
+		}
+	}
+	return slices.DeleteFunc(valid, func(r record) bool { return !r.concerns(venues) }), err
+}
+
+// recordsOf returns the attempts to close a till that concern these venues and were not rejected, the oldest first.
+func (s *Service) recordsOf(ctx context.Context, seller string, venues []string) ([]record, error) {
+	entries, err := s.audit.NotesOf(ctx, action, seller, venues)
+	all := make([]record, 0, len(entries))
+	for _, e := range entries {
+		r := record{number: e.Number, confirmed: e.Status == http.StatusCreated}
+		if json.Unmarshal([]byte(e.Note), &r) == nil {
+			r.ClosedAt, r.ClosedBy = e.At, e.Name
+			r.Tax.restore(r.Items)
+			_, r.Reason, _ = strings.Cut(e.Reason, "\n") // store puts a summary on the first line
+			all = append(all, r)
+		}
+	}
+	return all, err
+}
+
+// lastUntil returns the closing that ended last, up to a time; nil if there is none.
+func lastUntil(all []record, until time.Time) (last *record) {
+	for i := range all {
+		if r := &all[i]; !r.To.After(until) && (last == nil || !r.To.Before(last.To)) {
+			last = r
+		}
+	}
+	return last
+}
+
+// Closings returns a till's closings that the audit log still has, the newest first. seller is as in a Span. Errors: as for Report.
+func (s *Service) Closings(ctx context.Context, seller string) ([]Closing, error) {
+	seller, err := sellerOf(ctx, seller)
+	if err != nil {
+		return nil, err
+	}
+	all, err := s.closingsOf(engine.WithConsistency(ctx, engine.Linearizable), seller)
+	var shown []Closing
+	for _, r := range slices.Backward(all) {
+		if r.isWithin(venuesOf(ctx)) {
+			shown = append(shown, r.Closing)
+		}
+	}
+	return shown, err
 }
 
 // findIn returns the closing that an attempt of this request has made.
@@ -324,7 +336,8 @@ func entryOf(ctx context.Context) access.AuditEntry {
 
 // write adds the closing to the audit log, and returns its number there.
 func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) (uint32, error) {
-	sums, err := s.sum(ctx, q.Span, earlier, 0)
+	const noEntries = 0 // a closing needs only the sums
+	sums, err := s.sum(ctx, q.Span, earlier, noEntries)
 	if err != nil {
 		return 0, err
 	}
@@ -338,21 +351,24 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 		r.Items[i] = Balance{Count: c, Expected: c.Float, Difference: c.Counted - c.Float}
 	}
 	for _, it := range sums.Items {
-		if at := slices.IndexFunc(q.Counts, func(c Count) bool { return c.Method == it.Method && c.Currency == it.Currency }); at >= 0 {
+		at := slices.IndexFunc(q.Counts, func(c Count) bool { return c.Method == it.Method && c.Currency == it.Currency })
+		isCountable := it.Method == cash || it.Method == card
+		hasMoved := it.Paid+it.PaidOut > 0 || it.Tax != nil && len(it.Tax.Rates) > 0
+		if at >= 0 {
 			b := &r.Items[at]
 			b.Paid = it.Paid
 			b.PaidOut = it.PaidOut
 			b.Expected += it.Net
 			b.Difference -= it.Net
 			r.Tax.add(at, it.Tax)
-		} else if (it.Method == cash || it.Method == card) && (it.Paid+it.PaidOut > 0 || it.Tax != nil && len(it.Tax.Rates) > 0) {
+		} else if isCountable && hasMoved {
 			return 0, input.Invalid("counts", "has no count for %s in %s", it.Method, it.Currency)
 		}
 	}
 
-	// Store the closing, without its tax if the note would be too long.
+	// Store the closing, without its tax if the note would be too long. Otherwise a till with many rates could never be closed.
 	number, err := s.store(ctx, &r, q.Reason)
-	if _, tooLong := errors.AsType[*access.FieldError](err); tooLong && r.Tax.Sums != nil { // or the till could never be closed
+	if _, tooLong := errors.AsType[*access.FieldError](err); tooLong && r.Tax.Sums != nil {
 		r.Tax = storedTax{}
 		r.TaxOmitted = true
 		return s.store(ctx, &r, q.Reason)
@@ -360,6 +376,7 @@ func (s *Service) write(ctx context.Context, q *CloseRequest, earlier []record) 
 	return number, err
 }
 
+// store writes a closing as the JSON note of a new, unconfirmed entry of the audit log, and returns the entry's number.
 func (s *Service) store(ctx context.Context, r *record, reason string) (uint32, error) {
 	note, _ := json.Marshal(r) // the times were validated, so this cannot fail
 	e := entryOf(ctx)

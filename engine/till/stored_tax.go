@@ -13,6 +13,7 @@ type storedTax struct {
 	Sums  map[int]storedSum `json:"sums"` // by the index of the item
 }
 
+// storedSum is the stored tax of one item. Its gross and net amounts are not stored, because restore can derive them.
 type storedSum struct {
 	Untaxed int64      `json:"untaxed,omitempty"`
 	Rates   [][3]int64 `json:"rates,omitempty"` // the index in storedTax.Rates, the base and the amount
@@ -43,8 +44,9 @@ func (s *storedTax) restore(items []Balance) {
 	for i, sum := range s.Sums {
 		b := &tax.Breakdown{Gross: items[i].Paid - items[i].PaidOut, Untaxed: sum.Untaxed}
 		for _, r := range sum.Rates {
-			b.Rates = append(b.Rates, tax.Item{Key: s.Rates[r[0]], Base: r[1], Amount: r[2]})
-			b.Amount += r[2]
+			rate := tax.Item{Key: s.Rates[r[0]], Base: r[1], Amount: r[2]}
+			b.Rates = append(b.Rates, rate)
+			b.Amount += rate.Amount
 		}
 		items[i].Tax = b
 		b.Net = b.Gross - b.Amount

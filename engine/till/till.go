@@ -136,14 +136,16 @@ func (q *Span) complete(ctx context.Context) (err error) {
 	return err
 }
 
+// sellerOf returns the name of the till that a caller means: the stated name, or else the caller's own. It refuses callers who are
+// limited to some events.
 func sellerOf(ctx context.Context, stated string) (string, error) {
 	name := input.NFC(strings.TrimSpace(stated))
-	i := engine.CallerFrom(ctx).Identity
-	if i != nil && len(i.Events) > 0 {
+	identity := engine.CallerFrom(ctx).Identity
+	if identity != nil && len(identity.Events) > 0 {
 		return "", fmt.Errorf("%w: a till covers whole venues, and the caller is limited to some events", access.ErrForbidden)
 	}
-	if name == "" && i != nil && i.Name != "" {
-		return strings.ToValidUTF8(i.Name[:min(len(i.Name), shard.MaxJournalName)], ""), nil
+	if name == "" && identity != nil && identity.Name != "" {
+		return strings.ToValidUTF8(identity.Name[:min(len(identity.Name), shard.MaxJournalName)], ""), nil
 	}
 	if name == "" || !input.Printable(name, shard.MaxJournalName) {
 		return "", input.Invalid("seller", "must be 1 to %d bytes of printable characters", shard.MaxJournalName)
@@ -151,6 +153,7 @@ func sellerOf(ctx context.Context, stated string) (string, error) {
 	return name, nil
 }
 
+// has reports whether money that a seller has moved at a time belongs to the span.
 func (q *Span) has(seller string, at time.Time) bool {
 	return !at.Before(q.From) && at.Before(q.To) && (seller == q.Seller || spelling.Caseless(seller) == spelling.Caseless(q.Seller))
 }
@@ -166,7 +169,8 @@ func bytesOf(entries []Entry) (n int) {
 	return n
 }
 
-// sum reads the money of a span, and keeps up to limit entries. closings are those of its till.
+// sum reads the money of a span, and keeps up to limit entries. closings are the till's earlier closings, which decide where the span
+// begins in each venue.
 func (s *Service) sum(ctx context.Context, q Span, closings []record, limit int) (Report, error) {
 	r := Report{Span: q, Items: []Item{}, Entries: []Entry{}}
 	begins := spanStartsOf(q.From, closings)
@@ -212,25 +216,25 @@ func compareKinds(currencyA, methodA, currencyB, methodB string) int {
 	return cmp.Or(cmp.Compare(currencyA, currencyB), cmp.Compare(strings.TrimPrefix(methodA, cash), strings.TrimPrefix(methodB, cash)))
 }
 
-// exchange identifies an exchange of tickets for another event of a series. The ledger shares of the two events each hold one of its
-// transfers.
+// exchange identifies an exchange of tickets for another event of a series. It appears in the ledgers as two transfers, one out of the
+// old event and one into the new. No money enters the till, but the tax may change.
 type exchange struct {
 	bookingID string
 	at        int64 // unix ms
 }
 
 // addShare adds what a span's seller has taken and paid out of one event's share of a booking. It collects transfers in exchanges.
-func (r *Report) addShare(s report.Share, span Span, exchanges map[exchange]Entry) {
-	for t := range account.Takings(s.Ledger) {
-		if !span.has(t.Person, t.When) {
+func (r *Report) addShare(share report.Share, span Span, exchanges map[exchange]Entry) {
+	for taking := range account.Takings(share.Ledger) {
+		if !span.has(taking.Person, taking.When) {
 			continue
 		}
-		e := Entry{At: t.When, BookingID: s.BookingID, EventID: s.EventID, Method: t.With, Currency: s.Currency, Amount: t.Sum.Amount, Tax: t.Sum.Tax}
-		switch t.Type {
+		e := Entry{At: taking.When, BookingID: share.BookingID, EventID: share.EventID, Method: taking.With, Currency: share.Currency, Amount: taking.Sum.Amount, Tax: taking.Sum.Tax}
+		switch taking.Type {
 		case ledger.Payment:
-			e.Type = string(t.Reason)
-			if t.Reason == ledger.Sale {
-				e.Tickets = s.Sold
+			e.Type = string(taking.Reason)
+			if taking.Reason == ledger.Sale {
+				e.Tickets = share.Sold
 			}
 			r.add(e)
 		case ledger.Refund:
@@ -240,9 +244,9 @@ func (r *Report) addShare(s report.Share, span Span, exchanges map[exchange]Entr
 			e.Type = taxAdjustment
 			r.add(e)
 		default: // a transfer, which matters only if the two transfers of its exchange differ in tax
-			key := exchange{s.BookingID, t.When.UnixMilli()}
+			key := exchange{share.BookingID, taking.When.UnixMilli()}
 			other, hasOther := exchanges[key]
-			if hasOther && t.Type == ledger.TransferOut { // the entry names the new night
+			if hasOther && taking.Type == ledger.TransferOut { // the entry names the new night
 				e.EventID = other.EventID
 			}
 			e.Type = taxAdjustment
@@ -262,6 +266,7 @@ func (r *Report) addExchanges(exchanges map[exchange]Entry) {
 	}
 }
 
+// add adds an entry to the item of its method and currency, and to the list of entries.
 func (r *Report) add(e Entry) {
 	at := slices.IndexFunc(r.Items, func(it Item) bool { return it.Method == e.Method && it.Currency == e.Currency })
 	if at < 0 {
@@ -275,7 +280,8 @@ func (r *Report) add(e Entry) {
 	it.Net += e.Amount
 	it.Tax = tax.Sum(it.Net, it.Tax, e.Tax)
 
-	if n := len(r.Entries); n > 0 && e.Type == payout { // one payout can settle several refunds
+	// One payout can settle several refunds. Merge it into the previous entry if the two differ only in amount and tax.
+	if n := len(r.Entries); n > 0 && e.Type == payout {
 		last := &r.Entries[n-1]
 		like := e
 		like.Amount, like.Tax = last.Amount, last.Tax

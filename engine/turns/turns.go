@@ -40,16 +40,21 @@ type Turns struct {
 	limits payment.Limits
 	share  func() float64 // this node's share of the limits, 0…1
 
-	mu          sync.Mutex
+	// mu guards the remaining fields.
+	mu sync.Mutex
+
+	// The rate limits: one for all requests together, and one for each kind of request.
 	all         *rate.Limiter
 	kinds       map[string]*rate.Limiter
 	current     float64   // the share that the limiters are set to
 	shareReadAt time.Time // when share was last called
+
+	// The waiting calls, by priority, and the state of their scheduling.
 	queues      [Idle + 1]queue
-	inFlight    int // turns that have not ended
-	buyerStreak int // turns in a row that went to buyers while others waited
-	arrivals    uint64
-	wake        *time.Timer
+	inFlight    int         // turns that have not ended
+	buyerStreak int         // turns in a row that went to buyers while others waited
+	arrivals    uint64      // numbers the calls in the order of their arrival
+	wake        *time.Timer // runs dispatch when the limits allow the next call
 }
 
 // A queue holds the waiting calls of one priority, by name. They are served in FIFO order, but a call whose kinds of requests are at
@@ -96,12 +101,16 @@ func (t *Turns) Take(ctx context.Context, name string, p Priority) (Turn, error)
 	if len(c.kinds) == 0 {
 		c.kinds = []string{name}
 	}
+
+	// Join the queue. If the limits allow, dispatch gives the call its turn at once.
 	t.mu.Lock()
 	t.arrivals++
 	c.arrival = t.arrivals
 	t.queues[p][name] = append(t.queues[p][name], c)
 	t.dispatch()
 	t.mu.Unlock()
+
+	// Poll first, to tell whether the call has had to wait.
 	select {
 	case <-c.turn:
 		return Turn{owner: t}, nil
@@ -280,6 +289,7 @@ func untilTokens(l *rate.Limiter, now time.Time, n int) time.Duration {
 	return max(time.Duration(missing/float64(l.Limit())*float64(time.Second)), time.Millisecond)
 }
 
+// kind returns the rate limiter for a kind of request, and creates it on first use.
 func (t *Turns) kind(name string) *rate.Limiter {
 	l := t.kinds[name]
 	if l == nil {

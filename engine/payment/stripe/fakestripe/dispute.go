@@ -56,9 +56,16 @@ func (pi *intent) inDispute() bool {
 
 // refusesAsDisputed reports whether a dispute prevents a refund of amount.
 func (pi *intent) refusesAsDisputed(amount int64) bool {
-	return pi.inDispute() || pi.dispute != nil && pi.dispute.status == "lost" && amount > pi.amount-pi.refunded()-pi.dispute.amount
+	if pi.inDispute() {
+		return true
+	}
+
+	// After a lost dispute, only what the chargeback has left can be refunded.
+	isLost := pi.dispute != nil && pi.dispute.status == "lost"
+	return isLost && amount > pi.amount-pi.refunded()-pi.dispute.amount
 }
 
+// disputeObject returns the intent's dispute as JSON. intent is the value of its field payment_intent: an id, or the expanded object.
 func (pi *intent) disputeObject(intent any) map[string]any {
 	return map[string]any{
 		"id": "dp_" + pi.id, "object": "dispute", "amount": pi.dispute.amount, "currency": pi.currency, "status": pi.dispute.status,

@@ -6,6 +6,8 @@ import (
 	"time"
 )
 
+// This file imitates Stripe's limits on the rate and the concurrency of requests.
+
 // Limits bounds the requests; a Server returns 429 to those beyond it. 0 means no limit. The rates
 // are counted over the last second.
 type Limits struct {
@@ -22,8 +24,8 @@ type usage struct {
 	refused   map[string]int // by Stripe-Rate-Limited-Reason
 }
 
-// limited returns why a request exceeds a limit. If it exceeds none, limited counts it and returns
-// "".
+// limited returns Stripe's name for the limit that a request exceeds. If it exceeds none, limited counts the request and returns "",
+// and the caller must call requestEnded afterwards.
 func (s *Server) limited(op Op, now time.Time) (reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,9 +7,12 @@ import (
 	"strings"
 )
 
+// This file imitates payment methods that redirect the buyer to another site, such as iDEAL. An intent is Stripe's record of one
+// payment, and the request that confirms it names the payment method.
+
 // redirects are the methods with which a buyer pays on another site, by type.
 var redirects = map[string]struct {
-	canAuthorize bool
+	canAuthorize bool // the money can be reserved first, and captured later
 	currencies   []string
 	most         int64 // minor units. Klarna's real limit depends on the country
 }{
@@ -22,7 +25,8 @@ func (pi *intent) isRedirect() bool { return pi.methodType != "card" }
 
 // setMethodType applies the type, capture method and return URL of a confirmation, unless they do not suit its payment method.
 func (pi *intent) setMethodType(method string, form url.Values) *apiError {
-	allowed, capture := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType), cmp.Or(form.Get("capture_method"), pi.captureMethod)
+	allowed := cmp.Or(form.Get("payment_method_types[0]"), pi.methodType)
+	capture := cmp.Or(form.Get("capture_method"), pi.captureMethod)
 
 	// Find the type of the payment method, and check the intent against that type's rules.
 	used := strings.TrimPrefix(method, "pm_")
@@ -33,7 +37,7 @@ func (pi *intent) setMethodType(method string, form url.Values) *apiError {
 	switch {
 	case used != allowed:
 		return &apiError{Type: invalid, Code: "payment_intent_incompatible_payment_method", Param: "payment_method", Message: "The PaymentMethod is not allowed for this PaymentIntent."}
-	case !isRedirect:
+	case !isRedirect: // cards have no further rules
 	case capture == "manual" && !rules.canAuthorize:
 		return &apiError{Type: invalid, Param: "capture_method", Message: "Manual capture is not supported by " + used}
 	case !slices.Contains(rules.currencies, pi.currency):

@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// This file imitates Stripe's refunds, and lets tests make and change them. A refund belongs to an intent (pi), Stripe's record of one
+// payment. Amounts are in minor units.
+
 // The states of a refund.
 const (
 	refundPending   = "pending"
@@ -42,6 +45,7 @@ func (pi *intent) refunded() (sum int64) {
 	return sum
 }
 
+// refund handles a request to refund some of an intent's money. The caller holds s.mu.
 func (s *Server) refund(pi *intent, form url.Values) response {
 	amount, err := strconv.ParseInt(form.Get("amount"), 10, 64)
 	left := pi.amount - pi.refunded()

@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// This file has the fake's HTTP handler. ServeHTTP identifies a request, applies the rate limits, and injects the faults that a test
+// chooses, before and after the request has its effect. An intent is Stripe's record of one payment.
+
 // Config says how a Server behaves. The zero Config produces no faults.
 type Config struct {
 	// Before and After choose a fault for each request, before and after it is handled. They are
@@ -82,8 +85,8 @@ type Server struct {
 	outbox *outbox // nil: no webhooks
 
 	mu      sync.Mutex
-	calls   int64
-	ids     int64
+	calls   int64                      // how many requests were numbered
+	ids     int64                      // how many object ids were made
 	intents map[string]*intent         // by id
 	order   []*intent                  // oldest first
 	keys    map[string]*storedResponse // by idempotency key
@@ -147,6 +150,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if s.cfg.Before != nil && s.applyFault(w, r, c, s.cfg.Before(c)) {
 		return
 	}
+
+	// Execute the request, or replay the response that is stored under its idempotency key. A fault may then replace the response.
 	a, replayed := s.respondOnce(c, r)
 	if s.cfg.After != nil {
 		if c.Intent == "" {

@@ -1,6 +1,8 @@
 package fakestripe
 
-// Sum is a Count of payments, with the sum of their minor units in Cents, whatever the currency.
+// This file tells tests what has happened to the money. Each payment is an intent in Stripe's terms, and has one of Stripe's statuses.
+
+// Sum counts payments, and adds up their amounts. Cents is in minor units, whatever the currency.
 type Sum struct{ Count, Cents int64 }
 
 func (s *Sum) add(cents int64) { s.Count++; s.Cents += cents }
@@ -32,6 +34,7 @@ func (s *Server) Totals() (t Totals) {
 	return t
 }
 
+// of returns the sum that a payment belongs to by its status.
 func (t *Totals) of(p Payment) *Sum {
 	switch {
 	case p.Status == requiresMethod && p.Declined:

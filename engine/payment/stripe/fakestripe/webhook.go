@@ -39,8 +39,8 @@ type Event struct{ ID, Type, Charge, Intent string }
 const (
 	// maxOutbox bounds the waiting events. Any beyond it are lost, and counted.
 	maxOutbox = 1 << 17
-	pageSize  = 100
-	senders   = 32
+	pageSize  = 100 // objects in one page of a list
+	senders   = 32  // goroutines that post events
 	// If the receiver does not return 2xx, the event is sent again, with a growing delay.
 	maxTries   = 6
 	retryAfter = 20 * time.Millisecond
@@ -58,13 +58,13 @@ type outbox struct {
 	hook   Webhook
 	ctx    context.Context
 	cancel context.CancelFunc
-	all    sync.WaitGroup
+	all    sync.WaitGroup // the sending goroutines
 
 	mu      sync.Mutex
 	changed *sync.Cond // signals a change of queue, busy or ctx
 	queue   sendings
-	busy    int // how many sendings are in progress
-	lost    int64
+	busy    int   // how many sendings are in progress
+	lost    int64 // how many sendings were given up
 }
 
 func newOutbox(hook Webhook) *outbox {
@@ -92,6 +92,7 @@ func (s *Server) sendEvent(kind string, pi *intent) {
 // sendRefundEvent sends an event with the refund's present state. The caller holds s.mu.
 func (s *Server) sendRefundEvent(kind string, pi *intent, r *refund) { s.event(kind, pi, r.object(pi)) }
 
+// event records an event about an object of the intent, and hands it to the outbox. The caller holds s.mu.
 func (s *Server) event(kind string, pi *intent, object map[string]any) {
 	e := Event{ID: s.nextID("evt"), Type: kind, Charge: pi.metadata["usher_charge"], Intent: pi.id}
 	now := time.Now().Unix()
@@ -128,7 +129,7 @@ func (s *Server) listEvents(query url.Values) response {
 		if e.created < since {
 			break
 		}
-		if after != "" {
+		if after != "" { // skip the events of earlier pages
 			if e.ID == after {
 				after = ""
 			}
@@ -143,6 +144,7 @@ func (s *Server) listEvents(query url.Values) response {
 	return done("", map[string]any{"object": "list", "url": "/v1/events", "has_more": more, "data": data})
 }
 
+// add queues the sendings that the test has planned for an event.
 func (o *outbox) add(e Event, body []byte) {
 	after := []time.Duration{0}
 	if o.hook.Sendings != nil {

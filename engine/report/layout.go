@@ -1,0 +1,60 @@
+package report
+
+import (
+	"cmp"
+
+	"github.com/usherhq/usher/engine/internal/core/catalog"
+)
+
+// This file extracts from a chart what reports need of it, so that they can list a category or a section even if it has sold nothing.
+
+// layout lists the categories and sections of a chart, in the chart's order, with their capacities.
+type layout struct {
+	capacity int           // of the whole chart
+	zones    map[By][]zone // under ByCategory and BySection
+}
+
+// zone is a category or a section.
+type zone struct {
+	key, name string
+	capacity  int
+}
+
+// newLayout counts the places in each section and each category of an event's chart.
+func newLayout(event *catalog.Event) *layout {
+	chart := event.Chart.Shown().Chart()
+	l := &layout{zones: make(map[By][]zone)}
+	ofCategory := make(map[string]int)
+	add := func(by By, key, name string, capacity int) {
+		l.zones[by] = append(l.zones[by], zone{key, cmp.Or(name, key), capacity})
+	}
+
+	// Count the seats and the standing places. Each standing area is listed as a section of its own.
+	for _, section := range chart.Sections {
+		seats := 0
+		for _, row := range section.Rows {
+			seats += len(row.Seats)
+			for i := range row.Seats {
+				ofCategory[row.Seats[i].Category]++
+			}
+		}
+		add(BySection, section.Name, section.DisplayName, seats)
+		l.capacity += seats
+	}
+	for _, area := range chart.Areas {
+		add(BySection, area.AreaID, area.Name, area.Capacity)
+		ofCategory[area.Category] += area.Capacity
+		l.capacity += area.Capacity
+	}
+
+	// List the categories that have places, and last the places without a category.
+	for _, category := range chart.Categories {
+		if ofCategory[category.Name] > 0 {
+			add(ByCategory, category.Name, category.DisplayName, ofCategory[category.Name])
+		}
+	}
+	if ofCategory[""] > 0 {
+		add(ByCategory, "", "", ofCategory[""])
+	}
+	return l
+}
