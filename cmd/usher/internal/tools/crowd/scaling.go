@@ -65,8 +65,9 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 		r.Phases = append(r.Phases, p)
 		cpuPerBooking[i] = p.each(p.NodeCPU)
 	}
-	smallBefore, large, smallAfter := cpuPerBooking[0], cpuPerBooking[1], cpuPerBooking[2]
-	r.Ratio = ratio(large, (smallBefore+smallAfter)/2)
+	large := cpuPerBooking[1]
+	meanOfSmall := (cpuPerBooking[0] + cpuPerBooking[2]) / 2
+	r.Ratio = ratio(large, meanOfSmall)
 	return r, nil
 }
 
