@@ -14,14 +14,19 @@ import (
 
 // This file builds and runs the suites of model tests with their mutants. A mutant is a deliberate bug, and a suite kills it by failing.
 // The suite plays random seeds in batches until it fails, and the same batch must then pass without the mutant, as a control.
+//
+// Most mutants are "switched": they are compiled into one test binary together, and an environment variable turns one on. A mutant that
+// cannot be switched gets a build of its own.
 
 // suite is the tests of one model, which must kill its mutants.
 type suite struct {
 	name  string
-	dir   string // of its package, below proptest
-	tests string // a pattern. None of them uses rapid, which would spend time on shrinking
-	seeds int    // a mutant that passes this many seeds has survived. With the tag slow, the first of the tests plays as many
-	batch int    // seeds per process, so that several tests take turns, and the control plays few
+	dir   string // the directory of its package, below proptest
+	tests string // a pattern for its tests, which leaves out those that use rapid, because shrinking takes time
+
+	// With the build tag slow, the first of the tests plays as many seeds by itself.
+	seeds int // a mutant that passes this many seeds has survived
+	batch int // seeds per process; small batches let several tests take turns, and keep the control short
 }
 
 var suites = []suite{
@@ -87,6 +92,7 @@ func newRunner(s suite, dir string, mutants []mutation.Mutant) (*runner, error) 
 	return r, s.build(r.bin, changed)
 }
 
+// build compiles the suite's tests into bin. changed maps the files that mutants change to their new contents.
 func (s suite) build(bin string, changed map[string][]byte) error {
 	return mutation.BuildWith(".", changed, bin, "./proptest/"+s.dir, "test", "-c", "-vet=off")
 }

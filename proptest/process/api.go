@@ -13,6 +13,9 @@ import (
 	"time"
 )
 
+// This file is the tests' client for Usher's API. A request goes over HTTP, over a websocket, or in a batch. The last two carry it as a
+// JSON "call".
+
 // RequestTimeout is how long a client waits for a response.
 const RequestTimeout = 20 * time.Second
 
@@ -65,29 +68,29 @@ type Response struct {
 }
 
 // Do sends a request. An error means that there was no response.
-func (a API) Do(w Request) (Response, error) {
-	if a.Sockets != nil && w.MediaType == "" {
-		return a.Sockets.do(a, w)
+func (a API) Do(request Request) (Response, error) {
+	if a.Sockets != nil && request.MediaType == "" {
+		return a.Sockets.do(a, request)
 	}
-	req, err := http.NewRequest(w.Method, a.Base+w.Path, strings.NewReader(w.Body))
+	req, err := http.NewRequest(request.Method, a.Base+request.Path, strings.NewReader(request.Body))
 	if err != nil {
 		return Response{}, err
 	}
-	if w.Body != "" {
-		req.Header.Set("Content-Type", cmp.Or(w.MediaType, "application/json"))
+	if request.Body != "" {
+		req.Header.Set("Content-Type", cmp.Or(request.MediaType, "application/json"))
 	}
-	if w.Key != "" {
+	if request.Key != "" {
 		// If Go's client finds this header in canonical form, it retries a request by itself after a broken connection.
 		// The tests must do the retrying, because the response to a second request does not show how the first one ended.
-		req.Header["idempotency-key"] = []string{w.Key}
+		req.Header["idempotency-key"] = []string{request.Key}
 	}
-	if secret := cmp.Or(w.Secret, a.Secret); secret != "" {
+	if secret := cmp.Or(request.Secret, a.Secret); secret != "" {
 		req.Header.Set("Authorization", "Bearer "+secret)
 	}
-	if w.Admission != "" {
-		req.Header.Set("Admission-Token", w.Admission)
+	if request.Admission != "" {
+		req.Header.Set("Admission-Token", request.Admission)
 	}
-	for name, value := range w.Header {
+	for name, value := range request.Header {
 		req.Header.Set(name, value)
 	}
 	res, err := client.Do(req)
@@ -103,8 +106,8 @@ func (a API) Do(w Request) (Response, error) {
 var ErrNotFound = errors.New("status 404")
 
 // Expect sends a request, and returns an error unless the response has the status. If into is not nil, it decodes the body into it.
-func (a API) Expect(status int, w Request, into any) (Response, error) {
-	res, err := a.Do(w)
+func (a API) Expect(status int, request Request, into any) (Response, error) {
+	res, err := a.Do(request)
 	switch {
 	case err != nil:
 	case res.Status == status && into != nil:
@@ -116,15 +119,15 @@ func (a API) Expect(status int, w Request, into any) (Response, error) {
 		err = fmt.Errorf("status %d, want %d: %.600s", res.Status, status, res.Body)
 	}
 	if err != nil {
-		err = fmt.Errorf("%s %s%s %.200s: %w", w.Method, a.Base, w.Path, w.Body, err)
+		err = fmt.Errorf("%s %s%s %.200s: %w", request.Method, a.Base, request.Path, request.Body, err)
 	}
 	return res, err
 }
 
 // Must sends a request, and fails the test unless the response has the status. Only the test's own goroutine may call it.
-func (a API) Must(t testing.TB, status int, w Request, into any) Response {
+func (a API) Must(t testing.TB, status int, request Request, into any) Response {
 	t.Helper()
-	res, err := a.Expect(status, w, into)
+	res, err := a.Expect(status, request, into)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,12 +214,12 @@ type Hold struct {
 	Status    string    `json:"status"`
 	Token     uint64    `json:"fencing_token"`
 	ExpiresAt time.Time `json:"expires_at"`
-	Items     []Night   `json:"items"` // of a stay
+	Items     []Night   `json:"items"` // set for a stay, which is a hold over several events
 
 	BookingID string `json:"-"` // set by the test when the hold is booked
 }
 
-// Night is the part of a stay that belongs to one event.
+// Night lists the seats that a stay holds at one event.
 type Night struct {
 	EventID string   `json:"event_id"`
 	SeatIDs []string `json:"seat_ids"`

@@ -15,11 +15,13 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
+// This file gives a test cluster its certificates for TLS between the nodes, and tests their renewal while the nodes run.
+
 // Certs is a small CA, with the certificates by which nodes authenticate each other.
 type Certs struct {
 	ca   *peertls.CA
 	dir  string
-	Life time.Duration            // of the next certificate
+	Life time.Duration            // how long the next issued certificate is valid
 	now  map[string]*peertls.Pair // the current certificate of each node
 }
 

@@ -12,6 +12,8 @@ import (
 	"testing"
 )
 
+// This file starts and ends a test cluster. Each node is a process with three listeners: the API, the operations listener (Ops), and Raft.
+
 // Config describes a cluster. The zero value is three nodes of this source, which connect without TLS.
 type Config struct {
 	Alone  bool                     // a single node without a cluster
@@ -27,10 +29,10 @@ type Config struct {
 type Cluster struct {
 	Config
 	T        testing.TB
-	Folder   string
+	Folder   string // the directory for the nodes' data and logs
 	Nodes    []*Node
 	Gateways []*Node
-	join     string
+	join     string // the Raft addresses of the initial nodes, as the value of --join
 }
 
 // Start bootstraps a cluster, and waits until its nodes are ready. They are killed when the test ends.
@@ -78,6 +80,7 @@ var clusterHosts atomic.Int32
 // allocate gives a node a directory and addresses. They are on a loopback IP of its own, so that no outgoing
 // connection takes one of its ports while the node is down.
 func (c *Cluster) allocate(id string) *Node {
+	// The process id chooses the two middle bytes, so that test binaries that run at once rarely share an address.
 	pid := os.Getpid()
 	host := fmt.Sprintf("127.%d.%d.%d", 64+pid%128, pid/128%256, 1+clusterHosts.Add(1)%250)
 	dir := filepath.Join(cmp.Or(c.Disks[id], c.Folder), id)

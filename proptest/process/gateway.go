@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// This file starts and observes gateways in a test cluster. A gateway is a process without data that forwards clients' calls to an
+// upstream, which is a node or another gateway, over connections called links.
+
 // StartGateway starts a gateway in front of nodes or other gateways, and waits until it has reached one of them. The gateway calls them
 // with key. Tests call the gateway with the same Secret as its first upstream.
 func (c *Cluster) StartGateway(key Key, upstreams ...*Node) *Node {
@@ -19,6 +22,8 @@ func (c *Cluster) StartGatewayWith(flags []string, key Key, upstreams ...*Node) 
 	for _, n := range upstreams {
 		urls = append(urls, n.API)
 	}
+
+	// A Node without a data directory runs as a gateway, and needs neither a Raft address nor peer flags.
 	g := c.allocate(fmt.Sprint("g", len(c.Gateways)+1))
 	g.Dir = ""
 	g.Raft = ""

@@ -47,5 +47,7 @@ func Seat(row, n int) string { return fmt.Sprintf("%d-%d", row, n) }
 func GroupOf(hold string) int {
 	const digits = "0123456789abcdefghjkmnpqrstvwxyz"
 	text := strings.TrimPrefix(hold, "hold_")
+
+	// Each digit has five bits, so the byte is the first digit and the upper three bits of the second.
 	return strings.IndexByte(digits, text[0])<<3 | strings.IndexByte(digits, text[1])>>2
 }

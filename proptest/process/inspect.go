@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/inspect"
 )
 
+// This file checks that the nodes of a test cluster hold the same, valid data.
+
 // AwaitApplied waits until every node has applied all that is committed.
 func (c *Cluster) AwaitApplied(nodes []*Node) {
 	c.T.Helper()
@@ -52,6 +54,8 @@ func (c *Cluster) Inspect(nodes []*Node) {
 	for _, p := range rep.Problems {
 		c.T.Error(p)
 	}
+
+	// Every group must have been compared: the groups of events, and the directory group, which is the one more.
 	if !c.Alone && len(rep.Compared) != c.Shards+1 {
 		c.T.Errorf("digests of %d groups were compared: %v", len(rep.Compared), rep.Compared)
 	}

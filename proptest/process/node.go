@@ -19,11 +19,11 @@ import (
 type Node struct {
 	Binary string // the binary that Start starts
 	ID     string
-	Dir    string // empty for a gateway
-	log    string // file that all its processes write to
-	API    string // http://host:port, like Ops
-	Ops    string
-	Raft   string   // host:port that it listens on for other nodes; empty: no cluster
+	Dir    string   // empty for a gateway
+	log    string   // file that all its processes write to
+	API    string   // the URL of the API, as http://host:port
+	Ops    string   // the URL of the operations listener
+	Raft   string   // the host:port on which it listens for other nodes, or empty without a cluster
 	peers  []string // flags by which nodes authenticate each other
 	Flags  []string
 	Secret string // the API key with which Public calls
@@ -58,6 +58,8 @@ func (n *Node) Start(t testing.TB) {
 	n.cmd = exec.Command(n.Binary, slices.Concat(args, n.peers, n.Flags)...)
 	n.cmd.Stdout = out
 	n.cmd.Stderr = out
+
+	// Tie makes the process die with the thread that starts it, so start it on a thread that never ends.
 	Tie(n.cmd)
 	started := make(chan error)
 	clusterStarter() <- func() { started <- n.cmd.Start() }

@@ -8,14 +8,17 @@ import (
 	"testing"
 )
 
+// This file is a test client for the live seat map. The server sends a snapshot of all seats, and then deltas from one version to the
+// next.
+
 // LiveMap is what a websocket has received about the seats of an event. The zero value has received nothing.
 type LiveMap struct {
-	Epoch     string
+	Epoch     string // versions can be compared only within one epoch
 	Version   uint64
 	Seats     []byte // the status of each seat, in two bits
-	Stale     bool
-	Recovered bool  // the subscription was resumed without a snapshot
-	Err       error // why the subscription has ended
+	Stale     bool   // the server has said that the map may be out of date
+	Recovered bool   // the subscription was resumed without a snapshot
+	Err       error  // why the subscription has ended
 }
 
 // Status returns the status of the seat with an index in the chart.
@@ -102,6 +105,7 @@ func (m *LiveMap) Apply(frame []byte) error {
 	case d != nil:
 		m.Version = d.To
 		for _, change := range d.Seats {
+			// A byte holds four seats. Replace this seat's two bits.
 			at := &m.Seats[change[0]/4]
 			shift := change[0] % 4 * 2
 			*at = *at&^(3<<shift) | byte(change[1])<<shift

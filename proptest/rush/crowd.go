@@ -36,7 +36,7 @@ type visitor struct {
 	address string // for X-Forwarded-For, so that each visitor has a network of their own
 	ticket  string // set when the gate sends the visitor to the queue page
 	event   string // the waiting room's event, set together with ticket
-	token   string // a guest's, with which the page reads the position
+	token   string // the token of a guest (a buyer without an account), with which the queue page reads the position
 }
 
 func newCrowd(gate string) *crowd {
@@ -47,6 +47,8 @@ func (c *crowd) newVisitor(n int) *visitor {
 	v := &visitor{address: fmt.Sprintf("198.18.%d.%d", n/256, n%256)}
 	jar, _ := cookiejar.New(nil) // it cannot fail without options
 	v.client = &http.Client{Transport: c.transport, Jar: jar, Timeout: time.Minute}
+
+	// A redirect to the queue page carries the ticket in its fragment. Record the ticket, and do not load the page.
 	v.client.CheckRedirect = func(next *http.Request, via []*http.Request) error {
 		v.ticket = strings.TrimPrefix(next.URL.Fragment, "ticket=")
 		v.event = next.URL.Query().Get("event")

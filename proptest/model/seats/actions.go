@@ -11,6 +11,9 @@ import (
 // This file lists the random actions of a Run, which compares a group's real state machine with its model. Most actions generate one
 // command, and hand it to Do, which applies it to both and compares the results. The actions that move the clock or send many commands
 // follow the list.
+//
+// x.m is the model, x.last is the result of the last command, and x.Roll(n) draws a number below n. x.now is the time of the last command,
+// and x.stamp is the leader's clock, both in milliseconds. Records that have ended are "forgotten" (dropped) after inventory.Retention.
 
 // Actions returns all possible actions by name. An action that is listed under several names is that much more likely.
 func (x *Run) Actions() map[string]func() error {
@@ -26,24 +29,35 @@ func (x *Run) Actions() map[string]func() error {
 			return do()
 		}
 	}
+
+	// The "grind" actions create and end many records, so that some are forgotten.
 	return map[string]func() error{
 		"claim": one(x.hold), "claim again": one(x.hold), "claim more": one(x.hold),
 		"extend": one(x.extend), "release": one(x.release), "book": one(x.book), "book more": one(x.book), "cancel": one(x.cancel),
 		"block": one(x.block), "expire": one(x.expire), "create": one(x.create), "illegal": one(x.illegal), "illegal more": one(x.illegal),
 		"choose": one(x.claim), "choose again": one(x.claim), "choose more": one(x.claim), "allot": one(x.allot),
+
+		// These actions are the steps of the two-phase commit for bundles, which are holds over several events.
 		"begin": one(x.begin), "prepare": x.prepare, "prepare more": x.prepare, "decide": one(x.decide),
 		"decide more": one(x.decide), "resolve": one(x.resolve), "resolve more": one(x.resolve), "ack": one(x.ack),
+
+		// These actions send a command again with its idempotency key.
 		"retry": one(x.retry), "retry more": one(x.retry), "repeat": one(x.repeat),
+
+		// These actions concern payments, partial cancellations ("trim") and webhooks.
 		"pay": paid(one(x.pay)), "pay again": paid(one(x.payAgain)), "checkout": paid(x.checkout), "checkout more": paid(x.checkout),
 		"checkout again":  paid(x.checkout),
 		"untimely report": one(x.anyReport), "untimely report more": one(x.anyReport), "untimely reports": one(x.anyReport), "trim": paid(one(x.cancelSome)), "trim more": paid(one(x.cancelSome)),
 		"deliver": paid(one(x.deliver)), "set dead letter": paid(one(x.setAside)), "set dead letter more": paid(one(x.setAside)), "end": paid(one(x.endPayment)),
+
+		// These actions move the clock, let records expire, and test snapshots.
 		"time": x.Wait, "clock back": x.clockBack, "sweep": x.Sweep, "grind": x.churnHolds, "grind bundles": x.churnBundles, "grind checkouts": paid(x.churnCheckouts),
 		"reload": x.reload, "restore": x.restore, "freeze": x.freeze, "thaw": x.Thaw,
 	}
 }
 
-// isOldVersion reports whether this world still runs a version without checkouts in the log.
+// isOldVersion reports whether the run still plays a version without checkouts in the log. Some runs do so for their first x.oldBookings
+// bookings, unless a command starts the feed of bookings earlier.
 func (x *Run) isOldVersion() bool { return !x.m.Feed.Begun && len(x.m.bookings()) < x.oldBookings }
 
 // Wait lets time pass: not at all, a little, until about the moment when something is due, or more than a
@@ -97,6 +111,8 @@ func (x *Run) prepare() error {
 	c := *x.claim().(*shard.Claim)
 	c.Any = false
 	c.Key = inventory.Key{}
+
+	// Txn names the bundle. Prefer an open one that this group decides (Home is 0) and that has no holds yet.
 	c.Txn = x.txn()
 	for _, b := range x.m.Bundles {
 		if b.State == shard.BundleOpen && b.Home == 0 && len(b.Parts) == 0 && x.Roll(2) == 0 {

@@ -13,12 +13,16 @@ import (
 // These actions test the limits on buyers, the untrusted callers who claim seats for themselves: how many places they may hold, how long
 // a hold may live with its extensions, and how many idempotency keys they may use. Do applies each command to the real state machine and
 // to its model, and compares the results.
+//
+// A place is room for one person: a seat, or one unit of a standing area. inventory.AreaCode packs an area's number and a count of places
+// into one entry of a list of seats. Each buyer may fill only a share of an event's table of idempotency keys. x.last is the result of the
+// last command. gen is the Run's generator of commands, and no is an event's number.
 
 // BuyerRun is a Run in which half of the commands come from buyers. Its events have limits on holds, and an area that is
 // larger than what a buyer may hold.
 type BuyerRun struct{ *Run }
 
-// NewBuyerRun creates a world of three nights in one house.
+// NewBuyerRun creates three events that share one random chart with a large standing area.
 func NewBuyerRun(d property.Dice) (BuyerRun, error) {
 	x := newRun(d)
 	x.buyers = true
@@ -63,15 +67,15 @@ func (g *gen) crowd() inventory.Item {
 
 // stand makes a buyer claim many places, and then seats, which count towards the same limit.
 func (x BuyerRun) stand() error {
-	it := x.crowd()
+	item := x.crowd()
 	holder := x.Holder()
-	if err := x.Do(&shard.Hold{Event: it.Event, Seats: it.Seats, TTL: x.TTL(), Holder: holder, Buyer: true}); err != nil {
+	if err := x.Do(&shard.Hold{Event: item.Event, Seats: item.Seats, TTL: x.TTL(), Holder: holder, Buyer: true}); err != nil {
 		return err
 	}
 	if x.Roll(2) == 0 {
-		return x.Do(&shard.Hold{Event: it.Event, Seats: x.seats(x.m.Events[it.Event], 2), TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
+		return x.Do(&shard.Hold{Event: item.Event, Seats: x.seats(x.m.Events[item.Event], 2), TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
 	}
-	return x.Do(&shard.Claim{Items: []inventory.Item{x.item(it.Event, x.m.Events[it.Event])}, TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
+	return x.Do(&shard.Claim{Items: []inventory.Item{x.item(item.Event, x.m.Events[item.Event])}, TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
 }
 
 // spendKeys makes one buyer use a new key for each of several commands, which is more than the share of a small table.
@@ -107,14 +111,17 @@ func (x BuyerRun) offer() error {
 
 // commit makes a multi-event hold with one part here and one in another group, and sometimes extends it as far as it can.
 func (x BuyerRun) commit() error {
-	it := x.crowd()
-	if err := x.Do(&shard.Begin{Event: it.Event, Groups: []uint16{2}, Wait: 3_000, Key: x.key()}); err != nil || x.last.Bundle != shard.BundleOpen {
+	// Play the two-phase commit. Begin opens the hold, and Claim prepares the seats in this group.
+	item := x.crowd()
+	if err := x.Do(&shard.Begin{Event: item.Event, Groups: []uint16{2}, Wait: 3_000, Key: x.key()}); err != nil || x.last.Bundle != shard.BundleOpen {
 		return err
 	}
 	txn := shard.Txn{Bundle: x.last.Number}
-	if err := x.Do(&shard.Claim{Items: []inventory.Item{it}, TTL: x.TTL(), Holder: x.Holder(), Buyer: x.buyer(), Txn: txn}); err != nil || x.last.Err != nil {
+	if err := x.Do(&shard.Claim{Items: []inventory.Item{item}, TTL: x.TTL(), Holder: x.Holder(), Buyer: x.buyer(), Txn: txn}); err != nil || x.last.Err != nil {
 		return err
 	}
+
+	// Decide commits it, with a made-up part in group 2 whose event has a random limit on the life of holds.
 	elsewhere := inventory.HoldLimits{Life: x.life()}
 	hold := x.last.Number
 	parts := []shard.Part{{Event: x.last.Event, Hold: hold}, {Group: 2, Hold: 1}}
@@ -131,20 +138,20 @@ func (x BuyerRun) keep() error {
 }
 
 // prolong extends a hold again and again just before it expires, and then begins to pay it.
-func (x BuyerRun) prolong(no, n uint32) error {
+func (x BuyerRun) prolong(event, hold uint32) error {
 	buyerTTL := x.buyerTTL()
-	e := x.m.Events[no]
+	e := x.m.Events[event]
 	for range 3 {
-		h := e.Find(n)
+		h := e.Find(hold)
 		if h == nil || h.State != inventory.HoldHeld || h.Ends > x.Time()+inventory.MaxTTL {
 			break
 		}
 		x.WaitUntil(h.Ends - 1)
-		if err := x.Do(&shard.Extend{Event: no, Hold: n, TTL: inventory.MaxTTL, BuyerTTL: buyerTTL}); err != nil {
+		if err := x.Do(&shard.Extend{Event: event, Hold: hold, TTL: inventory.MaxTTL, BuyerTTL: buyerTTL}); err != nil {
 			return err
 		}
 	}
-	return x.Do(x.payFor(no, e, n))
+	return x.Do(x.payFor(event, e, hold))
 }
 
 // life returns a random limit on the life of holds, in seconds. 0 leaves the default.

@@ -11,46 +11,50 @@ import (
 // These actions of a Run take payments through their states. A Pay command starts a checkout, and each Settle command brings a "report"
 // of what the payment provider did. Do applies each command to the real state machine and to its model, compares the results, and leaves
 // the result in x.last.
+//
+// x.m is the model. A ModelCheckout (k) keeps its hold until k.Until, which is the hold's own end, k.Own, plus a grace period. A checkout
+// is CheckoutLapsed if its hold expired during the payment. A bundle is a hold over several events. Setting x.stamp moves the leader's
+// clock, and x.Roll(n) draws a number below n.
 
 // checkout pays for a hold, and then sends some reports that a provider may give. Now and then time passes in between.
 func (x *Run) checkout() error {
 	// Choose a hold, and often make a new one.
-	no, e, n := x.target()
-	if h := e.Find(n); h == nil || h.State != inventory.HoldHeld || h.Bundle == nil && x.Roll(3) > 0 {
-		if err := x.Do(&shard.Hold{Event: no, Seats: x.Places(e, 6), TTL: x.TTL(), Holder: x.Holder(), Admitted: true}); err != nil {
+	event, e, hold := x.target()
+	if h := e.Find(hold); h == nil || h.State != inventory.HoldHeld || h.Bundle == nil && x.Roll(3) > 0 {
+		if err := x.Do(&shard.Hold{Event: event, Seats: x.Places(e, 6), TTL: x.TTL(), Holder: x.Holder(), Admitted: true}); err != nil {
 			return err
 		}
 		if x.last.Err == nil {
-			n = x.last.Number
+			hold = x.last.Number
 		}
 	}
 
-	// Start its checkout. From here on, n is the checkout's number.
-	c := x.payFor(no, e, n)
-	c.Token = e.token(n)
+	// Start its checkout.
+	c := x.payFor(event, e, hold)
+	c.Token = e.token(hold)
 	if err := x.Do(c); err != nil || x.last.Checkout != shard.CheckoutPaying || x.last.Err != nil {
 		return err
 	}
-	n = x.last.Number
+	checkout := x.last.Number
 
 	// Make the payment harder: let the hold expire or enter its grace period, and fill the idempotency table.
-	if k := x.m.checkout(n); k.Until-x.now < 60_000 && property.OneIn(x.Dice, 4) {
+	if k := x.m.checkout(checkout); k.Until-x.now < 60_000 && property.OneIn(x.Dice, 4) {
 		x.stamp = max(x.stamp, k.Until)
 		if err := x.Do(&shard.Expire{Limit: 1_000}); err != nil {
 			return err
 		}
-		if err := x.holdMore(no, e, e.Holds[k.Hold-1]); err != nil {
+		if err := x.holdMore(event, e, e.Holds[k.Hold-1]); err != nil {
 			return err
 		}
 	} else if k.Own < k.Until && property.OneIn(x.Dice, 6) {
 		x.stamp = max(x.stamp, k.Own) // from here on only the grace period keeps the hold
 	}
 	if !c.Key.IsZero() && property.OneIn(x.Dice, 3) {
-		if err := x.fillKeys(no, e); err != nil {
+		if err := x.fillKeys(event, e); err != nil {
 			return err
 		}
 	}
-	return x.reportOnCheckout(n)
+	return x.reportOnCheckout(checkout)
 }
 
 // holdMore lets the holder of an ended hold take other seats up to the event's limit. A late payment can then
@@ -93,6 +97,8 @@ func (x *Run) reportOnCheckout(n uint32) error {
 				return err
 			}
 		}
+
+		// Instead of a report, the buyer may cancel seats, or an operator may end a refund by hand.
 		if k.Booking != 0 && x.Roll(2) == 0 {
 			if err := x.Do(x.cancelSeat(k)); err != nil {
 				return err
@@ -105,15 +111,17 @@ func (x *Run) reportOnCheckout(n uint32) error {
 			}
 			continue
 		}
-		w := x.likelyReport(k)
+
+		// Send a report that fits the state, or sometimes any of the first seven kinds.
+		word := x.likelyReport(k)
 		if property.OneIn(x.Dice, 5) || k.State == shard.CheckoutLapsed && x.Roll(2) == 0 {
-			w = shard.Report(1 + x.Roll(7))
+			word = shard.Report(1 + x.Roll(7))
 		}
-		c := x.reportFor(k, w)
-		if err := x.reserveAgain(k, c); err != nil {
+		report := x.reportFor(k, word)
+		if err := x.reserveAgain(k, report); err != nil {
 			return err
 		}
-		if err := x.Do(c); err != nil {
+		if err := x.Do(report); err != nil {
 			return err
 		}
 	}
@@ -145,6 +153,8 @@ func (x *Run) reserveAgain(k *ModelCheckout, c *shard.Settle) error {
 	if err := x.Do(again); err != nil {
 		return err
 	}
+
+	// Anew names the new hold, and Gone says that the seats could not be had.
 	c.Anew = x.last.Number
 	c.Gone = x.last.Err != nil
 	if property.OneIn(x.Dice, 3) {
@@ -249,6 +259,8 @@ func (x *Run) payAgain() Op {
 		if x.Roll(4) > 0 {
 			c.Key = k.Key
 		}
+
+		// Sometimes change the key's fingerprint, as a different request with the same key would.
 		if !c.Key.IsZero() && property.OneIn(x.Dice, 4) {
 			c.Key.Print[30] ^= 1
 		}

@@ -12,10 +12,10 @@ import (
 
 // These actions of a Run test snapshots and restores from a backup. A restore loses all later changes and begins a new "era". A fencing
 // token, the number that rises with each grant, must never be given twice, even if the restore has lost the hold that had it.
-
-func load(snapshot []byte) (*shard.State, error) {
-	return shard.Restore(bytes.NewReader(snapshot), nil, 0)
-}
+//
+// A hold's token is its number plus the base of its era, so a restore must raise the base. It also gives each event a new epoch, the id
+// under which its versions count. x.state is the real state machine, and x.m is its model. x.highest is nil in runs that must not restore
+// a backup.
 
 // backup is the state at one moment. Later changes may be lost.
 type backup struct {
@@ -77,6 +77,7 @@ func (x *Run) restore() error {
 	return x.newEra()
 }
 
+// epochs maps the epoch of each event to the event's id.
 func (x *Run) epochs() map[[16]byte]string {
 	all := make(map[[16]byte]string)
 	s := x.state
@@ -89,6 +90,7 @@ func (x *Run) epochs() map[[16]byte]string {
 // restored begins a new era in the model of an event. The era's tokens are higher than the tokens of all earlier holds, including lost
 // ones, and higher than the tokens of earlier restores of the same backup.
 func (e *ModelEvent) restored(at int64) {
+	// The upper 32 bits of a base count slots of time. The new base is at least one slot above the present one.
 	base := max(e.base()+1<<32, uint64((at-slot0)/slotLength)<<32)
 	e.Eras = append(e.Eras[:len(e.Eras):len(e.Eras)], ModelEra{len(e.Holds), base})
 }
@@ -120,7 +122,7 @@ func (x *Run) checkTokens(op Op, out *shard.Result) error {
 	switch c := op.(type) {
 	case *shard.Hold:
 		return x.checkToken(out.Event, out.Token)
-	case *shard.Settle:
+	case *shard.Settle: // a late payment may grant the seats again, as a new hold
 		if x.m.holds() > x.holdsBefore {
 			e := x.m.Events[out.Event]
 			return x.checkToken(out.Event, e.token(uint32(len(e.Holds))))
@@ -135,6 +137,7 @@ func (x *Run) checkTokens(op Op, out *shard.Result) error {
 	return nil
 }
 
+// checkToken records a new hold's token, and checks that it is above all tokens from before the last restore.
 func (x *Run) checkToken(event uint32, token uint64) error {
 	id := x.m.Events[event].Create.ID
 	x.highest[id] = max(x.highest[id], token)
@@ -167,3 +170,8 @@ func (x *Run) reload() error {
 
 // freeze takes a snapshot that is written later.
 func (x *Run) freeze() error { return x.Keep(x.state.Freeze(), x.state.Freeze()) }
+
+// load returns the state machine that a snapshot holds.
+func load(snapshot []byte) (*shard.State, error) {
+	return shard.Restore(bytes.NewReader(snapshot), nil, 0)
+}

@@ -8,6 +8,10 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file sets up a BundleRun and makes its random steps. A group is one Raft state machine with its own events, and a Run pairs one
+// group with its model. A bundle has a "part", an ordinary hold, in each of its events. The coordinator is the request handler that
+// creates a bundle by two-phase commit.
+
 // BundleRun tests bundles, which are holds over several events, across groups that each have their own clock and model. One group,
 // the bundle's home, decides its state. A coordinator makes one step at a time, and may crash between any two. Its commands may
 // arrive twice, late, or after its crash. A driver finishes what is left, as the leader of a group does.
@@ -15,7 +19,7 @@ type BundleRun struct {
 	property.Dice
 	runs         []*Run // group n is runs[n-1]
 	coordinators []*coordinator
-	delayed      []pendingCommand // counts what has occurred
+	delayed      []pendingCommand // commands that will arrive late or once more
 	made         int              // number of coordinators so far
 	tally        map[string]int   // counts what has occurred
 
@@ -70,17 +74,17 @@ func (x *BundleRun) deliver() error {
 		return nil
 	}
 	i := x.Roll(len(x.delayed))
-	l := x.delayed[i]
+	late := x.delayed[i]
 	if x.Roll(3) > 0 { // otherwise it arrives once more later
 		x.delayed = slices.Delete(x.delayed, i, i+1)
 	}
-	x.tally["late "+commandName(l.op)]++
-	return x.runs[l.to-1].Do(l.op)
+	x.tally["late "+commandName(late.op)]++
+	return x.runs[late.to-1].Do(late.op)
 }
 
 // Step makes a random step, and checks what must hold at any time. The number of cases for a step is its weight.
 func (x *BundleRun) Step() error {
-	r := x.runs[x.Roll(len(x.runs))]
+	run := x.runs[x.Roll(len(x.runs))]
 	var err error
 	switch x.Roll(21) {
 	case 16, 17, 18:
@@ -96,15 +100,15 @@ func (x *BundleRun) Step() error {
 	case 10, 11, 19, 20:
 		err = x.useHold()
 	case 12:
-		err = r.Wait()
+		err = run.Wait()
 	default:
 		name := property.Pick(x.Dice, groupActions...)
-		if err = r.Actions()[name](); err != nil {
+		if err = run.Actions()[name](); err != nil {
 			err = fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	if err == nil {
-		err = r.Verify()
+		err = run.Verify()
 	}
 	if err == nil {
 		err = x.Check()
@@ -122,42 +126,42 @@ var groupActions = []string{
 // booking.
 func (x *BundleRun) useHold() error {
 	home := uint16(1 + x.Roll(len(x.runs)))
-	s := x.state(home)
-	r := x.runs[home-1]
+	state := x.state(home)
+	run := x.runs[home-1]
 
 	// Choose one of the three newest bundles that this group decides, and rarely one that has ended.
 	var standing []*ModelBundle
-	for _, b := range r.m.Bundles {
-		if b.FirstHold() != nil && (b.State != shard.BundleEnded || property.OneIn(x.Dice, 16)) {
-			standing = append(standing, b)
+	for _, bundle := range run.m.Bundles {
+		if bundle.FirstHold() != nil && (bundle.State != shard.BundleEnded || property.OneIn(x.Dice, 16)) {
+			standing = append(standing, bundle)
 		}
 	}
 	if len(standing) == 0 {
 		return nil
 	}
-	b := standing[len(standing)-1-x.Roll(min(3, len(standing)))]
-	p := b.Parts[0]
-	token := s.Event(p.Event).Token(p.Part.Hold)
+	bundle := standing[len(standing)-1-x.Roll(min(3, len(standing)))]
+	first := bundle.Parts[0]
+	token := state.Event(first.Event).Token(first.Part.Hold)
 	var amounts []int64
-	for i := range b.Parts {
+	for i := range bundle.Parts {
 		amounts = append(amounts, int64(100+i))
 	}
 
 	// Commands on the first part act on the whole bundle.
 	switch x.Roll(10) {
 	case 0:
-		return r.Do(&shard.Extend{Event: p.Event, Hold: p.Part.Hold, Token: token, TTL: r.TTL()})
+		return run.Do(&shard.Extend{Event: first.Event, Hold: first.Part.Hold, Token: token, TTL: run.TTL()})
 	case 1:
-		return r.Do(&shard.Release{Event: p.Event, Hold: p.Part.Hold, Token: token})
+		return run.Do(&shard.Release{Event: first.Event, Hold: first.Part.Hold, Token: token})
 	case 2:
-		return r.Do(&shard.Cancel{Event: p.Event, Booking: p.Booking})
+		return run.Do(&shard.Cancel{Event: first.Event, Booking: first.Booking})
 	case 3:
-		return r.Do(&shard.CancelSeats{Event: p.Event, Booking: p.Booking})
+		return run.Do(&shard.CancelSeats{Event: first.Event, Booking: first.Booking})
 	case 4, 5, 6:
-		return r.Do(x.payFor(p, token, amounts))
+		return run.Do(x.payFor(first, token, amounts))
 	}
-	return r.Do(&shard.Book{
-		Event: p.Event, Hold: p.Part.Hold, Token: token, Amount: amounts[0], Parts: amounts,
+	return run.Do(&shard.Book{
+		Event: first.Event, Hold: first.Part.Hold, Token: token, Amount: amounts[0], Parts: amounts,
 		Currency: [3]byte{'E', 'U', 'R'}, Payment: []byte("pay_1"),
 	})
 }

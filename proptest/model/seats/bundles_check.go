@@ -10,6 +10,10 @@ import (
 
 // These are the checks of a BundleRun. A bundle is one hold over several events, with a "part" in each. Its home group decides its state,
 // and tells the other groups, its participants. In a group's own records, the group number 0 stands for that group itself.
+//
+// Groups are numbered from 1, and x.state(group) is a group's state machine. In a participant's record, Home and At are the home group and
+// the bundle's number there. Pending lists the groups that the home group still has to tell. A bundle is "complete" once it is committed,
+// and the driver is the job that finishes what a crashed coordinator has left.
 
 // allowedStates maps the state of a bundle in its home group to the states that it may have in a participant. A participant may be
 // behind, but never ahead.
@@ -51,6 +55,7 @@ func (x *BundleRun) Check() error {
 	return nil
 }
 
+// checkParticipant checks that a participant's record of a bundle is not ahead of the home group's.
 func (x *BundleRun) checkParticipant(b shard.BundleInfo) error {
 	home, ok := x.state(b.Home).Bundle(b.At)
 	if !ok {
@@ -68,19 +73,19 @@ func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
 		return nil
 	}
 	for _, p := range b.Parts {
-		at := p.Group
-		if at == 0 {
-			at = group
+		partGroup := p.Group
+		if partGroup == 0 {
+			partGroup = group
 		}
-		h, ok := x.state(at).Event(p.Event).HoldInfo(p.Hold)
+		hold, ok := x.state(partGroup).Event(p.Event).HoldInfo(p.Hold)
 		if p.Group != 0 {
-			if j, joined := x.state(at).JoinedBundle(shard.Txn{Home: group, Bundle: b.Number}); !joined || ok && h.Bundle != j.Number {
-				return fmt.Errorf("its part %+v is missing in that group, which has %+v", p, j)
+			if there, joined := x.state(partGroup).JoinedBundle(shard.Txn{Home: group, Bundle: b.Number}); !joined || ok && hold.Bundle != there.Number {
+				return fmt.Errorf("its part %+v is missing in that group, which has %+v", p, there)
 			}
 		}
-		booked := !ok || h.State == inventory.HoldBooked // the hold is forgotten, but a booking stays
-		if !booked && h.State != inventory.HoldHeld || booked && b.State == shard.BundleHeld {
-			return fmt.Errorf("all parts of a complete bundle must be held or booked, but the hold of %+v is %+v", p, h)
+		booked := !ok || hold.State == inventory.HoldBooked // the hold is forgotten, but a booking stays
+		if !booked && hold.State != inventory.HoldHeld || booked && b.State == shard.BundleHeld {
+			return fmt.Errorf("all parts of a complete bundle must be held or booked, but the hold of %+v is %+v", p, hold)
 		}
 	}
 	return nil

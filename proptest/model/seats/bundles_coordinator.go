@@ -9,14 +9,21 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file simulates coordinators for a BundleRun. Groups are the Raft state machines, numbered from 1, and x.runs[n-1] pairs group n
+// with its model. A bundle has a "part", an ordinary hold, in each event. Begin opens the bundle, Claim prepares a group's parts, Decide
+// commits or aborts, Resolve tells another group the outcome, and Ack records at home that the group was told. x.tally counts the
+// situations reached.
+
 // coordinator makes a bundle, which is one hold over several groups, by two-phase commit with one command a step. It begins in the
 // home group, which decides, prepares in all groups in ascending order, commits or aborts, and tells the other groups.
 type coordinator struct {
 	home   uint16
-	send   sender
+	send   sender // may lose a command or its result, and then returns false
 	begin  *shard.Begin
-	wanted []wanted // by group, ascending
-	claim  shard.Claim
+	wanted []wanted    // by group, ascending
+	claim  shard.Claim // the terms that the claims in all groups share
+
+	// These fields are the coordinator's progress, which a crash loses. bundle is the bundle's number in its home group.
 	bundle uint32
 	parts  []shard.Part     // the prepared parts, the home group's first
 	next   int              // index of the next group to prepare
@@ -119,15 +126,15 @@ func (x *BundleRun) advance(c *coordinator) (done bool, err error) {
 
 // prepare claims the seats of the next group. A rejection leads straight to the abort.
 func (x *BundleRun) prepare(c *coordinator) error {
-	w := c.wanted[c.next]
+	next := c.wanted[c.next]
 	claim := c.claim
-	claim.Items = w.items
+	claim.Items = next.items
 	claim.Txn = shard.Txn{Home: c.home, Bundle: c.bundle}
-	if w.group == c.home {
-		claim.Txn.Home = 0
+	if next.group == c.home {
+		claim.Txn.Home = 0 // a group calls itself 0
 	}
-	out, ok, err := c.send(w.group, &claim)
-	if err != nil || !ok {
+	out, answered, err := c.send(next.group, &claim)
+	if err != nil || !answered {
 		return err
 	}
 	if out.Err != nil {
@@ -138,13 +145,13 @@ func (x *BundleRun) prepare(c *coordinator) error {
 	}
 	var parts []shard.Part
 	for _, g := range out.Granted {
-		p := shard.Part{Group: w.group, Event: g.Event, Hold: g.Hold}
-		if w.group == c.home {
+		p := shard.Part{Group: next.group, Event: g.Event, Hold: g.Hold}
+		if next.group == c.home {
 			p.Group = 0 // in a part, 0 means the group that stores the bundle
 		}
 		parts = append(parts, p)
 	}
-	if w.group == c.home {
+	if next.group == c.home {
 		c.parts = append(parts, c.parts...)
 	} else {
 		c.parts = append(c.parts, parts...)
@@ -159,8 +166,8 @@ func (x *BundleRun) prepare(c *coordinator) error {
 // decide commits or aborts the bundle in its home group, and queues the commands that tell the other groups.
 func (x *BundleRun) decide(c *coordinator) error {
 	d := &shard.Decide{Bundle: c.bundle, Commit: !c.failed, TTL: c.claim.TTL, Parts: c.parts}
-	out, ok, err := c.send(c.home, d)
-	if err != nil || !ok {
+	out, answered, err := c.send(c.home, d)
+	if err != nil || !answered {
 		return err
 	}
 	switch {
@@ -183,31 +190,31 @@ func (x *BundleRun) decide(c *coordinator) error {
 
 // stateCommand returns the command that tells a group the present state of a bundle.
 func (x *BundleRun) stateCommand(home uint16, n uint32, group uint16) pendingCommand {
-	r := &shard.Resolve{Txn: shard.Txn{Home: home, Bundle: n}, State: shard.BundleEnded}
+	resolve := &shard.Resolve{Txn: shard.Txn{Home: home, Bundle: n}, State: shard.BundleEnded}
 	s := x.state(home)
-	b, ok := s.Bundle(n)
+	bundle, ok := s.Bundle(n)
 	if !ok {
-		return pendingCommand{group, r} // forgotten, so it ended long ago
+		return pendingCommand{group, resolve} // forgotten, so it ended long ago
 	}
-	r.State = b.State
-	for _, p := range b.Parts {
+	resolve.State = bundle.State
+	for _, p := range bundle.Parts {
 		if p.Group == group {
-			r.Parts = append(r.Parts, p)
+			resolve.Parts = append(resolve.Parts, p)
 		}
 	}
 
 	// The bundle's first part says whether it has expired, and how it was paid.
-	if len(b.Parts) == 0 || b.Parts[0].Group != 0 {
-		return pendingCommand{group, r}
+	if len(bundle.Parts) == 0 || bundle.Parts[0].Group != 0 {
+		return pendingCommand{group, resolve}
 	}
-	first := b.Parts[0]
+	first := bundle.Parts[0]
 	h, _ := s.Event(first.Event).HoldInfo(first.Hold)
-	r.Expired = h.State == inventory.HoldExpired
-	if k, ok := s.Event(first.Event).BookingInfo(first.Booking); ok {
-		r.Currency = k.Currency
-		r.Payment = []byte(k.Payment)
+	resolve.Expired = h.State == inventory.HoldExpired
+	if booking, ok := s.Event(first.Event).BookingInfo(first.Booking); ok {
+		resolve.Currency = booking.Currency
+		resolve.Payment = []byte(booking.Payment)
 	}
-	return pendingCommand{group, r}
+	return pendingCommand{group, resolve}
 }
 
 // tellNext sends the next command to another group, and acknowledges it in the home group.
@@ -215,14 +222,14 @@ func (x *BundleRun) tellNext(c *coordinator) (done bool, err error) {
 	if len(c.unsent) == 0 {
 		return true, nil
 	}
-	l := c.unsent[0]
-	_, ok, err := c.send(l.to, l.op)
+	command := c.unsent[0]
+	_, ok, err := c.send(command.to, command.op)
 	if err != nil || !ok {
 		return false, err
 	}
 	c.unsent = c.unsent[1:]
-	if r, ok := l.op.(*shard.Resolve); ok {
-		c.unsent = append(c.unsent, pendingCommand{c.home, &shard.Ack{Bundle: c.bundle, Group: l.to, State: r.State}})
+	if resolve, ok := command.op.(*shard.Resolve); ok {
+		c.unsent = append(c.unsent, pendingCommand{c.home, &shard.Ack{Bundle: c.bundle, Group: command.to, State: resolve.State}})
 	}
 	return len(c.unsent) == 0, nil
 }

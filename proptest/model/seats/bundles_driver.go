@@ -13,6 +13,10 @@ import (
 
 // This file simulates the driver, the leader's job that finishes bundles whose coordinator has crashed. A bundle is one hold over several
 // groups, made by two-phase commit. Its home group decides it and tells the others, and they ask if they hear nothing.
+//
+// Groups are numbered from 1. A bundle's Home is 0 in the home group's own record. In another group's record, Home and At name the home
+// group and the bundle's number there. A Decide with Late aborts an open bundle only once its deadline has passed, and returns the
+// bundle's state.
 
 // busy returns a group's unfinished bundles (multi-event holds) in the order of their numbers.
 func (x *BundleRun) busy(group uint16) []shard.BundleInfo {
@@ -47,18 +51,20 @@ func (x *BundleRun) advanceBundle(group uint16, b shard.BundleInfo, send sender)
 		_, _, err := send(group, &shard.Decide{Bundle: b.Number, Late: true})
 		return err
 	}
+
+	// The bundle is decided here, so tell one of the groups that do not know its state yet.
 	to := property.Pick(x.Dice, b.Pending...)
 	return x.tellAndAck(group, b.Number, to, send)
 }
 
 // tellAndAck tells a group the state of bundle n, and records in the home group that it was told.
 func (x *BundleRun) tellAndAck(home uint16, n uint32, to uint16, send sender) error {
-	l := x.stateCommand(home, n, to)
-	_, ok, err := send(to, l.op)
-	if err != nil || !ok || property.OneIn(x.Dice, 6) { // the driver crashes before it can acknowledge
+	resolve := x.stateCommand(home, n, to)
+	_, answered, err := send(to, resolve.op)
+	if err != nil || !answered || property.OneIn(x.Dice, 6) { // the driver crashes before it can acknowledge
 		return err
 	}
-	_, _, err = send(home, &shard.Ack{Bundle: n, Group: to, State: l.op.(*shard.Resolve).State})
+	_, _, err = send(home, &shard.Ack{Bundle: n, Group: to, State: resolve.op.(*shard.Resolve).State})
 	return err
 }
 
@@ -83,12 +89,16 @@ func (x *BundleRun) Finish() error {
 		}
 	}
 	x.delayed = nil
+
+	// Finish the payments and the open bundles. All groups must then agree.
 	if err := errors.Join(x.finishCheckouts(), x.finishAll(4_001)); err != nil { // just past the longest Begin.Wait
 		return err
 	}
 	if err := x.checkAgreed(); err != nil {
 		return err
 	}
+
+	// Let every hold expire, finish what that causes, and check that no seat and no money is left over.
 	if err := x.finishAll(inventory.MaxTTL); err != nil {
 		return err
 	}

@@ -5,10 +5,14 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file simulates a late payment in a BundleRun. A bundle has a part in each event, and the events may lie in several groups, numbered
+// from 1. x.runs[n-1].m is the model of group n. A coordinator creates a bundle by two-phase commit, one command in each call of advance.
+// The "report" is the command that records the provider's result, and x.tally counts the situations reached.
+
 // reserveAgain handles a payment that arrives after its multi-event hold (a bundle) has expired. It claims the seats again, and puts
 // the new hold (Anew) or the failure (Gone) into the report. If send loses too many commands, it gives up and sets neither.
-func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *shard.Settle, send sender) error {
-	old := x.runs[group-1].m.Events[c.Event].Find(c.Hold)
+func (x *BundleRun) reserveAgain(group uint16, checkout *shard.CheckoutInfo, report *shard.Settle, send sender) error {
+	old := x.runs[group-1].m.Events[checkout.Event].Find(checkout.Hold)
 	if old == nil || old.Bundle == nil {
 		return nil
 	}
@@ -23,9 +27,9 @@ func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *sh
 	}
 
 	// Run the two-phase commit for the new bundle, and report how far it has come.
-	a := x.repeatHold(group, old, send)
+	again := x.repeatHold(group, old, send)
 	for range 60 {
-		done, err := x.advance(a)
+		done, err := x.advance(again)
 		if err != nil {
 			return err
 		}
@@ -33,13 +37,13 @@ func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *sh
 			break
 		}
 	}
-	b, _ := x.state(group).Bundle(a.bundle)
+	b, _ := x.state(group).Bundle(again.bundle)
 	switch {
-	case a.step != stepTell:
+	case again.step != stepTell: // the coordinator has not reached a decision
 		x.tally["late seats: gave up"]++
 	case b.State == shard.BundleHeld:
 		x.tally["late seats: reserved again"]++
-		report.Anew = a.parts[0].Hold
+		report.Anew = again.parts[0].Hold
 	default:
 		x.tally["late seats: gone"]++
 		report.Gone = true
@@ -49,22 +53,22 @@ func (x *BundleRun) reserveAgain(group uint16, c *shard.CheckoutInfo, report *sh
 
 // repeatHold returns a coordinator for the same seats that a hold and its bundle had.
 func (x *BundleRun) repeatHold(home uint16, old *ModelHold, send sender) *coordinator {
-	a := &coordinator{home: home, send: send, begin: &shard.Begin{Wait: 4_000}}
-	a.claim = shard.Claim{TTL: 60_000, Holder: []byte(old.Holder), Admitted: true, Lease: old.Lease}
+	again := &coordinator{home: home, send: send, begin: &shard.Begin{Wait: 4_000}}
+	again.claim = shard.Claim{TTL: 60_000, Holder: []byte(old.Holder), Admitted: true, Lease: old.Lease}
 	for i := range x.runs {
-		w := wanted{group: uint16(i + 1)}
+		need := wanted{group: uint16(i + 1)}
 		for _, p := range old.Bundle.Parts {
-			if at := p.Group; at == w.group || at == 0 && w.group == home { // group 0 stands for home, the deciding group
-				w.items = append(w.items, inventory.Item{Event: p.Event, Seats: x.runs[i].m.Events[p.Event].Find(p.Part.Hold).Seats})
+			if at := p.Group; at == need.group || at == 0 && need.group == home { // group 0 stands for home, the deciding group
+				need.items = append(need.items, inventory.Item{Event: p.Event, Seats: x.runs[i].m.Events[p.Event].Find(p.Part.Hold).Seats})
 			}
 		}
-		if len(w.items) == 0 {
+		if len(need.items) == 0 {
 			continue
 		}
-		a.wanted = append(a.wanted, w)
-		if w.group != home {
-			a.begin.Groups = append(a.begin.Groups, w.group)
+		again.wanted = append(again.wanted, need)
+		if need.group != home {
+			again.begin.Groups = append(again.begin.Groups, need.group)
 		}
 	}
-	return a
+	return again
 }

@@ -11,14 +11,18 @@ import (
 // This file simulates the payment provider of a BundleRun, which tests holds over several groups. For each open checkout it makes the
 // call that a leader would make, and sends the result to the group as a "report". At the end, the provider must have exactly the price of
 // the booked seats.
+//
+// A checkout is one attempt to pay for a hold. It is "lapsed" if the hold expired during the payment, and "unwinding" while money that
+// cannot buy seats is returned. A report's Word says what the provider did. Groups are numbered from 1, and x.runs[n-1].m is the model of
+// group n.
 
 // providerAccount is the provider's state of one checkout. It gives the same result to a repeated call, because
 // calls have keys, and its results are true.
 type providerAccount struct {
 	outcome  shard.Report // the result of the charge; 0 until it is asked for
 	amount   int64        // the amount that it charges
-	reserved bool
-	taken    bool // captured; the amount may be 0
+	reserved bool         // the money is authorized, and neither captured nor released
+	taken    bool         // captured; the amount may be 0
 	captured int64
 	refunded int64
 	steps    map[int64]bool // the refunds that were made, keyed by the amount refunded before each
@@ -56,38 +60,40 @@ func (x *BundleRun) collect() error {
 }
 
 // callProvider makes the provider's call that a checkout needs next, and sends the result to the group.
-func (x *BundleRun) callProvider(group uint16, c *shard.CheckoutInfo, send sender) error {
-	a := x.account(group, c)
-	report := &shard.Settle{Checkout: c.Number, Payment: []byte(fmt.Sprintf("pi_%d_%d", group, c.Number)), Step: c.Returned}
-	if c.Payment != "" {
-		report.Payment = []byte(c.Payment)
+func (x *BundleRun) callProvider(group uint16, checkout *shard.CheckoutInfo, send sender) error {
+	account := x.account(group, checkout)
+	report := &shard.Settle{Checkout: checkout.Number, Payment: []byte(fmt.Sprintf("pi_%d_%d", group, checkout.Number)), Step: checkout.Returned}
+	if checkout.Payment != "" {
+		report.Payment = []byte(checkout.Payment)
 	}
-	switch c.State {
+	switch checkout.State {
 	case shard.CheckoutPaying:
-		report.Word = x.charge(a, c)
+		report.Word = x.charge(account, checkout)
 		if r := x.runs[group-1]; property.OneIn(x.Dice, 10) { // the provider needs longer than the hold lasts
-			r.WaitUntil(c.Until)
+			r.WaitUntil(checkout.Until)
 		}
 	case shard.CheckoutBooked:
-		report.Word = x.capture(a)
+		report.Word = x.capture(account)
 	case shard.CheckoutLapsed:
-		report.Word = a.outcome
-		if !a.reserved && !a.taken {
-			report.Word = a.void()
+		report.Word = account.outcome
+		if !account.reserved && !account.taken {
+			report.Word = account.void()
 		}
 	case shard.CheckoutUnwinding:
-		report.Word = a.giveUp()
+		report.Word = account.giveUp()
 	case shard.CheckoutRefunding:
-		report.Word = a.refund(c.Returned, c.Refunding)
+		report.Word = account.refund(checkout.Returned, checkout.Refunding)
 	}
-	report.Amount = a.amount
-	report.Currency = c.Currency
-	if c.State == shard.CheckoutLapsed && (a.reserved || a.taken) && a.amount == c.Amount {
-		if err := x.reserveAgain(group, c, report, send); err != nil {
-			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", c.Number, group, err)
+	report.Amount = account.amount
+	report.Currency = checkout.Currency
+
+	// The right amount has arrived after the hold expired, so try to get the seats again.
+	if checkout.State == shard.CheckoutLapsed && (account.reserved || account.taken) && account.amount == checkout.Amount {
+		if err := x.reserveAgain(group, checkout, report, send); err != nil {
+			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", checkout.Number, group, err)
 		}
 	}
-	x.tally[pairName(c.State, report.Word)]++
+	x.tally[pairName(checkout.State, report.Word)]++
 	_, _, err := send(group, report)
 	return err
 }
@@ -97,6 +103,8 @@ func (x *BundleRun) charge(a *providerAccount, c *shard.CheckoutInfo) shard.Repo
 	if a.outcome != 0 {
 		return a.outcome
 	}
+
+	// Now and then the provider charges a wrong amount.
 	if property.OneIn(x.Dice, 12) {
 		a.amount++
 	}
@@ -191,26 +199,26 @@ func (x *BundleRun) finishCheckouts() error {
 // checkMoney checks the accounts when no checkout is open: the provider has exactly the price of the seats
 // that are booked with each checkout, and nothing is reserved.
 func (x *BundleRun) checkMoney() error {
-	for at, a := range x.accounts {
+	for at, account := range x.accounts {
 		m := x.runs[at.group-1].m
-		k := m.Checkouts[at.checkout-1]
+		checkout := m.Checkouts[at.checkout-1]
 		want := int64(0)
-		if k.Booking != 0 {
-			b := m.Events[k.Event].Bookings[k.Booking-1]
-			if b.Checkout != k.Number {
+		if checkout.Booking != 0 {
+			booking := m.Events[checkout.Event].Bookings[checkout.Booking-1]
+			if booking.Checkout != checkout.Number {
 				continue // another checkout has replaced it after it was forgotten
 			}
-			if !b.Cancelled {
-				want = k.Amount - k.Returned
+			if !booking.Cancelled {
+				want = checkout.Amount - checkout.Returned
 			}
-			if sum := b.Price(); sum != k.Amount {
-				return fmt.Errorf("group %d: the amount of a checkout must be the price of its bookings, but the bookings of %+v cost %d", at.group, *k, sum)
+			if sum := booking.Price(); sum != checkout.Amount {
+				return fmt.Errorf("group %d: the amount of a checkout must be the price of its bookings, but the bookings of %+v cost %d", at.group, *checkout, sum)
 			}
 		}
-		if a.reserved || a.captured-a.refunded != want {
-			return fmt.Errorf("group %d: for checkout %+v the provider has %+v, but it should have %d and nothing reserved", at.group, *k, *a, want)
+		if account.reserved || account.captured-account.refunded != want {
+			return fmt.Errorf("group %d: for checkout %+v the provider has %+v, but it should have %d and nothing reserved", at.group, *checkout, *account, want)
 		}
-		x.tally[fmt.Sprintf("paid %d", k.State)]++
+		x.tally[fmt.Sprintf("paid %d", checkout.State)]++
 	}
 	return nil
 }

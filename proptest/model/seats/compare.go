@@ -11,9 +11,13 @@ import (
 
 // This file compares the real state machine with the model: first a command's result, and then everything that can be read. In the
 // methods of ModelEvent, e is the model's event and g is the real one.
+//
+// An event's version counts the changes of its seats and standing areas, and the model's History lists what each change touched. A bundle
+// is a hold over several events. If another group decides a bundle, Home and At name that group and the bundle's number there; otherwise
+// Home is 0.
 
-// CompareResult checks that a command's result equals the model's. Only Expire's More may be true too
-// early: it is computed from lower bounds, and an extra sweep does no harm.
+// CompareResult checks that a command's result equals the model's. The exception is More in the result of Expire, which says that more
+// work is due. The state machine computes it from lower bounds, so a sweep with a small limit may set it needlessly.
 func CompareResult(op Op, got, want shard.Result) error {
 	if c, ok := op.(*shard.Expire); ok {
 		if want.More && !got.More || got.More && !want.More && c.Limit > 1000 {
@@ -166,6 +170,7 @@ func (e *ModelEvent) compareChanges(g *inventory.Event) error {
 	const newest, others = 6, 6
 	step := max(1, len(e.History)/others)
 	for since := len(e.History) + 1; since >= 0; since-- {
+		// Of the older versions, check only one in every step.
 		if len(e.History)-since > newest && since%step != len(e.History)%step {
 			continue
 		}
@@ -195,6 +200,7 @@ func (b *ModelBundle) number() uint32 {
 	return b.Number
 }
 
+// channelName returns the name of channel no, counted from 1. It returns "" for 0, the general sale.
 func (e *ModelEvent) channelName(no int) string {
 	if no == 0 {
 		return ""
@@ -222,6 +228,7 @@ func (e *ModelEvent) compareRules(g *inventory.Event) error {
 	return e.compareAreaChanges(g)
 }
 
+// compareAreaChanges compares which standing areas have changed since each of about ten versions.
 func (e *ModelEvent) compareAreaChanges(g *inventory.Event) error {
 	for since := len(e.History) + 1; since >= 0 && e.areas() > 0; since -= 1 + len(e.History)/10 {
 		var want []uint32
@@ -262,6 +269,7 @@ func (m *Model) compareBundles(s *shard.State) error {
 	return nil
 }
 
+// compareBundle compares one bundle. If another group decides it, the state must also find it by that group's number for it.
 func (m *Model) compareBundle(s *shard.State, b *ModelBundle, got shard.BundleInfo) error {
 	var parts []shard.Part
 	for _, p := range b.Parts {

@@ -10,6 +10,9 @@ import (
 
 // This file compares the real state machine with the model for checkouts, which are attempts to pay for a hold, and for the feed, the
 // list of bookings in the order of their last change. The feed's subscribers are webhooks.
+//
+// The model keeps "forgotten" checkouts, which the real state has dropped after their retention. An open checkout is one that still needs
+// a call to the payment provider. Each change in the feed has an ascending sequence number, Seq.
 
 // compareCheckouts compares every checkout, which ones are open, and which is the latest of each hold.
 func (m *Model) compareCheckouts(s *shard.State) error {
@@ -63,8 +66,8 @@ func (m *Model) newest() map[paidHold]uint32 {
 	return all
 }
 
-// compareTries checks that no two charges of a hold have the same key, even after the first one was
-// forgotten.
+// compareTries checks that no two charges of a hold have the same key at the provider, even after the first checkout was forgotten. The
+// key consists of the event, the hold and the try, which numbers the hold's checkouts.
 func (m *Model) compareTries() error {
 	type charge struct{ event, hold, try uint32 }
 	made := make(map[charge]uint32)
@@ -81,9 +84,10 @@ func (m *Model) compareTries() error {
 	return nil
 }
 
+// sameCheckout reports whether checkout a equals the expected b. If b's reason is anyReason, any nonempty reason matches.
 func sameCheckout(a, b shard.CheckoutInfo) bool {
-	why := a.Reason == b.Reason || b.Reason == anyReason && a.Reason != ""
-	return why && a.Number == b.Number && a.State == b.State && a.Event == b.Event && a.Hold == b.Hold && a.Booking == b.Booking &&
+	sameReason := a.Reason == b.Reason || b.Reason == anyReason && a.Reason != ""
+	return sameReason && a.Number == b.Number && a.State == b.State && a.Event == b.Event && a.Hold == b.Hold && a.Booking == b.Booking &&
 		a.Try == b.Try && a.Amount == b.Amount && a.Currency == b.Currency && slices.Equal(a.Parts, b.Parts) && a.Method == b.Method &&
 		slices.Equal(a.Options, b.Options) && a.Payment == b.Payment && a.Began == b.Began && a.Until == b.Until && a.EndedAt == b.EndedAt &&
 		a.Returned == b.Returned && a.Refunding == b.Refunding && a.Taken == b.Taken && a.Late == b.Late && a.Key == b.Key
@@ -158,7 +162,7 @@ func (m *Model) compareAside(s *shard.State, subscriber [16]byte) error {
 	return nil
 }
 
-// compareEndings compares all ended payments.
+// compareEndings compares the records of the payments that operators have ended by hand.
 func (m *Model) compareEndings(s *shard.State) error {
 	if got := s.EndingsAfter(shard.Cursor{}, len(m.Endings)+1); !slices.Equal(got, m.Endings) {
 		return fmt.Errorf("operators ended %+v\nmodel %+v", got, m.Endings)

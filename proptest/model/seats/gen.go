@@ -9,13 +9,17 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
+// This file has the generators of the basic commands. Each method that returns an Op creates the command of its name. g.Roll(n) draws a
+// number below n, and no is an event's number. An idempotency key has a Hash, which identifies it, and a Print, the fingerprint of the
+// request. A token is a hold's fencing token, where 0 means that none is sent.
+
 // gen creates random commands for the present state of the model. Most of them have an effect: they concern
 // a held seat, a hold that is about to end, or a known key.
 type gen struct {
 	property.Dice
 	m               *Model
 	sent            []Op // the latest commands with a key, for retries
-	keys            int
+	keys            int  // the number of keys made so far
 	bundlesByCaller bool // the test creates the bundles over several groups itself
 	buyers          bool // half of the commands come from buyers
 }
@@ -141,6 +145,7 @@ func (g *gen) release() Op {
 	return &shard.Release{Event: no, Hold: n, Token: g.token(e, n), Declined: property.OneIn(g.Dice, 4), Key: g.key()}
 }
 
+// book books a hold with a random amount, random prices for a bundle's events, and a payment id that may be empty.
 func (g *gen) book() Op {
 	no, e, n := g.target()
 	var parts []int64
@@ -153,6 +158,7 @@ func (g *gen) book() Op {
 	}
 }
 
+// cancel cancels one of the latest bookings, a bundle's booking, or sometimes any number.
 func (g *gen) cancel() Op {
 	no, e := g.event()
 	n := len(e.Bookings)
@@ -181,6 +187,8 @@ func (g *gen) expire() Op {
 func (g *gen) create() Op {
 	_, e := g.event()
 	c := e.Create
+
+	// Checksum 99 is no stored chart, 101 is the first plan, and 104 is a plan that only some runs have.
 	switch g.Roll(7) {
 	case 0:
 		c.Meta = []byte("other settings")

@@ -13,6 +13,10 @@ import (
 // This file generates random claims, and the commands of the two-phase commit for bundles, which are holds over several events. A claim
 // has an "item" for each event, which names seats or asks for the best available. The generators read the model, so that most commands
 // have an effect.
+//
+// A list of seats may contain area codes, each of which packs a standing area's number with a count of places. A plan is a chart's
+// geometry, an orphan is a free seat left without a free neighbour, and a channel keeps seats for buyers who know its key. A bundle's home
+// group decides it, and its "parts" are its holds. Group number 0 stands for this group. g.Roll(n) draws a number below n.
 
 // Places returns some seats and, if the event has areas, often some places in them.
 func (g *gen) Places(e *ModelEvent, limit int) []uint32 {
@@ -139,21 +143,21 @@ func (g *gen) asRead(e *ModelEvent, it *inventory.Item) {
 		it.Since = uint64(max(0, len(e.History)-g.Roll(4)))
 		return
 	}
-	for _, what := range it.Seats {
-		at := uint64(0)
-		if no, _, area := inventory.SplitCode(what); area {
-			at = e.changedAt(inventory.AreaCode(no, 0))
+	for _, code := range it.Seats {
+		version := uint64(0)
+		if no, _, area := inventory.SplitCode(code); area {
+			version = e.changedAt(inventory.AreaCode(no, 0))
 		} else {
-			at = e.Seats[what].Changed
+			version = e.Seats[code].Changed
 		}
 		if property.OneIn(g.Dice, 12) {
-			at += uint64(g.Roll(2))*2 - 1 // one too high or one too low
+			version += uint64(g.Roll(2))*2 - 1 // one too high or one too low
 		}
-		it.Versions = append(it.Versions, at)
+		it.Versions = append(it.Versions, version)
 	}
 }
 
-// best returns a random search. An event without a plan refuses it.
+// best returns a random search. Its Category, Section and NearSeat count from 1, with 0 for any. An event without a plan refuses it.
 func (g *gen) best(e *ModelEvent) *seating.Best {
 	q := &seating.Best{Quantity: uint16(1 + g.Roll(4)), Apart: g.Roll(2) == 0, AcrossAisle: g.Roll(2) == 0}
 	switch g.Roll(8) {
@@ -242,6 +246,7 @@ func (g *gen) foreignBundle() shard.Txn {
 	return property.Pick(g.Dice, list...)
 }
 
+// begin opens a bundle that also involves group 5, or groups 2 and 5.
 func (g *gen) begin() Op {
 	no, _ := g.event()
 	return &shard.Begin{Event: no, Groups: []uint16{2, 5}[g.Roll(2):], Wait: int64(1 + g.Roll(3_000)), Key: g.key()}

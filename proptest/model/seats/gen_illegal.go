@@ -10,6 +10,9 @@ import (
 )
 
 // This file generates commands that the state machine must reject. Each generator takes a random command and spoils one field.
+//
+// g.Roll(n) draws a number below n, which selects the fault. Adding 9 to an event's number makes it unknown. A list of seats must be
+// ascending, and may end in area codes, each of which packs a standing area's number with a count of places.
 
 // illegal returns a command that no correct node sends: with values out of range, unordered seats, or
 // unknown events.
@@ -52,6 +55,7 @@ func (g *gen) illegal() Op {
 	return g.illegalHold()
 }
 
+// illegalHold returns a Hold with an unknown event, or with an invalid TTL, holder or list of seats.
 func (g *gen) illegalHold() Op {
 	c := *g.hold().(*shard.Hold)
 	switch g.Roll(7) {
@@ -75,7 +79,7 @@ func (g *gen) badTTL() int64 {
 
 // badSeats returns an invalid list of seats: empty, out of order, with a duplicate, or with an unknown seat or area.
 func (g *gen) badSeats(event uint32, seats []uint32) []uint32 {
-	n := uint32(len(g.m.Events[event].Seats))
+	seatCount := uint32(len(g.m.Events[event].Seats))
 	switch g.Roll(8) {
 	case 6:
 		return append(append([]uint32(nil), seatsIn(seats)...), property.Pick(g.Dice, inventory.AreaCode(0, 0), inventory.AreaCode(2, 1), inventory.AreaCode(0, 1_001)))
@@ -88,56 +92,64 @@ func (g *gen) badSeats(event uint32, seats []uint32) []uint32 {
 	case 2:
 		return append(append([]uint32(nil), seats...), 0)
 	case 3:
-		return append(append([]uint32(nil), seats...), n)
+		return append(append([]uint32(nil), seats...), seatCount)
 	case 4:
 		return append(append([]uint32(nil), seats...), ^uint32(0))
 	}
-	return append([]uint32{n + 1}, seats...)
+	return append([]uint32{seatCount + 1}, seats...)
 }
 
+// illegalClaim returns a Claim that is invalid as a whole, or in one item, the request for one event.
 func (g *gen) illegalClaim() Op {
 	c := *g.claim().(*shard.Claim)
 	c.Items = append([]inventory.Item(nil), c.Items...)
-	it := &c.Items[g.Roll(len(c.Items))]
+	item := &c.Items[g.Roll(len(c.Items))]
 	switch g.Roll(20) {
 	case 0:
 		c.Items = nil
 	case 1:
-		it.Event += 9
+		item.Event += 9
+	// The same event is named twice.
 	case 2:
-		c.Items = append(c.Items, *it)
+		c.Items = append(c.Items, *item)
+	// Any (the first possible item) and Same (the same seats at all events) exclude each other.
 	case 3:
 		c.Any = true
 		c.Same = true
+	// This case and the next use the first value beyond an enumeration.
 	case 4:
-		it.Orphans = 3
+		item.Orphans = 3
 	case 5:
-		it.IfGone = 3
+		item.IfGone = 3
+	// There must be as many versions as seats.
 	case 6:
-		it.Versions = []uint64{1, 2, 3, 4, 5, 6, 7, 8}
+		item.Versions = []uint64{1, 2, 3, 4, 5, 6, 7, 8}
+	// The search asks for no seats or too many, and perhaps for an unknown category.
 	case 7:
-		it.Best = &seating.Best{Quantity: property.Pick[uint16](g.Dice, 0, 1_001, 101), Category: property.Pick[uint16](g.Dice, 0, 9), Apart: true}
-		it.Seats = nil
-		it.IfGone = 0
-		it.Versions = nil
-		it.IfSince = false
-		it.Since = 0
+		item.Best = &seating.Best{Quantity: property.Pick[uint16](g.Dice, 0, 1_001, 101), Category: property.Pick[uint16](g.Dice, 0, 9), Apart: true}
+		item.Seats = nil
+		item.IfGone = 0
+		item.Versions = nil
+		item.IfSince = false
+		item.Since = 0
+	// A claim for a multi-event hold (Txn) needs a valid group, a nonzero number, and no key.
 	case 8:
 		c.Txn = shard.Txn{Home: property.Pick[uint16](g.Dice, 0, 65, 3), Bundle: uint32(g.Roll(2))}
 		c.Key = property.Pick(g.Dice, inventory.Key{}, inventory.Key{Hash: [16]byte{9}})
 	case 9:
 		c.TTL = g.badTTL()
+	// Adjacent events are allowed only with Same.
 	case 10:
 		c.Same = false
 		c.Adjacent = []uint32{0}
 	default:
-		it.Best = nil
-		it.Seats = g.badSeats(min(it.Event, uint32(len(g.m.Events)-1)), []uint32{0})
+		item.Best = nil
+		item.Seats = g.badSeats(min(item.Event, uint32(len(g.m.Events)-1)), []uint32{0})
 	}
 	return &c
 }
 
-// illegalBundle returns an invalid Begin, Decide or Allot.
+// illegalBundle returns an invalid command that opens (Begin) or decides (Decide) a multi-event hold, or gives seats to a channel (Allot).
 func (g *gen) illegalBundle() Op {
 	switch g.Roll(6) {
 	case 0:

@@ -12,6 +12,10 @@ import (
 // This file generates random commands about money and webhooks. Pay starts a checkout, Settle brings a "report" of what the payment
 // provider did, and Deliver and SetAside record how far a webhook has received the feed of bookings. The generators read the model, so
 // that most commands are plausible, and then sometimes spoil a field.
+//
+// A report's Word says what the provider did, and its Step, the amount refunded so far, identifies a refund. A payment is late if its
+// checkout was declined or its hold has expired (CheckoutLapsed). A bundle is a hold over several events. g.m is the model, and g.Roll(n)
+// draws a number below n.
 
 // maxSubscriber is the number of webhooks in the generators, more than a group accepts.
 const maxSubscriber = shard.MaxSubscribers + 3
@@ -62,17 +66,17 @@ func (g *gen) someCheckout() *ModelCheckout {
 	if n == 0 {
 		return nil
 	}
-	var by [shard.CheckoutUncollected + 1][]*ModelCheckout
+	var byState [shard.CheckoutUncollected + 1][]*ModelCheckout
 	var states []shard.CheckoutState
 	for _, k := range g.m.Checkouts[max(0, n-25):] {
-		if len(by[k.State]) == 0 {
+		if len(byState[k.State]) == 0 {
 			states = append(states, k.State)
 		}
 		if !k.Forgotten || property.OneIn(g.Dice, 8) {
-			by[k.State] = append(by[k.State], k)
+			byState[k.State] = append(byState[k.State], k)
 		}
 	}
-	list := by[property.Pick(g.Dice, states...)]
+	list := byState[property.Pick(g.Dice, states...)]
 	if len(list) == 0 {
 		return g.m.Checkouts[n-1]
 	}
@@ -89,8 +93,8 @@ func (g *gen) anyReport() Op {
 }
 
 // reportFor returns a mostly correct report: for the known payment, the requested amount and the present step.
-func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
-	c := &shard.Settle{Checkout: k.Number, Word: w, Payment: []byte(k.Payment), Step: k.Returned, Reason: []byte("no funds")[:g.Roll(9)]}
+func (g *gen) reportFor(k *ModelCheckout, word shard.Report) *shard.Settle {
+	c := &shard.Settle{Checkout: k.Number, Word: word, Payment: []byte(k.Payment), Step: k.Returned, Reason: []byte("no funds")[:g.Roll(9)]}
 	switch g.Roll(12) {
 	case 0:
 		c.Payment = nil
@@ -99,11 +103,11 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 	}
 
 	// A report of a successful payment needs the payment's id and amount.
-	money := w == shard.ReportAuthorized || w == shard.ReportCaptured
-	if money && len(c.Payment) == 0 {
+	paid := word == shard.ReportAuthorized || word == shard.ReportCaptured
+	if paid && len(c.Payment) == 0 {
 		c.Payment = fmt.Append(nil, "pi_", k.Number)
 	}
-	if money || property.OneIn(g.Dice, 8) {
+	if paid || property.OneIn(g.Dice, 8) {
 		c.Amount, c.Currency = k.Amount, k.Currency
 	}
 
@@ -119,7 +123,9 @@ func (g *gen) reportFor(k *ModelCheckout, w shard.Report) *shard.Settle {
 	case 1:
 		c.Currency = property.Pick(g.Dice, [3]byte{}, euros, [3]byte{'U', 'S', 'D'})
 	}
-	if late && money && g.Roll(3) == 0 {
+
+	// A late payment may name a hold that has reserved the seats again (Anew), or say that they are gone.
+	if late && paid && g.Roll(3) == 0 {
 		c.Anew = uint32(max(0, len(g.m.Events[k.Event].Holds)-g.Roll(5)))
 		c.Gone = property.OneIn(g.Dice, 4)
 	}
@@ -159,6 +165,8 @@ func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 	b := e.Bookings[booking-1]
 	left := g.m.refundable(b)
 	c.Refund = property.Pick(g.Dice, left/2, left/3, left/3, 0, left, left+1)
+
+	// Pick some of the seats, and the last one if none was picked before. Of a standing area's places, pick a random number.
 	for i, s := range b.Seats {
 		if len(c.Seats) > 0 && g.Roll(3) > 0 || len(c.Seats) == 0 && i < len(b.Seats)-1 && g.Roll(2) == 0 {
 			continue
@@ -204,6 +212,8 @@ func (g *gen) deliver() Op {
 	if property.OneIn(g.Dice, 2) {
 		c.Subscriber[0] = byte(g.Roll(maxSubscriber))
 	}
+
+	// Derive the rarer cases from the numbers drawn so far: a command that gives the feed its key, and a webhook of a venue.
 	switch n := c.Subscriber[0]; { // no extra roll, which would change what existing seeds generate
 	case c.Gone && n%2 == 1 && n > 1:
 		return &shard.KeyFeed{Secret: [16]byte{n}}

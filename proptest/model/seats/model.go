@@ -10,6 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file has the model's data, the dispatch of commands, the creation of events, and the idempotency table. A group is one Raft state
+// machine with its events. A plan is the geometry of a chart. A list of seats may contain area codes, each of which packs a standing
+// area's number with a count of places. An idempotency key has a Hash, which identifies it, and a fingerprint of its request. Each
+// command's method writes the expected result into out.
+
 // Model is what the events of a group must be: lists and maps, in which every result is found by a search
 // through everything. It follows the contract (docs/api and the documentation of shard) and shares only types
 // and constants with shard, so the two can agree only if both are right.
@@ -24,9 +29,9 @@ type Model struct {
 	Bundles []*ModelBundle // the multi-event holds
 	Version uint32         // the version that the group was upgraded to
 
-	Checkouts []*ModelCheckout
-	Endings   []shard.EndingInfo
-	Feed      ModelFeed
+	Checkouts []*ModelCheckout   // the attempts to pay; checkout n is at index n-1
+	Endings   []shard.EndingInfo // the payments that operators have ended by hand
+	Feed      ModelFeed          // the changes of bookings, for webhooks
 
 	ended []*ModelHold // holds of bundles that have just ended; empty between commands
 }
@@ -36,7 +41,7 @@ type ModelEvent struct {
 	No       uint32
 	Create   shard.CreateEvent
 	Created  int64
-	Plan     *seating.PlanSpec // nil: none
+	Plan     *seating.PlanSpec // nil if the event has no plan
 	Seats    []ModelSeat
 	History  []uint32 // the changed seat or area of each change; its length is the version
 	Holds    []*ModelHold
@@ -47,7 +52,7 @@ type ModelEvent struct {
 	Eras     []ModelEra        // after the first era, oldest first
 }
 
-// ModelEra is an era, which begins with a restore.
+// ModelEra is the time from one restore of a backup to the next. Each era has higher fencing tokens than the one before.
 type ModelEra struct {
 	Holds int    // number of holds before it
 	Base  uint64 // added to a hold's number to give its fencing token
@@ -64,7 +69,7 @@ type ModelSeat struct {
 	Status  inventory.Status
 	Changed uint64     // version of its last change
 	Granted *ModelHold // the last hold that was granted it
-	Channel int        // number of its channel; 0: none
+	Channel int        // the number of its channel, or 0 if it has none
 }
 
 // NewModel returns a group without events.
@@ -150,6 +155,7 @@ func specOf(p *seating.Plan) *seating.PlanSpec {
 	return s
 }
 
+// create creates an event. Repeating the creation with the same chart and metadata succeeds, and returns the existing event.
 func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 	if c.ID == "" || len(c.ID) > inventory.MaxEventIDLen || len(c.Meta) > inventory.MaxMetaLen || c.TokenBase > inventory.MaxToken/2 {
 		out.Err = inventory.ErrBadRequest
@@ -165,18 +171,18 @@ func (m *Model) create(now int64, c *shard.CreateEvent, out *shard.Result) {
 			return
 		}
 	}
-	seats, ok := m.Charts[c.Chart]
-	_, arrived := m.Charts[c.Plan]
+	seats, chartKnown := m.Charts[c.Chart]
+	_, planKnown := m.Charts[c.Plan]
 	plan := m.Plans[c.Plan]
-	none := c.Plan == [32]byte{}
+	withoutPlan := c.Plan == [32]byte{}
 	switch {
-	case !ok:
+	case !chartKnown:
 		out.Err = shard.ErrUnknownChart
 	case c.Rules.Orphans > seating.OrphansForbid:
 		out.Err = inventory.ErrBadRequest
-	case !none && !arrived:
+	case !withoutPlan && !planKnown:
 		out.Err = shard.ErrUnknownChart
-	case !none && (plan == nil || len(plan.Seats) != int(seats)):
+	case !withoutPlan && (plan == nil || len(plan.Seats) != int(seats)):
 		out.Err = seating.ErrBadPlan
 	default:
 		out.Event = uint32(len(m.Events))
@@ -222,13 +228,13 @@ func (e *ModelEvent) setStatus(seat uint32, st inventory.Status) {
 
 // setAll changes the status of all seats in a list. For an area it only records a change, because its places are counted on demand.
 func (e *ModelEvent) setAll(list []uint32, st inventory.Status) {
-	for _, what := range list {
-		if no, _, area := inventory.SplitCode(what); area {
+	for _, code := range list {
+		if no, _, area := inventory.SplitCode(code); area {
 			e.History = append(e.History, inventory.AreaCode(no, 0))
 		} else if st == inventory.Available {
-			e.setStatus(what, e.statusWhenFree(what))
+			e.setStatus(code, e.statusWhenFree(code))
 		} else {
-			e.setStatus(what, st)
+			e.setStatus(code, st)
 		}
 	}
 }
@@ -249,28 +255,28 @@ type ModelAnswer struct {
 	Link [16]byte // if not zero, the result is stored under this hash instead
 }
 
-// replay returns the stored result of a command whose key is known. A result that is old enough to be
-// forgotten does not count, even if it has not been swept yet.
+// replay reports whether a command's key is known. If so, it writes the stored result into out, or an error if the key belongs to another
+// request. A result that is old enough to be forgotten does not count, even if it has not been swept yet.
 func (e *ModelEvent) replay(now int64, k *inventory.Key, out *shard.Result) bool {
 	if k.IsZero() {
 		return false
 	}
-	a := e.newest(now, k.Hash)
-	if a != nil && a.Link != [16]byte{} {
+	answer := e.newest(now, k.Hash)
+	if answer != nil && answer.Link != [16]byte{} {
 		// A link is only for the same command, and leads to a result, not to another link.
-		a = e.newest(now, a.Link)
-		if a == nil || a.Link != [16]byte{} || !sameRequest(a.Key, *k) {
+		answer = e.newest(now, answer.Link)
+		if answer == nil || answer.Link != [16]byte{} || !sameRequest(answer.Key, *k) {
 			return false
 		}
 	}
-	if a == nil {
+	if answer == nil {
 		return false
 	}
-	if !sameRequest(a.Key, *k) {
+	if !sameRequest(answer.Key, *k) {
 		out.Err = inventory.ErrIdempotencyMismatch
 		return true
 	}
-	*out = a.Out
+	*out = answer.Out
 	out.Event = e.No
 	out.Replayed = true
 	return true

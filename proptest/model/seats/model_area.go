@@ -5,6 +5,7 @@ import "github.com/usherhq/usher/shard/inventory"
 // This file models standing areas, whose places have no numbers. A list of seats holds "codes": each is either a seat's number, or an
 // area's number with a count of places, which inventory.SplitCode takes apart. The model stores no counts, and adds them up on demand.
 
+// isArea reports whether a code stands for places in a standing area, and not for a seat.
 func isArea(code uint32) bool { _, _, area := inventory.SplitCode(code); return area }
 
 // seatsIn returns the seats of a list, without areas.
@@ -54,10 +55,11 @@ func (e *ModelEvent) areaNow(no int) (a inventory.AreaInfo) {
 	return a
 }
 
-// changedAt returns the version of the last change of a seat or area, or 0 if it has never changed.
-func (e *ModelEvent) changedAt(what uint32) uint64 {
+// changedAt returns the version of the last change of a seat or area, or 0 if it has never changed. History lists one code for each
+// version, and names an area by its code with a count of 0.
+func (e *ModelEvent) changedAt(code uint32) uint64 {
 	for i := len(e.History) - 1; i >= 0; i-- {
-		if e.History[i] == what {
+		if e.History[i] == code {
 			return uint64(i + 1)
 		}
 	}

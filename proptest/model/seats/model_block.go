@@ -9,6 +9,10 @@ import (
 
 // This is the model of taking seats off sale. Block takes them off for everybody or puts them back, and Allot keeps them for a channel,
 // whose buyers know a key. Each method writes into out the result that the real state machine must return.
+//
+// m.begin makes the checks that all commands share, and returns nil if the command is rejected or is a retry. e.remember stores the result
+// under the command's idempotency key. out.Count is the number of seats whose status has changed. Channels are numbered from 1, and a
+// seat's Channel is 0 if it has none.
 
 // block blocks or unblocks seats. Either way, they leave their channel.
 func (m *Model) block(now int64, c *shard.Block, out *shard.Result) {
@@ -84,12 +88,12 @@ func (m *Model) allot(now int64, c *shard.Allot, out *shard.Result) {
 	}
 
 	// Find the channel by its name and by its key, and validate the command.
-	named := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Name == string(c.Name) })
-	keyed := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == c.Hash })
+	byName := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Name == string(c.Name) })
+	byKey := slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == c.Hash })
 	switch {
 	case len(c.Name) < 1 || len(c.Name) > inventory.MaxChannelName || len(c.Reason) > inventory.MaxReasonLen || c.Hash == [16]byte{},
-		keyed >= 0 && keyed != named, // a key belongs to only one channel
-		named < 0 && len(e.Channels) >= inventory.MaxChannels:
+		byKey >= 0 && byKey != byName, // a key belongs to only one channel
+		byName < 0 && len(e.Channels) >= inventory.MaxChannels:
 		out.Err = inventory.ErrBadRequest
 		return
 	}
@@ -97,17 +101,19 @@ func (m *Model) allot(now int64, c *shard.Allot, out *shard.Result) {
 		return
 	}
 	m.endLapsed(now, e, c.Seats)
-	if named < 0 {
-		named = len(e.Channels)
+
+	// Create the channel or replace its key, and move the seats into it. A channel's free seats count as blocked.
+	if byName < 0 {
+		byName = len(e.Channels)
 		e.Channels = append(e.Channels, ModelChannel{Name: string(c.Name)})
 	}
-	e.Channels[named].Hash = c.Hash
+	e.Channels[byName].Hash = c.Hash
 	for _, seat := range c.Seats {
 		if e.Seats[seat].Status == inventory.Available {
 			e.setStatus(seat, inventory.Blocked)
 			out.Count++
 		}
-		e.Seats[seat].Channel = named + 1
+		e.Seats[seat].Channel = byName + 1
 		e.setReason(seat, c.Reason, true)
 	}
 	out.Version = e.Version()

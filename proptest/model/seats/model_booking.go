@@ -12,6 +12,11 @@ import (
 // This is the model of booking a hold and of cancelling a booking, with the refunds that follow. A "bundle" is a hold over several
 // events, whose parts are booked and cancelled together through the first part. Each command's method writes into out the result that the
 // real state machine must return.
+//
+// m.begin makes the checks that all commands share, and returns nil for a rejection or a retry. e.remember stores the result under the
+// idempotency key, and m.changed adds a booking's change to the feed that webhooks read. A checkout (k) handles a booking's money:
+// k.Returned is refunded already, k.Refunding is being refunded, and k.Next waits its turn. A list of seats may contain area codes, each
+// of which packs a standing area's number with a count of places.
 
 // ModelBooking is a booking.
 type ModelBooking struct {
@@ -22,10 +27,10 @@ type ModelBooking struct {
 	Cancelled   bool
 	BookedAt    int64
 	CancelledAt int64
-	Book        shard.Book
+	Book        shard.Book // the amount, the currency and the payment
 	Money       inventory.MoneyState
 	Refunded    int64
-	Checkout    uint32
+	Checkout    uint32              // the number of the checkout that handles its money, or 0
 	Last        inventory.FeedEntry // its latest change in the feed
 }
 
@@ -158,7 +163,7 @@ func (m *Model) cancelSeats(now int64, c *shard.CancelSeats, out *shard.Result) 
 		}
 	}
 	switch {
-	case b.Cancelled:
+	case b.Cancelled: // cancelling again succeeds and changes nothing
 	case len(left) == 0:
 		m.beginFeed()
 		m.cancelAll(now, b)
@@ -218,16 +223,18 @@ func (m *Model) seatsKept(e *ModelEvent, b *ModelBooking, c *shard.CancelSeats) 
 func minus(seats, others []uint32) (left []uint32, all bool) {
 	left = slices.Clone(seats)
 	for _, other := range others {
-		no, n, area := inventory.SplitCode(other)
+		otherArea, otherPlaces, area := inventory.SplitCode(other)
+
+		// Find the same seat, or an entry with enough places in the same area.
 		i := slices.IndexFunc(left, func(s uint32) bool {
-			has, places, isArea := inventory.SplitCode(s)
-			return s == other || area && isArea && has == no && places >= n
+			ownArea, places, isArea := inventory.SplitCode(s)
+			return s == other || area && isArea && ownArea == otherArea && places >= otherPlaces
 		})
 		if i < 0 {
 			return nil, false
 		}
-		if _, places, _ := inventory.SplitCode(left[i]); area && places > n {
-			left[i] = inventory.AreaCode(no, places-n)
+		if _, places, _ := inventory.SplitCode(left[i]); area && places > otherPlaces {
+			left[i] = inventory.AreaCode(otherArea, places-otherPlaces)
 		} else {
 			left = slices.Delete(left, i, i+1)
 		}
@@ -258,6 +265,7 @@ func (m *Model) refundable(b *ModelBooking) int64 {
 func (m *Model) startRefund(now int64, b *ModelBooking, amount int64) *ModelCheckout {
 	k := m.checkout(b.Checkout)
 	if k == nil {
+		// The booking's payment is written as "method:id", unless its caller chose another form.
 		method, payment, ok := strings.Cut(string(b.Book.Payment), ":")
 		if !ok || len(method) < 1 || len(method) > shard.MaxMethodLen {
 			method = ""

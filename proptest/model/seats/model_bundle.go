@@ -11,6 +11,10 @@ import (
 // This is the model of bundles and their two-phase commit. Begin opens a bundle in its home group. A claim in each group prepares that
 // group's holds. Decide commits or aborts at home, Resolve tells another group the bundle's state, and Ack records at home that the group
 // was told. Each command's method writes the expected result into out.
+//
+// A group is one Raft state machine, and this model is one group. A shard.Txn names a bundle by its home group and its number there. A
+// bundle is "complete" once it is committed, and "forgotten" once the real state has dropped its record. m.begin makes the checks that all
+// commands share, and returns nil for a rejection or a retry.
 
 // bundlesPerChunk is how many bundles with consecutive numbers are forgotten together. All of them must
 // have ended at least Retention ago, and no group may still have to be told.
@@ -21,7 +25,7 @@ const bundlesPerChunk = 64
 type ModelBundle struct {
 	Number    uint32
 	State     shard.BundleState
-	Home      uint16 // the group that decides; 0: this one
+	Home      uint16 // the group that decides it, or 0 if that is this group
 	At        uint32 // its number in the home group
 	Parts     []ModelPart
 	Pending   []uint16 // groups that do not know its present state yet
@@ -35,7 +39,7 @@ type ModelBundle struct {
 // ModelPart is one hold of a bundle.
 type ModelPart struct {
 	shard.Part
-	Hold *ModelHold // nil: in another group
+	Hold *ModelHold // nil if the part is in another group
 }
 
 // bundle returns the bundle with this number; nil if there is none or it is forgotten.
@@ -201,6 +205,8 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	if e == nil {
 		return
 	}
+
+	// A retried request may carry a former key, which linked maps to the key under which it is stored.
 	key := e.linked(now, c.Key)
 	if c.Wait < 1 || c.Wait > inventory.MaxTTL || !otherGroups(c.Groups) {
 		out.Err = inventory.ErrBadRequest
@@ -220,7 +226,7 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 	}
 	b := m.newBundle(ModelBundle{State: shard.BundleOpen, Since: now + c.Wait, Key: key, Pending: slices.Clone(c.Groups)})
 	out.Number = b.Number
-	e.charge(now, &key)
+	e.charge(now, &key) // an open bundle counts against a buyer's share of the idempotency table
 }
 
 // otherGroups reports whether a list has valid group numbers, ascending and without duplicates.
@@ -233,8 +239,8 @@ func otherGroups(list []uint16) bool {
 	return true
 }
 
-// replayTxn answers a claim for a bundle if the bundle already has its holds in this group, has ended, or
-// is missing although it must exist here.
+// replayTxn handles a prepare claim that must not grant seats, and reports whether it has written the result into out. A repeated claim
+// gets the holds of the first. A claim for a bundle that has ended, or that its own home group does not know, gets an error.
 func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 	b := m.joined(c.Txn)
 	if c.Txn.Home == 0 {
@@ -334,6 +340,8 @@ func (m *Model) commit(now int64, c *shard.Decide, b *ModelBundle, out *shard.Re
 	b.Life = c.Life
 	h := b.Parts[0].Hold
 	end := now + c.TTL
+
+	// A TTL of over an hour is exempt from the events' limits on the life of a hold.
 	if c.TTL <= hour {
 		end = min(end, m.lifeEnd(e, h, false))
 	}

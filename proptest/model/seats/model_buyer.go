@@ -9,8 +9,12 @@ import (
 
 // This file models the limits on buyers: how many seats they hold at a time, how long a hold may last with all its extensions (its
 // life), and their shares of the idempotency table.
+//
+// A buyer is an untrusted caller who claims seats for themselves. An "offer" is a hold that a waiting list makes for a holder. The
+// idempotency table is e.Answers, and Key.Buyer returns the id of the buyer who sent a key, or 0 for other callers. A bundle is a hold
+// over several events. Methods write the expected result into out, and times are in milliseconds.
 
-// Offer is a call of shard.State.Offer.
+// Offer is the test's command for shard.State.Offer, which holds seats for a holder without the holder's own claim.
 type Offer struct {
 	Item   inventory.Item
 	Holder []byte
@@ -31,17 +35,17 @@ func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 
 // refuseBuyer returns ErrHeldLimit if these seats, with the buyer's other claims and offers, exceed what one buyer may hold.
 func (e *ModelEvent) refuseBuyer(holder string, seats []uint32, out *shard.Result) error {
-	has := uint32(0)
+	held := uint32(0)
 	limit := max(100, e.Create.Limits.BuyerSeats, e.Create.Rules.PerHolder)
 	for _, h := range e.Holds {
 		if h.Buyer && h.Holder == holder && h.State == inventory.HoldHeld {
-			has += people(h.Seats)
+			held += people(h.Seats)
 		}
 	}
-	if has+people(seats) <= limit {
+	if held+people(seats) <= limit {
 		return nil
 	}
-	out.Count = has
+	out.Count = held
 	out.Number = limit
 	return inventory.ErrHeldLimit
 }
@@ -96,34 +100,35 @@ func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Ext
 		return end, true
 	}
 
-	// last is the end of the hold's life. A buyer cannot extend an offer at all.
-	last := m.lifeEnd(e, h, buyer)
+	// No extension goes beyond the hold's life. A buyer cannot extend an offer at all.
+	lifeEnd := m.lifeEnd(e, h, buyer)
 	if buyer && h.Offer {
-		last = h.HeldAt
+		lifeEnd = h.HeldAt
 	}
 
 	// The end may move earlier, except that a buyer cannot shorten a hold that already lasts beyond its life.
 	if end <= h.Ends {
-		if buyer && h.Ends > last {
+		if buyer && h.Ends > lifeEnd {
 			return h.Ends, true
 		}
 		return end, true
 	}
 
 	// A later end is refused if the life is used up, and is otherwise cut to what the limits allow.
-	if h.Ends >= last {
+	if h.Ends >= lifeEnd {
 		out.Err = inventory.ErrNotExtendable
 		out.Expires = h.Ends
-		out.Count = uint32((last - h.HeldAt) / 1000)
+		out.Count = uint32((lifeEnd - h.HeldAt) / 1000)
 		return 0, false
 	}
 	if buyer {
 		end = min(end, now+c.BuyerTTL)
 	}
-	return max(h.Ends, min(end, last)), true
+	return max(h.Ends, min(end, lifeEnd)), true
 }
 
-// payingEnd returns the end of a hold while it is being paid.
+// payingEnd returns the end of a hold while it is being paid. The grace period is cut at the end of the hold's life, unless the hold
+// already lasts beyond that.
 func (m *Model) payingEnd(e *ModelEvent, h *ModelHold, c *shard.Pay) int64 {
 	last := m.lifeEnd(e, h, c.Key.Buyer() != 0)
 	if h.Ends > last {

@@ -10,6 +10,10 @@ import (
 
 // This is the model of starting a checkout with Pay, and of forgetting completed checkouts. model_settle.go handles the provider's
 // reports in between. Each command's method writes into out the result that the real state machine must return.
+//
+// A checkout is "lapsed" if its hold expired during the payment, and "unwinding" while money that cannot buy seats is returned. It is
+// forgotten when the real state drops its record. A bundle is a hold over several events, with one part in each. e.replay answers a retry
+// from the idempotency table, and e.refuseKey says why that table has no room for a key.
 
 // ModelCheckout is one attempt to pay for a hold. The model never removes checkouts, but marks them as
 // forgotten.
@@ -53,6 +57,8 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		out.Err = inventory.ErrBadRequest
 		return
 	}
+
+	// A retried request may carry a former key. Continue with the key under which the request is stored.
 	linked := *c
 	linked.Key = e.linked(now, c.Key)
 	c = &linked
@@ -60,6 +66,8 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		out.Err = inventory.ErrTokenRequired
 		return
 	}
+
+	// Start the checkout, unless the hold cannot be used or is being paid, or the key is in use or has no room.
 	h := m.usableHold(now, e, c.Hold, c.Token, out)
 	switch {
 	case h == nil:
@@ -78,7 +86,7 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		m.beginFeed()
 		k := m.newCheckout(now, e, h, c)
 		if k.Try > 0 {
-			e.charge(now, &c.Key)
+			e.charge(now, &c.Key) // each further try counts against a buyer's share of the table
 		}
 		h.Paying = k.Number
 		h.setEnd(k.Until)
@@ -132,6 +140,7 @@ func (m *Model) payAgain(e *ModelEvent, c *shard.Pay, k *ModelCheckout, out *sha
 	}
 }
 
+// answerPay writes the result of a Pay into out: the hold's token and new end, and the checkout's number and state.
 func (m *Model) answerPay(e *ModelEvent, k *ModelCheckout, out *shard.Result) {
 	e.answerHold(e.Holds[k.Hold-1], k.Until, out)
 	out.Number, out.Checkout = k.Number, k.State

@@ -11,6 +11,11 @@ import (
 // This is the model of the Claim command. A claim has one "item" for each event, which names seats or asks for the best available. It
 // gets all its items or none. With Any it gets only the first possible item, and with Same it gets the same seats at every event. A claim
 // with a Txn prepares this group's share of a multi-event hold, a "bundle".
+//
+// A list of seats may end in area codes, each of which packs a standing area's number with a count of places. An orphan is a free seat
+// that would be left without a free neighbour, which a policy may forbid. A channel keeps seats for buyers who know its key. A house is
+// the model's brute-force search over an event's free seats. m.event(no, out) returns an event, and also writes its number and present
+// version into out.
 
 // itemSeats is what one item of a claim gets.
 type itemSeats struct {
@@ -25,8 +30,8 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	}
 
 	// A retry gets the stored result. The first item's event keeps the idempotency key.
-	home := m.event(c.Items[0].Event, out)
-	if home.replay(now, &c.Key, out) {
+	keyEvent := m.event(c.Items[0].Event, out)
+	if keyEvent.replay(now, &c.Key, out) {
 		if c.Any && out.Err == nil && int(out.Count) < len(c.Items) {
 			out.Event = c.Items[out.Count].Event
 		}
@@ -42,22 +47,22 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 			m.endDue(now, m.Events[it.Event])
 		}
 	}
-	m.event(home.No, out)
+	m.event(keyEvent.No, out)
 
 	// Choose the seats, and grant them unless something is refused.
 	picks := m.choose(now, c, out)
 	if out.Err == nil {
-		out.Err = home.refuseKey(&c.Key)
+		out.Err = keyEvent.refuseKey(&c.Key)
 	}
 	if out.Err != nil {
 		for i := range out.Conflicts {
-			f := &out.Conflicts[i]
-			m.Events[c.Items[f.Item].Event].markUndecided(f)
+			conflict := &out.Conflicts[i]
+			m.Events[c.Items[conflict.Item].Event].markUndecided(conflict)
 		}
 		return
 	}
 	m.grantAll(now, c, picks, out)
-	home.remember(now, &c.Key, out)
+	keyEvent.remember(now, &c.Key, out)
 }
 
 // searches reports whether an item may need a search: for the best seats, or for substitutes.
@@ -119,7 +124,7 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 			return nil
 		}
 	}
-	var first error               // with Any, the claim fails with the error of its first item
+	var firstErr error            // with Any, the claim fails with the error of its first item
 	var details inventory.Outcome // the outcome that came with that error
 	for i := range c.Items {
 		e := m.Events[c.Items[i].Event]
@@ -139,15 +144,15 @@ func (m *Model) choose(now int64, c *shard.Claim, out *shard.Result) (picks []it
 			m.event(e.No, out)
 			out.Err = err
 			return nil
-		case first == nil:
-			first = err
+		case firstErr == nil:
+			firstErr = err
 			details = out.Outcome
 		}
 	}
-	if first != nil {
+	if firstErr != nil {
 		out.Count, out.Number = details.Count, details.Number
 	}
-	out.Err = first
+	out.Err = firstErr
 	return picks
 }
 
@@ -162,76 +167,76 @@ type terms struct {
 	orphansChecked bool            // the seats come from a search that has already applied the policy
 }
 
-// refuseItem makes the checks that do not depend on the seats' status.
+// refuseItem returns the terms of one item, and the error of the first failed check that does not depend on the seats' status.
 func (e *ModelEvent) refuseItem(now int64, c *shard.Claim, it *inventory.Item) (terms, error) {
-	a := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer, orphans: it.Orphans}
+	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer, orphans: it.Orphans}
 	var err error
 	if len(it.Seats) > 0 {
 		err = e.checkSeats(it.Seats, seating.MaxSeatsPerHold)
 	}
 	if err == nil {
-		err = e.refuseTerms(now, &a)
+		err = e.refuseTerms(now, &asked)
 	}
 	if err == nil && it.Channel != [16]byte{} {
-		a.channel = 1 + slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == it.Channel })
-		if a.channel == 0 {
+		asked.channel = 1 + slices.IndexFunc(e.Channels, func(ch ModelChannel) bool { return ch.Hash == it.Channel })
+		if asked.channel == 0 {
 			err = inventory.ErrUnknownChannel
 		}
 	}
 	if err != nil || !searches(it) {
-		return a, err
+		return asked, err
 	}
 	if e.Plan == nil {
-		return a, inventory.ErrNoPlan
+		return asked, inventory.ErrNoPlan
 	}
 	if it.Best != nil && !e.house(0).fits(it.Best) {
-		return a, inventory.ErrBadRequest
+		return asked, inventory.ErrBadRequest
 	}
-	return a, nil
+	return asked, nil
 }
 
 // chooseItem returns the seats for item i of a claim, or why it is refused. together holds the common seats of a claim with Same.
 func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, together []uint32, out *shard.Result) ([]uint32, error) {
-	it := &c.Items[i]
-	a, err := e.refuseItem(now, c, it)
+	item := &c.Items[i]
+	asked, err := e.refuseItem(now, c, item)
 	if err != nil {
 		return nil, err
 	}
-	policy := max(e.Create.Rules.Orphans, it.Orphans)
-	wanted := seatsIn(it.Seats)
-	areas := it.Seats[len(wanted):]
+	policy := max(e.Create.Rules.Orphans, item.Orphans)
+	wanted := seatsIn(item.Seats)
+	areas := item.Seats[len(wanted):]
 	switch {
 	case together != nil:
 		seats := append(slices.Clone(together), areas...)
-		return seats, e.refuseExactly(now, seats, &a, out)
-	case it.Best != nil:
-		found := e.house(a.channel).best(it.Best, policy)
+		return seats, e.refuseExactly(now, seats, &asked, out)
+	case item.Best != nil:
+		found := e.house(asked.channel).best(item.Best, policy)
 		if found == nil {
 			return nil, e.refuseUnavailable(now, areas, 0, out)
 		}
-		a.orphansChecked = true
+		asked.orphansChecked = true
 		seats := append(found, areas...)
-		return seats, e.refuseExactly(now, seats, &a, out)
+		return seats, e.refuseExactly(now, seats, &asked, out)
 	}
 
 	// The item names its seats. They must be unchanged since the caller read them, and taken ones may be substituted.
-	if err := e.refuseChanged(it, out); err != nil {
+	if err := e.refuseChanged(item, out); err != nil {
 		return nil, err
 	}
-	if it.IfGone == inventory.GoneRefuse || len(wanted) == 0 {
-		return it.Seats, e.refuseExactly(now, it.Seats, &a, out)
+	if item.IfGone == inventory.GoneRefuse || len(wanted) == 0 {
+		return item.Seats, e.refuseExactly(now, item.Seats, &asked, out)
 	}
-	got := e.house(a.channel).substitutes(wanted, policy)
+	got := e.house(asked.channel).substitutes(wanted, policy)
 	if got == nil {
-		return nil, e.refuseUnavailable(now, it.Seats, a.channel, out)
+		return nil, e.refuseUnavailable(now, item.Seats, asked.channel, out)
 	}
 	seats := append(slices.Clone(got), areas...)
-	a.orphansChecked = !slices.Equal(got, wanted)
-	if a.orphansChecked && it.IfGone == inventory.GoneSuggest {
+	asked.orphansChecked = !slices.Equal(got, wanted)
+	if asked.orphansChecked && item.IfGone == inventory.GoneSuggest {
 		out.Granted = append(out.Granted, inventory.Granted{Event: e.No, Version: e.Version(), Seats: seats})
-		return nil, e.refuseUnavailable(now, it.Seats, a.channel, out)
+		return nil, e.refuseUnavailable(now, item.Seats, asked.channel, out)
 	}
-	return seats, e.refuseExactly(now, seats, &a, out)
+	return seats, e.refuseExactly(now, seats, &asked, out)
 }
 
 // refuseUnavailable returns ErrSeatsUnavailable and lists the seats that are not available.
@@ -242,16 +247,16 @@ func (e *ModelEvent) refuseUnavailable(now int64, seats []uint32, channel int, o
 
 // refuseChanged lists the seats that have changed since the holder read them.
 func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err error) {
-	for i, what := range it.Seats {
-		at := uint64(0)
-		st := inventory.Available
-		if no, _, area := inventory.SplitCode(what); area {
-			at = e.changedAt(inventory.AreaCode(no, 0))
+	for i, code := range it.Seats {
+		version := uint64(0)
+		status := inventory.Available
+		if no, _, area := inventory.SplitCode(code); area {
+			version = e.changedAt(inventory.AreaCode(no, 0))
 		} else {
-			at, st = e.Seats[what].Changed, e.Seats[what].Status
+			version, status = e.Seats[code].Changed, e.Seats[code].Status
 		}
-		if it.Versions != nil && it.Versions[i] != at || it.IfSince && at > it.Since {
-			out.Conflicts = append(out.Conflicts, inventory.Conflict{Seat: what, Status: st, Version: at})
+		if it.Versions != nil && it.Versions[i] != version || it.IfSince && version > it.Since {
+			out.Conflicts = append(out.Conflicts, inventory.Conflict{Seat: code, Status: status, Version: version})
 			err = inventory.ErrVersionConflict
 		}
 	}
@@ -261,7 +266,7 @@ func (e *ModelEvent) refuseChanged(it *inventory.Item, out *shard.Result) (err e
 // sameSeats returns the best seats that are free at all the claim's events.
 func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32 {
 	first := m.Events[c.Items[0].Event]
-	var nights *house
+	var common *house
 	policy := seating.OrphansAllow
 
 	// Intersect the free seats of all events, and use the strictest policy on orphans.
@@ -272,26 +277,26 @@ func (m *Model) sameSeats(now int64, c *shard.Claim, out *shard.Result) []uint32
 			out.Err = inventory.ErrBadRequest
 			return nil
 		}
-		a, err := e.refuseItem(now, c, it)
+		asked, err := e.refuseItem(now, c, it)
 		if out.Err = err; err != nil {
 			return nil
 		}
 		policy = max(policy, e.Create.Rules.Orphans, it.Orphans)
-		h := e.house(a.channel)
+		h := e.house(asked.channel)
 		for s := range h.free {
-			h.free[s] = h.free[s] && (nights == nil || nights.free[s])
+			h.free[s] = h.free[s] && (common == nil || common.free[s])
 		}
-		nights = h
+		common = h
 	}
 
 	// The search prefers seats that are already taken in the adjacent events.
 	m.event(first.No, out)
 	for _, no := range c.Adjacent {
 		if int(no) < len(m.Events) && m.Events[no].Create.Plan == first.Create.Plan {
-			nights.adjacent = append(nights.adjacent, m.Events[no].house(0))
+			common.adjacent = append(common.adjacent, m.Events[no].house(0))
 		}
 	}
-	seats := nights.best(c.Items[0].Best, policy)
+	seats := common.best(c.Items[0].Best, policy)
 	if seats == nil {
 		out.Err = inventory.ErrSeatsUnavailable
 	}
@@ -310,24 +315,28 @@ func (e *ModelEvent) house(channel int) *house {
 // grantAll creates a hold for each pick. All of them get the same end, and several holds or a Txn make a bundle.
 func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shard.Result) {
 	ends := now + c.TTL
-	for _, k := range picks {
-		ends = min(ends, now+m.Events[c.Items[k.item].Event].capTTL(c.TTL))
+	for _, pick := range picks {
+		ends = min(ends, now+m.Events[c.Items[pick.item].Event].capTTL(c.TTL))
 	}
-	var b *ModelBundle
+
+	// Find or create the bundle. With a Txn the holds have no end until the commit, and a Home of 0 means that this group decides it.
+	var bundle *ModelBundle
 	switch {
 	case c.Txn == shard.Txn{} && len(picks) > 1:
-		b = m.newBundle(ModelBundle{State: shard.BundleHeld})
+		bundle = m.newBundle(ModelBundle{State: shard.BundleHeld})
 	case c.Txn != shard.Txn{}:
 		ends = undecidedEnd
-		b = m.bundle(c.Txn.Bundle)
+		bundle = m.bundle(c.Txn.Bundle)
 		if c.Txn.Home != 0 {
-			b = m.newBundle(ModelBundle{State: shard.BundleOpen, Home: c.Txn.Home, At: c.Txn.Bundle, Since: now})
+			bundle = m.newBundle(ModelBundle{State: shard.BundleOpen, Home: c.Txn.Home, At: c.Txn.Bundle, Since: now})
 		}
 	}
+
+	// Grant the holds. The result describes the first of them, and its Count is the index of the first granted item.
 	var parts []ModelPart
-	for _, k := range picks {
-		e := m.Events[c.Items[k.item].Event]
-		h := m.grant(now, e, ModelHold{Seats: slices.Clone(k.seats), Holder: string(c.Holder), Ends: ends, Lease: c.Lease, Buyer: c.Buyer, Bundle: b})
+	for _, pick := range picks {
+		e := m.Events[c.Items[pick.item].Event]
+		h := m.grant(now, e, ModelHold{Seats: slices.Clone(pick.seats), Holder: string(c.Holder), Ends: ends, Lease: c.Lease, Buyer: c.Buyer, Bundle: bundle})
 		parts = append(parts, ModelPart{Part: shard.Part{Event: e.No, Hold: h.Number}, Hold: h})
 		out.Granted = append(out.Granted, inventory.Granted{Event: e.No, Hold: h.Number, Token: e.token(h.Number), Version: e.Version(), Seats: h.Seats})
 		if len(parts) == 1 {
@@ -336,7 +345,7 @@ func (m *Model) grantAll(now int64, c *shard.Claim, picks []itemSeats, out *shar
 		}
 	}
 	out.Count = uint32(picks[0].item)
-	if b != nil {
-		b.Parts = append(b.Parts, parts...)
+	if bundle != nil {
+		bundle.Parts = append(bundle.Parts, parts...)
 	}
 }

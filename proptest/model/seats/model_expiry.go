@@ -9,6 +9,9 @@ import (
 
 // This is the model of the Expire command. It ends holds whose time is up, and forgets old idempotency results, holds, bundles and
 // checkouts. Each of these actions costs one unit of the command's limit, and left is what remains of it.
+//
+// To forget a record is to drop it from the real state, inventory.Retention after it has ended. The model only marks holds, bundles (holds
+// over several events) and checkouts as forgotten. e.Answers is an event's idempotency table, oldest first.
 
 // holdsPerChunk is how many holds with consecutive numbers are forgotten together: when all of them exist
 // and have ended, Retention after the last one.
@@ -24,7 +27,8 @@ func (m *Model) expire(now int64, c *shard.Expire, out *shard.Result) {
 	for _, e := range m.Events {
 		m.sweep(now, e, &left, out)
 	}
-	m.forgetCheckouts(now, m.forgetBundles(now, left))
+	left = m.forgetBundles(now, left)
+	m.forgetCheckouts(now, left)
 	out.More = m.Due() <= now
 }
 
@@ -34,6 +38,7 @@ func (m *Model) endDue(now int64, e *ModelEvent) {
 	m.sweep(now, e, &left, &shard.Result{})
 }
 
+// sweep handles what is due in one event. It subtracts its work from *left, and counts the expired holds in out.Count.
 func (m *Model) sweep(now int64, e *ModelEvent, left *int, out *shard.Result) {
 	for *left > 0 && len(e.Answers) > 0 && e.Answers[0].At+inventory.Retention <= now {
 		e.Answers = e.Answers[1:]
@@ -45,10 +50,12 @@ func (m *Model) sweep(now int64, e *ModelEvent, left *int, out *shard.Result) {
 	m.endBundles(now)
 }
 
+// holdChunk returns the chunk of holds that begins at index first.
 func (e *ModelEvent) holdChunk(first int) []*ModelHold {
 	return e.Holds[first:min(first+holdsPerChunk, len(e.Holds))]
 }
 
+// sweepHolds expires the due holds of one chunk, and then forgets the chunk if its time has come.
 func (m *Model) sweepHolds(now int64, e *ModelEvent, holds []*ModelHold, left *int, out *shard.Result) {
 	for _, h := range holds {
 		if *left > 0 && h.isDue(now) {

@@ -10,12 +10,15 @@ import (
 // This is the model of the feed, which lists each booking at its last change. Changes have ascending sequence numbers (Seq). Webhooks
 // subscribe to the feed, and a change that a webhook's receiver rejects becomes a dead letter ("aside"), until an operator retries or
 // drops it.
+//
+// Each command's method writes the expected result into out. Copies of the model share the list of subscribers, so every change clones the
+// list first.
 
 // ModelFeed is the state of the feed. The entries themselves are in the bookings.
 type ModelFeed struct {
 	Begun       bool // the feed starts with its first use, and then lists the older bookings too
 	Seq         uint64
-	Key         shard.FeedKey
+	Key         shard.FeedKey // zero until a KeyFeed command sets it, which also turns on the newer rules below
 	Subscribers []ModelSubscriber
 }
 
@@ -30,8 +33,8 @@ type ModelSubscriber struct {
 type ModelAside struct {
 	Seq    uint64
 	At     int64
-	Status uint16
-	Retry  bool
+	Status uint16 // the receiver's HTTP status
+	Retry  bool   // an operator has asked to send it again
 }
 
 // beginFeed adds all existing bookings to the feed, event by event.
@@ -75,9 +78,9 @@ func (m *Model) appendToFeed(at int64, b *ModelBooking, kind inventory.ChangeKin
 // hasRoomFor reports whether the feed accepts a new subscriber. Once the feed has a key, the webhooks of venues have a separate
 // limit, which the generators never reach.
 func (m *Model) hasRoomFor(id [16]byte) bool {
-	apart := func(id [16]byte) bool { return !m.Feed.Key.IsZero() && shard.IsVenueSubscriber(id) }
-	counted := slices.DeleteFunc(slices.Clone(m.Feed.Subscribers), func(h ModelSubscriber) bool { return apart(h.ID) })
-	return apart(id) || len(counted) < shard.MaxSubscribers
+	countedApart := func(id [16]byte) bool { return !m.Feed.Key.IsZero() && shard.IsVenueSubscriber(id) }
+	counted := slices.DeleteFunc(slices.Clone(m.Feed.Subscribers), func(h ModelSubscriber) bool { return countedApart(h.ID) })
+	return countedApart(id) || len(counted) < shard.MaxSubscribers
 }
 
 // feedAfter returns the changes after seq.
@@ -158,15 +161,15 @@ func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	// Rebuild the subscriber's list of dead letters.
 	var list []ModelAside
 	for _, a := range m.aside(c.Subscriber) {
-		meant := c.Seq == 0 || c.Seq == a.Seq
+		selected := c.Seq == 0 || c.Seq == a.Seq
 		switch {
-		case meant && c.Step == shard.AsideRetry && !a.Retry:
+		case selected && c.Step == shard.AsideRetry && !a.Retry:
 			a.Retry = true
 			out.Count++
-		case meant && c.Step == shard.AsideDrop:
+		case selected && c.Step == shard.AsideDrop:
 			out.Count++
 			continue
-		case meant && c.Step == shard.AsideSet:
+		case selected && c.Step == shard.AsideSet:
 			continue
 		}
 		list = append(list, a)
@@ -197,6 +200,7 @@ func (m *Model) aside(subscriber [16]byte) (list []ModelAside) {
 	return list
 }
 
+// delivered returns the sequence number up to which a subscriber has received the feed, or 0 for an unknown subscriber.
 func (m *Model) delivered(subscriber [16]byte) uint64 {
 	if i := m.subscriberAt(subscriber); i >= 0 {
 		return m.Feed.Subscribers[i].Seq

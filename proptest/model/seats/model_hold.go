@@ -11,6 +11,11 @@ import (
 // This is the model of holds: granting named seats, extending and releasing. Each command's method writes into out the result that the
 // real state machine must return. A hold whose time is up keeps its seats in the state until a command ends it, but already counts as
 // expired.
+//
+// m.begin makes the checks that commands share, and returns nil for a rejection or a retry. e.replay and e.remember read and write the
+// idempotency table. A list of seats may end in area codes, each of which packs a standing area's number with a count of places. A channel
+// keeps seats for buyers who know its key, and 0 stands for none. Fencing tokens count up from the base of an era, and each restore from a
+// backup begins a new era.
 
 // ModelHold is a hold. The model never removes holds, but marks them as forgotten.
 type ModelHold struct {
@@ -22,11 +27,11 @@ type ModelHold struct {
 	Ends      int64 // only while held
 	EndedAt   int64 // when it was released, expired or booked
 	Booking   uint32
-	Lease     bool // every later command must present its fencing token
-	Buyer     bool // a buyer has claimed it, or was offered it
-	Offer     bool
+	Lease     bool         // every later command must present its fencing token
+	Buyer     bool         // a buyer has claimed it, or was offered it
+	Offer     bool         // it was offered to a buyer, who cannot extend it
 	Bundle    *ModelBundle // the multi-event hold that it is part of, or nil
-	Paying    uint32       // number of the checkout that pays for it; 0: none
+	Paying    uint32       // the number of the checkout that pays for it, or 0 if there is none
 	Forgotten bool         // it can no longer be read
 }
 
@@ -42,7 +47,7 @@ func (m *Model) hold(now int64, c *shard.Hold, out *shard.Result) {
 	}
 	if c.Buyer || e.needsWholeEvent(c.Seats) {
 		m.endDue(now, e)
-		m.event(e.No, out)
+		m.event(e.No, out) // refreshes the version in out
 	}
 	if out.Err = e.refuseHold(now, c, out); out.Err != nil {
 		for i := range out.Conflicts {
@@ -86,26 +91,26 @@ func (e *ModelEvent) refuseHold(now int64, c *shard.Hold, out *shard.Result) err
 	if err := e.checkSeats(c.Seats, seating.MaxSeatsPerHold); err != nil {
 		return err
 	}
-	a := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer}
-	if err := e.refuseTerms(now, &a); err != nil {
+	asked := terms{ttl: c.TTL, holder: string(c.Holder), admitted: c.Admitted, buyer: c.Buyer}
+	if err := e.refuseTerms(now, &asked); err != nil {
 		return err
 	}
-	if err := e.refuseExactly(now, c.Seats, &a, out); err != nil {
+	if err := e.refuseExactly(now, c.Seats, &asked, out); err != nil {
 		return err
 	}
 	return e.refuseKey(&c.Key)
 }
 
 // refuseTerms makes the checks that do not depend on the seats.
-func (e *ModelEvent) refuseTerms(now int64, a *terms) error {
+func (e *ModelEvent) refuseTerms(now int64, asked *terms) error {
 	switch {
-	case a.ttl < inventory.MinTTL || a.ttl > inventory.MaxLongTTL || len(a.holder) < 1 || len(a.holder) > inventory.MaxHolderLen:
+	case asked.ttl < inventory.MinTTL || asked.ttl > inventory.MaxLongTTL || len(asked.holder) < 1 || len(asked.holder) > inventory.MaxHolderLen:
 		return inventory.ErrBadRequest
 	case now < e.Create.OnsaleAt:
 		return inventory.ErrNotOnSale
 	case e.saleOver(now):
 		return inventory.ErrSaleOver
-	case e.Create.Rules.Gated && !a.admitted:
+	case e.Create.Rules.Gated && !asked.admitted:
 		return inventory.ErrAdmissionRequired
 	}
 	return nil
@@ -117,30 +122,30 @@ func (e *ModelEvent) saleOver(now int64) bool {
 
 // refuseExactly returns why exactly these seats cannot be held: some are taken, the holder would exceed the
 // limit, or single seats would be left over.
-func (e *ModelEvent) refuseExactly(now int64, seats []uint32, a *terms, out *shard.Result) error {
-	if list := e.conflicts(now, seats, a.channel); len(list) > 0 {
+func (e *ModelEvent) refuseExactly(now int64, seats []uint32, asked *terms, out *shard.Result) error {
+	if list := e.conflicts(now, seats, asked.channel); len(list) > 0 {
 		out.Conflicts = append(out.Conflicts, list...)
 		return inventory.ErrSeatsUnavailable
 	}
-	if limit := e.Create.Rules.PerHolder; limit > 0 && e.holderSeats(a.holder)+people(seats) > limit {
-		out.Count = e.holderSeats(a.holder)
+	if limit := e.Create.Rules.PerHolder; limit > 0 && e.holderSeats(asked.holder)+people(seats) > limit {
+		out.Count = e.holderSeats(asked.holder)
 		return inventory.ErrLimitExceeded
 	}
-	if a.buyer {
-		if err := e.refuseBuyer(a.holder, seats, out); err != nil {
+	if asked.buyer {
+		if err := e.refuseBuyer(asked.holder, seats, out); err != nil {
 			return err
 		}
 	}
 
 	// Finally, the claim must not leave single free seats ("orphans") that the policy forbids.
-	policy := max(e.Create.Rules.Orphans, a.orphans)
-	if policy == seating.OrphansAllow || a.orphansChecked || len(seatsIn(seats)) == 0 {
+	policy := max(e.Create.Rules.Orphans, asked.orphans)
+	if policy == seating.OrphansAllow || asked.orphansChecked || len(seatsIn(seats)) == 0 {
 		return nil
 	}
 	if e.Plan == nil {
 		return inventory.ErrNoPlan
 	}
-	alone := e.house(a.channel).forbiddenOrphans(seatsIn(seats), policy)
+	alone := e.house(asked.channel).forbiddenOrphans(seatsIn(seats), policy)
 	for _, seat := range alone {
 		out.Conflicts = append(out.Conflicts, inventory.Conflict{Seat: seat, Status: inventory.Available})
 	}
@@ -152,29 +157,29 @@ func (e *ModelEvent) refuseExactly(now int64, seats []uint32, a *terms, out *sha
 
 // conflicts returns the seats and areas that a claim with this channel cannot have.
 func (e *ModelEvent) conflicts(now int64, seats []uint32, channel int) (list []inventory.Conflict) {
-	for _, what := range seats {
-		if no, n, area := inventory.SplitCode(what); area {
+	for _, code := range seats {
+		if no, wanted, area := inventory.SplitCode(code); area {
 			a := e.areaNow(int(no))
-			if left := a.Capacity - a.Held - a.Booked; left < n {
+			if left := a.Capacity - a.Held - a.Booked; left < wanted {
 				list = append(list, inventory.Conflict{Seat: inventory.AreaCode(no, left), Status: inventory.Held})
 			}
 			continue
 		}
-		st := e.statusAt(now, what)
-		if own := channel != 0 && e.Seats[what].Channel == channel && st == inventory.Blocked; !own && st != inventory.Available {
-			list = append(list, inventory.Conflict{Seat: what, Status: st})
+		status := e.statusAt(now, code)
+		if inOwnChannel := channel != 0 && e.Seats[code].Channel == channel && status == inventory.Blocked; !inOwnChannel && status != inventory.Available {
+			list = append(list, inventory.Conflict{Seat: code, Status: status})
 		}
 	}
 	return list
 }
 
 // markUndecided marks a conflict if the seat belongs to an open bundle, and so may become free in a moment.
-func (e *ModelEvent) markUndecided(f *inventory.Conflict) {
-	if isArea(f.Seat) || f.Status != inventory.Held {
+func (e *ModelEvent) markUndecided(conflict *inventory.Conflict) {
+	if isArea(conflict.Seat) || conflict.Status != inventory.Held {
 		return
 	}
-	b := e.Seats[f.Seat].Granted.Bundle
-	f.Undecided = b != nil && b.State == shard.BundleOpen
+	b := e.Seats[conflict.Seat].Granted.Bundle
+	conflict.Undecided = b != nil && b.State == shard.BundleOpen
 }
 
 // checkSeats checks that a list has 1…limit seats and areas of the event, ascending and without duplicates.
@@ -324,6 +329,8 @@ func (m *Model) release(now int64, c *shard.Release, out *shard.Result) {
 	}
 	m.endBundles(now)
 	e.answerHold(h, 0, out)
+
+	// A Count of 1 marks the release as the result of a declined payment.
 	if c.Declined {
 		out.Count = 1
 	}

@@ -6,6 +6,10 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file is the model of the seat search. Seats are numbered along their rows, and a seat's Row or Aisle flag means that a new row or
+// an aisle begins before it. A request (q) counts its Category, Section and NearSeat from 1, with 0 for any. The policy on orphans either
+// allows them, avoids them where possible, or forbids them. A "group" here is a run of neighbouring seats.
+
 // house is a chart with its free seats. It implements by brute force the rules for best seats, for substitutes of taken seats, and for
 // orphans, which are free seats without a free neighbour.
 type house struct {
@@ -25,6 +29,7 @@ func (h *house) beside(i int, acrossAisle bool) bool {
 	return !next.Row && (acrossAisle || !next.Aisle)
 }
 
+// orphan reports whether seat i is free and has no free neighbour on its side of any aisle.
 func (h *house) orphan(i int) bool {
 	return h.free[i] && !(h.beside(i-1, false) && h.free[i-1]) && !(h.beside(i, false) && h.free[i+1])
 }
@@ -51,14 +56,16 @@ func (h *house) newOrphans(taken []uint32) (list []uint32) {
 
 // forbiddenOrphans returns the new orphans that violate the policy. OrphansAvoid treats each run of free seats
 // separately: an orphan is allowed if all other seats of its run are taken, since it cannot be avoided.
-func (h *house) forbiddenOrphans(taken []uint32, o seating.Orphans) (list []uint32) {
-	if o == seating.OrphansAllow {
+func (h *house) forbiddenOrphans(taken []uint32, policy seating.Orphans) (list []uint32) {
+	if policy == seating.OrphansAllow {
 		return nil
 	}
 	orphans := h.newOrphans(taken)
-	if o == seating.OrphansForbid {
+	if policy == seating.OrphansForbid {
 		return orphans
 	}
+
+	// Visit each run of free neighbours, which covers the seats in [from, to).
 	for from := 0; from < len(h.free); from++ {
 		if !h.free[from] {
 			continue
@@ -142,7 +149,8 @@ func (h *house) sidesTaken(q *seating.Best, first, n int) int {
 	return least
 }
 
-// isBetter compares the groups of n seats that begin at a and b.
+// isBetter reports whether the n seats from a on are better than those from b on. Seats that are taken in the adjacent events win, and
+// then the nearer seats.
 func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 	if ofA, ofB := h.sidesTaken(q, a, n), h.sidesTaken(q, b, n); ofA != ofB {
 		return ofA > ofB
@@ -151,10 +159,10 @@ func (h *house) isBetter(q *seating.Best, a, b, n int) bool {
 }
 
 // group returns the best group of n seats, or nil.
-func (h *house) group(q *seating.Best, n, accessible, companion int, o seating.Orphans) []uint32 {
+func (h *house) group(q *seating.Best, n, accessible, companion int, policy seating.Orphans) []uint32 {
 	// First look only at clean groups, which leave no orphans, and then at all groups, as far as the policy asks for each.
 	for _, clean := range []bool{true, false} {
-		if clean && o == seating.OrphansAllow || !clean && o == seating.OrphansForbid {
+		if clean && policy == seating.OrphansAllow || !clean && policy == seating.OrphansForbid {
 			continue
 		}
 		best := -1
@@ -181,18 +189,18 @@ func seatsFrom(first, n int) (seats []uint32) {
 }
 
 // best returns the best group, or with Apart the best smaller groups, or nil.
-func (h *house) best(q *seating.Best, o seating.Orphans) []uint32 {
+func (h *house) best(q *seating.Best, policy seating.Orphans) []uint32 {
 	all := int(q.Quantity)
-	a := int(q.Accessible)
-	c := int(q.Companion)
-	if g := h.group(q, all, a, c, o); g != nil || !q.Apart {
+	accessible := int(q.Accessible)
+	companion := int(q.Companion)
+	if g := h.group(q, all, accessible, companion, policy); g != nil || !q.Apart {
 		return g
 	}
 
 	// Split the party. Accessible and companion seats stay together, and the others take the largest groups that are left.
 	var taken []uint32
-	if a+c > 0 {
-		taken = h.group(q, a+c, a, c, o)
+	if accessible+companion > 0 {
+		taken = h.group(q, accessible+companion, accessible, companion, policy)
 		if taken == nil {
 			return nil
 		}
@@ -200,7 +208,7 @@ func (h *house) best(q *seating.Best, o seating.Orphans) []uint32 {
 	for len(taken) < all {
 		var piece []uint32
 		for n := all - len(taken); n > 0 && piece == nil; n-- {
-			piece = h.without(taken).group(q, n, 0, 0, o)
+			piece = h.without(taken).group(q, n, 0, 0, policy)
 		}
 		if piece == nil {
 			return nil
@@ -221,7 +229,7 @@ func (h *house) fits(q *seating.Best) bool {
 
 // substitutes returns the seats of a claim that accepts substitutes for taken seats, or nil. It prefers to keep
 // the free wanted seats and to add neighbours; if that fails, it moves the whole group.
-func (h *house) substitutes(wanted []uint32, o seating.Orphans) []uint32 {
+func (h *house) substitutes(wanted []uint32, policy seating.Orphans) []uint32 {
 	var party []uint32
 	for _, i := range wanted {
 		if h.free[i] {
@@ -238,15 +246,15 @@ func (h *house) substitutes(wanted []uint32, o seating.Orphans) []uint32 {
 			}
 		}
 		slices.Sort(party)
-		if len(party) == len(wanted) && len(h.forbiddenOrphans(party, o)) == 0 {
+		if len(party) == len(wanted) && len(h.forbiddenOrphans(party, policy)) == 0 {
 			return party
 		}
 	}
-	return h.moveParty(wanted, o)
+	return h.moveParty(wanted, policy)
 }
 
 // moveParty returns the group of seats nearest to the middle of the wanted ones, or nil. They must be plain seats of one category.
-func (h *house) moveParty(wanted []uint32, o seating.Orphans) []uint32 {
+func (h *house) moveParty(wanted []uint32, policy seating.Orphans) []uint32 {
 	n := len(wanted)
 	q := &seating.Best{Quantity: uint16(n), Category: h.spec.Seats[wanted[0]].Category + 1, NearPoint: true}
 	x := 0
@@ -260,22 +268,22 @@ func (h *house) moveParty(wanted []uint32, o seating.Orphans) []uint32 {
 		y += int(s.Y)
 	}
 	q.X, q.Y = int32(x/n), int32(y/n)
-	return h.group(q, n, 0, 0, o)
+	return h.group(q, n, 0, 0, policy)
 }
 
 // substitute returns the nearest free seat next to the group that is like the taken one, or -1.
 func (h *house) substitute(gone uint32, party []uint32) int {
 	best := -1
 	least := 0
-	g := h.spec.Seats[gone]
+	lost := h.spec.Seats[gone]
 	for j, s := range h.spec.Seats {
 		before, after := uint32(j-1), uint32(j+1)
 		touches := slices.Contains(party, before) && h.beside(j-1, false) || slices.Contains(party, after) && h.beside(j, false)
-		alike := s.Category == g.Category && s.Accessible == g.Accessible && s.Companion == g.Companion
+		alike := s.Category == lost.Category && s.Accessible == lost.Accessible && s.Companion == lost.Companion
 		if !h.free[j] || slices.Contains(party, uint32(j)) || !touches || !alike {
 			continue
 		}
-		dx, dy := int(s.X-g.X), int(s.Y-g.Y)
+		dx, dy := int(s.X-lost.X), int(s.Y-lost.Y)
 		if away := dx*dx + dy*dy; best < 0 || away < least {
 			best = j
 			least = away

@@ -10,6 +10,11 @@ import (
 // This is the model of what a payment provider's "report" (a Settle command) does to a checkout k, its hold and its booking.
 // docs/internals/architecture.md has the diagram of the states. A checkout is "unwinding" while money that cannot buy seats is being
 // released or refunded.
+//
+// A report's Word says what the provider did. A checkout is "lapsed" if its hold expired during the payment. k.Taken means that the money
+// to return was captured. k.Returned is refunded already, k.Refunding is being refunded, and k.Next waits its turn. A report names a
+// refund by its Step, the amount refunded before it. Methods write the expected result into out, and e.replay and e.remember read and
+// write the idempotency table.
 
 // applyReport applies a provider's report to a checkout. Each pair of state and report that has an effect
 // has its own case.
@@ -26,12 +31,12 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 
 	// Ignore a retry, and a report about another payment. Any other report first lets the hold expire if its time is up.
 	e := m.event(k.Event, out)
-	known := e.replay(now, &c.Key, out)
-	if !known && k.otherPayment(c) {
+	ignored := e.replay(now, &c.Key, out)
+	if !ignored && k.otherPayment(c) {
 		out.Err = shard.ErrOtherPayment
-		known = true
+		ignored = true
 	}
-	if !known {
+	if !ignored {
 		if h := e.Find(k.Hold); k.State == shard.CheckoutPaying && h.isDue(now) {
 			m.end(now, e, h, inventory.HoldExpired)
 			m.endBundles(now)
@@ -42,11 +47,12 @@ func (m *Model) applyReport(now int64, c *shard.Settle, out *shard.Result) {
 	out.Version = e.Version()
 	out.Event = e.No
 	out.Checkout = k.State
-	if !known && e.refuseKey(&c.Key) == nil { // repeating it does no harm, so it needs no room for its key
+	if !ignored && e.refuseKey(&c.Key) == nil { // repeating it does no harm, so it needs no room for its key
 		e.remember(now, &c.Key, out)
 	}
 }
 
+// isBadSettle reports whether a report is invalid by itself. The payment's id must fit into a booking's "method:id".
 func isBadSettle(c *shard.Settle) bool {
 	paid := c.Word == shard.ReportAuthorized || c.Word == shard.ReportCaptured
 	badWord := c.Word < shard.ReportAuthorized || c.Word > shard.ReportUncollected
@@ -63,6 +69,7 @@ func (k *ModelCheckout) otherPayment(c *shard.Settle) bool {
 	return len(c.Payment) > 0 && k.Payment != "" && k.Payment != string(c.Payment)
 }
 
+// changeCheckout applies a new, valid report according to its kind.
 func (m *Model) changeCheckout(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	switch c.Word {
 	case shard.ReportAuthorized, shard.ReportCaptured:
@@ -131,6 +138,7 @@ func (k *ModelCheckout) startReturn(c *shard.Settle) {
 	k.Taken = c.Word == shard.ReportCaptured
 }
 
+// returnUnwanted starts to return money that has arrived after its checkout had ended without it.
 func (m *Model) returnUnwanted(now int64, k *ModelCheckout, c *shard.Settle) {
 	k.startReturn(c)
 	m.setMoney(now, k, inventory.ChangeCancelled, func(b *ModelBooking) { b.Money = inventory.MoneyReturning })
@@ -254,7 +262,7 @@ func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.S
 		k.noteRefusal(c)
 		k.finish(now, shard.CheckoutFailed)
 		h.Paying = 0
-		h.setEnd(own)
+		h.setEnd(own) // the hold loses the grace period of its payment
 		if h.isDue(now) {
 			m.end(now, e, h, inventory.HoldExpired)
 			m.endBundles(now)
@@ -292,6 +300,8 @@ func (m *Model) onDeclined(now int64, e *ModelEvent, k *ModelCheckout, c *shard.
 	h.Paying = 0
 	m.end(now, e, h, inventory.HoldReleased)
 	m.endBundles(now)
+
+	// A retry of the Pay command now gets the decline, which a Count of 1 marks.
 	answer := shard.Result{Outcome: inventory.Outcome{Now: now, Event: e.No, Count: 1}}
 	e.answerHold(h, 0, &answer)
 	e.remember(now, &key, &answer)
@@ -361,8 +371,8 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	}
 
 	// The command applies only to the step that the operator has seen, and never to money that Usher still wants.
-	was := *k
-	ended := was.Returned == c.Step
+	before := *k
+	ended := before.Returned == c.Step
 	switch {
 	case k.State == shard.CheckoutPaying, k.State == shard.CheckoutBooked:
 		out.Err = shard.ErrMoneyWanted
@@ -387,8 +397,8 @@ func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	}
 	out.Count = 1
 	m.Endings = append(m.Endings, shard.EndingInfo{
-		Number: uint32(len(m.Endings) + 1), At: now, State: k.State, Event: k.Event, Hold: k.Hold, Booking: was.Booking, Try: k.Try, Step: was.Returned,
-		Amount: was.amountOwed(), Currency: k.Currency, Method: k.Method, Payment: k.Payment, By: string(c.By), Reason: string(c.Reason),
+		Number: uint32(len(m.Endings) + 1), At: now, State: k.State, Event: k.Event, Hold: k.Hold, Booking: before.Booking, Try: k.Try, Step: before.Returned,
+		Amount: before.amountOwed(), Currency: k.Currency, Method: k.Method, Payment: k.Payment, By: string(c.By), Reason: string(c.Reason),
 	})
 }
 

@@ -11,6 +11,10 @@ import (
 // This file tests commands that arrive with two idempotency keys: their own, and a former one under which an earlier attempt may have
 // been applied. The command must take effect only once. After a success, the table may store a "link" from the former key to the
 // command's own. The file has the call of the real state machine, the model, and the generator.
+//
+// A key has a Hash, which identifies it, and a Print, the fingerprint of its request. The idempotency table of an event is e.Answers, and
+// e.newest returns its latest entry with a hash. A payment in flight and an open bundle (a hold over several events) keep their keys
+// themselves.
 
 // Repeated is a command whose idempotency key has two hashes. An earlier attempt may have been applied under the Former one.
 type Repeated struct {
@@ -21,6 +25,7 @@ type Repeated struct {
 // String implements fmt.Stringer.
 func (c *Repeated) String() string { return fmt.Sprintf("%s, formerly %x", show(c.Op), c.Former) }
 
+// apply runs the command on the real state machine.
 func (c *Repeated) apply(s *shard.State, now int64, out *shard.Result) {
 	op := withKey(c.Op, *keyOf(c.Op)) // a copy, whose key may be replaced
 	event, _ := eventOf(op)
@@ -78,7 +83,7 @@ func (m *Model) knows(now int64, e *ModelEvent, k inventory.Key) (known, same bo
 	return false, false
 }
 
-// linked returns the key under which the result to a command is stored.
+// linked returns the key under which a command's result is stored: the target of k's link if there is one, and otherwise k.
 func (e *ModelEvent) linked(now int64, k inventory.Key) inventory.Key {
 	if a := e.newest(now, k.Hash); a != nil && a.Link != [16]byte{} && sameRequest(a.Key, k) {
 		k.Hash = a.Link

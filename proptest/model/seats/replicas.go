@@ -8,6 +8,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
+// This file tests that replicas of one group's state machine stay equal. The leader is a Run, which generates random commands. A digest is
+// a hash of a state's data. Freeze captures a state for a snapshot, which may be written later while commands continue.
+
 // Replicas simulates a group in one goroutine. Every command of the leader is compared with the model. The
 // followers apply its log at different speeds: they fall behind, crash, restore old snapshots and replay,
 // or get the snapshot of another follower. At each index every follower must have the leader's digest, and
@@ -30,8 +33,8 @@ type follower struct {
 	index    int           // number of applied entries
 	frozen   *shard.Frozen // a snapshot that is not written yet
 	frozenAt int           // its index
-	disk     []byte        // the last written snapshot; nil: none
-	diskAt   int
+	disk     []byte        // the last written snapshot, or nil
+	diskAt   int           // the number of entries that disk covers
 }
 
 // NewReplicas creates a group with one leader and this number of followers.

@@ -10,11 +10,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Entry is an entry of the log: a batch of commands with the leader's timestamp.
-type Entry struct {
-	Stamp int64
-	Ops   []Op
-}
+// This file applies one command to both sides, and checks it. The state machine also has two read-only shortcuts, which a node asks before
+// it writes to the log. Replay returns the stored result of a known idempotency key, and RefuseHold and RefuseClaim return a refusal that
+// is already certain. Do calls them before each command, and checks that they predicted its result.
 
 // Run is one random test of a group's seats. It holds the real state machine and its model side by side. Every action changes both, and
 // returns an error that says how they differ.
@@ -31,15 +29,18 @@ type Run struct {
 	OnOp     func(stamp int64, op Op)
 	OnResult func(op Op, out shard.Result)
 
+	// These counts are the context that generators and checks need.
 	versionBefore int // version of a claim's event before the claim
 	holdsBefore   int // number of holds before the command
 	oldBookings   int // bookings to make before the first payment in the log
 
+	// These fields serve the tests of snapshots and of restores from a backup.
 	property.Freezer
 	saved    *backup
 	restores int
 	tokensGiven
 
+	// The watcher follows change notifications. The feed of bookings must get a new id, its era, with each restore.
 	watcher
 	era  uint64          // of the feed
 	eras map[uint64]bool // all eras that the feed has had
@@ -64,10 +65,10 @@ func (x *Run) Do(op Op) error {
 	}
 
 	// Record what the reads say before the command runs.
-	known := x.asKnown(now, op)
-	asked := x.readBefore(now, known)
+	keyed := x.asKnown(now, op)
+	predicted := x.readBefore(now, keyed)
 	x.holdsBefore = x.m.holds()
-	sum := x.digestBefore(known)
+	digest := x.digestBefore(keyed)
 
 	// Apply the command on both sides.
 	Apply(x.state, now, op, &x.out)
@@ -79,16 +80,16 @@ func (x *Run) Do(op Op) error {
 	}
 
 	// Check the earlier reads, the fencing tokens, the digest and the result.
-	if err := asked.compare(known, want); err != nil {
+	if err := predicted.compare(keyed, want); err != nil {
 		return fmt.Errorf("a read before the command contradicts its result: %w", err)
 	}
-	if err := x.checkTokens(known, &x.out); err != nil {
+	if err := x.checkTokens(keyed, &x.out); err != nil {
 		return err
 	}
-	if err := sum.compare(x); err != nil {
+	if err := digest.compare(x); err != nil {
 		return err
 	}
-	return CompareResult(known, x.out, want)
+	return CompareResult(keyed, x.out, want)
 }
 
 // knownBefore is what reads say about a command before it runs: whether its key is known, and whether the
@@ -198,4 +199,10 @@ func (x *Run) compareUsable() error {
 		}
 	}
 	return nil
+}
+
+// Entry is an entry of the log: a batch of commands with the leader's timestamp.
+type Entry struct {
+	Stamp int64
+	Ops   []Op
 }

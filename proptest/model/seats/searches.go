@@ -12,16 +12,20 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file tests the search for the best seats. A plan is a chart's geometry, and a ranking is the state machine's cached order of
+// candidate seats for a request. A channel keeps seats for buyers who know its key, and an orphan is a free seat left without a free
+// neighbour. x.Roll(n) draws a number below n.
+
 // SearchRun is a random sale of a chart that is too large for the [Model]. The state machine keeps rankings from one search to
 // the next. The run compares each result with that of [seating.Plan.FindBest] or [seating.Plan.Substitute], which start from nothing.
 type SearchRun struct {
 	property.Dice
-	S       *shard.State
+	S       *shard.State   // the state machine under test
 	Reached map[string]int // how often each notable outcome occurred
 
 	spec     seating.PlanSpec
 	now      int64
-	charts   byte
+	charts   byte             // the number of charts stored, which stands in for their checksums
 	requests []inventory.Item // the requests that come again and again, as in a real sale
 	holds    []inventory.Granted
 }
@@ -54,6 +58,7 @@ func PlaySearches(d property.Dice, spec *seating.PlanSpec, steps, checkEvery int
 	return x, err
 }
 
+// putPlan stores a placeholder chart and the plan for spec, and returns their checksums.
 func (x *SearchRun) putPlan(spec *seating.PlanSpec) (chart, plan [32]byte, err error) {
 	put := func(doc []byte) [32]byte {
 		x.charts++
@@ -111,6 +116,7 @@ func (x *SearchRun) ttl() int64 {
 	return property.Pick[int64](x.Dice, 5_000, inventory.MaxTTL, inventory.MaxTTL)
 }
 
+// channel mostly returns the zero key of the general sale, and sometimes the key of one of two channels.
 func (x *SearchRun) channel() [16]byte {
 	return [16]byte{property.Pick[byte](x.Dice, 0, 0, 0, 0, 0, 0, 1, 2)}
 }
@@ -247,6 +253,8 @@ func (x *SearchRun) growChart(event uint32) error {
 		kept--
 	}
 	spec.Seats = append(row, spec.Seats[:kept]...)
+
+	// The old seats keep their numbers, and the new row gets the numbers after them.
 	spec.Numbers = seating.NumbersOf(uint32(old+len(row)), append(seatsFrom(old, len(row)), seatsFrom(0, kept)...))
 	chart, plan, err := x.putPlan(&spec)
 	return errors.Join(err, x.S.ChangeChart(x.now, event, &inventory.ChartChange{Chart: chart, Sum: plan}, nil, &shard.Result{}))
@@ -256,6 +264,8 @@ func (x *SearchRun) growChart(event uint32) error {
 // than a word of 64 seats.
 func DrawHall(d property.Dice, seats int) *seating.PlanSpec {
 	s := &seating.PlanSpec{Categories: 3, Sections: 4, FocalX: int32(d.Roll(30)), FocalY: int32(d.Roll(30))}
+
+	// Draw the hall's traits. special, tables and aisles are rarities: a value of n means once in n times.
 	longest := property.Pick(d, 6, 20, 20, 150)
 	special := property.Pick(d, 4, 30, 1000)
 	tables := property.Pick(d, 4, 1000)
@@ -263,16 +273,16 @@ func DrawHall(d property.Dice, seats int) *seating.PlanSpec {
 	grid := property.Pick[int32](d, 3, 1000, 1000) // a small grid has many equal distances
 	for y, total := int32(0), 1+seats/2+d.Roll(seats/2); len(s.Seats) < total; y++ {
 		seat := seating.PlanSeat{Y: y % grid, Section: uint16(4 * len(s.Seats) / total), Category: uint16(d.Roll(3))}
-		whole := property.OneIn(d, tables)
+		isTable := property.OneIn(d, tables)
 		length := 1 + d.Roll(longest)
-		if whole {
+		if isTable {
 			length = 1 + d.Roll(6)
 		}
 		for i := range length {
 			seat.Row = i == 0
-			seat.Whole = whole && i == 0
+			seat.Whole = isTable && i == 0
 			seat.X = int32(i) % grid
-			seat.Aisle = i > 0 && !whole && property.OneIn(d, aisles)
+			seat.Aisle = i > 0 && !isTable && property.OneIn(d, aisles)
 			seat.Accessible, seat.Companion = property.OneIn(d, special), property.OneIn(d, special)
 			if property.OneIn(d, aisles) {
 				seat.Category = uint16(d.Roll(3))

@@ -8,11 +8,15 @@ import (
 
 // These checks of a Run need no model. A reader that follows change notifications must miss nothing, the feed's era (the scope of its
 // positions) must change only with a restore, and the state's digest must change with the data that it covers.
+//
+// The feed lists the changes of bookings for its subscribers, the webhooks. A checkout is an attempt to pay, which a Settle command
+// advances. A SetAside command handles the changes that a webhook has refused. A notification is a rise of the state's ChangeCount, and
+// the digest is a hash of the state's data.
 
 // watcher knows only what it read after each notification of a change, like the workers that execute
 // checkouts and the callers that wait for them.
 type watcher struct {
-	begun     bool
+	begun     bool   // it has read at least once
 	since     uint64 // the state's ChangeCount at the last read
 	known     map[uint32]shard.CheckoutInfo
 	end       uint64 // end of the feed
@@ -23,18 +27,18 @@ type watcher struct {
 // follow reads the changed checkouts, and checks that the watcher then knows all of them.
 func (w *watcher) follow(s *shard.State) error {
 	changes := s.ChangeCount()
-	moved, ok := s.ChangedCheckouts(w.since, nil)
+	changed, ok := s.ChangedCheckouts(w.since, nil)
 	unnotified := w.begun && changes == w.since
 
 	// At the first call, or if the list of changes is incomplete, read every checkout.
 	if !w.begun || !ok {
 		w.known = make(map[uint32]shard.CheckoutInfo)
-		moved = nil
+		changed = nil
 		for n := range s.Checkouts() {
-			moved = append(moved, n+1)
+			changed = append(changed, n+1)
 		}
 	}
-	for _, n := range moved {
+	for _, n := range changed {
 		if c, ok := s.Checkout(n); ok {
 			w.known[n] = c
 		}

@@ -14,6 +14,8 @@ import (
 
 // This file creates the random events with which a Run begins. A "house" is a chart with a plan, which holds the geometry that searches
 // for the best seats need.
+//
+// A "night" is an event. x.Do applies a command to the real state machine and to its model, and x.Roll(n) draws a number below n.
 
 const runStart = int64(1_700_000_000_000)
 
@@ -26,7 +28,8 @@ func NewRun(d property.Dice) (*Run, error) {
 	return x, x.addEvents()
 }
 
-// newRun returns a run without events. It never restores a backup, which would break a larger simulation, unless the caller sets highest.
+// newRun returns a run without events. The run restores no backups, which would break a larger simulation, unless the caller turns that on
+// by creating the map x.highest.
 func newRun(d property.Dice) *Run {
 	return &Run{gen: gen{Dice: d, m: NewModel()}, state: shard.New(), now: runStart, stamp: runStart}
 }
@@ -111,6 +114,8 @@ func drawHouse(seed uint64) *seating.PlanSpec {
 		seat := seating.PlanSeat{Y: int32(y), Section: uint16(r.IntN(2))}
 		for x := range 3 + r.IntN(8) {
 			seat.Row = x == 0
+
+			// One seat in five stands two units from its neighbour instead of one.
 			seat.X = seat.X + 1 + r.Int32N(5)/4
 			seat.Aisle = x > 0 && r.IntN(6) == 0
 			if r.IntN(5) == 0 {

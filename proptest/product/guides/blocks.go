@@ -7,9 +7,9 @@ import (
 
 // Block is a fenced block of a page.
 type Block struct {
-	Line     int    // of the opening fence
-	Heading  string // the nearest one above
-	Above    string // the last line of text since the block before
+	Line     int    // the line number of the opening fence, from 1
+	Heading  string // the nearest heading above the block
+	Above    string // the last line of text between the previous block and this one
 	Language string
 	Text     string // without the indentation of a list
 }
@@ -21,26 +21,26 @@ var (
 
 // Blocks returns the fenced blocks of a page, in order.
 func Blocks(page string) (all []Block) {
-	var b Block
-	open := false
+	var current Block
+	inBlock := false
 	indent := ""
 	for i, line := range strings.Split(page, "\n") {
-		switch f := fence.FindStringSubmatch(line); {
-		case f != nil && !open:
-			open = true
-			indent = f[1]
-			b.Line = i + 1
-			b.Language = f[2]
-		case f != nil:
-			all = append(all, b)
-			open = false
-			b = Block{Heading: b.Heading}
-		case open:
-			b.Text += strings.TrimPrefix(line, indent) + "\n"
+		switch fenceMatch := fence.FindStringSubmatch(line); {
+		case fenceMatch != nil && !inBlock:
+			inBlock = true
+			indent = fenceMatch[1]
+			current.Line = i + 1
+			current.Language = fenceMatch[2]
+		case fenceMatch != nil:
+			all = append(all, current)
+			inBlock = false
+			current = Block{Heading: current.Heading}
+		case inBlock:
+			current.Text += strings.TrimPrefix(line, indent) + "\n"
 		case line != "":
-			b.Above = line
+			current.Above = line
 			if h := heading.FindStringSubmatch(line); h != nil {
-				b.Heading = h[1]
+				current.Heading = h[1]
 			}
 		}
 	}

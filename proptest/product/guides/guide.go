@@ -47,7 +47,7 @@ type Guide struct {
 	shown  []string // pairs: a text that is printed, and how the page shows it
 	shell  io.Writer
 	out    testkit.Text
-	read   int // how much of out belongs to earlier blocks
+	read   int // how many bytes of out have been consumed
 }
 
 // Open reads a page, given by its path in the repository. Each address of this machine that the page names is replaced by a free one.
@@ -73,7 +73,8 @@ func Open(t *testing.T, page string, instead ...string) *Guide {
 			g.shown = append(g.shown, free, shown)
 		}
 	}
-	// Commands name the server in what they propose, unless it is at the usual address.
+
+	// A command that suggests another command adds --server unless the server is at its default address. The page shows no such flag.
 	g.shown = append([]string{" --server http://" + g.Address(API), ""}, g.shown...)
 
 	// Make the working directory look like a clone of the repository.
@@ -216,7 +217,7 @@ func (g *Guide) unread() string {
 type block struct {
 	line   int // of the page
 	text   string
-	file   string  // its name, if it is one
+	file   string  // the name to save it as, or empty for commands
 	prints *output // what the page shows below commands; nil if nothing
 }
 
@@ -243,7 +244,7 @@ var fileName = regexp.MustCompile("as `([^`]+)`:$")
 
 // parse returns the blocks of a page that a reader uses.
 func parse(page string) (all []block) {
-	after := false // the last block was commands
+	afterCommands := false // the last block was commands
 	for _, b := range Blocks(page) {
 		name := fileName.FindStringSubmatch(b.Above)
 		switch {
@@ -251,10 +252,10 @@ func parse(page string) (all []block) {
 			all = append(all, block{line: b.Line, text: b.Text})
 		case name != nil:
 			all = append(all, block{line: b.Line, text: b.Text, file: name[1]})
-		case after && (b.Language == "text" || b.Language == "json"):
+		case afterCommands && (b.Language == "text" || b.Language == "json"):
 			all[len(all)-1].prints = &output{b.Text, b.Language == "json"}
 		}
-		after = b.Language == "sh"
+		afterCommands = b.Language == "sh"
 	}
 	return all
 }
