@@ -46,7 +46,7 @@ func nodes[N ast.Node](list []N) []ast.Node {
 type code struct {
 	text  string
 	nodes []ast.Node
-	base  int // position of the text's first byte
+	base  int // the token.Pos of the text's first byte, within the wrapping file
 }
 
 // offset converts a position of the syntax to an offset in the text.
@@ -56,7 +56,7 @@ func (c *code) offset(p token.Pos) int { return int(p) - c.base }
 func (k kind) parse(text string) (*code, error) {
 	text = strings.TrimSpace(text)
 	after := k.after
-	if k.name == "elements" && text != "" {
+	if k.name == "elements" && text != "" { // a literal over several lines needs exactly one comma after its last element
 		text = strings.TrimSuffix(text, ",")
 		after = ",\n" + after
 	}
@@ -75,7 +75,7 @@ func (k kind) parse(text string) (*code, error) {
 	return c, nil
 }
 
-// parse returns a mutant's old and new code, for every kind as which both can be parsed.
+// parse returns a mutant's old and new code, once for each kind of fragment that both can be parsed as.
 func (b Mutant) parse() (all []pair, err error) {
 	for _, k := range kinds {
 		is, e := k.parse(b.Code)

@@ -10,13 +10,16 @@ import (
 
 // This file finds where a mutant, a deliberate bug, applies. It searches by syntax, so that the mutant survives changes of layout, moves
 // and renames: code matches if it has the same form, even with some other names.
+//
+// A pair holds the mutant's old code (is) and new code (becomes), parsed as one kind of fragment: an expression, statements, cases or
+// elements of a literal. The type names compares syntax, and counts all names that it meets and those that are the same.
 
 // location is a stretch of the source that matches a mutant's code.
 type location struct {
 	file  *file
-	in    decl
-	edit  edit
-	names names
+	in    decl  // the declaration that contains the match
+	edit  edit  // replaces the match with the new code
+	names names // how the mutant's names correspond to the source's
 	err   error // set if the new code does not fit here
 }
 
@@ -26,35 +29,42 @@ type location struct {
 // - If that function exists without a match, a match elsewhere needs all names equal: the code was moved.
 // - If that function does not exist, it was renamed, and all matches count.
 // - The match with the most equal names is used. A tie is an error.
-func (m *Module) find(b Mutant) (location, error) {
-	pairs, err := b.parse()
+func (m *Module) find(mutant Mutant) (location, error) {
+	pairs, err := mutant.parse()
 	if err != nil {
 		return location{}, err
 	}
-	files, err := m.files(b.Dir)
+	files, err := m.files(mutant.Dir)
 	if err != nil {
 		return location{}, err
 	}
 	for _, p := range pairs {
-		switch found := m.bestMatches(files, b.In, p); len(found) {
+		switch found := m.bestMatches(files, mutant.In, p); len(found) {
 		case 0: // the code may be of another kind
 		case 1:
 			return found[0], found[0].err
 		default:
-			return location{}, fmt.Errorf("the code was found in several places, %s:\n%s", list(found), b.Code)
+			return location{}, fmt.Errorf("the code was found in several places, %s:\n%s", list(found), mutant.Code)
 		}
 	}
-	return location{}, fmt.Errorf("the code of this mutant was not found in %s, nor elsewhere in %s:\n%s", b.In, b.Dir, b.Code)
+	return location{}, fmt.Errorf("the code of this mutant was not found in %s, nor elsewhere in %s:\n%s", mutant.In, mutant.Dir, mutant.Code)
 }
 
+// list formats locations for an error message.
 func list(all []location) string {
 	var where []string
-	for _, p := range all {
-		line := 1 + strings.Count(string(p.file.text[:p.edit.from]), "\n")
-		where = append(where, fmt.Sprintf("%s (%s:%d)", p.in.name, filepath.Base(p.file.path), line))
+	for _, match := range all {
+		line := 1 + strings.Count(string(match.file.text[:match.edit.from]), "\n")
+		where = append(where, fmt.Sprintf("%s (%s:%d)", match.in.name, filepath.Base(match.file.path), line))
 	}
 	return strings.Join(where, " and ")
 }
+
+// A declaration's name counts as one of the names of a match. These are what it adds to the number of equal names.
+const (
+	inAnyFunction   = 0
+	inNamedFunction = 1
+)
 
 // bestMatches returns the best matches of a mutant's code, by the rules that find describes.
 func (m *Module) bestMatches(files []*file, function string, p pair) []location {
@@ -65,7 +75,7 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 		for _, d := range f.decls {
 			if strings.EqualFold(d.name, function) {
 				functionExists = true
-				here = append(here, m.matches(f, d, p, 1)...)
+				here = append(here, m.matches(f, d, p, inNamedFunction)...)
 			}
 		}
 	}
@@ -76,12 +86,12 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 	// Search everywhere. The code has moved if all its names are equal, apart from the function's.
 	for _, f := range files {
 		for _, d := range f.decls {
-			elsewhere = append(elsewhere, m.matches(f, d, p, 0)...)
+			elsewhere = append(elsewhere, m.matches(f, d, p, inAnyFunction)...)
 		}
 	}
-	for _, p := range elsewhere {
-		if p.names.same == p.names.all-1 {
-			moved = append(moved, p)
+	for _, match := range elsewhere {
+		if match.names.same == match.names.all-1 {
+			moved = append(moved, match)
 		}
 	}
 	if functionExists {
@@ -92,20 +102,20 @@ func (m *Module) bestMatches(files []*file, function string, p pair) []location 
 
 // mostNames returns the matches with the highest number of equal names.
 func mostNames(all []location) (found []location) {
-	for _, p := range all {
-		if len(found) > 0 && p.names.same > found[0].names.same {
+	for _, match := range all {
+		if len(found) > 0 && match.names.same > found[0].names.same {
 			found = found[:0]
 		}
-		if len(found) == 0 || p.names.same == found[0].names.same {
-			found = append(found, p)
+		if len(found) == 0 || match.names.same == found[0].names.same {
+			found = append(found, match)
 		}
 	}
 	return found
 }
 
-// matches returns the matches of a mutant's code in a declaration. The declaration's name counts as one of the names: same is 1 if it is
-// the name that the mutant gives, and otherwise 0.
+// matches returns the matches of a mutant's code in a declaration. same is inNamedFunction or inAnyFunction.
 func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
+	// try adds the nodes to the result if they have the form of the old code, and at least half of the names are equal.
 	try := func(nodes []ast.Node) {
 		names := names{imports: f.imports, all: 1, same: same}
 		for i, n := range p.is.nodes {
@@ -117,6 +127,8 @@ func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 			all = append(all, m.locationOf(f, d, p, nodes, names))
 		}
 	}
+
+	// Try every expression, or every run of consecutive list items that is as long as the old code.
 	ast.Inspect(d.node, func(n ast.Node) bool {
 		if p.kind == "expression" {
 			if e, ok := n.(ast.Expr); ok {

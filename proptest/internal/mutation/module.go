@@ -49,6 +49,32 @@ func Open(root string) (*Module, error) {
 	return &Module{root: root, set: token.NewFileSet(), dirs: map[string][]*file{}}, err
 }
 
+// Apply returns the changed files by absolute path, with all mutants in them.
+func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
+	// Find where each change applies. A mutant has one change, and further changes in Also.
+	edits := map[*file][]edit{}
+	for _, mutant := range mutants {
+		for _, change := range append([]Mutant{mutant}, mutant.Also...) {
+			match, err := m.find(change)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", mutant.Name, err)
+			}
+			edits[match.file] = append(edits[match.file], match.edit)
+		}
+	}
+
+	// Make the edits, file by file.
+	changed := map[string][]byte{}
+	for f, list := range edits {
+		text, err := apply(f.text, list)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.path, err)
+		}
+		changed[f.path] = text
+	}
+	return changed, nil
+}
+
 // files returns the source files below a directory.
 func (m *Module) files(dir string) ([]*file, error) {
 	if all, ok := m.dirs[dir]; ok {
@@ -75,6 +101,7 @@ func (m *Module) files(dir string) ([]*file, error) {
 	return all, nil
 }
 
+// read parses a file, and lists its imports and declarations.
 func (m *Module) read(path string) (*file, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -135,29 +162,6 @@ func receiver(f *ast.FuncDecl) string {
 			return ""
 		}
 	}
-}
-
-// Apply returns the changed files by absolute path, with all mutants in them.
-func (m *Module) Apply(mutants ...Mutant) (map[string][]byte, error) {
-	edits := map[*file][]edit{}
-	for _, b := range mutants {
-		for _, c := range append([]Mutant{b}, b.Also...) {
-			p, err := m.find(c)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", b.Name, err)
-			}
-			edits[p.file] = append(edits[p.file], p.edit)
-		}
-	}
-	changed := map[string][]byte{}
-	for f, list := range edits {
-		text, err := apply(f.text, list)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", f.path, err)
-		}
-		changed[f.path] = text
-	}
-	return changed, nil
 }
 
 // edit replaces the bytes from offset from up to, but not including, offset to with text.

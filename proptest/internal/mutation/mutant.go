@@ -16,14 +16,16 @@ type Mutant struct {
 	Also    []Mutant // further changes that belong to this mutant
 }
 
-// Read reads a file of mutants, in the format that the package's documentation describes.
+// Read reads a file of mutants, which resembles a diff. "--- dir" names the directory to search. "@@ function: what goes wrong" begins
+// a mutant, and "@@ function" adds a further change to it. The lines of code that follow begin with - (old), + (new) or a space
+// (both). Empty lines, and comments that begin with #, are skipped.
 func Read(path string) ([]Mutant, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
 	var mutants []Mutant
-	var now *Mutant // the mutant to which the next lines of code belong
+	var current *Mutant // the mutant to which the next lines of code belong
 	dir := ""
 	for i, line := range strings.Split(string(text), "\n") {
 		if line == "" || line[0] == '#' {
@@ -38,25 +40,25 @@ func Read(path string) ([]Mutant, error) {
 			if dir == "" || !named && len(mutants) == 0 {
 				return nil, fmt.Errorf("%s:%d: want a directory before, and \"@@ function: what goes wrong\"", path, i+1)
 			}
-			b := Mutant{Dir: dir, In: in, Name: name}
+			change := Mutant{Dir: dir, In: in, Name: name}
 			if named {
-				mutants = append(mutants, b)
-				now = &mutants[len(mutants)-1]
+				mutants = append(mutants, change)
+				current = &mutants[len(mutants)-1]
 			} else {
 				last := &mutants[len(mutants)-1]
-				last.Also = append(last.Also, b)
-				now = &last.Also[len(last.Also)-1]
+				last.Also = append(last.Also, change)
+				current = &last.Also[len(last.Also)-1]
 			}
 			continue
 		}
-		if now == nil || !strings.Contains("-+ ", line[:1]) {
+		if current == nil || !strings.Contains("-+ ", line[:1]) {
 			return nil, fmt.Errorf("%s:%d: a line of code begins with -, + or a space", path, i+1)
 		}
 		if line[0] != '+' {
-			now.Code += line[1:] + "\n"
+			current.Code += line[1:] + "\n"
 		}
 		if line[0] != '-' {
-			now.Becomes += line[1:] + "\n"
+			current.Becomes += line[1:] + "\n"
 		}
 	}
 	if len(mutants) == 0 {

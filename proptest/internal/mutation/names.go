@@ -22,20 +22,21 @@ type names struct {
 // ambiguous marks a name of the mutant that matches different names of the source.
 const ambiguous = " "
 
-// note records that the mutant's name was stands for is in the source. role is "." for a field or method, and otherwise empty. last is
-// the text that must equal was for the name to count as unchanged, which leaves out a package that the source has added.
-func (m *names) note(role, was, is, last string) {
+// note records that a name of the mutant stands for a name of the source. role is "." for a field or method, and otherwise empty. The
+// name counts as unchanged if mutantName equals comparedName, which is sourceName adjusted for a package qualifier that the source has
+// added or dropped.
+func (m *names) note(role, mutantName, sourceName, comparedName string) {
 	m.all++
-	if strings.EqualFold(was, last) {
+	if strings.EqualFold(mutantName, comparedName) {
 		m.same++
 	}
-	if before, ok := m.now[role+was]; ok && before != is {
-		is = ambiguous
+	if before, ok := m.now[role+mutantName]; ok && before != sourceName {
+		sourceName = ambiguous
 	}
 	if m.now == nil {
 		m.now = map[string]string{}
 	}
-	m.now[role+was] = is
+	m.now[role+mutantName] = sourceName
 }
 
 // matches reports whether a mutant's code has the same form as the source, with any names.
@@ -119,7 +120,7 @@ func (m *names) fields(a, b reflect.Value) bool {
 			if isMarker && (x.Int() > 0) != (y.Int() > 0) {
 				return false
 			}
-		case f.Type == reflect.TypeFor[*ast.CommentGroup]():
+		case f.Type == reflect.TypeFor[*ast.CommentGroup](): // comments are ignored
 		case f.Type.Kind() == reflect.Slice:
 			if x.Len() != y.Len() {
 				return false
@@ -151,7 +152,8 @@ func (m *names) rename(c *code) (string, error) {
 	var edits []edit
 	var wrong error
 
-	// put replaces a name by what the first known key stands for, and reports whether any key was known.
+	// put replaces the name between two positions by the source's name. It looks the keys up in m.now in turn, uses the first that is
+	// known, and reports whether there was one.
 	put := func(from, to token.Pos, name string, keys ...string) bool {
 		for _, key := range keys {
 			now, ok := m.now[key]
@@ -166,6 +168,8 @@ func (m *names) rename(c *code) (string, error) {
 		}
 		return false
 	}
+
+	// Visit every name. A selector is first tried as a whole, as a qualified name. The key in a literal may be a field or a variable.
 	var visit func(n ast.Node) bool
 	visit = func(n ast.Node) bool {
 		switch n := n.(type) {

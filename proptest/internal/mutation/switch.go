@@ -23,19 +23,20 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	// Both maps are keyed by path, since a file is read again for each directory that mutants name.
 	files := map[string]*file{}
 	edits := map[string][]edit{}
-	for _, b := range mutants {
+	for _, mutant := range mutants {
 		seen := map[ast.Node]bool{}
-		for _, c := range append([]Mutant{b}, b.Also...) {
-			p, err := m.find(c)
+		for _, change := range append([]Mutant{mutant}, mutant.Also...) {
+			match, err := m.find(change)
 			if err != nil {
-				return nil, fmt.Errorf("%s: %w", b.Name, err)
+				return nil, fmt.Errorf("%s: %w", mutant.Name, err)
 			}
-			if p.in.kind != token.FUNC && p.in.kind != token.VAR || seen[p.in.node] {
-				return nil, fmt.Errorf("%s: %s: %w", b.Name, p.in.name, ErrNotSwitchable)
+			isSwitchable := match.in.kind == token.FUNC || match.in.kind == token.VAR
+			if !isSwitchable || seen[match.in.node] {
+				return nil, fmt.Errorf("%s: %s: %w", mutant.Name, match.in.name, ErrNotSwitchable)
 			}
-			seen[p.in.node] = true
-			edits[p.file.path] = append(edits[p.file.path], m.switched(p, b.Name))
-			files[p.file.path] = p.file
+			seen[match.in.node] = true
+			edits[match.file.path] = append(edits[match.file.path], m.switched(match, mutant.Name))
+			files[match.file.path] = match.file
 		}
 	}
 
@@ -49,25 +50,29 @@ func (m *Module) ApplySwitched(mutants ...Mutant) (map[string][]byte, error) {
 	return changed, nil
 }
 
-// switched returns the edit that inserts the changed copy of a function's body or a variable's value.
-func (m *Module) switched(p location, name string) edit {
+// switched returns the edit that inserts a changed copy of a function's body or a variable's value. match holds the declaration (in)
+// and the mutant's edit of it, and name is the mutant's name.
+func (m *Module) switched(match location, name string) edit {
 	span := func(n ast.Node) (from, to int) { return m.set.Position(n.Pos()).Offset, m.set.Position(n.End()).Offset }
-	text := p.file.text
+	text := match.file.text
+
+	// changed returns the source text of a node, with the mutant's edit applied.
 	changed := func(n ast.Node) string {
 		from, to := span(n)
-		return string(text[from:p.edit.from]) + p.edit.text + string(text[p.edit.to:to])
+		return string(text[from:match.edit.from]) + match.edit.text + string(text[match.edit.to:to])
 	}
 
 	// A variable is assigned again in an init function.
-	if v, ok := p.in.node.(*ast.ValueSpec); ok {
-		return edit{len(text), len(text), fmt.Sprintf("func init() { if activeMutant == %q { %s = %s } }\n", name, p.in.name, changed(v.Values[0]))}
+	if v, ok := match.in.node.(*ast.ValueSpec); ok {
+		return edit{len(text), len(text), fmt.Sprintf("func init() { if activeMutant == %q { %s = %s } }\n", name, match.in.name, changed(v.Values[0]))}
 	}
 
 	// A function gets a first statement that runs the changed body as a closure, and returns its results.
-	f := p.in.node.(*ast.FuncDecl)
+	f := match.in.node.(*ast.FuncDecl)
 	from, _ := span(f.Body)
-	_, results := span(f.Type.Params)
-	call := fmt.Sprintf("func()%s%s()", text[results:from], changed(f.Body))
+	_, paramsEnd := span(f.Type.Params)
+	resultTypes := text[paramsEnd:from]
+	call := fmt.Sprintf("func()%s%s()", resultTypes, changed(f.Body))
 	if f.Type.Results == nil {
 		call += "; return"
 	} else {

@@ -8,6 +8,9 @@ import (
 	"io"
 )
 
+// A state machine writes a snapshot in two steps: it freezes its state, which yields a cheap copy, and writes that copy while commands
+// go on. This file tests that the later commands do not leak into the copy.
+
 // Snapshot returns the bytes of a frozen state.
 func Snapshot(frozen io.WriterTo) ([]byte, error) {
 	var b bytes.Buffer
@@ -20,8 +23,8 @@ func Snapshot(frozen io.WriterTo) ([]byte, error) {
 
 // Freezer checks that a frozen state, the copy from which a snapshot is written, does not change while a [Run] goes on.
 type Freezer struct {
-	frozen []io.WriterTo
-	want   [][]byte
+	frozen []io.WriterTo // the copies that Thaw will write
+	want   [][]byte      // the bytes that each copy must write
 }
 
 // Keep takes two frozen copies of one state. It writes the first now, and leaves the second for Thaw.

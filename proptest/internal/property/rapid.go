@@ -47,6 +47,7 @@ func Repeat(t *rapid.T, x Run) {
 			}
 		}
 	}
+	// Rapid calls the action with the empty name after every other action.
 	actions := map[string]func(*rapid.T){"": action(x.Verify)}
 	for name, do := range x.Actions() {
 		actions[name] = action(do)

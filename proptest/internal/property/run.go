@@ -43,6 +43,7 @@ func Play(steps int, step, finish func() error) error {
 
 // Fuzz lets a fuzzer play runs that begin with open.
 func Fuzz[R Run](f *testing.F, open func(Dice) (R, error)) {
+	// Give the fuzzer some arbitrary inputs to start from.
 	for i := range 8 {
 		f.Add([]byte{byte(i), 3, 20, 0, 1, 2, byte(i * 7), 9, 1, 0, 4, 4, 11, 2, byte(i * 3), 7, 5, 1, 1, 0, 14, 2, 19, 1, 8, 1, 6})
 	}

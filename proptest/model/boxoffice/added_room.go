@@ -16,6 +16,9 @@ import (
 
 // This file is the model for adding a waiting room to events ("nights") that are already on sale. One ChangeEvent command gives the room
 // to several nights, and must change all of them or none. The random steps are in added_room_steps.go.
+//
+// The run applies each command to two replicas, First and Second. Seen counts the cases that it has reached. Times are unix
+// milliseconds.
 
 const (
 	rushNights = 12  // the most that a Rush creates
@@ -29,7 +32,7 @@ type Rush struct {
 	Seen property.Tally
 
 	now         int64
-	chart, plan [32]byte
+	chart, plan [32]byte             // the hashes of the chart that all nights use, and of its seating plan
 	nights      []*rushNight         // by event, including deleted ones
 	rooms       map[string]*rushRoom // by id
 	changes     []*plannedChange     // each may reach the log at any time, and more than once
@@ -38,9 +41,9 @@ type Rush struct {
 
 // rushNight is the model of one event.
 type rushNight struct {
-	no, version                uint32
+	no, version                uint32 // the event's number, and the version of its settings
 	title, roomText            string // its settings are these two texts, joined
-	onsale                     int64
+	onsale                     int64  // when its sale begins; 0 means at once
 	rules                      inventory.Rules
 	room                       *rushRoom // nil if the night has no waiting room
 	booked, cancelled, deleted bool
@@ -87,7 +90,8 @@ func (r *Rush) liveNights() []*rushNight {
 	return slices.DeleteFunc(slices.Clone(r.nights), func(n *rushNight) bool { return n.deleted })
 }
 
-// predict returns why a change that has not succeeded yet is rejected, and its error. Both are zero if it succeeds.
+// predict returns the error with which a change must be rejected, and a label of that case for Seen. It returns "" and nil if the
+// change must succeed. It does not apply to the retry of a change that has succeeded.
 func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	events := c.RoomEvents()
 	open := waitroom.UnpackRoom(c.Room.Open)
@@ -119,7 +123,7 @@ func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	return "", nil
 }
 
-// noteChange updates the model after a change has succeeded. A room that exists takes only two of its settings.
+// noteChange updates the model after a change has succeeded. A room that already exists takes only Session and Auto from the command.
 func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
 	open := waitroom.UnpackRoom(c.Room.Open)
 	room, exists := r.rooms[open.ID]
@@ -141,6 +145,8 @@ func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
 		n.rules = c.Rules
 		n.version++
 	}
+
+	// A room opens with the earliest sale of its nights. Once it is open, that time stays.
 	if !exists || r.now < room.config.OpensAt {
 		room.config.OpensAt = slices.Min(r.salesOf(room))
 	}

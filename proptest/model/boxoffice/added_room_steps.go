@@ -13,6 +13,9 @@ import (
 
 // These are the random steps of a Rush, which tests adding a waiting room to events ("nights") during their sale. Each step updates the
 // model, and checks that the replicas return the result that the model predicts.
+//
+// Expect applies a command, and fails unless it returns the given error, where nil means success. A night's settings (Meta) are
+// modelled as its title followed by a text about its room. Seen counts the cases that the run has reached.
 
 // rushTTL is how long a hold lasts, in ms. No run takes as long.
 const rushTTL = 3_600_000
@@ -84,6 +87,8 @@ func (r *Rush) endNight() error {
 		return err
 	}
 	n.deleted = true
+
+	// A room ends with its last night. If it has other nights and is not open yet, it now opens with the earliest of their sales.
 	switch starts := r.salesOf(n.room); {
 	case n.room == nil:
 	case len(starts) == 0:
@@ -136,29 +141,30 @@ func (r *Rush) sendChange() error {
 	if len(r.changes) == 0 {
 		return nil
 	}
-	p := property.Pick(r.Dice, r.changes[max(0, len(r.changes)-3):]...)
-	n := r.nights[p.cmd.Event]
-	why, want := r.predict(&p.cmd)
+	planned := property.Pick(r.Dice, r.changes[max(0, len(r.changes)-3):]...)
+	n := r.nights[planned.cmd.Event]
+	why, want := r.predict(&planned.cmd)
 	switch {
 	case n.deleted:
 		want = shard.ErrUnknownEvent
-	case p.version != 0:
+	case planned.version != 0: // it has succeeded before, and must return the same result
 		r.Seen["change retried"]++
 		want = nil
 	case want != nil:
 		r.Seen[why]++
 	default:
-		r.noteChange(&p.cmd)
-		p.version = n.version
+		r.noteChange(&planned.cmd)
+		planned.version = n.version
 	}
-	out, err := r.Expect(r.now, want, &p.cmd)
-	if err == nil && want == nil && out.Count != p.version {
-		return fmt.Errorf("a change returns version %d of the settings, and the model says %d", out.Count, p.version)
+	out, err := r.Expect(r.now, want, &planned.cmd)
+	if err == nil && want == nil && out.Count != planned.version {
+		return fmt.Errorf("a change returns version %d of the settings, and the model says %d", out.Count, planned.version)
 	}
 	return err
 }
 
-// claim asks for a free seat without an admission.
+// claim asks for a free seat without an admission, which must fail if the night has a room. Keys counts the idempotency keys made so
+// far, and so gives each claim a seat of its own.
 func (r *Rush) claim() error {
 	n := r.anyNight()
 	if n.cancelled || r.now < n.onsale || r.Keys >= rushSeats {

@@ -14,6 +14,9 @@ import (
 
 // This file compares blocks and channels with their model. A block takes seats or standing places off sale, and a channel keeps them for
 // buyers who know its key. The model calls each single seat or standing place a "spot".
+//
+// A spot's code is a seat's number, or inventory.AreaCode(area, 1) for any one place of an area. A spot is "off" while it is blocked
+// or kept for a channel, and its label gives the channel, the reason and the end. Its owner is the hold or booking that has taken it.
 
 const (
 	blockSeats  = 6
@@ -25,7 +28,7 @@ const (
 type BlockHouse struct {
 	property.Dice
 	*twins[*machine.Seats]
-	now int64
+	now int64 // unix ms
 
 	blockModel
 	Seen map[string]int // how often something has happened, to show that the test reaches it
@@ -35,7 +38,8 @@ type BlockHouse struct {
 func NewBlockHouse(d property.Dice) (*BlockHouse, error) {
 	h := &BlockHouse{Dice: d, twins: newTwins(machine.NewSeats(), machine.NewSeats), now: 1_800_000_000_000, Seen: map[string]int{}}
 	h.channels = map[string]bool{}
-	for _, code := range singleCodes([]uint32{0, 1, 2, 3, 4, 5, inventory.AreaCode(0, blockPlaces), inventory.AreaCode(1, blockPlaces)}) {
+	everything := []uint32{0, 1, 2, 3, 4, 5, inventory.AreaCode(0, blockPlaces), inventory.AreaCode(1, blockPlaces)} // the seats and both areas
+	for _, code := range singleCodes(everything) {
 		h.spots = append(h.spots, &spot{code: code})
 	}
 	chart, plan, err := h.PutChart(h.now, blockSeats, 0, blockPlaces, blockPlaces)
@@ -54,6 +58,7 @@ func (h *BlockHouse) expect(want error, c command.Command) (out shard.Result, do
 	return out, want == nil && err == nil, err
 }
 
+// event returns the event as the second replica has it. That replica is now and then restored from a snapshot.
 func (h *BlockHouse) event() *inventory.Event { return h.Second.State.Event(0) }
 
 // Verify compares both replicas with the model.
@@ -89,7 +94,7 @@ func (h *BlockHouse) compareSeats() error {
 
 func (h *BlockHouse) compareAreas() error {
 	for area := range uint32(blockAreas) {
-		var want [4]uint32
+		var want [4]uint32 // the number of places, by inventory.Status
 		for _, s := range h.where(func(s *spot) bool { return s.code == inventory.AreaCode(area, 1) }) {
 			want[s.status()]++
 		}

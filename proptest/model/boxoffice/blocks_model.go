@@ -14,16 +14,16 @@ import (
 
 // spot is a seat, or one place of an area.
 type spot struct {
-	code  uint32 // the seat's number, or the area's code for one place
-	off   bool   // blocked or kept for a channel; if it is taken, that applies again once it is freed
-	label inventory.Label
-	age   int // orders blocks, higher is newer; places blocked under the same label share it
-	owner *blockOrder
+	code  uint32          // the seat's number, or the area's code for one place
+	off   bool            // blocked or kept for a channel; if it is taken, that applies again once it is freed
+	label inventory.Label // while it is off: the channel, the reason and the end
+	age   int             // orders blocks, higher is newer; places blocked under the same label share it
+	owner *blockOrder     // nil while nobody holds or has booked it
 }
 
 // blockOrder is a hold, or the booking that it has become.
 type blockOrder struct {
-	hold, booking uint32
+	hold, booking uint32 // their numbers; booking is 0 until the hold is booked
 	expires       int64
 	spots         []*spot // the channel's spots come first, in the order in which they were taken
 	channel       string  // the channel whose key it was claimed with
@@ -34,8 +34,8 @@ type blockOrder struct {
 type blockModel struct {
 	spots    []*spot
 	orders   []*blockOrder
-	channels map[string]bool
-	ages     int // the highest spot.age so far
+	channels map[string]bool // the names of the channels that exist
+	ages     int             // the highest spot.age so far
 }
 
 // isPlace reports whether code stands for places in an area, rather than a seat.
@@ -109,7 +109,8 @@ func (o *blockOrder) take(spots []*spot) {
 	}
 }
 
-// give frees the listed seats and places. In an area, places from the general sale go first, and the last taken before the earlier.
+// give frees the listed seats and places. In an area, the places from the general sale are freed before the channel's, and within each
+// kind the newest first.
 func (o *blockOrder) give(list []uint32) {
 	for _, code := range singleCodes(list) {
 		for i, s := range slices.Backward(o.spots) {
@@ -131,7 +132,7 @@ func (m *blockModel) remove(o *blockOrder) {
 	m.orders = slices.DeleteFunc(m.orders, func(other *blockOrder) bool { return other == o })
 }
 
-// takeOffSale takes spots off general sale.
+// takeOffSale takes spots off general sale. A place that joins others of its area under the same label gets their age.
 func (m *blockModel) takeOffSale(spots []*spot, label inventory.Label) {
 	for _, s := range spots {
 		if same := m.where(func(other *spot) bool { return other.code == s.code && other.off && other.label == label }); len(same) > 0 {
@@ -154,7 +155,8 @@ func (m *blockModel) release(code uint32, match func(inventory.Label) bool) bool
 	return len(kept) > 0
 }
 
-// expireDue ends the holds, blocks and allotments whose time has come.
+// expireDue ends the holds, blocks and allotments to channels whose time has come. It counts the cases in seen, to show that the test
+// reaches them.
 func (m *blockModel) expireDue(now int64, seen map[string]int) {
 	for _, o := range slices.Clone(m.orders) {
 		if o.booking == 0 && o.expires <= now {

@@ -13,6 +13,10 @@ import (
 // These are the random steps of a BlockHouse, which tests blocks and channels. Each step builds a command, predicts its error in want,
 // applies it to the replicas, and updates the model if it succeeds. A "spot" is one seat or one standing place in the model, and an
 // "order" is a hold or a booking.
+//
+// A list of seats holds "codes": a seat's number, or an area and a quantity packed by inventory.AreaCode. A spot is "off" while it is
+// blocked or kept for a channel, and its label gives the channel, the reason and the end. expect applies a command and checks its
+// error; its result done is true after a success. Seen counts the cases that the run has reached.
 
 // Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
 func (h *BlockHouse) Actions() map[string]func() error {
@@ -23,14 +27,16 @@ func (h *BlockHouse) Actions() map[string]func() error {
 	}
 }
 
-// randomSeats returns at least one seat or place.
+// randomSeats draws one seat, or one to three places of an area, or both. The first area is twice as likely as the second.
 func (h *BlockHouse) randomSeats() (seatsOf, placesOf []uint32) {
 	kind := h.Roll(5)
 	if kind < 3 {
 		seatsOf = []uint32{uint32(h.Roll(blockSeats))}
 	}
 	if kind > 0 {
-		placesOf = []uint32{inventory.AreaCode(uint32(h.Roll(3)/2), uint32(1+h.Roll(3)))}
+		area := uint32(h.Roll(3) / 2)
+		quantity := uint32(1 + h.Roll(3))
+		placesOf = []uint32{inventory.AreaCode(area, quantity)}
 	}
 	return seatsOf, placesOf
 }
@@ -43,6 +49,7 @@ func (h *BlockHouse) someLabel() inventory.Label {
 	return label
 }
 
+// channelKeyOf returns the hash of a channel's key. The test uses the channel's name, so that no channel gives the zero hash.
 func channelKeyOf(channel string) (hash [16]byte) {
 	copy(hash[:], channel)
 	return hash
@@ -199,7 +206,13 @@ func unavailableUnless(enough bool) error {
 	return inventory.ErrSeatsUnavailable
 }
 
-// someOrder returns a hold or a booking, or nil.
+// The arguments of someOrder.
+const (
+	aHold    = false
+	aBooking = true
+)
+
+// someOrder returns a random booking if booked is true, and otherwise a random hold. It returns nil if there is none.
 func (h *BlockHouse) someOrder(booked bool) *blockOrder {
 	orders := slices.DeleteFunc(slices.Clone(h.orders), func(o *blockOrder) bool { return (o.booking != 0) != booked })
 	if len(orders) == 0 {
@@ -210,7 +223,7 @@ func (h *BlockHouse) someOrder(booked bool) *blockOrder {
 
 // changeHold gives a hold other places. It keeps its seats, and uses the key that it was made with.
 func (h *BlockHouse) changeHold() error {
-	o := h.someOrder(false)
+	o := h.someOrder(aHold)
 	if o == nil || o.channel != "" && !h.channels[o.channel] {
 		return nil
 	}
@@ -232,7 +245,7 @@ func (h *BlockHouse) changeHold() error {
 }
 
 func (h *BlockHouse) book() error {
-	o := h.someOrder(false)
+	o := h.someOrder(aHold)
 	if o == nil {
 		return nil
 	}
@@ -243,7 +256,7 @@ func (h *BlockHouse) book() error {
 
 // move moves a booking's seat to one on general sale, which gives the booking another hold.
 func (h *BlockHouse) move() error {
-	o := h.someOrder(true)
+	o := h.someOrder(aBooking)
 	to := h.spots[h.Roll(blockSeats)]
 	if o == nil || h.hasTicketList(o) || isPlace(listOf(o.spots)[0]) || to.status() != inventory.Available {
 		return nil
@@ -253,6 +266,8 @@ func (h *BlockHouse) move() error {
 	c.Pairs = []boxoffice.Pair{{From: from[0], To: to.code}}
 	o.give(from)
 	o.take([]*spot{to})
+
+	// The command lists every ticket that the booking has after the move. The places of an area are numbered from 1.
 	for _, code := range listOf(o.spots) {
 		area, n, inArea := inventory.SplitCode(code)
 		if !inArea {
@@ -290,7 +305,8 @@ func (h *BlockHouse) giveUp() (err error) {
 	return err
 }
 
-// wait lets time pass. The restored replica is the leader, which proposes only what it knows to be due.
+// wait lets time pass. The second replica, which is now and then restored from a snapshot, acts as the leader: holds and blocks expire
+// only if that replica knows that they are due.
 func (h *BlockHouse) wait() (err error) {
 	h.now += int64(1+h.Roll(3)) * minute
 	h.expireDue(h.now, h.Seen)

@@ -11,10 +11,14 @@ import (
 
 // These steps of a BlockHouse change an existing order, which is a hold or a booking. They check that the order takes its seats and
 // places ("spots") from the right source, a channel or the general sale, and returns them there.
+//
+// A spot's code is a seat's number, or a code for one place of an area, and the spot is "off" while it is blocked or kept for a
+// channel. take and give add spots to the model's order and remove them. expect applies a command and checks its error; its result
+// done is true after a success. The only event has the number 0.
 
 // shrinkHold gives back one seat or place of a hold, without a key. Now and then it tries to add some instead.
 func (h *BlockHouse) shrinkHold() error {
-	o := h.someOrder(false)
+	o := h.someOrder(aHold)
 	if o == nil || len(o.spots) < 2 {
 		return nil
 	}
@@ -36,7 +40,7 @@ func (h *BlockHouse) shrinkHold() error {
 
 // exchange moves a ticket to any seat or area, which may be a channel's, with or without a payment.
 func (h *BlockHouse) exchange() error {
-	o := h.someOrder(true)
+	o := h.someOrder(aBooking)
 	to := []uint32{property.Pick(h.Dice, h.spots...).code}
 	if o == nil {
 		return nil
@@ -51,8 +55,10 @@ func (h *BlockHouse) exchange() error {
 	c.Changes[0].Seat = to[0]
 	c.Channel = h.someChannel()
 	spots, enough := h.find(to, c.Channel)
-	if enough && spots[0].off || !isPlace(to[0]) && c.Channel != "" && h.spots[to[0]].label.Channel == c.Channel {
-		c.FromChannel = 1
+	getsChannelSpot := enough && spots[0].off
+	namesChannelSeat := !isPlace(to[0]) && c.Channel != "" && h.spots[to[0]].label.Channel == c.Channel
+	if getsChannelSpot || namesChannelSeat {
+		c.FromChannel = 1 // the number of tickets from the channel
 	}
 	want := unavailableUnless(enough)
 	if property.OneIn(h.Dice, 8) { // it was priced before the channel changed
@@ -96,6 +102,9 @@ func (h *BlockHouse) hasTicketList(o *blockOrder) bool {
 // changeOf returns a command that applies an action to the booking's first valid ticket for this seat or area.
 func (h *BlockHouse) changeOf(o *blockOrder, action boxoffice.Action, place uint32) *boxoffice.ChangeTickets {
 	tickets := h.Second.Office.Tickets(0, o.booking)
+
+	// Without a stored list, the command brings the tickets as they were sold. The nth place of an area has the area's code for the
+	// quantity n, so each further place adds 1 to the code.
 	if !h.hasTicketList(o) {
 		before := make(map[uint32]uint32)
 		for _, code := range singleCodes(listOf(o.spots)) {

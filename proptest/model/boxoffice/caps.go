@@ -17,6 +17,10 @@ import (
 
 // This file is the model of limits on ticket types. A type such as "early" may be on sale only between two dates, and may have a cap on
 // its number of tickets. The model knows the type of every held or sold ticket. The empty name is the default type, which has no limit.
+//
+// The run applies each command to two replicas, First and Second, of one event with the number 0. A "party" is an entry on the waiting
+// list, and its "offer" is the hold that it gets when seats become free. A "move" is an exchange that waits for a payment. Seen counts
+// the cases that the run has reached.
 
 // CapHouse is one test run of ticket types with dates and caps. It uses the replicas, the clock and the payment provider of a House, but
 // none of its steps.
@@ -64,7 +68,8 @@ func countType(types []string, name string) (n int) {
 	return n
 }
 
-// issued returns how many tickets count against a type's cap.
+// issued returns how many tickets count against a type's cap. While an exchange is being paid, its booking counts with the larger of
+// its numbers before and after.
 func (h *CapHouse) issued(name string) (n int) {
 	for hold, types := range h.granted {
 		if h.isHeld(hold) {
@@ -77,14 +82,22 @@ func (h *CapHouse) issued(name string) (n int) {
 	return n
 }
 
+// The values of predict's argument dated.
+const (
+	datesAndCaps = true
+	capsOnly     = false
+)
+
 // predict returns the expected outcome when a buyer trades tickets of the types in has for the types in wanted. Its Err is nil if the
-// limits allow that. If dated is false, only the caps apply.
+// limits allow that. Otherwise Number is the index of the violated limit, and for a cap Count is how many tickets are left. If dated
+// is false, only the caps apply.
 func (h *CapHouse) predict(wanted, has []string, dated bool) inventory.Outcome {
 	for i, l := range h.limits {
 		gain := countType(wanted, l.Name) - countType(has, l.Name)
 		left := max(int(l.Tickets)-h.issued(l.Name), 0)
+		isOffSale := h.now < l.From || l.Until != 0 && h.now >= l.Until
 		switch {
-		case gain > 0 && dated && (h.now < l.From || l.Until != 0 && h.now >= l.Until):
+		case gain > 0 && dated && isOffSale:
 			return inventory.Outcome{Err: boxoffice.ErrTypeNotOnSale, Number: uint32(i)}
 		case gain > left && l.Tickets != 0:
 			return inventory.Outcome{Err: boxoffice.ErrTypeSoldOut, Number: uint32(i), Count: uint32(left)}
@@ -115,8 +128,10 @@ func (h *CapHouse) do(c command.Command) error {
 	return h.try(inventory.Outcome{}, command.Envelope{Cmd: c}, func(*shard.Result) {})
 }
 
-// noteSales reads from the replica what was sold, resold, moved and cancelled. A House tests these decisions.
+// noteSales reads from the replica what was sold, resold, moved and cancelled. These decisions are taken on trust here, because the
+// House model tests them.
 func (h *CapHouse) noteSales() {
+	// Add the new bookings, with the types of their holds. records counts the booking records seen so far.
 	for e := h.event(); h.records < e.Bookings(); h.records++ {
 		b := e.Booking(h.records + 1)
 		paid, _ := h.First.State.Checkout(b.Checkout)
@@ -124,6 +139,8 @@ func (h *CapHouse) noteSales() {
 			h.sales[h.records+1] = &sale{types: slices.Clone(types)}
 		}
 	}
+
+	// Follow each booking's paid exchange, its resold tickets, and its cancellation.
 	for n, s := range h.sales {
 		if move, ok := h.First.Office.Move(s.move); ok && move.State != boxoffice.MovePaying {
 			if move.State == boxoffice.MoveDone {
@@ -156,12 +173,14 @@ func (h *CapHouse) noteOffers() error {
 			offered[p.Hold] = p
 		}
 	}
+
+	// Replay the offers in order. A ticket whose type is not available falls back to the default type.
 	for _, hold := range slices.Sorted(maps.Keys(offered)) {
 		p := offered[hold]
 		lost := false
 		types := h.wishes[p.Number]
 		for i := range types {
-			if h.predict(types[:i+1], nil, true).Err != nil {
+			if h.predict(types[:i+1], nil, datesAndCaps).Err != nil {
 				types[i] = ""
 				lost = true
 				h.Seen["offered without a type"]++

@@ -15,6 +15,10 @@ import (
 
 // These are the random steps of a CapHouse, which tests the dates and caps of ticket types. Most steps draw a type for each ticket, ask
 // predict for the expected outcome, and call try with a function that updates the model if the command succeeds.
+//
+// predict takes the wanted types, the types that the buyer gives up, and whether dates apply. The empty type is the default, which has
+// no limit. The model keeps the types of holds in granted, of waiting parties in wishes, and of bookings in sales. over says that the
+// sale has ended. do applies a command that must succeed, and the only event has the number 0.
 
 const ticketPrice = 1000 // of every type
 
@@ -78,7 +82,7 @@ func (h *CapHouse) claimTypes() error {
 	if h.over || !h.areFree(c.Seats) {
 		return nil
 	}
-	return h.try(h.predict(types, nil, true), command.Envelope{Cmd: c, Terms: claimTerms(types)}, func(out *shard.Result) { h.granted[out.Number] = types })
+	return h.try(h.predict(types, nil, datesAndCaps), command.Envelope{Cmd: c, Terms: claimTerms(types)}, func(out *shard.Result) { h.granted[out.Number] = types })
 }
 
 // unpaidHold returns a hold that is neither being paid nor ended, unless the sale is over.
@@ -101,6 +105,8 @@ func (h *CapHouse) changeHold() error {
 	}
 	types := h.randomTypes(inventory.People(hold.Seats))
 	has := h.granted[hold.Number]
+
+	// Half of the time, use a plain change. Otherwise change an offer through its party on the waiting list, or drop the first ticket.
 	var c command.Command = &boxoffice.ChangeHold{Hold: hold.Number, Seats: hold.Seats, Terms: typeTerms(types)}
 	parties := h.First.Office.Parties(0, 0, boxoffice.MaxWaiting)
 	switch i := slices.IndexFunc(parties, func(p boxoffice.Party) bool { return p.Hold == hold.Number }); {
@@ -111,8 +117,9 @@ func (h *CapHouse) changeHold() error {
 		types = has[1:]
 		c = &boxoffice.ChangeHold{Hold: hold.Number, Seats: codes(h.priced(hold.Seats)[1:]), Terms: typeTerms(types), Shrink: true}
 	}
+	// A change replaces the hold by a new hold with the next number.
 	next := h.event().LastHold() + 1
-	return h.try(h.predict(types, has, true), command.Envelope{Cmd: c}, func(*shard.Result) { h.granted[next] = types })
+	return h.try(h.predict(types, has, datesAndCaps), command.Envelope{Cmd: c}, func(*shard.Result) { h.granted[next] = types })
 }
 
 func (h *CapHouse) payOrRelease() error {
@@ -143,22 +150,25 @@ func (h *CapHouse) answerAll() (err error) {
 // answer lets the provider take the next step of a payment. A payment that arrives after its hold has expired must be booked if the seats
 // are still free, unless that would exceed a cap.
 func (h *CapHouse) answer(c shard.CheckoutInfo, outcome providerOutcome) error {
-	r, err := h.provider.answer(&c, outcome)
+	report, err := h.provider.answer(&c, outcome)
 	if err != nil {
 		return err
 	}
+
+	// Before the report is applied, note whether it is a late payment that could be booked. All outcomes from takenAtOnce on are
+	// successes.
 	hold, _ := h.event().HoldInfo(c.Hold)
 	types := h.granted[c.Hold]
-	before := h.records
+	recordsBefore := h.records
 	late := c.State == shard.CheckoutLapsed && outcome >= takenAtOnce && types != nil && !h.over && h.areFree(hold.Seats)
-	want := h.predict(types, nil, false).Err == nil
-	if err := h.do(&r); err != nil || !late {
+	wantBooked := h.predict(types, nil, capsOnly).Err == nil
+	if err := h.do(&report); err != nil || !late {
 		return err
 	}
-	if booked := h.records > before; booked != want {
+	if booked := h.records > recordsBefore; booked != wantBooked {
 		return fmt.Errorf("the late payment for %q is booked: %t", types, booked)
 	}
-	h.Seen[fmt.Sprint("late payment booked: ", want)]++
+	h.Seen[fmt.Sprint("late payment booked: ", wantBooked)]++
 	return nil
 }
 

@@ -13,6 +13,10 @@ import (
 
 // This file compares a House's replicas with its model: bookings, check-ins and the waiting list after each step, and the money at the
 // end of the run.
+//
+// A House is the model test of one event's sale. It applies each command to two replicas, First and Second, in which the event has the
+// number 0. A replica's State holds the seats and bookings, and its Office the orders, check-ins, resale and waiting list. A "party"
+// is an entry on that list, and over says that the sale has ended.
 
 // Verify checks what must hold after each step. It reads from the second replica, which may have to go to its archive for that.
 func (h *House) Verify() error {
@@ -25,7 +29,8 @@ func (h *House) Verify() error {
 	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
 }
 
-// compareBookings checks that the replica has exactly the model's active bookings.
+// compareBookings checks that the replica has exactly the model's active bookings. It skips the records that are not shown as bookings
+// of their own.
 func (h *House) compareBookings(m *machine.Seats) error {
 	e := m.State.Event(0)
 	shown := 0
@@ -110,6 +115,8 @@ func (h *House) compareDoors(o *boxoffice.Office) error {
 			return fmt.Errorf("check-in %d is %+v, want that of %+v", c.number, got, c.TicketRef)
 		}
 	}
+
+	// Count each ticket that has entered once, however often it has come and gone.
 	came := make(map[boxoffice.TicketRef]bool)
 	inside := 0
 	for _, c := range h.checkins {
@@ -142,6 +149,8 @@ func (h *House) compareWaiting() error {
 			return fmt.Errorf("party %d waits with %+v; in the model it is %+v", p.Number, p.Terms, *want)
 		}
 	}
+
+	// Each party for which there is room must have got an offer, up to the first party that the waiting room delays.
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		p := h.parties[n]
 		if h.isHeldUp(p) {

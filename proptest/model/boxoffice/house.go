@@ -14,12 +14,15 @@ import (
 
 // This file sets up a House, the model test of one event's sale, and has the helpers with which its steps apply commands. A step predicts
 // a command's result from the model, applies the command to two replicas, and then updates the model.
+//
+// The replicas are called First and Second. Only Second archives the event and is restored from snapshots, and it must still agree
+// with First. The event has the number 0.
 
 // The house is small, so that it is often sold out.
 const (
 	seats    = 10
-	standing = 4 // places in its one area
-	minute   = 60_000
+	standing = 4      // places in its one area
+	minute   = 60_000 // ms
 )
 
 var (
@@ -32,7 +35,7 @@ var (
 type House struct {
 	property.Dice
 	*twins[*machine.Seats]
-	now int64
+	now int64 // unix ms
 
 	model
 	provider provider
@@ -74,8 +77,8 @@ func (h *House) Actions() map[string]func() error {
 	}
 }
 
-// apply applies a command to both replicas. A rejection is not an error: it is in the result. The caller then updates the model, and
-// calls follow to add the command's side effects.
+// apply applies a command to both replicas, and completes any offers to the waiting list that it has started. A rejection is not an
+// error: it is in the result. The caller then updates the model, and calls follow to add the command's side effects.
 func (h *House) apply(c command.Envelope) (shard.Result, error) {
 	out, err := h.Apply(h.now, c)
 	if err == nil {
@@ -120,6 +123,7 @@ func (h *House) event() *inventory.Event { return h.First.State.Event(0) }
 // wait lets time pass, and does what the leader and the replicas then do by themselves.
 func (h *House) wait() error {
 	h.now += int64(1+h.Roll(500)) * 1000
+	// Once the sale is over, and sometimes before, wait until ended holds are forgotten, so that the event can be archived.
 	if h.over || property.OneIn(h.Dice, 10) {
 		if err := h.settleAll(); err != nil {
 			return err
@@ -144,7 +148,8 @@ func (h *House) wait() error {
 	return errors.Join(h.follow(), h.archive())
 }
 
-// archive lets the second replica archive what it can.
+// archive lets the second replica store in its archive, and evict from memory, what it can: first the event's seats, and then its
+// "file", which is the box office's data about the event.
 func (h *House) archive() error {
 	to := h.Second.State.ArchiveTo()
 	events := h.Second.State.EvictableEvents(h.now, 1)

@@ -17,6 +17,10 @@ import (
 //
 // A "move" gives a booking other seats. A "party" is an entry on the waiting list, and its "offer" is the hold that it gets when seats
 // become free.
+//
+// Seats are given as "codes". A code below the constant seats is a seat's number. A higher code packs the standing area and a
+// quantity, and the variable place is the code for one standing place. h.First is the replica that is read, its event has the number
+// 0, and Seen counts the cases that the run has reached.
 
 // model is what the box office should know.
 type model struct {
@@ -35,7 +39,7 @@ type model struct {
 	moves    map[uint32]*move    // the moves whose payment is open, by checkout
 	parties  map[uint32]*party   // the parties that still wait, by number
 	checkins []checkin           // entries and exits that count, in order; their tickets may have ended
-	queue    queue
+	queue    queue               // the waiting room, which can delay offers
 }
 
 func newModel() model {
@@ -48,7 +52,7 @@ func newModel() model {
 // booking is the model of a booking, or of the booking that a hold would become.
 type booking struct {
 	tickets  []ticket // seats ascending, then places in the order of their ordinals
-	voucher  bool
+	voucher  bool     // it uses the voucher
 	discount boxoffice.Discount
 	order    string                 // the order's reference; empty without an order
 	buyer    string                 // the buyer's name in its order
@@ -72,20 +76,23 @@ type forResale struct {
 	awaits uint32 // the checkout that has bought it but is not captured yet, or 0
 }
 
+// move is the model of a move of a booking to other seats.
 type move struct {
 	number, booking uint32
-	pairs           []boxoffice.Pair
-	has             []ticket // the booking's tickets if the move succeeds
-	take            []uint32 // the seats and places that it moves to
+	pairs           []boxoffice.Pair // each old ticket with its new ticket
+	has             []ticket         // the booking's tickets if the move succeeds
+	take            []uint32         // the seats and places that it moves to
 }
 
+// party is the model of an entry on the waiting list.
 type party struct {
 	holder         string
 	quantity       uint32
-	behind, ticket uint32 // the queue's newest ticket when the party joined, and its own
+	behind, ticket uint32 // queue tickets: the newest one when the party joined, and the party's own or 0
 	voucher        partyVoucher
 }
 
+// checkin is one scan of a ticket, at an entrance or at an exit.
 type checkin struct {
 	number uint32
 	boxoffice.TicketRef
@@ -148,7 +155,7 @@ func (h *House) someBooking() (uint32, *booking) {
 	return n, h.bookings[n]
 }
 
-// split divides tickets at random into one or more that go, and those that stay. The places in the area go from the last one.
+// split divides tickets at random into one or two that go, and the others, which stay. Of the standing places, the last goes first.
 func (h *House) split(tickets []ticket) (going, staying []ticket) {
 	staying = slices.Clone(tickets)
 	for range 1 + h.Roll(min(len(tickets), 2)) {
@@ -206,8 +213,11 @@ func (h *House) follow() error {
 		} else {
 			return fmt.Errorf("booking %d is of hold %d, which nobody has asked for", n, record.Hold)
 		}
+
+		// End the resale listings that this record has bought. If it was cancelled at once, its standing places, whose code comes
+		// last, are free again but still count as sold here.
 		unsold := h.unsoldPlaces()
-		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked { // cancelled at once, so its places are free again
+		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked {
 			unsold -= min(unsold, inventory.People([]uint32{last}))
 		}
 		h.sell(n, sold, unsold)
@@ -267,7 +277,7 @@ func (h *House) rebook(mv *move) {
 
 // followOffers notes the holds that parties were offered. No party may get seats before an earlier one that wants as many or fewer.
 func (h *House) followOffers() error {
-	smallest := ^uint32(0) // of the parties that go on waiting
+	smallest := ^uint32(0) // the size of the smallest earlier party that still waits; at first the largest possible value
 	for _, n := range slices.Sorted(maps.Keys(h.parties)) {
 		want := h.parties[n]
 		p, _ := h.First.Office.Party(0, n)

@@ -11,6 +11,9 @@ import (
 
 // This file simulates the payment provider of a House. It records what really happens to the money, so that the end of a run can compare
 // the money that was kept with the tickets that were sold.
+//
+// A checkout is Usher's record of one payment, and its state says which call the provider gets next. A shard.Settle reports the result
+// of that call, in its field Word. House, the model test of one event's sale, applies it to the replicas.
 
 // provider is the payment provider. It knows payments by its own ids, as real ones do.
 type provider struct {
@@ -21,7 +24,7 @@ type provider struct {
 type payment struct {
 	id                           string
 	checkout                     uint32 // that created the payment; its refunds may belong to other checkouts
-	reserved, captured, returned int64
+	reserved, captured, returned int64  // the amounts that are authorized, taken and refunded
 }
 
 // kept returns the total that was captured and not refunded.
@@ -43,53 +46,53 @@ func (p *provider) captured(checkout uint32) int64 {
 type providerOutcome int
 
 const (
-	declined providerOutcome = iota // or, for a capture, it fails permanently
-	failed
-	takenAtOnce
-	usual // this and all higher numbers
+	declined    providerOutcome = iota // the charge is declined, or the capture fails permanently
+	failed                             // the charge is rejected, which keeps the hold
+	takenAtOnce                        // the charge is captured without an authorization
+	usual                              // the call succeeds; all higher numbers mean the same
 )
 
 // answer takes the next step of a checkout, and returns what the provider reports.
-func (p *provider) answer(c *shard.CheckoutInfo, l providerOutcome) (shard.Settle, error) {
-	r := shard.Settle{Checkout: c.Number, Payment: []byte(c.Payment), Amount: c.Amount, Currency: c.Currency}
-	m := &payment{}
-	if i := slices.IndexFunc(p.payments, func(m *payment) bool { return m.id == c.Payment }); i >= 0 {
-		m = p.payments[i]
+func (p *provider) answer(c *shard.CheckoutInfo, outcome providerOutcome) (shard.Settle, error) {
+	report := shard.Settle{Checkout: c.Number, Payment: []byte(c.Payment), Amount: c.Amount, Currency: c.Currency}
+	record := &payment{}
+	if i := slices.IndexFunc(p.payments, func(record *payment) bool { return record.id == c.Payment }); i >= 0 {
+		record = p.payments[i]
 	}
 	switch {
 	case c.State == shard.CheckoutPaying, c.State == shard.CheckoutLapsed:
-		p.begin(&r, l)
-	case c.State == shard.CheckoutBooked && l == declined:
-		m.reserved = 0
-		r.Word = shard.ReportUncollected
+		p.begin(&report, outcome)
+	case c.State == shard.CheckoutBooked && outcome == declined:
+		record.reserved = 0
+		report.Word = shard.ReportUncollected
 	case c.State == shard.CheckoutBooked:
-		m.captured = m.reserved
-		m.reserved = 0
-		r.Word = shard.ReportCaptured
+		record.captured = record.reserved
+		record.reserved = 0
+		report.Word = shard.ReportCaptured
 	case c.State == shard.CheckoutUnwinding && c.Taken:
-		m.returned = m.captured
-		r.Word = shard.ReportRefunded
-		r.Step = c.Returned
+		record.returned = record.captured
+		report.Word = shard.ReportRefunded
+		report.Step = c.Returned
 	case c.State == shard.CheckoutUnwinding:
-		m.reserved = 0
-		r.Word = shard.ReportVoided
+		record.reserved = 0
+		report.Word = shard.ReportVoided
 	case c.State == shard.CheckoutRefunding:
-		m.returned += c.Refunding
-		r.Word = shard.ReportRefunded
-		r.Step = c.Returned
+		record.returned += c.Refunding
+		report.Word = shard.ReportRefunded
+		report.Step = c.Returned
 	default:
-		return r, fmt.Errorf("checkout %d is open in state %d", c.Number, c.State)
+		return report, fmt.Errorf("checkout %d is open in state %d", c.Number, c.State)
 	}
-	if m.returned > m.captured {
-		return r, fmt.Errorf("checkout %d returns %d of %d", c.Number, m.returned, m.captured)
+	if record.returned > record.captured {
+		return report, fmt.Errorf("checkout %d returns %d of %d", c.Number, record.returned, record.captured)
 	}
-	return r, nil
+	return report, nil
 }
 
 // begin answers a new charge, and fills in the report r.
-func (p *provider) begin(r *shard.Settle, l providerOutcome) {
-	m := &payment{id: fmt.Sprint("pay", len(p.payments)), checkout: r.Checkout}
-	switch l {
+func (p *provider) begin(r *shard.Settle, outcome providerOutcome) {
+	record := &payment{id: fmt.Sprint("pay", len(p.payments)), checkout: r.Checkout}
+	switch outcome {
 	case declined:
 		r.Word = shard.ReportDeclined
 		return
@@ -97,14 +100,14 @@ func (p *provider) begin(r *shard.Settle, l providerOutcome) {
 		r.Word = shard.ReportFailed
 		return
 	case takenAtOnce:
-		m.captured = r.Amount
+		record.captured = r.Amount
 		r.Word = shard.ReportCaptured
 	default:
-		m.reserved = r.Amount
+		record.reserved = r.Amount
 		r.Word = shard.ReportAuthorized
 	}
-	p.payments = append(p.payments, m)
-	r.Payment = []byte(m.id)
+	p.payments = append(p.payments, record)
+	r.Payment = []byte(record.id)
 }
 
 // stepProvider lets the provider answer about one open checkout.
@@ -118,11 +121,11 @@ func (h *House) stepProvider() error {
 }
 
 // report takes the next step of a checkout at the provider, and applies the provider's report to the replicas and the model.
-func (h *House) report(c *shard.CheckoutInfo, l providerOutcome) error {
+func (h *House) report(c *shard.CheckoutInfo, outcome providerOutcome) error {
 	if slices.ContainsFunc(h.resale, func(r forResale) bool { return r.awaits == c.Number }) && property.OneIn(h.Dice, 3) {
-		l = declined // a failed capture would hardly ever meet a resale otherwise
+		outcome = declined // a resold ticket waits for this capture; plain chance would hardly ever make it fail
 	}
-	r, err := h.provider.answer(c, l)
+	r, err := h.provider.answer(c, outcome)
 	if err != nil {
 		return err
 	}

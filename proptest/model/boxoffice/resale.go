@@ -10,6 +10,13 @@ import (
 // This is the model of resale. A booking lists a ticket, and its seat goes on sale again. The listing ends when another buyer has paid
 // for that seat. While that buyer's money is only reserved, the listing "awaits" the buyer's checkout, and returns to sale if the capture
 // fails.
+//
+// h.resale holds the listings, oldest first, and h.Seen counts the cases that the run has reached. A "code" below the constant seats
+// is a seat's number, and a higher code stands for standing places. These are interchangeable, so all their listings have the same
+// seat, the variable place.
+
+// noBuyer stands in for the number of a booking when no payment has to be awaited.
+const noBuyer = 0
 
 // sell marks the listings of these seats and places as sold to the booking record buyer. unsold is the number of standing places that the
 // area still has, and that many of the area's listings stay on sale.
@@ -22,7 +29,10 @@ func (h *House) sell(buyer uint32, codes []uint32, unsold uint32) {
 			stay = int(unsold)
 		}
 		listed := h.onSale(seat)
-		for _, i := range slices.Backward(listed[:max(len(listed)-stay, 0)]) { // the last ones stay
+
+		// The oldest listings are sold. Go backward, because a removal shifts the later indexes.
+		sold := listed[:max(len(listed)-stay, 0)]
+		for _, i := range slices.Backward(sold) {
 			h.sellListing(i, buyer)
 		}
 	}
@@ -38,9 +48,10 @@ func (m *model) onSale(seat uint32) (listed []int) {
 	return listed
 }
 
-// sellListing removes a listing, or makes it wait while the provider has only reserved its buyer's money. buyer may be 0.
+// sellListing removes listing i, which the booking buyer has bought. If the provider has only reserved that booking's money, the
+// listing awaits the capture instead; older versions of the group do not wait. With noBuyer the listing is always removed.
 func (h *House) sellListing(i int, buyer uint32) {
-	if buyer != 0 && h.First.State.Version() >= shard.CapturedResaleVersion {
+	if buyer != noBuyer && h.First.State.Version() >= shard.CapturedResaleVersion {
 		checkout := h.event().Booking(buyer).Checkout
 		if slices.ContainsFunc(h.provider.payments, func(p *payment) bool { return p.checkout == checkout && p.reserved > 0 }) {
 			h.resale[i].awaits = checkout
@@ -59,7 +70,7 @@ func (h *House) followCaptures() {
 	}
 	for i := slices.IndexFunc(h.resale, waitIsOver); i >= 0; i = slices.IndexFunc(h.resale, waitIsOver) {
 		if h.provider.captured(h.resale[i].awaits) > 0 {
-			h.sellListing(i, 0)
+			h.sellListing(i, noBuyer)
 			h.Seen["resold at the capture"]++
 		} else {
 			h.relist(i)
@@ -73,12 +84,12 @@ func (h *House) relist(i int) {
 	others := h.onSale(seat)
 	h.resale[i].awaits = 0
 	switch e := h.event(); {
-	case seat == place && len(others) >= int(h.unsoldPlaces()):
-		h.sellListing(i, 0)
-	case seat != place && e.Status(seat) == inventory.Booked:
+	case seat == place && len(others) >= int(h.unsoldPlaces()): // the other listings account for all unsold places
+		h.sellListing(i, noBuyer)
+	case seat != place && e.Status(seat) == inventory.Booked: // somebody else has booked the seat
 		hold, _ := e.HoldInfo(e.Owner(seat))
 		h.sellListing(i, hold.Booking)
-	case seat != place && len(others) > 0:
+	case seat != place && len(others) > 0: // somebody else has booked the seat, and listed it in turn
 		h.sellListing(i, h.resale[others[0]].booking)
 	default:
 		h.Seen["for resale again"]++

@@ -16,6 +16,10 @@ import (
 
 // This file has the setup and the helpers that two model tests of waiting rooms share: TourHouse, for a limit per holder over several
 // nights, and GuaranteeHouse, for a room that keeps places for the buyers whom it admits.
+//
+// Each command is applied to two replicas, First and Second; Second also archives events and is restored from snapshots. The waiting
+// room has the number 0. A "request" names the places that a buyer wants, and the room holds them as an "offer" when it admits the
+// buyer.
 
 // roomHouse is what TourHouse and GuaranteeHouse have in common: two replicas of events behind one waiting room.
 type roomHouse struct {
@@ -26,7 +30,7 @@ type roomHouse struct {
 }
 
 var (
-	roomKey    = waitroom.NewEntrantKey([32]byte{})
+	roomKey    = waitroom.NewEntrantKey([32]byte{}) // hashes holders to their ids in the room
 	roomLimits = inventory.HoldLimits{Offers: &inventory.OfferRules{HoldSeconds: 60}}
 )
 
@@ -59,8 +63,8 @@ func (h *roomHouse) do(c command.Command) error {
 	return err
 }
 
-// try applies a command that must be rejected with want, or succeed if that is nil. If the leader would reject a claim from memory,
-// that must be the same result.
+// try applies a command that must be rejected with want, or succeed if that is nil. what labels the command in errors and in Seen. A
+// leader rejects some claims from its memory, without the log; if it would do so here, its result must equal the log's.
 func (h *roomHouse) try(what string, want error, c command.Envelope) (shard.Result, error) {
 	var early shard.Result
 	decided := c.IsClaim() && h.Second.Decided(h.now, &c, &early)
@@ -99,7 +103,7 @@ func (h *roomHouse) ticketOf(holder string) (uint32, waitroom.TicketInfo) {
 	return n, info
 }
 
-// liveHolds returns the holds of an event that have not expired, whether or not the replica has ended the others.
+// liveHolds returns the holds of an event whose time has not run out. The replica may still list expired holds, which are left out.
 func (h *roomHouse) liveHolds(event uint32) (live []inventory.HoldInfo) {
 	e := h.First.State.Event(event)
 	for n := e.NextHeld(0); n != 0; n = e.NextHeld(n) {

@@ -15,6 +15,10 @@ import (
 
 // This is the model of a waiting room with a guarantee. When such a room admits a buyer, it promises them up to the per-holder limit of
 // places. Nobody else may take promised places, unless staff override the guarantee. Free places that are not promised are "spare".
+//
+// A buyer is "inside" from the admission until it ends, and has a Deadline meanwhile. A buyer who joined with a request gets an
+// "offer" on admission: a hold that belongs to a placeholder until the buyer accepts it. The event, its area and its room each have
+// the number 0. Seen counts the cases that the run has reached.
 
 const guaranteeSeats = 8
 
@@ -32,7 +36,7 @@ type GuaranteeHouse struct {
 
 // turn is one admission. places is the most that can be promised to it, and left is how many places are still promised.
 type turn struct {
-	ticket       uint32
+	ticket       uint32 // the number of the buyer's queue ticket
 	places, left int
 }
 
@@ -91,7 +95,8 @@ func (h *GuaranteeHouse) predict(holder string, places int, override bool) error
 	return nil
 }
 
-// predictHold returns the expected error of a hold that adds more places to its holder, and takes general places from the general sale.
+// predictHold returns the expected error of a hold. more is how many places its holder gains, and general is how many places it takes
+// from the general sale.
 func (h *GuaranteeHouse) predictHold(holder string, more, general int, override bool) error {
 	if more > 0 && int(h.placesOf(0, holder))+more > h.limit {
 		return inventory.ErrLimitExceeded
@@ -115,11 +120,15 @@ func (h *GuaranteeHouse) Verify() error {
 	if err := errors.Join(h.followAdmissions(), h.Check(), h.Second.Check()); err != nil {
 		return err
 	}
+
+	// The free places must cover the promises, unless staff have overridden the guarantee.
 	if h.free() >= h.promised() {
 		h.overridden = false
 	} else if !h.overridden {
 		return fmt.Errorf("%d places are promised, and %d are free", h.promised(), h.free())
 	}
+
+	// A buyer is shown their promise, capped by what is free and by what their limit still allows.
 	for holder, t := range h.turns {
 		want := min(t.left, h.free(), max(h.limit-h.withOffer(holder), 0))
 		if _, got := h.ticketOf(holder); int(got.Guaranteed) != want {

@@ -16,6 +16,10 @@ import (
 // These are the random steps of a GuaranteeHouse. Its waiting room promises places to each buyer whom it admits. The steps try every way
 // of taking places from the general sale, and the model predicts which attempts would break a promise and must fail. Staff may override
 // the guarantee.
+//
+// predict and predictHold return the expected error, try applies a command and checks that error, and take deducts places from a
+// holder's promise. Throughout, general is the number of places that come from the general sale, and the empty channel means that
+// sale. A "code" is a seat's number, or an area and a quantity packed by inventory.AreaCode. The event and its area have the number 0.
 
 const fanClub = "fans"
 
@@ -66,7 +70,8 @@ func (h *GuaranteeHouse) leave() error {
 	return nil
 }
 
-// admit does what the leader does while the room is due. After that the line must neither stall nor spin.
+// admit admits buyers as the leader does, for as long as the room says that admissions are due. That must end, and afterwards nobody
+// may wait whom the spare places would cover.
 func (h *GuaranteeHouse) admit() error {
 	for steps := 0; h.First.Rooms.NextDue(h.now) <= h.now; steps++ {
 		if steps > len(guaranteeBuyers) {
@@ -116,6 +121,7 @@ func (h *GuaranteeHouse) change() error {
 		return nil
 	}
 	c := &boxoffice.ChangeHold{Hold: hold.Number, Seats: added, Admitted: true, Override: h.override()}
+	// general is the net number of places that the change takes: the new seats, less the old seats that return to the general sale.
 	general := len(added)
 	for _, code := range hold.Seats {
 		if isPlace(code) {
@@ -205,6 +211,7 @@ func (h *GuaranteeHouse) unblock() error {
 // setChannel replaces the channel's free seats with other seats from the general sale.
 func (h *GuaranteeHouse) setChannel() error {
 	seats := h.someOf(h.seatsIn(""))
+	// The general sale loses the new seats, and gains the channel's free seats. The channel keeps its seats that are held or booked.
 	lost := len(seats) - len(h.seatsIn(fanClub))
 	for seat := range uint32(guaranteeSeats) {
 		if h.event().KeptFor(seat) == fanClub && h.event().Status(seat) != inventory.Blocked {

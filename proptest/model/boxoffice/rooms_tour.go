@@ -15,6 +15,10 @@ import (
 
 // A tour is a series of events ("nights") behind one waiting room, which limits how many places a holder may have over all nights
 // together. This file has the model of that limit, and the random steps that try to exceed it.
+//
+// Each step asks predict for the expected error, and try applies the command to two replicas and checks that error. All claims are for
+// standing places, which inventory.AreaCode packs into one number. A holder who joins the room with a request gets an "offer", a hold
+// that is pending until accepted. Seen counts the cases that the run has reached.
 
 const (
 	tourNights = 4
@@ -30,7 +34,8 @@ type TourHouse struct {
 
 // NewTourHouse returns a house in which two nights have the room.
 func NewTourHouse(d property.Dice) (*TourHouse, error) {
-	base, err := newRoomHouse(d, tourNights, 1, 5000, inventory.CountHolders)
+	const seats, places = 1, 5000
+	base, err := newRoomHouse(d, tourNights, seats, places, inventory.CountHolders)
 	h := &TourHouse{roomHouse: base}
 	return h, errors.Join(err, h.addNight(), h.addNight())
 }
@@ -200,7 +205,7 @@ func (h *TourHouse) staff() error {
 	return h.do(c)
 }
 
-// wait often leaves expired holds to the next command.
+// wait lets time pass. Half of the time it does not expire the holds, so that the next command meets expired holds.
 func (h *TourHouse) wait() error {
 	h.now += property.Pick[int64](h.Dice, minute/2, minute, minute, 3*minute)
 	if property.OneIn(h.Dice, 2) {
@@ -209,7 +214,8 @@ func (h *TourHouse) wait() error {
 	return h.do(&shard.Expire{Limit: 1000})
 }
 
-// restart sometimes comes so late that the second replica evicts the nights that are over. It must keep those that claims read.
+// restart restores the second replica from its snapshot, sometimes so late that it evicts from memory the nights whose sale is over.
+// No night of the room may be evicted while the tour is on sale, because a claim counts the holder's places on all nights.
 func (h *TourHouse) restart() (err error) {
 	if property.OneIn(h.Dice, 6) {
 		for range 2 { // the holds end, and are then forgotten

@@ -10,11 +10,15 @@ import (
 )
 
 // This step of a House tests erasure, which removes a person's data from records and replaces their holder with a pseudonym.
+//
+// A House is the model test of one event's sale; the event has the number 0. A "party" is an entry on its waiting list. must applies a
+// command that cannot be rejected. follow updates the model with a command's side effects, and Seen counts the cases that the run has
+// reached.
 
 // erase erases the person of a booking, or sometimes of a party. Seats, money and check-ins must stay as the model has them, and
 // so must the holders of all other records.
 func (h *House) erase() error {
-	pseudonym := group.Pseudonym{byte(h.Keys), byte(h.Keys >> 8)}
+	pseudonym := group.Pseudonym{byte(h.Keys), byte(h.Keys >> 8)} // the count of idempotency keys varies the pseudonym
 	if n := h.First.Office.LastParty(0); h.parties[n] != nil && property.OneIn(h.Dice, 3) {
 		delete(h.parties, n)
 		h.Seen["party erased"]++

@@ -11,6 +11,10 @@ import (
 
 // These steps of a House change the event itself: its prices, the end of its sale, its chart, and its cancellation. Each predicts the
 // command's error in want, applies the command, and updates the model if it succeeds.
+//
+// A House is the model test of one event's sale; the event has the number 0. expect applies a command and checks its error, and its
+// result done is true after a success. follow updates the model with a command's side effects, and Seen counts the cases that the run
+// has reached. The variable place stands for any one standing place.
 
 // changePrices changes the price of all seats that are held from now on.
 func (h *House) changePrices() error { return h.change(int64(500+500*h.Roll(4)), h.over) }
@@ -26,6 +30,7 @@ func (h *House) endOrReopenSale() error {
 // change sets the base price, and whether the sale is over. Sometimes it sends a stale version of the settings, which must be rejected.
 func (h *House) change(base int64, over bool) error {
 	c := &boxoffice.ChangeEvent{IfVersion: h.settings, Meta: []byte{byte(base / 100)}, Priced: base != h.base, Key: h.NewKey()}
+	// A change of prices also drops the entries of the voucher list that override vouchers in the settings.
 	c.DropOverrides = c.Priced
 	if over {
 		c.OffsaleAt = h.now
@@ -76,7 +81,9 @@ func (h *House) changeChart() error {
 	return h.follow()
 }
 
-// needsMoreThan reports whether somebody would lose a seat or a place in a chart of this size.
+// needsMoreThan reports whether somebody would lose a seat or a place in a chart with count seats and a standing area of this
+// capacity. Tickets that are listed for resale need their room too. A listing that awaits a buyer's payment is already counted as
+// booked.
 func (h *House) needsMoreThan(count, capacity uint32) bool {
 	a := h.event().Area(0)
 	forResale := uint32(0)

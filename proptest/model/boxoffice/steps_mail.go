@@ -9,6 +9,9 @@ import (
 )
 
 // This step of a House tests a booking's mail log, which records the messages that were requested and what the mail server did with them.
+//
+// A House is the model test of one event's sale; the event has the number 0. must applies a command that cannot be rejected. follow
+// updates the model with a command's side effects, and Seen counts the cases that the run has reached.
 
 // mailLog is what the model expects of a booking's mail log.
 type mailLog struct {
@@ -17,7 +20,8 @@ type mailLog struct {
 	rejected          bool                  // the mail server rejected the last message
 }
 
-// sendMail logs some messages about a booking, each twice, as after a lost result. An order has an address as long as it has a buyer.
+// sendMail requests one or more messages about a random booking, and logs the mail server's reply to each. Every command is applied
+// twice, as after a lost result. A booking without a buyer has no address, so its log must not change.
 func (h *House) sendMail() error {
 	n, b := h.someBooking()
 	for more := b != nil; more; more = !property.OneIn(h.Dice, 4) {
@@ -28,7 +32,7 @@ func (h *House) sendMail() error {
 			h.Seen["mail without an address"]++
 		case property.OneIn(h.Dice, 3):
 			h.Seen["mail rejected"]++
-			note.Mail.Reply = 550
+			note.Mail.Reply = 550 // SMTP: mailbox unavailable
 			b.mail.resends++
 			b.mail.rejected = true
 		default:

@@ -14,6 +14,10 @@ import (
 
 // These steps of a House test how the waiting room (the "queue") delays the waiting list. A party on the waiting list must get no offer
 // of seats while somebody who was in the queue before it is still waiting or shopping.
+//
+// A House is the model test of one event's sale; the event has the number 0. must applies a command that cannot be rejected. follow
+// updates the model with a command's side effects, and Seen counts the cases that the run has reached. A party records in behind the
+// newest queue ticket at the time when it joined, and in ticket its own queue ticket.
 
 // queue is the model of the event's waiting room, as far as the waiting list depends on it. Claims need no admission here, and
 // nobody's time runs out. Package rooms tests the rest, and invitations.
@@ -29,7 +33,7 @@ func (h *House) openRoom() error {
 	return err
 }
 
-// isolated reports whether the group's version makes the waiting list wait for the waiting room.
+// isolated reports whether the replicas have been upgraded to the version from which the waiting list waits for the waiting room.
 func (h *House) isolated() bool { return h.First.State.Version() >= shard.IsolationVersion }
 
 // upgrade raises the group's version by one of the two steps that change this model's rules.
@@ -46,7 +50,8 @@ func (q *queue) takesVisitors() bool { return q.state == waitroom.Open || q.stat
 
 // visit lets a visitor join the queue. It returns the queue ticket's number, or 0 if the room takes no visitors.
 func (h *House) visit(id [16]byte) (uint32, error) {
-	if _, err := h.must(command.Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: id}}}}); err != nil || h.over || !h.queue.takesVisitors() {
+	_, err := h.must(command.Envelope{Cmd: &waitroom.Join{Entrants: []waitroom.Entrant{{ID: id}}}})
+	if err != nil || h.over || !h.queue.takesVisitors() {
 		return 0, err
 	}
 	h.queue.newest++
@@ -78,8 +83,8 @@ func (h *House) isHeldUp(p *party) bool {
 	return h.isolated() && (stopped || slices.ContainsFunc(h.queue.visitors, isAhead))
 }
 
-// finishRound continues the offers to the waiting list if they were interrupted, and checks that no claim comes in between. The
-// house is too small for that, unless a mutant lowers the work that an entry may do.
+// finishRound completes a round of offers to the waiting list that one log entry could not finish, and checks that no claim succeeds
+// in between. The house is so small that this happens only if a mutant lowers the work that an entry may do.
 func (h *House) finishRound() error {
 	for steps := 0; h.First.Office.IsOffering(0); steps++ {
 		if steps > 2*len(h.parties) {

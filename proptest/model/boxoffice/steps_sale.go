@@ -15,6 +15,10 @@ import (
 
 // These steps of a House hold, pay for, release, import and cancel seats. Each predicts the command's error in want, applies the command
 // to the replicas, updates the model, and calls follow to pick up the side effects.
+//
+// A House is the model test of one event's sale. A "code" below the constant seats is a seat's number, and a higher code stands for
+// standing places; place is the code for one of them. expect applies a command and checks its error, and its result done is true after
+// a success. Keys counts the idempotency keys made so far, and Seen the cases that the run has reached.
 
 const (
 	voucher        = "SUMMER"
@@ -30,6 +34,8 @@ func (h *House) randomSeats(count int) (list []uint32) {
 			from = append(from, seat)
 		}
 	}
+
+	// Add at least three standing places to the candidates, and draw without replacement.
 	from = append(from, slices.Repeat([]uint32{place}, max(count-len(from), 3))...)
 	for range count {
 		i := h.Roll(len(from))
@@ -69,6 +75,8 @@ func (h *House) claim() (uint32, error) {
 		c.Terms, want = h.voucherTerms(len(b.tickets), 0)
 		b.discount = c.Terms.Events[0].Discount
 	}
+
+	// Make about every fourth claim a night of a span, a sale of consecutive nights. This takes no random draw.
 	if h.Keys%4 == 0 {
 		h.claimAsSpan(b, &c)
 	}
@@ -80,6 +88,8 @@ func (h *House) claim() (uint32, error) {
 	case !h.areFree(c.Cmd.(*shard.Hold).Seats):
 		want = inventory.ErrSeatsUnavailable
 	}
+
+	// Apply the claim. Its result's Count is one less than the version of the settings that price the hold.
 	out, err := h.apply(c)
 	switch {
 	case err != nil:
@@ -204,6 +214,8 @@ func (h *House) importBooking() error {
 	if !done {
 		return err
 	}
+
+	// In the result of an import, Hold is the number of the new booking, or 0 if the seats were taken.
 	n := out.Granted[0].Hold
 	if free != (n != 0) {
 		return fmt.Errorf("%v are imported as booking %d; they were free: %v", item.Seats, n, free)

@@ -15,6 +15,11 @@ import (
 
 // These steps of a House act on sold tickets: moves to other seats, resale ("give back" and "take back") and check-ins. The last two join
 // and leave the waiting list. Each step predicts the command's error in want, applies the command, and updates the model if it succeeds.
+//
+// A House is the model test of one event's sale. expect applies a command and checks its error, and its result done is true after a
+// success. follow updates the model with a command's side effects, and Seen counts the cases that the run has reached. A ticket's seat
+// is a seat's number, or the variable place for standing room. places converts tickets to the box office's form, in which a booking's
+// standing places are numbered in order.
 
 // move gives some tickets of a booking other seats, at their present prices.
 func (h *House) move() error {
@@ -26,9 +31,11 @@ func (h *House) move() error {
 	// Choose the tickets and their new seats, and skip a move to seats that the booking already has.
 	going, staying := h.split(b.tickets)
 	coming := h.priced(h.randomSeats(len(going)))
-	if slices.ContainsFunc(coming, func(t ticket) bool {
-		return slices.ContainsFunc(going, func(g ticket) bool { return g.seat == t.seat }) || t.seat != place && slices.Contains(codes(staying), t.seat)
-	}) {
+	alreadyHas := func(t ticket) bool {
+		isGoing := slices.ContainsFunc(going, func(g ticket) bool { return g.seat == t.seat })
+		return isGoing || t.seat != place && slices.Contains(codes(staying), t.seat)
+	}
+	if slices.ContainsFunc(coming, alreadyHas) {
 		return nil
 	}
 	for i := range coming {
@@ -39,8 +46,8 @@ func (h *House) move() error {
 
 	// Pair each old ticket with its new one, and apply the move. more is the price difference, which may be negative.
 	mv := &move{booking: n, has: sorted(slices.Concat(staying, coming)), take: codes(coming)}
-	from := places(slices.Concat(staying, going))[len(staying):]
-	to := places(slices.Concat(staying, coming))[len(staying):]
+	from := placesAfter(staying, going)
+	to := placesAfter(staying, coming)
 	for i := range going {
 		mv.pairs = append(mv.pairs, boxoffice.Pair{From: from[i].Seat, To: to[i].Seat})
 	}
@@ -78,6 +85,11 @@ func (h *House) move() error {
 	return h.follow()
 }
 
+// placesAfter returns tickets in the box office's form, with their standing places numbered after those of the tickets that stay.
+func placesAfter(staying, tickets []ticket) []boxoffice.Place {
+	return places(slices.Concat(staying, tickets))[len(staying):]
+}
+
 // givenBack returns what a booking has for resale.
 func (m *model) givenBack(booking uint32) (given []ticket) {
 	for _, r := range m.resale {
@@ -109,15 +121,14 @@ func (h *House) giveBack() error {
 		return nil
 	}
 	going, staying := h.split(b.tickets)
+	wasUsed := func(p boxoffice.Place) bool { return h.checkinOf(boxoffice.TicketRef{Booking: n, Code: p.Seat}) >= 0 }
 	var want error
 	switch {
 	case h.over:
 		want = inventory.ErrSaleOver
 	case h.isMoving(n):
 		want = shard.ErrPaymentOpen
-	case slices.ContainsFunc(places(slices.Concat(staying, going))[len(staying):], func(p boxoffice.Place) bool {
-		return h.checkinOf(boxoffice.TicketRef{Booking: n, Code: p.Seat}) >= 0
-	}):
+	case slices.ContainsFunc(placesAfter(staying, going), wasUsed):
 		want = boxoffice.ErrAlreadyCheckedIn
 		h.Seen["given back from inside"]++
 	}
@@ -235,6 +246,9 @@ func (h *House) join() error {
 	key := h.NewKey()
 	p := &party{holder: fmt.Sprint("party ", h.Keys), quantity: uint32(1 + h.Roll(4))}
 	c := &boxoffice.JoinWaitlist{Wish: boxoffice.Wish{Quantity: p.quantity, Apart: true}, Holder: []byte(p.holder), Offer: 5 * minute, Key: key}
+
+	// From a certain version on, the waiting list waits for the waiting room, and a party remembers who was in that queue before it.
+	// Sometimes the party joins the queue too.
 	if h.isolated() {
 		if !h.hasRoomFor(p.quantity) && property.OneIn(h.Dice, 4) {
 			var err error

@@ -14,14 +14,18 @@ import (
 // These steps of a House test vouchers: changing and withdrawing codes, their limits on uses and tickets, and the voucher that a party on
 // the waiting list wants for its offer. "Terms" are the pricing data that a command brings, which the log checks against the current
 // voucher.
+//
+// A House is the model test of one event's sale; the event has the number 0. Its claims use only one code, the constant voucher. A
+// party's "offer" is the hold that it gets when seats become free. expect applies a command and checks its error, and its result done
+// is true after a success. follow updates the model with a command's side effects, and Seen counts the cases that the run has reached.
 
 const (
 	voucherLimit   = 2 // how many entries the voucher list may have
 	voucherTickets = 4 // how many tickets may have the voucher, unless the list says otherwise
 )
 
-// changeVoucher changes or withdraws a voucher. An event has vouchers in its settings, and in a separate voucher list whose entries
-// override those. Claims use only the voucher that is in the settings.
+// changeVoucher changes or withdraws a voucher. An event has vouchers in its settings, and a separate voucher list whose entries add
+// codes or override the settings. Of the three codes here, only the constant voucher is in the settings.
 func (h *House) changeVoucher() error {
 	v := boxoffice.Voucher{Code: property.Pick(h.Dice, voucher, "GIFT", "CARD"), Percent: uint32(1+h.Roll(3)) * 1000, Uses: maxVoucherUses}
 	v.InSettings = v.Code == voucher
@@ -41,6 +45,8 @@ func (h *House) changeVoucher() error {
 	if !done {
 		return err
 	}
+
+	// The result counts the codes that were added or withdrawn.
 	wasValid := listed && !was.Withdrawn || !listed && v.InSettings
 	validityChanges := wasValid == v.Withdrawn
 	if (out.Count == 1) != validityChanges {
@@ -55,7 +61,8 @@ func (h *House) changeVoucher() error {
 	return h.follow()
 }
 
-// rewriteVouchers notes that a change of the settings has dropped the voucher list's override.
+// rewriteVouchers notes that a change of the settings has dropped the voucher list's override. From then on, a party that already
+// waits can get the voucher only from the list.
 func (h *House) rewriteVouchers() {
 	delete(h.vouchers, voucher)
 	for _, p := range h.parties {
@@ -63,7 +70,8 @@ func (h *House) rewriteVouchers() {
 	}
 }
 
-// usage returns what uses the voucher, except for one hold.
+// usage counts the uses and the tickets of the voucher, over all live holds and bookings. It leaves out the hold except, unless that
+// is 0.
 func (h *House) usage(except uint32) (u boxoffice.Usage) {
 	for n, b := range h.holds {
 		if b.voucher && h.isHeld(n) && n != except {
@@ -83,25 +91,27 @@ func (h *House) usage(except uint32) (u boxoffice.Usage) {
 // currentTerms returns the terms for buying tickets with the voucher, and the error that the log must reject them with, if any.
 // replaced is a hold whose use of the voucher does not count, or 0.
 func (h *House) currentTerms(tickets int, replaced uint32) (boxoffice.EventTerms, error) {
-	t := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: maxVoucherUses}
+	terms := boxoffice.EventTerms{Settings: h.settings, HoldTerms: boxoffice.HoldTerms{Voucher: voucher}, VoucherUses: maxVoucherUses}
 	v, listed := h.vouchers[voucher]
-	t.Limits.Tickets = voucherTickets
+	terms.Limits.Tickets = voucherTickets
 	if listed {
-		t.Discount = boxoffice.Discount{Listed: true, Percent: v.Percent}
-		t.Limits = v.Limits
+		terms.Discount = boxoffice.Discount{Listed: true, Percent: v.Percent}
+		terms.Limits = v.Limits
 	}
-	t.SetTickets(uint32(tickets))
-	switch used, l := h.usage(replaced), t.Limits; {
+	terms.SetTickets(uint32(tickets))
+	used := h.usage(replaced)
+	limits := terms.Limits
+	switch {
 	case v.Withdrawn:
-		return t, boxoffice.ErrSettingsChanged
-	case l.Until != 0 && h.now >= l.Until:
-		return t, boxoffice.ErrVoucherExpired
-	case used.Uses == maxVoucherUses, l.Tickets > 0 && used.Tickets >= l.Tickets:
-		return t, boxoffice.ErrVoucherUsedUp
-	case l.Tickets > 0 && used.Tickets+t.Tickets > l.Tickets, l.PerUse > 0 && t.Tickets > l.PerUse:
-		return t, boxoffice.ErrVoucherTooSmall
+		return terms, boxoffice.ErrSettingsChanged
+	case limits.Until != 0 && h.now >= limits.Until:
+		return terms, boxoffice.ErrVoucherExpired
+	case used.Uses == maxVoucherUses, limits.Tickets > 0 && used.Tickets >= limits.Tickets:
+		return terms, boxoffice.ErrVoucherUsedUp
+	case limits.Tickets > 0 && used.Tickets+terms.Tickets > limits.Tickets, limits.PerUse > 0 && terms.Tickets > limits.PerUse:
+		return terms, boxoffice.ErrVoucherTooSmall
 	}
-	return t, nil
+	return terms, nil
 }
 
 // voucherTerms returns a command's terms for tickets with the voucher, and the expected error. One time in ten, the terms are outdated.

@@ -16,14 +16,18 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
+// This file has the harness of all models in this package: two replicas of a state machine that get the same commands, as from one
+// log. The second replica is now and then restored from its snapshot, and may evict events to its archive. Neither may make a
+// difference.
+
 // twins are two replicas of one group. The second is now and then restored from its snapshot, and the two must never differ.
-type twins[M machine.Machine] struct { // holds the first replica's state as of the last restart
-	property.Freezer // has the first replica as it was at the last restart
+type twins[M machine.Machine] struct {
+	property.Freezer // checks that the first replica's frozen copy from the last restart does not change
 	First, Second    M
 	Keys             uint32 // how many idempotency keys were made
 
 	newSecond func() M
-	due       [2]shard.DueCache // one for each replica; like a leader's, it survives a restore
+	due       [2]shard.DueCache // each replica's cache of when timed work is due; like a leader's, it survives a restore
 }
 
 // newTwins calls newSecond for the second replica, and again at each restart.
@@ -72,7 +76,10 @@ func (p *twins[M]) Check() error {
 	if a, b := p.First.Digest(), p.Second.Digest(); a != b {
 		return fmt.Errorf("the replicas differ: %016x and %016x", a, b)
 	}
-	return errors.Join(p.First.Check(), checkDue(p.Second, &p.due[1])) // it may have been restored, or have evicted events
+
+	// The second replica's due times are checked again, because it may have been restored or have evicted events since the last
+	// command.
+	return errors.Join(p.First.Check(), checkDue(p.Second, &p.due[1]))
 }
 
 // checkDue compares the cached due times of a shard group with a walk over all its events.
@@ -94,20 +101,22 @@ func checkDue(replica machine.Machine, cache *shard.DueCache) error {
 
 // Restart replaces the second replica by one that was restored from its snapshot, which must equal that of the first.
 func (p *twins[M]) Restart() error {
-	var a, b bytes.Buffer
-	_, errA := p.First.Freeze().WriteTo(&a)
-	_, errB := p.Second.Freeze().WriteTo(&b)
-	if err := errors.Join(errA, errB, p.Thaw(), p.Keep(bytes.NewReader(a.Bytes()), p.First.Freeze())); err != nil {
+	var first, second bytes.Buffer
+	_, errA := p.First.Freeze().WriteTo(&first)
+	_, errB := p.Second.Freeze().WriteTo(&second)
+
+	// Check the frozen copy from the last restart, and keep a new copy for the next.
+	if err := errors.Join(errA, errB, p.Thaw(), p.Keep(bytes.NewReader(first.Bytes()), p.First.Freeze())); err != nil {
 		return err
 	}
-	if !bytes.Equal(a.Bytes(), b.Bytes()) && !bytes.Equal(a.Bytes(), withoutEviction(b.Bytes())) {
+	if !bytes.Equal(first.Bytes(), second.Bytes()) && !bytes.Equal(first.Bytes(), withoutEviction(second.Bytes())) {
 		return errors.New("the snapshots of the replicas differ")
 	}
 	p.Second = p.newSecond()
-	if err := p.Second.Restore(&b); err != nil {
+	if err := p.Second.Restore(&second); err != nil {
 		return err
 	}
-	return p.Second.Check() // a restore only copies what is evicted
+	return p.Second.Check() // a restore copies evicted events without checking them
 }
 
 // withoutEviction rewrites a shard group's snapshot as a replica that evicts nothing would write it. It returns nil after an error.
@@ -137,11 +146,14 @@ func (p *twins[M]) PutChart(now int64, seats, originalSeats uint32, capacities .
 	}
 	var numbers []uint32
 	for i := range seats {
-		spec.Seats, numbers = append(spec.Seats, seating.PlanSeat{Row: i == 0, X: int32(i) * 10}), append(numbers, i)
+		spec.Seats = append(spec.Seats, seating.PlanSeat{Row: i == 0, X: int32(i) * 10})
+		numbers = append(numbers, i)
 	}
 	if originalSeats > 0 {
 		spec.Numbers = seating.NumbersOf(originalSeats, numbers)
 	}
+
+	// Store the chart, for which any distinct text will do, and the seating plan. Each fits one chunk, and is known by its hash.
 	var sums [2][32]byte
 	for i, doc := range [][]byte{fmt.Append(nil, "chart ", seats, capacities), spec.Encode()} {
 		sums[i] = sha256.Sum256(doc)

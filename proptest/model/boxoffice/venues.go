@@ -24,36 +24,43 @@ var (
 	chartVenues = map[string]string{"a": "a", "a.x": "a", "a.b": "a.b", "a.b.x": "a.b", "c": "c"}
 )
 
+// The two groups of a Venues run.
+const (
+	directoryGroup = 0
+	eventsGroup    = 1
+)
+
 // Venues is one test run of the ownership and quotas of charts, drafts and events: a directory, one group, and their model.
 type Venues struct {
 	property.Dice
 	replicas [2]*twins[machine.Machine] // by group
 	now      int64
 
-	charts    map[string][]uint32            // the seats of each version, the current one last
+	charts    map[string][]uint32            // by chart id: its versions, each known by its number of seats, the current one last
 	drafts    map[string]*draft              // by chart id
 	saves     []*directory.SaveDraft         // every save so far, for retries
 	discarded map[*directory.SaveDraft]int64 // when the draft of a first save was deleted
 	events    map[string]*venueEvent         // the events that the directory lists, by id
 	all       []*venueEvent                  // all events, including deleted ones
-	limits    map[string]directory.Amounts
-	created   byte
-	Seen      property.Tally
+	limits    map[string]directory.Amounts   // the quotas that were set, by venue
+	created   byte                           // counts the attempts to create an event, to give each its own epoch and secret
+	Seen      property.Tally                 // the cases that the run has reached
 }
 
-// venueEvent is the model of one event, from its placement on.
+// venueEvent is the model of one event. The directory first assigns the event to a group, the group creates it, and the directory
+// activates it. To end it, the group deletes it, and the directory removes it.
 type venueEvent struct {
 	assignment directory.PlaceEvent
 	venue      string
-	nonce      [16]byte
-	no         uint32
+	nonce      [16]byte    // tells this assignment from others of the same event id
+	no         uint32      // its number in its group
 	series     *venueEvent // the first event of its series
 	seats      int64       // counted against the quota, including seats reserved for a change
-	inGroup    bool
-	active     bool // in the directory
+	inGroup    bool        // the group has created it
+	active     bool        // the directory has activated it
 	booked     bool
-	deleted    bool  // in its group
-	removedAt  int64 // from the directory
+	deleted    bool  // the group has deleted it
+	removedAt  int64 // when the directory removed it, or 0
 }
 
 // NewVenues returns an empty cluster, except for an API key of the venue a.b.
@@ -66,14 +73,14 @@ func NewVenues(d property.Dice) (*Venues, error) {
 	for group := range w.replicas {
 		w.replicas[group] = newTwins(machine.New(group, 1), func() machine.Machine { return machine.New(group, 1) })
 	}
-	_, err := w.expect(0, nil, &directory.PutKey{ID: "key_b", Name: "shop", Role: "shop", Venues: []string{"a.b"}})
+	_, err := w.expect(directoryGroup, nil, &directory.PutKey{ID: "key_b", Name: "shop", Role: "shop", Venues: []string{"a.b"}})
 	return w, err
 }
 
 func (w *Venues) directory() *directory.Directory {
-	return w.replicas[0].First.(*machine.Directory).Dir
+	return w.replicas[directoryGroup].First.(*machine.Directory).Dir
 }
-func (w *Venues) group() *machine.Seats { return w.replicas[1].First.(*machine.Seats) }
+func (w *Venues) group() *machine.Seats { return w.replicas[eventsGroup].First.(*machine.Seats) }
 
 // expect applies a command to both replicas of a group. It must be rejected with want, or succeed if that is nil.
 func (w *Venues) expect(group int, want error, c command.Command) (shard.Result, error) {
@@ -85,7 +92,7 @@ func (w *Venues) expect(group int, want error, c command.Command) (shard.Result,
 
 // restart replaces the second replicas by ones that were restored from their snapshots.
 func (w *Venues) restart() error {
-	return errors.Join(w.replicas[0].Restart(), w.replicas[1].Restart())
+	return errors.Join(w.replicas[directoryGroup].Restart(), w.replicas[eventsGroup].Restart())
 }
 
 // used returns the events, seats, versions of charts and drafts that a venue has.
@@ -143,10 +150,12 @@ func (w *Venues) limit(venue string, r directory.Resource) int64 {
 
 // Verify compares the replicas with each other and with the model.
 func (w *Venues) Verify() error {
-	if err := errors.Join(w.replicas[0].Check(), w.replicas[1].Check()); err != nil {
+	if err := errors.Join(w.replicas[directoryGroup].Check(), w.replicas[eventsGroup].Check()); err != nil {
 		return err
 	}
 	d := w.directory()
+
+	// Compare what each venue uses of its quotas.
 	for _, venue := range venueIDs {
 		got, _ := d.Usage(venue, nil)
 		want := w.used(venue)
@@ -154,6 +163,8 @@ func (w *Venues) Verify() error {
 			return fmt.Errorf("%s uses %v, and the model says %v", venue, got, want)
 		}
 	}
+
+	// Each listed event must have its chart, be as far in its creation as the model says, and be in the right series.
 	for id, e := range w.events {
 		if d.Chart(e.assignment.Create.Chart) == nil {
 			return fmt.Errorf("%s has lost its chart", id)

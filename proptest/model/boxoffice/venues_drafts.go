@@ -16,6 +16,10 @@ import (
 // These steps of a Venues run test drafts, the unpublished designs of charts. Each save names the revision that it replaces, and may be
 // retried. A draft consists of two stored documents, its design and its pictures, which the directory must keep as long as any draft
 // needs them.
+//
+// The directory is the cluster's record of charts and drafts, and expect applies a command to it and checks the error. A caller is
+// given by its scope (by), the venues that it may act for. The test has four documents, numbered from 1, and stores each number in the
+// field Bytes; 0 means no document.
 
 // draft is the model of a chart id's draft.
 type draft struct {
@@ -61,8 +65,8 @@ func (w *Venues) saveDraft() error {
 	return w.save(c)
 }
 
-// saveAgain is the retry of one of the last saves, however it ended. Once the deletion of its draft is forgotten, the first save
-// would use its revision again, which a real retry does not: the model leaves that out.
+// saveAgain retries one of the last saves, whether it succeeded or not. It skips the first save of a draft whose deletion the
+// directory has already forgotten: that save would use its revision a second time, which a real retry does not.
 func (w *Venues) saveAgain() error {
 	if len(w.saves) == 0 {
 		return nil
@@ -94,12 +98,12 @@ func (w *Venues) save(c *directory.SaveDraft) error {
 	}
 	for _, doc := range []directory.DraftDocument{c.Design, c.Pictures} {
 		if doc.Bytes > 0 && want == nil { // a node sends nothing for a save that would be rejected
-			if _, err := w.expect(0, nil, draftDocument(doc.Bytes)); err != nil {
+			if _, err := w.expect(directoryGroup, nil, draftDocument(doc.Bytes)); err != nil {
 				return err
 			}
 		}
 	}
-	out, err := w.expect(0, want, c)
+	out, err := w.expect(directoryGroup, want, c)
 	if err != nil || want != nil {
 		return err
 	}
@@ -119,7 +123,7 @@ func (w *Venues) deleteDraft() error {
 	by, id, want := w.pickChart()
 	c := &directory.DeleteDraft{ChartID: id, By: by, IfRevision: w.pickRevision(id)}
 	switch r := w.drafts[id]; {
-	case want != nil || r == nil && c.IfRevision != 0:
+	case want != nil || r == nil && c.IfRevision != 0: // a conditional deletion of a missing draft succeeds
 	case r == nil:
 		want = directory.ErrUnknownDraft
 	case c.IfRevision != 0 && c.IfRevision != r.last.Revision:
@@ -127,7 +131,7 @@ func (w *Venues) deleteDraft() error {
 	default:
 		w.discard(id)
 	}
-	_, err := w.expect(0, want, c)
+	_, err := w.expect(directoryGroup, want, c)
 	return err
 }
 
@@ -145,7 +149,7 @@ func (w *Venues) sweep() error {
 	for n := range uint32(4) {
 		c.Sums = append(c.Sums, draftDocument(n+1).Sum)
 	}
-	_, err := w.expect(0, nil, c)
+	_, err := w.expect(directoryGroup, nil, c)
 	return err
 }
 

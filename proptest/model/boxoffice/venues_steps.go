@@ -18,7 +18,8 @@ import (
 // creates it, and the directory activates it. Deleting takes two: the group deletes it, and the directory removes it. Each command is a
 // step of its own, so that they interleave and arrive late.
 //
-// The first argument of expect is the group: 0 for the directory, 1 for the events' group.
+// The directory is the cluster's record of charts, events and quotas. expect applies a command to it or to the events' group, and checks
+// the error. A caller is given by its scope (by), the venues that it may act for; an empty scope allows all venues.
 
 // Actions returns the steps for property.Repeat. A step that is listed twice is twice as likely.
 func (w *Venues) Actions() map[string]func() error {
@@ -62,6 +63,8 @@ func (w *Venues) pickChart() (directory.Scope, string, error) {
 	return by, id, nil
 }
 
+// storeChart stores a version of a chart. A conditional store succeeds only if the current version is the expected one, or already the
+// new one.
 func (w *Venues) storeChart() error {
 	by, id, want := w.pickChart()
 	doc := chartDocument(uint32(1 + w.Roll(3)))
@@ -80,20 +83,22 @@ func (w *Venues) storeChart() error {
 	if want == nil && !slices.Contains(w.charts[id], doc.Seats) {
 		want = w.exceeds(chartVenues[id], by, directory.Charts, 1)
 	}
-	if _, err := w.expect(0, nil, doc); err != nil {
+	if _, err := w.expect(directoryGroup, nil, doc); err != nil {
 		return err
 	}
 	if want == nil {
 		w.charts[id] = append(w.charts[id], doc.Seats)
 	}
-	_, err := w.expect(0, want, c)
+	_, err := w.expect(directoryGroup, want, c)
 	return err
 }
 
+// deleteChart deletes a chart with its draft, or only the old versions that no event uses.
 func (w *Venues) deleteChart() error {
 	by, id, want := w.pickChart()
 	c := &directory.DeleteChart{ChartID: id, By: by, OldVersions: property.OneIn(w, 2)}
 	versions := w.charts[id]
+	// inUse reports whether an event in the caller's scope uses the version with this many seats, or any version if seats is 0.
 	inUse := func(seats uint32) bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(w.events)), func(e *venueEvent) bool {
 			return e.assignment.ChartID == id && inScope(by, e.venue) && (seats == 0 || e.assignment.Create.Chart == chartDocument(seats).Sum)
@@ -111,7 +116,7 @@ func (w *Venues) deleteChart() error {
 		delete(w.charts, id)
 		w.discard(id)
 	}
-	_, err := w.expect(0, want, c)
+	_, err := w.expect(directoryGroup, want, c)
 	return err
 }
 
@@ -126,7 +131,7 @@ func (w *Venues) setQuota() error {
 	c.Limits[r] = property.Pick[int64](w, directory.Default, directory.Default, 1, 3)
 	limits[r] = c.Limits[r]
 	w.limits[c.Venue] = limits
-	_, err := w.expect(0, nil, c)
+	_, err := w.expect(directoryGroup, nil, c)
 	return err
 }
 
@@ -148,7 +153,8 @@ func (w *Venues) assign() error {
 	return w.admit(e)
 }
 
-// assignAgain is the retry of a creation. Once its deletion is forgotten, it counts as a new one, which the model leaves out.
+// assignAgain retries the assignment of an event. The directory remembers a removed event for a limited time, and would then take the
+// retry for a new event. The model skips that case.
 func (w *Venues) assignAgain(e *venueEvent) error {
 	var want error
 	if e.removedAt != 0 {
@@ -157,7 +163,7 @@ func (w *Venues) assignAgain(e *venueEvent) error {
 			return nil
 		}
 	}
-	_, err := w.expect(0, want, &e.assignment)
+	_, err := w.expect(directoryGroup, want, &e.assignment)
 	return err
 }
 
@@ -169,7 +175,7 @@ func (w *Venues) admit(e *venueEvent) error {
 	if w.events[id] == nil {
 		want = cmp.Or(w.exceeds(e.venue, by, directory.Events, 1), w.exceeds(e.venue, by, directory.Seats, e.seats))
 	}
-	if _, err := w.expect(0, want, &e.assignment); err != nil || want != nil {
+	if _, err := w.expect(directoryGroup, want, &e.assignment); err != nil || want != nil {
 		return err
 	}
 	if slices.ContainsFunc(w.all, func(old *venueEvent) bool { return old.assignment.Create.ID == id }) {
@@ -208,16 +214,17 @@ func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 	return nil
 }
 
+// create is the second step of a creation: the group gets the chart, and creates the event.
 func (w *Venues) create(e *venueEvent) error {
 	if e.deleted {
-		_, err := w.expect(1, shard.ErrEventDeleted, &e.assignment.Create)
+		_, err := w.expect(eventsGroup, shard.ErrEventDeleted, &e.assignment.Create)
 		return err
 	}
 	c := w.directory().Chart(e.assignment.Create.Chart)
-	if _, err := w.expect(1, nil, chartDocument(c.Seats)); err != nil {
+	if _, err := w.expect(eventsGroup, nil, chartDocument(c.Seats)); err != nil {
 		return err
 	}
-	out, err := w.expect(1, nil, &e.assignment.Create)
+	out, err := w.expect(eventsGroup, nil, &e.assignment.Create)
 	e.inGroup = true
 	e.no = out.Event
 	return err
@@ -237,7 +244,7 @@ func (w *Venues) activate(e *venueEvent) error {
 			w.Seen["late activation"]++
 		}
 	}
-	_, err := w.expect(0, want, &directory.ActivateEvent{EventID: id, Placement: e.nonce})
+	_, err := w.expect(directoryGroup, want, &directory.ActivateEvent{EventID: id, Placement: e.nonce})
 	return err
 }
 
@@ -250,15 +257,15 @@ func (w *Venues) sell(e *venueEvent) error {
 	if e.deleted {
 		want = shard.ErrUnknownEvent
 	}
-	h, err := w.expect(1, want, &shard.Hold{Event: e.no, Seats: []uint32{0}, TTL: inventory.MaxTTL, Holder: []byte("ada")})
+	h, err := w.expect(eventsGroup, want, &shard.Hold{Event: e.no, Seats: []uint32{0}, TTL: inventory.MaxTTL, Holder: []byte("ada")})
 	if err != nil || e.deleted {
 		return err
 	}
 	e.booked = property.OneIn(w, 3)
 	if e.booked {
-		_, err = w.expect(1, nil, &shard.Book{Event: e.no, Hold: h.Number})
+		_, err = w.expect(eventsGroup, nil, &shard.Book{Event: e.no, Hold: h.Number})
 	} else {
-		_, err = w.expect(1, nil, &shard.Release{Event: e.no, Hold: h.Number})
+		_, err = w.expect(eventsGroup, nil, &shard.Release{Event: e.no, Hold: h.Number})
 	}
 	return err
 }
@@ -276,10 +283,11 @@ func (w *Venues) grow(e *venueEvent) error {
 	if want == nil {
 		e.seats = max(e.seats, int64(c.Seats))
 	}
-	_, err := w.expect(0, want, c)
+	_, err := w.expect(directoryGroup, want, c)
 	return err
 }
 
+// delete is the first step of a deletion: the group deletes the event, unless it has a booking.
 func (w *Venues) delete(e *venueEvent) error {
 	var want error
 	switch {
@@ -290,10 +298,11 @@ func (w *Venues) delete(e *venueEvent) error {
 	default:
 		e.deleted = true
 	}
-	_, err := w.expect(1, want, &boxoffice.DeleteEvent{ID: e.assignment.Create.ID, Placement: e.nonce})
+	_, err := w.expect(eventsGroup, want, &boxoffice.DeleteEvent{ID: e.assignment.Create.ID, Placement: e.nonce})
 	return err
 }
 
+// remove is the second step of a deletion: the directory forgets the event.
 func (w *Venues) remove(e *venueEvent) error {
 	if !e.deleted {
 		return nil
@@ -302,6 +311,6 @@ func (w *Venues) remove(e *venueEvent) error {
 		e.removedAt = w.now
 		delete(w.events, e.assignment.Create.ID)
 	}
-	_, err := w.expect(0, nil, &directory.RemoveEvent{ID: e.assignment.Create.ID, Placement: e.nonce})
+	_, err := w.expect(directoryGroup, nil, &directory.RemoveEvent{ID: e.assignment.Create.ID, Placement: e.nonce})
 	return err
 }
