@@ -55,7 +55,7 @@ func (c *Cluster) Inspect(nodes []*Node) {
 		c.T.Error(p)
 	}
 
-	// Every group must have been compared: the groups of events, and the directory group, which is the one more.
+	// Every group must have been compared: the c.Shards groups of events, and group 0, the directory.
 	if !c.Alone && len(rep.Compared) != c.Shards+1 {
 		c.T.Errorf("digests of %d groups were compared: %v", len(rep.Compared), rep.Compared)
 	}

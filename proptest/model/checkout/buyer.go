@@ -53,7 +53,7 @@ func (x *Run) hold() error {
 	return err
 }
 
-// someHold returns a random hold that is held, mostly one that a caller may use directly.
+// someHold returns a random hold, mostly one that is still held and that a caller may use directly. It returns false if it finds none.
 func (x *Run) someHold() (event uint32, h inventory.HoldInfo, ok bool) {
 	event = uint32(x.Roll(x.events))
 	e := x.house.Event(event)
@@ -63,7 +63,9 @@ func (x *Run) someHold() (event uint32, h inventory.HoldInfo, ok bool) {
 		if !ok {
 			break
 		}
-		if h.State == inventory.HoldHeld && x.house.CheckUsable(x.now, event, n, 0) == nil || x.Roll(16) == 0 {
+		const noToken = 0
+		usable := h.State == inventory.HoldHeld && x.house.CheckUsable(x.now, event, n, noToken) == nil
+		if usable || x.Roll(16) == 0 {
 			candidates = append(candidates, h)
 		}
 	}
@@ -162,6 +164,7 @@ func (x *Run) payAgain() error {
 			err = fmt.Errorf("a repeated payment must return the same booking %d, but returned %+v", info.Booking, out)
 		}
 		return err
+	// A Count of 1 marks the stored result as a decline.
 	case info.State == shard.CheckoutDeclined:
 		out, err := x.do(c)
 		if err == nil && (out.Err != nil || out.Count != 1 || !out.Replayed) {

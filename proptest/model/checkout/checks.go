@@ -204,11 +204,13 @@ func (x *Run) checkTotals() error {
 
 	// The provider must have kept exactly that much of each payment.
 	for _, d := range x.provider.deposits {
-		id := "till:" + d.id
+		id := "till:" + d.id // bookings name their payment as "method:id"
+		kept := d.captured - d.refunded
 		switch {
 		case d.status == payment.Authorized || d.status == payment.Pending:
 			return fmt.Errorf("payment %s of charge %s may not be open at the end, but is %s", d.id, d.charge, d.status)
-		case d.captured-d.refunded != cost[id] && (hasBooking[id] || d.captured-d.refunded > x.covered(d)):
+			// Without a booking, the provider may keep only what a chargeback has returned to the buyer already.
+		case kept != cost[id] && (hasBooking[id] || kept > x.covered(d)):
 			return fmt.Errorf("payment %s: %d captured and %d refunded, but its bookings cost %d", d.id, d.captured, d.refunded, cost[id])
 		case hasBooking[id] && d.captureCount != 1:
 			return fmt.Errorf("payment %s has a booking, but was captured %d times", d.id, d.captureCount)
@@ -274,8 +276,8 @@ func (x *Run) finish() error {
 	}
 }
 
-// deliverCalls lets some or all of the delayed calls and answers arrive. late reports whether there was one.
-func (x *Run) deliverCalls(all bool) (late bool, err error) {
+// deliverCalls lets some or all of the delayed provider calls and reports arrive. It reports whether it has delivered any.
+func (x *Run) deliverCalls(all bool) (delivered bool, err error) {
 	for n := len(x.pendingCalls) + len(x.reports); n > 0 && (all || x.Roll(2) == 0); n-- {
 		do := x.arrive
 		if len(x.pendingCalls) == 0 || len(x.reports) > 0 && x.Roll(2) == 0 {
@@ -284,9 +286,9 @@ func (x *Run) deliverCalls(all bool) (late bool, err error) {
 		if err := do(); err != nil {
 			return true, err
 		}
-		late = true
+		delivered = true
 	}
-	return late, nil
+	return delivered, nil
 }
 
 // isFinished reports whether nothing is left to do, now or later.

@@ -13,7 +13,7 @@ import (
 // A lost dispute is a chargeback: the buyer has the money back, so Usher must not refund it as well. A "deposit" is the provider's record
 // of a payment.
 //
-// The "house" is the state machine under test, and x.do applies a command to it. The test learns of each stage of a dispute as a
+// The "house" is the state machine under test, and x.do applies a command to it. Each stage of a dispute is a
 // dispute.Report, which deposit.chargeback keeps. x.Roll(n) draws a number below n.
 
 // allowDisputes upgrades the house to the version that records disputes.

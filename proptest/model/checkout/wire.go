@@ -196,7 +196,7 @@ func (x *Run) recordNotice(notice *payment.Notice) error {
 		return nil
 	}
 
-	// Some reports must be preceded by another one, which saga.RefusedFirst returns.
+	// A payment of the wrong amount is first recorded as a failure, so that it buys nothing and the seats stay held.
 	if refused := saga.RefusedFirst(&info, &verdict.Settle); refused != nil {
 		x.tally["notice of another sum"]++
 		if _, err := x.settle(*refused); err != nil {

@@ -20,6 +20,8 @@ import (
 // wait lets time pass: not at all, a little, until about the moment when something is due, or hours.
 func (x *Run) wait() error {
 	to := x.now
+
+	// Case 1 waits for about a minute, which is the window of the limit on admissions.
 	switch x.Roll(16) {
 	case 0:
 		to += 3_600_000 * int64(1+x.Roll(30))

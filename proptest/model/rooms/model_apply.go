@@ -240,7 +240,8 @@ func (m *Model) validSet(c *waitroom.Set) bool {
 	has := func(field uint8) bool { return c.Mask&field != 0 }
 	silent := c.State == waitroom.Open || c.State == waitroom.Draining // these states take no reason
 
-	validMask := (c.Mask >= 1 || c.Announce) && c.Mask <= 31
+	const allFields = 1<<5 - 1 // the mask has one bit for each of five fields
+	validMask := (c.Mask >= 1 || c.Announce) && c.Mask <= allFields
 	validMessage := !c.Announce || len(c.Message) <= 500
 	validLimits := (!has(waitroom.SetMaxActive) || inRange(c.MaxActive)) && (!has(waitroom.SetNewPerMinute) || inRange(c.NewPerMinute))
 	validPace := !has(waitroom.SetPace) || inRange(c.Pace) && m.Cfg.Auto

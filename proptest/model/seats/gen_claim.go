@@ -33,7 +33,8 @@ func (g *gen) Places(e *ModelEvent, limit int) []uint32 {
 // placesInAreas returns places in some areas, at least in one.
 func (g *gen) placesInAreas(e *ModelEvent) (codes []uint32) {
 	for i := range e.areas() {
-		if len(codes) == 0 && i == e.areas()-1 || g.Roll(2) == 0 {
+		lastChance := len(codes) == 0 && i == e.areas()-1
+		if lastChance || g.Roll(2) == 0 {
 			codes = append(codes, inventory.AreaCode(uint32(i), uint32(1+g.Roll(3))))
 		}
 	}

@@ -43,7 +43,9 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 
 	// A claim that depends on more than its own seats first ends the event's expired holds.
 	for i := range c.Items {
-		if it := &c.Items[i]; c.Buyer || searches(it) || it.Orphans != seating.OrphansAllow || m.Events[it.Event].needsWholeEvent(it.Seats) {
+		it := &c.Items[i]
+		looksAtOtherSeats := c.Buyer || searches(it) || it.Orphans != seating.OrphansAllow
+		if looksAtOtherSeats || m.Events[it.Event].needsWholeEvent(it.Seats) {
 			m.endDue(now, m.Events[it.Event])
 		}
 	}

@@ -18,7 +18,7 @@ import (
 type ModelFeed struct {
 	Begun       bool // the feed starts with its first use, and then lists the older bookings too
 	Seq         uint64
-	Key         shard.FeedKey // zero until a KeyFeed command sets it, which also turns on the newer rules below
+	Key         shard.FeedKey // a secret for the ids of changes and for cursors; zero until a KeyFeed command sets it
 	Subscribers []ModelSubscriber
 }
 

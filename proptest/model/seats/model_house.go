@@ -101,7 +101,9 @@ func count(seats []uint32, yes func(uint32) bool) (n int) {
 func (h *house) isGroup(q *seating.Best, first, n, accessible, companion int) bool {
 	for i := first; i < first+n; i++ {
 		s := &h.spec.Seats[i]
-		if !h.free[i] || q.Category > 0 && s.Category != q.Category-1 || q.Section > 0 && s.Section != q.Section-1 {
+		wrongCategory := q.Category > 0 && s.Category != q.Category-1
+		wrongSection := q.Section > 0 && s.Section != q.Section-1
+		if !h.free[i] || wrongCategory || wrongSection {
 			return false
 		}
 		if i > first && !h.beside(i-1, q.AcrossAisle) {

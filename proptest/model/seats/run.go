@@ -29,7 +29,7 @@ type Run struct {
 	OnOp     func(stamp int64, op Op)
 	OnResult func(op Op, out shard.Result)
 
-	// These counts are the context that generators and checks need.
+	// These counts give generators and checks their context.
 	versionBefore int // version of a claim's event before the claim
 	holdsBefore   int // number of holds before the command
 	oldBookings   int // bookings to make before the first payment in the log
@@ -100,6 +100,7 @@ type knownBefore struct {
 	recalled, answered shard.Result // the results that those two reads return
 }
 
+// readBefore asks the read-only shortcuts about a command that has not run yet.
 func (x *Run) readBefore(now int64, op Op) (f knownBefore) {
 	if no, ok := eventOf(op); ok && int(no) < x.state.Events() {
 		f.known = x.state.Replay(now, no, keyOf(op), &f.recalled)
@@ -110,6 +111,7 @@ func (x *Run) readBefore(now int64, op Op) (f knownBefore) {
 		f.mustBeCertain = !c.Buyer && x.m.dependsOnSeatsOnly(c.Event, c.Seats)
 	case *shard.Claim:
 		f.certain = x.state.RefuseClaim(now, c, &f.answered)
+		// Only a claim for named seats of one event, with no further conditions, can always be judged without applying it.
 		f.mustBeCertain = !c.Buyer && len(c.Items) == 1 && !searches(&c.Items[0]) && !c.Same && c.Items[0].Orphans == seating.OrphansAllow &&
 			c.Txn == shard.Txn{} && x.m.dependsOnSeatsOnly(c.Items[0].Event, c.Items[0].Seats)
 	default:
@@ -133,17 +135,17 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	if f.isException(op, &want) {
 		return nil
 	}
-	invalid := false
+	keyNotReached := false
 	if c, ok := op.(*shard.Claim); ok {
-		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull)           // only the log checks the room for keys
-		invalid = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{} // checked before the key
+		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull)                 // only the log checks the room for keys
+		keyNotReached = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{} // checked before the key
 	}
 
 	// The key must have been known exactly if the command was a retry, and with the same result.
-	if known := want.Replayed || want.Err == inventory.ErrIdempotencyMismatch; f.known != known && !invalid {
+	if known := want.Replayed || want.Err == inventory.ErrIdempotencyMismatch; f.known != known && !keyNotReached {
 		return fmt.Errorf("%s\nits key is known: %v, model %v", show(op), f.known, known)
 	}
-	if f.known && !invalid {
+	if f.known && !keyNotReached {
 		f.recalled.Event = want.Event // for a claim with Any, only the claim knows the event
 		if err := CompareResult(op, f.recalled, want); err != nil {
 			return err
