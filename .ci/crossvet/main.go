@@ -78,6 +78,9 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 	if err != nil {
 		return nil, 0, err
 	}
+
+	// Count the packages themselves. The loader also returns each package compiled with its tests, with the ID "P [P.test]", and
+	// its generated test binary, "P.test".
 	for _, p := range roots {
 		if p.ID == p.PkgPath && !strings.HasSuffix(p.ID, ".test") {
 			count++
@@ -94,7 +97,8 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 				findings = append(findings, e.Error())
 			}
 		}
-		// Without their functions' bodies, other modules have unused imports. Analyzers would skip all that imports them.
+		// parse empties the functions of other modules, which leaves unused imports there. Clear those errors, because the
+		// analyzers would skip every package that depends on a package with errors.
 		p.Errors = nil
 		p.TypeErrors = nil
 		p.IllTyped = false
@@ -115,7 +119,9 @@ func analyze(roots []*packages.Package, own string) (findings []string, err erro
 		ids[p.ID] = true
 	}
 	roots = slices.DeleteFunc(roots, func(p *packages.Package) bool {
-		return strings.HasSuffix(p.ID, ".test") || ids[p.ID+" ["+p.ID+".test]"]
+		isTestBinary := strings.HasSuffix(p.ID, ".test")
+		hasTestVariant := ids[p.ID+" ["+p.ID+".test]"]
+		return isTestBinary || hasTestVariant
 	})
 	graph, err := checker.Analyze(vet.Suite, roots, nil)
 	if err != nil {

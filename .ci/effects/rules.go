@@ -8,6 +8,10 @@ import (
 	"strings"
 )
 
+// This file holds the two rules that keep a statement to one effect. First, the statement before the condition of an if or switch
+// may only declare variables or assign an error. Second, an assignment has one value on its right side, or two that belong
+// together.
+
 // A finding is a statement that breaks a rule.
 type finding struct {
 	statement ast.Node
@@ -22,7 +26,8 @@ const (
 // check returns the statements of file that break a rule.
 func check(file *ast.File) []finding {
 	var findings []finding
-	// A header relates two values by itself, as in `if got, want := f(), 3; got != want`.
+	// inHeader marks the statements in the header of an if, switch or for. They may assign two unrelated values, as in `if got,
+	// want := f(), 3; got != want`. Inspect visits a header before the statements in it.
 	inHeader := map[ast.Stmt]bool{}
 	checkCondition := func(init ast.Stmt) {
 		inHeader[init] = true

@@ -34,6 +34,8 @@ func run() error {
 	if err != nil {
 		return err
 	}
+
+	// With -pending, compare the tests in the source with the tests that have run.
 	if *pending {
 		ran, err := os.ReadFile(*ranFile)
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -45,6 +47,8 @@ func run() error {
 		}
 		return printPending(os.Stdout, tests, string(ran), minimums)
 	}
+
+	// Otherwise report on the output of go test. Record which tests ran, and the notes on failures, even if the run failed.
 	r := newReport(os.Stdout, minimums)
 	err = r.read(os.Stdin)
 	return errors.Join(err, appendTo(*ranFile, r.ran.String()), appendTo(*notesFile, r.notes.String()))

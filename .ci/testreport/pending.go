@@ -20,7 +20,8 @@ import (
 // This file finds the tests that no step of CI has run. It compares the tests that the source declares with the list of tests that have
 // run. Both name a test as "package test".
 
-// printPending prints each test that is not listed in ran. It also fails if a minimum number of rounds names a test that does not exist.
+// printPending prints each test that is not a line of ran. minimums are the entries of .ci/rounds, each of which demands a number
+// of random rounds from one property test. It returns an error if such an entry names a test that does not exist.
 func printPending(out io.Writer, tests []string, ran string, minimums []minimum) error {
 	for _, m := range minimums {
 		if !slices.ContainsFunc(tests, m.covers) {
@@ -38,8 +39,10 @@ func printPending(out io.Writer, tests []string, ran string, minimums []minimum)
 
 var moduleLine = regexp.MustCompile(`(?m)^module (\S+)`)
 
-// declaredTests returns "package test" for each test below root, sorted. It reads the source, because go test -list would link
-// every test binary, and would miss a file whose build tag no step uses.
+// declaredTests returns "package test" for each test below root, sorted. It covers the module at root and the files that are built
+// with tags or, if everywhere is set, all modules and all files.
+//
+// It reads the source, because go test -list would link every test binary, and would miss a file whose build tag no step uses.
 func declaredTests(root string, tags []string, everywhere bool) (tests []string, err error) {
 	source := build.Default
 	source.BuildTags = tags
@@ -64,6 +67,8 @@ func declaredTests(root string, tags []string, everywhere bool) (tests []string,
 			}
 			return nil
 		}
+
+		// Collect the tests of each test file that the build tags select.
 		if !strings.HasSuffix(name, "_test.go") {
 			return nil
 		}

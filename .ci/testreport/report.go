@@ -26,25 +26,35 @@ type event struct {
 
 // pkg is what is known about the tests of one package.
 type pkg struct {
-	passed, subtests int
-	failed, skipped  []string
-	running          map[string]bool
-	output           map[string][]string // by test; "" is the package's own
-	ended            string              // pass, fail, or skip if it has no test files; "" while it runs
-	rounds           map[string]int      // by test and measure, as in .ci/rounds
-	race             string              // the race detector's first report
-	raceEnded        bool
-	timeout          strings.Builder // the panic of go test's timeout, with the goroutine dump
+	// The results so far.
+	passed, subtests int             // the numbers of top-level tests and of subtests that passed
+	failed, skipped  []string        // names of tests and subtests
+	running          map[string]bool // the tests that have started and not ended
+	ended            string          // "pass", "fail", or "skip" if the package has no test files; "" while it runs
+
+	// output maps a test's name to its lines of output. The key "" holds the lines that belong to no test.
+	output map[string][]string
+
+	// rounds maps "test measure" to the number of random rounds that a property test has logged. The measure is what the test
+	// counts, such as seeds.
+	rounds map[string]int
+
+	// Reports of the Go runtime, which are picked out of the output of all tests.
+	race      string          // the race detector's first report
+	raceEnded bool            // race is complete
+	timeout   strings.Builder // the panic of go test's timeout, with the goroutine dump
 }
 
 // report collects the results of all packages.
 type report struct {
 	out      io.Writer
-	minimums []minimum
-	packages map[string]*pkg
-	problems int
-	ran      strings.Builder // a line "package test" for each test that has ended, so that no step retries a failed one
-	notes    strings.Builder
+	minimums []minimum       // how many rounds each property test must run
+	packages map[string]*pkg // by import path
+	problems int             // the number of calls to complain
+
+	// main appends these texts to the files of -ran and -notes.
+	ran   strings.Builder // a line "package test" for each test that has ended, so that no step retries a failed one
+	notes strings.Builder // a short summary of each failure
 }
 
 func newReport(out io.Writer, minimums []minimum) *report {
@@ -109,15 +119,17 @@ func (r *report) take(e event) {
 	}
 }
 
-// noteRace keeps the race detector's first report. Go files it under the test that wrote last, which may be one that passes.
+// noteRace collects the race detector's first report, line by line. go test attributes the report to the test that wrote last,
+// which may be a test that passes and whose output is dropped.
 func (p *pkg) noteRace(line string) {
-	if !p.raceEnded && (p.race != "" || strings.Contains(line, "WARNING: DATA RACE")) {
+	hasBegun := p.race != "" || strings.Contains(line, "WARNING: DATA RACE")
+	if hasBegun && !p.raceEnded {
 		p.race += line
 		p.raceEnded = strings.Contains(line, "==================")
 	}
 }
 
-// noteTimeout keeps the start of the goroutine dump after a timeout, which Go may also file under a test that has passed.
+// noteTimeout collects the start of the goroutine dump after a timeout. go test may attribute the dump to a test that has passed.
 func (p *pkg) noteTimeout(line string) {
 	const most = 64 << 10 // bytes
 	if n := p.timeout.Len(); n < most && (n > 0 || strings.HasPrefix(line, "panic: test timed out")) {
@@ -129,7 +141,8 @@ func (p *pkg) noteTimeout(line string) {
 func (r *report) endTest(p *pkg, e event) {
 	delete(p.running, e.Test)
 	test := e.Package + " " + e.Test
-	if !strings.Contains(e.Test, "/") {
+	isSubtest := strings.Contains(e.Test, "/")
+	if !isSubtest {
 		fmt.Fprintln(&r.ran, test)
 	}
 	switch {
@@ -140,8 +153,10 @@ func (r *report) endTest(p *pkg, e event) {
 		p.skipped = append(p.skipped, e.Test)
 		return
 	}
-	delete(p.output, e.Test) // saves memory
-	if strings.Contains(e.Test, "/") {
+
+	// The test has passed, so its output is no longer needed.
+	delete(p.output, e.Test)
+	if isSubtest {
 		p.subtests++
 		return
 	}
@@ -213,7 +228,7 @@ func (p *pkg) outputOf(test string) string {
 	before, end := lines[:len(lines)-most], lines[len(lines)-most:]
 	var own []string
 	for i, line := range before {
-		// A message may go on for a few lines.
+		// A test's message may span several lines, so also keep the four lines after the line that starts it.
 		if slices.ContainsFunc(before[max(0, i-4):i+1], testLine.MatchString) {
 			own = append(own, line)
 		}

@@ -11,10 +11,12 @@ import (
 // A property test repeats itself for a number of random rounds, and logs that number. The file .ci/rounds lists a minimum for each such
 // test, so that CI notices a test that has become shorter.
 
-// minimum is a line of .ci/rounds. measure names what is counted: an environment variable, or "rapid".
+// minimum is a line of .ci/rounds, whose four columns are the fields below.
 type minimum struct {
-	dir, test, measure string
-	rounds             int
+	dir     string // the package's directory in the repository
+	test    string
+	measure string // what is counted: the name of an environment variable, or "rapid" for the cases of the library rapid
+	rounds  int    // the lowest count that is accepted
 }
 
 // covers reports whether the line is about a test, given as "package test".
@@ -27,20 +29,21 @@ func readRounds(file string) (all []minimum, err error) {
 	}
 	text, err := os.ReadFile(file)
 	for line := range strings.Lines(string(text)) {
-		f := strings.Fields(line)
-		if len(f) == 0 || f[0] == "#" {
+		columns := strings.Fields(line)
+		if len(columns) == 0 || columns[0] == "#" {
 			continue
 		}
-		n, err := strconv.Atoi(f[len(f)-1])
-		if err != nil || len(f) != 4 {
+		n, err := strconv.Atoi(columns[len(columns)-1])
+		if err != nil || len(columns) != 4 {
 			return nil, fmt.Errorf("%s: invalid line: %s", file, line)
 		}
-		all = append(all, minimum{f[0], f[1], f[2], n})
+		all = append(all, minimum{dir: columns[0], test: columns[1], measure: columns[2], rounds: n})
 	}
 	return all, err
 }
 
-// roundsLine matches what property.FromEnv and rapid log.
+// roundsLine matches the two ways in which a test logs its rounds: "USHER_PROPTEST_SEEDS=200" from property.FromEnv, and "[rapid]
+// OK, passed 600 tests". Each alternative captures the measure and then the count.
 var roundsLine = regexp.MustCompile(`\.go:\d+: (USHER_PROPTEST_\w+)=(\d+)$|\[(rapid)\] OK, passed (\d+) tests`)
 
 // noteRounds records the number of rounds if an event's output states one.
@@ -52,6 +55,7 @@ func (p *pkg) noteRounds(e event) {
 
 	// Only one alternative of the pattern has matched, so the groups of the other are empty.
 	test, _, _ := strings.Cut(e.Test, "/")
-	n, _ := strconv.Atoi(m[2] + m[4])
-	p.rounds[test+" "+m[1]+m[3]] = n
+	measure := m[1] + m[3]
+	count, _ := strconv.Atoi(m[2] + m[4])
+	p.rounds[test+" "+measure] = count
 }

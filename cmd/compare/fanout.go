@@ -6,6 +6,9 @@ import "github.com/usherhq/usher/cmd/compare/internal/load"
 
 // fanOutRow returns the report's row for fan-out: how cheaply a gateway and the centrifuge library deliver each change to many
 // websockets. Clients and server share the machine, so the rate counts deliveries per second of the server's CPU time.
+//
+// The row also compares the memory of a websocket, and as a headline row it is measured for longer than others. Its goal is that
+// the gateway reaches 1.5 times the rate of centrifuge with default settings.
 func fanOutRow() row {
 	const watchers = 10_000
 	const withDefaults, tunedForMemory = false, true
@@ -18,12 +21,4 @@ func fanOutRow() row {
 			{name: "centrifuge, tuned for memory", load: load.CentrifugeFanOut("centrifuge, tuned for memory, deliveries per CPU second", watchers, tunedForMemory)},
 		},
 	}
-}
-
-// memoryText returns the load's memory use, as text to append to its rate. It returns "" if the row does not compare memory.
-func (r *results) memoryText(row row, l *load.Load) string {
-	if row.memoryOf == "" {
-		return ""
-	}
-	return ", " + r.spread(l, memory).Text(" bytes a "+row.memoryOf)
 }

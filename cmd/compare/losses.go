@@ -11,23 +11,15 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file detects performance regressions, called losses here, for --against. Each round measures this binary and an older binary
-// once. The two results are a pair, and the verdict rests on the pairs' ratios of new cost to old cost.
+// This file detects performance regressions, called losses here, for the flag --against, which names older usher binaries. Each
+// round runs every benchmark once with this binary and once with an older binary. The two results are a pair, and the verdict
+// rests on the pairs' ratios of new cost to old cost. A benchmark yields several metrics, of which only those marked as judged can
+// be losses.
 
 const (
 	minPairs  = 5   // needed for a verdict, because single runs on a shared machine vary by a third
 	tolerance = 1.2 // the highest median ratio that is not a loss
 )
-
-// isLoss reports whether ratios of new to old costs are beyond the tolerance, and above 1 in four of five pairs.
-func isLoss(ratios []float64) bool {
-	if len(ratios) < minPairs {
-		return false
-	}
-	beyondTolerance := report.NewSpread(ratios).Median > tolerance
-	mostPairsWorse := slices.Sorted(slices.Values(ratios))[len(ratios)/5] > 1
-	return beyondTolerance && mostPairsWorse
-}
 
 // judge returns a report with a table for each older binary. Only the first older binary is the baseline: the error lists each
 // judged metric that is a loss against it, or that was not measured.
@@ -39,7 +31,8 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 			for _, m := range b.metrics {
 				ours, theirs, ratios := r.pairs(b, m, binary)
 				ratio := report.NewSpread(ratios).Text(" ×")
-				switch judged := i == 0 && m.judged; {
+				isBaseline := i == 0
+				switch judged := isBaseline && m.judged; {
 				case judged && len(ratios) == 0:
 					losses = errors.Join(losses, fmt.Errorf("%s was not measured", m.name))
 				case judged && isLoss(ratios):
@@ -61,11 +54,24 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	return text, losses
 }
 
+// isLoss reports whether ratios of new to old costs are beyond the tolerance, and above 1 in four of five pairs.
+func isLoss(ratios []float64) bool {
+	if len(ratios) < minPairs {
+		return false
+	}
+	beyondTolerance := report.NewSpread(ratios).Median > tolerance
+	ascending := slices.Sorted(slices.Values(ratios))
+	mostPairsWorse := ascending[len(ratios)/5] > 1 // the lowest ratio after the best fifth
+	return beyondTolerance && mostPairsWorse
+}
+
 // pairs returns a metric's values for this binary and for the older binary, and their ratios. It skips rounds that lack either
 // value.
 func (r *results) pairs(b benchmark, m metric, binary string) (ours, theirs, ratios []float64) {
 	for _, round := range r.Rounds {
-		if now, old := m.of(round[b.name("")]), m.of(round[b.name(binary)]); now > 0 && old > 0 {
+		now := m.of(round[b.name(thisBinary)])
+		old := m.of(round[b.name(binary)])
+		if now > 0 && old > 0 {
 			ours = append(ours, now)
 			theirs = append(theirs, old)
 			ratios = append(ratios, now/old)

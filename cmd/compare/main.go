@@ -54,7 +54,8 @@ func main() {
 	// A second signal ends this process at once, and with it all that it started.
 	context.AfterFunc(ctx, stop)
 	var f flags
-	kong.Parse(&f, kong.Description("Measure Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge."), kong.Vars{"ids": newPlan(normal).ids(), "benchmarks": benchmarkIDs(benchmarks(normal))})
+	helpVars := kong.Vars{"ids": newPlan(normal).ids(), "benchmarks": benchmarkIDs(benchmarks(normal))}
+	kong.Parse(&f, kong.Description("Measure Usher beside Redis, Valkey, PostgreSQL, etcd, nginx and centrifuge."), helpVars)
 	if err := f.run(ctx, os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, "compare:", err)
 		os.Exit(1)
@@ -79,18 +80,21 @@ func (f *flags) run(ctx context.Context, out, progress io.Writer) error {
 	if len(f.Against) > 0 {
 		return f.runAgainst(ctx, out, progress)
 	}
-	p, err := newPlan(f.size()).only(f.Only)
+
+	// The plan lists the report's tables and pictures, and the loads that they need. If only some loads fail, there are still
+	// results to report.
+	chosen, err := newPlan(f.size()).only(f.Only)
 	if err != nil {
 		return err
 	}
-	r, err := f.results(ctx, p.loads(f.size()), progress)
-	if r == nil {
+	measured, err := f.results(ctx, chosen.loads(f.size()), progress)
+	if measured == nil {
 		return err
 	}
-	text := r.markdown(p)
+	text := measured.markdown(chosen)
 	fmt.Fprint(out, text)
 	if f.Out != "" {
-		err = errors.Join(err, r.writeOut(f.Out, text, p))
+		err = errors.Join(err, measured.writeOut(f.Out, text, chosen))
 	}
 	return err
 }

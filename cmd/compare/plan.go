@@ -12,8 +12,12 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
-// This file lists what the comparison measures. A load is one measurement of one system. The report is made of table rows, which
-// compare a load of Usher with its rivals, and of pictures, which plot series of loads.
+// This file lists what the comparison measures. A load is one measurement of one system, and loads.go has the functions that make
+// them, such as usherCallers. The report is made of table rows, which compare a load of Usher with its rivals, and of pictures,
+// which plot series of loads.
+//
+// In the labels, "library" means that the callers run in the engine's process, a lease is a short-lived lock on a seat, and a
+// lobby is a waiting room before its opening. "Hot" seats are few seats that all callers compete for.
 
 // plan lists the rows and pictures of a report. A load that several of them need is measured only once in a round.
 type plan struct {
@@ -24,9 +28,9 @@ type plan struct {
 // row compares Usher with others at one kind of work.
 type row struct {
 	id     string // for --only
-	work   string
+	work   string // the label in the report
 	usher  *load.Load
-	value  value
+	value  value // what is compared; the default is the rate
 	rivals []rival
 	// headline rows are measured for longer.
 	headline bool
@@ -45,8 +49,8 @@ const (
 	tailLatency              // the 99th percentile in milliseconds
 )
 
-// rival is what Usher is compared with: a load that is measured in the same rounds, a fixed rate, or the limit that
-// Usher's benchmark finds by itself.
+// rival is what Usher is compared with. It is a load that is measured in the same rounds, or a fixed target rate. If it has
+// neither, it is a limit that Usher's own benchmark measures, such as the latency of disk and network alone.
 type rival struct {
 	name   string
 	load   *load.Load
@@ -65,12 +69,14 @@ type picture struct {
 	headline bool
 }
 
+// curve is one system in a picture.
 type curve struct {
 	name   string
 	system int // its colour
 	points []point
 }
 
+// point is the load that is measured at one value of x.
 type point struct {
 	x    int
 	load *load.Load
@@ -114,6 +120,8 @@ func newPlan(size size) *plan {
 		leases = 48_000_000
 		tickets = 10_000_000
 	}
+
+	// Several rows share these two loads.
 	redis := redisCallers(4096)
 	http := usherAPI("http", "Usher, HTTP, 64 connections, 1 replica")
 	return &plan{
@@ -208,7 +216,8 @@ func (p *plan) only(ids []string) (*plan, error) {
 
 	// The id "readme" stands for all rows of the README's table.
 	if i := slices.Index(ids, "readme"); i >= 0 {
-		ids = slices.Concat(ids[:i], ids[i+1:], strings.Split((&plan{rows: realRows()}).ids(), ", "))
+		readme := &plan{rows: realRows()}
+		ids = slices.Concat(ids[:i], ids[i+1:], strings.Split(readme.ids(), ", "))
 		ids = slices.Compact(slices.Sorted(slices.Values(ids)))
 	}
 	subset := &plan{}
@@ -217,9 +226,9 @@ func (p *plan) only(ids []string) (*plan, error) {
 			subset.rows = append(subset.rows, r)
 		}
 	}
-	for _, o := range p.pictures {
-		if slices.Contains(ids, o.id) {
-			subset.pictures = append(subset.pictures, o)
+	for _, picture := range p.pictures {
+		if slices.Contains(ids, picture.id) {
+			subset.pictures = append(subset.pictures, picture)
 		}
 	}
 	if len(subset.rows)+len(subset.pictures) < len(ids) {
@@ -234,8 +243,8 @@ func (p *plan) ids() string {
 	for _, r := range p.rows {
 		ids = append(ids, r.id)
 	}
-	for _, p := range p.pictures {
-		ids = append(ids, p.id)
+	for _, picture := range p.pictures {
+		ids = append(ids, picture.id)
 	}
 	return strings.Join(ids, ", ")
 }
@@ -266,13 +275,13 @@ func (p *plan) loads(size size) (all []timedLoad) {
 			add(o.load, d)
 		}
 	}
-	for _, p := range p.pictures {
+	for _, picture := range p.pictures {
 		d := forPicture
-		if p.headline {
+		if picture.headline {
 			d = forHeadline
 		}
-		for _, l := range p.curves {
-			for _, at := range l.points {
+		for _, curve := range picture.curves {
+			for _, at := range curve.points {
 				add(at.load, d)
 			}
 		}
@@ -295,71 +304,14 @@ func mapRow(id string, seats int) row {
 	usher := func(from load.MapPort) *load.Load {
 		return load.UsherMap(fmt.Sprintf("Usher, %s, from %s", what, from), seats, from)
 	}
+	const tuned, debianDefaults = true, false
 	return row{
 		id: id, work: "GET of a " + what + " from a gateway", usher: usher(load.GatewayPort),
 		rivals: []rival{
-			{name: "nginx, tuned", load: load.NginxFile("nginx, tuned, "+what, seats, true), goal: 0.8},
-			{name: "nginx, Debian's settings", load: load.NginxFile("nginx, "+what, seats, false), goal: 0.8},
+			{name: "nginx, tuned", load: load.NginxFile("nginx, tuned, "+what, seats, tuned), goal: 0.8},
+			{name: "nginx, Debian's settings", load: load.NginxFile("nginx, "+what, seats, debianDefaults), goal: 0.8},
 			{name: string(load.MainPort), load: usher(load.MainPort)},
 			{name: string(load.APIPort), load: usher(load.APIPort)},
 		},
 	}
-}
-
-func usherClaims(name string, args ...string) *load.Load {
-	return load.UsherBench{Args: append([]string{"claims"}, args...), Timed: true, Rate: "attempts_per_second"}.Load(name)
-}
-
-func usherCallers(callers, replicas int) *load.Load {
-	return usherClaims(fmt.Sprintf("Usher, callers: %d, replicas: %d", callers, replicas), "--clients", strconv.Itoa(callers), "--nodes", strconv.Itoa(replicas))
-}
-
-func usherEvents(events int) *load.Load {
-	if events == 1 {
-		return usherCallers(4096, 3)
-	}
-	return usherClaims(fmt.Sprintf("Usher, callers: 4096, events: %d", events), "--clients", "4096", "--on-sale", strconv.Itoa(events))
-}
-
-// usherMany returns a load whose callers send 256 claims in each call.
-func usherMany(events int) *load.Load {
-	return usherClaims(fmt.Sprintf("Usher, claims in a call: 256, events: %d", events), "--batch", "256", "--on-sale", strconv.Itoa(events))
-}
-
-func usherHot(seats int) *load.Load {
-	return usherClaims(fmt.Sprintf("Usher, hot seats: %d", seats), "--hot", strconv.Itoa(seats))
-}
-
-func usherLeases(name string, attempts int, args ...string) *load.Load {
-	return load.UsherBench{Args: append([]string{"lease", "--attempts", strconv.Itoa(attempts)}, args...), Rate: "attempts_per_second"}.Load(name)
-}
-
-func usherAPI(way, name string) *load.Load {
-	return load.UsherBench{Args: []string{"api", "--over", way}, Timed: true, Section: strings.ReplaceAll(way, "-", "_"), Rate: "claims_per_second"}.Load(name)
-}
-
-// redisCallers returns a load whose callers share connections, each of which pipelines up to 128 requests.
-func redisCallers(callers int) *load.Load {
-	r := load.RedisLease{Callers: callers, Pipeline: 128, Seats: load.ManySeats, TTL: longTTL}
-	return r.Load(fmt.Sprintf("Redis, callers: %d", callers))
-}
-
-func redisPipelined(by int) *load.Load {
-	r := load.RedisLease{Callers: 64 * by, Pipeline: by, Seats: load.ManySeats, TTL: longTTL}
-	return r.Load(fmt.Sprintf("Redis, 64 connections, pipelined by %d", by))
-}
-
-func redisHot(seats int) *load.Load {
-	r := load.RedisLease{Callers: 4096, Pipeline: 128, Seats: seats, TTL: hotTTL}
-	return r.Load(fmt.Sprintf("Redis, hot seats: %d", seats))
-}
-
-func postgresCallers(callers int) *load.Load {
-	return load.PostgresClaims(fmt.Sprintf("PostgreSQL, callers: %d", callers), callers)
-}
-
-func etcdCallers(callers int) *load.Load { return etcdNodes(3, callers) }
-
-func etcdNodes(nodes, callers int) *load.Load {
-	return load.EtcdClaims(fmt.Sprintf("etcd, callers: %d, nodes: %d", callers, nodes), nodes, callers)
 }

@@ -9,8 +9,34 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file defines the rows of the README's performance table. A "real" claim has all the features of a real on-sale: a pair of
-// seats, a waiting room admission, a ticket type, a per-holder limit and an idempotency key.
+// This file defines the rows of the README's performance table. A row compares a load of Usher, which is one measurement, with the
+// loads of its rivals, Redis and PostgreSQL. A "real" claim has all the features of a real on-sale: a pair of seats, a waiting
+// room admission, a ticket type, a per-holder limit and an idempotency key.
+
+// realRows returns the rows that compare real claims. The rows in which every system is behind a socket come first.
+func realRows() []row {
+	const socket, library = "Over a socket", "As a library"
+	batch := way{where: socket, how: "batched", bench: overSocket("batch"), batched: true}
+	websocket := way{where: socket, how: "one per call", bench: overSocket("websocket")}
+	http := way{where: socket, how: "one per round trip", bench: overSocket("http"), lone: true}
+	holdMany := way{where: library, how: "batched", bench: asLibrary("--real", "--batch", "256"), batched: true}
+	hold := way{where: library, how: "one per call", bench: asLibrary("--real")}
+
+	// Each row has an id for --only, a kind of claim, and a goal: how many times Redis's rate Usher should reach.
+	const named, best = false, true
+	const noGoal = 0
+	return []row{
+		batch.row("socket-many", named, 2),
+		batch.row("socket-best-many", best, noGoal),
+		websocket.row("socket", named, noGoal),
+		websocket.row("socket-best", best, noGoal),
+		http.row("socket-http", named, 0.7),
+		holdMany.row("real-many", named, 3),
+		holdMany.row("best-many", best, noGoal),
+		hold.row("real", named, noGoal),
+		hold.row("best", best, noGoal),
+	}
+}
 
 // way describes how claims reach Usher's three replicas, so that the rivals can be called in a comparable way.
 type way struct {
@@ -26,26 +52,9 @@ func overSocket(over string) load.UsherBench {
 	return load.UsherBench{Args: []string{"api", "--real", "--nodes", "3", "--over", over, "--senders", "4"}, Timed: true, Section: over, Rate: "claims_per_second"}
 }
 
+// asLibrary returns the benchmark that calls the engine in its own process, with the given flags.
 func asLibrary(args ...string) load.UsherBench {
 	return load.UsherBench{Args: append([]string{"claims"}, args...), Timed: true, Rate: "wins_per_second"}
-}
-
-// realRows returns the rows that compare real claims. The rows in which every system is behind a socket come first.
-func realRows() []row {
-	const socket, library = "Over a socket", "As a library"
-	batch := way{where: socket, how: "batched", bench: overSocket("batch"), batched: true}
-	websocket := way{where: socket, how: "one per call", bench: overSocket("websocket")}
-	http := way{where: socket, how: "one per round trip", bench: overSocket("http"), lone: true}
-	holdMany := way{where: library, how: "batched", bench: asLibrary("--real", "--batch", "256"), batched: true}
-	hold := way{where: library, how: "one per call", bench: asLibrary("--real")}
-	const named, best = false, true
-	return []row{
-		batch.row("socket-many", named, 2), batch.row("socket-best-many", best, 0),
-		websocket.row("socket", named, 0), websocket.row("socket-best", best, 0),
-		http.row("socket-http", named, 0.7),
-		holdMany.row("real-many", named, 3), holdMany.row("best-many", best, 0),
-		hold.row("real", named, 0), hold.row("best", best, 0),
-	}
 }
 
 // row returns the row that compares Usher, called in this way, with Redis and PostgreSQL. Only claims that win are counted. best
@@ -73,7 +82,8 @@ func (w way) row(id string, best bool, goal float64) row {
 		postgres.Batch = 256
 		postgresName = "PostgreSQL, 256 in a transaction"
 		if best {
-			postgres.Connections = 2 // each search steps over the rows that the other open transactions have sold
+			// Use fewer connections, because each search must skip the rows that the other open transactions have sold.
+			postgres.Connections = 2
 		}
 	}
 	work := w.where + ": " + what + ", " + w.how
@@ -94,7 +104,8 @@ func (r *results) realTable(p *plan) string {
 			continue
 		}
 		cells := []string{real.work}
-		for _, l := range []*load.Load{real.usher, real.rivals[0].load, real.rivals[1].load} {
+		redis, postgres := real.rivals[0], real.rivals[1]
+		for _, l := range []*load.Load{real.usher, redis.load, postgres.load} {
 			cell := "not measured"
 			if rate := r.spread(l, perSecond).Median; rate > 0 {
 				cell = report.Number(rate) + " /s"

@@ -16,115 +16,13 @@ import (
 )
 
 // This file implements --against, which compares this usher binary with older releases instead of other systems. It lists the
-// benchmarks; losses.go decides whether their results are regressions.
+// benchmarks and runs them; losses.go decides whether their results are regressions.
+//
+// A load is one measurement of one binary. A real claim has the features of a real on-sale, such as an admission and an
+// idempotency key, and a plain claim is the benchmark's default, without them.
 
-// benchmark is a load that is measured with this binary and with older ones.
-type benchmark struct {
-	id      string // for --only
-	load    func(name, binary string) *load.Load
-	time    time.Duration
-	metrics []metric
-	plain   bool // every release can run it
-	extra   bool // it runs only if --only names it
-}
-
-// metric is one number of a benchmark.
-type metric struct {
-	name, unit string
-	of         func(load.Figures) float64
-	judged     bool // a rise counts as a regression; false for rates and latencies, which are too noisy
-}
-
-// cost returns a function that reads the named cost from a load's results.
-func cost(name string) func(load.Figures) float64 {
-	return func(f load.Figures) float64 { return f.Costs[name] }
-}
-
-// benchmarks returns all benchmarks that --against can run.
-func benchmarks(size size) []benchmark {
-	api := func(over, nodes string) load.UsherBench {
-		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Section: over, Rate: "claims_per_second"}
-	}
-	return append([]benchmark{
-		crowdBenchmark("crowd", size, false),
-		crowdBenchmark("crowd-tls", size, true),
-		claimsBenchmark("socket-http", "A real claim over HTTP, with the client, 1 replica", api("http", "1")),
-		claimsBenchmark("socket-many", "Real claims in batches over HTTP, with the client", api("batch", "3")),
-		claimsBenchmark("real-many", "Real claims in batches", asLibrary("--real", "--batch", "256")),
-		claimsBenchmark("real", "Real claims, one per call", asLibrary("--real")),
-		claimsBenchmark("many", "Plain claims in batches", asLibrary("--batch", "256")),
-		claimsBenchmark("claims", "Plain claims, one per call", asLibrary()),
-		{
-			id: "idle", time: 3 * time.Second, extra: true, load: load.UsherIdle,
-			metrics: []metric{{"Three idle nodes with 8 groups", " cores", cost(load.CPU), false}},
-		},
-	}, tripBenchmarks()...)
-}
-
-// claimsBenchmark returns a benchmark that reports the CPU time of a claim, which is judged, and the rate of claims.
-func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
-	return benchmark{
-		id: id, time: 2 * time.Second, plain: !slices.Contains(bench.Args, "--real"),
-		metrics: []metric{{work + ": CPU", " µs", cost(load.CPU), true}, {work + ": rate", " /s", perSecond, false}},
-		load: func(name, binary string) *load.Load {
-			bench.Binary = binary
-			return bench.Load(name)
-		},
-	}
-}
-
-// crowdBenchmark returns a benchmark that reports what each phase of "usher bench crowd" costs the gateway and the nodes.
-func crowdBenchmark(id string, size size, tls bool) benchmark {
-	people := 30_000
-	connected := 5_000
-	watchers := 10_000
-	if size == quick {
-		people = people / 10
-		connected = connected / 10
-		watchers = watchers / 10
-	}
-	flags := strings.Fields(fmt.Sprintf("--people %d --connected %d --watchers %d --admissions 100", people, connected, watchers))
-	with := ""
-	if tls {
-		flags = append(flags, "--tls")
-		with = ", with TLS"
-	}
-	b := benchmark{id: id, time: 4 * time.Second, extra: tls, load: func(name, binary string) *load.Load { return load.UsherCrowd(name, binary, flags...) }}
-	for _, p := range []struct {
-		phase, work, unit string
-		judged            bool
-	}{
-		{"lobby", "A join", " µs", true},
-		{"places", "A place after the draw, as the page reads it", " µs", true},
-		{"tickets", "A place by its ticket", " µs", true},
-		{"connect", "Opening a websocket that follows a ticket", " µs", true},
-		{"pages", "The same with settings and holder", " µs", true},
-		{"claims", "A real claim through a gateway", " µs", true},
-		{"live maps", fmt.Sprintf("Live maps for %d,000 watchers of 100 claims a second", watchers/1000), " cores", true},
-		{"quiet maps", "The same without claims", " cores", false},
-		{"idle", "Idle", " cores", false},
-	} {
-		for _, tier := range []string{"gateway", "nodes"} {
-			// During the phase "live maps", the nodes only process claims. The more CPU the gateway takes from them, the more
-			// claims they pack into a log entry, and the cheaper they seem. That number is therefore not judged.
-			judged := p.judged && (p.phase != "live maps" || tier != "nodes")
-			b.metrics = append(b.metrics, metric{p.work + with + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})
-		}
-	}
-	b.metrics = append(b.metrics, metric{"Age of live maps" + with + ": p50", " ms", p50, false}, metric{"Age of live maps" + with + ": p99", " ms", p99, false})
-	return b
-}
-
-func benchmarkIDs(all []benchmark) string {
-	var ids []string
-	for _, b := range all {
-		ids = append(ids, b.id)
-	}
-	return strings.Join(ids, ", ")
-}
-
-// name returns the key of the benchmark's results for a binary. The empty string stands for the binary under test.
-func (b benchmark) name(binary string) string { return b.id + ", " + cmp.Or(binary, "this binary") }
+// thisBinary stands for the binary under test, wherever the path of an older binary could stand.
+const thisBinary = ""
 
 // runAgainst measures this binary and the older ones, and prints the comparison. A regression is returned as an error.
 func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
@@ -139,13 +37,13 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 		return fmt.Errorf("--only %s: with --against there are only %s", strings.Join(f.Only, ","), benchmarkIDs(benchmarks(normal)))
 	}
 
-	// Every benchmark runs with the first older binary and with this binary (""). Further releases run only the plain ones.
+	// Every benchmark runs with the first older binary and with this binary. Further releases run only the plain ones.
 	var loads []timedLoad
 	for _, b := range chosen {
 		if f.Quick {
 			b.time /= 4
 		}
-		binaries := []string{f.Against[0], ""}
+		binaries := []string{f.Against[0], thisBinary}
 		if b.plain {
 			binaries = append(binaries, f.Against[1:]...)
 		}
@@ -166,3 +64,121 @@ func (f *flags) runAgainst(ctx context.Context, out, progress io.Writer) error {
 	}
 	return errors.Join(err, losses)
 }
+
+// benchmark is a load that is measured with this binary and with older ones.
+type benchmark struct {
+	id      string // for --only
+	load    func(name, binary string) *load.Load
+	time    time.Duration // how long one measurement runs
+	metrics []metric
+	plain   bool // it makes plain claims, which every release can run
+	extra   bool // it runs only if --only names it
+}
+
+// metric is one number of a benchmark.
+type metric struct {
+	name, unit string
+	of         func(load.Figures) float64
+	judged     bool // a rise counts as a regression; false for rates and latencies, which are too noisy
+}
+
+// cost returns a function that reads the named cost from a load's results.
+func cost(name string) func(load.Figures) float64 {
+	return func(f load.Figures) float64 { return f.Costs[name] }
+}
+
+// benchmarks returns all benchmarks that --against can run.
+func benchmarks(size size) []benchmark {
+	api := func(over, nodes string) load.UsherBench {
+		return load.UsherBench{Args: []string{"api", "--real", "--over", over, "--nodes", nodes}, Timed: true, Section: over, Rate: "claims_per_second"}
+	}
+	const plainHTTP, withTLS = false, true
+	return append([]benchmark{
+		crowdBenchmark("crowd", size, plainHTTP),
+		crowdBenchmark("crowd-tls", size, withTLS),
+		claimsBenchmark("socket-http", "A real claim over HTTP, with the client, 1 replica", api("http", "1")),
+		claimsBenchmark("socket-many", "Real claims in batches over HTTP, with the client", api("batch", "3")),
+		claimsBenchmark("real-many", "Real claims in batches", asLibrary("--real", "--batch", "256")),
+		claimsBenchmark("real", "Real claims, one per call", asLibrary("--real")),
+		claimsBenchmark("many", "Plain claims in batches", asLibrary("--batch", "256")),
+		claimsBenchmark("claims", "Plain claims, one per call", asLibrary()),
+		{
+			id: "idle", time: 3 * time.Second, extra: true, load: load.UsherIdle,
+			metrics: []metric{{name: "Three idle nodes with 8 groups", unit: " cores", of: cost(load.CPU)}},
+		},
+	}, tripBenchmarks()...)
+}
+
+// claimsBenchmark returns a benchmark that reports the CPU time of a claim, which is judged, and the rate of claims.
+func claimsBenchmark(id, work string, bench load.UsherBench) benchmark {
+	return benchmark{
+		id: id, time: 2 * time.Second, plain: !slices.Contains(bench.Args, "--real"),
+		metrics: []metric{
+			{name: work + ": CPU", unit: " µs", of: cost(load.CPU), judged: true},
+			{name: work + ": rate", unit: " /s", of: perSecond},
+		},
+		load: func(name, binary string) *load.Load {
+			bench.Binary = binary
+			return bench.Load(name)
+		},
+	}
+}
+
+// crowdBenchmark returns a benchmark that reports what each phase of "usher bench crowd" costs the gateway and the nodes.
+func crowdBenchmark(id string, size size, tls bool) benchmark {
+	people := 30_000
+	connected := 5_000
+	watchers := 10_000
+	if size == quick {
+		people = people / 10
+		connected = connected / 10
+		watchers = watchers / 10
+	}
+	flags := strings.Fields(fmt.Sprintf("--people %d --connected %d --watchers %d --admissions 100", people, connected, watchers))
+	tlsLabel := ""
+	if tls {
+		flags = append(flags, "--tls")
+		tlsLabel = ", with TLS"
+	}
+	b := benchmark{id: id, time: 4 * time.Second, extra: tls, load: func(name, binary string) *load.Load { return load.UsherCrowd(name, binary, flags...) }}
+
+	// Each phase yields two metrics: the CPU time of the gateway, and that of the nodes. phase is the name in the benchmark's
+	// output, and work is the label in the report.
+	for _, p := range []struct {
+		phase, work, unit string
+		judged            bool
+	}{
+		{"lobby", "A join", " µs", true},
+		{"places", "A place after the draw, as the page reads it", " µs", true},
+		{"tickets", "A place by its ticket", " µs", true},
+		{"connect", "Opening a websocket that follows a ticket", " µs", true},
+		{"pages", "The same with settings and holder", " µs", true},
+		{"claims", "A real claim through a gateway", " µs", true},
+		{"live maps", fmt.Sprintf("Live maps for %d,000 watchers of 100 claims a second", watchers/1000), " cores", true},
+		{"quiet maps", "The same without claims", " cores", false},
+		{"idle", "Idle", " cores", false},
+	} {
+		for _, tier := range []string{"gateway", "nodes"} {
+			// During the phase "live maps", the nodes only process claims. The more CPU the gateway takes from them, the more
+			// claims they pack into a log entry, and the cheaper they seem. That number is therefore not judged.
+			judged := p.judged && (p.phase != "live maps" || tier != "nodes")
+			b.metrics = append(b.metrics, metric{p.work + tlsLabel + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})
+		}
+	}
+	b.metrics = append(b.metrics,
+		metric{name: "Age of live maps" + tlsLabel + ": p50", unit: " ms", of: p50},
+		metric{name: "Age of live maps" + tlsLabel + ": p99", unit: " ms", of: p99},
+	)
+	return b
+}
+
+func benchmarkIDs(all []benchmark) string {
+	var ids []string
+	for _, b := range all {
+		ids = append(ids, b.id)
+	}
+	return strings.Join(ids, ", ")
+}
+
+// name returns the key of the benchmark's results for a binary. binary is a path, or thisBinary.
+func (b benchmark) name(binary string) string { return b.id + ", " + cmp.Or(binary, "this binary") }

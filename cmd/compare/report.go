@@ -14,8 +14,41 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/report"
 )
 
-// This file turns the measured rounds into Markdown tables and SVG pictures. A load is one measurement of one system. A row of the
-// plan compares Usher's load with its rivals. Every number is reported as a spread: its median, lowest and highest over the rounds.
+// This file turns the measured rounds into Markdown tables and SVG pictures.
+//
+// A load is one measurement of one system, and a round runs every load once. The plan lists what to report: rows, each of which
+// compares a load of Usher with its rivals, and pictures, which plot curves of loads. A row compares one value, either a rate or a
+// latency. Every number is reported as a spread: its median, lowest and highest over the rounds. A median of 0 means that the load
+// was not measured.
+
+// markdown returns the report in the form that the manual uses: the comparisons, and then a table of every load.
+func (r *results) markdown(p *plan) string {
+	var b strings.Builder
+	b.WriteString(r.heading(r.systems()))
+	b.WriteString("Redis and PostgreSQL are single nodes without replicas, behind a loopback socket. Usher commits on three replicas unless a row " +
+		"says otherwise. As a library, it has no socket between itself and its callers. In the rows that name a number of nodes, every " +
+		"server is a process of its own, and the CPU time is that of all servers. Elsewhere it includes Usher's clients.\n\n")
+
+	// The table of the README comes first, and then the comparison of Usher with each rival.
+	b.WriteString(r.realTable(p))
+	if rows := r.compared(p); len(rows) > 0 {
+		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
+		b.WriteByte('\n')
+	}
+
+	// The last table lists every load. The plan's size decides only how long loads run, so any size will do here.
+	var rows [][]string
+	for _, l := range p.loads(normal) {
+		if s := r.spread(l.Load, perSecond); s.Median > 0 {
+			rows = append(rows, []string{
+				l.Name, s.Text(" /s"), optionalText(r.spread(l.Load, p50), " ms"), optionalText(r.spread(l.Load, p99), " ms"),
+				optionalText(r.spread(l.Load, cost(load.CPU)), " µs"),
+			})
+		}
+	}
+	b.WriteString(report.Table([]string{"measured", "a second", "p50", "p99", "CPU time of a claim"}, rows))
+	return b.String()
+}
 
 // spread summarizes one number of a load's results, over all rounds in which the load succeeded.
 func (r *results) spread(l *load.Load, value func(load.Figures) float64) report.Spread {
@@ -51,8 +84,8 @@ func (v value) unit() string {
 	return " /s"
 }
 
-// figure returns the rival's number in a round, or 0 if it is missing. A rival without a load is a fixed target, or else the limit
-// that Usher's own benchmark has measured.
+// figure returns the rival's number in a round, or 0 if it is missing. A rival without a load is either a fixed target or a limit
+// that Usher's own benchmark has measured: the rate of a server that does no work, or the latency of disk and network alone.
 func (o rival) figure(r row, round map[string]load.Figures) float64 {
 	switch {
 	case o.load != nil:
@@ -72,31 +105,6 @@ func (r *results) heading(beside string) string {
 		rounds = fmt.Sprintf("Medians of %d rounds in which all take turns, with the lowest and the highest", n)
 	}
 	return fmt.Sprintf("Measured on %s, on %s, beside %s. %s.\n\n", r.Started.Format("2 January 2006"), r.Machine, beside, rounds)
-}
-
-// markdown returns the report in the form that the manual uses: the comparisons, and then a table of every load.
-func (r *results) markdown(p *plan) string {
-	var b strings.Builder
-	b.WriteString(r.heading(r.systems()))
-	b.WriteString("Redis and PostgreSQL are single nodes without replicas, behind a loopback socket. Usher commits on three replicas unless a row " +
-		"says otherwise. As a library, it has no socket between itself and its callers. In the rows that name a number of nodes, every " +
-		"server is a process of its own, and the CPU time is that of all servers. Elsewhere it includes Usher's clients.\n\n")
-	b.WriteString(r.realTable(p))
-	if rows := r.compared(p); len(rows) > 0 {
-		b.WriteString(report.Table([]string{"work", "Usher", "beside it", "ratio", "goal"}, rows))
-		b.WriteByte('\n')
-	}
-	var rows [][]string
-	for _, l := range p.loads(normal) {
-		if s := r.spread(l.Load, perSecond); s.Median > 0 {
-			rows = append(rows, []string{
-				l.Name, s.Text(" /s"), optionalText(r.spread(l.Load, p50), " ms"), optionalText(r.spread(l.Load, p99), " ms"),
-				optionalText(r.spread(l.Load, cost(load.CPU)), " µs"),
-			})
-		}
-	}
-	b.WriteString(report.Table([]string{"measured", "a second", "p50", "p99", "CPU time of a claim"}, rows))
-	return b.String()
 }
 
 func optionalText(s report.Spread, unit string) string {
@@ -122,20 +130,22 @@ func (r *results) compared(p *plan) (table [][]string) {
 		if ours.Median == 0 {
 			continue
 		}
-		figure := ours.Text(row.value.unit()) + r.memoryText(row, row.usher)
+		ourText := ours.Text(row.value.unit()) + r.memoryText(row, row.usher)
 		work := row.work
 		if bytes := r.spread(row.usher, memory); row.maxBytes > 0 {
-			figure += ", " + bytes.Text(" bytes a ticket")
+			ourText += ", " + bytes.Text(" bytes a ticket")
 		}
-		for _, o := range row.rivals {
-			theirs, ratios := r.against(row, o)
+		for _, rival := range row.rivals {
+			theirs, ratios := r.against(row, rival)
 			if theirs.Median == 0 {
 				continue
 			}
-			table = append(table, []string{work, figure, o.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, o.load), ratios.Text(" ×"), o.verdict(row, ratios.Median)})
+			theirText := rival.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, rival.load)
+			table = append(table, []string{work, ourText, theirText, ratios.Text(" ×"), rival.verdict(row, ratios.Median)})
+
 			// Only the first rival's row names the work and the metric.
 			work = ""
-			figure = ""
+			ourText = ""
 		}
 	}
 	return table
@@ -175,21 +185,21 @@ func (o rival) verdict(r row, ratio float64) string {
 // pictures returns the plan's pictures by id, filled with the measured points. Empty curves and pictures are left out.
 func (r *results) pictures(p *plan) map[string]report.Picture {
 	all := map[string]report.Picture{}
-	for _, from := range p.pictures {
-		to := report.Picture{Title: from.title, Work: from.work, X: from.x}
-		for _, l := range from.curves {
-			drawn := report.Curve{Name: l.name, System: l.system}
-			for _, at := range l.points {
+	for _, planned := range p.pictures {
+		picture := report.Picture{Title: planned.title, Work: planned.work, X: planned.x}
+		for _, curve := range planned.curves {
+			drawn := report.Curve{Name: curve.name, System: curve.system}
+			for _, at := range curve.points {
 				if s := r.spread(at.load, perSecond); s.Median > 0 {
 					drawn.Points = append(drawn.Points, report.Point{X: float64(at.x), Rate: s, P50: r.spread(at.load, p50), P99: r.spread(at.load, p99)})
 				}
 			}
 			if len(drawn.Points) > 0 {
-				to.Curves = append(to.Curves, drawn)
+				picture.Curves = append(picture.Curves, drawn)
 			}
 		}
-		if len(to.Curves) > 0 {
-			all[from.id] = to
+		if len(picture.Curves) > 0 {
+			all[planned.id] = picture
 		}
 	}
 	return all
@@ -198,18 +208,18 @@ func (r *results) pictures(p *plan) map[string]report.Picture {
 // ratios returns how many times as fast Usher is as each rival.
 func (r *results) ratios(p *plan) (all []report.Ratio) {
 	for _, row := range p.rows {
-		for _, o := range row.rivals {
-			_, s := r.against(row, o)
-			if s.Median == 0 {
+		for _, rival := range row.rivals {
+			_, measured := r.against(row, rival)
+			if measured.Median == 0 {
 				continue
 			}
-			ratio := report.Ratio{Name: row.work + ": " + o.name, Times: s, Goal: o.goal}
+			ratio := report.Ratio{Name: row.work + ": " + rival.name, Times: measured, Goal: rival.goal}
 
 			// A lower latency is better, so invert its ratio.
 			if row.value != rate {
-				ratio.Times = report.Spread{Median: 1 / s.Median, Low: 1 / s.High, High: 1 / s.Low}
-				if o.goal > 0 {
-					ratio.Goal = 1 / o.goal
+				ratio.Times = report.Spread{Median: 1 / measured.Median, Low: 1 / measured.High, High: 1 / measured.Low}
+				if rival.goal > 0 {
+					ratio.Goal = 1 / rival.goal
 				}
 			}
 			all = append(all, ratio)
@@ -234,4 +244,12 @@ func (r *results) writeOut(dir, text string, p *plan) error {
 		}
 	}
 	return os.WriteFile(filepath.Join(dir, "compare.md"), []byte(text), 0o644)
+}
+
+// memoryText returns the load's memory use, as text to append to its rate. It returns "" if the row does not compare memory.
+func (r *results) memoryText(row row, l *load.Load) string {
+	if row.memoryOf == "" {
+		return ""
+	}
+	return ", " + r.spread(l, memory).Text(" bytes a "+row.memoryOf)
 }

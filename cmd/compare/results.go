@@ -56,13 +56,19 @@ func readResults(paths []string) (*results, error) {
 		}
 		if all == nil {
 			all = &r
-		} else if r.Machine != all.Machine || r.Usher != all.Usher || !maps.Equal(r.Programs, all.Programs) || !slices.Equal(r.Against, all.Against) {
+		} else if !r.sameConditions(all) {
 			return nil, fmt.Errorf("%s and %s are from different machines or versions: report each by itself", paths[0], path)
 		} else {
 			all.Rounds = append(all.Rounds, r.Rounds...)
 		}
 	}
 	return all, nil
+}
+
+// sameConditions reports whether two runs were made on the same machine, with the same versions of all programs.
+func (r *results) sameConditions(other *results) bool {
+	return r.Machine == other.Machine && r.Usher == other.Usher &&
+		maps.Equal(r.Programs, other.Programs) && slices.Equal(r.Against, other.Against)
 }
 
 // thisMachine names the CPU, the memory and the kernel.

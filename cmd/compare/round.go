@@ -26,10 +26,10 @@ const maxTime = 15 * time.Minute
 
 // runner measures all loads, round by round.
 type runner struct {
-	lab      *process.Lab
+	lab      *process.Lab // starts the servers, in a temporary directory
 	loads    []timedLoad
 	progress io.Writer
-	failed   []error
+	failed   []error // an error for each load that has failed
 }
 
 // round measures each load once, one at a time, and returns the results by the load's name. Every second round runs in reverse
@@ -42,19 +42,19 @@ func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, err
 	}
 	for i, l := range order {
 		start := time.Now()
-		f, err := r.measure(ctx, l)
+		figures, err := r.measure(ctx, l)
 		if ctx.Err() != nil {
 			return nil, errors.New("interrupted")
 		}
-		took := fmt.Sprintf("round %d, %d of %d, %.1f s: %s:", n+1, i+1, len(order), time.Since(start).Seconds(), l.Name)
+		label := fmt.Sprintf("round %d, %d of %d, %.1f s: %s:", n+1, i+1, len(order), time.Since(start).Seconds(), l.Name)
 		if err != nil {
-			fmt.Fprintln(r.progress, took, "FAILED:", err)
+			fmt.Fprintln(r.progress, label, "FAILED:", err)
 			r.failed = append(r.failed, fmt.Errorf("%s: %w", l.Name, err))
 			r.loads = slices.DeleteFunc(r.loads, func(o timedLoad) bool { return o.Name == l.Name })
 			continue
 		}
-		fmt.Fprintf(r.progress, "%s %s /s, p50 %s ms, p99 %s ms\n", took, report.Number(f.PerSecond), report.Number(f.P50), report.Number(f.P99))
-		found[l.Name] = f
+		fmt.Fprintf(r.progress, "%s %s /s, p50 %s ms, p99 %s ms\n", label, report.Number(figures.PerSecond), report.Number(figures.P50), report.Number(figures.P99))
+		found[l.Name] = figures
 	}
 	return found, nil
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/usherhq/usher/cmd/compare/internal/load"
 )
 
+// This file defines the report's rows for hotel stays. A row compares one measurement of Usher with one of its rival, PostgreSQL.
+
 // stayRows returns the report's rows that compare Usher with PostgreSQL at selling hotel stays: claims of 1 to 7 nights, in a hotel
 // of 500 rooms with a year on sale. Only claims that win are counted. PostgreSQL gets many claims in a transaction only where Usher
 // gets batches.
@@ -16,12 +18,14 @@ func stayRows() []row {
 	searched := named
 	searched.Search = true
 
-	// By takes the number of connections, and the number of claims that each sends at once.
+	// The first workload of a row is Usher's, and the second is PostgreSQL's. By takes the number of connections, and the number of
+	// claims that each sends at once.
+	const fiveTimesAsFast, noGoal = 5, 0
 	return []row{
-		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), 5),
-		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1), 5),
-		stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), 0),
-		stayRow("stays-http", "one per round trip", load.OverHTTP, named.By(64, 1), named.By(64, 1), 0),
+		stayRow("stays", "one per call", load.OverWebsocket, named.By(8, 256), named.By(64, 1), fiveTimesAsFast),
+		stayRow("stays-best", "one per call", load.OverWebsocket, searched.By(8, 256), searched.By(64, 1), fiveTimesAsFast),
+		stayRow("stays-many", "batched", load.InBatches, named.By(8, 256), named.By(4, 256), noGoal),
+		stayRow("stays-http", "one per round trip", load.OverHTTP, named.By(64, 1), named.By(64, 1), noGoal),
 	}
 }
 

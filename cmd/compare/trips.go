@@ -11,8 +11,11 @@ import (
 )
 
 // This file defines the comparisons with equal durability: Usher against Valkey and Redis with the same number of servers. Each
-// client sends one realistic claim, and waits for the response. A load is one measurement, and a row compares Usher's load with its
-// rivals.
+// client sends one realistic claim, and waits for the response. With "WAIT 1", Valkey and Redis respond only once a replica has
+// the claim too.
+//
+// A load is one measurement, and a row of the report compares Usher's load with its rivals. A rival's goal is the desired ratio of
+// Usher's result to the rival's: a minimum for a rate, and a maximum for a latency.
 
 const (
 	replicatedValkey = "Valkey, 2 replicas, WAIT 1"
@@ -30,6 +33,8 @@ func tripRows() []row {
 	valkey := three.Redis(replicatedValkey+", 64 clients", "valkey-server")
 	redis := three.Redis(replicatedRedis+", 64 clients", "redis-server")
 	steadyRedis := offered(steadyRate).Redis(fmt.Sprintf("%s, offered a second: %d", replicatedRedis, steadyRate), "redis-server")
+
+	// steady returns a row that compares one percentile of the latency, while claims arrive at steadyRate.
 	steady := func(id, work string, v value, goal float64) row {
 		return row{
 			id: id, work: fmt.Sprintf("3 nodes: %s real claims a second, %s", report.Number(steadyRate), work), headline: true, value: v,
@@ -56,7 +61,8 @@ func tripRows() []row {
 	}
 }
 
-// latencyPicture raises the offered load until both systems fall behind.
+// latencyPicture returns a plot of Usher and Valkey at 1,000 to 32,000 offered claims a second, until both fall behind. ofUsher
+// and ofRedis choose the colours of the curves.
 func latencyPicture() picture {
 	offers := func(name string, system int, at func(rate int) *load.Load) curve {
 		return series(name, system, func(thousands int) *load.Load { return at(1000 * thousands) }, 1, 2, 4, 8, 16, 32)
@@ -83,7 +89,7 @@ func valkeyOffered(rate int) *load.Load {
 }
 
 // tripBenchmarks returns the benchmarks that compare two usher binaries as clusters of three nodes. There is one for each
-// combination of network delay between the nodes and number of clients.
+// combination of network delay between the nodes and number of clients. They are extra: they run only if --only names them.
 func tripBenchmarks() (all []benchmark) {
 	for _, ms := range []int{0, 1, 10} {
 		for _, clients := range []int{1, 8, 64, 512} {
@@ -92,8 +98,10 @@ func tripBenchmarks() (all []benchmark) {
 			all = append(all, benchmark{
 				id: fmt.Sprintf("%dms-%d", ms, clients), time: 2 * time.Second, extra: true,
 				metrics: []metric{
-					{work + ": CPU", " µs", cost(load.CPU), false}, {work + ": rate", " /s", perSecond, false},
-					{work + ": p50", " ms", p50, false}, {work + ": p99", " ms", p99, false},
+					{name: work + ": CPU", unit: " µs", of: cost(load.CPU)},
+					{name: work + ": rate", unit: " /s", of: perSecond},
+					{name: work + ": p50", unit: " ms", of: p50},
+					{name: work + ": p99", unit: " ms", of: p99},
 				},
 				load: func(name, binary string) *load.Load {
 					return trips.Usher(name, load.Cluster{Binary: binary, Delay: time.Duration(ms) * time.Millisecond})

@@ -37,7 +37,7 @@ type backupReport struct {
 // Run downloads the whole backup before it verifies it, because verifying takes longer than a node waits for a slow reader. The
 // file gets its final name only once it is verified.
 func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack)
+	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
 	server, err := c.API()
 	if err != nil {
 		return err
@@ -53,6 +53,8 @@ func (c *backupCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	defer body.Close()
+
+	// Write the backup to standard output or to its file, and report.
 	if c.Out == "-" {
 		rep, err := c.pipe(t.Out, body)
 		if err != nil {
@@ -78,7 +80,8 @@ func (c *backupCmd) checkOverwrite() error {
 	return nil
 }
 
-// pipe writes the backup to w once it is verified. The temporary file is encrypted, because w may lead to a program that encrypts.
+// pipe downloads the backup to a temporary file, verifies it, and then copies it to w. The temporary file is encrypted with a
+// throwaway key: the user may be piping the backup into a program that encrypts it, and then expects no plain copy on disk.
 func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 	f, err := system.ScratchFile("", "usher-backup-")
 	if err != nil {
@@ -101,8 +104,8 @@ func fromStart(f *os.File) io.Reader { return io.NewSectionReader(f, 0, math.Max
 // download copies the backup to an empty file, and then verifies what readBack reads from that file.
 func (c *backupCmd) download(body io.Reader, file io.Writer, readBack io.Reader) (*backupReport, error) {
 	size, err := io.Copy(file, body)
-	if _, ofFile := errors.AsType[*fs.PathError](err); ofFile {
-		return nil, err
+	if _, isDiskError := errors.AsType[*fs.PathError](err); isDiskError {
+		return nil, err // writing the file failed, and not the download
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the download from %s broke off after %d bytes: %w. Try again; the node's log may say why", c.Admin, size, err)

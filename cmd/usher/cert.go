@@ -73,7 +73,7 @@ func (c *certFlags) makeDir() error { return os.MkdirAll(c.Dir, 0o755) }
 // be written: neither exists, or --force is set. It fails if a file exists without either flag, or if --keep finds only one of the
 // two.
 func (c *certFlags) keptPair(cert, key string) (bool, error) {
-	existsErr := peertls.Absent(c.Force, cert, key)
+	existsErr := peertls.Absent(c.Force, cert, key) // nil if neither file exists, or with --force
 	if existsErr == nil {
 		return false, nil
 	}
@@ -101,38 +101,38 @@ func (c *certCACmd) Run(_ context.Context, t *cli.Term) error {
 	if err != nil {
 		return err
 	}
-	m := &issuedCert{Certificate: filepath.Join(c.Dir, "ca.pem"), Key: filepath.Join(c.Dir, "ca-key.pem")}
-	m.Kept, err = c.keptPair(m.Certificate, m.Key)
+	cert := &issuedCert{Certificate: filepath.Join(c.Dir, "ca.pem"), Key: filepath.Join(c.Dir, "ca-key.pem")}
+	cert.Kept, err = c.keptPair(cert.Certificate, cert.Key)
 	if err != nil {
 		return err
 	}
-	if m.Kept {
-		err = c.keep(m)
+	if cert.Kept {
+		err = c.keep(cert)
 	} else {
-		err = c.write(m, lifetime)
+		err = c.write(cert, lifetime)
 	}
 	if err != nil {
 		return err
 	}
 	if c.JSON {
-		return t.JSON(m)
+		return t.JSON(cert)
 	}
-	m.print(t)
+	cert.print(t)
 	return nil
 }
 
-// keep checks that the existing CA can be loaded, and records its expiry in m.
-func (c *certCACmd) keep(m *issuedCert) error {
-	ca, err := peertls.LoadCA(m.Certificate, m.Key)
+// keep checks that the existing CA can be loaded, and records its expiry in cert.
+func (c *certCACmd) keep(cert *issuedCert) error {
+	ca, err := peertls.LoadCA(cert.Certificate, cert.Key)
 	if err != nil {
 		return err
 	}
-	m.NotAfter = ca.NotAfter()
+	cert.NotAfter = ca.NotAfter()
 	return nil
 }
 
-// write creates a new CA in the files that m names, and records its expiry in m.
-func (c *certCACmd) write(m *issuedCert, lifetime time.Duration) error {
+// write creates a new CA in the files that cert names, and records its expiry in cert.
+func (c *certCACmd) write(cert *issuedCert, lifetime time.Duration) error {
 	_, pair, err := peertls.NewCA(c.Name, lifetime)
 	if err != nil {
 		return fmt.Errorf("--name: %w", err)
@@ -140,6 +140,6 @@ func (c *certCACmd) write(m *issuedCert, lifetime time.Duration) error {
 	if err := c.makeDir(); err != nil {
 		return err
 	}
-	m.NotAfter = pair.NotAfter
-	return pair.Write(m.Certificate, m.Key, c.Force)
+	cert.NotAfter = pair.NotAfter
+	return pair.Write(cert.Certificate, cert.Key, c.Force)
 }

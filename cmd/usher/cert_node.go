@@ -23,8 +23,8 @@ type certNodeCmd struct {
 	certFlags
 }
 
-// --keep renews a certificate that expires within renewBefore, because a deployment script may not run again for weeks.
-// For certificates of few days the limit is a third of --days.
+// renewBefore is how long before its expiry --keep replaces a certificate, because a deployment script may not run again for
+// weeks. For short-lived certificates, a third of --days is used instead.
 const renewBefore = 30 * day
 
 // certNodes is the command's report.
@@ -53,21 +53,21 @@ func (c *certNodeCmd) Run(_ context.Context, t *cli.Term) error {
 	if err := errors.Join(c.makeDir(), ca.WriteCert(report.CA, c.Force)); err != nil {
 		return err
 	}
-	for _, m := range report.Nodes {
-		if err := c.issueOrKeep(ca, m, report.CA, lifetime); err != nil {
-			return fmt.Errorf("node %s: %w", m.NodeID, err)
+	for _, cert := range report.Nodes {
+		if err := c.issueOrKeep(ca, cert, report.CA, lifetime); err != nil {
+			return fmt.Errorf("node %s: %w", cert.NodeID, err)
 		}
 	}
 	if c.JSON {
 		return t.JSON(report)
 	}
-	for _, m := range report.Nodes {
-		m.print(t)
+	for _, cert := range report.Nodes {
+		cert.print(t)
 	}
 	return nil
 }
 
-// check validates the flags before anything is written.
+// check validates the flags before anything is written, and returns the lifetime that --days asks for.
 func (c *certNodeCmd) check() (time.Duration, error) {
 	if len(c.Host) > 0 && len(c.NodeID) > 1 {
 		return 0, errors.New("--host needs a single node: several nodes cannot share a name")
@@ -98,52 +98,55 @@ func (c *certNodeCmd) findCA() {
 // plan lists the files to write. It fails, before anything is written, if one of them exists or two nodes would share one.
 func (c *certNodeCmd) plan() (*certNodes, error) {
 	report := &certNodes{CA: filepath.Join(c.Dir, "ca.pem")}
+
+	// taken maps each file to its owner. FileKey gives the same key to paths that the file system treats as the same name.
 	taken := map[string]string{system.FileKey(report.CA): "the CA", system.FileKey(filepath.Join(c.Dir, "ca-key.pem")): "the CA"}
 	for _, id := range c.NodeID {
-		m := &issuedCert{NodeID: id, Certificate: filepath.Join(c.Dir, id+".pem"), Key: filepath.Join(c.Dir, id+"-key.pem")}
-		for _, path := range []string{m.Certificate, m.Key} {
+		cert := &issuedCert{NodeID: id, Certificate: filepath.Join(c.Dir, id+".pem"), Key: filepath.Join(c.Dir, id+"-key.pem")}
+		for _, path := range []string{cert.Certificate, cert.Key} {
 			if owner, ok := taken[system.FileKey(path)]; ok {
 				return nil, fmt.Errorf("node id %q: its file %s would overwrite that of %s", id, path, owner)
 			}
 			taken[system.FileKey(path)] = "node " + id
 		}
 		var err error
-		m.Kept, err = c.keptPair(m.Certificate, m.Key)
+		cert.Kept, err = c.keptPair(cert.Certificate, cert.Key)
 		if err != nil {
 			return nil, err
 		}
-		report.Nodes = append(report.Nodes, m)
+		report.Nodes = append(report.Nodes, cert)
 	}
 	return report, nil
 }
 
-// issueOrKeep writes a new certificate for one node. If m.Kept is set, it keeps the existing certificate instead, unless that
+// issueOrKeep writes a new certificate for one node. If cert.Kept is set, it keeps the existing certificate instead, unless that
 // certificate has expired or expires soon.
-func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, m *issuedCert, caFile string, lifetime time.Duration) error {
+func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, cert *issuedCert, caFile string, lifetime time.Duration) error {
 	force := c.Force
-	if m.Kept {
-		err := c.keep(m, caFile)
-		expiresSoon := err == nil && time.Until(m.NotAfter) < min(renewBefore, lifetime/3)
-		if !expiresSoon && !errors.Is(err, peertls.ErrExpired) {
-			return err
+	if cert.Kept {
+		err := c.keep(cert, caFile)
+		expiresSoon := err == nil && time.Until(cert.NotAfter) < min(renewBefore, lifetime/3)
+		mustRenew := expiresSoon || errors.Is(err, peertls.ErrExpired)
+		if !mustRenew {
+			return err // nil if the existing certificate is good
 		}
-		m.Kept = false
+		cert.Kept = false
 		force = true
 	}
-	pair, err := ca.Issue(peertls.Request{NodeID: m.NodeID, Hosts: c.Host, Life: lifetime})
+	pair, err := ca.Issue(peertls.Request{NodeID: cert.NodeID, Hosts: c.Host, Life: lifetime})
 	if err != nil {
 		return err
 	}
-	m.NotAfter = pair.NotAfter
-	return pair.Write(m.Certificate, m.Key, force)
+	cert.NotAfter = pair.NotAfter
+	return pair.Write(cert.Certificate, cert.Key, force)
 }
 
 // keep checks that an existing certificate is valid, signed by this CA, and issued to the node.
-func (c *certNodeCmd) keep(m *issuedCert, caFile string) error {
-	s, err := peertls.Load(peertls.Files{Cert: m.Certificate, Key: m.Key, CA: caFile}, nil)
+func (c *certNodeCmd) keep(cert *issuedCert, caFile string) error {
+	loaded, err := peertls.Load(peertls.Files{Cert: cert.Certificate, Key: cert.Key, CA: caFile}, nil)
 	if err != nil {
 		return err
 	}
-	m.NotAfter = s.NotAfter()
-	return s.BindTo(m.NodeID)
+	cert.NotAfter = loaded.NotAfter()
+	return loaded.BindTo(cert.NodeID)
 }

@@ -28,7 +28,9 @@ type checkCmd struct {
 
 // Run prints the report, and fails if it has a problem.
 func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack)
+	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
+
+	// Find the directories of all replicas. One value of --data may list several paths, as when it comes from a variable.
 	c.Data = cli.PathList(c.Data)
 	var dirs []string
 	for _, data := range c.Data {
@@ -41,6 +43,8 @@ func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
 		}
 		dirs = append(dirs, replicas...)
 	}
+
+	// Verify them, and print the report.
 	rep, err := inspect.Folders(ctx, dirs...)
 	if err != nil {
 		return err
@@ -65,7 +69,9 @@ func replicaDirs(dir string) ([]string, error) {
 	if _, err := os.Stat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s does not exist", dir)
 	}
-	for _, pattern := range []string{"replica-*", "node-[1-5]"} { // the layouts of Config.Replicas and of engine.SplitReplicas
+
+	// An engine with Config.Replicas makes the directories replica-N, and engine.SplitReplicas makes node-N.
+	for _, pattern := range []string{"replica-*", "node-[1-5]"} {
 		dirs, err := filepath.Glob(filepath.Join(dir, pattern))
 		if err != nil {
 			return nil, fmt.Errorf("--data %q: %w", dir, err)
@@ -103,6 +109,7 @@ func printReport(t *cli.Term, rep *inspect.Report) {
 	}
 }
 
+// groupRow returns the cells of one Raft group's row. The digest is a hash of the group's state after the replay.
 func groupRow(g *inspect.GroupReport) []any {
 	snapshot := "-"
 	if g.Snapshot != nil {
@@ -115,7 +122,8 @@ func groupRow(g *inspect.GroupReport) []any {
 	return slices.Concat(row, []any{time.UnixMilli(g.Time), g.Digest}, totalsRow((*engine.Totals)(&g.Totals)))
 }
 
-// printTails prints how many replayed entries may never have been committed.
+// printTails prints how many replayed entries may never have been committed. They are the tail of a group's log: the entries after
+// Known, the last index that is known to be committed, up to Applied, the last index that was replayed.
 func printTails(t *cli.Term, groups []inspect.GroupReport) {
 	var tails []string
 	for _, g := range groups {

@@ -112,6 +112,9 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 			done = true
 		}
 	}()
+
+	// Build the parser. anyCase and groupTitles adjust kong's model of the flags, and config.Option makes it read the file of
+	// --config.
 	var flags rootCmd
 	parser, err := kong.New(&flags,
 		kong.Name("usher"), kong.Description(about), kong.DefaultEnvars("USHER"),
@@ -122,13 +125,18 @@ func parse(args []string, t *cli.Term, config *cli.Config) (r runner, code int, 
 	if err != nil {
 		panic(err) // a bug in rootCmd
 	}
+
+	// Parse. If the logs are to be JSON, even a usage error must be printed as JSON, so decide that before checking the error.
 	ctx, err := parser.Parse(args)
 	t.LogsJSON = server.LogsJSON(args, config.InFile("log-format"))
 	if err != nil {
 		t.PrintError(usageError(parser, err))
 		return nil, exitUsage, true
 	}
-	return ctx.Selected().Target.Addr().Interface().(runner), 0, false
+
+	// kong has filled in the field of rootCmd that belongs to the chosen command. A pointer to that field is the runner.
+	command := ctx.Selected().Target.Addr().Interface().(runner)
+	return command, 0, false
 }
 
 // versionFlag prints the version and exits.

@@ -24,10 +24,10 @@ const aboutShow = `The output is a file for --config, with the source of each va
 
 The command reads the certificates and secret files that the configuration names. It opens no port, and no data directory.`
 
-// showing holds the parsed configuration, for both subcommands.
+// showing is embedded by both subcommands. It holds the parsed configuration, which knows the value and the source of each flag.
 type showing struct{ config *cli.Config }
 
-// AfterApply is called by kong.
+// AfterApply receives the configuration from kong, the command-line library, once the flags are parsed.
 func (s *showing) AfterApply(config *cli.Config) error {
 	s.config = config
 	return nil
@@ -67,20 +67,22 @@ func (c *showNodeCmd) Help() string { return aboutShow }
 
 // Run checks and prints the configuration.
 func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
-	n, err := c.configure(ctx, c.Logger(t.Err))
+	node, err := c.configure(ctx, c.Logger(t.Err))
 	if err != nil {
 		return err
 	}
-	defer n.stopTraces()
-	if err := n.engine.Validate(); err != nil {
+	defer node.stopTraces()
+	if err := node.engine.Validate(); err != nil {
 		return server.InFlags(err)
 	}
-	// Validate needs an engine. A zero one is enough once the three settings that need an open engine are turned off.
-	n.server.Engine = transport.View(new(engine.Engine))
-	n.server.People.Join = false
-	n.server.People.Hold = false
-	n.server.ClosedWithoutKeys = false
-	if err := n.server.Validate(); err != nil {
+	// The HTTP server's settings can be validated only with an engine, but this command must not open one. A zero engine is
+	// enough, once the three settings that would call it are turned off: bot protection for joins and for holds, and
+	// ClosedWithoutKeys.
+	node.server.Engine = transport.View(new(engine.Engine))
+	node.server.People.Join = false
+	node.server.People.Hold = false
+	node.server.ClosedWithoutKeys = false
+	if err := node.server.Validate(); err != nil {
 		return server.InFlags(err)
 	}
 	return c.show(t, "--listen", c.Listen, "--api-listen", c.APIListen, "--admin-listen", c.AdminListen, "--monitor-listen", c.MonitorListen, "--raft-listen", c.RaftListen)

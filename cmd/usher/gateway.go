@@ -42,6 +42,38 @@ func (c *gatewayCmd) Help() string {
 Create its key on a node's machine: usher key create --name gateways --role gateway --out gateway.key`
 }
 
+// Run serves until ctx ends.
+func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
+	log := c.Logger(t.Err)
+	cfg, err := c.configure(ctx, log)
+	if err != nil {
+		return err
+	}
+	defer cfg.stopTraces()
+
+	// Open the ports, and the gateway behind them. A site is the listeners together with their HTTP settings.
+	const noAPIListener = ""
+	site, err := server.Listen(log, c.Listen, noAPIListener, c.AdminListen, c.MonitorListen)
+	if err != nil {
+		return err
+	}
+	site.Config = cfg.gateway.Server
+	site.HTTPS = cfg.certificates
+	g := server.Gateway{Site: site}
+	if err := g.Open(cfg.gateway); err != nil {
+		return server.InFlags(err)
+	}
+
+	// Serve, and meanwhile print the addresses once the gateway is ready.
+	ctx, cancel := context.WithCancel(ctx)
+	var background sync.WaitGroup
+	background.Go(func() { announceGateway(ctx, t, g) })
+	err = g.Serve(ctx)
+	cancel()
+	background.Wait()
+	return err
+}
+
 // gatewayConfig is a gateway's configuration, built from the flags before any port is opened.
 type gatewayConfig struct {
 	gateway      gateway.Config
@@ -58,6 +90,8 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 	if err != nil {
 		return g, err
 	}
+
+	// The methods Server and Traces come from the embedded flags that a gateway shares with a node.
 	g.gateway.Server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
 	if err != nil {
 		return g, err
@@ -68,33 +102,6 @@ func (c *gatewayCmd) configure(ctx context.Context, log *slog.Logger) (g gateway
 	}
 	g.gateway.Server.TracerProvider, g.stopTraces, err = c.Traces(ctx, "usher-gateway", "", log)
 	return g, err
-}
-
-// Run serves until ctx ends.
-func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
-	log := c.Logger(t.Err)
-	cfg, err := c.configure(ctx, log)
-	if err != nil {
-		return err
-	}
-	defer cfg.stopTraces()
-	site, err := server.Listen(log, c.Listen, "", c.AdminListen, c.MonitorListen)
-	if err != nil {
-		return err
-	}
-	site.Config = cfg.gateway.Server
-	site.HTTPS = cfg.certificates
-	g := server.Gateway{Site: site}
-	if err := g.Open(cfg.gateway); err != nil {
-		return server.InFlags(err)
-	}
-	ctx, cancel := context.WithCancel(ctx)
-	var background sync.WaitGroup
-	background.Go(func() { announceGateway(ctx, t, g) })
-	err = g.Serve(ctx)
-	cancel()
-	background.Wait()
-	return err
 }
 
 // announceGateway prints the gateway's addresses once it is ready for requests.

@@ -37,6 +37,9 @@ func init() { cli.Release = release }
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+
+	// Tune the Go runtime before anything is parsed. The slack is how much garbage the heap may gather between collections. Every
+	// command but the gateway gets a node's settings, which include one more scheduler thread for disk writes.
 	if len(os.Args) > 1 && os.Args[1] == "gateway" {
 		heap.Tune(ctx, heap.GatewaySlack)
 	} else {

@@ -13,16 +13,16 @@ import (
 // recoverCmd is usher cluster recover, the last resort for a cluster that has lost its majority. It makes the data directory of a
 // new one-node cluster from the data of one stopped node.
 type recoverCmd struct {
-	Data string `required:"" placeholder:"DIR" help:"Data directory of a stopped node of the old cluster. It is not modified."`
-	Into string `required:"" placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
-	storeFlags
+	Data       string `required:"" placeholder:"DIR" help:"Data directory of a stopped node of the old cluster. It is not modified."`
+	Into       string `required:"" placeholder:"DIR" help:"Data directory to create. It must be new or empty."`
+	storeFlags        // how to read the continuous backups of --erasures-from
 	cli.JSONFlag
-	newNodeFlags
+	newNodeFlags // the new node's id, and whether it replaces the old cluster or is an isolated copy
 }
 
 // Run recovers the data, and warns about what may be missing.
 func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack)
+	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
 	dirs, err := replicaDirs(c.Data)
 	if err != nil {
 		return err
@@ -33,12 +33,14 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 
 	// The node may have missed erasures of personal data and revocations of keys. --erasures-from names continuous backups from
 	// which they are repeated.
-	erasureSource, err := c.source(ctx, "", t.In)
+	const noBackupToRestore = ""
+	erasureSource, err := c.source(ctx, noBackupToRestore, t.In)
 	if err != nil {
 		return err
 	}
 	rep, err := engine.RecoverWith(ctx, dirs[0], c.Into, c.options(), erasureSource)
 	if err != nil {
+		// InFlags rewords the engine's settings as flags, and remedy names a flag that would help, if there is one.
 		return fmt.Errorf("%w%s", server.InFlags(err), c.remedy(err))
 	}
 

@@ -19,18 +19,6 @@ import (
 // This file implements usher restore. Its source is either one file that usher backup wrote (--file), or a continuous backup in an
 // object store (--from). Files are handled here, and everything that reads a continuous backup is in restore_from.go.
 
-// newNodeFlags describe the node that a new data directory is for.
-type newNodeFlags struct {
-	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
-	LogStore string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the node's Raft logs will be stored."`
-	Replace  bool   `env:"-" xor:"purpose" help:"The result replaces the old cluster: its nodes stop selling permanently when they meet the new one, or a gateway that knows it."`
-	Isolated bool   `env:"-" xor:"purpose" help:"The result is a copy for rehearsals. Whatever flags it is started with, it sends no mail or webhooks, and calls no payment provider. This cannot be undone."`
-}
-
-func (f *newNodeFlags) options() engine.RestoreOptions {
-	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Isolated: f.Isolated}
-}
-
 // restoreCmd makes a data directory from a backup, or verifies one.
 type restoreCmd struct {
 	From   string     `xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
@@ -43,9 +31,11 @@ type restoreCmd struct {
 	newNodeFlags
 }
 
-// Validate is called by kong. It demands one of --from and --file, which kong's tag "required" would show as both being needed.
+// Validate is called by kong, the command-line library. It demands one of --from and --file. The tag "required" cannot do that,
+// because the help would then show both flags as needed.
 func (c *restoreCmd) Validate() error {
-	c.ErasuresFrom = slices.DeleteFunc(c.ErasuresFrom, func(url string) bool { return url == "" }) // as from a variable that is not set
+	// Ignore empty values, which a script passes when its variable is not set.
+	c.ErasuresFrom = slices.DeleteFunc(c.ErasuresFrom, func(url string) bool { return url == "" })
 	if c.From == "" && c.File == "" {
 		return errors.New("give --from URL for a continuous backup, or --file FILE")
 	}
@@ -54,7 +44,7 @@ func (c *restoreCmd) Validate() error {
 
 // Run restores the backup, or only verifies it.
 func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
-	heap.SetSlack(heap.OfflineSlack)
+	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
 
 	// Check the flags. Without --file, the source is a continuous backup.
 	hasUnusedStoreFlags := len(c.ErasuresFrom) == 0 && (c.IdentityFile != "" || c.AllowPartial)
@@ -62,7 +52,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	case !c.Verify && c.Data == "":
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
 	case c.File == "":
-		return c.fromStore(ctx, t, nil)
+		return c.fromStore(ctx, t, nil) // without a backup file
 	case c.Verify && c.Data != "":
 		return errors.New("--verify only reads the backup: leave out --data")
 	case !c.At.IsZero() || hasUnusedStoreFlags:
@@ -104,6 +94,18 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	printTotals(t, rep.Groups)
 	advice.print(t)
 	return nil
+}
+
+// newNodeFlags describe the node that a new data directory is for.
+type newNodeFlags struct {
+	NodeID   string `name:"node-id" placeholder:"ID" help:"Id of the one node that will use the new directory. Default: a new id."`
+	LogStore string `enum:",wal,bolt" default:"" placeholder:"wal|bolt" help:"How the node's Raft logs will be stored."`
+	Replace  bool   `env:"-" xor:"purpose" help:"The result replaces the old cluster: its nodes stop selling permanently when they meet the new one, or a gateway that knows it."`
+	Isolated bool   `env:"-" xor:"purpose" help:"The result is a copy for rehearsals. Whatever flags it is started with, it sends no mail or webhooks, and calls no payment provider. This cannot be undone."`
+}
+
+func (f *newNodeFlags) options() engine.RestoreOptions {
+	return engine.RestoreOptions{NodeID: f.NodeID, LogStore: engine.LogStore(f.LogStore), Replace: f.Replace, Isolated: f.Isolated}
 }
 
 // open returns the backup as a file. It copies a backup from a pipe to a scratch file first, because the backup is read

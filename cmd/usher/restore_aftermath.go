@@ -20,28 +20,9 @@ type aftermath struct {
 	erasures           int                     // erasures of personal data that were repeated
 	revokedKeys        []string                // API keys that were revoked again
 	unfinished         []engine.UnfinishedSale // sales that were in flight at the cut
-	access             engine.AccessReport
-	replaces, isolated bool // the result takes over from the old cluster, or is a copy for rehearsals
-	verifyOnly         bool
-}
-
-// erasureCaveat says which erasures and revocations the restore cannot know of.
-func (a *aftermath) erasureCaveat() string {
-	if a.readStores {
-		return "Only the erasures and key revocations that reached these backups are known. If a restored cluster has run since, add its location with --erasures-from."
-	}
-	return "Later erasures and key revocations are not known: that personal data is back, and those keys work again. " +
-		"Repeat them (usher erase, usher key revoke), or take them from a continuous backup with --erasures-from."
-}
-
-// printJSON prints a report as JSON. The report has no fields for the caveats, so they go to standard error.
-func (a *aftermath) printJSON(t *cli.Term, report any) error {
-	if !a.verifyOnly {
-		t.Notef("%s", a.erasureCaveat())
-		t.Notef("Before buyers can reach the server, %s.", strings.Join(strings.Fields(a.accessCheck()), " "))
-		t.Notef("%s", strings.ReplaceAll(a.purpose(), "\n", " "))
-	}
-	return t.JSON(report)
+	access             engine.AccessReport     // changes of access, such as to staff roles, that were repeated or are unknown
+	replaces, isolated bool                    // the result takes over from the old cluster, or is a copy for rehearsals
+	verifyOnly         bool                    // nothing was written, because of --verify
 }
 
 // print lists what the restore has repeated and, unless it only verified the backup, what is left for the operator.
@@ -61,6 +42,8 @@ func (a *aftermath) print(t *cli.Term) {
 	for _, unknown := range a.access.Unknown {
 		t.Line("WARNING: %s", unknown)
 	}
+
+	// The rest is advice for putting the restored data into service.
 	if a.verifyOnly {
 		return
 	}
@@ -73,6 +56,8 @@ func (a *aftermath) print(t *cli.Term) {
 		}
 		table.Print(t)
 	}
+
+	// End with the checklist. If the cut is unknown, its command for reconciling payments has a placeholder for the time.
 	since := "TIME"
 	if !a.cut.IsZero() {
 		since = exact(a.cut.Add(-5 * time.Minute).Truncate(time.Minute)) // the provider's clock may be behind
@@ -81,7 +66,26 @@ func (a *aftermath) print(t *cli.Term) {
 	t.Printf("%s\n", a.purpose())
 }
 
-// accessCheck says which decisions about access the restore cannot know of.
+// printJSON prints a report as JSON. The report has no fields for the caveats, so they go to standard error.
+func (a *aftermath) printJSON(t *cli.Term, report any) error {
+	if !a.verifyOnly {
+		t.Notef("%s", a.erasureCaveat())
+		t.Notef("Before buyers can reach the server, %s.", strings.Join(strings.Fields(a.accessCheck()), " "))
+		t.Notef("%s", strings.ReplaceAll(a.purpose(), "\n", " "))
+	}
+	return t.JSON(report)
+}
+
+// erasureCaveat says which erasures and revocations the restore cannot know of.
+func (a *aftermath) erasureCaveat() string {
+	if a.readStores {
+		return "Only the erasures and key revocations that reached these backups are known. If a restored cluster has run since, add its location with --erasures-from."
+	}
+	return "Later erasures and key revocations are not known: that personal data is back, and those keys work again. " +
+		"Repeat them (usher erase, usher key revoke), or take them from a continuous backup with --erasures-from."
+}
+
+// accessCheck returns the item of the checklist that tells the operator which changes of access to repeat by hand.
 func (a *aftermath) accessCheck() string {
 	which := "all later changes of access, which are not known without --erasures-from"
 	if a.readStores {

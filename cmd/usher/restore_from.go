@@ -51,6 +51,8 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	if err != nil {
 		return fmt.Errorf("%s: %w%s", c.sourceName(), server.InFlags(err), c.remedy(err))
 	}
+
+	// Report the result, and what the operator must do next.
 	advice := aftermath{
 		cut: rep.Cut, readStores: true, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
 		replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify,
@@ -63,22 +65,12 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	return nil
 }
 
+// sourceName names the backups that are read, for messages.
 func (c *restoreCmd) sourceName() string {
 	if len(c.ErasuresFrom) > 0 {
 		return cmp.Or(c.File, c.From) + " with the erasures of " + strings.Join(c.ErasuresFrom, ", ")
 	}
 	return c.From
-}
-
-func openStore(ctx context.Context, location string) (objectstore.Store, error) {
-	at, err := storeurl.Parse(location)
-	if err == nil && at.Dir != "" {
-		err = isDirectory(at.Dir)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return at.Open(ctx)
 }
 
 // source opens the continuous backups of --from and --erasures-from, and reads the key that decrypts them. from is the value of
@@ -91,6 +83,8 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 			return source, fmt.Errorf("--from: %w", err)
 		}
 	}
+
+	// Without --from, the first backup of --erasures-from becomes the main store.
 	for _, location := range c.ErasuresFrom {
 		switch store, err := openStore(ctx, location); {
 		case err != nil:
@@ -101,6 +95,8 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 			source.ErasuresFrom = append(source.ErasuresFrom, store)
 		}
 	}
+
+	// Read the private key, which the encryption tool age calls an identity.
 	switch c.IdentityFile {
 	case "":
 	case "-":
@@ -117,6 +113,18 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 		return source, fmt.Errorf("--identity-file: %w", err)
 	}
 	return source, nil
+}
+
+// openStore opens the object store at a URL. A local directory must already exist.
+func openStore(ctx context.Context, location string) (objectstore.Store, error) {
+	at, err := storeurl.Parse(location)
+	if err == nil && at.Dir != "" {
+		err = isDirectory(at.Dir)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return at.Open(ctx)
 }
 
 func isDirectory(path string) error {

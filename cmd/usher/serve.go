@@ -41,68 +41,6 @@ type serveCmd struct {
 	public bool // other machines can reach the API, and are not trusted; set by checkTrust
 }
 
-// nodeConfig is a node's configuration, built from the flags before any port or the data directory is opened.
-type nodeConfig struct {
-	engine       engine.Config
-	server       transport.Config
-	certificates https.Certificates // nil for plain HTTP
-	mail         *server.Mail       // nil without --mail
-	secrets      *server.Secrets
-	stopTraces   func()
-}
-
-// configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls.
-func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (n nodeConfig, err error) {
-	if err := c.checkTrust(log); err != nil {
-		return n, err
-	}
-
-	// Configure the engine: storage, the cluster, payments and the backup.
-	n.engine = engine.Config{
-		Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter),
-		TokenAudience: c.TokenAudience, EraseWithin: time.Duration(c.EraseWithin), Logger: log,
-	}
-	n.engine.Cluster, err = c.ClusterFlags.Config()
-	if err != nil {
-		return n, err
-	}
-	n.secrets = server.NewSecrets(log)
-	if err := c.PaymentFlags.Fill(&n.engine, n.secrets); err != nil {
-		return n, err
-	}
-	n.engine.Backup, err = c.Backup(ctx, c.Data)
-	if err != nil {
-		return n, err
-	}
-
-	// Configure the HTTP server: certificates, bot protection, sign-in and mail.
-	n.server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
-	if err != nil {
-		return n, err
-	}
-	n.certificates, err = c.Certificates(c.Data, log)
-	if err != nil {
-		return n, err
-	}
-	n.server.People, err = c.PeopleFlags.People(n.secrets)
-	if err != nil {
-		return n, err
-	}
-	n.server.SignIn, err = c.SignIn(n.secrets, c.ACMEDomain)
-	if err != nil {
-		return n, err
-	}
-	n.mail, err = c.Mailing(n.secrets, c.ACMEDomain, n.server.SignIn.URL)
-	if err != nil {
-		return n, err
-	}
-	n.server.ReadURL = server.OriginOf(c.ReadURL)
-	n.server.TrustCallers, n.server.ClosedWithoutKeys = c.TrustCallers, c.public
-	n.engine.TracerProvider, n.stopTraces, err = c.Traces(ctx, "usher", c.NodeID, log)
-	n.server.TracerProvider = n.engine.TracerProvider
-	return n, err
-}
-
 // Run serves until ctx ends or the engine has to stop. A removal from the cluster is no failure: an operator has asked for it, and a
 // supervisor must not restart the node.
 func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
@@ -120,78 +58,145 @@ func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // serve opens the ports and the data directory, and serves until ctx ends or the engine stops.
 func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) error {
-	n, err := c.configure(ctx, log)
+	cfg, err := c.configure(ctx, log)
 	if err != nil {
 		return err
 	}
-	defer n.stopTraces()
+	defer cfg.stopTraces()
 
 	// Open the ports first, because mail and the cluster need to know the server's address.
 	site, err := server.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
 	}
-	site.Config, site.HTTPS = n.server, n.certificates
-	if n.mail != nil {
-		if err := n.mail.Open(ctx, site); err != nil {
+	site.Config, site.HTTPS = cfg.server, cfg.certificates
+	if cfg.mail != nil {
+		if err := cfg.mail.Open(ctx, site); err != nil {
 			return err
 		}
-		defer n.mail.Sender.Close()
-		n.engine.Mail = n.mail.Sender
-		n.engine.MailLimits = n.mail.Limits
+		defer cfg.mail.Sender.Close()
+		cfg.engine.Mail = cfg.mail.Sender
+		cfg.engine.MailLimits = cfg.mail.Limits
 	}
 
 	// Open the engine.
-	s := &server.Node{Site: site, NoConsole: c.NoConsole}
-	cluster := n.engine.Cluster
+	node := &server.Node{Site: site, NoConsole: c.NoConsole}
+	cluster := cfg.engine.Cluster
 	if cluster != nil {
-		cluster.API = s.URL()
+		cluster.API = node.URL()
 	}
-	s.Config.Checkup = c.checkup(s, &n.engine, n.mail)
-	if err := s.Open(ctx, n.engine); err != nil {
+	node.Config.Checkup = c.checkup(node, &cfg.engine, cfg.mail) // answers usher doctor
+	if err := node.Open(ctx, cfg.engine); err != nil {
 		return server.InFlags(err)
 	}
 
 	// While the node serves, watch the secret files for changes, and print the node's addresses.
 	ctx, cancel := context.WithCancel(ctx)
 	var background sync.WaitGroup
-	background.Go(func() { n.secrets.Watch(ctx, s.Engine) })
-	background.Go(func() {
-		// A single node prints "serving" once it is ready. A cluster node does not wait, since that may need the other nodes.
-		if cluster == nil && s.Engine.WaitReady(ctx) != nil {
-			return
-		}
-		if s.HTTPS != nil {
-			s.HTTPS.Wait(ctx)
-		}
-		console := "usher: console at " + s.URL() + "console/\n"
-		if c.NoConsole {
-			console = ""
-		}
-		t.Printf("usher: serving %s\nusher: documentation at %sdocs\n%s", s.Addresses(), s.URL(), console)
-		if c.public {
-			explainFirstKey(ctx, t, s)
-		}
-	})
-	err = s.Serve(ctx)
+	background.Go(func() { cfg.secrets.Watch(ctx, node.Engine) })
+	inCluster := cluster != nil
+	background.Go(func() { c.announce(ctx, t, node, inCluster) })
+	err = node.Serve(ctx)
 	cancel()
 	background.Wait()
-	return errors.Join(err, s.Close())
+	return errors.Join(err, node.Close())
+}
+
+// announce prints the node's addresses once it can serve.
+func (c *serveCmd) announce(ctx context.Context, t *cli.Term, node *server.Node, inCluster bool) {
+	// A single node prints "serving" once it is ready. A cluster node does not wait, since that may need the other nodes.
+	if !inCluster && node.Engine.WaitReady(ctx) != nil {
+		return
+	}
+	if node.HTTPS != nil {
+		node.HTTPS.Wait(ctx)
+	}
+	console := "usher: console at " + node.URL() + "console/\n"
+	if c.NoConsole {
+		console = ""
+	}
+	t.Printf("usher: serving %s\nusher: documentation at %sdocs\n%s", node.Addresses(), node.URL(), console)
+	if c.public {
+		explainFirstKey(ctx, t, node)
+	}
+}
+
+// nodeConfig is a node's configuration, built from the flags before any port or the data directory is opened.
+type nodeConfig struct {
+	engine       engine.Config
+	server       transport.Config
+	certificates https.Certificates // nil for plain HTTP
+	mail         *server.Mail       // nil without --mail
+	secrets      *server.Secrets    // the files with secrets, which are reloaded when they change
+	stopTraces   func()             // shuts down the export of traces
+}
+
+// configure checks the flags, and reads the files that they name. It writes nothing, and makes no network calls. Most of the
+// methods that it calls, such as Backup and Mailing, belong to the embedded groups of flags.
+func (c *serveCmd) configure(ctx context.Context, log *slog.Logger) (cfg nodeConfig, err error) {
+	if err := c.checkTrust(log); err != nil {
+		return cfg, err
+	}
+
+	// Configure the engine: storage, the cluster, payments and the backup.
+	cfg.engine = engine.Config{
+		Dir: c.Data, Groups: c.Groups, LogStore: engine.LogStore(c.LogStore), DiskReserve: int64(c.DiskReserve), ArchiveAfter: time.Duration(c.ArchiveAfter),
+		TokenAudience: c.TokenAudience, EraseWithin: time.Duration(c.EraseWithin), Logger: log,
+	}
+	cfg.engine.Cluster, err = c.ClusterFlags.Config()
+	if err != nil {
+		return cfg, err
+	}
+	cfg.secrets = server.NewSecrets(log)
+	if err := c.PaymentFlags.Fill(&cfg.engine, cfg.secrets); err != nil {
+		return cfg, err
+	}
+	cfg.engine.Backup, err = c.Backup(ctx, c.Data)
+	if err != nil {
+		return cfg, err
+	}
+
+	// Configure the HTTP server: certificates, bot protection, sign-in and mail.
+	cfg.server, err = c.Server(c.StripePublishableKey, c.StripeMethod)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.certificates, err = c.Certificates(c.Data, log)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.server.People, err = c.PeopleFlags.People(cfg.secrets)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.server.SignIn, err = c.SignIn(cfg.secrets, c.ACMEDomain)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.mail, err = c.Mailing(cfg.secrets, c.ACMEDomain, cfg.server.SignIn.URL)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.server.ReadURL = server.OriginOf(c.ReadURL)
+	cfg.server.TrustCallers, cfg.server.ClosedWithoutKeys = c.TrustCallers, c.public
+	cfg.engine.TracerProvider, cfg.stopTraces, err = c.Traces(ctx, "usher", c.NodeID, log)
+	cfg.server.TracerProvider = cfg.engine.TracerProvider
+	return cfg, err
 }
 
 // explainFirstKey says how to make the first key, if there is none. It waits until the node has read its log, which may have keys.
-func explainFirstKey(ctx context.Context, t *cli.Term, s *server.Node) {
-	if s.Engine.WaitReady(ctx) != nil {
+func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
+	if node.Engine.WaitReady(ctx) != nil {
 		return
 	}
-	if hasKeys, err := s.Engine.Access().HasKeys(); hasKeys || err != nil {
+	if hasKeys, err := node.Engine.Access().HasKeys(); hasKeys || err != nil {
 		return
 	}
-	if s.Operators == nil {
+	if node.Operators == nil {
 		t.Printf("usher: closed until there is a key: start the node without --admin-listen off, and run usher key create on this machine\n")
 		return
 	}
-	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(s.Operators))
+	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(node.Operators))
 }
 
 // checkTrust refuses an API address that other machines can reach without HTTPS, because callers' keys could be read in transit.

@@ -13,24 +13,38 @@ import (
 	"github.com/usherhq/usher/transport"
 )
 
-// checkup returns the function that answers usher doctor, which checks whether the running node s is ready for production. The
+// checkup returns the function that answers usher doctor, which checks whether the running node is ready for production. The
 // checks need to know how the node was configured, so checkup collects that from the flags.
-func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config, mail *server.Mail) func(context.Context) transport.Checkup {
-	n := server.Doctor{Started: time.Now(), Mail: mail, DoctorSettings: server.DoctorSettings{
-		Public: !isLocal(c.Listen) || !isLocal(c.APIListen), OpenOperations: !isLocal(c.AdminListen), TrustCallers: c.TrustCallers,
-		HTTPS: s.HTTPS != nil, HTTPSByProxy: c.HTTPSByProxy, TrustedProxies: len(s.Config.TrustedProxies),
-		Payments: slices.Sorted(maps.Keys(cfg.Payments)), PeersInsecure: c.InsecurePeers,
-		DataDir: c.Data, BackupDir: c.BackupDir(), BackupEncrypted: cfg.Backup != nil && cfg.Backup.Encrypt != nil,
-		LimitsOff: c.LimitsOff(), PeopleChecked: len(c.CheckPeople) > 0, AnyHostname: c.CheckURL != "" && len(c.CheckHostname) == 0,
+func (c *serveCmd) checkup(node *server.Node, cfg *engine.Config, mail *server.Mail) func(context.Context) transport.Checkup {
+	configured := server.Doctor{Started: time.Now(), Mail: mail, DoctorSettings: server.DoctorSettings{
+		// Who can reach the node, and how.
+		Public:         !isLocal(c.Listen) || !isLocal(c.APIListen),
+		OpenOperations: !isLocal(c.AdminListen),
+		TrustCallers:   c.TrustCallers,
+		HTTPS:          node.HTTPS != nil,
+		HTTPSByProxy:   c.HTTPSByProxy,
+		TrustedProxies: len(node.Config.TrustedProxies),
+		PeersInsecure:  c.InsecurePeers,
+
+		// The payment providers, the data, and its backup.
+		Payments:        slices.Sorted(maps.Keys(cfg.Payments)),
+		DataDir:         c.Data,
+		BackupDir:       c.BackupDir(),
+		BackupEncrypted: cfg.Backup != nil && cfg.Backup.Encrypt != nil,
+
+		// Rate limits, and bot protection by a CAPTCHA service.
+		LimitsOff:     c.LimitsOff(),
+		PeopleChecked: len(c.CheckPeople) > 0,
+		AnyHostname:   c.CheckURL != "" && len(c.CheckHostname) == 0,
 	}}
 	if p, ok := cfg.Payments["stripe"].(*stripe.Provider); ok {
-		n.StripeTestKey = p.TestMode()
+		configured.StripeTestKey = p.TestMode()
 		if c.StripeWebhookSecretFile == "" {
-			n.Unsigned = []string{"stripe"}
+			configured.Unsigned = []string{"stripe"} // the provider's webhooks cannot be verified
 		}
 	}
-	if s.HTTPS != nil {
-		n.Certificate = s.HTTPS.InUse
+	if node.HTTPS != nil {
+		configured.Certificate = node.HTTPS.InUse
 	}
 
 	// List the services that the node calls over HTTPS.
@@ -41,15 +55,15 @@ func (c *serveCmd) checkup(s *server.Node, cfg *engine.Config, mail *server.Mail
 		"the certificate authority": len(c.ACMEDomain) > 0 && c.ACMECA == "",
 	} {
 		if called {
-			n.CallsOut = append(n.CallsOut, service)
+			configured.CallsOut = append(configured.CallsOut, service)
 		}
 	}
-	slices.Sort(n.CallsOut)
+	slices.Sort(configured.CallsOut)
 
 	// The node is not open yet, so read its engine and metrics only when the checks run.
 	return func(ctx context.Context) transport.Checkup {
-		doctor := n
-		doctor.Engine, doctor.Metrics = s.Engine, s.Registry
+		doctor := configured
+		doctor.Engine, doctor.Metrics = node.Engine, node.Registry
 		return doctor.Examine(ctx)
 	}
 }

@@ -16,53 +16,6 @@ import (
 // This file adapts the command-line library kong: it adjusts how flags are parsed and grouped, and rewrites kong's errors so that
 // they say what to type.
 
-// anyCase accepts the values of enum flags in any letter case.
-func anyCase(k *kong.Kong) error {
-	for _, command := range k.Model.Leaves(false) {
-		for _, f := range command.Flags {
-			if f.Enum != "" {
-				f.Mapper = lowerCase{f.Mapper}
-			}
-		}
-	}
-	return nil
-}
-
-// groupTitles ends the titles of groups of flags with a colon, like kong's own titles.
-func groupTitles(k *kong.Kong) error {
-	for _, command := range k.Model.Leaves(false) {
-		for _, f := range command.Flags {
-			if f.Group != nil {
-				f.Group.Title = f.Group.Key + ":"
-			}
-		}
-	}
-	return nil
-}
-
-// lowerCase decodes a flag's value as its Mapper does, and then converts it to lower case.
-type lowerCase struct{ kong.Mapper }
-
-func (m lowerCase) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
-	err := m.Mapper.Decode(ctx, target)
-	if err == nil && target.Kind() == reflect.String {
-		target.SetString(strings.ToLower(target.String()))
-	}
-	return err
-}
-
-// plainer lists kong's messages about Go types, each with a replacement that says what to type.
-var plainer = []struct {
-	kong *regexp.Regexp
-	ours string
-}{
-	{regexp.MustCompile(`expected a valid \d+ bit u?int but got ("[^"]*")`), "want a whole number, not $1"},
-	{regexp.MustCompile(`expected duration but got ("[^"]*").*`), "want a time with its unit, e.g. 30s or 10m, not $1"},
-}
-
-// unexpected matches kong's error, which may end with a command that is spelled similarly.
-var unexpected = regexp.MustCompile(`^(unexpected argument (.+?))(, did you mean .+\?)?$`)
-
 // usageError rewrites kong's error for people, and adds the command that shows the help.
 func usageError(k *kong.Kong, err error) error {
 	if inFile, ok := errors.AsType[*cli.ConfigError](err); ok {
@@ -86,12 +39,25 @@ func usageError(k *kong.Kong, err error) error {
 		text = p.kong.ReplaceAllString(text, p.ours)
 	}
 	if m := unexpected.FindStringSubmatch(text); m != nil && bad != nil {
-		if meant := guessMeant(k, bad.Context.Selected(), m[2]); meant != "" {
-			text = m[1] + ", did you mean " + meant + "?"
+		complaint, argument := m[1], m[2]
+		if meant := guessMeant(k, bad.Context.Selected(), argument); meant != "" {
+			text = complaint + ", did you mean " + meant + "?"
 		}
 	}
 	return fmt.Errorf("%s (see %s --help)", text, command)
 }
+
+// plainer lists kong's messages about Go types, each with a replacement that says what to type.
+var plainer = []struct {
+	kong *regexp.Regexp
+	ours string
+}{
+	{regexp.MustCompile(`expected a valid \d+ bit u?int but got ("[^"]*")`), "want a whole number, not $1"},
+	{regexp.MustCompile(`expected duration but got ("[^"]*").*`), "want a time with its unit, e.g. 30s or 10m, not $1"},
+}
+
+// unexpected matches kong's error, which may end with a command that is spelled similarly.
+var unexpected = regexp.MustCompile(`^(unexpected argument (.+?))(, did you mean .+\?)?$`)
 
 // guessMeant guesses what an unexpected word was meant to be: the value of the one flag that the command requires (usher check
 // data), or the second half of a command (usher import). It returns "" if neither fits.
@@ -106,10 +72,48 @@ func guessMeant(k *kong.Kong, command *kong.Node, word string) string {
 
 	// No command was recognized. Suggest the commands whose second word this is.
 	var all []string
-	for _, leaf := range k.Model.Leaves(true) {
+	for _, leaf := range k.Model.Leaves(visibleOnly) {
 		if _, second, _ := strings.Cut(strings.TrimPrefix(leaf.Path(), "usher "), " "); second == word {
 			all = append(all, leaf.FullPath())
 		}
 	}
 	return strings.Join(all, " or ")
+}
+
+// These are the arguments of kong's Leaves, which lists the commands that can be run.
+const withHidden, visibleOnly = false, true
+
+// anyCase accepts the values of enum flags in any letter case.
+func anyCase(k *kong.Kong) error {
+	for _, command := range k.Model.Leaves(withHidden) {
+		for _, f := range command.Flags {
+			if f.Enum != "" {
+				f.Mapper = lowerCase{f.Mapper}
+			}
+		}
+	}
+	return nil
+}
+
+// groupTitles ends the titles of groups of flags with a colon, like kong's own titles.
+func groupTitles(k *kong.Kong) error {
+	for _, command := range k.Model.Leaves(withHidden) {
+		for _, f := range command.Flags {
+			if f.Group != nil {
+				f.Group.Title = f.Group.Key + ":"
+			}
+		}
+	}
+	return nil
+}
+
+// lowerCase decodes a flag's value as its Mapper does, and then converts it to lower case.
+type lowerCase struct{ kong.Mapper }
+
+func (m lowerCase) Decode(ctx *kong.DecodeContext, target reflect.Value) error {
+	err := m.Mapper.Decode(ctx, target)
+	if err == nil && target.Kind() == reflect.String {
+		target.SetString(strings.ToLower(target.String()))
+	}
+	return err
 }

@@ -14,9 +14,9 @@ import (
 
 // Habits describe how the buyers of a crowd behave. With the zero value, they try until they have seats, and pay at once.
 type Habits struct {
-	Parties []uint8 // sizes, which are drawn with equal probability
-	Tries   int     // claims before a buyer gives up; 0: no limit
-	Shrinks float64 // share that tries with one person less after NoRoom
+	Parties []uint8 // how many seats a buyer may want; one element is drawn for each buyer
+	Tries   int     // how many refused claims make a buyer give up, or 0 for no limit
+	Shrinks float64 // the probability that a party tries with one person less after the outcome NoRoom
 
 	// Releases and Abandons are the shares of buyers who, after getting seats, release them or let the hold expire. The rest pay.
 	Releases, Abandons float64
@@ -50,10 +50,10 @@ func (p Pause) draw(rng *rand.Rand) time.Duration {
 type Step uint8
 
 const (
-	Pay     Step = iota
-	Release      // the hold
-	Abandon      // the hold, which then expires
-	Claim        // look at the map, choose seats, and claim them
+	Pay     Step = iota // pay for the hold
+	Release             // give the hold back
+	Abandon             // walk away, and let the hold expire
+	Claim               // look at the map, choose seats, and claim them
 	Leave
 )
 
@@ -61,7 +61,7 @@ const (
 type Outcome uint8
 
 const (
-	Entered Outcome = iota // the shop
+	Entered Outcome = iota // the buyer has entered the shop
 	Held                   // the claim was granted
 	Refused                // the buyer did not get the seats, or has lost them again
 	NoRoom                 // refused, because there are too few seats for the party
@@ -72,7 +72,7 @@ const (
 type Buyer struct {
 	Party    uint8  // seats wanted
 	Intent   Step   // what the buyer will do with a hold: Pay, Release or Abandon
-	Refusals uint16 // so far
+	Refusals uint16 // how many claims were refused so far
 }
 
 // New draws a buyer.
@@ -113,7 +113,8 @@ func (h *Habits) drawIntent(rng *rand.Rand) Step {
 	return Pay
 }
 
-// Visit takes the buyer through the shop in real time, until the buyer leaves or do fails. do carries out each step but Leave.
+// Visit takes the buyer through the shop in real time, until the buyer leaves or do fails. It calls do to carry out
+// each step except Leave.
 func (b *Buyer) Visit(ctx context.Context, h *Habits, rng *rand.Rand, do func(Step) (Outcome, error)) (err error) {
 	for last := Entered; err == nil; {
 		step, pause := b.Next(h, rng, last)

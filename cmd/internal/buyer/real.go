@@ -13,10 +13,10 @@ import (
 
 // The rules of a real on-sale. real.lua and real.sql in cmd/compare repeat those that they need.
 const (
-	RowSeats      = 30              // even, so that pairs leave no orphan
-	PerHolder     = 6               // seats
+	RowSeats      = 30              // seats in a row; even, so that pairs leave no single seat over
+	PerHolder     = 6               // the most seats that one buyer may hold
 	ChildTicket   = "child"         // the ticket type of one seat of each claim
-	AdmissionTime = 5 * time.Minute // for the first claim: the longest that a waiting room allows
+	AdmissionTime = 5 * time.Minute // how long an admitted buyer has for the first claim; the most that a waiting room allows
 	HoldTTL       = time.Hour       // longer than any run, so that no hold expires during one
 )
 
@@ -28,10 +28,13 @@ func Names(no int) (holder, key string) {
 
 // Pairs assigns a pair of adjacent seats to each buyer of an event. No two buyers get the same pair, and consecutive buyers get
 // pairs that are far apart.
-type Pairs struct{ count, stride int }
+type Pairs struct {
+	count  int // the number of pairs in the event
+	stride int // the step from one buyer's pair to the next buyer's; coprime to count
+}
 
 // PairsOf returns the pairs of an event with the given number of seats.
-func PairsOf(seats int) Pairs { return Pairs{seats / 2, Coprime(seats / 2)} }
+func PairsOf(seats int) Pairs { return Pairs{count: seats / 2, stride: Coprime(seats / 2)} }
 
 // Buyers returns how many buyers the event gets: enough for four fifths of its seats, so that every claim can win.
 func (p Pairs) Buyers() int { return p.count * 4 / 5 }

@@ -6,7 +6,11 @@ import (
 	"github.com/usherhq/usher/engine/chart"
 )
 
-// Map is a seat map in the API's packed format: two bits for each seat, which are 0 if it is free.
+// This file is a simulated buyer's view of a seat map, and finds free seats side by side in it. A seat is named by its number in
+// the chart, from 0, and the seats of a row have consecutive numbers. A party is the number of seats that a buyer wants.
+
+// Map is a seat map in the API's packed format: two bits for each seat, which are 0 if it is free. Four seats share a byte,
+// the first in its lowest bits.
 type Map []byte
 
 // Row is a row of seats: the seat numbers i with From ≤ i < To.
@@ -15,13 +19,15 @@ type Row struct{ From, To int }
 // Set changes the status of a seat.
 func (m Map) Set(seat uint32, status byte) {
 	shift := seat % 4 * 2
-	m[seat/4] = m[seat/4]&^(3<<shift) | status<<shift
+	otherSeats := m[seat/4] &^ (0b11 << shift)
+	m[seat/4] = otherSeats | status<<shift
 }
 
 // Free reports whether n seats in succession are free.
 func (m Map) Free(first, n int) bool {
 	for i := first; i < first+n; i++ {
-		if status := m[i>>2] >> (i & 3 * 2) & 3; status != 0 { // four seats share a byte
+		shift := (i & 3) * 2
+		if status := (m[i>>2] >> shift) & 0b11; status != 0 {
 			return false
 		}
 	}
@@ -45,7 +51,7 @@ func (m Map) LongestRun(r Row) uint8 {
 
 // sideBySide finds free seats for a party in a row, starting near its middle.
 func (m Map) sideBySide(rng *rand.Rand, r Row, party int) []int {
-	starts := r.To - r.From - party + 1
+	starts := r.To - r.From - party + 1 // at how many seats the party could begin
 	if starts < 1 {
 		return nil
 	}

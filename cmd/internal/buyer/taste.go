@@ -11,21 +11,26 @@ import (
 )
 
 // This file models how simulated buyers choose seats on a map. A taste is a random preference that a whole crowd shares, so that
-// its buyers compete for the same seats, as real buyers do.
+// its buyers compete for the same seats, as real buyers do. There are four independent ways to choose: SectionTaste, RowTaste,
+// ChooseAnywhere and ChoosePair.
+//
+// Seats are named by their numbers in the chart's index, in which each section and each row is a consecutive range. A party is the
+// number of seats that a buyer wants.
 
 // SectionTaste describes where buyers like to sit: some sections more than others, near the front,
 // near the middle of a row, and all of a party side by side.
 type SectionTaste struct {
 	sections []likedSection
-	sum      float64
+	sum      float64 // of all sections' weights
 }
 
 type likedSection struct {
-	weight float64
-	rows   []Row // front first
+	weight float64 // proportional to the probability that a buyer looks here
+	rows   []Row   // front first
 }
 
-// fashionFor is how long one section stays in fashion.
+// At any time, one section is in fashion, and attracts a share of all buyers on top of its weight. fashionFor is how long a
+// section stays in fashion.
 const fashionFor = 45 * time.Second
 
 // categoryPull maps each category of the sample stadium to how strongly it attracts buyers.
@@ -40,7 +45,9 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 		if !ok {
 			break
 		}
-		s := likedSection{weight: float64(int(end)-i) * max(categoryPull[x.Category(uint32(i))], 0.5)}
+		size := int(end) - i
+		pull := max(categoryPull[x.Category(uint32(i))], 0.5) // an unknown category has a pull of 0.5
+		s := likedSection{weight: float64(size) * pull}
 		for i < int(end) {
 			_, to := x.RowRange(uint32(i))
 			s.rows = append(s.rows, Row{i, int(to)})
@@ -48,9 +55,11 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 		}
 		t.sections = append(t.sections, s)
 	}
+
+	// Some sections are simply better known. Scale each weight by a factor between 0.5 and 2, which is the same in every run.
 	for i := range t.sections {
-		// Some blocks are simply better known: between half and twice the pull.
-		t.sections[i].weight *= 0.5 + 1.5*rand.New(rand.NewPCG(uint64(i), 7)).Float64()
+		seeded := rand.New(rand.NewPCG(uint64(i), 7))
+		t.sections[i].weight *= 0.5 + 1.5*seeded.Float64()
 		t.sum += t.sections[i].weight
 	}
 	return t
@@ -58,11 +67,14 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 
 // section draws a section. The one in fashion is drawn more often.
 func (t *SectionTaste) section(rng *rand.Rand, now time.Time) *likedSection {
-	if rng.Float64() < 0.15 {
+	const followsFashion = 0.15
+	if rng.Float64() < followsFashion {
 		// A multiplicative hash of the current period picks the section in fashion.
 		turn := uint64(now.UnixNano() / int64(fashionFor))
 		return &t.sections[turn*2654435761%uint64(len(t.sections))]
 	}
+
+	// All other buyers draw a section in proportion to its weight.
 	at := rng.Float64() * t.sum
 	for i := range t.sections {
 		at -= t.sections[i].weight
@@ -79,7 +91,7 @@ func (t *SectionTaste) Choose(rng *rand.Rand, now time.Time, m Map, party int) [
 	for range sectionsTried {
 		s := t.section(rng, now)
 		for range rowsTried {
-			front := min(rng.Float64(), rng.Float64()) // front rows go first
+			front := min(rng.Float64(), rng.Float64()) // the lower of two draws favours the front rows
 			if seats := m.sideBySide(rng, s.rows[int(front*float64(len(s.rows)))], party); seats != nil {
 				return seats
 			}
@@ -94,7 +106,7 @@ type RowTaste struct {
 	RankOf []uint16 // maps a seat's number to the rank of its row
 }
 
-// ZipfShift flattens Zipf's law: rank r is drawn with a probability of 1/(r + ZipfShift), so that not everybody wants the
+// ZipfShift flattens Zipf's law: rank r is drawn with a probability proportional to 1/(r + ZipfShift), so that not everybody wants the
 // first row.
 const ZipfShift = 20
 
@@ -115,7 +127,7 @@ func NewRowTaste(x *chart.Index) RowTaste {
 	distance := func(r Row) float64 {
 		s := x.Seat(uint32((r.From + r.To) / 2))
 		if s.X == nil || s.Y == nil {
-			return float64(r.From)
+			return float64(r.From) // without coordinates, the chart's order decides
 		}
 		return math.Hypot(*s.X-focus.X, *s.Y-focus.Y) / max(categoryPull[s.Category], 1)
 	}
@@ -131,6 +143,8 @@ func NewRowTaste(x *chart.Index) RowTaste {
 // DrawRank draws the rank of a row.
 func (t *RowTaste) DrawRank(rng *rand.Rand) int {
 	n := float64(len(t.Rows))
+
+	// Invert the cumulative distribution of 1/(r + ZipfShift), which maps a uniform random number to a rank between 0 and n.
 	r := ZipfShift*math.Pow((n+ZipfShift)/ZipfShift, rng.Float64()) - ZipfShift
 	return min(int(r), len(t.Rows)-1)
 }
@@ -179,8 +193,10 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 // free pair, or -1 if there is none. A buyer chooses from few pairs, so that buyers compete, and from more after each refusal.
 func (b *Buyer) ChoosePair(m Map, seats int) int {
 	// Skip a random number of free pairs: fewer than 64 at first, and twice as many after each refusal.
+	// If there are fewer free pairs than that, take the last.
+	skip := rand.IntN(64 << min(b.Refusals, 10))
 	found := -1
-	for seat, skip := 0, rand.IntN(64<<min(b.Refusals, 10)); seat+1 < seats && skip >= 0; seat += 2 {
+	for seat := 0; seat+1 < seats && skip >= 0; seat += 2 {
 		if m.Free(seat, 2) {
 			found = seat
 			skip--

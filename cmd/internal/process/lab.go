@@ -21,14 +21,14 @@ import (
 // Lab is the environment of a measurement: it finds programs, starts them, and gives them a directory for their data and logs. It
 // is not safe for concurrent use.
 type Lab struct {
-	Dir     string   // on the disk to measure
+	Dir     string   // the working directory, on the disk to measure
 	Usher   string   // the path of the program "usher"; if empty, it is searched for like any other
-	Folders []string // are searched for programs before PATH
+	Folders []string // directories in which to look for programs before PATH
 
-	// These are set within Run.
-	fail      context.CancelCauseFunc
-	processes []*Process
-	ports     []int
+	// These fields are set in the copy of the lab that Run hands to its function.
+	fail      context.CancelCauseFunc // ends the measurement with an error
+	processes []*Process              // in the order in which they were started
+	ports     []int                   // the ports that were handed out
 }
 
 // Run calls use with a lab in which it can start processes, and stops those processes afterwards. If a process exits by itself, the
@@ -95,7 +95,7 @@ func (l *Lab) Find(program string) (string, error) {
 	if path, err := exec.LookPath(program); err == nil {
 		return filepath.Abs(path)
 	}
-	others, _ := filepath.Glob("/usr/lib/postgresql/*/bin") // the newest version is the last
+	others, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	for _, dir := range append(others, "/usr/sbin", "/usr/local/sbin") {
 		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil {
 			return path, nil
@@ -128,6 +128,8 @@ func (l *Lab) Port() (int, error) { return l.freePort(net.IPv4(127, 0, 0, 1)) }
 // that no other program or outgoing connection takes a port before its server has started, or after it was killed.
 func (l *Lab) Addresses(n int) (addrs []string, err error) {
 	pid := os.Getpid()
+
+	// A process id has at most 22 bits, which fill the last three bytes. The offset of 64 keeps the address away from 127.0.0.1.
 	host := net.IPv4(127, byte(64+pid>>16), byte(pid>>8), byte(pid))
 	for range n {
 		port, err := l.freePort(host)
@@ -139,6 +141,7 @@ func (l *Lab) Addresses(n int) (addrs []string, err error) {
 	return addrs, nil
 }
 
+// freePort lets the kernel choose a free port on host, until it chooses one that the lab has not handed out.
 func (l *Lab) freePort(host net.IP) (int, error) {
 	for {
 		ln, err := net.ListenTCP("tcp", &net.TCPAddr{IP: host})

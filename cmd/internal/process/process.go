@@ -62,24 +62,25 @@ func (l *Lab) Output(ctx context.Context, program string, args ...string) ([]byt
 
 // Options say how a process runs. All are optional.
 type Options struct {
-	Name  string                      // in errors, and of its log. Default: the program
-	Stop  syscall.Signal              // ends it. Default: SIGTERM
+	Name  string                      // names the process in errors, and its log file; the default is the program's name
+	Stop  syscall.Signal              // the signal that ends the process; the default is SIGTERM
 	Ready func(context.Context) error // Start polls it until it returns nil
-	Stdio *os.File                    // its standard input and output. Default: the output goes to its log
+	Stdio *os.File                    // standard input and output; by default, the output goes to the log file
 }
 
 // Process is a program that runs until it is stopped.
 type Process struct {
 	Name        string
-	Addr, Admin string // HOST:PORT of the listeners of a server
+	Addr, Admin string // HOST:PORT of a server's API and operations listener, set by whoever starts it
 
 	cmd     *exec.Cmd
 	signal  context.CancelFunc // sends Options.Stop
-	stopped atomic.Bool
-	exited  chan struct{}
+	stopped atomic.Bool        // Stop was called, so an exit is expected
+	exited  chan struct{}      // closed when the process has exited
 }
 
-// Start starts a process. Call it within [Lab.Run].
+// Start starts a process in the background, with its messages in NAME.log in the lab's directory, and waits until o.Ready
+// succeeds. Call it within [Lab.Run], which stops the process at the end.
 func (l *Lab) Start(ctx context.Context, o Options, program string, args ...string) (*Process, error) {
 	p := &Process{Name: cmp.Or(o.Name, program), exited: make(chan struct{})}
 	log, err := os.Create(filepath.Join(l.Dir, p.Name+".log"))

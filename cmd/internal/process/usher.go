@@ -59,8 +59,9 @@ func (l *Lab) Gateways(ctx context.Context, binary string, n int, upstreams Tier
 	})
 }
 
-// Servers starts n processes of usher serve or usher gateway on free addresses, and waits until all are ready. They are stopped
-// with SIGKILL, so that stopping one simulates a crash.
+// Servers starts n processes of usher serve or usher gateway on free addresses, and waits until all are ready. They are named
+// KIND-1, KIND-2 and so on, and args returns the command line of each, without its listeners. They are stopped with SIGKILL, so
+// that stopping one simulates a crash.
 func (l *Lab) Servers(ctx context.Context, binary, kind string, n int, args func(i int, name string) []string) (Tier, error) {
 	addrs, err := l.Addresses(2 * n)
 	if err != nil {

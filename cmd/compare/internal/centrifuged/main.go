@@ -21,16 +21,19 @@ func main() {
 	log.Fatal(serve(*listen, *lean))
 }
 
+// serve runs the server at address. lean turns on the options that save memory with many idle connections.
 func serve(address string, lean bool) error {
 	node, err := centrifuge.New(centrifuge.Config{})
 	if err != nil {
 		return err
 	}
+
+	// Accept every connection, with its token as the user's id, and every subscription.
 	node.OnConnecting(func(_ context.Context, e centrifuge.ConnectEvent) (centrifuge.ConnectReply, error) {
 		reply := centrifuge.ConnectReply{Credentials: &centrifuge.Credentials{UserID: e.Token}}
 		if lean {
 			reply.WriteDelay = time.Millisecond
-			reply.WriteWithTimer = true // no writer's goroutine
+			reply.WriteWithTimer = true // write from a timer, instead of a goroutine for each connection
 		}
 		return reply, nil
 	})
@@ -42,7 +45,9 @@ func serve(address string, lean bool) error {
 	if err := node.Run(); err != nil {
 		return err
 	}
-	sockets := centrifuge.WebsocketConfig{PingPongConfig: centrifuge.PingPongConfig{PingInterval: time.Hour}} // none during a run
+
+	// Ping so rarely that no ping falls into a measurement.
+	sockets := centrifuge.WebsocketConfig{PingPongConfig: centrifuge.PingPongConfig{PingInterval: time.Hour}}
 	if lean {
 		sockets.ReadBufferSize = 256
 		sockets.UseWriteBufferPool = true

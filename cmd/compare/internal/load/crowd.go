@@ -36,11 +36,12 @@ func parseCrowd(out []byte) (Figures, error) {
 	var report struct {
 		MapAge Figures `json:"map_age"`
 		Phases []struct {
-			Name, Unit string
-			Units      float64
-			Seconds    float64 `json:"duration_s"`
-			Gateway    float64 `json:"gateway_cpu_s"`
-			Nodes      float64 `json:"node_cpu_s"`
+			Name    string
+			Unit    string  // what the phase counts, or "seconds" if it lasts a fixed time
+			Units   float64 // how many operations it made
+			Seconds float64 `json:"duration_s"`
+			Gateway float64 `json:"gateway_cpu_s"`
+			Nodes   float64 `json:"node_cpu_s"`
 		}
 	}
 	if err := json.Unmarshal(out, &report); err != nil {

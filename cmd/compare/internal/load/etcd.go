@@ -37,13 +37,16 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 	// Give each node a URL for clients and a URL for its peers.
 	var clients, peers, members []string
 	for i := range nodes {
-		for _, list := range []*[]string{&clients, &peers} {
-			port, err := lab.Port()
-			if err != nil {
-				return Figures{}, err
-			}
-			*list = append(*list, fmt.Sprintf("http://127.0.0.1:%d", port))
+		clientPort, err := lab.Port()
+		if err != nil {
+			return Figures{}, err
 		}
+		peerPort, err := lab.Port()
+		if err != nil {
+			return Figures{}, err
+		}
+		clients = append(clients, fmt.Sprintf("http://127.0.0.1:%d", clientPort))
+		peers = append(peers, fmt.Sprintf("http://127.0.0.1:%d", peerPort))
 		members = append(members, fmt.Sprintf("n%d=%s", i, peers[i]))
 	}
 	for i := range nodes {
@@ -64,7 +67,8 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 	// Spread the connections over the nodes, and wait until each connection can write.
 	c := etcdCallers{clients: make([]*clientv3.Client, min(callers, etcdConnections))}
 	for i := range c.clients {
-		c.clients[i], err = clientv3.New(clientv3.Config{Endpoints: clients[i%nodes : i%nodes+1], Logger: zap.NewNop(), Context: ctx})
+		endpoint := clients[i%nodes]
+		c.clients[i], err = clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop(), Context: ctx})
 		if err != nil {
 			return Figures{}, err
 		}
@@ -77,9 +81,10 @@ func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Dura
 	return c.run(ctx, callers, d)
 }
 
+// etcdCallers holds what the concurrent callers share.
 type etcdCallers struct {
-	clients []*clientv3.Client
-	next    atomic.Int64 // number of the next free seat
+	clients  []*clientv3.Client
+	lastSeat atomic.Int64 // the number of the seat that was claimed last
 }
 
 // run lets the callers claim for d. Each seat is claimed once, so every claim must win.
@@ -94,7 +99,8 @@ func (c *etcdCallers) run(ctx context.Context, callers int, d time.Duration) (Fi
 		wg.Go(func() {
 			for time.Since(start) < d && errs[i] == nil {
 				begun := time.Now()
-				errs[i] = claimKey(ctx, c.clients[i%len(c.clients)], fmt.Sprint("seat/", c.next.Add(1)))
+				seat := fmt.Sprint("seat/", c.lastSeat.Add(1))
+				errs[i] = claimKey(ctx, c.clients[i%len(c.clients)], seat)
 				took[i] = append(took[i], time.Since(begun))
 			}
 		})
@@ -107,6 +113,7 @@ func (c *etcdCallers) run(ctx context.Context, callers int, d time.Duration) (Fi
 	return f, errors.Join(errs...)
 }
 
+// claimKey writes a seat's key if it does not exist, which etcd expresses as a create revision of 0.
 func claimKey(ctx context.Context, c *clientv3.Client, seat string) error {
 	answer, err := c.Txn(ctx).If(clientv3.Compare(clientv3.CreateRevision(seat), "=", 0)).Then(clientv3.OpPut(seat, "holder-12")).Commit()
 	if err != nil {

@@ -30,7 +30,7 @@ const (
 // change in a frame of its own. The next change is made only when all watchers have received the last one, so no server can merge
 // two changes. The resulting rate is frames received per CPU second of the server.
 type fanOut struct {
-	server   process.Tier // one process
+	server   process.Tier // the server's process, whose CPU time and memory are measured
 	url      string
 	watchers int
 	// greeting returns the requests with which a watcher authenticates and subscribes. Each request gets one response.
@@ -51,11 +51,11 @@ func seatsChanged(n int) string {
 
 // delivery is one change on its way to all watchers.
 type delivery struct {
-	want    []byte
-	began   time.Time
-	arrived []time.Time // by watcher
-	count   atomic.Int64
-	done    chan struct{}
+	want    []byte        // text that the frame of this change must contain
+	began   time.Time     // when the change was made
+	arrived []time.Time   // by watcher
+	count   atomic.Int64  // how many watchers have the change
+	done    chan struct{} // closed when all have it
 }
 
 // measure connects the watchers, and delivers changes to them for about d.
@@ -64,13 +64,15 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	for n := range changes {
 		changes[n] = delivery{want: []byte(seatsChanged(n)), arrived: make([]time.Time, f.watchers), done: make(chan struct{})}
 	}
+
+	// Each watcher reads in a goroutine. The first watcher that fails cancels ctx, which closes all websockets.
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
 	// Connect all watchers. The growth of the server's memory is what their websockets cost.
-	empty, err0 := f.server.Memory()
+	empty, emptyErr := f.server.Memory()
 	var dials errgroup.Group
 	dials.SetLimit(dialsAtOnce)
 	for i := range f.watchers {
@@ -87,8 +89,8 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 	if err := dials.Wait(); err != nil {
 		return Figures{}, err
 	}
-	time.Sleep(500 * time.Millisecond) // lets a garbage collection end that the handshakes have caused
-	full, err1 := f.server.Memory()
+	time.Sleep(500 * time.Millisecond) // the handshakes have caused a garbage collection: let it finish
+	full, fullErr := f.server.Memory()
 
 	// Make the changes one after another, and measure the server's CPU time.
 	before := f.server.CPU()
@@ -111,10 +113,10 @@ func (f fanOut) measure(ctx context.Context, d time.Duration) (Figures, error) {
 		Bytes:     float64(full-empty) / float64(f.watchers),
 	}
 	found.latencies(took)
-	return found, errors.Join(err0, err1)
+	return found, errors.Join(emptyErr, fullErr)
 }
 
-// subscribe opens a websocket, which is closed when ctx ends. Each watcher claims an address of its own, from the range for
+// subscribe opens a websocket, which is closed when ctx ends. Each watcher pretends to have an address of its own, from the range for
 // benchmarks (RFC 2544), because Usher keeps counts by address.
 func (f fanOut) subscribe(ctx context.Context, watcher int) (*websocket.Conn, error) {
 	dialer := websocket.Dialer{HandshakeTimeout: fanOutTimeout, ReadBufferSize: 1 << 10, WriteBufferSize: 1 << 10}
@@ -160,7 +162,7 @@ func watch(ws *websocket.Conn, watcher int, changes []delivery) error {
 	}
 }
 
-// deliver makes a change, and waits until all watchers have it.
+// deliver makes change number n, and waits until all watchers have it. It then sleeps for the rest of changeEvery.
 func (f fanOut) deliver(ctx context.Context, n int, c *delivery) error {
 	ctx, cancel := context.WithTimeout(ctx, fanOutTimeout)
 	defer cancel()

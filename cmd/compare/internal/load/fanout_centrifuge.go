@@ -28,7 +28,7 @@ func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean 
 	if out, err := build.CombinedOutput(); err != nil {
 		return Figures{}, fmt.Errorf("building centrifuged: %w\n%s", err, out)
 	}
-	lab.Folders = []string{lab.Dir}
+	lab.Folders = []string{lab.Dir} // so that lab.Start finds the new binary
 	port, err := lab.Port()
 	if err != nil {
 		return Figures{}, err
@@ -39,8 +39,9 @@ func centrifugeFanOut(ctx context.Context, lab *process.Lab, watchers int, lean 
 		return Figures{}, err
 	}
 
-	// Publish messages that resemble Usher's seat changes.
-	const channel = "arena:2099-05-01" // stands where Usher's frames have the event's id
+	// Run the measurement. greeting returns what a watcher sends to connect and subscribe, and change publishes message number n,
+	// which resembles one of Usher's seat changes.
+	const channel = "arena:2099-05-01" // has the form of an event's id, which Usher's frames contain
 	return fanOut{
 		server: process.Tier{server}, url: "ws://" + address + "/live", watchers: watchers,
 		greeting: func(watcher int) []string {

@@ -44,7 +44,8 @@ func gatewayFanOut(ctx context.Context, lab *process.Lab, watchers, seats int, d
 		return Figures{}, err
 	}
 
-	// Each change blocks the next few seats at the node.
+	// Run the measurement. greeting returns what a watcher sends to authenticate and subscribe, and change makes change number n,
+	// which blocks the next few seats at the node.
 	return fanOut{
 		server: gateway, url: "ws://" + gateway[0].Addr + "/v1/live", watchers: watchers,
 		greeting: func(watcher int) []string {
@@ -72,6 +73,7 @@ type usherKey struct {
 	SigningKey string `json:"signing_key"`
 }
 
+// createKey creates an API key with the given role, through the node's operations listener.
 func createKey(ctx context.Context, lab *process.Lab, node *process.Process, role string) (k usherKey, err error) {
 	out, err := lab.Output(ctx, "usher", "key", "create", "--name", role, "--role", role, "--json", "--admin", node.Admin)
 	if err == nil {

@@ -12,6 +12,47 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// NginxFile returns a load that measures how fast nginx serves a static file. The file is as large as a packed seat map with the
+// given number of seats, at two bits for each seat.
+func NginxFile(name string, seats int, tuned bool) *Load {
+	return &Load{
+		Name: name, Programs: []string{"nginx", "wrk"},
+		measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
+			return nginx(ctx, lab, seats, tuned, d)
+		},
+	}
+}
+
+// nginx starts a server in the lab's temporary directory, and load-tests the file with wrk for d.
+func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.Duration) (Figures, error) {
+	dir, err := lab.Folder("nginx")
+	if err != nil {
+		return Figures{}, err
+	}
+	port, err := lab.Port()
+	if err != nil {
+		return Figures{}, err
+	}
+
+	// Write the configuration and the file to serve.
+	directives, listen := nginxSettings(tuned, packedBytes(seats))
+	config := filepath.Join(dir, "nginx.conf")
+	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, dir, port, directives, listen), 0o644); err != nil {
+		return Figures{}, err
+	}
+	if err := os.WriteFile(filepath.Join(dir, "map"), make([]byte, packedBytes(seats)), 0o644); err != nil {
+		return Figures{}, err
+	}
+	if err := os.Chmod(dir, 0o755); err != nil { // if nginx starts as root, its workers run as another user
+		return Figures{}, err
+	}
+	_, err = lab.Start(ctx, process.Options{Ready: process.Listening(port)}, "nginx", "-e", "stderr", "-p", dir, "-c", config)
+	if err != nil {
+		return Figures{}, err
+	}
+	return get(ctx, lab, fmt.Sprintf("http://127.0.0.1:%d/map", port), packedBytes(seats), d)
+}
+
 // nginxConfig is the template of nginx.conf. Its arguments are the directory, the port, further directives, and the options of
 // listen. It keeps connections open indefinitely, as Usher does, and writes no access log.
 const nginxConfig = `worker_processes auto;
@@ -40,48 +81,8 @@ func nginxSettings(tuned bool, size int) (directives, listen string) {
 	switch {
 	case !tuned:
 		return sendfile, ""
-	case size < 16<<10: // copying is cheaper than the further system calls
+	case size < 16<<10: // for a small file, copying is cheaper than sendfile's extra system calls
 		return keepOpen, "reuseport"
 	}
 	return sendfile + keepOpen, "reuseport"
-}
-
-// NginxFile returns a load that measures how fast nginx serves a static file. The file is as large as a packed seat map with the
-// given number of seats, at two bits for each seat.
-func NginxFile(name string, seats int, tuned bool) *Load {
-	return &Load{
-		Name: name, Programs: []string{"nginx", "wrk"},
-		measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
-			return nginx(ctx, lab, seats, tuned, d)
-		},
-	}
-}
-
-func nginx(ctx context.Context, lab *process.Lab, seats int, tuned bool, d time.Duration) (Figures, error) {
-	dir, err := lab.Folder("nginx")
-	if err != nil {
-		return Figures{}, err
-	}
-	port, err := lab.Port()
-	if err != nil {
-		return Figures{}, err
-	}
-
-	// Write the configuration and the file to serve.
-	directives, listen := nginxSettings(tuned, packedBytes(seats))
-	config := filepath.Join(dir, "nginx.conf")
-	if err := os.WriteFile(config, fmt.Appendf(nil, nginxConfig, dir, port, directives, listen), 0o644); err != nil {
-		return Figures{}, err
-	}
-	if err := os.WriteFile(filepath.Join(dir, "map"), make([]byte, packedBytes(seats)), 0o644); err != nil {
-		return Figures{}, err
-	}
-	if err := os.Chmod(dir, 0o755); err != nil { // nginx reads files as another user than root
-		return Figures{}, err
-	}
-	_, err = lab.Start(ctx, process.Options{Ready: process.Listening(port)}, "nginx", "-e", "stderr", "-p", dir, "-c", config)
-	if err != nil {
-		return Figures{}, err
-	}
-	return get(ctx, lab, fmt.Sprintf("http://127.0.0.1:%d/map", port), packedBytes(seats), d)
 }

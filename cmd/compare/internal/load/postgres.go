@@ -19,6 +19,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file measures plain claims in PostgreSQL with its own load generator, pgbench. It also has startPostgres, which all loads
+// for PostgreSQL use. A load is one repeatable measurement, and the lab starts its processes and stops them afterwards.
+
 // postgresSeats is the number of seats in the table. It is large enough that nearly every claim wins.
 const postgresSeats = 500_000
 
@@ -37,6 +40,24 @@ func PostgresClaims(name string, clients int) *Load {
 			return postgres(ctx, lab, clients, d)
 		},
 	}
+}
+
+// postgres starts a server, fills a table with free seats, and measures claims for d.
+func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
+	port, err := startPostgres(ctx, lab)
+	if err != nil {
+		return Figures{}, err
+	}
+	connectFlags := postgresFlags(port)
+	create := fmt.Sprintf(`CREATE TABLE seats (seat int, holder int, until timestamptz);
+			INSERT INTO seats SELECT generate_series(1, %d);
+			ALTER TABLE seats ADD PRIMARY KEY (seat);`, postgresSeats)
+	for _, sql := range []string{create, "VACUUM ANALYZE seats", "CHECKPOINT"} {
+		if _, err := lab.Output(ctx, "psql", append(connectFlags, "-v", "ON_ERROR_STOP=1", "-qc", sql, "postgres")...); err != nil {
+			return Figures{}, err
+		}
+	}
+	return pgbench(ctx, lab, connectFlags, clients, d)
 }
 
 // startPostgres starts a server with an empty database. Each setting is name=value.
@@ -70,26 +91,8 @@ func postgresFlags(port int) []string {
 	return []string{"-h", "127.0.0.1", "-p", strconv.Itoa(port), "-U", "postgres"}
 }
 
-// postgres starts a server, fills a table with free seats, and measures claims for d.
-func postgres(ctx context.Context, lab *process.Lab, clients int, d time.Duration) (Figures, error) {
-	port, err := startPostgres(ctx, lab)
-	if err != nil {
-		return Figures{}, err
-	}
-	to := postgresFlags(port)
-	create := fmt.Sprintf(`CREATE TABLE seats (seat int, holder int, until timestamptz);
-			INSERT INTO seats SELECT generate_series(1, %d);
-			ALTER TABLE seats ADD PRIMARY KEY (seat);`, postgresSeats)
-	for _, sql := range []string{create, "VACUUM ANALYZE seats", "CHECKPOINT"} {
-		if _, err := lab.Output(ctx, "psql", append(to, "-v", "ON_ERROR_STOP=1", "-qc", sql, "postgres")...); err != nil {
-			return Figures{}, err
-		}
-	}
-	return pgbench(ctx, lab, to, clients, d)
-}
-
-// pgbench runs claimSQL for d. to holds the flags that tell pgbench where to connect.
-func pgbench(ctx context.Context, lab *process.Lab, to []string, clients int, d time.Duration) (Figures, error) {
+// pgbench runs claimSQL for d. connectFlags tell pgbench where to connect.
+func pgbench(ctx context.Context, lab *process.Lab, connectFlags []string, clients int, d time.Duration) (Figures, error) {
 	dir, err := os.MkdirTemp(lab.Dir, "pgbench-")
 	if err != nil {
 		return Figures{}, err
@@ -98,8 +101,16 @@ func pgbench(ctx context.Context, lab *process.Lab, to []string, clients int, d 
 	if err := os.WriteFile(script, []byte(claimSQL), 0o644); err != nil {
 		return Figures{}, err
 	}
-	out, err := lab.Output(ctx, "pgbench", append(to, "-n", "-M", "prepared", "-f", script, "-D", "seats="+strconv.Itoa(postgresSeats),
-		"-c", strconv.Itoa(clients), "-j", strconv.Itoa(min(clients, 2)), "-T", strconv.Itoa(max(1, int(d.Seconds()))), "--log", "--log-prefix", log, "postgres")...)
+	threads := min(clients, 2)
+	seconds := max(1, int(d.Seconds()))
+	args := append(connectFlags,
+		"-n", // no vacuum before the run
+		"-M", "prepared", "-f", script, "-D", "seats="+strconv.Itoa(postgresSeats),
+		"-c", strconv.Itoa(clients), "-j", strconv.Itoa(threads), "-T", strconv.Itoa(seconds),
+		"--log", "--log-prefix", log,
+		"postgres", // the database
+	)
+	out, err := lab.Output(ctx, "pgbench", args...)
 	if err != nil {
 		return Figures{}, err
 	}

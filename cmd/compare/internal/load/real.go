@@ -13,12 +13,15 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file is the driver of the realistic workload for Redis and PostgreSQL. It makes the claims, times them, and audits the
+// result. Each system implements the interface inventory. An admission is the token with which a waiting room lets a buyer in.
+
 // Real is the realistic workload of "usher bench claims --real", for a system other than Usher. Each claim comes from a new buyer,
 // wants a pair of seats, and is checked for its idempotency key, its admission and the per-holder limit. Creating events and
 // admitting buyers is not measured. The load fails unless every claim wins and the seats that buyers got are exactly those that the
 // system has sold.
 type Real struct {
-	// Seats is the size of an event. It gets buyers for four fifths of them; then the next one goes on sale.
+	// Seats is the size of an event. Once four fifths of its seats are sold, the next event goes on sale.
 	Seats int
 	// Best asks for the best available seats instead of naming them.
 	Best bool
@@ -28,16 +31,22 @@ type Real struct {
 
 // claim is one buyer's request.
 type claim struct {
-	event                  int
-	holder, admission, key string
-	quantity               int
-	seats                  []int // nil: the best available
+	event     int    // events are numbered from 0
+	holder    string // the buyer's id
+	admission string // the buyer's token from the waiting room
+	key       string // the idempotency key
+	quantity  int
+	seats     []int // the wanted seats, or nil to ask for the best available
 }
 
-// request identifies what the claim asks for. An idempotency key is valid only for one request.
+// request returns what the claim asks for, as "event/holder/quantity/seat/seat". The system stores this text with the idempotency
+// key, to detect a key that is reused for another request.
 func (c *claim) request() string {
-	b := append(strconv.AppendInt(nil, int64(c.event), 10), '/')
-	b = strconv.AppendInt(append(append(b, c.holder...), '/'), int64(c.quantity), 10)
+	b := strconv.AppendInt(nil, int64(c.event), 10)
+	b = append(b, '/')
+	b = append(b, c.holder...)
+	b = append(b, '/')
+	b = strconv.AppendInt(b, int64(c.quantity), 10)
 	for _, seat := range c.seats {
 		b = strconv.AppendInt(append(b, '/'), int64(seat), 10)
 	}
@@ -47,7 +56,7 @@ func (c *claim) request() string {
 // response is a hold, or the reason why there is none.
 type response struct {
 	refused string // one of the constants below, or ""
-	hold    int64  // grows, so it is also the fencing token
+	hold    int64  // the hold's id, from a counter, so it is also the fencing token
 	expires int64  // Unix milliseconds
 	seats   []int
 }
@@ -75,6 +84,7 @@ type inventory interface {
 // system starts a server with empty data, and calls use with connections to it.
 type system func(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error)
 
+// load returns a measurement that starts a system, and sells events in it. programs lists what must be installed.
 func (r Real) load(name string, start system, programs ...string) *Load {
 	return &Load{Name: name, Programs: programs, measure: func(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 		return start(ctx, lab, r, func(inv inventory) (Figures, error) { return r.sell(ctx, inv, d) })
@@ -86,6 +96,7 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 	var elapsed time.Duration
 	var latencies []time.Duration
 	for event := 0; elapsed < d; event++ {
+		// Prepare the event and its buyers, off the clock.
 		claims := r.claims(event)
 		if err := inv.open(ctx, event); err != nil {
 			return Figures{}, err
@@ -93,6 +104,8 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 		if err := inv.admit(ctx, claims, time.Now().Add(buyer.AdmissionTime)); err != nil {
 			return Figures{}, err
 		}
+
+		// Time the claims, until the event has no more buyers or the time is used up.
 		start := time.Now()
 		responses, took, err := send(ctx, r.Connections, r.Batch, inv.claim, claims, start.Add(d-elapsed))
 		if err != nil {
@@ -100,6 +113,8 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 		}
 		elapsed += time.Since(start)
 		latencies = append(latencies, took...)
+
+		// Check the responses against the system's own state.
 		free, err := inv.free(ctx, event)
 		if err != nil {
 			return Figures{}, err
@@ -118,9 +133,10 @@ func (r Real) claims(event int) []claim {
 	pairs := buyer.PairsOf(r.Seats)
 	claims := make([]claim, pairs.Buyers())
 	for i := range claims {
-		n := event*len(claims) + i
-		claims[i] = claim{event: event, quantity: 2, admission: fmt.Sprintf("%032x", uint64(n)*0x9e3779b97f4a7c15)}
-		claims[i].holder, claims[i].key = buyer.Names(n)
+		buyerNumber := event*len(claims) + i
+		const scramble = 0x9e3779b97f4a7c15 // odd, so that each buyer gets a distinct token that looks random
+		claims[i] = claim{event: event, quantity: 2, admission: fmt.Sprintf("%032x", uint64(buyerNumber)*scramble)}
+		claims[i].holder, claims[i].key = buyer.Names(buyerNumber)
 		if seat := pairs.Seat(i); !r.Best {
 			claims[i].seats = []int{seat, seat + 1}
 		}
@@ -155,6 +171,7 @@ func (r Real) audit(claims []claim, responses []response, free []int) error {
 	return nil
 }
 
+// sideBySide reports whether the seats are consecutive and in one row.
 func sideBySide(seats []int) bool {
 	for i, seat := range seats {
 		if seat != seats[0]+i || seat/buyer.RowSeats != seats[0]/buyer.RowSeats {

@@ -14,9 +14,12 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the realistic workload, Real, against PostgreSQL. real.sql defines the schema and the function that decides a
-// claim. For named seats, the table seats has a row for each seat. For best available, the table runs has a row for each row of
-// seats: the number after its last seat (stop), and how many seats at its end are still free.
+// This file runs the realistic workload, Real, against PostgreSQL. Real's driver calls the methods of postgresInventory: it opens
+// an event, admits its buyers, sends their claims, and finally asks which seats are free.
+//
+// real.sql defines the schema and the function that decides a claim. For named seats, the table seats has a record for each seat.
+// For best available, the table runs has a record for each row of seats, with two columns: stop is the number after the row's last
+// seat, and free is how many seats at the row's end are still free.
 
 //go:embed real.sql
 var realSQL string
@@ -31,6 +34,27 @@ func (r Real) Postgres(name string) *Load {
 type postgresInventory struct {
 	Real
 	conns []*pgx.Conn
+}
+
+// realPostgres starts a server, installs real.sql, and calls use with the empty inventory.
+func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
+	conns, err := tunedPostgres(ctx, lab, r.Connections)
+	defer closeAll(ctx, conns)
+	if err != nil {
+		return Figures{}, err
+	}
+	inv := &postgresInventory{Real: r, conns: conns}
+	if _, err := inv.conns[0].Exec(ctx, realSQL); err != nil {
+		return Figures{}, err
+	}
+
+	// Send an empty claim, which is refused, so that each connection has compiled the function before the clock starts.
+	for c := range inv.conns {
+		if _, err := inv.claim(ctx, c, []claim{{}}); err != nil {
+			return Figures{}, err
+		}
+	}
+	return use(inv)
 }
 
 // tunedPostgres starts a server, and connects to it. The caller closes the connections, also after an error.
@@ -57,27 +81,10 @@ func closeAll(ctx context.Context, conns []*pgx.Conn) {
 	}
 }
 
-// realPostgres starts a server, installs real.sql, and calls use with the empty inventory.
-func realPostgres(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
-	conns, err := tunedPostgres(ctx, lab, r.Connections)
-	defer closeAll(ctx, conns)
-	if err != nil {
-		return Figures{}, err
-	}
-	inv := &postgresInventory{Real: r, conns: conns}
-	if _, err := inv.conns[0].Exec(ctx, realSQL); err != nil {
-		return Figures{}, err
-	}
-	for c := range inv.conns { // a refused claim, so that each connection has compiled the function
-		if _, err := inv.claim(ctx, c, []claim{{}}); err != nil {
-			return Figures{}, err
-		}
-	}
-	return use(inv)
-}
-
+// open creates an event with all seats free.
 func (p *postgresInventory) open(ctx context.Context, event int) (err error) {
 	if p.Best {
+		// s is the first seat of each row, $2 the number of seats, and $3 the length of a row. The last row may be shorter.
 		_, err = p.conns[0].Exec(ctx, `INSERT INTO runs SELECT $1, least(s + $3, $2), least($3, $2 - s) FROM generate_series(0, $2::int - 1, $3::int) s`, event, p.Seats, buyer.RowSeats)
 	} else {
 		_, err = p.conns[0].Exec(ctx, `INSERT INTO seats SELECT $1, generate_series(0, $2::int - 1)`, event, p.Seats)
@@ -85,6 +92,7 @@ func (p *postgresInventory) open(ctx context.Context, event int) (err error) {
 	return err
 }
 
+// admit stores each buyer's admission from the waiting room, valid until the given time.
 func (p *postgresInventory) admit(ctx context.Context, claims []claim, until time.Time) error {
 	rows := pgx.CopyFromSlice(len(claims), func(i int) ([]any, error) {
 		return []any{claims[i].event, claims[i].holder, claims[i].admission, until}, nil
@@ -96,6 +104,7 @@ func (p *postgresInventory) admit(ctx context.Context, claims []claim, until tim
 	return err
 }
 
+// claim sends the claims as one pipelined transaction, and returns a response for each.
 func (p *postgresInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
 	responses := make([]response, len(claims))
 	var batch pgx.Batch
@@ -113,6 +122,7 @@ func (p *postgresInventory) claim(ctx context.Context, connection int, claims []
 	return responses, p.conns[connection].SendBatch(ctx, &batch).Close()
 }
 
+// free returns the event's free seats. Only one of the two tables has records for the event.
 func (p *postgresInventory) free(ctx context.Context, event int) ([]int, error) {
 	rows, _ := p.conns[0].Query(ctx, `SELECT seat FROM seats WHERE event = $1 AND hold IS NULL
 		UNION ALL SELECT generate_series(stop - free, stop - 1) FROM runs WHERE event = $1`, event)

@@ -16,18 +16,27 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
+// This file runs the realistic workload, Real, against Redis. Real's driver calls the methods of redisInventory: it opens an
+// event, admits its buyers, sends their claims, and finally asks which seats are free. The script real.lua decides each claim.
+//
+// An event is sold in one of two ways. With named seats, a seat is taken if its key exists. With best available (Real.Best), a
+// sorted set holds the event's free seats, the best first.
+
 //go:embed real.lua
 var realLua string
 
-// Redis returns the measurement of one Lua script, with an fsync before each response. A batch is a pipeline.
+// Redis returns a load in which each claim is one call of the script, with an fsync before the response. A batch of claims is sent
+// as a pipeline.
 func (r Real) Redis(name string) *Load { return r.load(name, realRedis, "redis-server") }
 
+// redisInventory implements inventory for one Redis server.
 type redisInventory struct {
 	Real
 	clients []rueidis.Client // one connection each
-	script  string           // its SHA-1
+	script  string           // the SHA-1 by which the server knows real.lua
 }
 
+// realRedis starts a server, and calls use with its empty inventory.
 func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory) (Figures, error)) (Figures, error) {
 	_, inv, err := startRedisInventory(ctx, lab, "redis-server", r)
 	if err != nil {
@@ -39,7 +48,7 @@ func realRedis(ctx context.Context, lab *process.Lab, r Real, use func(inventory
 
 // startRedisInventory starts a server with the script, and connects to it.
 func startRedisInventory(ctx context.Context, lab *process.Lab, program string, r Real, flags ...string) (*process.Process, *redisInventory, error) {
-	// Without rewrites of the AOF, which a team would put off until after the on-sale.
+	// Turn off rewrites of the append-only file, which an operator would put off until after the on-sale.
 	server, _, err := startRedis(ctx, lab, program, append(flags, "--auto-aof-rewrite-percentage", "0", "--latency-tracking", "no")...)
 	if err != nil {
 		return nil, nil, err
@@ -52,6 +61,8 @@ func startRedisInventory(ctx context.Context, lab *process.Lab, program string, 
 	return server, inv, nil
 }
 
+// connect opens the connections, and loads the script. The options turn off the client library's own multiplexing, caching and
+// retries, so that each client sends exactly the batches that it is given.
 func (r *redisInventory) connect(ctx context.Context, addr string) (err error) {
 	for range r.Connections {
 		c, err := rueidis.NewClient(rueidis.ClientOption{
@@ -74,11 +85,15 @@ func (r *redisInventory) disconnect() {
 	}
 }
 
+// These functions name the keys in Redis: an event's set of free seats, one seat, and the hash that describes a buyer.
 func freeKey(event int) string       { return "free:" + strconv.Itoa(event) }
 func seatKey(event, seat int) string { return "s:" + strconv.Itoa(event) + ":" + strconv.Itoa(seat) }
 func buyerKey(c *claim) string       { return "b:" + strconv.Itoa(c.event) + ":" + c.holder }
-func millis(t time.Time) string      { return strconv.FormatInt(t.UnixMilli(), 10) }
 
+// millis formats a time as Unix milliseconds.
+func millis(t time.Time) string { return strconv.FormatInt(t.UnixMilli(), 10) }
+
+// open creates an event with all seats free.
 func (r *redisInventory) open(ctx context.Context, event int) error {
 	if !r.Best {
 		return nil // a seat without a key is free
@@ -91,6 +106,7 @@ func (r *redisInventory) open(ctx context.Context, event int) error {
 	return c.Do(ctx, add.Build()).Error()
 }
 
+// admit stores a hash for each buyer: the field "a" is the admission token from the waiting room, and "u" is when it expires.
 func (r *redisInventory) admit(ctx context.Context, claims []claim, until time.Time) error {
 	c := r.clients[0]
 	commands := make([]rueidis.Completed, len(claims))
@@ -105,6 +121,7 @@ func (r *redisInventory) admit(ctx context.Context, claims []claim, until time.T
 	return nil
 }
 
+// claim sends the claims as one pipeline, and returns a response for each.
 func (r *redisInventory) claim(ctx context.Context, connection int, claims []claim) ([]response, error) {
 	client := r.clients[connection]
 	now, expires := millis(time.Now()), millis(time.Now().Add(buyer.HoldTTL))
@@ -125,6 +142,8 @@ func (r *redisInventory) claim(ctx context.Context, connection int, claims []cla
 
 // command returns the call of the script for a claim. The times are Unix milliseconds.
 func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires string) rueidis.Completed {
+	// The script expects four keys first: the idempotency key, the buyer, the counter of holds, and the list of holds. After them
+	// comes the set of free seats, or a key for each named seat.
 	keys := append(make([]string, 0, 4+c.quantity), "k:"+c.key, buyerKey(c), "hold", "holds")
 	if c.seats == nil {
 		keys = append(keys, freeKey(c.event))
@@ -138,7 +157,8 @@ func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires s
 		Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()
 }
 
-// parseResponse reads what the script returns. Anything but a hold is a refusal.
+// parseResponse reads what the script returns. A hold is a list of numbers, "id expires seat seat …". Any other text is the reason
+// for a refusal.
 func parseResponse(text string) response {
 	var numbers []int
 	for field := range strings.FieldsSeq(text) {
@@ -154,6 +174,7 @@ func parseResponse(text string) response {
 	return response{hold: int64(numbers[0]), expires: int64(numbers[1]), seats: numbers[2:]}
 }
 
+// free returns the event's free seats.
 func (r *redisInventory) free(ctx context.Context, event int) (free []int, err error) {
 	c := r.clients[0]
 	if r.Best {

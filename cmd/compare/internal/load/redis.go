@@ -15,8 +15,12 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// lease is the script that shops use for seats in Redis: it takes a free seat and gives a token that grows. KEYS[1] is the
-// seat, ARGV[1] the holder, ARGV[2] the time in milliseconds after which the seat is free again.
+// This file measures plain leases in Redis with its own load generator, redis-benchmark. It also has startRedis, which all loads
+// for Redis and Valkey use. A load is one repeatable measurement, and the lab starts its processes and stops them afterwards.
+
+// lease is the script that shops use for seats in Redis. If the seat is free, it takes the seat and returns a fencing token from
+// the counter "token". Otherwise it returns 0. KEYS[1] is the seat, ARGV[1] the holder, and ARGV[2] the time in milliseconds after
+// which the seat is free again.
 const lease = `if redis.call("set",KEYS[1],ARGV[1],"NX","PX",ARGV[2]) then return redis.call("incr","token") end return 0`
 
 // RedisLease is a workload in which callers lease random seats in Redis, each caller with one request at a time. Callers share
@@ -38,26 +42,7 @@ func (r RedisLease) Load(name string) *Load {
 	return &Load{Name: name, Programs: []string{"redis-server", "redis-cli", "redis-benchmark"}, measure: r.measure}
 }
 
-// startRedis starts redis-server or valkey-server, configured to sync every write to disk before it responds.
-func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...string) (server *process.Process, port int, err error) {
-	dir, err := lab.Folder("redis")
-	if err != nil {
-		return nil, 0, err
-	}
-	port, err = lab.Port()
-	if err != nil {
-		return nil, 0, err
-	}
-	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
-	options := process.Options{Name: fmt.Sprint(program, "-", port), Ready: process.Listening(port)}
-	server, err = lab.Start(ctx, options, program, append(args, flags...)...)
-	if err != nil {
-		return nil, 0, err
-	}
-	server.Addr = fmt.Sprint("127.0.0.1:", port)
-	return server, port, nil
-}
-
+// measure starts a server, loads the script, and leases seats for about d.
 func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Duration) (Figures, error) {
 	_, port, err := startRedis(ctx, lab, "redis-server")
 	if err != nil {
@@ -68,7 +53,8 @@ func (r RedisLease) measure(ctx context.Context, lab *process.Lab, d time.Durati
 		return Figures{}, err
 	}
 	script := strings.TrimSpace(string(out))
-	// redis-benchmark runs for a number of requests, so a short run finds how many fill the time.
+	// redis-benchmark takes a number of requests and not a duration. A short trial finds the rate, and so how many requests fill
+	// d.
 	f, err := r.run(ctx, lab, port, script, max(2000, 8*r.Callers))
 	if err == nil && d > 0 {
 		f, err = r.run(ctx, lab, port, script, int(f.PerSecond*d.Seconds()))
@@ -82,6 +68,9 @@ func (r RedisLease) run(ctx context.Context, lab *process.Lab, port int, script 
 	if err != nil {
 		return Figures{}, err
 	}
+
+	// -n is the number of requests, -c of connections, and -P of requests in a pipeline. redis-benchmark replaces __rand_int__
+	// with a random number below -r.
 	pipeline := min(r.Pipeline, r.Callers)
 	out, err := lab.Output(ctx, "redis-benchmark", "-p", strconv.Itoa(port), "--csv",
 		"-n", strconv.Itoa(max(n, r.Callers)), "-c", strconv.Itoa(r.Callers/pipeline), "-P", strconv.Itoa(pipeline), "-r", strconv.Itoa(r.Seats),
@@ -108,6 +97,26 @@ func grants(ctx context.Context, lab *process.Lab, port int) (int, error) {
 	return 0, err
 }
 
+// startRedis starts redis-server or valkey-server, configured to sync every write to disk before it responds.
+func startRedis(ctx context.Context, lab *process.Lab, program string, flags ...string) (server *process.Process, port int, err error) {
+	dir, err := lab.Folder("redis")
+	if err != nil {
+		return nil, 0, err
+	}
+	port, err = lab.Port()
+	if err != nil {
+		return nil, 0, err
+	}
+	args := []string{"--port", strconv.Itoa(port), "--bind", "127.0.0.1", "--dir", dir, "--save", "", "--appendonly", "yes", "--appendfsync", "always"}
+	options := process.Options{Name: fmt.Sprint(program, "-", port), Ready: process.Listening(port)}
+	server, err = lab.Start(ctx, options, program, append(args, flags...)...)
+	if err != nil {
+		return nil, 0, err
+	}
+	server.Addr = fmt.Sprint("127.0.0.1:", port)
+	return server, port, nil
+}
+
 // parseRedis reads the table that redis-benchmark --csv prints: a line of names and a line of results. Latencies are in
 // milliseconds.
 func parseRedis(out []byte) (Figures, error) {
@@ -116,6 +125,8 @@ func parseRedis(out []byte) (Figures, error) {
 		return Figures{}, fmt.Errorf("redis-benchmark, version 6.2 or later, prints a table of two lines; this one printed %q", out)
 	}
 	var f Figures
+
+	// Copy three columns, which are found by their names, into f.
 	for name, to := range map[string]*float64{"rps": &f.PerSecond, "p50_latency_ms": &f.P50, "p99_latency_ms": &f.P99} {
 		for i, column := range lines[0] {
 			if column == name {

@@ -22,15 +22,16 @@ func send[Claim, Response any](
 	errs := make([]error, connections)
 	var next atomic.Int64 // the index of the first claim that no connection has taken
 	var wg sync.WaitGroup
-	for c := range connections {
+	for conn := range connections {
 		wg.Go(func() {
-			for start := time.Now(); start.Before(deadline) && errs[c] == nil; start = time.Now() {
-				from := int(next.Add(int64(batch))) - batch
+			for start := time.Now(); start.Before(deadline) && errs[conn] == nil; start = time.Now() {
+				end := int(next.Add(int64(batch))) // reserves a batch for this connection
+				from := end - batch
 				if from >= len(claims) {
 					return
 				}
 				var got []Response
-				got, errs[c] = claim(ctx, c, claims[from:min(from+batch, len(claims))])
+				got, errs[conn] = claim(ctx, conn, claims[from:min(end, len(claims))])
 				latency := time.Since(start)
 				for i := range got {
 					responses[from+i] = got[i]
@@ -40,6 +41,8 @@ func send[Claim, Response any](
 		})
 	}
 	wg.Wait()
-	n := min(int(next.Load()), len(claims))
-	return responses[:n], took[:n], errors.Join(errs...)
+
+	// Every batch that was taken has been sent, so the claims that were made are a prefix of claims.
+	made := min(int(next.Load()), len(claims))
+	return responses[:made], took[:made], errors.Join(errs...)
 }

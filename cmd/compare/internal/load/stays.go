@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
+// This file is the driver of the hotel workload. It generates the stays, times their claims, and audits the result. Each system
+// under test implements the interface hotel.
+
 // Stays is a load of random stays of 1 to 7 nights in a hotel. Every system gets the same stays in the same order. They fill four
 // fifths of a hotel's room nights; then the next hotel opens, which is not measured. Only claims that win are counted. The load
 // fails if the audit of a hotel does.
@@ -63,7 +66,7 @@ type hotel interface {
 // sell fills one hotel after the other, until the claims have taken d.
 func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, error) {
 	var elapsed time.Duration
-	var wins []time.Duration
+	var winLatencies []time.Duration
 	for seed := uint64(0); elapsed < d; seed++ {
 		stays := s.stays(seed)
 		if err := h.open(ctx); err != nil {
@@ -75,9 +78,11 @@ func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, err
 			return Figures{}, err
 		}
 		elapsed += time.Since(start)
+
+		// Keep the latencies of the claims that won, and check the responses against what the system has stored.
 		for i, room := range rooms {
 			if room != noRoom {
-				wins = append(wins, took[i])
+				winLatencies = append(winLatencies, took[i])
 			}
 		}
 		taken, err := h.taken(ctx)
@@ -88,33 +93,36 @@ func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, err
 			return Figures{}, err
 		}
 	}
-	f := Figures{PerSecond: float64(len(wins)) / elapsed.Seconds()}
-	f.latencies(wins)
+	f := Figures{PerSecond: float64(len(winLatencies)) / elapsed.Seconds()}
+	f.latencies(winLatencies)
 	return f, nil
 }
 
 // stays returns the claims for one hotel.
 func (s Stays) stays(seed uint64) (stays []stay) {
 	// Each room's nights are cut into stays of random lengths. Four fifths of these are wanted, in a random order.
-	r := rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(seed, 0))
 	var possible []stay
 	for room := range s.Rooms {
 		for first := 0; first < s.Nights; {
-			last := min(first+r.IntN(longestStay), s.Nights-1)
+			last := min(first+random.IntN(longestStay), s.Nights-1)
 			possible = append(possible, stay{room: room, first: first, last: last})
 			first = last + 1
 		}
 	}
-	r.Shuffle(len(possible), func(i, j int) { possible[i], possible[j] = possible[j], possible[i] })
+	random.Shuffle(len(possible), func(i, j int) { possible[i], possible[j] = possible[j], possible[i] })
+
+	// So far no two stays overlap. Follow some of them with a rival, which begins on a later or the same night of that stay.
 	for _, wanted := range possible[:len(possible)*4/5] {
 		stays = append(stays, wanted)
 		if len(stays)%rivalEvery == rivalEvery-1 {
 			rival := wanted
-			rival.first += r.IntN(wanted.last - wanted.first + 1)
+			rival.first += random.IntN(wanted.last - wanted.first + 1)
 			stays = append(stays, rival)
 		}
 	}
 
+	// Give each stay a buyer of its own. A search names no room.
 	for i := range stays {
 		stays[i].holder, _ = buyer.Names(i)
 		if s.Search {

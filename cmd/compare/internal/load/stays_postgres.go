@@ -41,7 +41,9 @@ func (s Stays) Postgres(name string) *Load {
 			return Figures{}, err
 		}
 		h := &postgresHotel{Stays: s, conns: conns}
-		for c := range conns { // each connection prepares its statement before the clock starts
+
+		// Send a dummy stay, so that each connection prepares its statement before the clock starts. sell empties the table again.
+		for c := range conns {
 			if _, err := h.claim(ctx, c, []stay{{}}); err != nil {
 				return Figures{}, err
 			}
@@ -57,11 +59,13 @@ type postgresHotel struct {
 	conns []*pgx.Conn
 }
 
+// open makes all rooms free.
 func (p *postgresHotel) open(ctx context.Context) error {
 	_, err := p.conns[0].Exec(ctx, "TRUNCATE stays")
 	return err
 }
 
+// claim sends the stays as one pipelined transaction. It returns the room that each stay got, or noRoom if it was refused.
 func (p *postgresHotel) claim(ctx context.Context, connection int, stays []stay) ([]int, error) {
 	rooms := make([]int, len(stays))
 	var batch pgx.Batch
@@ -84,6 +88,7 @@ func (p *postgresHotel) claim(ctx context.Context, connection int, stays []stay)
 	return rooms, p.conns[connection].SendBatch(ctx, &batch).Close()
 }
 
+// taken returns every night of every stored stay, for the audit.
 func (p *postgresHotel) taken(ctx context.Context) ([]roomNight, error) {
 	rows, _ := p.conns[0].Query(ctx, takenSQL) // CollectRows returns the error
 	return pgx.CollectRows(rows, func(row pgx.CollectableRow) (at roomNight, _ error) {

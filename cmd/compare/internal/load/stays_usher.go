@@ -5,7 +5,6 @@ package load
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -18,7 +17,8 @@ import (
 )
 
 // This file runs the hotel workload, Stays, against Usher. Each room is a seat, each night is an event, and a stay is a claim for
-// the same seat in consecutive events.
+// the same seat in consecutive events. The driver, Stays.sell, calls the methods of usherHotel: it opens a hotel, sends claims,
+// and finally asks which rooms are taken.
 
 // Usher returns the load for a cluster of three processes. The clients call the node that leads the Raft group of the hotel's
 // events.
@@ -42,45 +42,20 @@ func (s Stays) Usher(name string, over Transport) *Load {
 	return &Load{Name: name, Programs: []string{"usher"}, measure: measure}
 }
 
-// findLeader returns the node that leads Raft group 1, which holds all events. Group 0 is the cluster's directory. While one of
-// several nodes leads both groups, findLeader waits, because that node is about to hand one group over.
-func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
-	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
-		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")
-		if err != nil {
-			return err
-		}
-		var cluster struct{ Groups []struct{ Leader string } }
-		if err := json.Unmarshal(text, &cluster); err != nil {
-			return err
-		}
-		groups := cluster.Groups
-		if len(groups) != 2 || groups[0].Leader == "" || len(nodes) > 1 && groups[0].Leader == groups[1].Leader {
-			return fmt.Errorf("the leaders are not spread: %s", text)
-		}
-		for _, leader = range nodes {
-			if groups[1].Leader == leader.Name {
-				return nil
-			}
-		}
-		return fmt.Errorf("no node leads group 1: %s", text)
-	})
-	return leader, err
-}
-
 // usherHotel implements hotel.
 type usherHotel struct {
 	Stays
-	addr   string
+	addr   string // of the node that the clients call
 	over   Transport
 	conns  []*usherConn
-	opened int      // hotels so far
+	opened int      // how many hotels were opened, which makes their ids distinct
 	nights []string // the ids of the current hotel's events
 }
 
 // createdAtOnce is how many nights are created concurrently, so that they share the cluster's disk writes.
 const createdAtOnce = 64
 
+// open creates a new hotel, with an event for each night, and connects the clients.
 func (u *usherHotel) open(ctx context.Context) error {
 	u.opened++
 	u.nights = make([]string, u.Nights)
@@ -123,19 +98,7 @@ func (u *usherHotel) createNight(ctx context.Context, night int) (string, error)
 	return postEvent(ctx, u.addr, spec)
 }
 
-// postEvent creates an event at a node without keys, and returns its id.
-func postEvent(ctx context.Context, addr, spec string) (string, error) {
-	text, err := process.Call(ctx, http.MethodPost, "http://"+addr+"/v1/events", "", spec)
-	if err != nil {
-		return "", err
-	}
-	var event struct {
-		EventID string `json:"event_id"`
-	}
-	err = json.Unmarshal(text, &event)
-	return event.EventID, err
-}
-
+// claim sends the stays over one connection. It returns the room that each stay got, or noRoom if it was refused.
 func (u *usherHotel) claim(_ context.Context, connection int, stays []stay) ([]int, error) {
 	rooms := make([]int, len(stays))
 	request := func(to []byte, i int) []byte { return u.appendClaim(to, stays[i]) }
@@ -146,6 +109,7 @@ func (u *usherHotel) claim(_ context.Context, connection int, stays []stay) ([]i
 	return rooms, err
 }
 
+// appendClaim appends the JSON body that asks for a stay: the events from the first night through the last.
 func (u *usherHotel) appendClaim(to []byte, s stay) []byte {
 	to = fmt.Appendf(to, `{"event_id":"%s","through":"%s","holder_id":"%s","ttl_seconds":%d,`,
 		u.nights[s.first], u.nights[s.last], s.holder, int(buyer.HoldTTL.Seconds()))
@@ -167,6 +131,7 @@ func roomIn(status int, body []byte) (int, error) {
 	return room, nil
 }
 
+// taken reads each night's seat map from the leader, and returns the rooms that are not free.
 func (u *usherHotel) taken(ctx context.Context) (taken []roomNight, _ error) {
 	for night, id := range u.nights {
 		rooms, err := takenSeats(ctx, "http://"+u.addr+"/v1/events/"+id+"/seats?format=packed&consistency=leader", "", u.Rooms)
@@ -178,22 +143,6 @@ func (u *usherHotel) taken(ctx context.Context) (taken []roomNight, _ error) {
 				taken = append(taken, roomNight{room, night})
 			}
 		}
-	}
-	return taken, nil
-}
-
-// takenSeats reads a packed map, which has two bits for each seat. They are 0 if the seat is free.
-func takenSeats(ctx context.Context, url, secret string, seats int) ([]bool, error) {
-	packed, err := process.Call(ctx, http.MethodGet, url, secret, "")
-	if err != nil {
-		return nil, err
-	}
-	if len(packed) != packedBytes(seats) {
-		return nil, fmt.Errorf("%s has %d bytes", url, len(packed))
-	}
-	taken := make([]bool, seats)
-	for seat := range taken {
-		taken[seat] = packed[seat/4]>>(2*(seat%4))&3 != 0
 	}
 	return taken, nil
 }

@@ -30,7 +30,7 @@ type RoundTrips struct {
 	Rate int
 }
 
-// seller is a system whose buyers are admitted, and whose requests are ready.
+// seller is a system under test, ready to be measured: its waiting room has admitted the buyers, and their requests are encoded.
 type seller struct {
 	servers  process.Tier
 	addrs    []string // the clients are spread over these
@@ -44,16 +44,20 @@ type seller struct {
 // warmUp is how many claims each client makes before the clock starts.
 const warmUp = 2
 
+// real returns the workload Real for an event of the same size. RoundTrips borrows its claims, which are for distinct pairs of
+// seats, and its audit.
 func (t RoundTrips) real() Real { return Real{Seats: t.Seats, Connections: 1} }
 
 // claims returns the claims for a measurement of d. At a fixed rate, it leaves out buyers whose turn would never come, since
 // admitting them takes time.
 func (t RoundTrips) claims(d time.Duration) []claim {
-	all := t.real().claims(0)
+	const event = 0 // there is only one
+	all := t.real().claims(event)
 	if t.Rate == 0 {
 		return all
 	}
-	return all[:min(len(all), warmUp*t.Clients+int(float64(t.Rate)*d.Seconds()))]
+	needed := warmUp*t.Clients + int(float64(t.Rate)*d.Seconds())
+	return all[:min(len(all), needed)]
 }
 
 // sell warms up the connections, measures the claims for d, and then checks that the servers agree with the responses.
@@ -64,12 +68,16 @@ func (t RoundTrips) sell(ctx context.Context, s seller, claims []claim, d time.D
 	if err != nil {
 		return Figures{}, err
 	}
+
+	// Warm up with the first few requests.
+	const unpaced = 0 // as a rate
 	first, rest := s.requests[:warmUp*t.Clients], s.requests[warmUp*t.Clients:]
-	early, _, err := clients.run(ctx, first, 0, time.Minute)
+	early, _, err := clients.run(ctx, first, unpaced, time.Minute)
 	if err != nil {
 		return Figures{}, err
 	}
 
+	// Measure the remaining requests, and the servers' CPU time for each.
 	cpuBefore := s.servers.CPU()
 	start := time.Now()
 	responses, latencies, err := clients.run(ctx, rest, t.Rate, d)
@@ -106,7 +114,7 @@ type tripClient struct {
 	conn  net.Conn
 	in    *bufio.Reader
 	read  func(*bufio.Reader) (response, error)
-	alarm *alarm
+	alarm *alarm // sleeps more precisely than a Go timer
 }
 
 type tripClients []tripClient
@@ -131,8 +139,8 @@ func (s seller) connect(ctx context.Context, n int) (clients tripClients, _ erro
 // trip is a request, and the time before which it must not be sent.
 type trip struct {
 	request  []byte
-	due      time.Time // zero: at once
-	answered time.Time
+	due      time.Time // zero if the request may be sent at once
+	answered time.Time // when the response arrived
 }
 
 // run sends the requests in their order, and returns the response and the latency of each that was sent. Without a rate, it stops
@@ -142,11 +150,15 @@ func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d ti
 	if rate > 0 {
 		d = time.Hour // in effect, no deadline
 	}
+
+	// send lets each client take the next batch of trips. Here a batch is a single trip.
 	exchange := func(_ context.Context, client int, one []trip) ([]response, error) {
 		got, err := cs[client].exchange(&one[0])
 		return []response{got}, err
 	}
 	responses, latencies, err := send(ctx, len(cs), 1, exchange, trips, time.Now().Add(d))
+
+	// At a fixed rate, the latency counts from when the request was due.
 	if rate > 0 {
 		for i := range latencies {
 			latencies[i] = trips[i].answered.Sub(trips[i].due)
@@ -155,7 +167,8 @@ func (cs tripClients) run(ctx context.Context, requests [][]byte, rate int, d ti
 	return responses, latencies, err
 }
 
-// schedule lets the requests arrive independently of each other, rate a second on average. Every system gets the same arrivals.
+// schedule makes a trip of each request. If rate is not 0, the trips become due as a Poisson process, with rate arrivals a second
+// on average. The seed is fixed, so every system gets the same arrivals.
 func schedule(requests [][]byte, rate int) []trip {
 	const headStart = 10 * time.Millisecond // for the clients to begin waiting
 	trips := make([]trip, len(requests))

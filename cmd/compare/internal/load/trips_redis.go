@@ -45,7 +45,7 @@ func (t RoundTrips) Redis(name, program string) *Load {
 // redisGroup is a primary, followed by its replicas.
 type redisGroup struct {
 	servers process.Tier
-	copies  []*redisInventory
+	copies  []*redisInventory // a client for each server, in the same order
 }
 
 // add starts the primary, or a further replica.
@@ -69,10 +69,13 @@ func (g *redisGroup) disconnect() {
 	}
 }
 
-// prepare admits the buyers, and encodes their claims.
+// prepare stores the buyers' admissions, and encodes their claims. It returns a seller, which is all that the driver needs to
+// measure: where to connect, the bytes to send, and functions to read a response and to list a server's free seats.
 func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error) {
 	primary := g.copies[0]
 	replicated := len(g.copies) > 1
+
+	// Wait for the replicas, and store the admissions in all servers, so that no replication is left for the measurement.
 	for _, replica := range g.copies[1:] {
 		if err := process.Await(ctx, "a replica", replica.following); err != nil {
 			return seller{}, err
@@ -85,6 +88,7 @@ func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error
 		return seller{}, err
 	}
 
+	// The clients call only the primary. All claims are for event 0.
 	s := seller{
 		servers: g.servers, addrs: g.servers[:1].Addrs(), read: readScriptReply,
 		free: func(ctx context.Context, server int) ([]int, error) { return g.copies[server].free(ctx, 0) },
@@ -97,14 +101,15 @@ func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error
 		command := primary.command(primary.clients[0], &claims[i], now, expires)
 		request := appendCommand(nil, command.Commands()...)
 		if replicated {
-			request = appendCommand(request, "WAIT", "1", "0")
+			request = appendCommand(request, "WAIT", "1", "0") // for one replica, without a timeout
 		}
 		s.requests = append(s.requests, request)
 	}
 	return s, nil
 }
 
-// following returns nil once a replica has its first copy, and appends to its own AOF.
+// following returns nil once a replica has received its initial copy of the data, and is writing to its own append-only file
+// (AOF).
 func (r *redisInventory) following(ctx context.Context) error {
 	c := r.clients[0]
 	info, err := c.Do(ctx, c.B().Info().Build()).ToString()
@@ -158,7 +163,7 @@ func readScriptReply(in *bufio.Reader) (response, error) {
 	return parseResponse(string(text)), err
 }
 
-// readReplicatedReply also reads the reply to WAIT.
+// readReplicatedReply reads the script's reply and then the reply to WAIT, which is the number of replicas that have the claim.
 func readReplicatedReply(in *bufio.Reader) (response, error) {
 	got, err := readScriptReply(in)
 	if err != nil {

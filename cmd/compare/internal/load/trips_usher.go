@@ -40,6 +40,8 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 		if err != nil {
 			return Figures{}, err
 		}
+
+		// Create the event, and admit the buyers. Each client makes warmUp claims before the clock starts.
 		sale := usherSale{nodes: nodes, seats: t.Seats}
 		claims := t.claims(d)
 		if c.Delay > 0 {
@@ -49,8 +51,11 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 		if err := sale.open(ctx, lab, claims); err != nil {
 			return Figures{}, err
 		}
+
+		// A seller is what the driver needs to measure: the addresses, the encoded requests, and how to read the results.
 		s := seller{servers: nodes, addrs: nodes.Addrs(), requests: sale.requests(claims), read: readHold, free: sale.free}
-		// A node can show its map only once it knows the shop's key.
+		// Wait until every node shows an empty seat map. A node can show its map only once it knows the shop's key, so this also
+		// waits for the key to be replicated.
 		if err := t.audit(ctx, s, nil, nil); err != nil {
 			return Figures{}, err
 		}
@@ -88,11 +93,11 @@ func (c Cluster) start(ctx context.Context, lab *process.Lab, n int) (process.Ti
 type usherSale struct {
 	nodes process.Tier
 	seats int
-	event string
-	shop  usherKey
+	event string   // the event's id
+	shop  usherKey // the API key that signs the buyers' tokens
 }
 
-// realEvent has a waiting room that admits everybody at once.
+// realEvent is the JSON that creates the event. Its waiting room admits everybody at once.
 var realEvent = fmt.Sprintf(`{"venue_id":"stadium","event_date":"2099-01-01","chart_id":"stadium","hold_seconds":%[1]d,"orphans":"avoid",
 	"limits":{"per_holder":%[2]d},"prices":{"seat":{"amount":8000,"currency":"EUR"}},
 	"ticket_types":{%[3]q:{"seat":{"amount":4000,"currency":"EUR"}}},
@@ -146,7 +151,8 @@ func (u *usherSale) admit(ctx context.Context, addr string, claims []claim) erro
 	})
 }
 
-// join sets the admission of each claim, to "" if its holder must still wait.
+// join sends each claim's holder to the waiting room, and stores the admission token in the claim. The token is empty if the
+// holder must still wait.
 func (u *usherSale) join(conn *usherConn, claims []*claim) error {
 	request := func(to []byte, i int) []byte { return fmt.Appendf(to, `{"holder_id":%q}`, claims[i].holder) }
 	return conn.post("/v1/events/"+u.event+"/queue", len(claims), request, func(i, status int, body []byte) error {
@@ -158,6 +164,7 @@ func (u *usherSale) join(conn *usherConn, claims []*claim) error {
 	})
 }
 
+// requests encodes each claim as a complete HTTP request.
 func (u *usherSale) requests(claims []claim) (all [][]byte) {
 	const form = "POST /v1/reservations HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer %s\r\nIdempotency-Key: %s\r\n" +
 		"Admission-Token: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
@@ -180,8 +187,9 @@ func (u *usherSale) free(ctx context.Context, node int) (free []int, _ error) {
 	return free, err
 }
 
-// readHold reads the HTTP response to a claim.
+// readHold reads the HTTP response to a claim, and returns the seats of the hold. Any other response is returned as a refusal.
 func readHold(in *bufio.Reader) (got response, _ error) {
+	// Read the head up to its empty line, for the status and the size of the body.
 	created := false
 	size := 0
 	for {
@@ -197,6 +205,8 @@ func readHold(in *bufio.Reader) (got response, _ error) {
 			size, _ = strconv.Atoi(string(bytes.TrimSpace(value))) // without a size, the response has no seats
 		}
 	}
+
+	// Pick the seat ids out of the body, without parsing the JSON.
 	body, err := take(in, size)
 	if err != nil {
 		return response{}, err

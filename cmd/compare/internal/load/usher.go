@@ -3,13 +3,10 @@
 package load
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/usherhq/usher/cmd/internal/process"
@@ -18,7 +15,7 @@ import (
 // This file measures the usher binary in two ways: by running one of its built-in benchmarks (UsherBench), and by load-testing the
 // seat maps that it serves (UsherMap).
 
-// UsherBench is a benchmark of the usher binary. It checks by itself that no seat was sold twice, and that its ledger agrees
+// UsherBench is a benchmark of the usher binary. It checks by itself that no seat was sold twice, and that its record of the responses agrees
 // with the seat map at the end, and fails otherwise.
 type UsherBench struct {
 	// Args are the name of the benchmark and its flags.
@@ -101,73 +98,28 @@ func UsherMap(name string, seats int, from MapPort) *Load {
 	}
 }
 
+// usherMap starts a node, and a gateway if the map comes from one, and load-tests the map with wrk for d.
 func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d time.Duration) (Figures, error) {
 	addrs, err := lab.Addresses(1)
 	if err != nil {
 		return Figures{}, err
 	}
-	node, event, err := startNode(ctx, lab, seats, "--api-listen", addrs[0], unreachedLimit)
+	apiAddr := addrs[0]
+	node, event, err := startNode(ctx, lab, seats, "--api-listen", apiAddr, unreachedLimit)
 	if err != nil {
 		return Figures{}, err
 	}
+
+	addr := apiAddr
 	switch from {
 	case MainPort:
-		addrs[0] = node.Addr
+		addr = node.Addr
 	case GatewayPort:
 		gateway, err := startGateway(ctx, lab, node, unreachedLimit)
 		if err != nil {
 			return Figures{}, err
 		}
-		addrs = gateway.Addrs()
+		addr = gateway[0].Addr
 	}
-	return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", addrs[0], event), packedBytes(seats), d)
-}
-
-// gatewayKey is the file in the lab's directory that holds the gateway's API key.
-const gatewayKey = "gateway.key"
-
-// startNode starts a single node, and creates an event with the given number of seats and an API key for a gateway.
-func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string) (node *process.Process, event string, err error) {
-	nodes, err := lab.Servers(ctx, "usher", "node", 1, func(_ int, name string) []string { return append([]string{"serve", "--data", name}, flags...) })
-	if err != nil {
-		return nil, "", err
-	}
-	event, err = createEvent(ctx, lab, "http://"+nodes[0].Addr, seats)
-	if err == nil {
-		_, err = lab.Output(ctx, "usher", "key", "create", "--name", "gateway", "--role", "gateway", "--out", gatewayKey, "--admin", nodes[0].Admin)
-	}
-	return nodes[0], event, err
-}
-
-func startGateway(ctx context.Context, lab *process.Lab, node *process.Process, flags ...string) (process.Tier, error) {
-	return lab.Gateways(ctx, "usher", 1, process.Tier{node}, append(flags, "--key-file", gatewayKey)...)
-}
-
-// importChart stores a chart with the given number of seats. Their ids are their numbers from 0, and their category is "seat".
-func importChart(ctx context.Context, lab *process.Lab, server, id string, seats int) error {
-	sheet := bytes.NewBufferString("seat_id,section,row,number,category\n")
-	for i := range seats {
-		fmt.Fprintf(sheet, "%d,s%d,%d,%d,seat\n", i, i/10_000, i/100%100, i%100)
-	}
-	file := filepath.Join(lab.Dir, "chart.csv")
-	if err := os.WriteFile(file, sheet.Bytes(), 0o644); err != nil {
-		return err
-	}
-	_, err := lab.Output(ctx, "usher", "chart", "import", file, "--chart-id", id, "--server", server)
-	return err
-}
-
-// createEvent puts an event with the given number of seats on sale, and returns its id.
-func createEvent(ctx context.Context, lab *process.Lab, server string, seats int) (string, error) {
-	if err := importChart(ctx, lab, server, "arena", seats); err != nil {
-		return "", err
-	}
-	out, err := lab.Output(ctx, "usher", "event", "create", "--chart-id", "arena", "--venue-id", "arena", "--event-date", "2099-05-01", "--json", "--server", server)
-	if err != nil {
-		return "", err
-	}
-	var event struct {
-		EventID string `json:"event_id"`
-	}
-	return event.EventID, json.Unmarshal(out, &event)
+	return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", addr, event), packedBytes(seats), d)
 }

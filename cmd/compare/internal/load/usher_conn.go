@@ -14,6 +14,10 @@ import (
 	"github.com/gorilla/websocket"
 )
 
+// This file is a minimal client of Usher's API for benchmarks. Its method post makes several calls at once, over any of three
+// transports. In a batch and on a websocket, each call is wrapped in an envelope with an id, and its response begins
+// {"id":ID,"status":STATUS, so that responses can be matched to calls.
+
 // Transport is how calls reach Usher's API.
 type Transport int
 
@@ -24,18 +28,20 @@ const (
 	OverWebsocket                  // each call is a frame
 )
 
-// usherConn is a connection to Usher's API. Its clients share the CPUs with the servers, so it reads only the id and the status of a
-// response, and leaves the body to its caller.
+// usherConn is a connection to Usher's API. The clients share the CPUs with the servers, so to save time it parses only the id and
+// the status of a response, and leaves the body to its caller.
 type usherConn struct {
 	bufferedConn
-	over     Transport
-	in       *bufio.Reader   // nil with OverWebsocket
-	socket   *websocket.Conn // nil without OverWebsocket
+	over   Transport
+	in     *bufio.Reader   // nil with OverWebsocket
+	socket *websocket.Conn // nil without OverWebsocket
+
+	// These buffers are reused for each request and response.
 	request  []byte
 	response bytes.Buffer
 }
 
-// bufferedConn sends what was written to it only when it is read, so that many frames share a system call.
+// bufferedConn buffers all writes until the next Read, so that many websocket frames share a system call.
 type bufferedConn struct {
 	net.Conn
 	out *bufio.Writer
@@ -76,7 +82,8 @@ type (
 	responseReader func(i, status int, body []byte) error
 )
 
-// post makes n calls, and waits for all responses.
+// post makes n POST calls to path, and waits for all responses. It gets the body of each call from write, and hands each response
+// to read.
 func (c *usherConn) post(path string, n int, write bodyWriter, read responseReader) error {
 	switch c.over {
 	case OverWebsocket:
@@ -97,6 +104,7 @@ func (c *usherConn) post(path string, n int, write bodyWriter, read responseRead
 	return nil
 }
 
+// postFrames sends a websocket frame for each of the n calls, and then reads n responses, in any order.
 func (c *usherConn) postFrames(path string, n int, write bodyWriter, read responseReader) error {
 	for i := range n {
 		c.request = appendCall(c.request[:0], path, i, write)
@@ -120,6 +128,7 @@ func (c *usherConn) postFrames(path string, n int, write bodyWriter, read respon
 	return nil
 }
 
+// postBatch sends the n calls in one request to /v1/batch, and splits its response at each answerStart.
 func (c *usherConn) postBatch(path string, n int, write bodyWriter, read responseReader) error {
 	c.request = append(c.request[:0], `{"calls":[`...)
 	for i := range n {
@@ -167,7 +176,8 @@ func appendCall(to []byte, path string, i int, write bodyWriter) []byte {
 // answerStart is how the response to a call of a batch or a websocket begins.
 var answerStart = []byte(`{"id":`)
 
-// readAnswer reads the response to one of n calls, from after its answerStart.
+// readAnswer parses the response to one of n calls, and hands it to read. answer begins after answerStart, at the digits of the
+// id.
 func readAnswer(answer []byte, n int, read responseReader) error {
 	idText, rest, _ := bytes.Cut(answer, []byte(`,"status":`))
 	statusText, body, _ := bytes.Cut(rest, []byte(","))

@@ -3,10 +3,8 @@ package report
 import (
 	"bytes"
 	"image/color"
-	"math"
 	"os"
 	"slices"
-	"strconv"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
@@ -16,6 +14,9 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgsvg"
 )
+
+// This file draws line charts as SVG, with the library gonum/plot. A measured value is a Spread: the median, the lowest and the
+// highest of several rounds. On a canvas, y grows upwards, and draw.Crop takes offsets for the left, right, bottom and top edges.
 
 // Picture is a set of charts that show how throughput and latency depend on one variable, x. The charts stand side by side.
 type Picture struct {
@@ -61,7 +62,7 @@ const (
 // latency.
 func (p Picture) WriteSVG(path string) error {
 	var panels []*plot.Plot
-	for _, of := range []struct {
+	for _, metric := range []struct {
 		title string
 		value func(Point) Spread
 	}{
@@ -69,17 +70,19 @@ func (p Picture) WriteSVG(path string) error {
 		{"milliseconds, median", func(p Point) Spread { return p.P50 }},
 		{"milliseconds, 99th percentile", func(p Point) Spread { return p.P99 }},
 	} {
-		c := p.panel(of.title)
-		for _, l := range p.Curves {
-			if err := l.add(c, of.value); err != nil {
+		chart := p.panel(metric.title)
+		for _, curve := range p.Curves {
+			if err := curve.add(chart, metric.value); err != nil {
 				return err
 			}
 		}
-		widen(&c.Y)
-		panels = append(panels, c)
+		widen(&chart.Y)
+		panels = append(panels, chart)
 	}
+
+	// Put the title and the legend at the top, the meaning of x at the bottom, and the panels between them.
 	return write(path, height, func(c draw.Canvas) {
-		c.FillText(style(titleSize, 0), vg.Point{X: c.Min.X, Y: c.Max.Y - titleSize}, p.Title)
+		c.FillText(style(titleSize, text.XLeft), vg.Point{X: c.Min.X, Y: c.Max.Y - titleSize}, p.Title)
 		p.legend(draw.Crop(c, 0, 0, 0, -titleSize-gap))
 		c.FillText(style(labelSize, text.XCenter), vg.Point{X: c.Center().X, Y: c.Min.Y}, p.X)
 		charts := draw.Crop(c, 0, 0, labelSize+gap/2, -titleSize-labelSize-3*gap)
@@ -91,42 +94,42 @@ func (p Picture) WriteSVG(path string) error {
 
 // legend writes the names of the curves beside each other, at the top of the canvas.
 func (p Picture) legend(c draw.Canvas) {
-	style := style(labelSize, 0)
-	at := vg.Point{X: c.Min.X, Y: c.Max.Y - labelSize}
-	for _, l := range p.Curves {
-		mark := vg.Point{X: at.X + gap, Y: at.Y + labelSize/3}
-		c.StrokeLine2(l.stroke(), at.X, mark.Y, at.X+2*gap, mark.Y)
-		c.DrawGlyph(l.glyph(), mark)
-		at.X += 2.5 * gap
-		c.FillText(style, at, l.Name)
-		at.X += style.Width(l.Name) + 2*gap
+	style := style(labelSize, text.XLeft)
+	pen := vg.Point{X: c.Min.X, Y: c.Max.Y - labelSize}
+	for _, curve := range p.Curves {
+		mark := vg.Point{X: pen.X + gap, Y: pen.Y + labelSize/3}
+		c.StrokeLine2(curve.stroke(), pen.X, mark.Y, pen.X+2*gap, mark.Y)
+		c.DrawGlyph(curve.glyph(), mark)
+		pen.X += 2.5 * gap
+		c.FillText(style, pen, curve.Name)
+		pen.X += style.Width(curve.Name) + 2*gap
 	}
 }
 
 // panel returns an empty chart whose scales are logarithmic.
 func (p Picture) panel(title string) *plot.Plot {
-	c := plot.New()
-	c.Title.Text = title
-	c.Title.TextStyle = style(labelSize, text.XCenter)
-	c.Title.Padding = gap / 2
-	c.X.Scale = plot.LogScale{}
-	c.Y.Scale = plot.LogScale{}
+	chart := plot.New()
+	chart.Title.Text = title
+	chart.Title.TextStyle = style(labelSize, text.XCenter)
+	chart.Title.Padding = gap / 2
+	chart.X.Scale = plot.LogScale{}
+	chart.Y.Scale = plot.LogScale{}
 	xs := p.xs()
-	c.X.Tick.Marker = at(xs)
-	c.Y.Tick.Marker = steps{}
-	c.X.Min, c.X.Max = xs[0], xs[len(xs)-1]
+	chart.X.Tick.Marker = ticksAt(xs) // a tick at each measured x
+	chart.Y.Tick.Marker = roundTicks{}
+	chart.X.Min, chart.X.Max = xs[0], xs[len(xs)-1]
 	if len(xs) == 1 {
-		widen(&c.X)
+		widen(&chart.X)
 	}
-	for _, a := range []*plot.Axis{&c.X, &c.Y} {
-		a.Tick.Label.Font = style(labelSize-1, 0).Font
+	for _, a := range []*plot.Axis{&chart.X, &chart.Y} {
+		a.Tick.Label.Font = style(labelSize-1, text.XLeft).Font
 		a.Padding = 4
 	}
 	grid := plotter.NewGrid()
 	grid.Vertical.Width = 0
 	grid.Horizontal.Color = color.Gray{0xCC}
-	c.Add(grid)
-	return c
+	chart.Add(grid)
+	return chart
 }
 
 // style returns black text without serifs.
@@ -134,6 +137,7 @@ func style(size font.Length, x text.XAlignment) text.Style {
 	return text.Style{Color: color.Black, Font: font.From(font.Font{Typeface: "Liberation", Variant: "Sans"}, size), XAlign: x, Handler: plot.DefaultTextHandler}
 }
 
+// xs returns the values of x at which any curve has a point, in ascending order.
 func (p Picture) xs() (xs []float64) {
 	for _, l := range p.Curves {
 		for _, at := range l.Points {
@@ -146,6 +150,7 @@ func (p Picture) xs() (xs []float64) {
 
 // add draws a curve through the medians, and bars from the lowest to the highest value.
 func (l Curve) add(c *plot.Plot, value func(Point) Spread) error {
+	// Collect the medians, and the distances from each to its lowest and highest value. A logarithmic scale cannot show 0.
 	var points plotter.XYs
 	bars := &struct {
 		plotter.XYs
@@ -186,65 +191,7 @@ func (l Curve) glyph() draw.GlyphStyle {
 	return draw.GlyphStyle{Color: colours[l.System%len(colours)], Radius: 3.5, Shape: shapes[l.System%len(shapes)]}
 }
 
-// at puts labelled ticks where values were measured.
-type at []float64
-
-// Ticks implements plot.Ticker.
-func (a at) Ticks(_, _ float64) (ticks []plot.Tick) {
-	for _, x := range a {
-		ticks = append(ticks, plot.Tick{Value: x, Label: strconv.FormatFloat(x, 'f', -1, 64)})
-	}
-	return ticks
-}
-
-// steps puts labelled ticks at 1, 2 and 5 times a power of ten, or only at these powers if there would be many.
-type steps struct{}
-
-// Ticks implements plot.Ticker.
-func (steps) Ticks(low, high float64) (ticks []plot.Tick) {
-	factors := []float64{1, 2, 5}
-	if high/low > 500 {
-		factors = factors[:1]
-	}
-	for e := math.Floor(math.Log10(low)); e <= math.Log10(high); e++ {
-		for _, f := range factors {
-			if x := f * math.Pow(10, e); x >= low*0.999 && x <= high*1.001 {
-				ticks = append(ticks, plot.Tick{Value: x, Label: Number(x)})
-			}
-		}
-	}
-	return ticks
-}
-
-// widen extends an axis to the next values that steps could label. A logarithmic axis needs a range above 0.
-func widen(a *plot.Axis) {
-	switch {
-	case a.Min > a.Max: // without data
-		a.Min = 1
-		a.Max = 10
-	case a.Min == a.Max:
-		a.Min = a.Min / 2
-		a.Max = a.Max * 2
-	}
-
-	// Round the minimum down and the maximum up, to 1, 2 or 5 times a power of ten.
-	ten := math.Pow(10, math.Floor(math.Log10(a.Min)))
-	for _, f := range []float64{5, 2, 1} {
-		if ten*f <= a.Min {
-			a.Min = ten * f
-			break
-		}
-	}
-	ten = math.Pow(10, math.Floor(math.Log10(a.Max)))
-	for _, f := range []float64{1, 2, 5, 10} {
-		if ten*f >= a.Max {
-			a.Max = ten * f
-			break
-		}
-	}
-}
-
-// write draws a picture on white, and saves it.
+// write creates a white canvas, calls body to draw inside its margins, and saves the result as an SVG file.
 func write(path string, height vg.Length, body func(draw.Canvas)) error {
 	svg := vgsvg.New(width, height)
 	c := draw.New(svg)

@@ -13,6 +13,7 @@ import (
 // This file completes command lines in shells. A shell's [CompletionScript] only forwards the words to usher __complete, which
 // calls [Complete]. So all shells behave alike, and a script that was saved once also fits later releases.
 //
+// The commands and flags come from the model of kong, the command-line library, in which a Node is a command.
 // The existing completion libraries for kong are not used, because they have no script for PowerShell.
 
 //go:embed scripts
@@ -61,15 +62,18 @@ func (c *Candidates) offer(typed, word, help string) {
 
 // Complete returns the candidates for typed, the beginning of a word. before holds the earlier arguments, which need not be valid.
 func Complete(app *kong.Node, before []string, typed string) Candidates {
+	// Replay the earlier words, to find the command and what it expects next.
 	at := completionPosition{command: app}
 	for _, word := range before {
 		at.consume(word)
 	}
+
+	// The word is a flag's value, a flag, a subcommand or a positional argument. If nothing else can follow, offer the flags.
 	c := Candidates{kind: completeWords}
-	switch name, value, joined := strings.Cut(typed, "="); {
+	switch name, value, hasValue := strings.Cut(typed, "="); {
 	case at.pendingFlag != nil:
 		return valuesOf(at.pendingFlag.Value, typed)
-	case at.isFlag(typed) && joined:
+	case at.isFlag(typed) && hasValue:
 		if flag := at.flag(name); flag != nil {
 			return valuesOf(flag.Value, value)
 		}
@@ -92,9 +96,9 @@ func Complete(app *kong.Node, before []string, typed string) Candidates {
 // completionPosition is the state of the parser after some words of a command line.
 type completionPosition struct {
 	command     *kong.Node
-	pendingFlag *kong.Flag // its value comes next
+	pendingFlag *kong.Flag // the flag whose value is the next word, or nil
 	arguments   int        // how many words were neither commands nor flags
-	flagsEnd    bool       // after --
+	flagsEnd    bool       // the word -- has been seen, so no more flags can follow
 }
 
 // consume advances the position past one word.
@@ -120,6 +124,7 @@ func (p *completionPosition) isFlag(word string) bool {
 	return !p.flagsEnd && strings.HasPrefix(word, "-")
 }
 
+// flag returns the flag that word names, even a hidden one, or nil.
 func (p *completionPosition) flag(word string) *kong.Flag {
 	for _, flag := range slices.Concat(p.command.AllFlags(false)...) {
 		if word == "--"+flag.Name {
@@ -129,6 +134,7 @@ func (p *completionPosition) flag(word string) *kong.Flag {
 	return nil
 }
 
+// offerFlags adds the flags that begin with typed and are not hidden.
 func (p *completionPosition) offerFlags(c *Candidates, typed string) {
 	for _, flag := range slices.Concat(p.command.AllFlags(true)...) {
 		if !p.flagsEnd {

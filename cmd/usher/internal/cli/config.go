@@ -30,8 +30,8 @@ type configPath string
 
 // Config is the configuration of one parsed command line. The zero value is ready for [Config.Option].
 type Config struct {
-	ctx     *kong.Context // nil if the command has no --config
-	file    string        // as given; "" for none
+	ctx     *kong.Context // the parsed command line; nil if the command has no flag --config
+	file    string        // the value of --config, or "" if it is not set
 	entries map[*kong.Flag]configEntry
 }
 
@@ -45,7 +45,8 @@ type configEntry struct {
 // Option makes a parser read the file that --config names.
 func (c *Config) Option() kong.Option {
 	return kong.WithBeforeResolve(func(ctx *kong.Context, step *kong.Path) error {
-		if step.App == nil { // kong calls the hook for each step
+		// kong calls the hook for each element of the command line. Act only once, on the application itself.
+		if step.App == nil {
 			return nil
 		}
 		flag := configFlag(ctx.Flags())
@@ -120,6 +121,8 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 		}
 		return fmt.Errorf("%s is already set in line %d", flag.Name, first.line)
 	}
+
+	// Store the entry even if its value is invalid, so that a second use of the key is reported too.
 	e := configEntry{line: p.key.Line}
 	e.texts, err = textsOf(p.value, flag, dir)
 	if err == nil {
@@ -130,12 +133,14 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 	case err != nil:
 		return fmt.Errorf("%s: %w", flag.Name, err)
 	case slices.ContainsFunc(e.texts, isRedacted) && !c.overridden(flag):
+		// The file is the output of usher config show, with a placeholder where the secret was.
 		return fmt.Errorf("%s: usher config show has left out a secret: replace %s", flag.Name, redacted)
 	}
 	return nil
 }
 
-// resolve is the kong resolver. kong prefers a resolver's value to the environment, so it returns nil for overridden flags.
+// resolve gives kong the file's value for a flag. kong would prefer that value to an environment variable, so resolve returns nil
+// if the flag is overridden.
 func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	return c.inFile(flag).value, nil
 }
@@ -151,8 +156,12 @@ func (c *Config) inFile(flag *kong.Flag) configEntry {
 // overridden reports whether the command line or the environment sets this flag, or another flag that excludes it.
 func (c *Config) overridden(flag *kong.Flag) bool {
 	return slices.ContainsFunc(c.ctx.Flags(), func(other *kong.Flag) bool {
+		// Two flags exclude each other if their xor tags share a name.
 		excludes := slices.ContainsFunc(other.Xor, func(group string) bool { return slices.Contains(flag.Xor, group) })
-		return (other == flag || excludes) && (c.onCommandLine(other) != nil || variableOf(other) != "")
+		if other != flag && !excludes {
+			return false
+		}
+		return c.onCommandLine(other) != nil || variableOf(other) != ""
 	})
 }
 

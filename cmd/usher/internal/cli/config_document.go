@@ -55,7 +55,8 @@ func readDocument(file string) (doc yamlDocument, err error) {
 func readConfigFile(file string) (raw []byte, dir string, err error) {
 	f, err := os.Open(file)
 	if err != nil {
-		if strings.Contains(file, ": ") || strings.ContainsAny(file, "{\n") {
+		looksLikeYAML := strings.Contains(file, ": ") || strings.ContainsAny(file, "{\n")
+		if looksLikeYAML {
 			return nil, "", errors.New("it takes the name of a file, not its content")
 		}
 		return nil, "", err
@@ -76,7 +77,8 @@ func readConfigFile(file string) (raw []byte, dir string, err error) {
 		return nil, "", fmt.Errorf("%s has more than %d MiB, so it is not a configuration file", file, maxConfigFile>>20)
 	}
 	dir = filepath.Dir(file)
-	if !info.Mode().IsRegular() || dir == "/dev" || dir == "/dev/fd" {
+	isStream := !info.Mode().IsRegular() || dir == "/dev" || dir == "/dev/fd"
+	if isStream {
 		dir = "."
 	}
 	dir, err = filepath.Abs(dir)
@@ -136,6 +138,8 @@ func requote(quoted []byte) []byte {
 
 const wantPairs = "want lines such as log-level: info, with a colon and a space after the key"
 
+// pairsOf returns the keys and values of the top-level mapping, whose Content alternates between them. top is nil for an empty
+// file.
 func pairsOf(top *yaml.Node) (pairs []yamlPair, line int, err error) {
 	if top == nil {
 		return nil, 0, nil
@@ -151,7 +155,8 @@ func pairsOf(top *yaml.Node) (pairs []yamlPair, line int, err error) {
 
 func isNull(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.ShortTag() == "!!null" }
 
-// syntaxError matches an error of the YAML library. It leaves out the line if that is the first one.
+// syntaxError splits an error of the YAML library into the line number and the cause. The library gives no number for an error in
+// the first line.
 var syntaxError = regexp.MustCompile(`^(?:yaml: )?(?:line (\d+): )?((?s).*)$`)
 
 // syntaxSuspects match common YAML errors. The library's own messages name neither the cause nor, often, the right line.
@@ -176,7 +181,7 @@ func explainSyntax(err error, lines []string) (line int, _ error) {
 	isJSON := strings.HasPrefix(strings.TrimSpace(lines[0]), "{")
 	for i, l := range lines {
 		if isJSON {
-			l = strings.TrimSpace(l) // there, tabs are allowed
+			l = strings.TrimSpace(l) // JSON may be indented with tabs
 		}
 		for _, s := range syntaxSuspects {
 			if s.line.MatchString(l) {
@@ -185,7 +190,7 @@ func explainSyntax(err error, lines []string) (line int, _ error) {
 		}
 	}
 	switch cause := m[2]; {
-	case strings.HasPrefix(cause, "unknown anchor"): // the message quotes the value
+	case strings.HasPrefix(cause, "unknown anchor"): // the library's message would quote the value, which may be a secret
 		return line, errors.New("a value begins with *, which has a meaning in YAML: put it in quotes")
 	case strings.HasPrefix(cause, "mapping values are not allowed"):
 		return max(line, 1), errors.New("unexpected colon: indent all keys equally, and put a value in quotes if it has a colon and a space")

@@ -26,7 +26,11 @@ type setting struct {
 	texts  []string // its value, or the items of its list
 }
 
+// byDefault is the source of a setting that the user has not set.
 const byDefault = "default"
+
+// noSeparator is kong's Tag.Sep for a list flag whose values it does not split at commas.
+const noSeparator = -1
 
 // settings returns the flags that have a value, in the order of the help.
 func (c *Config) settings() (all []setting) {
@@ -34,17 +38,17 @@ func (c *Config) settings() (all []setting) {
 		s := setting{flag: flag}
 		given := c.onCommandLine(flag)
 		variable := variableOf(flag)
-		e := c.inFile(flag)
+		inFile := c.inFile(flag)
 		switch {
 		case given != nil:
 			s.source = "--" + flag.Name
-			s.texts = given[len(given)-1:]
+			s.texts = given[len(given)-1:] // the last use wins; for a list of strings, parsed supplies all items
 		case variable != "":
 			s.source = variable
 			s.texts = []string{os.Getenv(variable)}
-		case e.value != nil:
-			s.source = fmt.Sprintf("%s:%d", c.file, e.line)
-			s.texts = e.texts
+		case inFile.value != nil:
+			s.source = fmt.Sprintf("%s:%d", c.file, inFile.line)
+			s.texts = inFile.texts
 		case flag.Default != "":
 			s.source = byDefault
 			s.texts = []string{flag.Default}
@@ -56,10 +60,10 @@ func (c *Config) settings() (all []setting) {
 	}
 
 	// Keep the flags of a help group together, in the order in which the groups first appear.
-	first := func(s setting) int {
+	groupPosition := func(s setting) int {
 		return slices.IndexFunc(c.ctx.Selected().Flags, func(f *kong.Flag) bool { return f.Tag.Group == s.flag.Tag.Group })
 	}
-	slices.SortStableFunc(all, func(a, b setting) int { return first(a) - first(b) })
+	slices.SortStableFunc(all, func(a, b setting) int { return groupPosition(a) - groupPosition(b) })
 	return all
 }
 
@@ -67,6 +71,7 @@ func (c *Config) settings() (all []setting) {
 // arguments remained after each step of parsing, so the difference between two steps is what the flag consumed.
 func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 	for i, step := range c.ctx.Path {
+		// A step is Resolved if its value came from the file.
 		if step.Flag != flag || step.Resolved {
 			continue
 		}
@@ -81,14 +86,16 @@ func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 	return texts
 }
 
-// parsed returns a flag's value as the command has parsed it. Sizes and durations stay as they were written: 30d, not 720h0m0s.
+// parsed returns the texts to show for a flag. For strings, numbers, booleans and lists of strings, they are made from the value
+// that kong has parsed. For other types it returns texts, so that sizes and durations stay as they were written: 30d, not
+// 720h0m0s.
 func parsed(flag *kong.Flag, texts []string) []string {
 	value := reflect.Indirect(flag.Target)
 	if list, ok := value.Interface().([]string); ok {
 		switch {
 		case IsPath(flag):
 			return PathList(list)
-		case flag.PlaceHolder == "URL" && flag.Tag.Sep == -1:
+		case flag.PlaceHolder == "URL" && flag.Tag.Sep == noSeparator:
 			return URLList(list)
 		}
 		return list
@@ -107,6 +114,8 @@ func (c *Config) Show(w io.Writer) error {
 	group := ""
 	for _, s := range c.settings() {
 		key := &yaml.Node{Kind: yaml.ScalarNode, Value: s.flag.Name}
+
+		// Begin each help group with its title as a comment.
 		if s.flag.Tag.Group != group {
 			key.HeadComment = "# " + s.flag.Tag.Group
 			if group != "" {
@@ -118,7 +127,7 @@ func (c *Config) Show(w io.Writer) error {
 		if err != nil {
 			return err
 		}
-		// The comment of a list goes behind its key, unless the list is written as [].
+		// Add the source as a comment. For a list with items, the comment goes behind the key.
 		if comment := OnScreen(s.source); len(value.Content) > 0 {
 			key.LineComment = comment
 		} else {
@@ -146,11 +155,15 @@ func (s setting) node() (*yaml.Node, error) {
 				return nil, err
 			}
 		}
-		if s.flag.IsSlice() && s.flag.Tag.Sep != -1 {
+
+		// Escape the separator, so that an item is not split when the output is read again.
+		if s.flag.IsSlice() && s.flag.Tag.Sep != noSeparator {
 			text = kong.JoinEscaped([]string{text}, s.flag.Tag.Sep)
 		}
 		shown = append(shown, text)
 	}
+
+	// Encode a list as a list, a boolean or a number as it is, and anything else as a string.
 	n := new(yaml.Node)
 	switch kind := plainType(s.flag); {
 	case s.flag.IsSlice():

@@ -15,8 +15,8 @@ import (
 // This file maps a key in the YAML file of --config to the command-line flag of the same name. For an unknown key, it guesses what
 // the user meant.
 
-// flagOf returns the flag that a key names. Only the exact spelling is accepted, so that a search for a key finds every file that
-// sets it.
+// flagOf returns the flag of command that the key of p names. Only the exact spelling is accepted, so that a search for a key
+// finds every file that sets it. app is the whole command line, as the library kong models it.
 func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, error) {
 	key := p.key.Value
 	flags := ConfigKeys(command)
@@ -31,21 +31,29 @@ func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, 
 	case key == configFlag(command.Flags).Name:
 		return nil, errors.New("a configuration file cannot include another one")
 	}
+
+	// The key may belong to another command, as in a node's file that is given to a gateway.
 	for _, other := range app.Leaves(true) {
 		if flagNamed(ConfigKeys(other), key) != nil {
 			return nil, fmt.Errorf("%s is a key of %s, not of this command", key, other.FullPath())
 		}
 	}
+
+	// The user may have written a secret itself, where the key for its file is wanted. Hidden flags are never suggested.
 	flags = slices.DeleteFunc(flags, func(f *kong.Flag) bool { return f.Hidden })
 	if flagNamed(flags, key+"-file") != nil {
 		return nil, fmt.Errorf("unknown key %q: a secret goes into a file of its own, which %s-file names", key, key)
 	}
+
+	// The user may have nested the key, as in "log: {level: debug}" for log-level.
 	if p.value.Kind == yaml.MappingNode && len(p.value.Content) > 0 {
 		inner := p.value.Content[0].Value
 		if meant := append(spelledLike(flags, key+inner), spelledLike(flags, inner)...); len(meant) > 0 {
 			return nil, fmt.Errorf("unknown key %q: keys are not nested, did you mean %s?", key, meant[0])
 		}
 	}
+
+	// Otherwise assume a typo.
 	if meant := suggestKeys(flags, key); len(meant) > 0 {
 		return nil, fmt.Errorf("unknown key %q, did you mean %s?", key, strings.Join(meant, " or "))
 	}
@@ -92,8 +100,11 @@ func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 	if meant != nil {
 		return meant
 	}
+
+	// Collect the closest names in meant, and the merely related names as a fallback. A typo has at most two edits, and fewer in a
+	// short key.
 	key = letters(key)
-	least := min(2, len(key)/2) // the smallest distance so far, or the largest that counts as a typo
+	least := min(2, len(key)/2) // falls to the smallest distance that was found
 	var related []string
 	for _, f := range flags {
 		name := letters(f.Name)
@@ -115,6 +126,7 @@ func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 
 // editDistance returns the Levenshtein distance of two texts, in bytes.
 func editDistance(a, b string) int {
+	// row[j] is the distance between the prefix of a that has been read and b[:j]. It is updated in place for each byte of a.
 	row := make([]int, len(b)+1)
 	for j := range row {
 		row[j] = j
@@ -123,10 +135,14 @@ func editDistance(a, b string) int {
 		diagonal := row[0]
 		row[0] = i + 1
 		for j := range len(b) {
+			substitution := diagonal
 			if a[i] != b[j] {
-				diagonal++
+				substitution++
 			}
-			diagonal, row[j+1] = row[j+1], min(diagonal, row[j]+1, row[j+1]+1)
+			insertion := row[j] + 1
+			deletion := row[j+1] + 1
+			diagonal = row[j+1]
+			row[j+1] = min(substitution, insertion, deletion)
 		}
 	}
 	return row[len(b)]

@@ -18,46 +18,6 @@ import (
 // secret.
 const redacted = "<redacted>"
 
-func isRedacted(text string) bool { return strings.Contains(text, redacted) }
-
-func isSecret(flag *kong.Flag) bool { return flag.Tag.Has("secret") }
-
-// secretForm matches secrets with a known prefix: those of Stripe, Standard Webhooks, Usher, age, and PEM files.
-var secretForm = regexp.MustCompile(`\b((sk|rk)_(test|live)_\S|whsec_\S|(usk|usig)_\w{16})|AGE-SECRET-KEY-|-----BEGIN `)
-
-// tokenForm matches what the secrets of identity providers and CAPTCHA services look like, and names of files rarely do: a long
-// word with digits and without an extension.
-var tokenForm = regexp.MustCompile(`^[\w+=~.-]{20,}$`)
-
-func looksSecret(text string) bool {
-	dot := strings.LastIndexByte(text, '.')
-	hasExtension := dot >= 0 && len(text)-dot <= len(".secret")
-	looksLikeToken := tokenForm.MatchString(text) && strings.ContainsAny(text, "0123456789") && !hasExtension
-	return secretForm.MatchString(text) || looksLikeToken
-}
-
-// isSecretAsPath reports whether the value of a path flag looks like a secret that was given instead of the name of its file. The
-// caller also checks that no such file exists.
-func isSecretAsPath(flag *kong.Flag, name string) bool {
-	if at := secretForm.FindStringIndex(name); at != nil {
-		return strings.TrimSpace(name[:at[0]]) == ""
-	}
-	return flag.PlaceHolder == "FILE" && looksSecret(name)
-}
-
-var (
-	// urlComponents matches a URL's scheme, user, host, path, query and fragment, also where url.Parse would fail. The user ends
-	// at the last @, since people do not escape a / or a # in a password.
-	urlComponents = regexp.MustCompile(`(?s)^(\s*[a-zA-Z][\w+.-]*://)?(.*@)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$`)
-
-	// harmlessPaths are the same for everybody, so they are shown even in a URL that is a secret.
-	harmlessPaths = []string{"", "/", "/v1/traces", "/directory"}
-
-	// harmlessParameters lists the query parameters of --backup-to, in lower case and without separators. Any other parameter may
-	// be a token.
-	harmlessParameters = []string{"endpoint", "region", "pathstyle", "forcepathstyle", "usepathstyle"}
-)
-
 // redact returns one value of a flag without secrets.
 func redact(flag *kong.Flag, text string) string {
 	switch {
@@ -79,7 +39,49 @@ func redact(flag *kong.Flag, text string) string {
 	return text
 }
 
-// redactURL removes a URL's user, password, parameters and fragment, and its path if that is a secret, as a webhook's often is.
+func isRedacted(text string) bool { return strings.Contains(text, redacted) }
+
+func isSecret(flag *kong.Flag) bool { return flag.Tag.Has("secret") }
+
+// secretForm matches secrets with a known prefix: those of Stripe, Standard Webhooks, Usher, age, and PEM files.
+var secretForm = regexp.MustCompile(`\b((sk|rk)_(test|live)_\S|whsec_\S|(usk|usig)_\w{16})|AGE-SECRET-KEY-|-----BEGIN `)
+
+// tokenForm matches a long word. If such a word has digits and no file extension, it is probably the secret of an identity
+// provider or a CAPTCHA service, and not the name of a file.
+var tokenForm = regexp.MustCompile(`^[\w+=~.-]{20,}$`)
+
+// looksSecret reports whether text has the prefix of a known kind of secret, or looks like a random token.
+func looksSecret(text string) bool {
+	dot := strings.LastIndexByte(text, '.')
+	hasExtension := dot >= 0 && len(text)-dot <= len(".secret")
+	looksLikeToken := tokenForm.MatchString(text) && strings.ContainsAny(text, "0123456789") && !hasExtension
+	return secretForm.MatchString(text) || looksLikeToken
+}
+
+// isSecretAsPath reports whether the value of a path flag looks like a secret that was given instead of the name of its file. The
+// caller also checks that no such file exists.
+func isSecretAsPath(flag *kong.Flag, name string) bool {
+	if at := secretForm.FindStringIndex(name); at != nil {
+		return strings.TrimSpace(name[:at[0]]) == "" // only if the value begins with the secret
+	}
+	return flag.PlaceHolder == "FILE" && looksSecret(name)
+}
+
+var (
+	// urlComponents matches a URL's scheme, user, host, path, query and fragment, also where url.Parse would fail. The user ends
+	// at the last @, since people do not escape a / or a # in a password.
+	urlComponents = regexp.MustCompile(`(?s)^(\s*[a-zA-Z][\w+.-]*://)?(.*@)?([^/?#]*)([^?#]*)(?:\?([^#]*))?(#.*)?$`)
+
+	// harmlessPaths are the same for everybody, so they are shown even in a URL that is a secret.
+	harmlessPaths = []string{"", "/", "/v1/traces", "/directory"}
+
+	// harmlessParameters lists the query parameters of --backup-to, in lower case and without separators. Any other parameter may
+	// be a token.
+	harmlessParameters = []string{"endpoint", "region", "pathstyle", "forcepathstyle", "usepathstyle"}
+)
+
+// redactURL removes a URL's user, password and fragment, and all but the harmless query parameters. If secretPath is set, as for a
+// webhook, it also removes the path and the whole query.
 func redactURL(text string, secretPath bool) string {
 	m := urlComponents.FindStringSubmatch(text)
 	scheme := m[1]
@@ -113,11 +115,12 @@ func redactURL(text string, secretPath bool) string {
 // redactQuery removes all parameters but the harmless ones. It also removes a harmless parameter whose value is a URL with a
 // secret.
 func redactQuery(query string) string {
+	const pathIsPublic = false
 	parameters := strings.Split(query, "&")
 	for i, p := range parameters {
 		name, escaped, _ := strings.Cut(p, "=")
 		value, err := url.QueryUnescape(escaped)
-		if err != nil || !slices.Contains(harmlessParameters, letters(name)) || redactURL(value, false) != value {
+		if err != nil || !slices.Contains(harmlessParameters, letters(name)) || redactURL(value, pathIsPublic) != value {
 			parameters[i] = redacted
 		}
 	}

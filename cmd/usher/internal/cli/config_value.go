@@ -21,8 +21,8 @@ import (
 // This file checks the value of one key in the YAML file of --config, and converts it for kong, the command-line library. A value
 // first becomes the text that it would be on the command line. The flag's own decoder then parses that text.
 
-// textsOf returns a value as it would be on the command line, one text for each use of the flag. The flag decides the type and
-// YAML does not, so 0123, 1.10 and off stay as they are written.
+// textsOf returns the YAML value n as it would be on the command line, one text for each use of the flag. The flag decides the
+// type and YAML does not, so 0123, 1.10 and off stay as they are written. Relative paths start at dir, the directory of the file.
 func textsOf(n *yaml.Node, flag *kong.Flag, dir string) (texts []string, err error) {
 	items := []*yaml.Node{n}
 	n = unaliased(n)
@@ -52,6 +52,7 @@ func textsOf(n *yaml.Node, flag *kong.Flag, dir string) (texts []string, err err
 	return texts, nil
 }
 
+// unaliased returns the node that a YAML alias (*name) refers to, or n itself if it is not an alias.
 func unaliased(n *yaml.Node) *yaml.Node {
 	if n.Kind == yaml.AliasNode {
 		return n.Alias
@@ -75,7 +76,7 @@ func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 	case n.Style&yaml.TaggedStyle != 0 && n.ShortTag() != "!!str":
 		return "", errors.New("tags are not supported: put a value that begins with ! in quotes")
 	case strings.ContainsFunc(text, func(r rune) bool { return unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp) }):
-		if n.Style&yaml.DoubleQuotedStyle != 0 { // "C:\new" has a line break
+		if n.Style&yaml.DoubleQuotedStyle != 0 { // for example, the \n in "C:\new" is a line break
 			return "", errors.New(`the value has a control character, because in double quotes a backslash begins an escape: use single quotes, or write \\`)
 		}
 		return "", errors.New("the value has a tab or more than one line")
@@ -92,7 +93,8 @@ func scalar(n *yaml.Node, flag *kong.Flag) (string, error) {
 // IsPath reports whether a flag names a file or a directory.
 func IsPath(flag *kong.Flag) bool { return flag.PlaceHolder == "FILE" || flag.PlaceHolder == "DIR" }
 
-// pathsOf returns the absolute paths in a text. Like [PathList], it does not split the name of a file that exists.
+// pathsOf returns the absolute paths in a text. For a flag that takes a list, it splits the text at commas, unless the whole text
+// names an existing file.
 func pathsOf(text string, flag *kong.Flag, dir string) (paths []string, err error) {
 	absolute := func(name string) string {
 		if name == "" || filepath.IsAbs(name) {
@@ -105,7 +107,8 @@ func pathsOf(text string, flag *kong.Flag, dir string) (paths []string, err erro
 	}
 	names := []string{text}
 	if flag.IsSlice() && !exists(absolute(text)) {
-		names = ValueList(names, func(string) bool { return true })
+		atEveryComma := func(string) bool { return true }
+		names = ValueList(names, atEveryComma)
 	}
 	for _, name := range names {
 		switch {
@@ -147,20 +150,20 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 		return on, nil
 	}
 
-	// Decode into a scratch value of the flag's type, so that errors are found while the line is still known.
-	kind := plainType(flag)
-	target := reflect.New(kind).Elem()
+	// Decode into a scratch value of the flag's type, so that an error is found now, and can name its line in the file.
+	valueType := plainType(flag)
+	target := reflect.New(valueType).Elem()
 	if flag.Target.Kind() == reflect.Pointer {
 		target = reflect.New(flag.Target.Type()).Elem()
-		target.Set(reflect.New(kind))
+		target.Set(reflect.New(valueType))
 	}
 	for _, text := range texts {
-		if kind == reflect.TypeFor[int]() && leadingZero.MatchString(text) {
+		if valueType == reflect.TypeFor[int]() && leadingZero.MatchString(text) {
 			return nil, errors.New("want a whole number without a leading zero")
 		}
 		scan := kong.ScanFromTokens(kong.Token{Type: kong.FlagValueToken, Value: text})
 		if err := flag.Mapper.Decode(&kong.DecodeContext{Value: flag.Value, Scan: scan}, target); err != nil {
-			return nil, wanted(kind, text, err)
+			return nil, wanted(valueType, text, err)
 		}
 	}
 
@@ -184,21 +187,22 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 	return list, nil
 }
 
-// plainType returns a flag's type without the pointer that tells whether it was given.
+// plainType returns a flag's type. An optional flag is a pointer, which is nil if the flag is not given, and plainType then
+// returns the type that it points to.
 func plainType(flag *kong.Flag) reflect.Type {
-	kind := flag.Target.Type()
-	if kind.Kind() == reflect.Pointer {
-		return kind.Elem()
+	valueType := flag.Target.Type()
+	if valueType.Kind() == reflect.Pointer {
+		return valueType.Elem()
 	}
-	return kind
+	return valueType
 }
 
 // wanted rewrites a decoder's error to say what the type accepts. It never quotes text, which may be a misplaced secret.
-func wanted(kind reflect.Type, text string, err error) error {
-	switch zero := reflect.Zero(kind); {
-	case kind == reflect.TypeFor[time.Duration]():
+func wanted(valueType reflect.Type, text string, err error) error {
+	switch zero := reflect.Zero(valueType); {
+	case valueType == reflect.TypeFor[time.Duration]():
 		return errors.New("want a time with its unit, s, m or h, e.g. 30s or 10m")
-	case reflect.PointerTo(kind).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
+	case reflect.PointerTo(valueType).Implements(reflect.TypeFor[encoding.TextUnmarshaler]()):
 		// Such a type's own message already says what it accepts.
 	case zero.CanInt(), zero.CanUint():
 		return errors.New("want a whole number")

@@ -16,17 +16,19 @@ type InCurrency func() string
 // Amount returns text with the currency code added. It returns text unchanged if it already has a code, cannot be parsed, or is a
 // bare whole number, which may be meant in minor units.
 func (currency InCurrency) Amount(text string) string {
-	plain, problem := ParseAmount(text)
-	hasCode := payment.IsCurrency(plain.Currency) && strings.Contains(strings.ToUpper(text), plain.Currency)
+	// Leave the text alone if it needs no currency, or none is known. ParseAmount reads only amounts that name their currency.
+	asTyped, problem := ParseAmount(text)
+	hasCode := payment.IsCurrency(asTyped.Currency) && strings.Contains(strings.ToUpper(text), asTyped.Currency)
 	isBareNumber := strings.Trim(text, "0123456789 ") == ""
 	if hasCode || isBareNumber || currency() == "" {
 		return text
 	}
 
-	// Rewrite the amount only if ParseAmount would refuse it, or would read another currency.
-	m, err := bookinglist.ParseAmount(text, currency())
-	if err == nil && (problem != "" || m.Currency != plain.Currency) {
-		return m.String()
+	// Read the text as the spreadsheet importer does, which knows local notations and takes a default currency. Use that result
+	// only if ParseAmount would refuse the text, or would read another currency.
+	inCurrency, err := bookinglist.ParseAmount(text, currency())
+	if err == nil && (problem != "" || inCurrency.Currency != asTyped.Currency) {
+		return inCurrency.String()
 	}
 	return text
 }

@@ -16,6 +16,9 @@ import (
 	"github.com/usherhq/usher/transport/unclear"
 )
 
+// This file reads the input file of an import command, and words the messages about it. An importer reports problems, which are
+// errors or warnings at a location in the file, and questions, which are ambiguities that the user can settle with a flag.
+
 // File is the path of an input file, such as a seat map, or - for standard input.
 type File string
 
@@ -100,7 +103,7 @@ func (f File) Chart(t *Term) (*chart.Chart, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := charts.Import(data, "", "")
+	c, err := charts.Import(data, "", "") // detects the format
 	var bad *chart.BadChart
 	if errors.As(err, &bad) {
 		first := f.Problem(bad.Problems[0])

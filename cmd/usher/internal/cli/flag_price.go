@@ -30,16 +30,18 @@ func ParsePrice(text string) (string, engine.Money, error) {
 }
 
 var (
+	// numberForm captures the integer digits, the decimal mark and the fraction of a number.
 	numberForm   = regexp.MustCompile(`^([0-9]+)(?:([.,])([0-9]+))?$`)
 	currencyForm = regexp.MustCompile(`^[A-Za-z]{3}$`)
-	// restOfNumber matches what follows the first comma in "₩55,000,Pit=…".
+	// restOfNumber matches digits that are followed by another comma. In "₩55,000,Pit=…", it tells that the first comma separates
+	// thousands, and not two prices.
 	restOfNumber = regexp.MustCompile(`^[0-9][0-9.]*,`)
-	// currencySigns replaces the signs that count as currency codes, even in amounts of minor units.
+	// currencySigns replaces € and £ by their codes, so that they behave exactly like EUR and GBP.
 	currencySigns = strings.NewReplacer("€", "EUR", "£", "GBP")
 )
 
-// ParseAmount reads an amount with its currency before or after it. If the text is invalid or ambiguous, problem says what to write
-// instead.
+// ParseAmount reads an amount with its currency before or after it. The result is in minor units. If the text is invalid or
+// ambiguous, problem says what to write instead.
 func ParseAmount(text string) (m engine.Money, problem string) {
 	// Split the text into the number and the letters around it.
 	typed := text
@@ -50,8 +52,9 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 	groups := numberForm.FindStringSubmatch(digits)
 
 	if groups == nil || !payment.IsCurrency(strings.ToUpper(code)) {
-		// Accept local notations, as in spreadsheets. Exceptions: ¥, which may be yen or yuan, and a whole number directly before
-		// letters, which may be meant as minor units.
+		// The text is not a simple number with a currency code. Try the spreadsheet importer's parser, which knows local
+		// notations. Do not trust its result for ¥, which may be yen or yuan, or for a whole number directly before letters, which
+		// may be meant as minor units.
 		local, err := bookinglist.ParseAmount(typed, "")
 		yenOrYuan := strings.ContainsAny(typed, "¥￥")
 		maybeMinorUnits := code != "" && strings.HasSuffix(text, digits+code) && !strings.ContainsAny(digits, ".,")
@@ -67,18 +70,18 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 	m.Currency = strings.ToUpper(code)
 	decimals := payment.Decimals(m.Currency)
 	integer := groups[1]
-	mark := groups[2]
+	decimalMark := groups[2]
 	fraction := groups[3]
-	inMinorUnits := before == "" && behind == code
+	inMinorUnits := before == "" && behind == code // the code follows the number without a space
 	switch {
-	case mark == "" && decimals > 0 && !inMinorUnits:
+	case decimalMark == "" && decimals > 0 && !inMinorUnits:
 		whole := digits + "." + strings.Repeat("0", decimals)
 		return m, fmt.Sprintf("write %s%s, or %s%s for minor units", whole, m.Currency, digits, m.Currency)
 	case len(fraction) > decimals:
 		return m, fmt.Sprintf("%s has %d decimals: write e.g. %v, without a thousands separator", m.Currency, decimals, engine.Money{Amount: 2500 * int64(math.Pow10(decimals)), Currency: m.Currency})
-	case mark == "," && len(fraction) == 3:
+	case decimalMark == "," && len(fraction) == 3:
 		return m, fmt.Sprintf("write %s.%s%s or %s%s.%s%s: a comma could be a thousands separator", integer, fraction, m.Currency, integer, fraction, strings.Repeat("0", decimals), m.Currency)
-	case mark != "":
+	case decimalMark != "":
 		digits = integer + fraction + strings.Repeat("0", decimals-len(fraction))
 	}
 	amount, err := strconv.ParseInt(digits, 10, 64)

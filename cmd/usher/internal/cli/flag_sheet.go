@@ -55,7 +55,9 @@ var placeholders = map[string]string{
 	"currency": "CODE", "decimal": "point|comma", "dates": "day|month", "timezone": "ZONE", "event": "ID", "area": "ID", "sheet": "NAME",
 }
 
-// sheetHint returns a sentence to append to a question, which names the flags that answer it. q.Option is the name of the flag.
+// sheetHint returns a sentence to append to a question, which names the flags that answer it, or "" if no flag does. q.Option is
+// the name of the flag. For a flag of the form KEY=VALUE, q.Key is the key, and q.Choices lists the possible values, separated by
+// "|".
 func sheetHint(q unclear.Question) string {
 	if value := placeholders[q.Option]; value != "" {
 		return fmt.Sprintf(". Use --%s %s", q.Option, value)
@@ -65,15 +67,16 @@ func sheetHint(q unclear.Question) string {
 	}
 	var flags []string
 	for choice := range strings.SplitSeq(q.Choices, "|") {
-		flags = append(flags, fmt.Sprintf("--%s '%s=%s'", q.Option, strings.ReplaceAll(cmp.Or(q.Key, "HEADER"), "'", `'\''`), choice))
+		key := strings.ReplaceAll(cmp.Or(q.Key, "HEADER"), "'", `'\''`) // escaped for a shell's single quotes
+		flags = append(flags, fmt.Sprintf("--%s '%s=%s'", q.Option, key, choice))
 	}
 	return ". Use " + OnScreen(strings.Join(flags, " or "))
 }
 
 // Reading says how a spreadsheet was read.
 type Reading struct {
-	Columns []bookinglist.Column
-	Guessed unclear.Guessed
+	Columns []bookinglist.Column // the field that each column was read as
+	Guessed unclear.Guessed      // the currency and the notations that the importer assumed
 }
 
 // Print shows what was assumed, with the flags that change it.

@@ -9,35 +9,40 @@ import (
 )
 
 const (
-	pageWidth   = 100 // the width of most terminals, in characters
-	maxNameWide = 40
-	columnGap   = "  "
-	blockGap    = "     "
-	fewLines    = 12 // a longer grid is split into blocks
+	pageWidth    = 100 // the width of most terminals, in characters
+	maxNameWidth = 40  // a longer name is truncated
+	columnGap    = "  "
+	blockGap     = "     "
+	fewLines     = 12 // a longer grid is split into blocks
 )
 
 // A Grid is a table of names with numbers. A long one is printed in several blocks side by side, so that a stadium's
 // sections fit on one screen.
 type Grid struct {
 	head  []string // the headings: first of the names, then of each column of numbers
-	Names []string
-	cells [][]int
+	Names []string // the first cell of each row
+	cells [][]int  // the numbers of each row
 }
 
+// NewGrid returns an empty grid with the given headings.
 func NewGrid(head ...string) *Grid { return &Grid{head: head} }
 
+// Add appends a row, with a number for each column. The name may be untrusted text.
 func (g *Grid) Add(name string, numbers ...int) {
-	g.Names = append(g.Names, runewidth.Truncate(OnScreen(name), maxNameWide, "…"))
+	g.Names = append(g.Names, runewidth.Truncate(OnScreen(name), maxNameWidth, "…"))
 	g.cells = append(g.cells, numbers)
 }
 
 // Lines returns the grid as text, without the columns that have only zeros.
 func (g *Grid) Lines() []string {
+	// Begin each row with its name. Row 0 holds the headings.
 	rows := make([][]string, len(g.Names)+1)
 	rows[0] = []string{g.head[0]}
 	for i, name := range g.Names {
 		rows[i+1] = []string{name}
 	}
+
+	// Append each column that has a number other than 0.
 	for col, head := range g.head[1:] {
 		if !slices.ContainsFunc(g.cells, func(numbers []int) bool { return numbers[col] != 0 }) {
 			continue
@@ -52,17 +57,17 @@ func (g *Grid) Lines() []string {
 
 // Align pads cells to the width of their column and joins them. Names are aligned left, numbers right.
 func Align(rows [][]string) []string {
-	wide := make([]int, len(rows[0]))
+	widths := make([]int, len(rows[0]))
 	for _, row := range rows {
 		for i, cell := range row {
-			wide[i] = max(wide[i], runewidth.StringWidth(cell))
+			widths[i] = max(widths[i], runewidth.StringWidth(cell))
 		}
 	}
 	out := make([]string, len(rows))
 	for k, row := range rows {
-		padded := []string{runewidth.FillRight(row[0], wide[0])}
+		padded := []string{runewidth.FillRight(row[0], widths[0])}
 		for i, cell := range row[1:] {
-			padded = append(padded, runewidth.FillLeft(cell, wide[i+1]))
+			padded = append(padded, runewidth.FillLeft(cell, widths[i+1]))
 		}
 		out[k] = strings.Join(padded, columnGap)
 	}
@@ -74,12 +79,15 @@ func inBlocks(lines []string) []string {
 	head, rest := lines[0], lines[1:]
 	blocks := 1
 	if len(rest) > fewLines {
+		// There is one gap fewer than there are blocks, so add a gap to the page before dividing.
 		blocks = max(1, (pageWidth+len(blockGap))/(runewidth.StringWidth(head)+len(blockGap)))
 	}
-	high := (len(rest) + blocks - 1) / blocks
-	out := make([]string, high+1)
-	for from := 0; from < len(rest); from += high {
-		for i, line := range append([]string{head}, rest[from:min(from+high, len(rest))]...) {
+
+	// Fill the blocks from left to right, each with the head and up to height lines.
+	height := (len(rest) + blocks - 1) / blocks
+	out := make([]string, height+1)
+	for from := 0; from < len(rest); from += height {
+		for i, line := range append([]string{head}, rest[from:min(from+height, len(rest))]...) {
 			if from > 0 {
 				out[i] += blockGap
 			}

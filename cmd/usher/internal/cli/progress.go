@@ -12,13 +12,14 @@ import (
 type Progress struct {
 	out   *Output
 	units string
-	every time.Duration
-	live  bool
+	every time.Duration // the shortest interval between two drawings
+	live  bool          // out is a terminal
 
+	// mu guards the fields below.
 	mu          sync.Mutex
 	done, total int
 	drawnAt     time.Time
-	drawn       string
+	drawn       string // the text that was drawn last, or "" before the first drawing
 }
 
 // Progress returns a bar that counts units, such as "objects". It appears at the first Set. Call End before any other output.
@@ -59,6 +60,7 @@ func (p *Progress) draw() {
 	switch {
 	case bar == p.drawn:
 	case p.live:
+		// Return to the start of the line, and pad the bar so that it covers the previous one.
 		fmt.Fprintf(p.out, "\r%-*s", len(p.drawn), bar)
 	default:
 		fmt.Fprintln(p.out, bar)

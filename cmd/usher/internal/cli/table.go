@@ -6,8 +6,6 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
-
-	"github.com/usherhq/usher/engine/chart"
 )
 
 // Table is a list with aligned columns.
@@ -50,18 +48,4 @@ func (tb *Table) Print(t *Term) {
 		fmt.Fprintln(w, tb.Indent+line)
 	}
 	_ = w.Flush() // t.Out remembers the error
-}
-
-// Warn prints the warnings of a response.
-func (t *Term) Warn(warnings []chart.Problem) {
-	for _, w := range warnings {
-		t.Notef("warning: %s", w)
-	}
-}
-
-// Field prints an indented line with a name and a value, unless the value is empty.
-func (t *Term) Field(name, value string) {
-	if value != "" {
-		t.Line("  %-10s %s", name, value)
-	}
 }

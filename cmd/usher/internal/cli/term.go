@@ -12,7 +12,12 @@ import (
 	"sync"
 
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/chart"
 )
+
+// This file is how a command prints. Its result, called the report, goes to standard output, and notes and errors go to standard
+// error. Text from a server may come from buyers, so the methods of Term replace or escape control characters, which could command
+// the terminal.
 
 // Term is the input and output of a command. Reports go to Out, everything else to Err.
 type Term struct {
@@ -20,12 +25,12 @@ type Term struct {
 	Out *Output
 	Err *Output
 
-	LogsJSON bool // a program reads Err, one JSON object a line
+	LogsJSON bool // the log is JSON, so PrintError must write JSON too
 
 	// ReadEvent fetches an event from the command's server, for its time zone, name and date. It is nil if the command has no
 	// server.
 	ReadEvent func(id string, into *engine.Event) error
-	events    map[string]*engine.Event // by id
+	events    map[string]*engine.Event // the events that ReadEvent has fetched, by id
 }
 
 // NewTerm returns a Term that uses these streams.
@@ -37,8 +42,8 @@ func NewTerm(in io.Reader, out, err io.Writer) *Term {
 type Output struct {
 	mu       sync.Mutex
 	w        io.Writer
-	terminal bool
-	Err      error
+	terminal bool  // w is a terminal, and not a file or a pipe
+	Err      error // the first write error
 }
 
 func newOutput(w io.Writer) *Output {
@@ -83,6 +88,20 @@ func (t *Term) Notef(format string, args ...any) {
 	fmt.Fprintf(t.Err, "usher: %s\n", OnScreen(fmt.Sprintf(format, args...)))
 }
 
+// Warn prints the warnings of a response.
+func (t *Term) Warn(warnings []chart.Problem) {
+	for _, w := range warnings {
+		t.Notef("warning: %s", w)
+	}
+}
+
+// Field prints an indented line with a name and a value, unless the value is empty.
+func (t *Term) Field(name, value string) {
+	if value != "" {
+		t.Line("  %-10s %s", name, value)
+	}
+}
+
 // JSONFlag is the flag --json.
 type JSONFlag struct {
 	JSON bool `name:"json" help:"Print the result as one line of JSON."`
@@ -112,6 +131,7 @@ func (t *Term) JSON(v any) error {
 
 // PrintError writes an error on one line, as text or as JSON like the log.
 func (t *Term) PrintError(err error) {
+	// Join the lines, and remove the prefix "usher: " from each wrapped error, since the output gets that prefix once.
 	var pieces []string
 	for line := range strings.Lines(err.Error()) { // joined errors have a line each
 		line = strings.TrimPrefix(strings.TrimSpace(line), "usher: ")

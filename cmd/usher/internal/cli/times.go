@@ -28,7 +28,10 @@ func (t *Term) Time(eventID string, at time.Time) string {
 func (t *Term) Event(eventID string) string {
 	e := t.event(eventID)
 	when := ""
-	if e.EventDate != "" && eventID != e.VenueID+":"+strings.Replace(When(e), " ", ":", 1) {
+
+	// An id has the form VENUE:DATE or VENUE:DATE:TIME, and stays the same when the event is moved.
+	idForCurrentDate := e.VenueID + ":" + strings.Replace(When(e), " ", ":", 1)
+	if e.EventDate != "" && eventID != idForCurrentDate {
 		when = "moved to " + When(e)
 	}
 	return Joined(eventID, e.Name, when)

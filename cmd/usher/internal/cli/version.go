@@ -56,7 +56,8 @@ func buildOf(info *debug.BuildInfo, release, archived string) Build {
 			b.revision = s.Value
 		}
 	}
-	if !strings.Contains(archived, "$Format") {
+	isFromArchive := !strings.Contains(archived, "$Format") // git has replaced the placeholders
+	if isFromArchive {
 		commit, tag, _ := strings.Cut(strings.TrimSpace(archived), " ")
 		if b.version == "" {
 			b.version = tag

@@ -21,14 +21,12 @@ import (
 	"time"
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
-	"github.com/usherhq/usher/engine/chart"
 	"github.com/usherhq/usher/raftfsm/syserr"
-	"github.com/usherhq/usher/transport/unclear"
 )
 
 const (
 	apiTimeout  = 3 * time.Minute // the server may take two minutes for a chart
-	MaxResponse = 16 << 20
+	MaxResponse = 16 << 20        // in bytes, for all responses but those of Open
 	wrongServer = "is this an usher server?"
 
 	startTimeout  = 10 * time.Second // as long as a server waits for a leader
@@ -55,18 +53,20 @@ type API struct {
 // address.
 func At(flag, addr, example string) (*API, error) {
 	full := strings.TrimSpace(addr)
+
+	// Turn HOST:PORT or :PORT, the form that --listen takes, into a URL.
 	if host, port, err := net.SplitHostPort(full); err == nil && !strings.Contains(port, "/") {
 		scheme := "http"
 		if port == "443" {
 			scheme = "https"
 		}
-		full = scheme + "://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port) // the form that --listen takes
+		full = scheme + "://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
 	u, err := url.Parse(full)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		return nil, fmt.Errorf("%s %q: want an address such as %s", flag, WithoutUser(addr), example)
 	}
-	// The address may have been copied from a page.
+	// The address may have been copied from a browser, so drop a trailing slash, the query and the fragment.
 	u.Path = strings.TrimSuffix(u.Path, "/")
 	u.RawQuery = ""
 	u.Fragment = ""
@@ -93,46 +93,6 @@ var userInURL = regexp.MustCompile(`(://)[^/?#\s]*@`)
 
 // WithoutUser removes the user name and password from a URL, for messages.
 func WithoutUser(url string) string { return userInURL.ReplaceAllString(url, "$1") }
-
-// Problem is an error response (RFC 9457).
-type Problem struct {
-	Status    int                `json:"status"`
-	Code      string             `json:"code"`
-	Title     string             `json:"title"`
-	Detail    string             `json:"detail"`
-	Retryable bool               `json:"retryable"`
-	Outcome   string             `json:"outcome"`
-	Problems  []chart.Problem    `json:"problems"`
-	Questions []unclear.Question `json:"questions"`
-	CheckinID string             `json:"checkin_id"` // of already_checked_in
-	RequestID string             `json:"-"`          // from the response's header
-}
-
-// Questions returns what a server has found unclear in a file.
-func Questions(err error) []unclear.Question {
-	if p, ok := errors.AsType[*Problem](err); ok {
-		return p.Questions
-	}
-	return nil
-}
-
-func (p *Problem) Error() string {
-	text := p.Detail
-	if text == "" {
-		text = p.Title
-	}
-	text = fmt.Sprintf("%s (%d %s)", text, p.Status, p.Code)
-	if p.Status >= http.StatusInternalServerError && p.RequestID != "" { // the server logs 5xx errors with this id
-		text += "; request id " + p.RequestID
-	}
-	if p.Outcome == "unknown" {
-		text += "; it may have been done all the same"
-	}
-	if p.Retryable {
-		text += "; try again"
-	}
-	return text
-}
 
 // Do sends a request, and returns the response's JSON. It also decodes that into response, unless response is nil.
 func (a *API) Do(ctx context.Context, r Request, response any) (json.RawMessage, error) {
@@ -161,6 +121,26 @@ func (a *API) Call(ctx context.Context, r Request) (int, json.RawMessage, error)
 	}
 }
 
+// retryFor returns for how long a request that ended with err is retried. The result is negative if it must not be retried.
+func (a *API) retryFor(err error) time.Duration {
+	isLocal := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
+	switch {
+	case isStarting(err):
+		return startTimeout
+	case isLocal && syserr.ConnRefused(err):
+		return listenTimeout
+	}
+	const never = -1
+	return never
+}
+
+// isStarting reports whether the server refused because it is still starting.
+func isStarting(err error) bool {
+	var p *Problem
+	return errors.As(err, &p) && p.Code == "starting"
+}
+
+// request builds the HTTP request for r. A body of type []byte is sent as it is, and any other body as JSON.
 func (a *API) request(ctx context.Context, r Request) (req *http.Request, err error) {
 	body, isRaw := r.Body.([]byte)
 	isJSON := !isRaw && r.Body != nil
@@ -183,8 +163,44 @@ func (a *API) request(ctx context.Context, r Request) (req *http.Request, err er
 	return req, nil
 }
 
-// Streaming limits how long a response takes to begin, but not how long it takes in all. The server pauses its groups
-// for a moment before a backup begins, and ends a connection that makes no progress.
+// roundTrip sends a request once, and returns the status and the JSON body. A response that is neither empty nor JSON is an error.
+func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
+	res, err := a.client.Do(req)
+	if err != nil {
+		hint := ""
+		if syserr.ConnRefused(err) {
+			hint = "no server is listening there (usher serve starts one): "
+		}
+		if errors.As(err, new(x509.UnknownAuthorityError)) {
+			hint = "use --server-ca to trust the CA of its certificate: "
+		}
+		return 0, nil, fmt.Errorf("no response from %s: %s%w", a.Name(), hint, UnwrapURL(err))
+	}
+	defer res.Body.Close()
+	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxResponse+1))
+	if err == nil && len(raw) > MaxResponse {
+		err = ErrResponseTooLong
+	}
+	if err != nil {
+		return 0, nil, fmt.Errorf("reading the response of %s: %w", a.Name(), err)
+	}
+	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
+
+	// explained adds advice to a Problem that is about the API key.
+	switch {
+	case kind == "application/problem+json":
+		return res.StatusCode, raw, a.explained(problemFrom(res, raw))
+	case res.StatusCode == http.StatusNoContent:
+		return res.StatusCode, nil, nil
+	case res.StatusCode/100 != 2 || kind != "application/json":
+		return 0, nil, a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
+	}
+	return res.StatusCode, raw, nil
+}
+
+// Streaming is the HTTP client for long responses, such as backups. It limits how long a response takes to begin, but not how long
+// it takes in all. The limit is generous, because the server pauses its Raft groups for a moment before a backup begins. The
+// server itself ends a connection that makes no progress.
 var Streaming = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, ResponseHeaderTimeout: 2 * time.Minute}}
 
 // Open requests a response of any length, and returns its body, which the caller closes. A response of another media type is an
@@ -211,77 +227,6 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 		err = a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
 	}
 	return nil, errors.Join(err, res.Body.Close())
-}
-
-// retryFor returns for how long a request that ended with err is retried. The result is negative if it must not be retried.
-func (a *API) retryFor(err error) time.Duration {
-	isLocal := net.ParseIP(a.Base.Hostname()).IsLoopback() || a.Base.Hostname() == "localhost"
-	switch {
-	case isStarting(err):
-		return startTimeout
-	case isLocal && syserr.ConnRefused(err):
-		return listenTimeout
-	}
-	return -1
-}
-
-// isStarting reports whether the server refused because it is still starting.
-func isStarting(err error) bool {
-	var p *Problem
-	return errors.As(err, &p) && p.Code == "starting"
-}
-
-// roundTrip sends a request once, and returns the status and the JSON body. A response that is neither empty nor JSON is an error.
-func (a *API) roundTrip(req *http.Request) (int, json.RawMessage, error) {
-	res, err := a.client.Do(req)
-	if err != nil {
-		hint := ""
-		if syserr.ConnRefused(err) {
-			hint = "no server is listening there (usher serve starts one): "
-		}
-		if errors.As(err, new(x509.UnknownAuthorityError)) {
-			hint = "use --server-ca to trust the CA of its certificate: "
-		}
-		return 0, nil, fmt.Errorf("no response from %s: %s%w", a.Name(), hint, UnwrapURL(err))
-	}
-	defer res.Body.Close()
-	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxResponse+1))
-	if err == nil && len(raw) > MaxResponse {
-		err = ErrResponseTooLong
-	}
-	if err != nil {
-		return 0, nil, fmt.Errorf("reading the response of %s: %w", a.Name(), err)
-	}
-	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
-	switch {
-	case kind == "application/problem+json":
-		return res.StatusCode, raw, a.explained(problemFrom(res, raw))
-	case res.StatusCode == http.StatusNoContent:
-		return res.StatusCode, nil, nil
-	case res.StatusCode/100 != 2 || kind != "application/json":
-		return 0, nil, a.Unexpected(fmt.Sprintf("%s with %q", res.Status, kind))
-	}
-	return res.StatusCode, raw, nil
-}
-
-func problemFrom(res *http.Response, raw []byte) error {
-	p := &Problem{RequestID: res.Header.Get("X-Request-Id")}
-	if err := json.Unmarshal(raw, p); err != nil {
-		return fmt.Errorf("the server sent an error that cannot be read: %w: %s", err, wrongServer)
-	}
-	return p
-}
-
-// ProblemIn returns the error in a response that is not 2xx: its [*Problem], or its status if it has none.
-func ProblemIn(res *http.Response) error {
-	if kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type")); kind != "application/problem+json" {
-		return fmt.Errorf("unexpected status %s", res.Status)
-	}
-	raw, err := io.ReadAll(io.LimitReader(res.Body, MaxResponse))
-	if err != nil {
-		return err
-	}
-	return problemFrom(res, raw)
 }
 
 // UnwrapURL removes method and address from an error whose message names them already.

@@ -23,9 +23,9 @@ import (
 
 // DrawList is the published list of a draw. Its CSV has a header, and then a line for each entrant with id, tier and position.
 type DrawList struct {
-	Entrants  []waitroom.DrawEntry // their positions as published; Verify replaces them by the drawn ones
-	Tiers     []string             // by lane, in order of appearance
-	positions []uint32             // as published
+	Entrants  []waitroom.DrawEntry // in the order of the list; each Ordinal is a position in the queue, which Verify overwrites
+	Tiers     []string             // the tiers' names, indexed by lane, in the order in which the list first names them
+	positions []uint32             // each entrant's position as published, to compare with the repeated draw
 }
 
 var drawColumns = []string{"entrant", "tier", "place"}
@@ -50,32 +50,37 @@ func ReadDrawList(r io.Reader, sizeHint int) (*DrawList, error) {
 			err = d.add(fields)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("line %d of the list: %w", len(d.Entrants)+2, err)
+			return nil, fmt.Errorf("line %d of the list: %w", len(d.Entrants)+2, err) // line 1 is the header
 		}
 	}
 }
 
 var errNoDrawList = errors.New("other columns")
 
+// add appends the entrant of one line of the CSV. A tier that has not occurred yet gets the next lane.
 func (d *DrawList) add(fields []string) error {
+	id := fields[0]
+	tier := fields[1]
+	positionText := fields[2]
+
 	e := waitroom.DrawEntry{}
-	if len(fields[0]) != 2*len(e.ID) {
-		return fmt.Errorf("entrant %q is not %d hex digits", fields[0], 2*len(e.ID))
+	if len(id) != 2*len(e.ID) {
+		return fmt.Errorf("entrant %q is not %d hex digits", id, 2*len(e.ID))
 	}
-	if _, err := hex.Decode(e.ID[:], []byte(fields[0])); err != nil {
-		return fmt.Errorf("entrant %q: %w", fields[0], err)
+	if _, err := hex.Decode(e.ID[:], []byte(id)); err != nil {
+		return fmt.Errorf("entrant %q: %w", id, err)
 	}
-	lane := slices.Index(d.Tiers, fields[1])
+	lane := slices.Index(d.Tiers, tier)
 	if lane < 0 {
 		lane = len(d.Tiers)
 		if lane > waitroom.MaxTiers {
-			return fmt.Errorf("tier %q is one too many: at most %d are allowed", fields[1], waitroom.MaxTiers)
+			return fmt.Errorf("tier %q is one too many: at most %d are allowed", tier, waitroom.MaxTiers)
 		}
-		d.Tiers = append(d.Tiers, strings.Clone(fields[1])) // the field would keep its whole line in memory
+		d.Tiers = append(d.Tiers, strings.Clone(tier)) // the field would keep its whole line in memory
 	}
-	position, err := strconv.ParseUint(fields[2], 10, 32)
+	position, err := strconv.ParseUint(positionText, 10, 32)
 	if err != nil {
-		return fmt.Errorf("place %q is not a number", fields[2])
+		return fmt.Errorf("place %q is not a number", positionText)
 	}
 	e.Lane = uint8(lane)
 	e.Ordinal = uint32(position)
@@ -114,7 +119,7 @@ func (d *DrawList) Verify(draw *engine.Draw) error {
 		return err
 	}
 
-	// Repeat the draw, and compare its digest and every position.
+	// Repeat the draw. Redraw sets each entrant's Ordinal, and returns the digest, a hash that identifies the list.
 	if got := waitroom.Redraw(seed, d.Entrants); got != digest {
 		return fmt.Errorf("the list does not match the draw: its digest is %x, the digest of the draw is %x", got, digest)
 	}

@@ -13,6 +13,9 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
+// This file reads a command's API key from a file, and explains a server's refusal of the key. usher key create prints two values:
+// the secret (usk_…), which authenticates calls, and for a shop a signing key (usig_…), which signs buyers' tokens.
+
 // KeyFlag is the flag --key-file, which names the API key with which a command authenticates.
 type KeyFlag struct {
 	KeyFile string `placeholder:"FILE" help:"File with the secret of a key, as usher key create prints it. Required once the server has keys."`
@@ -25,7 +28,7 @@ var (
 	signingForm = regexp.MustCompile(`\busig_\w+`)
 )
 
-// authenticate sends the key with all requests to a.
+// authenticate makes the client a send the key with every request. Without --key-file, it does nothing.
 func (f KeyFlag) authenticate(a *API) error {
 	if f.KeyFile == "" {
 		return nil
@@ -75,7 +78,9 @@ func ReadKey(path string) (string, error) {
 	case strings.ContainsFunc(text, func(c rune) bool { return c <= ' ' || c > '~' }):
 		return "", fmt.Errorf("%s contains no key secret, which begins with usk_", path)
 	}
-	return text, nil // a token of a buyer, or of the application that embeds Usher
+
+	// The file holds a single word that is not an API key. It may be a token of a buyer, or of the application that embeds Usher.
+	return text, nil
 }
 
 // refusal is a server's rejection of the command's key, with a text that says what to do.
@@ -93,7 +98,12 @@ func (a *API) explained(err error) error {
 	if !errors.As(err, &p) || p.Code != "unauthenticated" && p.Code != "forbidden" {
 		return err
 	}
-	why := strings.TrimPrefix(strings.TrimPrefix(p.Detail, "usher: "), strings.TrimPrefix(access.ErrUnauthenticated.Error(), "usher: ")+": ")
+
+	// Reduce the server's message to the reason, without its standard beginning.
+	standardBeginning := strings.TrimPrefix(access.ErrUnauthenticated.Error(), "usher: ") + ": "
+	why := strings.TrimPrefix(p.Detail, "usher: ")
+	why = strings.TrimPrefix(why, standardBeginning)
+
 	text := ""
 	switch {
 	case strings.Contains(p.Detail, "usher key create"): // the server has no keys yet, and says what to do

@@ -142,11 +142,14 @@ func Decode(raw []byte, into any) error {
 // were typed.
 func InCurrencyOf(ctx context.Context, server Target, path string) cli.InCurrency {
 	return sync.OnceValue(func() string {
+		// A booking has an Amount, and an event has prices. This struct decodes either.
 		var resource struct {
 			Amount engine.Money
 			Prices map[string]engine.Money
 			engine.PriceSettings
 		}
+
+		// If the request fails, the currency is still empty.
 		if _, err := Send(ctx, server, Get(path), &resource); err != nil || resource.Amount.Currency != "" {
 			return resource.Amount.Currency
 		}

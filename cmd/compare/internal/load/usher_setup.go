@@ -1,0 +1,126 @@
+//go:build linux
+
+package load
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+
+	"github.com/usherhq/usher/cmd/internal/process"
+)
+
+// This file has the steps that the loads for Usher share: starting servers, creating charts and events, finding the leader, and
+// reading a seat map. The lab runs the usher binary in a temporary directory.
+
+// startNode starts a single node, and creates an event with the given number of seats and an API key for a gateway.
+func startNode(ctx context.Context, lab *process.Lab, seats int, flags ...string) (node *process.Process, event string, err error) {
+	nodes, err := lab.Servers(ctx, "usher", "node", 1, func(_ int, name string) []string { return append([]string{"serve", "--data", name}, flags...) })
+	if err != nil {
+		return nil, "", err
+	}
+	event, err = createEvent(ctx, lab, "http://"+nodes[0].Addr, seats)
+	if err == nil {
+		_, err = lab.Output(ctx, "usher", "key", "create", "--name", "gateway", "--role", "gateway", "--out", gatewayKey, "--admin", nodes[0].Admin)
+	}
+	return nodes[0], event, err
+}
+
+// gatewayKey is the file in the lab's directory that holds the gateway's API key.
+const gatewayKey = "gateway.key"
+
+func startGateway(ctx context.Context, lab *process.Lab, node *process.Process, flags ...string) (process.Tier, error) {
+	return lab.Gateways(ctx, "usher", 1, process.Tier{node}, append(flags, "--key-file", gatewayKey)...)
+}
+
+// createEvent puts an event with the given number of seats on sale, and returns its id.
+func createEvent(ctx context.Context, lab *process.Lab, server string, seats int) (string, error) {
+	if err := importChart(ctx, lab, server, "arena", seats); err != nil {
+		return "", err
+	}
+	out, err := lab.Output(ctx, "usher", "event", "create", "--chart-id", "arena", "--venue-id", "arena", "--event-date", "2099-05-01", "--json", "--server", server)
+	if err != nil {
+		return "", err
+	}
+	var event struct {
+		EventID string `json:"event_id"`
+	}
+	return event.EventID, json.Unmarshal(out, &event)
+}
+
+// importChart stores a chart with the given number of seats. Their ids are their numbers from 0, and their category is "seat".
+func importChart(ctx context.Context, lab *process.Lab, server, id string, seats int) error {
+	sheet := bytes.NewBufferString("seat_id,section,row,number,category\n")
+	for i := range seats {
+		// A section has 100 rows of 100 seats.
+		fmt.Fprintf(sheet, "%d,s%d,%d,%d,seat\n", i, i/10_000, i/100%100, i%100)
+	}
+	file := filepath.Join(lab.Dir, "chart.csv")
+	if err := os.WriteFile(file, sheet.Bytes(), 0o644); err != nil {
+		return err
+	}
+	_, err := lab.Output(ctx, "usher", "chart", "import", file, "--chart-id", id, "--server", server)
+	return err
+}
+
+// findLeader returns the node that leads Raft group 1, which holds all events. Group 0 is the cluster's directory. While one of
+// several nodes leads both groups, findLeader waits, because that node is about to hand one group over.
+func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Process, _ error) {
+	err := process.Await(ctx, "a leader", func(ctx context.Context) error {
+		text, err := process.Call(ctx, http.MethodGet, "http://"+nodes[0].Admin+"/cluster", "", "")
+		if err != nil {
+			return err
+		}
+		var cluster struct{ Groups []struct{ Leader string } }
+		if err := json.Unmarshal(text, &cluster); err != nil {
+			return err
+		}
+		groups := cluster.Groups
+		known := len(groups) == 2 && groups[0].Leader != ""
+		oneLeadsBoth := known && len(nodes) > 1 && groups[0].Leader == groups[1].Leader
+		if !known || oneLeadsBoth {
+			return fmt.Errorf("the leaders are not spread: %s", text)
+		}
+		for _, leader = range nodes {
+			if groups[1].Leader == leader.Name {
+				return nil
+			}
+		}
+		return fmt.Errorf("no node leads group 1: %s", text)
+	})
+	return leader, err
+}
+
+// postEvent creates an event at a node without keys, and returns its id.
+func postEvent(ctx context.Context, addr, spec string) (string, error) {
+	text, err := process.Call(ctx, http.MethodPost, "http://"+addr+"/v1/events", "", spec)
+	if err != nil {
+		return "", err
+	}
+	var event struct {
+		EventID string `json:"event_id"`
+	}
+	err = json.Unmarshal(text, &event)
+	return event.EventID, err
+}
+
+// takenSeats reads a packed map, which has two bits for each seat. They are 0 if the seat is free.
+func takenSeats(ctx context.Context, url, secret string, seats int) ([]bool, error) {
+	packed, err := process.Call(ctx, http.MethodGet, url, secret, "")
+	if err != nil {
+		return nil, err
+	}
+	if len(packed) != packedBytes(seats) {
+		return nil, fmt.Errorf("%s has %d bytes", url, len(packed))
+	}
+	taken := make([]bool, seats)
+	for seat := range taken {
+		shift := 2 * (seat % 4) // four seats share a byte, the first in its lowest bits
+		taken[seat] = packed[seat/4]>>shift&0b11 != 0
+	}
+	return taken, nil
+}
