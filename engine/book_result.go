@@ -110,7 +110,7 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 // rejected responds to an attempt that has failed with cause, unless an earlier attempt of the same request has a result. If that
 // attempt is still being paid, it keeps waiting: a late payment may buy the seats even if the hold has expired.
 func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err error) {
-	a.stored, err = a.request.Reject(ctx, cause)
+	a.stored, err = a.request.AgreeOnResult(ctx, cause)
 	switch {
 	case err != nil:
 		return Booking{}, err

@@ -6,9 +6,6 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/guests"
 	"github.com/usherhq/usher/engine/internal/core/input"
 	"github.com/usherhq/usher/raftfsm/command"
-	"github.com/usherhq/usher/shard"
-	"github.com/usherhq/usher/shard/inventory"
-	"github.com/usherhq/usher/shard/seating"
 )
 
 // This file turns a request for seats into a command for the replicated log.
@@ -35,8 +32,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		return err
 	}
 
-	// The remaining checks read this node's copy of the events, which may be outdated. After an error in this stage, the caller lets
-	// the node catch up, and tries again.
+	// Note that the request itself is valid. All later checks read this node's copy of the events, which may be outdated, so if one
+	// of them fails, Engine.Hold lets the node catch up with the leader and prepares the claim again.
 	c.stage = claimChecked
 
 	// Check that the events can be sold together, and to this caller.
@@ -53,7 +50,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 	}
 
 	// A season package or a stay, which has the same seats on several nights, takes the remaining steps in another order.
-	if c.pkg != nil {
+	isPackageOrStay := c.pkg != nil
+	if isPackageOrStay {
 		return c.prepareNights(ctx, r)
 	}
 
@@ -88,102 +86,33 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		c.countOtherNights() // A voucher may have one limit for all events of a series.
 	}
 
-	// The simplest claims get their seats back in the order in which they named them.
+	// A response lists its seats in the chart's order. But the simplest claims, which only name seats of the public sale at list
+	// prices, get them back in the order of the request.
 	first := &c.parts[0]
-	publicSaleAtListPrices := first.terms == nil && !first.byChannel // A channel keeps seats for a presale.
-	if publicSaleAtListPrices && r.namesOnlySeats(c.mode) {
+	atListPrices := first.terms == nil
+	inPresale := first.byChannel
+	if atListPrices && !inPresale && r.namesOnlySeats(c.mode) {
 		c.rememberSeatOrder(r.SeatIDs)
 	}
 	return nil
 }
 
-// Command writes the log's command for a prepared claim to cmd. The method is exported only to implement claims.Claim.
-//
-// All the claim's events must be in one group. A claim that spans groups sends a command to each, and builds those with the same
-// helpers, which is why they take a group's number.
+// Command writes the log's command for a prepared claim to cmd. All the claim's events must be in one group; a claim that spans
+// groups has a protocol of its own. The method is exported only to implement an interface, claims.Claim.
 func (c *claim) Command(cmd *command.Buffer) {
-	// Attach what the group checks before it looks at the seats: the admission from a waiting room, and the terms.
+	// Before the group looks at the seats, it checks who sends the claim, their admission, and the terms.
 	group := c.group()
-	cmd.Admission = c.admission.forGroup(group)
-	cmd.Terms = c.termsIn(group)
+	c.attachCredentials(cmd, group)
 
-	// The hash of an idempotency key depends on the caller. If an earlier attempt may have been sent without an API key, the group
-	// must also look for the hash that the key had then.
-	cmd.FormerKey = c.formerKey
-
-	// The group rejects a command whose API key has been revoked. The claims of a batch may come from different callers, so each
-	// names its own key. A single claim gets its key when it is proposed.
-	if c.isBatched() {
-		caller := c.slab.call.caller(int(c.requestIndex))
-		cmd.APIKey = caller.key
-	}
-
-	// The log has two commands for claims. Most claims fit the compact shard.Hold, which costs every replica less.
+	// The log has two commands for claims. A claim that simply names seats of one event fits the compact one, shard.Hold, which
+	// costs every replica less.
 	if c.fitsCompactCommand() {
-		item := &c.parts[0].item
-		hold := cmd.SetHold()
-		hold.Event = item.Event
-		hold.Seats = item.Seats
-		hold.TTL = c.ttl.Milliseconds()
-		hold.Holder = c.holderBytes()
-		hold.Key = c.key
-		hold.Admitted = c.admission.covers(group)
-		hold.Lease = c.mode == ModeLease
-		hold.Buyer = c.buyer
-		hold.Mark = c.mark
+		c.fillCompactCommand(cmd.SetHold(), group)
 		return
 	}
 
-	// All other claims need the general shard.Claim.
-	items := c.memory().command.Items[:0]
-	for i := range c.parts {
-		items = append(items, c.parts[i].item)
-	}
-	general := c.claimOf(group, items)
-	general.Key = c.key
-	cmd.Cmd = general
-}
-
-// fitsCompactCommand reports whether the claim simply names seats or places of one event.
-func (c *claim) fitsCompactCommand() bool {
-	item := &c.parts[0].item
-
-	// The claim neither searches for the best seats, nor settles for others if its seats are gone.
-	exactSeats := item.Best == nil && item.IfGone == inventory.GoneRefuse
-
-	// It does not insist that the seats are unchanged since the buyer saw them, or that no single free seat is left beside them.
-	unconditional := item.Versions == nil && !item.IfSince && item.Orphans == seating.OrphansAllow
-
-	// It presents no presale's key, and staff do not override a waiting room's promises with it.
-	publicSale := item.Channel == [16]byte{} && !c.override
-
-	return len(c.parts) == 1 && exactSeats && unconditional && publicSale
-}
-
-// claimOf returns the general command for some of the claim's items, which must all be in the given group. The command has no
-// idempotency key yet. It lives in the claim's memory, so the next call overwrites it.
-func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
-	extra := c.memory()
-	extra.command = shard.Claim{
-		Items:    items,
-		Holder:   c.holderBytes(),
-		TTL:      c.ttl.Milliseconds(),
-		Any:      c.anyOf && len(items) > 1,
-		Same:     c.sameSeats && len(items) > 1,
-		Lease:    c.mode == ModeLease,
-		Buyer:    c.buyer,
-		Mark:     c.mark,
-		Override: c.override,
-		Admitted: c.admission.covers(group),
-		ByLine:   c.admission.line() != "", // A presale channel's own queue has admitted the holder.
-	}
-
-	// The search for a stay also considers the nights next to it, even if the stay is a single night.
-	if c.pkg != nil && len(extra.adjacent) > 0 {
-		extra.command.Adjacent = extra.adjacent
-		extra.command.Same = true
-	}
-	return &extra.command
+	// All other claims, such as a search for the best seats or a claim for several events, need the general shard.Claim.
+	cmd.Cmd = c.generalCommand(group)
 }
 
 // group returns the number of the group that decides the claim, which is the group of its first event.

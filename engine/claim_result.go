@@ -181,7 +181,7 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 
 	// Reject returns the stored result of an earlier attempt if there is one, and otherwise an error.
 	request := txn.Request{Event: c.parts[0].ref, Key: c.key, Former: c.formerKey}
-	res, err := request.Reject(ctx, cause)
+	res, err := request.AgreeOnResult(ctx, cause)
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,7 @@ func TestRejectionAndDelayedAttempt(t *testing.T) {
 	hold(t, e, id, "B-1")
 	rejected := txn.Request{Event: ref, Key: inventory.Key{Hash: [16]byte{1}}, Prepaid: true}
 	paying := inventory.Key{Hash: [16]byte{2}}
-	wantRefusal(t, "the rejection", errOf(rejected.Reject(ctx, engine.ErrPaymentOpen)), engine.ErrPaymentOpen)
+	wantRefusal(t, "the rejection", errOf(rejected.AgreeOnResult(ctx, engine.ErrPaymentOpen)), engine.ErrPaymentOpen)
 	wantIs(t, "the delayed attempt", pay(1, rejected.Key), engine.ErrRemembered)
 
 	noError(t, pay(1, paying))

@@ -15,7 +15,7 @@ import (
 //
 // Anyone can verify the result. A seed is chosen when the room is made, and only its SHA-256 is public until the draw is done. The
 // shuffle depends on the seed and on the ids of all entrants. So nobody can choose a seed to suit the entrants, and somebody who
-// knows the seed cannot join to suit it without knowing all the entrants to come.
+// knows the seed cannot pick a lucky id without knowing all the entrants to come.
 
 // continueDraw does the next piece of the room's draw, if one is in progress. A draw has two stages: it lists the entrants, and then
 // shuffles the list and gives out the slots. A lobby can hold millions of tickets, and seat claims wait while this runs, so each call

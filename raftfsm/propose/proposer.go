@@ -79,12 +79,12 @@ func (p *Proposer) run() {
 			p.failQueued(err)
 			p.failInFlight(err)
 		case completed := <-p.answered:
-			p.finishEntry(completed) // queues the claims again that were parked on this entry
+			p.finishEntry(completed) // the claims that were parked on this entry go back into the queue
 		case <-requestsArrived:
 		}
 
-		// While an entry is in flight there is no hurry. Let the callers run that an earlier entry has woken, so that their next
-		// requests share one entry.
+		// While an entry is in flight there is no hurry. Yield to the callers that have just got their results, so that their
+		// next requests share one entry.
 		if len(p.inFlight) > 0 {
 			runtime.Gosched()
 		}

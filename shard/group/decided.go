@@ -24,7 +24,7 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 	if e.Terms != nil || e.HasAdmission() {
 		// A retry gets its first result, even if its voucher is used up or its admission has ended.
 		out.Reset(now)
-		if g.replay(now, e, out) {
+		if g.replayIfRetry(now, e, out) {
 			return true
 		}
 

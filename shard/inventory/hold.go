@@ -95,7 +95,7 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 		page.flags[slot] |= HoldBuyer
 		e.countHeld(&e.buyerSeats, page, slot, countUp)
 	}
-	if terms.Mark != 0 {
+	if terms.Mark != 0 { // The mark identifies the guest's IP network.
 		page.putMark(slot, terms.Mark)
 		countForNetwork(&e.networkSeats, page, slot, countUp)
 	}

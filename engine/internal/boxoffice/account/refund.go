@@ -12,17 +12,17 @@ import (
 // checkout then has the payment provider pay them.
 //
 // A booking covers one or more events, its nights. Each night has tickets, and a balance: the money paid for that night that has
-// been neither refunded nor kept. All amounts are in minor units of the booking's currency, such as cents.
+// been neither refunded nor kept. A package is a set of nights that were sold together, such as a season. All amounts are in minor units of the booking's currency, such as cents.
 
 // Cancel calculates what a cancellation does with the booking's money. It does not change the booking. The rules are:
 //
 //   - A ticket gives back its amount, which includes its own fees and taxes.
-//   - Fees that were charged once for a night are refunded with that night's last ticket. Fees that were charged once for a
-//     package of nights are refunded with the booking's last night.
+//   - Fees that were charged once for a night are refunded with that night's last ticket.
+//   - When the whole booking ends, all money that is still left is refunded. That includes the fees of a package.
 //   - What the organizer keeps is taken first from the fees of all nights, and then from the tickets, night by night.
 //
-// The caller must have loaded the Detail, with the tickets, of the nights that the cancellation is about. An error is an
-// *invalid.FieldError about the amount to keep.
+// A night's tickets are loaded on demand, into its Detail. The caller must have loaded those of the nights that the cancellation
+// ends. An error is an *invalid.FieldError about the amount to keep.
 func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 	var refund Refund
 	if b.Sale().Cancelled {
@@ -44,7 +44,7 @@ func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 		hasEnded[ending.Night] = ofTickets.EndsNight
 	}
 
-	// If the whole booking ends, also refund whatever money is left on any night.
+	// If the whole booking ends, also refund whatever money is left on any night. So far, that includes the fees of a package.
 	cancelsEverything := len(c.Endings) == 0
 	noNightRemains := !slices.Contains(hasEnded, false)
 	if cancelsEverything || noNightRemains {
@@ -78,7 +78,7 @@ type Ending struct {
 	Tickets []int
 }
 
-// Refund is what a cancellation does with the booking's money.
+// Refund is the result of a cancellation: the money that it frees, night by night.
 type Refund struct {
 	// Nights holds the money of the named tickets, with one element for each Ending of the cancellation.
 	Nights []NightRefund
@@ -87,14 +87,17 @@ type Refund struct {
 	Rest []NightRefund
 }
 
-// NightRefund is an amount of one night's money that a cancellation divides between the buyer and the organizer.
+// NightRefund is the money that a cancellation frees on one night.
 type NightRefund struct {
-	Refund    int64 // what the buyer gets
-	Keep      int64 // what the organizer keeps
-	Fees      int64 // how much of Refund + Keep was originally paid as fees
-	EndsNight bool  // the night has no ticket left, neither valid nor for resale
-	// Tax describes the tax of the cancelled tickets, in the encoding that the command carries. It is empty if the night ends,
-	// because all the night's tax is reversed then.
+	// The money is divided between the buyer and the organizer.
+	Refund int64 // the buyer's share
+	Keep   int64 // the organizer's share
+	Fees   int64 // how much of both shares together was originally paid as fees
+
+	// The log needs two more facts to record the cancellation.
+	EndsNight bool // the night has no ticket left, neither valid nor for resale
+	// Tax lists the taxes that are reversed for the cancelled tickets, encoded for the log. It is empty if the night ends, because
+	// all the night's taxes are reversed then.
 	Tax string
 }
 
@@ -117,16 +120,18 @@ func (b *Booking) refundOf(ending Ending) NightRefund {
 		tickets = append(tickets, night.Tickets[index])
 	}
 	amount := min(amountOfAll(tickets), refundable)
-	return NightRefund{Refund: amount, Fees: feesIn(amount, tickets), Tax: night.NoteOfEnd(tickets)}
+	reversedTaxes := night.NoteOfEnd(tickets)
+	return NightRefund{Refund: amount, Fees: feesIn(amount, tickets), Tax: reversedTaxes}
 }
 
 // restOf returns the refund of the balance that a night still has when the whole booking ends.
 func restOf(night *Night, balance int64, hasEnded bool) NightRefund {
 	amount := max(balance, 0)
 
-	// If the night has no tickets any more, or they were not loaded, the whole amount counts as fees.
+	// Only the prices of tickets are not fees. So on a night without tickets to refund, all the money that is left is fees.
 	fees := amount
-	if !hasEnded && night.Detail != nil {
+	hasTicketsToRefund := !hasEnded && night.Detail != nil
+	if hasTicketsToRefund {
 		fees = feesIn(amount, night.unrefunded())
 	}
 	return NightRefund{Refund: amount, Fees: fees, EndsNight: true}
@@ -166,29 +171,6 @@ func (b *Booking) toKeep(c Cancellation, refund int64) (int64, error) {
 		return keep.Amount, checkRefundable("keep", refund-keep.Amount, whole)
 	}
 	return keep.Amount, nil
-}
-
-// providerHasMoney reports whether a payment provider would make any refund if the booking were cancelled. Other payments, such as
-// cash, are refunded by hand.
-func (b *Booking) providerHasMoney() bool {
-	for paid := range b.spentPayments() {
-		sums, _ := b.figuresOfPayment(paid)
-		hasMoneyLeft := sums.Net() > sums.Kept
-		if hasMoneyLeft && !paid.byHand() {
-			return true
-		}
-	}
-	return false
-}
-
-// checkRefundable rejects a partial refund that a provider would never accept. In some currencies, providers move money only in
-// steps that are larger than the minor unit. The rule is not enforced if the whole amount is itself no multiple of the step.
-func checkRefundable(field string, partial int64, whole payment.Money) error {
-	step := payment.Step(whole.Currency)
-	if partial%step != 0 && whole.Amount%step == 0 {
-		return input.Invalid(field, "must be a multiple of %v, like every refund to a card", payment.Money{Amount: step, Currency: whole.Currency})
-	}
-	return nil
 }
 
 // keep moves an amount, which must not exceed the total, from the buyer's side of the refund to the organizer's.

@@ -28,64 +28,47 @@ import (
 // Commit performs a write, and returns its response. explain converts a rejection by the log to the error that the caller returns.
 func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *shard.Result) error) (T, error) {
 	var none T
+
+	// Hash the caller's idempotency key, or make up a key if the caller sent none.
 	request, err := op.newRequest(ctx)
 	if err != nil {
 		return none, err
 	}
 
+	// Build the command, and send it through the log.
 	result, err := op.decide(ctx, &request)
-	switch {
-	case err != nil:
+	if err != nil {
 		// The log has given no result: a check has failed, or the cluster is unavailable.
-		return op.settleFailure(ctx, &request, err)
-	case result.Err != nil:
-		// The log has rejected the command.
-		rejection := op.explainRejection(request.Event, &result, explain)
-		if isFinal(&request, &result) {
-			return none, rejection
-		}
-		return op.settleFailure(ctx, &request, rejection)
-	default:
+		return op.endFailedAttempt(ctx, &request, err)
+	}
+	if result.Err == nil {
 		return op.respond(ctx, request.Event, &result)
 	}
-}
 
-// isFinal reports whether a rejection by the log can be returned to the caller as it is.
-func isFinal(request *Request, rejected *shard.Result) bool {
-	// The caller of a prepaid request has taken money, and refunds it after a rejection. So the rejection must first be stored
-	// under the key, or a delayed attempt could still succeed.
-	if request.Prepaid {
-		return false
+	// The log has rejected the command. Normally that is the end, except for a prepaid request: its caller has already charged the
+	// buyer, and will refund the money when it sees the rejection. No delayed attempt may succeed after that refund, so such a
+	// rejection is stored under the idempotency key. The log then rejects all later attempts with ErrRemembered.
+	rejection := op.explainRejection(request.Event, &result, explain)
+	mustBeStored := request.Prepaid
+	wasStoredEarlier := result.Err == inventory.ErrRemembered
+	if mustBeStored || wasStoredEarlier {
+		return op.endFailedAttempt(ctx, &request, rejection)
 	}
-	// ErrRemembered says that an earlier attempt has stored such a rejection, which the caller must get instead.
-	return rejected.Err != inventory.ErrRemembered
+	return none, rejection
 }
 
-// settleFailure ends a failed attempt in a way that all attempts of the request agree on. If another attempt has a result, the
-// caller gets that result, even if it is a success. Otherwise the caller gets failure, which is stored if the request is prepaid.
-func (op *Op[T]) settleFailure(ctx context.Context, request *Request, failure error) (T, error) {
-	otherSuccess, err := request.Reject(ctx, failure)
-	if err != nil {
+// endFailedAttempt returns the response that all attempts of a request must get, after this attempt has failed.
+func (op *Op[T]) endFailedAttempt(ctx context.Context, request *Request, failure error) (T, error) {
+	// If another attempt already has a result, that result counts. Otherwise this attempt's failure counts, and AgreeOnResult
+	// stores it if the request is prepaid.
+	agreed, agreedErr := request.AgreeOnResult(ctx, failure)
+	if agreedErr != nil {
 		var none T
-		return none, err
-	}
-	return op.respond(ctx, request.Event, &otherSuccess)
-}
-
-// newRequest returns the request, with the hash of the caller's idempotency key.
-func (op *Op[T]) newRequest(ctx context.Context) (Request, error) {
-	request, err := op.Key.Request(ctx, op.Event, op.Prepaid)
-	if err != nil {
-		return request, err
+		return none, agreedErr
 	}
 
-	// If the caller sent no key, make a random one, so that the command can be proposed again when its result is lost. That is
-	// unnecessary if the operation takes no keys, or if applying it twice does no harm.
-	takesKeys := op.Key.Operation != ""
-	if request.Key.IsZero() && takesKeys && !op.Idempotent {
-		request.Key = op.Key.Random(op.Event)
-	}
-	return request, nil
+	// Another attempt has succeeded, so the caller gets that success.
+	return op.respond(ctx, request.Event, &agreed)
 }
 
 // MaxTries is how often an optimistic operation builds its command before it gives up, unless Op.MaxTries sets another limit.

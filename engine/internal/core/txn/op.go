@@ -58,6 +58,22 @@ type Op[T any] struct {
 	ReadBack func(event *catalog.Event, res *shard.Result) (T, error)
 }
 
+// newRequest returns the request, with the hash of the caller's idempotency key.
+func (op *Op[T]) newRequest(ctx context.Context) (Request, error) {
+	request, err := op.Key.Request(ctx, op.Event, op.Prepaid)
+	if err != nil {
+		return request, err
+	}
+
+	// If the caller sent no key, make a random one, so that the command can be proposed again when its result is lost. That is
+	// unnecessary if the operation takes no keys, or if applying it twice does no harm.
+	takesKeys := op.Key.Operation != ""
+	if request.Key.IsZero() && takesKeys && !op.Idempotent {
+		request.Key = op.Key.Random(op.Event)
+	}
+	return request, nil
+}
+
 // setFingerprint completes the request's key with the hash of the operation's fields. It returns the error of NumberedFields, but
 // sets a fingerprint even then, so that a retry can still be recognized.
 func (op *Op[T]) setFingerprint(request *Request) error {

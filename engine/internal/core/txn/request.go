@@ -54,10 +54,10 @@ func (r *Request) Recall(result *shard.Result) (known bool) {
 	return known
 }
 
-// Reject ends a request whose attempt has failed with cause. If another attempt has succeeded, it returns that result. Otherwise it
+// AgreeOnResult ends a request whose attempt has failed with cause. If another attempt has succeeded, it returns that result. Otherwise it
 // returns the error for the caller. If cause was found without the log, it must have been found on a replica that had caught up
 // with the leader, as Confirm ensures.
-func (r *Request) Reject(ctx context.Context, cause error) (result shard.Result, err error) {
+func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.Result, err error) {
 	// A failure such as a timeout says nothing about the request, which may be retried.
 	if !replicas.IsRejection(cause) {
 		return result, cause

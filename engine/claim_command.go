@@ -1,0 +1,97 @@
+package engine
+
+import (
+	"github.com/usherhq/usher/raftfsm/command"
+	"github.com/usherhq/usher/shard"
+	"github.com/usherhq/usher/shard/inventory"
+	"github.com/usherhq/usher/shard/seating"
+)
+
+// This file copies the fields of a prepared claim into the commands of the log, for claim.Command. A claim has one part for each of
+// its events, and a group is a set of events that share one log. A claim that spans groups sends a command to each of them, which is
+// why these functions take a group's number.
+
+// attachCredentials sets what the group checks before it looks at the seats.
+func (c *claim) attachCredentials(cmd *command.Buffer, group int) {
+	// The admission comes from a waiting room, and the terms are the ticket types and the voucher.
+	cmd.Admission = c.admission.forGroup(group)
+	cmd.Terms = c.termsIn(group)
+
+	// The hash of an idempotency key depends on the caller. If an earlier attempt may have been sent without an API key, the group
+	// must also look for the hash that the key had then.
+	cmd.FormerKey = c.formerKey
+
+	// The group rejects a command whose API key has been revoked. The claims of a batch may come from different callers, so each
+	// names its own key. A single claim gets its key when it is proposed.
+	if c.isBatched() {
+		caller := c.slab.call.caller(int(c.requestIndex))
+		cmd.APIKey = caller.key
+	}
+}
+
+// fillCompactCommand copies a claim that fits the compact command into hold.
+func (c *claim) fillCompactCommand(hold *shard.Hold, group int) {
+	item := &c.parts[0].item
+	hold.Event = item.Event
+	hold.Seats = item.Seats
+	hold.TTL = c.ttl.Milliseconds()
+	hold.Holder = c.holderBytes()
+	hold.Key = c.key
+	hold.Admitted = c.admission.covers(group)
+	hold.Lease = c.mode == ModeLease
+	hold.Buyer = c.buyer // The limits for members of the public apply.
+	hold.Mark = c.mark   // A guest's IP network has a limit too.
+}
+
+// generalCommand returns the general command for the whole claim.
+func (c *claim) generalCommand(group int) *shard.Claim {
+	items := c.memory().command.Items[:0] // The claim's own memory is reused, which saves an allocation.
+	for i := range c.parts {
+		items = append(items, c.parts[i].item)
+	}
+	general := c.claimOf(group, items)
+	general.Key = c.key
+	return general
+}
+
+// fitsCompactCommand reports whether the claim simply names seats or places of one event.
+func (c *claim) fitsCompactCommand() bool {
+	item := &c.parts[0].item
+
+	// The claim neither searches for the best seats, nor settles for others if its seats are gone.
+	exactSeats := item.Best == nil && item.IfGone == inventory.GoneRefuse
+
+	// It does not insist that the seats are unchanged since the buyer saw them, or that no single free seat is left beside them.
+	unconditional := item.Versions == nil && !item.IfSince && item.Orphans == seating.OrphansAllow
+
+	// It presents no presale's key, and staff do not override a waiting room's promises with it.
+	publicSale := item.Channel == [16]byte{} && !c.override
+
+	return len(c.parts) == 1 && exactSeats && unconditional && publicSale
+}
+
+// claimOf returns the general command for some of the claim's items, which must all be in the given group. The command has no
+// idempotency key yet. It lives in the claim's memory, so the next call overwrites it.
+func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
+	extra := c.memory()
+	extra.command = shard.Claim{
+		Items:    items,
+		Holder:   c.holderBytes(),
+		TTL:      c.ttl.Milliseconds(),
+		Any:      c.anyOf && len(items) > 1,
+		Same:     c.sameSeats && len(items) > 1,
+		Lease:    c.mode == ModeLease,
+		Buyer:    c.buyer,
+		Mark:     c.mark,
+		Override: c.override,
+		Admitted: c.admission.covers(group),
+		ByLine:   c.admission.line() != "", // A presale channel's own queue has admitted the holder.
+	}
+
+	// The search for a stay also considers the nights next to it, even if the stay is a single night.
+	if c.pkg != nil && len(extra.adjacent) > 0 {
+		extra.command.Adjacent = extra.adjacent
+		extra.command.Same = true
+	}
+	return &extra.command
+}
