@@ -18,7 +18,7 @@ import (
 )
 
 // This file changes a booking's order details, which are the shop's own data such as the buyer's address and the attendees' names,
-// and converts them between the API's form and the log's. The log calls them an order, and calls their metadata free fields. It
+// and converts them between the API's form and the log's. The log calls them an order. It
 // identifies a booking by its event, ref, and its number there, n.
 
 // BookingChange updates a booking's order details. Nil and absent fields are unchanged.

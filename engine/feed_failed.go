@@ -12,8 +12,7 @@ import (
 )
 
 // This file manages the webhooks in Config.Hooks while the engine runs: it replaces their secrets, and lists, resends or drops the
-// messages that their receivers have rejected. The outbox, which delivers the messages, does the work. It calls a dead-lettered
-// message set aside.
+// messages that their receivers have rejected. The outbox, which delivers the messages, does the work.
 
 // FailedMessage is a webhook message that its receiver rejected. It is dead-lettered, so that later messages are
 // still sent. It stays in the list until it is sent again, is dropped, or its booking changes: that change

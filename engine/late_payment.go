@@ -19,7 +19,7 @@ import (
 // bundle with one part in each event, and its events may be in different groups, whose logs are separate. So the engine claims the
 // seats anew. If that succeeds the payment books them, and otherwise it is refunded.
 //
-// A checkout is the log's record of one payment for a hold, and it is lapsed once the hold has expired. ref is this node's copy of
+// A checkout is the log's record of one payment for a hold, and its state is "lapsed" once the hold has expired. ref is this node's copy of
 // the hold's first event. For holds and bundles, the number 0 means none.
 
 // lateTTL is how long seats that a late payment has reserved again wait to be booked.

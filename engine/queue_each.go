@@ -247,7 +247,7 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 			continue
 		}
 
-		// Convert the request to the log's form: an entrant is the hashed holder with their wishes, and an invitee adds the
+		// Convert the request to the log's form: an entrant is the hashed holder with what they want, and an invitee adds the
 		// invitation code. A guest's entrant also gets the mark that identifies their network.
 		var invitee waitroom.Invitee
 		entrant, err := c.e.entrant(visitor, room, r, codec)

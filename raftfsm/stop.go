@@ -12,7 +12,7 @@ import (
 
 // This file ends a node's participation in its Raft groups. Stop is the orderly way: the node first hands over its leadership.
 // fail is for faults: every replica withdraws from its group at once. To fence a replica is to cut it off, so that nothing that it
-// sends or stores can be mistaken for good data.
+// sends or stores can be mistaken for valid data.
 
 // Stop is the first half of Close: the node hands over its leadership, and leaves all groups. That takes a few heartbeat timeouts
 // at most, whatever is blocked. The application may call Stop early if it cannot call Close yet.

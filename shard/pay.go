@@ -258,7 +258,7 @@ func (s *State) writePayResult(e *inventory.Event, n uint32, out *Result) {
 }
 
 // updateUnpaidCheckouts updates the checkouts of holds that ended while being paid, which the event queues for TakeUnpaid. If the
-// hold has expired, its checkout lapses, and a late payment can still buy the seats. If the hold was released, its checkout
+// hold has expired, its checkout expires too, and a late payment can still buy the seats. If the hold was released, its checkout
 // unwinds: any money is voided or refunded.
 func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	for hold, ok := e.TakeUnpaid(); ok; hold, ok = e.TakeUnpaid() {

@@ -11,7 +11,7 @@ import (
 // This file holds the waiting rooms of one Raft group, creates them, and finds them by number, id or event. A general room serves an
 // event or a series. A sales channel can have a further room for the same events, and together these rooms are a family.
 //
-// A room's events are also called its nights. A finished room may be archived: it leaves memory, and is loaded again when needed. The
+// A room's events are also called its nights. A finished room may be archived: it is evicted, and is loaded again when needed. The
 // Raft leader takes a step in the rooms whenever time makes work due, such as an opening or an expiry.
 
 // Rooms is the set of a group's waiting rooms. Len, Find, ForEvent, Room, Due, Check, Digest and the methods marked Read-only may run

@@ -9,7 +9,7 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists, retries and drops the dead letters of a venue's webhook. The state calls such a message "set aside", and knows each
+// This file lists, retries and drops the dead letters of a venue's webhook. The state calls such a message `Aside`, and knows each
 // webhook as a "subscriber" with a 16-byte id. A Ref names a webhook. s.find looks the webhook up, and also reports the validation
 // error that it is given as its last argument.
 

@@ -34,7 +34,8 @@ func WrongAmount(c *shard.CheckoutInfo) *payment.AmountError {
 func wrongPaid(c *shard.CheckoutInfo) (paid payment.Money, ok bool) {
 	text, ok := strings.CutPrefix(c.Reason, wrongAmountPrefix)
 	if !ok {
-		return paid, paidInMinorUnits(c.Reason, &paid)
+		ok = paidInMinorUnits(c.Reason, &paid)
+		return paid, ok
 	}
 
 	// The text continues with an amount such as "12.50 EUR,". Verify the parse by writing the reason again.

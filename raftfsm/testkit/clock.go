@@ -25,10 +25,18 @@ func NewClock() *Clock {
 }
 
 // Wall returns Now.
-func (c *Clock) Wall() time.Time { c.mu.Lock(); defer c.mu.Unlock(); return c.Now }
+func (c *Clock) Wall() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.Now
+}
 
 // Monotonic returns Mono.
-func (c *Clock) Monotonic() time.Duration { c.mu.Lock(); defer c.mu.Unlock(); return c.Mono }
+func (c *Clock) Monotonic() time.Duration {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.Mono
+}
 
 // Boot returns ID and Since.
 func (c *Clock) Boot() (string, time.Duration) {

@@ -68,7 +68,10 @@ func (f *Writer) I64(v int64) { f.U64(uint64(v)) }
 func (f *Writer) Raw(b []byte) { f.buf = append(f.buf, b...) }
 
 // Str adds b with its length before it.
-func (f *Writer) Str(b []byte) { f.U32(uint32(len(b))); f.Raw(b) }
+func (f *Writer) Str(b []byte) {
+	f.U32(uint32(len(b)))
+	f.Raw(b)
+}
 
 // Flag adds one byte: 1 for true.
 func (f *Writer) Flag(v bool) {

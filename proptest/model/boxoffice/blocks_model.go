@@ -39,7 +39,10 @@ type blockModel struct {
 }
 
 // isPlace reports whether code stands for places in an area, rather than a seat.
-func isPlace(code uint32) bool { _, _, inArea := inventory.SplitCode(code); return inArea }
+func isPlace(code uint32) bool {
+	_, _, inArea := inventory.SplitCode(code)
+	return inArea
+}
 
 // singleCodes returns a code for each seat and place of a list.
 func singleCodes(list []uint32) (codes []uint32) {

@@ -17,7 +17,7 @@ import (
 // predict for the expected outcome, and call try with a function that updates the model if the command succeeds.
 //
 // predict takes the wanted types, the types that the buyer gives up, and whether dates apply. The empty type is the default, which has
-// no limit. The model keeps the types of holds in granted, of waiting parties in wishes, and of bookings in sales. over says that the
+// no limit. The model keeps the types of holds in granted, of waiting parties in `wishes`, and of bookings in sales. over says that the
 // sale has ended. do applies a command that must succeed, and the only event has the number 0.
 
 const ticketPrice = 1000 // of every type

@@ -48,7 +48,10 @@ func (x *Run) enter() error {
 }
 
 // grantHold gives a hold to a session in a random room.
-func (x *Run) grantHold() error { x.grantOne(x.room()); return nil }
+func (x *Run) grantHold() error {
+	x.grantOne(x.room())
+	return nil
+}
 
 // grantOne gives a new hold to a session in room no. Now and then it reuses the number of an earlier hold, as a retried claim would.
 func (x *Run) grantOne(no uint32, m *Model) {

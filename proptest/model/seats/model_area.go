@@ -6,7 +6,10 @@ import "github.com/usherhq/usher/shard/inventory"
 // area's number with a count of places, which inventory.SplitCode takes apart. The model stores no counts, and adds them up on demand.
 
 // isArea reports whether a code stands for places in a standing area, and not for a seat.
-func isArea(code uint32) bool { _, _, area := inventory.SplitCode(code); return area }
+func isArea(code uint32) bool {
+	_, _, area := inventory.SplitCode(code)
+	return area
+}
 
 // seatsIn returns the seats of a list, without areas.
 func seatsIn(list []uint32) (seats []uint32) {

@@ -14,7 +14,7 @@ import (
 )
 
 // This file is the transport of one replica's Raft. It sends Raft's requests to the other nodes, and filters the requests that
-// arrive. Two terms recur. A replica is fenced when a fault has cut it off from its group for good. The leader lease is a short
+// arrive. Two terms recur. A replica is fenced when a fault has cut it off from its group permanently. The leader lease is a short
 // time after each commit in which a leader serves from memory, relying on no other leader being elected.
 
 const (

@@ -49,7 +49,8 @@ func createEvent(ctx context.Context, lab *process.Lab, server string, seats int
 	var event struct {
 		EventID string `json:"event_id"`
 	}
-	return event.EventID, json.Unmarshal(out, &event)
+	err = json.Unmarshal(out, &event)
+	return event.EventID, err
 }
 
 // importChart stores a chart with the given number of seats. Their ids are their numbers from 0, and their category is "seat".

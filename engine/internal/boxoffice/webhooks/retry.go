@@ -11,7 +11,7 @@ import (
 // messages can go. A message reports a "change" in the feed. The receiver's "gate" gives a permit for each attempt, and backs off
 // while the receiver is down.
 //
-// To "dead-letter" a message ("set aside" in names) is to list it in the log as failed, and skip it. That happens in two cases: the
+// To "dead-letter" a message (`Aside` in names) is to list it in the log as failed, and skip it. That happens in two cases: the
 // receiver has refused the message for long, or the message keeps failing while the receiver accepts others. To find out the latter, a
 // "probe" sends a later change out of turn. Times of type time.Duration are readings of a monotonic clock.
 

@@ -13,7 +13,7 @@ const positionVersion = 1
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // SealPosition returns the opaque text for a position. numbers is the position in the caller's own encoding, and list names the list.
-// The text is not secret, and its checksum detects mistakes but not forgery.
+// The text is not secret, and its checksum detects typos but not forgery.
 func SealPosition(numbers []byte, list ...string) string {
 	b := append([]byte{positionVersion}, numbers...)
 	return base64.RawURLEncoding.EncodeToString(binary.BigEndian.AppendUint32(b, positionSum(b, list)))

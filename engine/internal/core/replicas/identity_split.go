@@ -12,7 +12,7 @@ import (
 )
 
 // This file converts a data directory with several replicas for one process into the directories of separate nodes. An identity is
-// the file that names a directory's nodes and its fixed settings. The founders are the nodes that bootstrap a cluster, and an
+// the file that names a directory's nodes and its fixed settings. The `Founders` are the nodes that bootstrap a cluster, and an
 // incarnation is a random id of one node's data directory.
 
 // Split makes each replica of a data directory a node of one cluster, by giving its subdirectory an identity of its own. The logs

@@ -2,10 +2,16 @@ package fakestripe
 
 // This file tells tests what has happened to the money. Each payment is an intent in Stripe's terms, and has one of Stripe's statuses.
 
-// Sum counts payments, and adds up their amounts. Cents is in minor units, whatever the currency.
-type Sum struct{ Count, Cents int64 }
+// Sum counts payments, and adds up their amounts.
+type Sum struct {
+	Count int64 // the number of payments
+	Cents int64 // their amounts, in minor units, whatever the currency
+}
 
-func (s *Sum) add(cents int64) { s.Count++; s.Cents += cents }
+func (s *Sum) add(cents int64) {
+	s.Count++
+	s.Cents += cents
+}
 
 // Totals adds up all payments. Each payment is in exactly one of the first six sums.
 type Totals struct {

@@ -88,7 +88,8 @@ func holdAtGateway(r engine.HoldRequest, secret string) (h engine.Hold, err erro
 	}
 	if status == http.StatusCreated {
 		count("claim through gateway")
-		return h, json.Unmarshal(body, &h)
+		err = json.Unmarshal(body, &h)
+		return h, err
 	}
 
 	// Convert a problem document into the engine's error.

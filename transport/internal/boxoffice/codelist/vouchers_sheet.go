@@ -134,7 +134,8 @@ func (r *voucherReader) line(code string, row spreadsheet.Row) (v engine.CodedVo
 	if err != nil {
 		return v, err
 	}
-	return v, r.discount(row, &v.Voucher)
+	err = r.discount(row, &v.Voucher)
+	return v, err
 }
 
 // venueZone is a placeholder for the event's time zone, which only the engine knows. No real zone has an offset of one second.

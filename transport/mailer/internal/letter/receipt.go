@@ -58,7 +58,7 @@ func (w *writer) refunds(o *mail.Order, someNights bool) {
 		}
 	}
 
-	// A confirmation or a postponement does not report refunds that are made or under way.
+	// A confirmation or a postponement does not report refunds that are made or in progress.
 	if w.msg.Kind != mail.Tickets && w.msg.Kind != mail.EventPostponed {
 		if someNights {
 			w.refundsOfNights(o)
