@@ -23,11 +23,13 @@ import (
 // Engine.Hold takes one claim through these steps, and Engine.HoldMany a batch of claims. Nothing in this file checks whether a
 // seat is free: only the group can decide that.
 
-// prepare checks the request, and fills in the claim. One claim must not hold up its batch, so if a step of a batched claim would
-// block, prepare returns errMustWait, and the claim is run again on its own.
+// prepare checks the request r, and fills in the claim c, which is the request in the log's form. Each step sets its own fields.
+//
+// One claim must not hold up its batch. So if a step of a batched claim would block, prepare returns errMustWait, and the claim is
+// run again on its own.
 func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
-	// Settle what applies to the whole claim: who will hold the seats, for how long, and in which mode, such as whether substitutes
-	// for taken seats are welcome.
+	// Set what applies to the whole claim: c.holder, who will own the seats; c.ttl, for how long; and c.mode, which says what
+	// happens if the seats are taken.
 	if err := c.prepareCommon(ctx, r); err != nil {
 		return err
 	}
@@ -49,19 +51,20 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		}
 	}
 
-	// A season package or a stay, which has the same seats on several nights, takes the remaining steps in another order.
+	// A season package or a hotel stay has the same seats in many events. This node may have to search for such seats before it
+	// can convert any names, so these claims have their own version of the remaining steps.
 	isPackageOrStay := c.pkg != nil
 	if isPackageOrStay {
 		return c.prepareNights(ctx, r)
 	}
 
-	// Convert the names to numbers. An item is what the request asks of one event: items[i] becomes c.parts[i].
+	// Convert the names to numbers. An item is what the request asks of one event, and items[i] becomes c.parts[i].item.
 	items := r.items()
 	if err := c.resolveItems(r, items); err != nil {
 		return err
 	}
 
-	// If an event has a waiting room, the holder must have been admitted by it.
+	// If an event has a waiting room, verify the token with which the room has admitted the holder. This sets c.admission.
 	if err := c.admitParts(ctx, r); err != nil {
 		return err
 	}
@@ -71,27 +74,25 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 		return input.Invalid("same_seats", "needs the same best in every item, and events on the same chart")
 	}
 
-	// Hash the idempotency key and the request, so that the log can recognize a retry.
+	// Set c.key to the hashes of the idempotency key and of the request, by which the log recognizes a retry.
 	if r.IdempotencyKey != "" {
 		if err := c.makeKey(ctx, r, items); err != nil {
 			return err
 		}
 	}
 
-	// Apply each event's rules of sale, and give each part its terms: the ticket types and the voucher, which determine its price.
+	// Check each event's rules of sale, and store in its part what determines the price: the ticket types and the voucher.
 	if err := c.applySaleRules(ctx, r, items); err != nil {
 		return err
 	}
+
+	// A voucher may have one limit for several events. So each part also needs the number of tickets in the other parts.
 	if paidTogether {
-		c.countOtherNights() // A voucher may have one limit for all events of a series.
+		c.countOtherNights()
 	}
 
-	// A response lists its seats in the chart's order. But the simplest claims, which only name seats of the public sale at list
-	// prices, get them back in the order of the request.
-	first := &c.parts[0]
-	atListPrices := first.terms == nil
-	inPresale := first.byChannel
-	if atListPrices && !inPresale && r.namesOnlySeats(c.mode) {
+	// A response lists its seats in the chart's order, except that the simplest claims get them back in the order of the request.
+	if c.isSimple(r) {
 		c.rememberSeatOrder(r.SeatIDs)
 	}
 	return nil
@@ -100,8 +101,8 @@ func (c *claim) prepare(ctx context.Context, r *HoldRequest) error {
 // Command writes the log's command for a prepared claim to cmd. All the claim's events must be in one group; a claim that spans
 // groups has a protocol of its own. The method is exported only to implement an interface, claims.Claim.
 func (c *claim) Command(cmd *command.Buffer) {
-	// Before the group looks at the seats, it checks who sends the claim, their admission, and the terms.
-	group := c.group()
+	// Before the group looks at the seats, it checks who sends the claim, their admission, and their voucher and ticket types.
+	group := c.group() // the number of the group of the claim's events
 	c.attachCredentials(cmd, group)
 
 	// The log has two commands for claims. A claim that simply names seats of one event fits the compact one, shard.Hold, which
@@ -114,9 +115,3 @@ func (c *claim) Command(cmd *command.Buffer) {
 	// All other claims, such as a search for the best seats or a claim for several events, need the general shard.Claim.
 	cmd.Cmd = c.generalCommand(group)
 }
-
-// group returns the number of the group that decides the claim, which is the group of its first event.
-func (c *claim) group() int { return c.parts[0].ref.Group }
-
-// isBatched reports whether the claim is one of many in a call such as HoldMany. Preparing a batched claim must never block.
-func (c *claim) isBatched() bool { return c.slab != nil }

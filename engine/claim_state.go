@@ -75,3 +75,9 @@ const (
 	claimNotAdmitted                   // The check of the admission has failed.
 	claimAdmitted                      // The holder is admitted to all events, or needs no admission.
 )
+
+// group returns the number of the group that decides the claim, which is the group of its first event.
+func (c *claim) group() int { return c.parts[0].ref.Group }
+
+// isBatched reports whether the claim is one of many in a call such as HoldMany. Preparing a batched claim must never block.
+func (c *claim) isBatched() bool { return c.slab != nil }

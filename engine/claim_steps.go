@@ -125,3 +125,10 @@ func (c *claim) applySaleRules(ctx context.Context, r *HoldRequest, items []Item
 	}
 	return nil
 }
+
+// isSimple reports whether a claim only names seats of the public sale, at list prices.
+func (c *claim) isSimple(r *HoldRequest) bool {
+	first := &c.parts[0]
+	atListPrices := first.terms == nil
+	return atListPrices && !first.byChannel && r.namesOnlySeats(c.mode)
+}

@@ -18,7 +18,7 @@ import (
 func (s *Server) cors(r *dispatch.Request, pageOrigin string, add func(name, value string)) (isPreflight bool) {
 	origin := request.First(r.Header.Values("Origin"))
 	originMatters, allowed := s.origins.judge(origin, pageOrigin)
-	if r.Resource.FromServers { // no page may call a provider's webhook
+	if r.Resource.IsProviderWebhook { // no page may call a provider's webhook
 		return false
 	}
 

@@ -71,7 +71,7 @@ func TestGatewayKeyReadsOnlyPublicData(t *testing.T) {
 	n := newKeyedNode(t)
 	wildcard := regexp.MustCompile(`\{\w+\}`)
 	for _, route := range n.server.api.Routes() {
-		if !route.FromServers && !access.Nobody.May(route.Needs) {
+		if !route.IsProviderWebhook && !access.Nobody.May(route.Needs) {
 			n.call(route.Method, wildcard.ReplaceAllString(route.Pattern, "x"), "", n.relay).fails(403, "forbidden")
 		}
 	}

@@ -34,7 +34,7 @@ func TestEveryRouteHidesOtherVenues(t *testing.T) {
 		return s
 	}
 	for _, route := range serve(enginetest.Open(t)).api.Routes() {
-		if access.Nobody.May(route.Needs) || route.FromServers || route.Needs == access.Govern {
+		if access.Nobody.May(route.Needs) || route.IsProviderWebhook || route.Needs == access.Govern {
 			continue // these belong to no venue
 		}
 		if route.Pattern == "/v1/counter" || strings.HasPrefix(route.Pattern, "/v1/till/") {

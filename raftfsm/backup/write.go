@@ -68,7 +68,7 @@ const (
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // writer produces the layout above. It remembers the first error of its output, and writes nothing afterwards. So most of its
-// methods return no error: Write and finish report it.
+// methods return no error, and only writer.Write and writer.finish report it.
 type writer struct {
 	out *bufio.Writer
 	err error // the first error of out

@@ -14,7 +14,8 @@ import (
 //
 // Callers put requests into a queue and sleep. One goroutine, run, repeatedly takes the whole queue, builds one entry from it, and
 // submits the entry to raft. The entry is then "in flight" until raft has committed and applied it, at which point its callers are
-// woken (flight.go). No timer is involved: the requests for the next entry gather while the previous entry is in flight.
+// woken (flight.go). No timer is involved. If nothing is in flight, a single request is submitted at once. Otherwise requests
+// gather until the previous entry is complete, or until there are enough for another entry.
 //
 // Claims, which are requests for seats, often compete, and the losers are kept out of the log. A claim whose seat is already taken
 // is refused at once. A claim whose seat is wanted by an undecided entry is "parked": it waits for that entry, and is queued again.
@@ -168,13 +169,9 @@ func (p *Proposer) buildEntry(batch []*Request) *entry {
 // pack adds a request to the entry that is being built, or parks the request.
 func (p *Proposer) pack(next *entry, r *Request) {
 	// Park a claim if an undecided entry wants one of its seats. The claim has probably lost, but that is not certain yet.
+	// mayHaveLost is true for the claims that can be refused without the log.
 	if r.mayHaveLost() && p.isClaimed(&r.Envelope) {
-		awaited := next
-		if len(next.requests) == 0 {
-			// The new entry has marked no seats so far, so the rival is in flight. Wait for the newest entry there.
-			awaited = p.inFlight[len(p.inFlight)-1]
-		}
-		awaited.parked = append(awaited.parked, r)
+		p.park(next, r)
 		return
 	}
 
@@ -183,7 +180,8 @@ func (p *Proposer) pack(next *entry, r *Request) {
 		return
 	}
 
-	// A bulk request carries many claims that its caller has already encoded. They are appended as they are.
+	// A bulk request carries many claims that its caller has already encoded. They are appended as they are, without parking or
+	// marking, because while few claims lose it is cheaper to let the state machine refuse them.
 	if r.holds != nil {
 		next.addHolds(r)
 		return
@@ -196,4 +194,14 @@ func (p *Proposer) pack(next *entry, r *Request) {
 	next.work += r.Work()
 	next.data = r.AppendTo(next.data)
 	next.requests = append(next.requests, r)
+}
+
+// park lets a claim wait for its rival, the earlier claim of one of its seats. The rival is in the entry next, or in an entry in
+// flight. Entries are decided in order, so it is enough to wait for the newest entry that can contain the rival.
+func (p *Proposer) park(next *entry, r *Request) {
+	awaited := next
+	if len(next.requests) == 0 { // The rival cannot be in an empty entry, so it is in flight.
+		awaited = p.inFlight[len(p.inFlight)-1]
+	}
+	awaited.parked = append(awaited.parked, r)
 }

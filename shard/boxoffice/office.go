@@ -76,8 +76,8 @@ func (o *Office) Empty() bool {
 	return len(o.slots) == 0 && o.unpaid.last() == 0 && o.moves.last() == 0 && o.renewals.campaigns.last() == 0 && o.mailed.last() == 0
 }
 
-// HasFiles reports whether the office has stored anything about an event. Until then claims need not pass through it.
-func (o *Office) HasFiles() bool { return len(o.slots) > 0 }
+// InUse reports whether the office has stored anything about an event. Until then claims need not pass through it.
+func (o *Office) InUse() bool { return len(o.slots) > 0 }
 
 func (o *Office) slot(event uint32) slot {
 	if int(event) < len(o.slots) {

@@ -28,7 +28,8 @@ func (g *Group) Apply(now int64, e *Envelope, out *Result) (known bool) {
 	}
 
 	// A retry is recognized by the hash of its idempotency key, and that hash includes the caller. So a request that was first sent
-	// without an API key, and is retried with one, has two hashes. ApplyRetried gives the attempts one result under both.
+	// without an API key, and is retried with one, has two hashes. FormerKey is the earlier hash, and ApplyRetried gives
+	// the attempts one result under both.
 	if e.FormerKey != nil {
 		event, key := e.RequestKey()
 		g.State.ApplyRetried(now, event, key, *e.FormerKey, &out.Result, func() { known = g.dispatch(now, e, out) })
@@ -46,7 +47,7 @@ func (g *Group) dispatch(now int64, e *Envelope, out *Result) (known bool) {
 	case *shard.Hold:
 		// The fast path: a plain hold needs only the seats, as long as the box office has stored nothing about any event.
 		atListPrices := e.Terms == nil // the hold has no voucher and no ticket types
-		needsOnlySeats := isPlainHold(cmd) && atListPrices && !g.Office.HasFiles()
+		needsOnlySeats := isPlainHold(cmd) && atListPrices && !g.Office.InUse()
 		if needsOnlySeats {
 			g.State.Apply(now, cmd, &out.Result)
 		} else {

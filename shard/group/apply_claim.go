@@ -30,7 +30,7 @@ func (g *Group) applyClaim(now int64, e *Envelope, claim shard.Command, out *sha
 	}
 
 	// Step 2: buyers on a waiting list come before this claim, so offer them the seats of holds that have expired.
-	officeInUse := g.Office.HasFiles() // The box office has stored something about an event, such as a voucher or a waiting list.
+	officeInUse := g.Office.InUse() // The box office has stored something about an event, such as a voucher or a waiting list.
 	if officeInUse && !g.serveWaitingLists(now, e, out) {
 		g.Office.After(now)
 		return

@@ -17,11 +17,11 @@ import "github.com/usherhq/usher/shard/seating"
 // Refuse returns the reason why a claim for exactly these seats cannot be granted at the time now, or nil if it finds none. Details,
 // such as the seats that are taken, are written to out. key is the claim's idempotency key.
 //
-// Limits count the seats that are held, so the caller must first end the event's expired holds if the claim is a buyer's, or if
-// [Event.MustSweepFirst] says so.
+// Refuse has two callers. The state machine passes working memory in scratch, and gets the final decision. The leader asks in advance,
+// to keep losers out of the log, and passes nil. An error is final for the leader too, but nil only means that the log must decide.
 //
-// The state machine passes working memory in scratch. The leader also calls Refuse, to reject losers before they enter the log, and
-// passes nil. It then gets only the rejections that can be found without that memory.
+// Limits count the seats that are held. So if a limit applies, the caller must first end the event's expired holds. That is the case
+// if [Event.MustSweepFirst] says so, or if terms.Buyer says that the claim comes from the public, and not from the organizer.
 func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratch *Scratch, out *Outcome) error {
 	out.Event = e.no
 	out.Version = e.version
@@ -68,7 +68,8 @@ func (e *Event) Refuse(now int64, seats []uint32, terms *Terms, key *Key, scratc
 // A claim for several events gets one hold in each of them, and bundle is the number that ties these holds together. It is 0 for a
 // claim for one event. While a bundle is undecided, the caller gives its holds a TTL that never ends.
 func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, out *Outcome) {
-	// A waiting room may have promised this holder some places. When the grant is complete, tell the room how many were taken.
+	// A waiting room may have promised this holder some places, and must learn afterwards how many of them the grant has taken. A
+	// hold that replaces another hold was already counted.
 	if e.Guarantees(now) && !terms.Replaces {
 		freeBefore := e.FreePlaces()
 		defer e.noteTaken(terms.Holder, freeBefore)
@@ -80,7 +81,7 @@ func (e *Event) Grant(now int64, seats []uint32, terms *Terms, bundle uint32, ou
 	expires := now + terms.TTL
 	block, page, slot := e.newHold(hold)
 	page.state[slot] = HoldHeld
-	if terms.Lease {
+	if terms.Lease { // A lease can be booked or released only with its fencing token.
 		page.flags[slot] = HoldLease
 	}
 	page.heldAt[slot] = now
@@ -131,7 +132,7 @@ func (e *Event) checkTerms(now int64, terms *Terms) error {
 		return ErrBadRequest
 	case len(terms.Holder) == 0 || len(terms.Holder) > MaxHolderLen:
 		return ErrBadRequest
-	case now < e.onsale && !terms.early:
+	case now < e.onsale && !terms.early: // A claim with a presale's key may come early.
 		return ErrNotOnSale
 	case now >= e.offsale:
 		return ErrSaleOver
@@ -184,7 +185,7 @@ func (e *Event) statusAt(now int64, seat uint32) Status {
 		hold := e.Owner(seat)
 		blockNo, _, _ := locateHold(hold)
 		page, slot := e.hold(hold)
-		expired := page != nil && e.holdBlocks[blockNo].due <= now && page.sweptAt(slot) <= now
+		expired := page != nil && e.holdBlocks[blockNo].due <= now && page.mayEndAt(slot) <= now
 		if expired {
 			return e.statusWhenFree(seat)
 		}

@@ -113,7 +113,7 @@ func newHoldPage(gen uint64, before *holdPage) *holdPage {
 }
 
 // ownHold returns an existing hold's page for writing, and its slot. A copied page shares seats
-// and text with the original: both slices only grow, and only the newest page appends.
+// and text with the original. That is safe because neither slice is changed in place, and only the newest page appends.
 func (e *Event) ownHold(n uint32) (*holdPage, uint32) {
 	blockNo, pageNo, slot := locateHold(n)
 	return e.ownBlock(blockNo).ownPage(pageNo), slot

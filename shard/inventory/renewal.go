@@ -55,8 +55,8 @@ func (e *Event) noteRenewal(page *holdPage, slot uint32) {
 	}
 }
 
-// sweptAt returns the time from which a sweep or a claim may end a hold. That is its expiry, or never for a renewal.
-func (p *holdPage) sweptAt(slot uint32) int64 {
+// mayEndAt returns the time from which a sweep or a claim may end a hold. That is its expiry, or never for a renewal.
+func (p *holdPage) mayEndAt(slot uint32) int64 {
 	if p.flags[slot]&HoldRenewal != 0 {
 		return never
 	}

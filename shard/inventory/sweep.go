@@ -73,7 +73,7 @@ func (e *Event) sweepPage(blockNo, pageNo uint32, now int64, limit int, out *Out
 	page, _ := e.ownHold(first)
 	done := 0
 	for slot := uint32(0); slot < page.used && done < limit; slot++ {
-		if page.state[slot] == HoldHeld && page.sweptAt(slot) <= now {
+		if page.state[slot] == HoldHeld && page.mayEndAt(slot) <= now {
 			e.EndHold(now, first+slot, HoldExpired)
 			out.Count++
 			done++
@@ -105,7 +105,7 @@ func (p *holdPage) exactDue() int64 {
 	due := int64(never)
 	for slot := uint32(0); slot < p.used; slot++ {
 		if p.state[slot] == HoldHeld {
-			due = min(due, p.sweptAt(slot))
+			due = min(due, p.mayEndAt(slot))
 		}
 	}
 	return due

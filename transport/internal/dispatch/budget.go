@@ -44,7 +44,7 @@ func (r *Request) Party() limits.Party {
 	switch {
 	case r.ctx == nil: // the request was rejected before it was authenticated
 		return limits.VisitorParty(r.Caller.Address)
-	case r.Resource.FromServers && !r.Nested: // a payment provider's webhook
+	case r.Resource.IsProviderWebhook && !r.Nested: // a payment provider's webhook
 		return limits.ProviderParty()
 	}
 	return limits.PartyOf(r.Caller)

@@ -59,7 +59,7 @@ func (p *Pipeline) respond(r *Request) (Response, error) {
 
 	// Check the caller. The exception is a payment provider's webhook, which has no API key: its handler verifies the provider's
 	// signature instead. A webhook that is nested in a batch or a websocket frame is checked like any other call.
-	isDirectWebhook := route.FromServers && !r.Nested
+	isDirectWebhook := route.IsProviderWebhook && !r.Nested
 	if isDirectWebhook {
 		r.ctx = engine.WithCaller(r.Conn.BaseContext(), engine.Caller{}) // a trusted caller
 		r.Backend = p.Backend

@@ -63,7 +63,7 @@ func newRoute(method, pattern string, permission access.Right, hasScope, served 
 	route.audited = method != http.MethodGet && needsOperator(permission)
 	if permission == Signed {
 		route.Needs = ""
-		route.FromServers = true
+		route.IsProviderWebhook = true
 	}
 	return route.If(served)
 }
@@ -99,9 +99,9 @@ func (r *Request) beforeCall() error {
 type Route struct {
 	Method  string
 	Pattern string       // a path, in which {name} stands for one segment
-	Needs   access.Right // the permission that a caller needs; "" if FromServers
-	// FromServers marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
-	FromServers bool
+	Needs   access.Right // the permission that a caller needs; "" if IsProviderWebhook
+	// IsProviderWebhook marks a provider's webhook. Its signature authenticates the sender, and pages of other origins may not call it.
+	IsProviderWebhook bool
 
 	streams    bool                             // the request or the response can be a long stream
 	costly     bool                             // a call can take milliseconds of CPU
@@ -157,7 +157,7 @@ func (t Route) Then(amend func(*Request, Response) (Response, error)) Route {
 
 // Relayed returns a gateway's version of the route. It is open to everybody, because handle leaves all checks to a node.
 func (t Route) Relayed(handle func(*Request) (Response, error)) Route {
-	return Route{Method: t.Method, Pattern: t.Pattern, Needs: access.See, FromServers: t.FromServers, streams: t.streams, handle: handle}
+	return Route{Method: t.Method, Pattern: t.Pattern, Needs: access.See, IsProviderWebhook: t.IsProviderWebhook, streams: t.streams, handle: handle}
 }
 
 // Long marks a route whose request or response can be a long stream. Only the main listener serves it.

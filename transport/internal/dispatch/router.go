@@ -51,9 +51,9 @@ type node struct {
 
 // Resource holds the routes of one pattern, one for each method.
 type Resource struct {
-	Pattern     string
-	Params      []string // the names of the pattern's wildcards
-	FromServers bool     // the routes are a provider's webhooks
+	Pattern           string
+	Params            []string // the names of the pattern's wildcards
+	IsProviderWebhook bool     // the routes are a provider's webhooks
 
 	routes  []Route
 	latency latencies
@@ -87,7 +87,7 @@ func (p *Pipeline) add(route Route) {
 		leaf = leaf.child(segment)
 	}
 	if leaf.resource == nil {
-		leaf.resource = &Resource{Pattern: route.Pattern, Params: params, FromServers: route.FromServers}
+		leaf.resource = &Resource{Pattern: route.Pattern, Params: params, IsProviderWebhook: route.IsProviderWebhook}
 	}
 
 	resource := leaf.resource

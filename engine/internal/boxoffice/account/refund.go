@@ -44,7 +44,8 @@ func (b *Booking) Cancel(c Cancellation) (Refund, error) {
 		hasEnded[ending.Night] = ofTickets.EndsNight
 	}
 
-	// If the whole booking ends, also refund whatever money is left on any night. So far, that includes the fees of a package.
+	// If the whole booking ends, also refund whatever money is left on any night. The step above leaves out the fees of a
+	// package, so they are refunded here.
 	cancelsEverything := len(c.Endings) == 0
 	noNightRemains := !slices.Contains(hasEnded, false)
 	if cancelsEverything || noNightRemains {
@@ -120,7 +121,7 @@ func (b *Booking) refundOf(ending Ending) NightRefund {
 		tickets = append(tickets, night.Tickets[index])
 	}
 	amount := min(amountOfAll(tickets), refundable)
-	reversedTaxes := night.NoteOfEnd(tickets)
+	reversedTaxes := night.NoteOfReversedTax(tickets)
 	return NightRefund{Refund: amount, Fees: feesIn(amount, tickets), Tax: reversedTaxes}
 }
 
@@ -128,7 +129,8 @@ func (b *Booking) refundOf(ending Ending) NightRefund {
 func restOf(night *Night, balance int64, hasEnded bool) NightRefund {
 	amount := max(balance, 0)
 
-	// Only the prices of tickets are not fees. So on a night without tickets to refund, all the money that is left is fees.
+	// Only the prices of tickets are not fees. So on a night without tickets to refund, all the money that is left is fees. The
+	// caller loads the Detail of every night whose tickets are still to be refunded.
 	fees := amount
 	hasTicketsToRefund := !hasEnded && night.Detail != nil
 	if hasTicketsToRefund {

@@ -4,8 +4,8 @@ package account
 // copies the note into the booking's journal. This file writes these notes, and tax_trail.go reads them. A "night" is the booking's
 // share in one event, and poolOf adds up tickets' amounts with their tax.
 
-// NoteOfEnd returns the note for tickets of the night that are cancelled, given back or exchanged for another night.
-func (d *Detail) NoteOfEnd(tickets []Ticket) string {
+// NoteOfReversedTax returns the note for tickets of the night that are cancelled, given back or exchanged for another night.
+func (d *Detail) NoteOfReversedTax(tickets []Ticket) string {
 	if !d.Charges.Taxed() {
 		return ""
 	}

@@ -98,7 +98,7 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	exchange.Arrival.Transfer = transfer
 	exchange.Arrival.Night.Payment.Amount = newTotal - transfer
 	exchange.Leave.Refund = oldTotal - transfer
-	exchange.Leave.Tax = b.Nights[source.night].NoteOfEnd(old)
+	exchange.Leave.Tax = b.Nights[source.night].NoteOfReversedTax(old)
 	if target.charges.Taxed() {
 		exchange.Arrival.Tax, exchange.Arrival.Night.Tax = account.NotesOfPurchase(arrived, transfer, newTotal-transfer)
 	}

@@ -249,6 +249,6 @@ func (s *stayPricer) settle() {
 		for _, change := range dropped.Changes {
 			tickets = append(tickets, b.Nights[index].Tickets[change.Index])
 		}
-		dropped.Tax = b.Nights[index].NoteOfEnd(tickets)
+		dropped.Tax = b.Nights[index].NoteOfReversedTax(tickets)
 	}
 }

@@ -32,7 +32,7 @@ func (p *planner) price(cmd *boxoffice.ChangeTickets) error {
 		for _, change := range cmd.Changes {
 			listed = append(listed, night.Tickets[change.Index])
 		}
-		cmd.Tax = night.NoteOfEnd(listed)
+		cmd.Tax = night.NoteOfReversedTax(listed)
 	}
 	return nil
 }

@@ -45,29 +45,29 @@ func Commit[T any](ctx context.Context, op Op[T], explain func(*catalog.Event, *
 		return op.respond(ctx, request.Event, &result)
 	}
 
-	// The log has rejected the command. Normally that is the end, except for a prepaid request: its caller has already charged the
-	// buyer, and will refund the money when it sees the rejection. No delayed attempt may succeed after that refund, so such a
-	// rejection is stored under the idempotency key. The log then rejects all later attempts with ErrRemembered.
+	// The log has rejected the command. Normally that is the end. But a prepaid request, whose caller has already charged the buyer,
+	// needs one more step, and so does the retry of such a request, which the log rejects with ErrRemembered.
 	rejection := op.explainRejection(request.Event, &result, explain)
-	mustBeStored := request.Prepaid
-	wasStoredEarlier := result.Err == inventory.ErrRemembered
-	if mustBeStored || wasStoredEarlier {
+	if request.Prepaid || result.Err == inventory.ErrRemembered {
 		return op.endFailedAttempt(ctx, &request, rejection)
 	}
 	return none, rejection
 }
 
-// endFailedAttempt returns the response that all attempts of a request must get, after this attempt has failed.
+// endFailedAttempt is called when this attempt has failed, and makes sure that all attempts of the request get the same response.
+//
+// That matters most for a prepaid request. Its caller refunds the buyer when it sees a rejection, so no delayed attempt may succeed
+// afterwards. The rejection is therefore stored in the log, under the idempotency key.
 func (op *Op[T]) endFailedAttempt(ctx context.Context, request *Request, failure error) (T, error) {
-	// If another attempt already has a result, that result counts. Otherwise this attempt's failure counts, and AgreeOnResult
-	// stores it if the request is prepaid.
-	agreed, agreedErr := request.AgreeOnResult(ctx, failure)
-	if agreedErr != nil {
+	// AgreeOnResult returns the result of another attempt, if there is one. Otherwise it returns this attempt's failure, after
+	// storing it if the request is prepaid.
+	agreed, err := request.AgreeOnResult(ctx, failure)
+	if err != nil {
 		var none T
-		return none, agreedErr
+		return none, err
 	}
 
-	// Another attempt has succeeded, so the caller gets that success.
+	// There is no error, so another attempt has succeeded, and the caller gets that success.
 	return op.respond(ctx, request.Event, &agreed)
 }
 
@@ -90,13 +90,8 @@ func (op *Op[T]) decide(ctx context.Context, request *Request) (shard.Result, er
 			request.Event = current
 		}
 
-		// Build the command. If that fails, Confirm lets this replica catch up with the leader, and builds it once more.
-		var built plan
-		err := Confirm(ctx, request.Event, func(event *catalog.Event) (err error) {
-			request.Event = event
-			built, err = op.build(request)
-			return err
-		})
+		// Build the command.
+		built, err := op.buildOnCurrentState(ctx, request)
 		switch {
 		case err != nil && mayTryAgain && request.Event.Stale():
 			continue // The event has changed meanwhile, which may be the cause of the error.
@@ -123,6 +118,17 @@ type plan struct {
 	earlierResult shard.Result // valid if isRetry is set
 }
 
+// buildOnCurrentState returns the request's plan. If this replica's state makes the request look invalid, the state may only be
+// outdated. So Confirm then lets the replica catch up with the leader, and has the plan built once more.
+func (op *Op[T]) buildOnCurrentState(ctx context.Context, request *Request) (built plan, err error) {
+	err = Confirm(ctx, request.Event, func(event *catalog.Event) (buildErr error) {
+		request.Event = event
+		built, buildErr = op.build(request)
+		return buildErr
+	})
+	return built, err
+}
+
 // build checks a request against this replica's state, and returns its plan.
 func (op *Op[T]) build(request *Request) (plan, error) {
 	// The fingerprint is a hash of the request's fields. It tells a retry from a different request that reuses the key.
@@ -131,7 +137,8 @@ func (op *Op[T]) build(request *Request) (plan, error) {
 	}
 
 	if op.Optimistic {
-		// Look for an earlier result before any check, because the first attempt may itself have changed what the checks read.
+		// Other operations leave it to the log to recognize a retry. An optimistic one must look for an earlier result before its
+		// checks, because the first attempt may itself have changed what the checks read.
 		var earlier shard.Result
 		if request.Recall(&earlier) {
 			return plan{isRetry: true, earlierResult: earlier}, nil

@@ -55,7 +55,7 @@ func (f *Forwarder) Routes(ofNode []dispatch.Route) (routes []dispatch.Route) {
 // verified. The call would otherwise be forwarded without its original caller.
 func keepingCaller(h handler) handler {
 	return func(r *dispatch.Request) (dispatch.Response, error) {
-		if r.Caller.Name == "" && !r.Resource.FromServers && r.Header.Values(link.ClientHeader) != nil {
+		if r.Caller.Name == "" && !r.Resource.IsProviderWebhook && r.Header.Values(link.ClientHeader) != nil {
 			return dispatch.Response{}, fmt.Errorf("%w: the key of the gateway that has relayed this call could not be verified", engine.ErrNoQuorum)
 		}
 		return h(r)
@@ -154,7 +154,7 @@ func (f *Forwarder) clientOf(r *dispatch.Request) (c link.Client, encoded string
 	case r.Caller.Name != "":
 		c, _ = link.DecodeClient(r.Caller.Name) // it was decoded or made when the caller was authenticated
 		return c, r.Caller.Name
-	case !r.Resource.FromServers:
+	case !r.Resource.IsProviderWebhook:
 		c = f.Client(r)
 	}
 	return c, c.Encode()
