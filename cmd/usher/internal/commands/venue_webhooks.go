@@ -16,6 +16,9 @@ import (
 
 // webhookCmd is usher venue webhook. It manages the URLs to which a venue's bookings are posted. A message that its receiver
 // refuses becomes a dead letter, which waits until somebody retries or drops it.
+//
+// The subcommands embed venueArg, the venue's id, whose path method builds a URL below that venue. client.Show sends a request, and
+// prints the response with the given function, or unchanged with --json.
 type webhookCmd struct {
 	Create       webhookCreateCmd `cmd:"" help:"Create a webhook. Its secret is shown only once."`
 	List         webhookListCmd   `cmd:"" help:"List a venue's webhooks."`

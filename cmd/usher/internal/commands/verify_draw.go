@@ -111,6 +111,7 @@ func (c *VerifyDrawCmd) entrantID() (id [16]byte, err error) {
 // locate checks the flags that say where the draw and the list of entrants are. With --server, it creates the client, and sets
 // c.Draw and c.Entrants to their paths on that server.
 func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
+	// Trust comes from client.CAFlag. It makes the HTTP clients trust the certificate authority that the flag names.
 	if err := c.Trust(); err != nil {
 		return err
 	}
@@ -129,8 +130,9 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
 		return err
 	}
 
-	// Each line (queue) of a waiting room has its own draw. A buyer may not look up the lines by name, and gives the line's id
-	// instead. So the error is ignored: the query then treats --line as an id.
+	// Each line (queue) of a waiting room has its own draw. lineQuery returns the URL query that selects a line, and line.On appends
+	// that query to a path. Resolving a channel's name needs a permission that buyers lack, so they give the line's id instead. The
+	// error is therefore ignored: lineQuery still returns a query that treats --line as an id.
 	line, _ := lineQuery(ctx, server, c.Event, c.Line)
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")
@@ -153,7 +155,8 @@ func (c *VerifyDrawCmd) read(ctx context.Context) (*engine.Draw, *client.DrawLis
 	return draw, list, err
 }
 
-// readFrom calls read with the content of a file or a URL, or of a path of --server. Errors name the file, URL or path.
+// readFrom calls read with the content of a file or a URL, or of a path of --server. Errors name the file, URL or path. system.Decoded
+// converts the UTF-16 that Windows PowerShell writes when it saves a response.
 func (c *VerifyDrawCmd) readFrom(ctx context.Context, from string, read func(io.Reader) error) error {
 	var body io.ReadCloser
 	var err error

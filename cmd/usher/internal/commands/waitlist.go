@@ -96,6 +96,8 @@ func (c *waitlistJoinCmd) Run(ctx context.Context, t *cli.Term) error {
 		delete(body, "category")
 		body["categories"] = append([]string{c.Category}, c.OrCategory...)
 	}
+	// Complete --max-price with the event's currency, which is looked up at the server if necessary. Then add the ticket types, the
+	// voucher and the price to the body.
 	maxPrice := client.InCurrencyOf(ctx, c.ServerFlag, client.EventPath(c.Event)).Amount(c.MaxPrice)
 	if err := cmp.Or(c.addTo(body), addAmount(body, "max-price", maxPrice)); err != nil {
 		return err
@@ -128,6 +130,8 @@ func (c *waitlistShowCmd) Run(ctx context.Context, t *cli.Term) error {
 	return client.Show(ctx, t, c, client.Get("/v1/waitlist/"+url.PathEscape(c.Entry)), printWaitlistEntry)
 }
 
+// printWaitlistEntry prints an entry's status, followed by its position, offer or booking, and by what the party has asked for.
+// cli.OnScreen replaces control characters in text that users have supplied.
 func printWaitlistEntry(t *cli.Term, w *engine.WaitlistEntry) {
 	t.Printf("%s  %s", w.EntryID, w.Status)
 	switch {

@@ -193,8 +193,8 @@ func (m *ACME) Run(ctx context.Context, warn func(text string)) {
 	every(ctx, func() { operators.tell(m.warning(time.Now())) })
 }
 
-// keep obtains and renews the certificate of one domain. It calls tried after each attempt. It may keep running for a while after
-// ctx has ended.
+// keep obtains and renews the certificate of one domain. It calls tried after each attempt, and when it returns, so that Wait never
+// waits for a goroutine that has ended. An order in progress may keep it running for a while after ctx has ended.
 func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	defer tried()
 	state := m.byDomain[domain]
@@ -230,7 +230,8 @@ func (m *ACME) keep(ctx context.Context, domain string, tried func()) {
 	})
 }
 
-// warning describes the first domain whose certificate is missing or overdue. It returns "" if all is well.
+// warning describes the first domain whose certificate is missing or overdue. It returns "" if all is well. An overdue certificate is
+// so close to its expiry that it should have been renewed already.
 func (m *ACME) warning(now time.Time) string {
 	for _, d := range m.domains {
 		state := m.byDomain[d]

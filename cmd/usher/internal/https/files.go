@@ -121,6 +121,8 @@ func (f *Files) poll(now time.Time) {
 		f.last = found
 		return
 	}
+	// The content is stable. If it is readable and differs from the certificate in use, switch to it. Any error is kept for Run's
+	// warning.
 	if err == nil && text != f.used {
 		// Never replace a valid certificate by one that is expired or not yet valid.
 		if !isValidAt(pair.Leaf, now) && isValidAt(f.InUse(), now) {

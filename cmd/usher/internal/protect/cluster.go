@@ -17,7 +17,8 @@ import (
 
 const checkTimeout = 3 * time.Second
 
-// useCluster fills in the gate's server, event and key, and checks that they work.
+// useCluster fills in the gate's server, event and API key, and checks that they work. c.API, c.KeyFile and c.ReadEvent come from the
+// embedded client.ServerFlag, which holds --server and --key-file.
 func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	api, err := c.API()
 	if err != nil {
@@ -45,6 +46,7 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 		// Test the key with an empty health report, which needs the same permission as the gate's other calls.
 		_, err = client.Send(ctx, c.ServerFlag, client.Post(client.EventPath(c.Event)+"/room/health", map[string]int{"requests": 0, "slow": 0}), nil)
 	}
+	// A 4xx response other than 429 means that the cluster has rejected the event or the key. Any other error counts as an outage.
 	problem, refused := errors.AsType[*client.Problem](err)
 	if refused && problem.Status < 500 && problem.Status != http.StatusTooManyRequests {
 		return err
@@ -55,7 +57,9 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 	return nil
 }
 
-// checkEvent returns an error if the event's waiting room cannot serve a gate.
+// checkEvent returns an error if the event's waiting room cannot serve a gate. The room must be standalone, which means that the event
+// has no seats. The event must also allow guests, who are buyers without an account, and the room needs a URL to which admitted
+// visitors return.
 func checkEvent(e *engine.Event) error {
 	switch {
 	case e.WaitingRoom == nil || !e.WaitingRoom.Standalone:

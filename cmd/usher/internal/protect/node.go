@@ -52,8 +52,8 @@ type nodeFlags struct {
 	MonitorListen string        `placeholder:"ADDR" help:"Address for the node's /livez, /readyz and /metrics. Default: none."`
 }
 
-// node is the embedded node. It requires keys from the start. It has no operations listener, because that would trust every caller
-// on the site's machine.
+// node is the embedded node. It demands an API key from its callers even before the first key exists. It has no operations listener,
+// the port for backups and administration, because that listener would trust every caller on the protected website's machine.
 type node struct {
 	*server.Node
 	flags  *nodeFlags
@@ -73,6 +73,7 @@ func (f *nodeFlags) startNode(ctx context.Context, dir string, log *slog.Logger,
 	if err != nil {
 		return nil, err
 	}
+	// A server.Site is the node's own HTTP server with its listeners, and not the protected website.
 	site, err := server.NewSite(log, listener, f.MonitorListen)
 	if err != nil {
 		return nil, err

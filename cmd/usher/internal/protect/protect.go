@@ -75,7 +75,8 @@ func (c *Cmd) Validate() error {
 	if c.Idle == 0 || c.Slow == 0 { // the gate would take 0 for its default
 		return errors.New("--idle and --slow cannot be turned off with 0: give a long time, such as 1h")
 	}
-	// With --data, the server and the key may just be variables that are exported for other commands.
+	// --server and --key-file without --event suggest that the operator meant a cluster and forgot the event. With --data, the
+	// embedded node is clearly wanted, and both values may just come from environment variables that are exported for other commands.
 	namesCluster := c.Data == "" && (c.Server != client.DefaultServer || c.KeyFile != "")
 	if c.Event == "" && (namesCluster || c.QueueURL != "") {
 		return errors.New("--server, --key-file and --queue-url need --event; for an embedded node, give --data")

@@ -63,8 +63,10 @@ type upload struct {
 	complete atomic.Bool
 }
 
+// Read reports EOF by itself once the body is complete. The HTTP transport reads once more after the end, and by then net/http may
+// have closed the body. The resulting error would break off the response.
 func (u *upload) Read(into []byte) (int, error) {
-	if u.complete.Load() { // the transport reads once more, and would break off the response if the body were closed by then
+	if u.complete.Load() {
 		return 0, io.EOF
 	}
 	n, err := u.ReadCloser.Read(into)
@@ -72,8 +74,9 @@ func (u *upload) Read(into []byte) (int, error) {
 	return n, err
 }
 
-// letUploadContinue closes the visitor's connection after a response that begins during the upload, because net/http then leaves the
-// body alone. EnableFullDuplex would keep the connection, but net/http panics on it if the site ends its response before the upload.
+// letUploadContinue handles a site that begins its response while the visitor is still uploading. It adds "Connection: close", because
+// net/http does not discard the unread body of a connection that it will close anyway. EnableFullDuplex would keep the connection
+// open, but net/http then panics if the site ends its response before the upload ends.
 func letUploadContinue(response *http.Response) error {
 	body, isUpload := response.Request.Body.(*upload)
 	if isUpload && !body.complete.Load() && response.StatusCode != http.StatusSwitchingProtocols {

@@ -39,8 +39,10 @@ func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
 	return l
 }
 
-// limitsWithin derives the connection limits from the limit on open files. Websockets are never evicted, so they get at most 7/8 of
-// the sockets, which leaves room for HTTP. By default, one address gets at most half of the websockets.
+// limitsWithin derives three limits from the operating system's limit on open files. OpenFiles bounds all sockets, and leaves a
+// reserve for the node's own files. Connections bounds the websockets. The server makes room by closing idle HTTP connections but
+// never websockets, so websockets get at most 7/8 of the sockets. AddressSockets bounds the websockets of one IP address, and by
+// default is at most half of Connections.
 func limitsWithin(files int, l transport.Limits) transport.Limits {
 	l.OpenFiles = files - min(files/2, filesKept)
 	l.Connections = min(cmp.Or(l.Connections, transport.DefaultLimits().Connections), l.OpenFiles-l.OpenFiles/8)

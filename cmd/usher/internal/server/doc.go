@@ -2,7 +2,8 @@
 //
 // Start at node.go. [Listen] opens the listeners, [Node.Open] starts the engine, [Node.Serve] serves requests until it has to end, and
 // [Node.Close] stops the engine. Probes are served all the time, also while a new node waits for its cluster and while the engine
-// stops. A [Gateway] has the same listeners, a [Site], and upstreams in place of an engine.
+// stops. A [Site] holds the listeners and the HTTP server. A [Gateway] has a Site too, but no engine: it relies on its upstreams,
+// which are nodes or other gateways.
 //
 //   - flags_*.go turn flags into the configurations of the engine and the HTTP server. [InFlags] turns an error about one of their
 //     fields into one about its flag. A gateway shares [SiteFlags] and [LogFlags] with a node.

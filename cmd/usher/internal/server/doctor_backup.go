@@ -20,7 +20,8 @@ const (
 	backupLag = 10 * time.Second
 )
 
-// checkBackup checks the continuous backup if there is one, and otherwise the age of the last backup file.
+// checkBackup checks the continuous backup if there is one, and otherwise the age of the last backup file. f.Unknown maps the id of a
+// check to the error that kept its facts from being read.
 func checkBackup(f *nodeFacts) transport.Finding {
 	const id, do = "backup", "Start every node with --backup-to URL, or run usher backup --out FILE every hour and copy the file off site."
 	switch {

@@ -65,7 +65,8 @@ func checkNeverEnding(f *nodeFacts) transport.Finding {
 // nearlyFull is the number of events from which checkGroups warns.
 const nearlyFull = engine.MaxGroupEvents * 8 / 10
 
-// checkGroups warns if a Raft group is close to the most events that it can ever hold.
+// checkGroups warns if a Raft group is close to the most events that it can ever hold. A cluster spreads its events over several Raft
+// groups, each with a log of its own.
 func checkGroups(f *nodeFacts) transport.Finding {
 	const id = "full_groups"
 	events := f.Capacity.GroupEvents

@@ -18,6 +18,8 @@ import (
 // endsSoon is how long before its end a key should be replaced.
 const endsSoon = 14 * 24 * time.Hour
 
+// checkSomeKey checks that an active API key exists. Without any key, a node that other machines can reach refuses all API calls,
+// unless --trust-callers is on. Any other node without a key trusts every caller.
 func checkSomeKey(f *nodeFacts) transport.Finding {
 	const id = "keys"
 	makeOne := f.makeAdmin()

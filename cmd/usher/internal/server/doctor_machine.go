@@ -17,6 +17,8 @@ import (
 // This file holds usher doctor's checks of the cluster and the machine: nodes, zones, TLS between nodes, disk space, open files and
 // the clock. Each check turns facts about the node into a finding. mustDo marks a problem that prevents production, and shouldDo a
 // lesser one.
+//
+// A cluster spreads its events over several Raft groups. Each group has its own log, leader and voting nodes.
 
 // voters returns the nodes that can vote.
 func (f *nodeFacts) voters() (all []engine.ClusterNode) {
@@ -42,7 +44,7 @@ func checkCluster(f *nodeFacts) transport.Finding {
 	case len(nodes) == 1:
 		return shouldDo(id, "There is one node. While it is down nothing is sold, and its disk has the only copy of everything since the last backup.",
 			addNodes+" This node keeps its data: run it with --raft-listen, and let the others --join it.")
-	case len(nodes) == 2 || f.Cluster.Voters < 3: // Voters is the number of voters in each Raft group
+	case len(nodes) == 2 || f.Cluster.Voters < 3: // even with enough nodes, each Raft group may have only one voter
 		return shouldDo(id, "If one node fails, events are not sold until it is back.", addNodes)
 	}
 	return checkPassed(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))

@@ -12,6 +12,9 @@ import (
 )
 
 // This file holds usher doctor's checks of mail: that it can be sent, and that its links lead to an address that buyers can reach.
+//
+// Each check returns a finding. mustDo marks a problem that prevents production, shouldDo a lesser one, and noFinding a check that
+// does not apply.
 
 // mailCheckTimeout is short, because the console waits for all checks.
 const mailCheckTimeout = 5 * time.Second

@@ -50,6 +50,8 @@ func checkCertificate(f *nodeFacts) transport.Finding {
 	return checkPassed(id, fmt.Sprintf("The HTTPS certificate is valid until %s.", when(end)))
 }
 
+// checkRoots checks that the system has root certificates for outgoing HTTPS. Their absence prevents production only if the node is
+// configured to call such services, which f.CallsOut lists.
 func checkRoots(f *nodeFacts) transport.Finding {
 	const id, install = "root_certificates", "Install the package ca-certificates, or name a bundle in SSL_CERT_FILE, and restart the node."
 	switch {
@@ -63,6 +65,9 @@ func checkRoots(f *nodeFacts) transport.Finding {
 	return shouldDo(id, "The system has no root certificates, so the node could reach no payment provider or webhook over HTTPS.", install)
 }
 
+// checkProxies checks that the node learns its callers' real IP addresses, which rate limits and the audit log need. Behind a proxy,
+// the node learns them only if --trusted-proxy names that proxy. f.UnlistedProxy means that the traffic suggests a proxy that is not
+// named.
 func checkProxies(f *nodeFacts) transport.Finding {
 	const id = "trusted_proxy"
 	switch {

@@ -13,6 +13,9 @@ import (
 
 // This file holds usher doctor's checks that buyers can really buy the events on sale. They need either a shop with an API key, or
 // guest checkout, which sells to buyers without an account.
+//
+// Each check returns a finding. mustDo marks a problem that prevents production, shouldDo a lesser one, and noFinding a check that
+// does not apply. f.Sales holds the result of saleWarnings.
 
 // saleWarnings returns the ids of the published events whose sale has not ended, grouped by what hinders their online sale. Events
 // without such a problem are listed under the empty warning.
@@ -53,11 +56,14 @@ func checkOnlineSales(f *nodeFacts) transport.Finding {
 		return shouldDo(id, fmt.Sprintf("Nobody can buy these events online, since they have no guest checkout and their venue has no shop key: %s.", namedEvents(events)),
 			"usher event change "+events[0]+" --guest-checkout")
 	case len(f.Sales) == 0 || len(f.Keys) == 0 || f.TrustCallers:
+		// Either nothing is on sale, or API keys are not enforced yet. In both cases, the absence of warnings proves nothing.
 		return noFinding
 	}
 	return checkPassed(id, "Every event on sale has guest checkout, or a shop key for its venue.")
 }
 
+// checkGuestMail reports events with guest checkout on a node that sends no mail. If guests must confirm their e-mail address with a
+// code, they cannot buy at all. Otherwise they can buy, but get no tickets by mail.
 func checkGuestMail(f *nodeFacts) transport.Finding {
 	const id, do = "guest_mail", "Start all nodes with --mail and --mail-from."
 	if events := f.Sales[guest.CodesNeedMail]; len(events) > 0 {

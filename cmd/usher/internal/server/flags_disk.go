@@ -11,7 +11,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
-// DiskFlags set the free disk space to keep, when events are evicted from memory, and the deadline of erasures.
+// DiskFlags set how much disk space to keep free, when past events move from memory to disk, and how soon personal data that was
+// erased on request must also be gone from the disk.
 type DiskFlags struct {
 	DiskReserve  reserve    `placeholder:"SIZE" help:"Free space to keep on the data directory's disk, e.g. 2GiB; 0 for none. With less, the node warns and lets other nodes lead (512MiB, or a tenth of the disk if that is less)."`
 	ArchiveAfter period     `placeholder:"TIME" help:"How long after the end of its sale an event stays in memory, e.g. 30d or 12h; off: forever. Afterwards it is read from the data directory (30d)."`

@@ -34,11 +34,14 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 		return s, fmt.Errorf("--session-length %v: want 1s to 720h", f.SessionLength)
 	}
 	s.SessionLength = f.SessionLength
+	// s.URL is where one-time sign-in links lead. A node without a console cannot be their target, so it must not default to its own
+	// address or domain.
 	s.URL = OriginOf(f.ConsoleURL)
 	s.RequireURL = f.NoConsole
 	if s.URL == "" && len(domains) > 0 && !f.NoConsole {
 		s.URL = "https://" + domains[0]
 	}
+	// --console-url must be an origin: http:// or https://, and a host with nothing after it.
 	host, isHTTP := strings.CutPrefix(strings.Replace(s.URL, "https://", "http://", 1), "http://")
 	isOrigin := isHTTP && host != "" && !strings.ContainsAny(host, "/?#")
 	if f.ConsoleURL != "" && !isOrigin {

@@ -78,8 +78,9 @@ func (s *Site) ServeHandler(ctx context.Context, h http.Handler) error {
 	return nil
 }
 
-// HandlerConnections returns how many connections ServeHandler accepts. A proxied request needs a second socket, and a node in this
-// process must still be able to open its files.
+// HandlerConnections returns how many connections ServeHandler accepts. boundConnections yields the number of sockets that the process
+// can afford, after a reserve for the files of a node in this process. Half of those go to visitors, because each proxied request
+// needs a second socket to the protected website.
 func HandlerConnections(log *slog.Logger) int {
 	return boundConnections(log, transport.Limits{}).OpenFiles / 2
 }

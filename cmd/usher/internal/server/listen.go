@@ -94,8 +94,8 @@ func CloseListeners(all ...net.Listener) {
 	}
 }
 
-// listenTCP sends TCP keep-alive probes only after a websocket's ping is overdue. With Go's default, every idle client gets one
-// every 15 s.
+// listenTCP opens a listener whose connections get TCP keep-alive probes only after a minute of silence. Websockets are pinged more
+// often than that, so healthy ones are never probed. With Go's default, every idle client would get a probe every 15 s.
 func listenTCP(addr string) (net.Listener, error) {
 	c := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: time.Minute}}
 	return c.Listen(context.Background(), "tcp", addr)

@@ -38,7 +38,8 @@ func openMonitor(addr string, log *slog.Logger) (*monitor, error) {
 	}
 	m := &monitor{ln: ln, ended: make(chan struct{})}
 
-	// Until serveFrom is called, probes get the operations handler of a server that is starting, which reports the reason in m.why.
+	// Until serveFrom is called, a placeholder handler from transport.Starting answers the probes. It reports that the server is not
+	// ready, with the reason in m.why.
 	m.note("starting")
 	_, starting := transport.Starting(func() string { return *m.why.Load() })
 	probes := http.NewServeMux()

@@ -18,6 +18,9 @@ import (
 // This file is usher bench api. It measures up to four ways of calling the API, one after the other: single HTTP requests to the
 // main port or to the API-only port, batches, and a websocket. A plain claim names one seat and nothing else. A "real" claim
 // (--real) has all the features of a real on-sale. The clients are in api_load.go.
+//
+// Each client records the seats that it is granted in a ledger. At the end, an audit compares that ledger with the engine's seat maps.
+// Fault returns an error if its condition is true, and Profiled runs a function under the CPU profiler if --cpuprofile is given.
 
 // APICmd measures claims through the API: HTTP requests, batches, and calls over one websocket. The server and its
 // clients are in this process, with real sockets between them.

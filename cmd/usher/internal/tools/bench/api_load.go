@@ -48,7 +48,8 @@ type apiCaller interface {
 	call(l *apiLoad, c net.Conn, w worker) error
 }
 
-// run measures one way of calling for d, with the given number of clients.
+// run measures one way of calling for d, with the given number of clients. Plain claims (l.sale is nil) need a single run of the
+// workers. Real claims need one run for each wave of buyers, until the runs together have taken d.
 func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (_ *apiSpeed, err error) {
 	l.load = &load{}
 	work := func(ctx context.Context, w worker) error { return l.client(ctx, d, way, w) }
@@ -71,7 +72,8 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 		}
 		l.Run(ctx, clients, d-l.Elapsed, work)
 
-		// The time may have run out within the wave, so check only the buyers whose numbers were handed out.
+		// The time may have run out within the wave, so check only the buyers whose numbers were handed out. Rewind returns how many
+		// those are, and resets the counter for the next wave.
 		handedOut := l.Rewind()
 		served := l.wave[:min(handedOut, len(l.wave))]
 		if l.Err() == nil {

@@ -31,8 +31,9 @@ type apiBuyer struct {
 	got     string // the response's seat_ids, without brackets
 }
 
-// nextWave opens an event, and returns its admitted buyers. If signed is true, each buyer gets a token and calls for itself.
-// Otherwise the shop will call for them.
+// nextWave creates an event, and returns its admitted buyers, each of whom wants a pair of seats. If signed is true, the shop signs a
+// buyer token for each, with which the buyer calls the API directly. Otherwise the shop will call for them with its API key. In both
+// cases, a claim carries an admission token and an idempotency key.
 func (s *apiSale) nextWave(ctx context.Context, signed bool) ([]apiBuyer, error) {
 	event := len(s.Events)
 	if err := s.Open(ctx, 1); err != nil {

@@ -82,6 +82,7 @@ func (c *ClaimsCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
+// validate checks the flags. Fault returns an error if its condition is true, and cmp.Or picks the first error.
 func (c *ClaimsCmd) validate() error {
 	return cmp.Or(
 		InRange("--clients", *c.Clients, 1, maxClients),

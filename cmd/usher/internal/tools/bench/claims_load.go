@@ -77,6 +77,7 @@ func (l *claimLoad) client(ctx context.Context, w worker) error {
 		// No deadline: the engine limits the time of a claim by itself, and a context that can
 		// end slows a caller down by about a sixth.
 		h, err := l.Engine.Hold(context.Background(), engine.HoldRequest{EventID: event.ID, SeatIDs: l.SeatIDs[seat : seat+1], HolderID: holder, TTL: buyer.HoldTTL})
+		// Record counts the claim as won or refused. It returns only errors other than a taken seat.
 		if failed := w.Record(time.Since(start), err); failed != nil {
 			return failed
 		}
@@ -144,7 +145,8 @@ func (l *claimLoad) releaseAll(ctx context.Context, seats []int, results []engin
 	return cmp.Or(l.Engine.ReleaseMany(ctx, releases)...)
 }
 
-// pick returns the next free seat or, with --hot, a random hot seat. The event is nil if all seats are sold.
+// pick returns the next free seat or, with --hot, a random hot seat. The event is nil if all seats are sold. Take draws the next
+// number from a counter that all clients share, and Seat maps each number to a different seat.
 func (l *claimLoad) pick(rng *rand.Rand) (e *Event, seat int) {
 	if l.cmd.Hot > 0 {
 		return l.Events[0], rng.IntN(l.cmd.Hot)

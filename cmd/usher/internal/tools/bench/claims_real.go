@@ -19,6 +19,9 @@ import (
 //
 // A wave is a set of buyers who are admitted together and then claim. The stage holds the events, and a ledger of the seats that
 // were granted. Its Series field is the number of events on sale at a time, and its Open method creates more events.
+//
+// The embedded load runs the clients. Its Take method hands out indexes into the wave, and Rewind resets that counter and returns its
+// last value. Its Elapsed field sums the measured time, and Fail ends the run unless the error is nil.
 
 const (
 	// claimTimeout is the deadline of a real claim. Claims that come through a server always have one.

@@ -52,11 +52,11 @@ type RequestsFlag struct {
 // CheckRequests checks the value of the flag.
 func (f RequestsFlag) CheckRequests() error { return InRange("--requests", f.Requests, 0, 1) }
 
-// HasRequest reports whether the person with the given number has a request. It does if the fractional part of the number times
-// the golden ratio is below the wanted share. That spreads these people evenly and uses no random numbers, so the flag changes
-// nothing else about a crowd.
+// HasRequest reports whether the person with the given number has a request. It multiplies the number by the golden ratio, and
+// compares the fractional part of the product with the wanted share. That spreads these people evenly and uses no random numbers, so
+// the flag changes nothing else about a crowd.
 func (f RequestsFlag) HasRequest(person int) bool {
-	const goldenRatio = 2654435769 // its fractional digits, times 2^32
+	const goldenRatio = 2654435769 // its fractional part, times 2^32; the overflow of uint32 drops the product's whole part
 	return float64(uint32(person)*goldenRatio) < f.Requests*(1<<32)
 }
 

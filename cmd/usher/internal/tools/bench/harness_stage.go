@@ -22,8 +22,8 @@ const (
 	stageName = "bench" // of the venue, the chart and the first series
 )
 
-// stage holds the events that a benchmark sells, which all use one chart. The events of a series share a Raft group, and so one
-// log.
+// stage holds the events that a benchmark sells, which all use one chart. A series is a named set of events that the engine keeps in
+// the same Raft group, and so in one log. With several series, a benchmark spreads its claims over several logs.
 type stage struct {
 	Engine  *engine.Engine
 	Spec    engine.EventSpec // the settings of the events that Open creates
@@ -105,7 +105,8 @@ func (s *stage) Seat(n int) (e *Event, seat int) {
 	return nil, 0
 }
 
-// SoldOut reports whether a load has asked Seat for more seats than there are.
+// SoldOut reports whether a run has asked for more seats than there are. The load runs the clients, and counts the numbers that they
+// have drawn as arguments for Seat.
 func (s *stage) SoldOut(l *load) bool {
 	asked := l.Take(0) // taking no numbers only reads the load's counter
 	return asked > len(s.Events)*len(s.SeatIDs)

@@ -98,8 +98,9 @@ func (c *LeaseCmd) measure(ctx context.Context, e *engine.Engine) (*leaseReport,
 		return nil, err
 	}
 
-	// Check the clients' records for leases that overlap.
+	// Fill in the report. ledger.verify checks the clients' records for leases that overlap.
 	report := &leaseReport{Bench: "lease", totals: l.Totals(), leaseCounts: l.counts, LeaseCmd: *c, LeaseMS: leaseTTL.Milliseconds()}
+	// All and Won come from the embedded totals. They hold the latencies of all attempts and of the granted ones.
 	report.AllP50 = report.All.P50
 	report.P50 = report.Won.P50
 	report.AllP99 = report.All.P99

@@ -135,6 +135,7 @@ func (s *onsale) joined(call *engineCall, now int64) {
 		// A person in the lobby may give up before the opening.
 		if call.positions[i].State == engine.QueueLobby && !s.drawn {
 			person.state = fanInLobby
+			// lobbyLeaves is the share of people who leave in a minute. A negative time is before the opening.
 			if at := now + exponential(s.rng, int64(float64(minute)/lobbyLeaves)); at < 0 {
 				s.schedule.add(at, who, toGiveUp)
 			}

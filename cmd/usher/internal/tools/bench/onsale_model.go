@@ -13,7 +13,7 @@ import (
 // but not durations.
 //
 // Waiting people check their estimate about once a minute, and may leave. They take the midpoint of eta_seconds, or an hour if
-// there is none. Above 500,000 people they check less often, with the same hazard rate.
+// there is none. Above 500,000 people they check less often to save CPU time, but leave at the same rate per minute.
 //
 // In the shop (onsale_shop.go), buyers choose the first wanted night with free seats after a median of 25 s. Half pick adjacent seats
 // on the map. The others ask for the best available, as do those who find nothing in 16 rows. Rejected buyers retry after a
@@ -56,8 +56,9 @@ const (
 // onsaleCrowd is the number of people whose first choice is night 1, 2 and 3, at scale 1.
 var onsaleCrowd = [onsaleNights]float64{2_100_000, 1_800_000, 1_600_000}
 
-// onsaleHabits returns how people behave in the shop. Without a waiting room everybody has the page open at the opening, and
-// tries more often.
+// onsaleHabits returns how people behave in the shop. Without a waiting room everybody has the page open at the opening, and tries
+// more often. gated is true for the sale with a waiting room. Parties lists the party sizes to draw from. Releases and Abandons are
+// the shares of buyers who give their hold back and who let it expire.
 func onsaleHabits(gated bool) *buyer.Habits {
 	h := &buyer.Habits{
 		Parties: []uint8{1, 1, 2, 2, 2, 2, 2, 2, 3, 3, 4, 4, 4, 5, 6},

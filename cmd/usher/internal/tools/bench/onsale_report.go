@@ -10,6 +10,8 @@ import (
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 )
 
+// This file is the report of usher bench onsale.
+//
 // People who come before the opening wait in a lobby, and then in a line until they are admitted to the shop. A request names the
 // seats that a person wants on joining, so that the admission can hold them. An ETA is the estimated wait that the room showed.
 
@@ -70,7 +72,9 @@ type onsaleColumn struct {
 	Real       float64 `json:"real_s"`
 }
 
-// sumUp completes the results of the sale.
+// sumUp completes the results of the sale. Most counters are already in the embedded onsaleColumn. sumUp derives the rest from the
+// sale's raw data: the arrivals in each second (perSec), the relative errors of the estimated waits, and the times of the admissions
+// in milliseconds.
 func (s *onsale) sumUp() *onsaleColumn {
 	latency := s.latency.Latency()
 	c := s.onsaleColumn

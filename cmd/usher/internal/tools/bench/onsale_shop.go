@@ -75,7 +75,9 @@ func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 	}
 }
 
-// choose claims seats for a person, in the first of their nights that has free seats.
+// choose claims seats for a person, in the first of their nights that has free seats. s.maps and s.free are the slightly old seat maps
+// that people see, with their counts of free seats. A map is nil until it is first read. If no night qualifies, the outcome is NoRoom
+// when seats are left but too few for the party, and Done when none are left.
 func (s *onsale) choose(who uint32, person *fan, now int64) {
 	if person.state != fanInside {
 		return

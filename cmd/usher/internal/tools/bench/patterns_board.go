@@ -34,7 +34,7 @@ type board struct {
 }
 
 // look returns a view that is not stale, and whose version is at least the given one. A buyer learns of a newer version from a
-// refusal.
+// refusal. Only one buyer at a time refreshes the map, so the check is repeated under the mutex.
 func (b *board) look(ctx context.Context, version uint64) (*boardView, error) {
 	if v := b.view.Load(); b.isFresh(v, version) {
 		return v, nil

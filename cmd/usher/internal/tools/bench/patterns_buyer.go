@@ -75,7 +75,8 @@ func (b *flashBuyer) shop() (err error) {
 	})
 }
 
-// pick chooses seats and returns the version of the map they were chosen from.
+// pick chooses seats, and returns the version of the map that they were chosen from. The seats are nil if no row has room for the
+// party. With b.kind.heat, the buyer consults the engine's heat map, which shows where others compete, and avoids those seats.
 func (b *flashBuyer) pick() (seats []int, version uint64, err error) {
 	// Until a claim is refused, the buyer reads the board for first attempts, which may be older than the sale's main board.
 	from := b.board

@@ -14,7 +14,8 @@ import (
 type patternsReport struct {
 	Bench    string       `json:"bench"`
 	Patterns []patternRow `json:"patterns,omitempty"`
-	// FanOut is the conversion that buyers gain by accepting substitute seats: that of skip_locked minus that of direct.
+	// FanOut is the conversion that buyers gain by accepting substitute seats. It is the conversion of the pattern skip_locked, which
+	// accepts substitutes, minus that of the pattern direct, which insists on the chosen seats.
 	FanOut float64 `json:"fan_out_adds_conversion"`
 	// FanOutFirst is the same for the first attempt of each buyer.
 	FanOutFirst float64 `json:"fan_out_adds_first_try"`

@@ -76,8 +76,8 @@ type requestBuffer struct {
 	price   engine.Money
 }
 
-// request returns a person's request, or nil if they have none. It builds the request in b, to avoid allocating. The price varies
-// by person, so that requests differ, and no price needs rounding.
+// request returns a person's request, or nil if they have none. It builds the request in b, to avoid allocating. The maximum price is
+// scattered over many values, so that requests differ.
 func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 	if !q.HasRequest(person) {
 		return nil
@@ -89,7 +89,8 @@ func (q *queueStage) request(person int, b *requestBuffer) *engine.SeatRequest {
 	return &b.request
 }
 
-// checkRequests reads back the requests of the people in q.sample, and compares them with the requests that were sent.
+// checkRequests reads back the requests of the people in q.sample, and compares them with the requests that were sent. q.sample maps
+// the numbers of some people to their queue tickets.
 func (q *queueStage) checkRequests(ctx context.Context, _ *queueReport) error {
 	for person, ticket := range q.sample {
 		position, err := q.engine.QueuePlace(ctx, ticket)

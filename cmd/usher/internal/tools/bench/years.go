@@ -78,7 +78,8 @@ func (c *YearsCmd) Run(ctx context.Context, t *cli.Term) error {
 	return Conclude(t, c.JSON, r)
 }
 
-// measurePast builds the history, and measures a node that has nothing else.
+// measurePast builds the history, and measures a node that has nothing else. y is the benchmark's node, which embeds its engine.
+// measureCost runs a function, and returns the time and memory that it took.
 func (y *years) measurePast(ctx context.Context, r *yearsReport) (err error) {
 	if err := y.sellPast(ctx); err != nil {
 		return err

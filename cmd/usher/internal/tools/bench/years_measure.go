@@ -140,6 +140,7 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	if err != nil {
 		return w, err
 	}
+	// An erasure first hides the data from reads, and then purges it from the disk. Time the claims only until the purge begins.
 	var erasure engine.Erasure
 	w.ErasureMS, err = y.longestClaim(ctx, func() (err error) {
 		erasure, err = y.Erase(ctx, engine.EraseRequest{EventID: y.oldest[1]})
@@ -154,8 +155,8 @@ func (y *years) measureClaimWaits(ctx context.Context) (w claimWaits, err error)
 	return w, y.awaitErasure(ctx, erasure.ErasureID, engine.ErasureDone)
 }
 
-// longestClaim runs do in the background, and meanwhile claims and releases seats of the probed event, one after the other. It
-// returns the longest latency of any of these calls, in milliseconds.
+// longestClaim runs do in the background, and meanwhile claims and releases seats of y.probed, the current event that shares its Raft
+// group with the two oldest stadiums. It returns the longest latency of any of these calls, in milliseconds.
 func (y *years) longestClaim(ctx context.Context, do func() error) (float64, error) {
 	claim := func(seat int) (time.Duration, error) {
 		start := time.Now()

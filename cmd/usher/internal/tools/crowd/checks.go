@@ -67,8 +67,10 @@ func (c *checks) addPositions(o *outcome) {
 	}
 }
 
-// keptPosition reports whether a person kept their drawn position. The queue has one lane and nobody leaves it, so exactly the positions up
-// to admitted must have paid, and all others must have moved forward by admitted.
+// keptPosition reports whether a person kept the position that they got in the waiting room's draw. Everybody waits in one queue, and
+// leaves it only by being admitted. So a person must have paid exactly if their drawn position is at most admitted. A person who
+// fetched their position again (Rechecked) must have moved forward by admitted. Moved means that two responses disagreed about the
+// drawn position.
 func keptPosition(r personRecord, admitted int) bool {
 	paidIfAdmitted := r.Paid == (r.Drawn <= admitted)
 	movedForward := !r.Rechecked || r.Position == max(0, r.Drawn-admitted)

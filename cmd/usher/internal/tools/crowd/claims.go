@@ -62,6 +62,8 @@ func (s *site) claims(ctx context.Context) (bench.Report, error) {
 	for i := range claimRounds * len(ways) {
 		way := ways[i%len(ways)]
 		sale := s.admitAll(ctx, size{people: s.Connected}, way.servers)
+		// measure runs a step, and returns the servers' CPU time for it, along with the final value of the given counter. In
+		// stepEnter, each buyer connects and fetches an admission token.
 		enter := sale.measure(way.name, "connections", &sale.tally.Connections, func() { sale.order(order{Step: stepEnter, Websocket: way.websocket}) })
 		claim := sale.measure(way.name, "claims", &sale.tally.Claims, func() { sale.runStep(stepClaim) })
 		sale.readSeats()

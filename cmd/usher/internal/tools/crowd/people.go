@@ -89,7 +89,8 @@ func newShare(ctx context.Context, plan crowdPlan) *share {
 	return s
 }
 
-// do carries out one order. The constants of type step say what each does.
+// do carries out one order. The constants of type step say what each does. The first s.Connected people of the crowd keep a websocket
+// open throughout, and s.unconnected returns the others.
 func (s *share) do(o order) error {
 	switch o.Step {
 	case stepDial:

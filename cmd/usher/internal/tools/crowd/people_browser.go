@@ -196,8 +196,9 @@ func (b *browser) onReply(frame []byte) error {
 	return nil
 }
 
-// resume runs once the server has accepted the token of a new connection. It resends the call that was in flight when the last
-// connection ended, if any.
+// resume runs once the server has accepted the buyer token on a new connection. It counts a one-step open, which is a connection that
+// sent the token and all subscriptions in one frame. It then resends the call that was in flight when the last connection ended, if
+// any.
 func (b *browser) resume() {
 	if !b.share.noBatch.Load() {
 		b.share.record(func(t *tally) { t.OneStepOpens++ })

@@ -44,7 +44,8 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 	return err
 }
 
-// keepClaiming lets perSecond more people claim each second, however slow the responses, with up to Callers calls in flight.
+// keepClaiming lets perSecond more people claim each second, however slow the responses, with up to Callers calls in flight. People
+// are numbered across all load processes. s.first(n) returns this process's people among the first n, and s.portion(n) counts them.
 func (s *share) keepClaiming(perSecond, seconds int) error {
 	start := time.Now()
 

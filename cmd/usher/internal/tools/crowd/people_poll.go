@@ -24,8 +24,9 @@ import (
 // maxPollers is how many connections of a process poll during a sale.
 const maxPollers = 32
 
-// away holds the people who wait without a connection. The process acts as their CDN: they all see each progress document that it
-// fetches, and only those fetches count as polls.
+// away holds the people who wait without a connection. The process stands in for a CDN between them and the servers: it fetches the
+// progress document, and all these people see the result. Only those fetches count as polls. A drawn position is the position that a
+// person got in the lottery at the opening.
 type away struct {
 	mu       sync.Mutex
 	people   []*person          // by drawn position

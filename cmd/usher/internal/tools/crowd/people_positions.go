@@ -19,6 +19,7 @@ func (s *share) unconnected() []*person { return s.people[len(s.first(s.Connecte
 // fetchPositions lets each of the people without a connection fetch their drawn position: from a chunk of the draw if the servers
 // publish it, and otherwise by ticket. No CDN is in between.
 func (s *share) fetchPositions() error {
+	// s.away.document is the waiting room's latest progress document, a public summary that has a draw_id if the draw is published.
 	drawID := string(field(s.away.document, `"draw_id":`))
 	err := s.eachOverHTTP(s.unconnected(), func(c *httpConn, p *person) error {
 		if drawID == "" {
@@ -26,6 +27,7 @@ func (s *share) fetchPositions() error {
 		}
 		return s.readChunk(c, p, drawID)
 	})
+	// From now on, these people wait without a connection until the progress document says that their turn is near.
 	s.away.fill(s.unconnected())
 	return err
 }

@@ -68,7 +68,8 @@ func (b *browser) onAdmission(frame []byte) error {
 	return nil
 }
 
-// advance sends the buyer's next call at once. With zero buyer.Habits, that is always a claim or the payment.
+// advance asks the buyer model for the step that follows the last outcome, and sends that call at once. With empty buyer.Habits, the
+// model never pauses or gives up, so the step is always a claim or the payment.
 func (b *browser) advance(last buyer.Outcome) error {
 	if next, _ := b.Next(&buyer.Habits{}, nil, last); next == buyer.Pay {
 		b.prioritize()
@@ -129,7 +130,7 @@ func (b *browser) onResponse(status int, body []byte) (err error) {
 
 		// A buyer who subscribed to the seats only to choose some unsubscribes now.
 		if !b.watcher && !b.offered {
-			b.low = false
+			b.low = false // the low priority ends with the subscription
 			send(b.ws, fmt.Appendf(nil, `{"id":%d,"unsubscribe":{"event_id":"%s"}}`, unsubscribeID, s.EventID))
 		}
 	}

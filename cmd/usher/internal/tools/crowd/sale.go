@@ -135,7 +135,8 @@ func (x *sale) awaitRoom(what string, done func(engine.Room) bool) {
 	}
 }
 
-// draw moves the opening to now, and waits until the connected people know their positions.
+// draw moves the opening to now, and waits until the connected people know their positions. The opening triggers the lottery, after
+// which the room's phase is "line".
 func (x *sale) draw() {
 	x.request(client.Patch(x.path, map[string]time.Time{"onsale_at": time.Now()}), nil)
 	x.awaitRoom("the draw", func(r engine.Room) bool { return r.Phase == "line" })

@@ -36,6 +36,8 @@ func (s *site) scaling(ctx context.Context) (bench.Report, error) {
 			people: s.People / crowd.divisor, connected: s.Connected / crowd.divisor,
 			watchers: s.Watchers / crowd.divisor, polls: s.Polls / crowd.divisor,
 		}
+		// Everybody joins the lobby, and some open websockets. After the draw, the others fetch their positions, and those near the
+		// front connect (stepApproach). The watchers then subscribe to the live seat map.
 		sale := s.newSale(ctx, scaled, s.front(), withLobby)
 		sale.runStep(stepJoin)
 		sale.runStep(stepFollowTopics)

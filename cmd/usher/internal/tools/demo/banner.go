@@ -51,8 +51,9 @@ func (b banner) markup() template.HTML {
 	return template.HTML(out.String())
 }
 
-// banner returns the banner for the page with this query. followed is the event that the panel shows, to which the first show's tab
-// leads. quorum is false while the cluster cannot sell.
+// banner returns the banner for the page with this query. The engine panel appears on the page of the first show, home, and on that of
+// a rush. followed is the id of the event that the panel currently shows: the rush if there is one, and otherwise home. The tab of
+// home leads to that event. quorum is false while the cluster cannot sell.
 func (sale *onSale) banner(query url.Values, followed string, quorum bool) banner {
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)

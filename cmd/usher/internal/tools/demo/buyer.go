@@ -131,7 +131,8 @@ func (b *shopper) claim(ctx context.Context) (buyer.Outcome, error) {
 	return buyer.Held, nil
 }
 
-// request returns the claim that a shop would make for the chosen seats.
+// request returns the claim that a shop would make for the chosen seats. Some buyers ask instead for the best available seats in the
+// same section. If the show sells child tickets, a family takes one.
 func (b *shopper) request(m *engine.SeatMap, seats []int) engine.HoldRequest {
 	r := engine.HoldRequest{
 		EventID: b.show.id, HolderID: b.name, TTL: shopTTL, AdmissionToken: b.token, Orphans: engine.OrphansAvoid,

@@ -180,7 +180,8 @@ func (c *controls) keepForComparison(ended rush.State) {
 	}
 }
 
-// auditNow audits the current rush. With plant, it first adds false sales to the buyers' record, to show that an audit can fail.
+// auditNow audits the current rush. If plant is true, it first adds false sales to the record of what buyers were told, to show that
+// an audit can fail.
 func (c *controls) auditNow(ctx context.Context, plant bool) error {
 	c.mu.Lock()
 	r := c.rush

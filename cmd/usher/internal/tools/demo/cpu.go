@@ -13,7 +13,8 @@ const (
 	minPace  = 0.02
 )
 
-// cpuUse measures the process's CPU time, and derives the pace of the simulated buyers from it.
+// cpuUse measures the process's CPU time, and derives a pace from it: the factor by which usher demo reduces the arrival rate of its
+// simulated buyers.
 type cpuUse struct {
 	begun   time.Time     // when start was called
 	used    time.Duration // CPU time at begun

@@ -15,6 +15,8 @@ import (
 //
 // In a programme, days is the show's date counted from today, share is its share of the simulated buyers, gated gives it a waiting
 // room, presold is the share of its seats that are sold at the start, and run adds further nights.
+//
+// A show's tab is its label in the page's banner.
 
 // demoHall is a venue of the demo with its programme: the stadium, the theatre, or a chart of the user's.
 type demoHall struct {

@@ -123,7 +123,9 @@ func drawRequest(m *engine.SeatMap) *engine.SeatRequest {
 	return r
 }
 
-// letIn sends the people to the shop who were admitted since the last call.
+// letIn sends the people to the shop who were admitted since the last call. v.Admitted lists everybody with a current admission, and
+// started says whether they have begun to use it. Only tickets in l.names are handled, which leaves out human visitors and people who
+// were sent to the shop before.
 func (l *demoLine) letIn(ctx context.Context) error {
 	line, err := l.line(ctx)
 	if err != nil {

@@ -21,8 +21,9 @@ type runSpec struct {
 	nights []showSpec // their days count from the show's date
 }
 
-// chekhovSeason follows the theatre's first show, The Cherry Orchard. The other plays begin at another time of day, because an
-// event's id consists of venue, date and time: a demo with kept data must not mistake one of them for the first show.
+// chekhovSeason follows the theatre's first show, The Cherry Orchard. The other plays begin at another time of day, because an event's
+// id consists of venue, date and time. A demo that is restarted with the same --data on a later day looks for its first show by id,
+// and must not find one of those plays instead.
 var chekhovSeason = runSpec{series: "chekhov", title: "Chekhov season", nights: []showSpec{
 	{name: "The Cherry Orchard", days: 1, time: "19:30"},
 	{name: "The Cherry Orchard", days: 2, time: "14:30"},

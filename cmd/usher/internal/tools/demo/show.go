@@ -15,11 +15,11 @@ import (
 )
 
 // This file puts the shows of usher demo on sale. A show is one entry of a venue's programme, and becomes an event. With --data,
-// the events of an earlier run are reused if they still have enough free seats.
+// the events of an earlier start of the demo are reused if they still have enough free seats.
 
 const (
-	// freeShare is the share of free seats that an event from an earlier run (--data) needs to be reused. A fuller one is skipped,
-	// because this run cancels only its own bookings.
+	// freeShare is the share of free seats that an event from an earlier start (--data) needs to be reused. A fuller one would soon
+	// sell out, because simulated buyers cancel only the bookings that were made since the current start.
 	freeShare = 0.4
 	maxNights = 200                    // how many dates openNight tries
 	perHolder = 10                     // seats of one show
@@ -95,7 +95,7 @@ func openShows(ctx context.Context, node serving, h *demoHall) (_ []*show, err e
 			runs.Go(func() error { return h.openRun(ctx, e, entry.run, event) })
 		}
 
-		// Describe the show, and sell its presold seats unless an earlier run has done so.
+		// Describe the show, and sell its presold seats unless an earlier start of the demo has done so.
 		s := &show{showSpec: entry, engine: node, id: event.EventID, voucher: h.voucher, child: event.TicketTypes[childTicket] != nil}
 		if event.OnsaleAt != nil {
 			s.opens = *event.OnsaleAt
@@ -163,7 +163,7 @@ func (h *demoHall) eventSpec(entry *showSpec, date time.Time) engine.EventSpec {
 }
 
 // rushShow is the show of every rush, the simulated on-sale that a visitor starts. No other show has its time, so isRush recognizes
-// its events by their ids, even those of an earlier run.
+// its events by their ids, even those from an earlier start of the demo.
 var rushShow = showSpec{name: "The concert of the year", days: 60, time: "20:45"}
 
 // rushSpec returns the settings of a rush's event.

@@ -69,7 +69,8 @@ func (s *soldOut) run(ctx context.Context, failed func(context.Context, error)) 
 	}
 }
 
-// step sells what came back in the last step, and gives back tickets for the next party.
+// step first sells the seats that were given back in the previous step: simulated parties pay for their offers, and new buyers take
+// what is left. It then gives back tickets for the next waiting party, and refills the waiting list.
 func (s *soldOut) step(ctx context.Context) error {
 	if err := errors.Join(s.takeOffers(ctx), s.buyLeftovers(ctx)); err != nil {
 		return err
@@ -81,7 +82,8 @@ func (s *soldOut) step(ctx context.Context) error {
 	if err := s.giveBack(ctx, waiting); err != nil {
 		return err
 	}
-	// Nobody joins behind a visitor, because a smaller party would take the first of the seats that come back for them.
+	// While a human visitor waits, no simulated party joins. A smaller party behind the visitor would be offered the first seats that
+	// come back, before there are enough for the visitor.
 	if slices.ContainsFunc(waiting, func(e engine.WaitlistEntry) bool { return !isSimulated(e.HolderID) }) {
 		return nil
 	}

@@ -21,7 +21,8 @@ func (c *Cluster) Serving() *Endpoint { return c.serving.Load() }
 // Engine returns the engine of the node that clients use now.
 func (c *Cluster) Engine() *engine.Engine { return c.Serving().Engine }
 
-// PreferFollower sends new clients to a follower of a group if one is up, so that they stay connected when the leader is stopped.
+// PreferFollower sends new clients to a node that is up and does not lead the given Raft group, if there is one. Those clients then
+// stay connected when the leader is stopped.
 func (c *Cluster) PreferFollower(group int) {
 	c.faults.Lock()
 	defer c.faults.Unlock()
@@ -37,7 +38,8 @@ func (c *Cluster) PreferFollower(group int) {
 const retryEvery = 20 * time.Millisecond
 
 // Retry makes an idempotent call on the serving node, and repeats it after each outage until ctx ends, as a shop would. An attempt
-// that has begun is finished even then, so that the caller learns its result.
+// that has begun is finished even then, so that the caller learns its result. For that reason, the call gets node.Reachable instead of
+// ctx: a context that ends when the node is stopped or cut off.
 func Retry[T any](ctx context.Context, c *Cluster, call func(context.Context, *engine.Engine) (T, error)) (T, error) {
 	for {
 		node := c.Serving()

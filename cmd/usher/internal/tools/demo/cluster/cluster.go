@@ -210,7 +210,8 @@ type Status struct {
 	Leads bool
 }
 
-// Status returns the state of each node, and of its replica of a group.
+// Status returns the state of each node, and of its replica of a Raft group. A deposed leader may not have noticed the election yet,
+// so if several connected nodes claim to lead, only the one with the highest term counts.
 func (c *Cluster) Status(group int) []Status {
 	c.mu.Lock()
 	defer c.mu.Unlock()

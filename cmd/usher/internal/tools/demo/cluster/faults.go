@@ -43,7 +43,8 @@ func (c *Cluster) Cut(id string) error {
 	return nil
 }
 
-// takeDown gives a node the state Stopped or CutOff, and moves its clients to another node.
+// takeDown gives a node the state Stopped or CutOff, and moves its clients to another node. It saves the node's status for display
+// while the node is stopped. It then calls the endpoint's lose function, which cancels the clients' calls in flight.
 func (c *Cluster) takeDown(id string, to State) (*node, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
