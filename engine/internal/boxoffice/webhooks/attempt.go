@@ -19,13 +19,14 @@ import (
 func (d *delivery) attempt(ctx context.Context, permit Permit, feed Feed, change *inventory.FeedEntry) (item *Message, res sendResult, err error) {
 	entry := &Entry{feed, *change}
 	if d.to.isMail() {
-		// Send one message about a booking at a time. The locks are striped by the change's subject: its booking or, for a
-		// notification, About.
+		// Send one message about a booking at a time, so that a retry cannot race with the booking's next message. A fixed set of locks
+		// is shared. The lock is chosen by the booking's number or, for news of an event, by About, the number of what the news concerns.
 		bookingLock := &d.mail.sending[(change.Booking+change.About)%uint32(len(d.mail.sending))]
 		bookingLock.Lock()
 		defer bookingLock.Unlock()
 		item, err = d.outbox.Mail(ctx, entry)
 	} else {
+		// d.to.whole is the scope of events that the receiver's messages may describe.
 		item, err = d.outbox.Message(ctx, entry, d.to.whole)
 	}
 	if err != nil || item == nil {
@@ -59,6 +60,8 @@ func (d *delivery) send(ctx context.Context, permit Permit, item *Message) (res 
 	res.err = err
 
 	// Work out whether the message itself may be at fault.
+	// Refuses means a 4xx status that a retry would get again, and Fails an error such as 5xx. Without a response, the message is suspect
+	// unless the connection itself could not be made.
 	var response *AnswerError
 	var rejected *mail.RejectedError
 	switch {

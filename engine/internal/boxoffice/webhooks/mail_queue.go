@@ -14,13 +14,12 @@ import (
 // This file has the queue that sends the mail for a group's feed of changes. Mail is not sent in the order of the feed. The queue
 // reads ahead, makes a "letter" of each change, and sends in rounds, in which venues take turns and urgent messages come first.
 //
-// The "position", up to which all mail is settled, follows in the feed's order, and dead-letters the rejected letters that it reaches.
-// Only the position is in the log: the next leader builds the queue again from there.
+// The "position" is the sequence number (Seq) of the feed up to which all mail is settled. A letter is settled once it was sent, needs no
+// message, or was "dead-lettered", which means listed in the log as failed. The position advances in the feed's order, and dead-letters
+// the rejected letters that it reaches. Only the position is in the log: the next leader builds the queue again from there.
 //
-// The queue belongs to a delivery, d, whose field at is the position, as a sequence number (Seq) of the feed. d.probed holds the
-// changes that were accepted ahead of the position. To "dead-letter" a letter is to list it in the log as failed. The queue "stalls"
-// when the first letter was rejected but cannot be dead-lettered yet. While the mail server is down, the gate lets only one message
-// through at a time: no rounds run, and the first letter is "tried alone".
+// The queue belongs to a delivery, d, whose field at is the position. d.probed holds the changes that were accepted ahead of the
+// position.
 
 const (
 	// mailAtOnce is how many messages of one group are sent at a time.
@@ -72,6 +71,8 @@ func (q *mailQueue) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		changed := d.changed()
 		more := q.readFeed()
+		// The queue "stalls" when its first letter was rejected but cannot be dead-lettered yet. It then retries the failed letters with
+		// backoff.
 		q.retryStalled()
 		sends := q.turns.Len() > 0
 		q.sendRound(ctx)
@@ -152,6 +153,7 @@ func (q *mailQueue) advance(ctx context.Context) (busy bool) {
 			}
 		}
 		busy = true
+		// Mail about offers, admissions and renewals is in no booking's mail log, so a new leader would send it again.
 		mustStore = mustStore || isUnlogged(l.Kind)
 		q.dropFirst()
 	}
@@ -206,8 +208,9 @@ func (q *mailQueue) settleFirst(ctx context.Context) (settled, tried bool) {
 	return q.tryAlone(ctx, l), true
 }
 
-// tryAlone tries the first letter once, as a webhook's message is tried. That waits while the server is down, and finds out
-// whether the letter itself makes it fail. It reports whether the letter is settled.
+// tryAlone tries the first letter once, outside the rounds, and reports whether the letter is settled. While the mail server is down, no
+// rounds run, because the server's gate lets only one message through at a time. The attempt waits at that gate, and finds out whether
+// the letter itself causes the failure.
 func (q *mailQueue) tryAlone(ctx context.Context, l *letter) bool {
 	if q.first == nil {
 		q.first = &outgoing{d: q.d, feed: q.feed, change: &l.FeedEntry}

@@ -103,6 +103,7 @@ func (r *round) record(l *letter, item *Message, res *sendResult, unreadable err
 		l.attempts++
 	}
 	switch {
+	// The change needs no message, or the server has accepted the message.
 	case unreadable == nil && item == nil, res.accepted:
 		r.q.finish(l)
 	case res.refused:

@@ -60,6 +60,7 @@ func (s *stall) backOff(now time.Duration) {
 func (q *mailQueue) deadLetterOrStall(ctx context.Context, l *letter) bool {
 	d := q.d
 	rejected := l.rejection
+	// noRoom keeps a dead-lettering that has failed from being repeated before the next retry is due.
 	if !q.mustWait(l) && !q.stall.noRoom {
 		if d.deadLetter(ctx, &rejected.item, &outgoing{change: &l.FeedEntry}, &rejected.result) {
 			return true

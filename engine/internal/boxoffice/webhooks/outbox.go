@@ -21,22 +21,21 @@ import (
 
 // This file holds the Outbox, which delivers the feeds of all Raft groups to "receivers": shops' webhooks, and the mail server.
 //
-// A group's feed lists its bookings in the order of their last change (shard/feed.go). For each
-// receiver and group there is one delivery at a time, in the feed's order, on the node that leads
-// the group. All deliveries to one receiver share its gate. While the receiver is down, only one of
-// them tries at a time. This does not delay other receivers.
+// A group's feed lists its bookings in the order of their last change (shard/feed.go). A "delivery" sends one group's feed to one
+// receiver, in order, and runs on the node that leads the group. All deliveries to one receiver share its gate, which lets only one of
+// them try at a time while the receiver is down. This does not delay other receivers.
 //
-// A receiver's position is stored in the group's log, but not after every delivery. After a failover or a crash some
-// messages are therefore sent again, and receivers recognize them by their ids. A new leader always continues from the
-// position in the log. A message that is rejected permanently is dead-lettered in the log, until operators have it sent
+// A receiver's "position" says how far it has been sent a feed. The group's log stores the position under the receiver's "subscriber" id,
+// but not after every message. After a failover or a crash some messages are therefore sent again, and receivers recognize them by their
+// ids. A message that is rejected permanently is "dead-lettered": it is listed in the log and skipped, until operators have it sent
 // again.
 //
 // A hook that is no longer configured keeps its position in the logs. If it comes back, it
 // continues from there, and the nodes need not get a new hook at the same moment. If a log has no
 // room for another hook, the leader deletes those that it is not configured with.
 //
-// The webhooks of venues come from the directory (venues.go), and are delivered in the same way. A
-// fanout for each group wakes only those that have work. The mail server is one more receiver (mail.go).
+// Venues can also register webhooks, which the directory (Raft group 0) stores (venues.go). They are delivered in the same way, except
+// that one goroutine for each group, the fanout, wakes only those that have work. The mail server is one more receiver (mail.go).
 
 // Config holds what an Outbox needs.
 type Config struct {
@@ -118,6 +117,7 @@ func (o *Outbox) Start(term *jobs.Runner, g *raftfsm.Group) {
 	o.startMail(term, g.No())
 	f := &fanout{outbox: o, term: term, group: g, running: map[*receiver]runningDelivery{}}
 	term.Go(func() { f.run(term.Context()) })
+	// Now and then, remove the positions of deleted webhooks from the group's log.
 	term.Poll(forgetInterval, func() time.Duration {
 		o.forgetDeleted(term.Context(), g.No())
 		return jobs.Never

@@ -28,6 +28,7 @@ var unread = Position{Era: math.MaxUint64}
 
 // encrypt returns the position for a reader that must not learn its Seq.
 func (p Position) encrypt(key *shard.FeedKey) Position {
+	// A position from before the feed got its encryption key stays as it is.
 	if !key.Covers(p.Seq) {
 		return p
 	}

@@ -30,8 +30,9 @@ type receiver struct {
 	gate   *Gate        // holds messages back while the receiver is down
 	counts resultCounters
 
-	// These fields select its changes. A booking can cover several events: the feed lists it under its first event, which must be in
-	// the scope first, and its message is made for the scope whole.
+	// These fields select the receiver's changes. first and whole are scopes, or sets of events. The feed lists a booking over several
+	// events under its first event, and the receiver gets the change only if that event is in first. The message may then describe the
+	// events in whole, which can include further venues.
 	subscription
 	first, whole *access.Identity
 

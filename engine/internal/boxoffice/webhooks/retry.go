@@ -67,6 +67,7 @@ func (out *outgoing) try(ctx context.Context) {
 	// receiver therefore gets each booking only once, in its present state.
 	item, got, err := d.attempt(ctx, permit, out.feed, out.change)
 	switch {
+	// The message could not be composed. Mail is dead-lettered if that failure is unlikely to clear soon. Anything else is retried.
 	case err != nil && out.setUnreadableMailAside(ctx, err):
 		out.result = resultDeadLettered
 	case err != nil:
@@ -115,8 +116,11 @@ func (out *outgoing) fail(ctx context.Context, item *Message, acceptedBefore uin
 	}
 }
 
-// mustDeadLetter reports whether to dead-letter the change: the receiver has rejected it for long, or fails on it but
-// accepts others. Nothing is dead-lettered while the receiver is down.
+// mustDeadLetter reports whether to dead-letter the change. Nothing is dead-lettered while the receiver is down.
+//
+// An explicit refusal is enough once it has lasted for setAsideAfter, or at once if the receiver has lately refused only certain messages
+// (refusesSome). A failure that the message may merely have caused (suspect), such as a 5xx status, needs more evidence: the change must
+// have blocked the others for long, and failed enoughTries times, while the receiver has accepted another message.
 func (out *outgoing) mustDeadLetter(res *sendResult) bool {
 	switch {
 	case out.setAsideAfter < 0:
