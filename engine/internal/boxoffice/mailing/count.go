@@ -15,14 +15,15 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file limits the mail that visitors can cause without paying, such as sign-in codes and free tickets, so that nobody can use
-// Usher to flood a mailbox. Messages are counted in the log, per "network" (an IPv4 address or an IPv6 prefix) and per recipient. A
-// guest's records carry a "mark" that identifies the guest's network. shard/boxoffice/mail_counts.go keeps the counts.
+// This file limits the mail that visitors can cause without paying, such as sign-in codes and free tickets, so that nobody can use Usher
+// to flood a mailbox. Messages are counted in the log, per "network" (an IPv4 address or an IPv6 prefix) and per recipient.
+// shard/boxoffice/mail_counts.go keeps the counts.
 
 // CountRequest counts a code or a link that a visitor at an IP address asks for. The error is guest.ErrNetworkLimit, or the error of
 // ctx.
 func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) error {
 	set := s.Catalog.Replicas
+	// Nothing is counted if the address is unknown, or while some node runs a release that cannot count by network.
 	if !guest.NetworkOf(from).IsValid() || !set.Supports(network.Since) {
 		return nil
 	}
@@ -36,8 +37,8 @@ func (s *Service) CountRequest(ctx context.Context, from netip.Addr, to string) 
 // smtpTryLater is the SMTP reply code with which Usher itself defers a message, so that it is retried.
 const smtpTryLater = 450
 
-// sendCounted sends a message that the guest with a mark has caused. Past a limit the message is deferred, so a real buyer gets it late
-// and does not lose it.
+// sendCounted sends a message that a guest, a buyer without an account, has caused. by is the "mark" that the guest's records carry to
+// identify the guest's network. Past a limit the message is deferred, so a real buyer gets it late and does not lose it.
 func (s *Service) sendCounted(ctx context.Context, m *mail.Message, by network.Mark) error {
 	err := s.count(ctx, by.Network(), m.To, m.ID)
 	if errors.Is(err, network.ErrMail) {
@@ -49,8 +50,9 @@ func (s *Service) sendCounted(ctx context.Context, m *mail.Message, by network.M
 	return s.send(ctx, m)
 }
 
-// count counts a message against a network, unless that is unknown. A group that is halted or has no quorum must not stop the mail of
-// the others, so the message then goes uncounted.
+// count counts a message against a network, unless the network is unknown. The count is stored in one Raft group. If that group is halted
+// or has no quorum, the message goes uncounted, so that the failure does not stop the mail of other groups. The only errors are therefore
+// network.ErrMail, for a limit that is reached, and the error of ctx.
 func (s *Service) count(ctx context.Context, id network.ID, to, messageID string) error {
 	if id == 0 {
 		return nil
@@ -60,6 +62,7 @@ func (s *Service) count(ctx context.Context, id network.ID, to, messageID string
 	if err != nil {
 		return ctx.Err()
 	}
+	// The log stores only a keyed hash of the mailbox.
 	recipient := guests.Person(secret, mail.Mailbox(to))
 	group := 1 + int(id)%(set.Groups()-1) // one Raft group counts all mail of a network; group 0, the directory, counts none
 	_, err = set.Commit(ctx, group, &boxoffice.CountMail{

@@ -47,7 +47,8 @@ type directMessage struct {
 }
 
 // Post sends a message in the background, so that neither the response nor its delay tells whether there was one to send. Venues take
-// turns, and links for staff have the empty venue. The error is mail.ErrOff or outcome.ErrOverload.
+// turns, so that one venue cannot delay the others. For a link that is sent to staff, venue is empty. The error is mail.ErrOff or
+// outcome.ErrOverload.
 func (s *Service) Post(venue string, compose Compose) error {
 	if s.Send == nil {
 		return mail.ErrOff
@@ -128,6 +129,7 @@ func (s *Service) OrderLinks(ctx context.Context, q mail.OrderSearch, found []re
 			return nil, err
 		}
 		// The search may ignore more than letter case, and links must go only to the address of their order.
+		// Skip a booking whose buyer gets no mail, whose events are all over, or that has no tickets left. Compare the addresses too.
 		if b == nil || b.over || b.content.Tickets == 0 || b.content.Address != addressHash(b.order.BookingID, q.Email) {
 			continue
 		}

@@ -63,8 +63,9 @@ type booking struct {
 // are reissued.
 func (b *booking) linkSubject() string { return guests.OrderSubject(b.stored.Email, b.reissues) }
 
-// isFollowed reports whether the buyer of booking n gets mail. Besides the buyers whom the event's settings select, that includes
-// anybody who has had mail before or has renewed a season ticket, unless the event sends no mail at all.
+// isFollowed reports whether the buyer of booking n gets mail. The record must be the one that callers see as the booking, and its order
+// must have an address. Any one of these reasons is then enough: staff have asked for a message; the event's settings select the buyer
+// (getsMail); or the buyer has had mail before or has renewed a season ticket, unless the event sends no mail at all.
 func isFollowed(v txn.View, n uint32) bool {
 	if !v.Seats().BookingIsShown(v.No, n) || v.Office.Order(v.No, n).Email == "" {
 		return false
@@ -112,6 +113,7 @@ func (s *Service) read(ctx context.Context, ref records.Ref, signed bool) (_ *bo
 	}
 	b.content = contentOf(&b.order, b.stored.Email, b.log.Resends)
 	b.order.Sequence = int(b.log.Accepted)
+	// So far, b.over describes only the first event. The booking is over only if its other events have ended too.
 	b.over = b.over && !slices.ContainsFunc(b.order.Events, func(ev mail.Event) bool { return s.Wall().Before(ev.StartsAt.Add(settings.EndsAfter)) })
 	b.compareNights(s.Wall())
 	return b, nil
@@ -140,8 +142,9 @@ func (s *Service) readOrder(ctx context.Context, b *booking, signed bool) error 
 	}
 }
 
-// firstKind returns the kind of the first message about booking n. Nothing says what the buyer of an imported booking was told,
-// so it looks for signs of a change since the import.
+// firstKind returns the kind of the first message about booking n. A booking that Usher has sold begins with its tickets. Nothing records
+// what the buyer of an imported booking was told, so firstKind looks for a change since the import: seats that were cancelled ("trimmed")
+// or moved, or an event whose date no longer matches its id. Without such a change, no message is needed.
 func firstKind(v txn.View, n uint32) mail.Kind {
 	switch b := v.Inventory().Booking(n); {
 	case !v.Office.Order(v.No, n).Imported:
@@ -217,8 +220,9 @@ func (b *booking) wasRejected() bool {
 	return last != nil && last.Content == b.content
 }
 
-// floods reports whether the last day has filled the mail log, and staff have not asked for this message. A buyer can change an
-// order without end by returning a ticket and taking it back, and may have typed a stranger's address. now is log time.
+// floods reports whether a booking has caused too much mail: its mail log is full of messages from the last 24 hours, and staff have not
+// asked for this message. The limit exists because a buyer can change an order without end by returning a ticket and taking it back, and
+// may have typed a stranger's address. now is the time of the Raft log, in unix ms.
 func (b *booking) floods(now int64) bool {
 	told, _ := b.log.Told()
 	isFilledToday := len(b.log.Mails) == boxoffice.MaxMailLog && now-b.log.Mails[0].At < (24*time.Hour).Milliseconds()
@@ -243,6 +247,9 @@ func (b *booking) onlyZoneChanged() bool {
 }
 
 // kindOfChange returns the kind that follows from the hashes of the tickets and of the instants at which the events start.
+// If several things have changed, the first case that applies wins. The loss of all tickets comes first. A buyer who has had no message
+// gets the booking's first kind, and a new address gets the tickets. If both tickets and dates differ and an event is cancelled, the
+// cancellation is taken to be the cause. If nothing differs, staff have asked to resend the tickets.
 func (b *booking) kindOfChange() mail.Kind {
 	current := b.content
 	told, wasToldBefore := b.log.Told()

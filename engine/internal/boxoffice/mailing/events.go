@@ -22,12 +22,11 @@ import (
 	"github.com/usherhq/usher/shard/network"
 )
 
-// This file writes the mail that follows from news of an event in the feed: an offer from the waiting list, a turn in a ballot, or a
-// renewal of a season ticket. Other news, such as a postponement, can concern every booking, so queueAffected puts those bookings back
-// into the feed. A "mark" identifies a guest's network, against which unpaid mail is counted.
+// This file writes the mail that follows from news of an event in the "feed", the ordered list of the changes of bookings and events.
+// Three kinds of news go to one person: an offer from the waiting list, a turn in a ballot, and a renewal of a season ticket. The feed
+// entry's field About then holds the number of the offer's party, the admission or the renewal.
 //
-// The "feed" lists each change of a booking or an event in order, and an entry's About is the number of what it concerns. A "bundle"
-// is a booking over several events.
+// Other news, such as a postponement, can concern every booking, so queueAffected puts those bookings back into the feed.
 
 // DescribeEvent returns an event in the form in which messages show it, without tickets.
 func DescribeEvent(ctx context.Context, ref *catalog.Event) (ev mail.Event, err error) {
@@ -55,7 +54,8 @@ func AboutEvent(ctx context.Context, ref *catalog.Event, kind mail.Kind) (*mail.
 	return m, err
 }
 
-// offer returns the message for a party of a waiting list, or nil if its offer has ended or it gets no mail.
+// offer returns the message for a party, which is one entry of a waiting list. It returns nil if the party's offer has ended, or if the
+// party gets no mail.
 func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks.Entry) (*webhooks.Message, error) {
 	var party boxoffice.Party
 	open := false
@@ -71,6 +71,7 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks
 	m.ExpiresAt = time.UnixMilli(party.Expires).In(m.Event.StartsAt.Location())
 	m.Quantity = int(party.Wish.Quantity)
 	m.TypesDropped = party.TypesLost
+	// Only a guest, a buyer without an account, needs a link. The link contains the public id of the party.
 	if err == nil && guests.IsHolder(party.Holder) { // a shop's buyer signs in at the shop
 		ciphers := ref.Ciphers.At(party.FirstHold, party.Salt)
 		m.Link, err = s.Link(ctx, ciphers.ID(publicid.Party, ref.Group, ref.No, party.Number), m.To)
@@ -81,7 +82,8 @@ func (s *Service) offer(ctx context.Context, ref *catalog.Event, entry *webhooks
 	return s.unlogged(entry, m, party.Mark), nil
 }
 
-// Turn is the admission of a queue ticket with a contact.
+// Turn is a waiting room's admission of a buyer who has left an address. In a ballot, buyers have an hour or more to use their admission,
+// so they are told by mail.
 type Turn struct {
 	Ticket, Holder string
 	Mark           network.Mark
@@ -120,7 +122,8 @@ func (s *Service) renewal(ctx context.Context, ref *catalog.Event, f *webhooks.E
 	return s.unlogged(f, m, noGuest), nil
 }
 
-// unlogged prepares a message that belongs to no booking's mail log. by is the mark of the guest who has asked for it, or 0.
+// unlogged prepares a message that is not about a booking, so that no booking's mail log records it. Mail that a guest causes without
+// paying is limited for each IP network. by is the "mark" that identifies that network, or 0 if no guest has asked for the message.
 func (s *Service) unlogged(f *webhooks.Entry, m *mail.Message, by network.Mark) *webhooks.Message {
 	m.ID = strings.ReplaceAll(f.ID(), "_", "")
 	return &webhooks.Message{ID: f.ID(), Type: string(m.Kind), Event: m.Event.EventID, SendMail: func(ctx context.Context) error { return s.sendCounted(ctx, m, by) }}
@@ -134,7 +137,8 @@ func (s *Service) queueAffected(ctx context.Context, ref *catalog.Event, seq uin
 		if err := txn.Local(ctx, ref, func(v txn.View) error {
 			e := v.Inventory()
 			for end := min(n+boxoffice.MaxQueuedMail-1, e.Bookings()); n <= end; n++ {
-				// A booking with a later change gets its turn anyway. The order of a bundle may be with another event.
+				// A booking that has changed after seq is later in the feed already, and needs no new entry. isFollowed checks that the
+				// buyer gets mail. A booking over several events (a bundle) is always kept, because another event may store its order.
 				if b := e.Booking(n); b.State == inventory.BookingBooked && (b.Bundle != 0 || b.Seq < seq && isFollowed(v, n)) {
 					candidates = append(candidates, n)
 				}

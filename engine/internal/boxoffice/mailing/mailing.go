@@ -30,9 +30,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file turns entries of the feed into mail. The feed lists each change of a booking, and each piece of "news" about an event,
-// such as a postponement or an offer from the waiting list. A booking over several events has a "part" in each, and its order is
-// stored with the first. The kind "baseline" records a booking's state in its mail log without sending a message.
+// This file turns entries of the feed into mail. The feed lists each change of a booking, and each piece of "news" about an event, such
+// as a postponement or an offer from the waiting list.
 
 const (
 	sendTimeout = 10 * time.Minute   // with the wait for a connection: a message that is cut off may arrive twice
@@ -66,6 +65,7 @@ func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks
 	// Most entries need no mail. Rule them out under one lock, without waiting for the leader.
 	relevant := false
 	laterPart := false
+	// Pin loads an evicted event and keeps it in memory, so that it is not parsed under the lock.
 	defer s.Catalog.Replicas.Reader(entry.Group).Pin(entry.Event)()
 	if err := s.Catalog.Replicas.Reader(entry.Group).ViewOffice(func(o *boxoffice.Office) {
 		switch seats := o.Seats(); {
@@ -75,8 +75,9 @@ func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks
 			relevant = true
 		case seats.BookingIsShown(entry.Event, entry.Booking):
 			relevant = o.Order(entry.Event, entry.Booking).Email != ""
-		// A later part of a multi-event booking. Its first record is in the feed too, unless another group has reissued or checked in
-		// its tickets.
+		// A booking over several events has a record, or "part", in each, and only the first part is shown and stores the order. A change
+		// of a later part normally puts the first part into the feed too. The exceptions are tickets that another Raft group has reissued
+		// or checked in, so only those changes need attention here.
 		default:
 			laterPart = seats.Event(entry.Event).Booking(entry.Booking).Bundle != 0
 			relevant = laterPart && (entry.Kind == inventory.ChangeDetails || entry.Kind == inventory.ChangeCheckedIn)
@@ -108,7 +109,8 @@ func (s *Service) Message(ctx context.Context, entry *webhooks.Entry) (*webhooks
 	return s.aboutBooking(ctx, records.Ref{Event: ref, Number: entry.Booking}, entry)
 }
 
-// getsMail reports whether an event's settings give a holder mail.
+// getsMail reports whether an event's settings give mail to a holder, the owner of a hold or a booking. Unless the settings say everyone
+// or nobody, only guests get mail. Guests are the buyers without an account at a shop.
 func getsMail(ref *catalog.Event, holder string) bool {
 	to := ref.Settings.MailTo
 	return to == eventspec.MailToEveryone || to != eventspec.MailToNobody && guests.IsHolder(holder)
@@ -124,6 +126,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 		return nil, err
 	}
 	kind := b.kind()
+	// The kind "baseline" records the booking's state in its mail log without sending a message.
 	if kind == baseline {
 		return nil, s.note(ctx, b, kind, accepted)
 	}
@@ -140,6 +143,7 @@ func (s *Service) aboutBooking(ctx context.Context, ref records.Ref, entry *webh
 
 	// The outbox calls SendMail, which records the server's acceptance or rejection in the mail log.
 	return &webhooks.Message{ID: entry.ID(), Type: string(kind), Event: ref.Event.ID, Booking: b.order.BookingID, SendMail: func(ctx context.Context) error {
+		// Defer the message if the booking's changes have filled its mail log within a day.
 		if kind == mail.OrderChanged && b.floods(s.Catalog.Replicas.Reader(entry.Group).Now()) {
 			return &mail.RejectedError{Code: smtpTryLater, Reason: "Usher defers it, because its booking has changed too often today"}
 		}
@@ -189,7 +193,8 @@ func (s *Service) note(ctx context.Context, b *booking, kind mail.Kind, reply in
 	}
 }
 
-// Link returns the token that opens id for an address.
+// Link returns the signed token for a link in a message. id names what the link opens, such as a booking. The signature covers the
+// recipient's address, so the link stops working when that address changes.
 func (s *Service) Link(ctx context.Context, id, email string) (string, error) {
 	secret, err := guests.EnsureSecret(ctx, s.Catalog.Replicas, s.Wall())
 	if err != nil {

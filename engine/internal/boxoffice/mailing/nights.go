@@ -59,9 +59,10 @@ func stampOf(v txn.View) uint32 {
 }
 
 // knowsNight reports whether an event is unchanged since the last message about its booking record n. That avoids reading each season
-// ticket with all its nights whenever a price changes. The mail log is stored with the booking's first record, which at locates, and
-// at.Index is the index of this night.
+// ticket with all its nights whenever a price changes. It returns false for a booking with fewer than two logged nights.
 func knowsNight(ctx context.Context, ref *catalog.Event, n uint32) bool {
+	// The mail log is stored with the booking's first record, which at.Event and at.Booking locate. at.Index is the index of this night
+	// in the booking.
 	at, err := txn.Get(ctx, ref, func(v txn.View) (shard.Night, error) { return v.Seats().NightOf(v.No, n), nil })
 	if err != nil {
 		return false // the read of the booking reports it
@@ -127,6 +128,8 @@ func (n *nightNews) kind(hasTickets bool) mail.Kind {
 // Once a night is over, only its cancellation is news.
 func (b *booking) compareNights(now time.Time) {
 	told, _ := b.log.Told()
+	// Leave b.news nil, so that the booking is treated as a whole, if there are no nights to compare, or if a new address or a request to
+	// resend calls for all tickets.
 	if len(b.nights) < 2 || len(b.log.Nights) == 0 || told.Address != b.content.Address || told.Resends != b.content.Resends {
 		return
 	}
@@ -138,6 +141,8 @@ func (b *booking) compareNights(now time.Time) {
 			logged = b.log.Nights[i]
 		}
 		ev := &b.order.Events[i]
+		// A night has no news if its hashes are the same, or if it is over and still has tickets. New passes concern every night, so no
+		// night is marked as Unchanged then.
 		switch over := now.After(ev.StartsAt.Add(settings.EndsAfter)); {
 		case current.Tickets == logged.Tickets && current.Date == logged.Date, over && current.Tickets != 0:
 			ev.Unchanged = !newPasses

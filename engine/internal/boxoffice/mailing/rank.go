@@ -26,6 +26,8 @@ func (s *Service) Rank(o *boxoffice.Office, entry *inventory.FeedEntry) webhooks
 	log := o.MailLog(entry.Event, entry.Booking)
 	order := o.Order(entry.Event, entry.Booking)
 	told, wasToldBefore := log.Told()
+	// The buyer is waiting for tickets if no message was sent yet, if staff have asked to resend them, or if the address was corrected.
+	// The buyer of an imported booking already has tickets from the earlier system.
 	staffResent := log.Resends > told.Resends
 	wasRequested := staffResent || wasToldBefore && entry.Kind == inventory.ChangeDetails && s.hasOtherAddress(o, entry, told.Address)
 	needsFirstMail := !wasToldBefore && !order.Imported
@@ -33,6 +35,7 @@ func (s *Service) Rank(o *boxoffice.Office, entry *inventory.FeedEntry) webhooks
 	switch {
 	case lacksTickets && record.Amount > 0:
 		return webhooks.RankPaid
+	// A mere change of details may be news of the event, so it counts as bulk mail unless the buyer lacks tickets.
 	case lacksTickets || entry.Kind != inventory.ChangeDetails:
 		return webhooks.RankOrder
 	}

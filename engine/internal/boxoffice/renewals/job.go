@@ -21,8 +21,7 @@ import (
 // package, which is a set of events ("nights") sold together. Each time that staff start it is a "round". The group's leader holds
 // seats for a few subscribers per command, until the log shows every subscriber as settled.
 //
-// A subscriber is "settled" once a round has nothing more to do for them. A place's "code" is its number in one night's chart, or a
-// standing area's number packed with a quantity.
+// A subscriber is "settled" once a round has nothing more to do for them.
 
 const (
 	pollInterval = 250 * time.Millisecond
@@ -74,6 +73,7 @@ func (r *round) run(ctx context.Context) error {
 	ctx = replicas.OneRead(replicas.WithLevel(ctx, replicas.Linearizable))
 	end := &boxoffice.Renew{Status: boxoffice.CampaignDone}
 	switch err := r.holdAll(ctx); {
+	// A package is incomplete while it is being saved, so the round is retried until its deadline.
 	case errors.Is(err, catalog.ErrPackageIncomplete) && r.now() < r.Deadline:
 		return err
 	case errors.Is(err, errStopped), errors.Is(err, inventory.ErrNotOnSale), errors.Is(err, shard.ErrUnknownEvent), errors.Is(err, catalog.ErrUnknownPackage):
@@ -194,6 +194,7 @@ func (r *round) plan(ctx context.Context, pkg *catalog.Package, sub *Subscriber)
 
 // resolve looks one of last season's places up in the chart of each night. It sets a Reason if a night lacks the place, or if the
 // package does not sell it.
+// The result has one "code" for each night: the seat's number in that night's chart, or a standing area's number packed with a quantity.
 func resolve(pkg *catalog.Package, had place) (wanted boxoffice.WantedPlace) {
 	wanted.ID, wanted.InArea = had.id, had.inArea
 	for _, ref := range pkg.Nights {
@@ -230,6 +231,7 @@ func offersType(p *catalog.Package, name string, now int64) bool {
 		_, known := ref.Settings.TicketTypes[name]
 		limits := ref.Prices.TypeLimits
 		i := limits.Index(name)
+		// A type without limits (i < 0) is always on sale.
 		return !known || i >= 0 && !limits[i].OnSale(max(now, limits[i].From))
 	})
 }

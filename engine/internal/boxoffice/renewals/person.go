@@ -38,6 +38,7 @@ func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscripti
 		}
 		p.Order = v.Office.Order(v.No, p.Number).Order
 		p.Holder = b.Holder
+		// An erasure of the buyer's data replaces the holder id with a pseudonym.
 		_, p.Erased = group.PseudonymOf([]byte(p.Holder))
 		return nil
 	})
@@ -47,9 +48,9 @@ func PersonOf(ctx context.Context, c *catalog.Catalog, from boxoffice.Subscripti
 // LinkSubject returns what the person's link depends on, so that it stops working when the address is corrected or erased.
 func (p *Person) LinkSubject() string { return p.Holder + "\x00" + p.Email }
 
-// Complete gives the order of a renewed booking the person's name, address and language, where the order has none. An order with
-// another address gets nothing: it may be somebody else's, and an erasure of the person would not find it. The result is
-// false if the order cannot have got anything.
+// Complete fills in the name, address and language that the order of a renewed booking lacks, from the person's details. It changes
+// nothing and returns false in two cases: the person's data was erased, or the order has another address. Such an order may be somebody
+// else's, and an erasure of the person would not find the details that were copied to it.
 func (p *Person) Complete(o *boxoffice.Order) bool {
 	otherAddress := o.Email != "" && p.Email != "" && mail.Mailbox(o.Email) != mail.Mailbox(p.Email)
 	if p.Erased || otherAddress {

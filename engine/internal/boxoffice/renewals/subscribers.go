@@ -19,9 +19,7 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file finds last season's subscribers, and the places that they had on each night. A "night" is one event of the season. A
-// booking over several events is a "bundle", with a record, or "part", in each. Its "home" is the Raft group that coordinates it. A
-// Home or a Group of 0 means the group that is being read.
+// This file finds last season's subscribers, and the places that they had on each night. A "night" is one event of the season.
 
 // scanAtOnce is how many of last season's bookings are read under one lock. That takes about a millisecond.
 const scanAtOnce = 256
@@ -72,6 +70,7 @@ func (s *Season) Subscribers(ctx context.Context) (all []*Subscriber, _ error) {
 		for n, more := uint32(1), true; more; {
 			// Yield between batches. While the garbage collector uses another core, each step of a sale could otherwise wait a whole
 			// time slice for this loop.
+			// replicas.Use, below, likewise lets the server's other calls have their turn.
 			runtime.Gosched()
 			if err := cmp.Or(txn.Local(ctx, ref, func(v txn.View) (err error) {
 				last := v.Inventory().Bookings()
@@ -116,7 +115,11 @@ func isResale(listings []boxoffice.Listing, index int, place uint32) bool {
 	})
 }
 
-// firstRecord returns the first record that a booking has in this group, and whether the booking is a subscriber's.
+// firstRecord returns the first record that booking n has in this Raft group, and whether the booking is a subscriber's. A booking over
+// several events is a "bundle", with a record, or "part", in each.
+//
+// If the season names a package, a subscriber's booking is one that was sold in that package. Otherwise it is any booking over several
+// events that includes s.From. Nights that exchanges have added do not count (AsSold).
 func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 	b := v.Seats().BundleOf(v.No, n).AsSold()
 	first = shard.Part{Event: v.No, Booking: n}
@@ -130,6 +133,7 @@ func (s *Season) firstRecord(v txn.View, n uint32) (first shard.Part, ok bool) {
 		sold := v.Office.PriceTerms(v.No, v.Office.SoldAs(v.No, n)).Package
 		return first, sold != nil && sold.Name == s.Package
 	}
+	// Home is not 0 if the bundle's first event is in another group. A part's Group is 0 if the part is in this group.
 	hasOtherEvents := len(b.Parts) > 1 || b.Home != 0
 	return first, hasOtherEvents && slices.ContainsFunc(b.Parts, func(p shard.Part) bool { return p.Group == 0 && p.Event == s.From.No })
 }

@@ -83,7 +83,8 @@ func Resume(v txn.View, cursor string) (*Round, error) {
 		}
 	}
 
-	// Fix where the next round will begin: at the start of this round, and again if this node lags behind the previous one.
+	// Set Until, where the next round will begin, to the event's last change. That is done on a round's first page. It is done again if
+	// this node lags behind the node that served an earlier page, because the changes that this node lacks would otherwise be skipped.
 	if round.at.Booking == 0 || v.Seats().FeedEnd() < round.at.Until {
 		round.at.Until = 0
 		for n := range v.Inventory().Bookings() {
@@ -131,6 +132,7 @@ func (p *Round) wants(v txn.View, n uint32) bool {
 	if !p.at.First {
 		changed = lastChange(v, n, p.at.Since) > p.at.Since
 	}
+	// The surcharge for moving a booking to other seats is stored as a booking record of its own, which PaidFor recognizes.
 	return changed && v.Seats().PaidFor(v.No, n) == 0 // the payment for a move has no tickets
 }
 

@@ -18,8 +18,8 @@ import (
 // of a series, which were sold together as a named package or as a span, such as a hotel stay. The parameter first is the first event
 // of the pass's booking.
 
-// NightAt returns the event that a result of FindPass is scanned for. Without an eventID, that is the only event in the caller's
-// scope, or else the booking's night at the time of the scan.
+// NightAt returns the event for which a pass is scanned at a time. pass is a result of FindPass. If eventID is empty and the caller is
+// limited to one event, that event is meant. If eventID is empty otherwise, the booking's night at the time of the scan is meant.
 func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, eventID string, at time.Time) (*catalog.Event, error) {
 	if caller := first.Catalog.Identity(ctx); eventID == "" && caller.Limited() && len(caller.Events) == 1 {
 		eventID = caller.Events[0]
@@ -35,7 +35,8 @@ func NightAt(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef
 }
 
 // nightOfDay returns the night of a pass that takes place at the time of a scan. It does not guess between two nights, since a wrong
-// guess would use up the other night's ticket. A night that a stay has given up counts only if there is no other.
+// guess would use up the other night's ticket. A span can give up single nights, as when a stay is shortened. Such a night is returned
+// only if no other night fits.
 func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.TicketRef, at time.Time) (found *catalog.Event, _ error) {
 	day := func(offset int) string { return first.Settings.Local(at).AddDate(0, 0, offset).Format(time.DateOnly) }
 	near, err := first.Catalog.List(catalog.Filter{Series: first.Settings.Series, From: day(-1), To: day(1)})
@@ -55,6 +56,8 @@ func nightOfDay(ctx context.Context, first *catalog.Event, pass boxoffice.Ticket
 		if err == nil && isDayOf(night, at) {
 			err = txn.Read(ctx, night, func(v txn.View) error {
 				booking, err := recordOfPass(v, pass)
+				// The pass covers a night that was sold in the package or span, or that a change of the stay has added (OnPasses). End is
+				// not 0 once the night has left the booking.
 				included = booking != 0 && (saleTerms(v, booking).Package != nil || len(v.Office.OnPasses(v.No, booking)) > 0)
 				isGivenUp = included && !saleTerms(v, booking).Package.IsNamed() && v.Seats().NightOf(v.No, booking).End != 0
 				return err

@@ -208,6 +208,8 @@ func (n *Night) Issue() (issue uint32) {
 func (n *Night) Ticket(p boxoffice.Pass) *boxoffice.Ticket { return &n.List[n.Indexes[p.Position]] }
 
 // Refusal returns why a pass does not admit to the night, as one of the Pass constants. It returns "" if the pass admits.
+// A newer issue revokes the pass in one of two ways. If it is an issue of passes, the booking's passes were replaced. Otherwise only this
+// night's ticket was reissued, which matters only while that ticket is still valid.
 func (n *Night) Refusal(p boxoffice.Pass) string {
 	switch t := n.Ticket(p); {
 	case n.v.Inventory().Booking(n.booking).State != inventory.BookingBooked, n.v.Office.IsCancelled(n.v.No):

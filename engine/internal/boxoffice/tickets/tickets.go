@@ -76,6 +76,7 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 		}
 	}
 	parsed, ok := parse(id)
+	// Owner looks up the event that the id names. It returns ErrInvalid if the id could not be parsed, or if there is no such event.
 	event, err = c.Owner(ctx, parsed.Group, parsed.Event, ok, ErrInvalid)
 	if err != nil {
 		return nil, none, err
@@ -105,6 +106,7 @@ func find(ctx context.Context, c *catalog.Catalog, secrets *access.Access, text 
 
 // Explain returns rejection, wrapped as an ErrLost if the ticket comes from a move or a reissue that a restore has lost.
 func Explain(v txn.View, t boxoffice.TicketRef, rejection error) error {
+	// Lacks reports that the ticket's code was made by a change that the restored booking does not have.
 	if errors.Is(rejection, boxoffice.ErrTicketEnded) && v.Inventory().WasRestored() && v.Office.Tickets(v.No, t.Booking).List.Lacks(t.Code) {
 		return lostError{rejection}
 	}
@@ -125,6 +127,7 @@ func CheckinID(text string, booking *uint32) catalog.Target {
 		}
 		return ref, id.Number, txn.Read(ctx, ref, func(v txn.View) error {
 			in, known := v.Office.Checkin(id.Event, id.Number)
+			// Names verifies the id's signature against the stored check-in.
 			if !known || !id.Names(&v.Ciphers, in.Ticket.Booking, in.At) {
 				return boxoffice.ErrUnknownCheckin
 			}

@@ -161,6 +161,7 @@ func makeCodes(ctx context.Context, ref *catalog.Event, list []pricing.CodedVouc
 			missing++
 		}
 	}
+	// The codes are derived from the event's secret and a seed. The seed is the idempotency key if there is one, and otherwise random.
 	seed := rand.Text()
 	if key.Value != "" {
 		seed = key.Caller + "\x00" + key.Value
@@ -200,6 +201,7 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 	for from := 0; from < len(entries); from += perCommand {
 		// Each command gets an idempotency key of its own, so that a retry skips the commands that were already applied.
 		key.Operation = fmt.Sprint(operation, " ", from)
+		// Optimistic makes txn.Commit call Command again, with the event's newer settings, if the log finds that they have changed.
 		n, err := txn.Commit(ctx, txn.Op[int]{
 			Event: ref, Key: key, Fields: []string{request}, Optimistic: true,
 			Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
@@ -212,6 +214,7 @@ func commit(ctx context.Context, ref *catalog.Event, entries []boxoffice.Voucher
 			Result: func(res *shard.Result) int { return int(res.Count) },
 		}, func(_ *catalog.Event, res *shard.Result) error { return res.Err })
 		if err != nil {
+			// If an earlier command was applied, AfterSteps marks the outcome of the whole request as unknown.
 			return 0, replicas.AfterSteps(from, err)
 		}
 		count += n

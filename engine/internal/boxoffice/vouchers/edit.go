@@ -91,6 +91,7 @@ func (e *Edit) Finish(ctx context.Context, next *settings.Settings, cmd *boxoffi
 	// Otherwise rewrite the vouchers in the settings, which counts as a price change.
 	stored.Vouchers, cmd.Vouchers = e.plan(after, listed, rewriteSettings)
 	cmd.Priced = true
+	// The settings now have the final vouchers, so DropOverrides makes the list remove the entries that have overridden them.
 	cmd.DropOverrides = ref.OverridesVouchers || e.rewrites(stored.Vouchers)
 	if len(cmd.Vouchers) > boxoffice.MaxVoucherChanges {
 		return input.Invalid("vouchers", "changes %d vouchers, at most %d are allowed", len(cmd.Vouchers), boxoffice.MaxVoucherChanges)
