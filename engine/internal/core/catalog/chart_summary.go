@@ -14,7 +14,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file reads a chart's name and counts for lists. It builds no chart.Index, which takes far more memory than the document.
+// This file reads a chart's name and counts for lists. A chart is stored as a compressed JSON document, which is identified by its
+// SHA-256, a ChartSum. The file builds no chart.Index, the form for look-ups of seats, which takes far more memory than the document.
 
 // ChartSummary is what a list shows of a chart, besides its name.
 type ChartSummary struct {
@@ -81,7 +82,8 @@ func (s *ChartStore) Name(sum ChartSum) (string, error) {
 	})
 }
 
-// stored returns a complete document of the directory, which never changes.
+// stored returns a compressed document from the directory, the Raft group that holds the cluster's shared data. The document is complete,
+// and never changes.
 func (s *ChartStore) stored(sum ChartSum) (doc *shard.Chart, err error) {
 	if err = s.replicas.Reader(directoryGroup).ViewDirectory(func(d *directory.Directory) { doc = d.Chart(sum) }); err == nil && doc == nil {
 		err = directory.ErrUnknownChart

@@ -33,6 +33,7 @@ func (s *ChartStore) build(c warmChart) error {
 		return err
 	}
 	s.warmed.Store(c.chart, true)
+	// These calls only fill caches: the scale of the chart's coordinates, the gaps between its seats, and its division into sections.
 	s.Scale(x.Shown())
 	s.Apart(x.Shown())
 	_, err = s.Shape(x.Shown())

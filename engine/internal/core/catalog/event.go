@@ -181,6 +181,7 @@ func (ref *Event) InChartOrder(packed []byte) []byte {
 
 // NumbersSeatsLike reports whether both events have one chart, and the same numbers for its seats.
 func (ref *Event) NumbersSeatsLike(other *Event) bool {
+	// Shown returns the index itself if the numbers follow chart order. Otherwise the floor plan determines the numbers.
 	asDrawn := ref.Chart.Shown() == ref.Chart && other.Chart.Shown() == other.Chart
 	return ref.ChartSum == other.ChartSum && (asDrawn || ref.PlanSum == other.PlanSum)
 }

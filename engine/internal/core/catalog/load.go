@@ -34,6 +34,7 @@ func (c *Catalog) loadPlaced(ctx context.Context, id string) (*Event, error) {
 		return nil, unknownEvent(id)
 	}
 	if !placement.Active {
+		// Complete the interrupted creation. It must succeed even if the caller's API key is revoked meanwhile, hence WithoutCaller.
 		if err := c.Finish(replicas.WithoutCaller(ctx), placement); errors.Is(err, shard.ErrEventDeleted) {
 			return nil, unknownEvent(id)
 		} else if err != nil {
@@ -91,6 +92,8 @@ func (c *Catalog) loadOnce(ctx context.Context, ref *Event) (*Event, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Shown is the chart in the order in which it is drawn. Its Shape, the division into sections, is used to count contested claims
+	// (Heat).
 	ref.Shape, err = c.Charts.Shape(ref.Chart.Shown())
 	if err != nil {
 		return nil, err

@@ -89,6 +89,7 @@ func (c *Catalog) listedSum(caller *access.Identity, current *directory.ChartVer
 	if caller.May(access.Make) {
 		return current.Sum, nil
 	}
+	// users says which events are on each version of the chart, and whether they are published.
 	users, err := c.usersOf(current.ChartID)
 	if err != nil || users.isVisible(caller, current.Sum) {
 		return current.Sum, err
@@ -134,8 +135,9 @@ func (c *Catalog) CheckChartOwner(ctx context.Context, chartID string) error {
 	})
 }
 
-// CheckPage rejects a call from a web page, unless the caller's venues own the chart id. A page is allowed only for some venues. The
-// log cannot check that, because it knows only the wider set of venues that share the caller's quotas.
+// CheckPage rejects a call from a web page, unless the caller's venues own the chart id. If only some venues allow the page's origin, the
+// caller's Venues are narrowed to those. The log cannot enforce this narrower set, because it knows only the wider set of venues that
+// share the caller's quotas. So the check is made here.
 func (c *Catalog) CheckPage(ctx context.Context, chartID string) error {
 	if caller := c.Identity(ctx); caller != nil && caller.Page != "" && !c.ownsChart(caller, chartID) {
 		return ForeignChart(directory.ErrForeignChart)

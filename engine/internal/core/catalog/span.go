@@ -48,6 +48,7 @@ func (c *Catalog) Span(ctx context.Context, firstID, lastID string) (*Package, e
 		return nil, err
 	}
 	p, err := c.readSpan(ctx, first, lastID, mayLag)
+	// The result stands unless it is an error that may only mean that this node's replicas lag.
 	if err != errUnlisted && !c.Replicas.MayBeBehind(ctx, err) {
 		return p, err
 	}
@@ -151,6 +152,8 @@ func (c *Catalog) listSpan(first, last *Event, caughtUp bool) (span []*Listing, 
 	}
 	span = make([]*Listing, 0, usualSpan)
 	for l := range x.list(Filter{Series: first.Settings.Series, After: first.timeKey(), To: last.Settings.EventDate}) {
+		// Skip the events of another series with the same name, those of a Raft group that cannot be read (Halted), and those that begin
+		// at the same time as first but sort before it.
 		beforeFirst := len(span) == 0 && l.ID != first.ID
 		switch {
 		case l.SeriesNo != first.SeriesNo, l.Halted, beforeFirst:

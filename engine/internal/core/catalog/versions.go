@@ -76,6 +76,7 @@ func (c *Catalog) visibleVersions(ctx context.Context, chartID string, venues []
 	if caller.May(access.Make) {
 		return versions, nil
 	}
+	// users says which events are on each version of the chart, and whether they are published.
 	users, err := c.usersOf(chartID)
 	if err != nil {
 		return nil, err

@@ -27,8 +27,9 @@ func (c *Catalog) CheckVisible(ctx context.Context, ref *Event) error {
 	return c.checkAtLeader(ctx, ref)
 }
 
-// checkAtLeader returns the error for an unknown event if the event is unpublished and the caller is not its staff. Unless the read
-// is local, it goes by the leader's settings.
+// checkAtLeader returns the error for an unknown event if the event is unpublished and the caller is not its staff. It first catches up
+// with the leader of the event's Raft group, unless all replicas are in this process (Alone), or ctx asks for the consistency level
+// Local, which never waits.
 func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 	if c.Identity(ctx).IsStaffOf(ref.ID) {
 		return nil
@@ -49,6 +50,7 @@ func (c *Catalog) checkAtLeader(ctx context.Context, ref *Event) (err error) {
 // been unpublished through another node.
 func (c *Catalog) visibleAtLevel(ctx context.Context, id string) (*Event, error) {
 	ref, err := c.Event(ctx, id)
+	// Ask the leader if the event seems hidden, or if the consistency level is above Stale and another node may have newer settings.
 	if err == nil && (ref.Settings.Unpublished || !c.Replicas.Alone() && replicas.LevelOf(ctx) > replicas.Stale) {
 		err = c.checkAtLeader(ctx, ref)
 	}

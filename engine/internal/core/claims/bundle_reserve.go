@@ -141,6 +141,7 @@ func (c *Coordinator) Begin(ctx context.Context, r *Bundle) (earlier *shard.Resu
 	if err = cmp.Or(err, res.Err); err != nil {
 		if r.Key.IsZero() {
 			// Without a key, no other call can find and commit this bundle.
+			// NotApplied tells the caller that the reservation has certainly not been made.
 			err = replicas.NotApplied(err)
 		}
 		return nil, err
@@ -240,6 +241,7 @@ func (c *Coordinator) giveUp(ctx context.Context, r *Bundle, why error) error {
 
 	// Tell all groups. If somebody else has ended the bundle, a group may have acknowledged that before this attempt took seats there.
 	c.TellGroups(ctx, r.Home(), r.bundle, r.otherGroups()...)
+	// The bundle has ended, so the reservation was certainly not made. Mark the error as NotApplied unless it already implies that.
 	if IsRefusal(why) || outcome.Of(why) == outcome.NotApplied {
 		return why
 	}

@@ -39,8 +39,8 @@ func Append(to []byte, n int, unit uint64) []byte {
 	return to
 }
 
-// Share returns (amount × numerator + half) / whole, without overflow. half is what is added for rounding. No operand is negative,
-// and numerator is at most whole.
+// Share returns (amount × numerator + half) / whole, without overflow. half selects the rounding: 0 rounds down, and whole/2 rounds to
+// the nearest integer. No operand is negative, and numerator is at most whole.
 func Share(amount, numerator, whole, half int64) int64 {
 	hi, lo := bits.Mul64(uint64(amount), uint64(numerator))
 	lo, carry := bits.Add64(lo, uint64(half), 0)

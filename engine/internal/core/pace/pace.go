@@ -65,7 +65,8 @@ type Decision struct {
 type Controller struct {
 	last Decision // the result of the previous Step
 
-	// Each of these allows some pace. A brake sets no limit until it is tightened, while the shop always has a pace.
+	// Each of these allows some pace. A brake is a limit that is tightened while claims or payments are slow, and loosened while they are
+	// healthy. It sets no limit until it is first tightened, whereas the shop, the web site that admitted buyers use, always has a pace.
 	claims   brake
 	payments brake
 	shop     shop

@@ -33,6 +33,8 @@ func (c Counts) isHealthy() bool { return c.slowShare() <= slowShopShare }
 func (c Counts) isSlow() bool    { return !c.isHealthy() && c.Slow >= minSlowResponses }
 
 // shop holds the pace that the shop allows, and the window of reports that is being collected.
+// The embedded regulator provides the fields pace and wasSlow, and two methods: judge sets the pace at the end of a window, and alarm
+// nearly stops admissions at once.
 type shop struct {
 	regulator
 	reports    waitroom.Reports // whether reports are arriving, have stopped, or have never come

@@ -34,6 +34,7 @@ type Span = progress.Span
 func Estimate(view *TicketView) *Span {
 	ticket := &view.Ticket
 	info := &view.Room
+	// A ticket is Possible if it wants an event that has seats left.
 	if IsPaused(info) || !ticket.Possible {
 		return nil
 	}
@@ -170,6 +171,8 @@ func turnover(c *waitroom.Config) float64 {
 }
 
 // PerMinute returns the room's pace as shown to buyers: the measured one, or else the one from the settings.
+// A standalone room without a measured rate shows its planned pace while it has space, and otherwise the rate at which visitors are
+// expected to leave, if that is lower.
 func PerMinute(info *waitroom.RoomInfo) int {
 	in := inputOf(info)
 	rate, measured := in.rate()

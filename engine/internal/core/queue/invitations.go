@@ -90,6 +90,7 @@ func (r *Room) Invite(ctx context.Context, list []waitroom.Invitation) (added in
 		added += res.Changed()
 		list = list[n:]
 	}
+	// Wait until this node's replica shows the invitations. They are stored even if that wait fails, which Applied records in the error.
 	return added, replicas.Applied(r.q.Replicas.AwaitWrites(ctx, r.Group))
 }
 

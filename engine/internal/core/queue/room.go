@@ -96,6 +96,7 @@ func (r *Room) ViewIn(g *raftfsm.Group, fn func(room *waitroom.Room, now int64))
 // the room.
 func viewRoom(g *raftfsm.Group, no uint32, fn func(*waitroom.Room)) error {
 	var room *waitroom.Room
+	// PinRoom loads a room that was evicted, and keeps it in memory during the read.
 	defer g.PinRoom(no)()
 	err := g.ViewRooms(func(rs *waitroom.Rooms) {
 		room = rs.Room(no)

@@ -71,6 +71,7 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 		for _, at := range w.found {
 			event, err := c.ByNumber(ctx, at.group, at.event)
 			if err == nil {
+				// offer adds the booking to the page, or sets p.more if the page is already full.
 				err = p.offer(at, Ref{event, at.number})
 			}
 			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
@@ -91,7 +92,8 @@ func Bookings[T any](ctx context.Context, c *catalog.Catalog, q BookingQuery, re
 	return Page[T]{Items: p.items, Next: p.last.cursor(q.List(event.Epoch)), Incomplete: w.partial}, nil
 }
 
-// bookingWalk scans for bookings.
+// bookingWalk scans for bookings. The embedded walk provides the position (at), the event to which the walk is limited, if any
+// (onlyEvent), and the flag partial, which says that a halted Raft group was left out.
 type bookingWalk struct {
 	walk
 	BookingQuery
@@ -119,6 +121,7 @@ func (w *bookingWalk) scan(ctx context.Context, g *raftfsm.Group, want int) erro
 
 // scanBookings scans up to ScanAtOnce bookings. Visiting an event also uses one unit of that budget, since most events may have no
 // matching booking.
+// leaveGroup moves the position on at the end of a group, and skipEvent moves it past an event that is out of the caller's scope.
 func (w *bookingWalk) scanBookings(o *boxoffice.Office) {
 	s := o.Seats()
 	for budget := ScanAtOnce; budget > 0 && len(w.found) < w.want && !w.leaveGroup(s); budget-- {

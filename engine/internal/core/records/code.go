@@ -73,6 +73,8 @@ func (w *bookingWalk) scanCode(ctx context.Context, g *raftfsm.Group) error {
 		for _, n := range numbers {
 			found := boxoffice.OrderAt{Event: at.event, Booking: n}
 			isAfterCursor := n > at.number
+			// BookingIsShown rules out records that are no bookings of their own, such as later parts. selects checks the query's state,
+			// holder and event.
 			if isAfterCursor && o.Seats().BookingIsShown(at.event, n) && w.selects(o, found) && o.OrderMatches(&w.Order, found) {
 				w.found = append(w.found, position{at.group, at.event, n})
 			}

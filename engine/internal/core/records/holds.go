@@ -49,11 +49,13 @@ func Holds[T any](ctx context.Context, c *catalog.Catalog, q HoldQuery, read Rea
 			at.number = hold
 			whole, ok, err := w.listedHold(ctx, at)
 			if ok {
+				// offer adds the hold to the page, or sets p.more if the page is already full.
 				err = p.offer(at, whole)
 			}
 			if errors.Is(err, shard.ErrUnknownEvent) {
 				continue // the event has just been deleted, with its holds
 			}
+			// A hold that cannot be read because a replica has halted is left out, and w.partial records that.
 			if err = replicas.SkipHalted(err, &w.partial); err != nil || p.more {
 				return false, err
 			}
@@ -83,6 +85,7 @@ func (w *walk) listedHold(ctx context.Context, at position) (r Ref, ok bool, err
 
 // scanHolds scans up to ScanAtOnce holds, and stops at the first event in which the holder has any. It returns that event,
 // and leaves its holds in w.buf.
+// leaveGroup moves the position to the next group, and ends the scan, once this group has no more events.
 func (w *walk) scanHolds(s *shard.State, holder string, now int64) (event uint32) {
 	w.buf = w.buf[:0]
 	for budget := ScanAtOnce; budget > 0 && len(w.buf) == 0 && !w.leaveGroup(s); budget-- {

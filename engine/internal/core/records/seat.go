@@ -14,6 +14,7 @@ import (
 
 // scanSeat appends the booking that has the query's seat to w.found, unless the booking is before the cursor or fails the query's
 // other filters. A seat has at most one booking, so this is the walk's only step.
+// The walk's position, w.at, is a Raft group, an event, and the number of the last booking that an earlier page has covered.
 func (w *bookingWalk) scanSeat(ctx context.Context) error {
 	at := w.at
 	w.at = position{group: at.group + 1} // beyond the walk's only group, which ends the walk

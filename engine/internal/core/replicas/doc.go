@@ -1,5 +1,6 @@
-// Package replicas finds the replica that serves a request. A process has one replica of each Raft
-// group, or several with Config.Replicas. Set chooses among them and the other nodes:
+// Package replicas finds the replica that serves a request. A cluster's events are divided into groups, each with its own Raft log, and a
+// replica is a copy of one group's state. A process has one replica of each group, or several with Config.Replicas. Set chooses among
+// them and the other nodes:
 //
 //   - Reader is the replica to read from, and Leader the one that leads a group.
 //   - Propose sends a command to the group's leader, on any node, and waits out elections.

@@ -31,6 +31,7 @@ var ErrNotHere = fmt.Errorf("%w: this node does not have all events yet", outcom
 // Pauser, so the caller must hold no lock but one from Acquire. With a context from OneRead, it waits only once for each group.
 func (s *Set) AwaitFreshness(ctx context.Context, group int) error {
 	level, sharedRead := readOf(ctx)
+	// sharedRead is set by OneRead, and records the groups for which this read has already waited.
 	if sharedRead != nil && sharedRead.fresh[group].Load() {
 		return Use(ctx, 0)
 	}
