@@ -13,8 +13,7 @@ import (
 // and added taxes. The "amount" includes them. A "night" is the share of a booking in one event.
 //
 // An "exchange" ends a ticket on one night and gives it a successor on another. A "stay" is a booking of consecutive nights, which can
-// gain nights later. A ticket that came to its night in either way has "arrived". A ticket's Off is how much higher its amount would
-// be without its discount.
+// gain nights later. A ticket that came to its night in either way has "arrived".
 
 // Charges are the fees and taxes of a sale. A ticket keeps the charges of its sale, so the log need only store amounts: the price can
 // be computed from the amount.
@@ -66,7 +65,8 @@ func (c Charges) bookingItems(tickets []Ticket) []pricing.Line {
 // BookingFees returns the fees per booking on a night's tickets, with their taxes.
 func (c Charges) BookingFees(tickets []Ticket) int64 { return c.Gross(c.bookingItems(tickets)...) }
 
-// Ticket is a ticket that a booking has or had, with the terms of its sale.
+// Ticket is a ticket that a booking has or had, with the terms of its sale. The embedded ticket supplies Seat, Type, Amount, Ended and
+// Off. Off is how much higher the Amount would be without the discount.
 type Ticket struct {
 	boxoffice.Ticket
 
@@ -91,7 +91,7 @@ type Ticket struct {
 // ResaleState says whether a ticket was given back for resale.
 type ResaleState uint8
 
-// The states. A ticket that was taken back is NotListed.
+// The states of a resale. A ticket that its buyer has withdrawn from resale is NotListed again.
 const (
 	NotListed ResaleState = iota
 	Listed

@@ -42,6 +42,8 @@ func Tender(name string) (shard.RefundReason, error) {
 func (b *Booking) PlanPayout(method string, amount *payment.Money, by string, with shard.RefundReason) ([]shard.JournalEntry, error) {
 	var payouts []shard.JournalEntry
 	var owed payment.Money
+	// keepBooks builds the booking's ledger. Each of its Debts holds the payout record that would settle the owed refunds of one
+	// payment.
 	for _, debt := range b.keepBooks().Debts {
 		if method != "" && method != debt.Method {
 			continue
@@ -90,6 +92,7 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 			continue
 		}
 		switch {
+		// ByShop means that no provider has collected the money. EnteredAs is the payment's method before any correction.
 		case !p.ByShop || !IsTender(p.EnteredAs) || p.Entry.Amount == 0:
 			return nil, input.Invalid("method", "can be corrected only for money that was taken at the counter")
 		case p.Entry.Method == correction.Method:
@@ -104,7 +107,7 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 }
 
 // PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set the From
-// field of each record.
+// field of each record, which is the sum of the payment's earlier refunds.
 func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
 	current := b.keepBooks()
 	if slices.ContainsFunc(current.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {

@@ -16,7 +16,8 @@ import (
 // organizer did not refund it at a cancellation.
 
 // addDisputes adds rows for the chargebacks of a payment, and offsets them against its outstanding refunds in r. New rows are copied
-// from template, which is a row of the payment. It returns the amount that the bank has taken and not given back.
+// from template, which is a row of the payment. It returns the amount that the bank has taken and not given back. r.returned is what
+// already counts as refunded, and the payment's Refunding is what is still being refunded.
 func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 	p := template.payment
 
@@ -55,6 +56,7 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 		if isOpen {
 			entry.State = ledger.Pending
 		}
+		// Split the replaced share off the end of the refund, and cancel the row of that share.
 		if share := min(toOffset, entry.Amount); share > 0 {
 			toOffset -= share
 			replaced += share
@@ -73,6 +75,7 @@ func (k *books) addDisputes(template row, r *refunds) (chargedBack int64) {
 func (k *books) limitKeptToNet() {
 	sums := figuresOfRows(k.rows)
 	if sums.Kept > max(sums.Net(), 0) {
+		// Treat all payments as one. limitKept cancels kept money beyond what the chargebacks and the refunds have left.
 		all := refunds{rows: k.rows}
 		all.limitKept(sums.Kept, sums.Paid-sums.ChargedBack)
 		k.rows = all.rows
@@ -82,7 +85,7 @@ func (k *books) limitKeptToNet() {
 // divideChargebacks gives each night its share of the chargebacks. A chargeback that was reversed stays with the first night, like
 // its reversal.
 func (k *books) divideChargebacks() {
-	if !k.namesNights() { // there is only one night, or dividePooled divides the rows
+	if !k.namesNights() { // there is only one night, or the journal names no nights and dividePooled divides the rows
 		return
 	}
 	limits := k.chargebackLimits()

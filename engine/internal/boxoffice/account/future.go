@@ -17,12 +17,10 @@ import (
 // them.
 //
 // Each method mirrors a function in package shard or boxoffice, which its comment names, and must change with that function. A "night"
-// is the booking's share in one event, and a "surcharge" is an extra payment for a move to more expensive tickets. A "tax note"
-// records how a change alters the booking's tax.
+// is the booking's share in one event, and a "surcharge" is an extra payment for a move to more expensive tickets.
 //
-// A "dispute" is a chargeback by the buyer's bank. The buyer then has the money already, so a lost dispute "covers" (replaces) refunds
-// that are still to be made. Money is "kept" if the organizer does not refund it. The methods take a night as its index in
-// Booking.Nights, so 0 is the first night, and the only night of an ordinary booking.
+// Money is "kept" if the organizer does not refund it. The methods take a night as its index in Booking.Nights, so 0 is the first
+// night, and the only night of an ordinary booking.
 
 const (
 	later       = 1 << 46        // the time of a planned change, which is after that of any real record
@@ -52,9 +50,9 @@ func (b *Booking) future() *future {
 	return f
 }
 
-// settle finishes the simulation, and returns the rows of the resulting ledger. It first lets lost disputes cover the refunds that are
-// still to be made, as the checkout will after the real change. A payment with an open dispute is skipped, because its refunds wait
-// for the outcome.
+// settle finishes the simulation, and returns the rows of the resulting ledger. A "dispute" is a chargeback by the buyer's bank. The
+// buyer then has the money already, so a lost dispute "covers" (replaces) refunds that are still to be made. settle records that first,
+// as the checkout will after the real change. A payment with an open dispute is skipped, because its refunds wait for the outcome.
 func (f *future) settle() []row {
 	for p := range f.spentPayments() {
 		if slices.ContainsFunc(p.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
@@ -73,7 +71,8 @@ func (f *future) settle() []row {
 	return f.keepBooks().rows
 }
 
-// changeTickets simulates a change to a booking with one night. It mirrors boxoffice.ChangeTickets.carryOut.
+// changeTickets simulates a change to a booking with one night. It mirrors boxoffice.ChangeTickets.carryOut. The cases are a move with
+// a surcharge, the cancellation of all tickets, the cancellation of some, and a move that costs no more.
 func (f *future) changeTickets(c *boxoffice.ChangeTickets) {
 	switch {
 	case c.Payment.Amount > 0:
@@ -100,6 +99,7 @@ func (f *future) changeNights(c *boxoffice.ChangeNights) {
 	if c.Payment.Amount > 0 {
 		f.pay(&c.Payment)
 	}
+	// c.To is set if the tickets go to another night, and c.Stay if a booking of consecutive nights gains or drops nights.
 	if c.To != nil {
 		f.exchange(&c.Nights[0], c.To)
 		return
@@ -365,7 +365,8 @@ func (f *future) credit(kind shard.JournalKind, payment uint32, night int, amoun
 	}
 }
 
-// noteTax records a tax note, unless it is empty. It mirrors boxoffice.Office.recordTax.
+// noteTax records a tax note, which says how a change alters the booking's tax, unless the note is empty. It mirrors
+// boxoffice.Office.recordTax.
 func (f *future) noteTax(payment uint32, night int, note string) {
 	if note != "" {
 		f.record(Record{JournalEntry: shard.JournalEntry{Payment: payment, Kind: shard.JournalTax, Night: uint8(night)}, Tax: plannedNote(note)})

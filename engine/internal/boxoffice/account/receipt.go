@@ -50,7 +50,8 @@ func (s *Sum) add(e *ledger.Entry, sign int64) {
 	s.Tax = tax.Sum(s.Amount, s.Tax, signedTax(e, sign))
 }
 
-// onlyMovesTax reports whether an entry moves no money to or from the buyer, but may change the booking's tax.
+// onlyMovesTax reports whether an entry moves no money to or from the buyer, but may change the booking's tax. Such an entry is either
+// an adjustment for tickets that have moved to another tax rate, or a transfer of money between two events of the booking.
 func onlyMovesTax(e *ledger.Entry) bool {
 	return e.Type == ledger.TaxAdjustment || e.Type == ledger.TransferIn || e.Type == ledger.TransferOut
 }
@@ -65,7 +66,8 @@ func signedTax(e *ledger.Entry, sign int64) *tax.Breakdown {
 	return signed
 }
 
-// Tax returns the tax that is included in s.Amount, or nil if there is none.
+// Tax returns the tax that is included in s.Amount, which is the sale plus the later payments for more expensive tickets. It returns
+// nil if there is no tax.
 func (s *Statement) Tax() *tax.Breakdown {
 	if s.Ledger == nil {
 		return nil

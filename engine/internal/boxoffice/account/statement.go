@@ -102,6 +102,8 @@ func (b *Booking) keepBooks() books {
 	k.State = sale.Money
 	k.addPayment(sale)
 	k.addTaxAdjustments()
+	// namesNights is true if the booking has several nights, and each record of the journal names its night. The sale's entry is
+	// cancelled if its money was never collected.
 	if b.namesNights() && sale.Entry.State == ledger.Cancelled {
 		k.forgetNights()
 	}
@@ -125,6 +127,7 @@ func (b *Booking) keepBooks() books {
 		k.divideChargebacks()
 		k.limitKeptToNet()
 	}
+	// dividePooled handles a booking with several nights whose journal names no nights.
 	k.dividePooled()
 	for i := range k.rows {
 		k.rows[i].EventID = b.Nights[k.rows[i].night].EventID
@@ -133,7 +136,8 @@ func (b *Booking) keepBooks() books {
 	return k
 }
 
-// terms returns the voucher and the remaining fees per booking of each loaded night that has either.
+// terms returns the voucher and the remaining fees per booking of each loaded night that has either. Of those fees, OwnFees are
+// refunded with the night, and PackageFees only with the whole booking.
 func (b *Booking) terms() (all []ledger.Terms) {
 	for i := range b.Nights {
 		night := &b.Nights[i]

@@ -8,16 +8,16 @@ import (
 // money and tax that it draws on. The row may still be split, for example into a paid and an owed refund. Once all rows are final,
 // addTax lets each row take its amount, with the proportional tax, from its source.
 //
-// A nil source means no tax. An empty source means a share of the tax that the night's other rows leave. A "trail" tracks the tax of
-// one night, which is the booking's share in one event.
+// A nil source means no tax. An empty source means a share of the tax that the night's other rows leave. A "night" is the booking's
+// share in one event, and its "trail" tracks its tax: the trail's pool "open" holds the money that is neither refunded nor kept, and
+// its pool "kept" holds what the organizer did not refund at a cancellation.
 //
 // The "journal" is the stored list of the booking's refunds, kept money and transfers. A booking is "pooled" if it has several nights
-// and its journal does not say which night a record is for. In the type taxes, trails is nil if the booking has no tax, and a trail's
-// payments is nil if its night has none.
+// and its journal does not say which night a record is for.
 
 // addTax sets the Tax of all rows that have a source.
 func (k *books) addTax() {
-	if k.taxes.trails == nil {
+	if k.taxes.trails == nil { // the booking has no tax
 		return
 	}
 	if k.Pooled {
@@ -26,11 +26,11 @@ func (k *books) addTax() {
 	var rows []*row
 	for night := range k.taxes.trails {
 		nightTrail := &k.taxes.trails[night]
-		if nightTrail.payments == nil {
+		if nightTrail.payments == nil { // the night has no tax
 			continue
 		}
 
-		// Collect the rows that belong to this trail.
+		// Collect the rows that belong to this trail. With oneTrail, as in an imported booking, all nights share one trail.
 		rows = rows[:0]
 		for i := range k.rows {
 			entry := &k.rows[i]
@@ -38,8 +38,8 @@ func (k *books) addTax() {
 			if entry.source == nil || !isOnTrail {
 				continue
 			}
-			// When kept money is refunded after all, the ledger cancels the newest rows of kept money, whichever money it was. The
-			// remaining rows therefore share what is still kept.
+			// When kept money is refunded after all ("waived"), the ledger cancels the newest rows of kept money, whichever money it
+			// was. The remaining rows therefore share what is still kept.
 			if nightTrail.waived && entry.counts(ledger.Kept) {
 				entry.source = &nightTrail.kept
 			}

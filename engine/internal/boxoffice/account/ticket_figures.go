@@ -71,7 +71,8 @@ func (b *Booking) TicketFigures(night int, share *ledger.Ledger) []TicketFigures
 }
 
 // feesPerBooking returns the fees per booking that a night has, and has neither refunded nor kept. They belong to the sale, so they
-// count as long as the booking goes on, even if the night's tickets were cancelled or have left for another night.
+// count as long as the booking goes on, even if the night's tickets were cancelled or have left for another night. OwnFees are refunded
+// with the night, and PackageFees only with the whole booking.
 func (b *Booking) feesPerBooking(night int) int64 {
 	n := &b.Nights[night]
 	switch {
@@ -79,13 +80,14 @@ func (b *Booking) feesPerBooking(night int) int64 {
 		return 0
 	case n.Admits() || n.End != 0:
 		return b.OwnFees(night) + n.PackageFees
-	case b.NightsLeft() > 1: // only this night's event is cancelled, and has kept its bookings
+	case b.NightsLeft() > 1: // this night's event was cancelled without ending its bookings, and other nights remain
 		return n.PackageFees
 	}
 	return 0
 }
 
-// refundedByExchanges returns what a night has refunded for tickets that went to cheaper nights. Its ledger has that as moves.
+// refundedByExchanges returns what a night has refunded for tickets that went to cheaper nights. The ledger lists these refunds under
+// the same reason as the refunds for moves, so they are read from the booking's journal.
 func (b *Booking) refundedByExchanges(night int) (sum int64) {
 	for i := range b.Journal {
 		if r := &b.Journal[i]; r.Reason == shard.RefundForExchange && int(r.Night) == night {
@@ -199,7 +201,7 @@ func (d division) takeBack(amount int64, give giver) {
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return onlyIf(f.Cancelled, f.amountLeft()) }, give)
 	unkept := func(f *TicketFigures) int64 { return f.Net() - f.Kept }
 	if sold := d.ofSale(); !slices.ContainsFunc(sold, func(f TicketFigures) bool { return f.Valid }) {
-		amount = sold.divideUpTo(amount, unkept, give) // the fees per booking have ended with them, whatever has arrived since
+		amount = sold.divideUpTo(amount, unkept, give) // no sold ticket is valid, so their fees per booking go before any arrived ticket's money
 	}
 	amount = d.divideUpTo(amount, unkept, give)
 	amount = d.divideUpTo(amount, func(f *TicketFigures) int64 { return f.Net() }, give)

@@ -70,7 +70,8 @@ func PriceOn(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.H
 	return listFor(list, places, terms).PriceWith(places, VoucherOf(list.Settings, terms))
 }
 
-// listFor returns the list with the fees of a hold of these places, and with its share of a package or a span.
+// listFor adapts an event's price list to one hold of these places. The result has the fees that the hold pays and, in a package or a
+// span, prices only this event's share.
 func listFor(list *catalog.PriceList, places []pricing.Place, terms *boxoffice.HoldTerms) *pricing.List {
 	if terms.Package.IsSpan() {
 		return list.ForSpan(terms)
@@ -243,8 +244,9 @@ func Add(total payment.Money, price *pricing.Price, eventID string, sale Sale) (
 func TermsForLatePayment(ctx context.Context, event *catalog.Event, expired uint32) (terms *boxoffice.EventTerms, err error) {
 	err = txn.Local(ctx, event, func(v txn.View) error {
 		was := v.Office.PriceTerms(v.No, expired)
-		// The new hold needs terms if the expired hold had any, if the event requires them, or if the event's settings have changed,
-		// so that its prices may differ from those of the expired hold.
+		// The new hold needs terms if the expired hold had any, if the event requires them, or if the event's settings have changed, so
+		// that its prices may differ from those of the expired hold. v.Version counts the versions of the settings from 1. Instead
+		// names the hold whose prices the new hold gets.
 		hasOwnTerms := len(was.Types) > 0 || was.Voucher != "" || was.Package != nil
 		if hasOwnTerms || v.Prices.NeedsTerms || v.Version > 1 {
 			terms = &boxoffice.EventTerms{Event: v.No, HoldTerms: was.HoldTerms, Instead: was.Hold}

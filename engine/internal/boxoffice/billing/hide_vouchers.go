@@ -9,7 +9,8 @@ import (
 // hiddenCode stands for every voucher's code. Codes can be short, so anything derived from one would give it away.
 const hiddenCode = "(hidden)"
 
-// maySeeCodes reports whether a caller gets the voucher's code of a hold or a booking. A buyer can read only its own.
+// maySeeCodes reports whether a caller gets the voucher's code of a hold or a booking. Callers with the permission to run sales
+// (access.Run) get the code. So do buyers, because a buyer can read only their own holds and bookings.
 func maySeeCodes(i *access.Identity) bool { return i.May(access.Run) || i.Role == access.Buyer }
 
 // HideInLedger removes from a ledger, which may be nil, what the caller may not see: the codes of vouchers, and for a buyer the names

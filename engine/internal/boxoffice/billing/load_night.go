@@ -18,10 +18,11 @@ import (
 // ticket's place and amount. The fees, taxes, voucher and sales channel are recovered here from the "terms" that were stored with the
 // hold of the sale. A ticket has "arrived" if an exchange or a change of a stay brought it to this night.
 //
-// A ticket's Seat is its present place, and its Key is the place that it was sold with. A "code" identifies a place: a seat's number,
-// or a standing area with an ordinal. A "channel" reserves places for buyers who know its key. MoneyElsewhere marks a booking that was
-// imported from another system. v is a locked view of one event and its group's state: v.No is the event's number, v.Seats() holds the
-// group's bookings, and v.Office holds the terms of their sales.
+// A "code" identifies a place: a seat's number, or a standing area with an ordinal. A ticket's Seat is its present place, and its Key
+// is the code of the place that it was sold with.
+//
+// v is a locked view of one event and its group's state: v.No is the event's number, v.Seats() holds the group's bookings, and v.Office
+// holds the terms of their sales.
 
 // loadDetail reads one night of a booking from its record n in v's event. It needs the settings of no other event.
 func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
@@ -41,7 +42,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 	if err != nil {
 		return nil, err
 	}
-	if record.Money != inventory.MoneyElsewhere {
+	if record.Money != inventory.MoneyElsewhere { // MoneyElsewhere marks an imported booking, whose fees and taxes are unknown
 		detail.Charges = chargesOfSale(prices, &terms)
 	}
 	detail.Currency, err = currencyOfTickets(v, record, stored.List)
@@ -67,6 +68,7 @@ func loadDetail(v txn.View, n uint32) (*account.Detail, error) {
 
 	// Tax is traced from the sale onwards, so a taxed night also needs its tickets as they were sold.
 	if detail.Charges.Taxed() {
+		// Office.Places has a list if an import or a change by an older release has stored what was paid for each place.
 		_, hasPlaces := v.Office.Places(v.No, n)
 		hasChanged := stored.Revision != 0 || hasPlaces || slices.ContainsFunc(stored.List, func(t boxoffice.Ticket) bool { return t.Ended })
 		if !hasChanged {
@@ -130,7 +132,7 @@ func ticketsOfSale(v txn.View, terms *boxoffice.PriceTerms, d *account.Detail) (
 	return tickets, nil
 }
 
-// addChannels sets the channels that a night's own tickets were sold from. A ticket's Key is the place that it was sold with.
+// addChannels sets the channels that a night's own tickets were sold from. A channel reserves places for some buyers, as in a presale.
 func addChannels(event *inventory.Event, hold uint32, terms *boxoffice.PriceTerms, tickets []account.Ticket) {
 	var counted map[uint32]uint32 // for each area, how many tickets have been given its channel
 	for i := range tickets {

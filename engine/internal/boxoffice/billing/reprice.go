@@ -20,9 +20,9 @@ import (
 // price, and a "stay" is a booking of consecutive nights. A voucher takes off either a percentage, or a fixed Amount that its tickets
 // share.
 
-// PriceMove completes a command that changes places or types within one night. It sets the amounts of its Changes, and its Tax. taken
-// lists the seats and places that come from cmd.Channel. All nights of a request share granted. The result is how much more the
-// booking then costs, which may be negative.
+// PriceMove completes a command that changes places or types within one night. It sets the amounts in cmd.Changes, and cmd.Tax. taken
+// lists the seats and places that come from cmd.Channel. granted tracks the voucher discounts of the whole request, so the calls for
+// all its nights must get the same map. The result is how much more the booking then costs, which may be negative.
 func PriceMove(v txn.View, b *account.Booking, night int, cmd *boxoffice.ChangeTickets, taken []uint32, granted Granted) (more int64, err error) {
 	p, err := newPricer(v, b, night)
 	if err != nil {
@@ -263,7 +263,8 @@ func (p *pricer) applyVoucher(after []account.Ticket, prices map[int]int64) {
 	}
 }
 
-// priceArrivals gives new prices to tickets that have come from another night.
+// priceArrivals gives new prices to tickets that have come from another night. Each becomes a "journey", which priceJourneys prices
+// from the ticket that was originally sold. prices holds today's prices, by the ticket's index.
 func (p *pricer) priceArrivals(after []account.Ticket, prices map[int]int64) error {
 	var journeys []journey
 	for i := range after {
@@ -303,7 +304,8 @@ func (p *pricer) voucherLeft(night int, tickets []int) pricing.Voucher {
 		total = p.charges.PackageDiscount()
 	}
 
-	// Add up the discounts of the sale's tickets, wherever they are now.
+	// Add up the discounts of the sale's tickets, wherever they are now. A Departed ticket was exchanged for another night, where its
+	// successor is counted instead.
 	var ofThese, ofOthers int64
 	ticketsFound := 0
 	for i, n := range p.booking.Nights {

@@ -21,9 +21,10 @@ import (
 // An "origin" is the stored link from a new ticket to that sale. A pricer prices the tickets of one night. Its tickets are "foreign"
 // if they were not sold at the event's prices, as after an import.
 //
-// A ticket's SoldOn is the index of the night that sold it, and SoldAs its index there, or -1 if no sold ticket is known. A "stay" is
-// a booking of consecutive nights. Tickets that a change of a stay added were never sold, so AddedOn and AddedAs (an index plus 1, or
-// 0) trace them instead. A ticket's "price" excludes fees and added taxes, its "amount" includes them, and Off is its discount.
+// A ticket's SoldOn is the index of the night that sold it, and SoldAs its index there, or -1 if no sold ticket is known. A "stay" is a
+// booking of consecutive nights. Tickets that a change of a stay added were never sold, so AddedOn and AddedAs (an index plus 1, or 0)
+// trace them instead. A ticket's "price" excludes fees and added taxes, its "amount" includes them, and Off is how much its discount
+// has lowered the amount.
 
 // Exchange is an exchange of one night's tickets for another night.
 type Exchange struct {
@@ -45,13 +46,16 @@ func PriceExchange(to txn.View, b *account.Booking, exchange Exchange) error {
 	if err != nil {
 		return err
 	}
+	// The new night inherits the sale's Counter, which lists the fees that staff have waived at the counter.
 	exchange.Arrival.Counter = source.terms.Counter
 	target, err := source.pricerOfTarget(to)
 	if err != nil {
 		return err
 	}
 
-	// Each new ticket gets its fees, and keeps its price if the new place costs what the old one does.
+	// Give each new ticket its fees and its price. An imported ticket has rules of its own. Any other ticket keeps its price if the new
+	// place costs today what the old place does. The remaining tickets become "journeys", which are priced together because they may
+	// share a voucher.
 	changes := exchange.Arrival.Night.Changes
 	old := make([]account.Ticket, len(changes))
 	arrived := make([]account.Ticket, len(changes))
@@ -171,6 +175,8 @@ func (p *pricer) forwardTerms(index int, t *account.Ticket, target *pricer, newI
 			t.Charges = account.Charges{List: target.charges.WithFees(fees)}
 		}
 	}
+	// A descent links the new ticket to the sold ticket, by that ticket's index plus 1. In a stay, a ticket that was never sold is
+	// linked to the ticket that was added instead.
 	descent := boxoffice.Descent{Index: newIndex, Sold: uint32(was.SoldAs + 1)}
 	if was.SoldAs < 0 && p.booking.IsStay() {
 		descent.AddedOn = uint8(soldIn.night)
@@ -306,9 +312,10 @@ func (p *pricer) singlePriceOf(t *account.Ticket) int64 {
 	return cmp.Or(p.priceOf(t, ""), p.atSale.Price(places, "").Places[0].Price.Amount)
 }
 
-// fullPriceElsewhere returns the price, before its discount, that one of the night's tickets has in another place. paid is the
-// ticket's present price before its discount. single and today are the current prices of a single ticket in the old place and in the
-// new place.
+// fullPriceElsewhere returns the price, before its discount, that one of the night's tickets has in another place. paid is the ticket's
+// present price before its discount. single and today are the current prices of a single ticket in the old place and in the new place.
+// A package ticket that was cheaper than a single ticket keeps its saving as a percentage. Other package tickets and foreign tickets
+// change by the difference between the two places. All other tickets cost today's price.
 func (p *pricer) fullPriceElsewhere(paid, single, today int64) int64 {
 	switch {
 	case p.terms.Package.IsNamed() && paid < single: // a percentage, since a fixed saving could make a cheaper night free

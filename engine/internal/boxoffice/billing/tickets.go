@@ -31,8 +31,8 @@ func TicketsToChange(v txn.View, booking uint32) (boxoffice.Tickets, error) {
 	return tickets, err
 }
 
-// ticketsOf reads a booking's tickets from the best source that the state has: a stored ticket list, a stored list of places, or else
-// the terms of the sale. withOff asks for the discounts to be computed in the last case.
+// ticketsOf reads a booking's tickets from the best source that the state has: a stored ticket list, a list of what was paid for each
+// place, as an import stores it, or else the terms of the sale. withOff asks for the discounts to be computed in the last case.
 func ticketsOf(v txn.View, booking uint32, withOff bool) (boxoffice.Tickets, error) {
 	ev := v.Inventory()
 	if booking == 0 || booking > ev.Bookings() {

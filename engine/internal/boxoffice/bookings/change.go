@@ -29,11 +29,10 @@ import (
 // This file holds the request for a change, and PlanChange, which turns the request into a command for the Raft log.
 //
 // A booking has one numbered "record" in each of its events. A txn.View is one event with the state of its Raft group, read under the
-// group's lock; its field No is the event's number in that group. A "stay", or span, is a booking of consecutive nights, as in a
-// hotel. A "channel" keeps places for buyers who know its key. ActionGiveBack lists tickets for resale, and ActionTakeBack withdraws
-// them.
+// group's lock; its field No is the event's number in that group.
 
-// Change is a change of some tickets of a booking.
+// Change is a change of some tickets of a booking. Among the actions, ActionGiveBack lists tickets for resale, ActionTakeBack withdraws
+// them from resale, and ActionReissue replaces their codes.
 type Change struct {
 	Action  boxoffice.Action
 	Booking uint32 // the number of the booking's record in the event
@@ -60,9 +59,9 @@ type Change struct {
 	To      *catalog.Event    // the night of the new seats; nil if the tickets stay on their night
 	Best    *seating.Best     // the new seats of the tickets in BestFor
 	BestFor []string          // the tickets that move to the best available seats
-	Stay    *Stay             // the new ends of a span. Seats, Areas and Types are then about the nights that it gains
-	// Channel is the name of a channel whose seats the tickets may take. With OwnChannels they may also take those of the channels that
-	// they are in.
+	Stay    *Stay             // the new ends of a booking of consecutive nights; Seats, Areas and Types are then for added nights
+	// Channel names a channel, which is a set of seats reserved for some buyers, as in a presale. The tickets may take its seats. With
+	// OwnChannels they may also take the seats of the channels that they are in.
 	Channel     string
 	OwnChannels bool
 
@@ -97,6 +96,9 @@ func PlanChange(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 	if r.Stay != nil {
 		return planStay(v, r, key)
 	}
+	// Callers know a booking by its first record, which is "shown". planNights handles a booking over several events of one series. It
+	// also handles a booking with one night of a series, if the request cancels that whole night or exchanges it for another night. For
+	// all other bookings, checkOnlyNight validates r.EventIDs.
 	if r.Action != boxoffice.ActionReissue && v.Seats().BookingIsShown(v.No, r.Booking) {
 		extent := billing.ExtentOf(v, r.Booking)
 		isAboutNights := r.cancelsNights() || r.To != nil && r.To.No != v.No

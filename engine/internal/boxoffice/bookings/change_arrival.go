@@ -34,6 +34,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	} else if len(nights) == shard.MaxItems {
 		return input.Invalid("event_id", "cannot be added: the booking has had %d nights, which is the limit", shard.MaxItems)
 	}
+	// only narrows the request to the tickets of the old night.
 	request, err := r.only(from, to.View)
 	switch {
 	case err != nil:
@@ -47,6 +48,7 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 	if err := checkOtherNight(from.Night, to); err != nil {
 		return err
 	}
+	// Staff can override the rule against exchanging tickets for a night that is past.
 	if isOver(to.View) && !r.overrides() {
 		return input.Invalid("event_id", "%s is over, so its tickets admit nobody. Check the date, or use override", to.ID)
 	}
@@ -75,7 +77,8 @@ func (r *Change) planArrival(cmd *boxoffice.ChangeNights, from selected, nights 
 		oldTickets = append(oldTickets, source.tickets.List[c.Index])
 	}
 
-	// Both nights must still follow their events' rules.
+	// Both nights must still follow their events' rules. Receive and End predict the ticket lists of the new night and of the old
+	// night, and checkDistinct rejects two tickets for one seat.
 	after := target.tickets.List.Receive(arrive.Changes, plannedIssueStep)
 	if err := cmp.Or(target.checkDistinct(after), source.checkRules(source.tickets.List.End(leave.Changes)), target.checkRules(after)); err != nil {
 		return err
@@ -123,7 +126,8 @@ func (p *planner) channelsOfArrivals(arrive *boxoffice.ChangeTickets, vacated, n
 	return channels
 }
 
-// isOver reports whether both the day and the sale of an event have ended. An event whose sale has no end is never over.
+// isOver reports whether both the day and the sale of an event have ended. An event whose sale has no end is never over. v.Offsale is
+// the end of the sale in unix ms, or 0.
 func isOver(v txn.View) bool {
 	return v.Offsale != 0 && max(v.Offsale, v.Settings.EndOfDay().UnixMilli()) <= v.Now
 }
@@ -145,8 +149,9 @@ func (r *Change) lateExchange(v txn.View) []chart.Problem {
 }
 
 // departures returns the tickets that go to another night, with their places and types there. c holds the valid tickets of the old
-// night. Only the tickets that the request names go, but all go if the request gives no ticket a new place, or if it changes a stay (a
-// booking of consecutive nights). A ticket without a new place gets the place with the same id on the new night.
+// night. If the request gives some tickets new places, only the tickets that it names go. Otherwise all tickets go, as they also do
+// when a stay (a booking of consecutive nights) gains a night. A ticket without a new place gets the place with the same id on the new
+// night.
 func (c *candidates) departures() (changes []boxoffice.TicketChange, _ error) {
 	if max(len(c.Change.Seats), len(c.Areas), len(c.Types)) > seating.MaxSeatsPerHold {
 		return nil, input.Invalid("seats", "must name at most %d seats and places", seating.MaxSeatsPerHold)

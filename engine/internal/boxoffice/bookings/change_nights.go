@@ -53,7 +53,9 @@ func planNights(v txn.View, r *Change, key inventory.Key) (*PlannedChange, error
 		}
 	}
 
-	// Add the refund or the payment, and the revisions that guard a voucher against concurrent changes.
+	// Add the refund or the payment. An exchange also states the revisions of the ticket lists that it was priced with, so that two
+	// concurrent exchanges cannot both spend the rest of a voucher. Version18 means that all nodes understand Revisions. A stay, which
+	// is a booking of consecutive nights, has one revision for all its nights.
 	plan := &PlannedChange{Nights: cmd, Command: cmd, booking: r.booking, currency: cmp.Or(v.Prices.Currency, r.Night.Prices.Currency)}
 	if r.Action == boxoffice.ActionCancel && len(cmd.Nights) > 0 {
 		if err := r.refundNights(plan); err != nil {
@@ -209,7 +211,9 @@ func (r *Change) selectNights(nights []Night) (chosen []selected, _ error) {
 	tickets, places := r.names()
 	nightsWithPlaces := 0
 
-	// Select each night that has the named places, or one of the named tickets.
+	// Select each night that has the named places, or one of the named tickets. A request that names neither means all tickets, and so
+	// counts as byPlace too. With EventIDs, only those nights are considered. Without them, a night is byPlace only if it offers a
+	// suitable ticket, and a request to resell everything skips the nights whose sale is over.
 	for _, n := range nights {
 		choice := selected{Night: n, byPlace: len(places) > 0 || len(tickets) == 0}
 		if len(r.EventIDs) == 0 {

@@ -17,7 +17,8 @@ import (
 // tickets to reissue there.
 
 // PlanSeasonReissue plans a reissue for the booking of a package. It reissues the named tickets, or else the tickets of the named
-// events, or else the passes. The caller sets the idempotency key. The errors are the same as for PlanChange.
+// events, or else the passes. first is the booking's first event, and booking is the number of its record there. The caller sets the
+// idempotency key. The errors are the same as for PlanChange.
 func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32, eventIDs, ticketIDs []string) (*boxoffice.ReissueSeason, error) {
 	cmd := &boxoffice.ReissueSeason{Event: first.No, Booking: booking, Scope: boxoffice.ReissuePasses}
 	if len(ticketIDs) > 0 {
@@ -26,7 +27,8 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 		cmd.Scope = boxoffice.ReissueNights
 	}
 
-	// Plan each night. A reissue of the passes skips the nights that are long over.
+	// Plan each night. A reissue of the passes skips the nights that are long over, but keeps the last night if it has skipped all
+	// others.
 	parts, err := tickets.ByPart(ctx, first, booking, eventIDs, ticketIDs, cmd.Scope == boxoffice.ReissuePasses)
 	for i := 0; i < len(parts) && err == nil; i++ {
 		err = txn.Local(ctx, parts[i].Event, func(v txn.View) error {
@@ -45,7 +47,7 @@ func PlanSeasonReissue(ctx context.Context, first *catalog.Event, booking uint32
 // planSeasonNight plans one night's share of the reissue.
 func planSeasonNight(v txn.View, part tickets.Part, scope boxoffice.ReissueScope) (boxoffice.SeasonNight, error) {
 	// Check that the night allows a reissue, and pick its tickets. A night with resale listings may have no valid ticket left, which
-	// must not stop a reissue of the passes.
+	// must not stop a reissue of the passes. Resells reports such listings, and pick would reject a night without valid tickets.
 	p, cmd, err := newPlanner(v, Reissue(part))
 	hasListed := scope == boxoffice.ReissuePasses && v.Office.Resells(v.No, part.Booking)
 	if err = cmp.Or(err, refuseNight(v, p.Change)); err == nil && !hasListed {

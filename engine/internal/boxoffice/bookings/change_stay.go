@@ -23,7 +23,7 @@ import (
 // A stay is a booking of consecutive events ("nights") of a series, as in a hotel. This file plans a change of its first or last
 // night: which nights it drops and adds, and the places on the added nights. Package billing prices them. planStay is the entry point.
 //
-// An added night copies its places from an existing night, its "model". A "pass" is the one code for the same seat on all nights.
+// An added night copies its places from an existing night, its "model".
 //
 // The "span" is the list of events from the new first night through the new last night. The booking has a record in each night that it
 // has ever had, and a night is "open" until it is cancelled or exchanged. A *catalog.Event is this node's copy of an event's settings,
@@ -245,7 +245,8 @@ func (r *Change) addNights(v txn.View, change *billing.StayChange, kept, open []
 		return fmt.Errorf("%w: it has no seats left", inventory.ErrNotOfBooking)
 	}
 
-	// Read the passes. Their "issue" is a serial number that rises when their codes are replaced, and new tickets join the latest.
+	// Read the passes. A pass is the one code for the same seat on all nights. The passes' "issue" is a serial number that rises when
+	// their codes are replaced, and new tickets join the latest.
 	nights := NightsOf(v, r.Booking)
 	passes := make([]tickets.Night, len(nights))
 	for i, night := range nights {
@@ -295,7 +296,8 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 		return err
 	}
 
-	// Choose the places on the new night, and check them against its rules.
+	// Choose the places on the new night, and check them against its rules. departures returns, for each ticket of the model, the place
+	// that the request names or else the place with the same id.
 	source.to = to.View
 	var err error
 	arrive.Changes, err = source.valid().departures()
@@ -321,6 +323,8 @@ func (r *Change) addNight(change *billing.StayChange, model, to Night, passes []
 			// An exchange has taken the ticket off its pass, so use the pass of the ticket as it was sold.
 			position = passes[ticket.SoldOn].PositionOf(ticket.SoldAs)
 		}
+		// Reissue and Revoked are the issues of the ticket's last two reissues. IsPassIssue is false for an issue from a reissue of
+		// this ticket alone.
 		hasForgottenPass := !boxoffice.IsPassIssue(ticket.Reissue) && !boxoffice.IsPassIssue(ticket.Revoked)
 		if hasForgottenPass && change.Command.Stay.Issue == 0 {
 			// The ticket no longer shows whether its pass was replaced, and a replaced pass must not admit on the new night.

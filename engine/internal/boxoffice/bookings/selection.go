@@ -9,8 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// Selection names tickets of one booking, in any mix of four ways. An empty one selects all of them. Cancellations, resales and
-// reissues convert their requests to it, and [PlanChange] turns it into the ticket indexes that the log's command has.
+// Selection names tickets of one booking, in any mix of four ways: by ticket id, by seat id, by a count in a standing area, and by a
+// count of one ticket type in an area. An empty Selection selects all tickets. Cancellations, resales and reissues convert their
+// requests to it, and [PlanChange] turns it into the ticket indexes that the log's command has.
 type Selection struct {
 	TicketIDs []string
 	SeatIDs   []string

@@ -199,11 +199,13 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 		d.mem.Later(d.now())
 		return false
 	}
+	// watch lists an undecided payment among those for which the provider's recent webhooks are polled.
 	d.watch(info)
 	step := saga.Next(d.names.Hold, info, &d.mem, d.now())
 	if step.Ask == saga.None {
 		return false
 	}
+	// The retry of a refused refund gives way to the other calls that wait for a turn.
 	if d.givesWay(info, step.Ask) {
 		d.mem.Postpone(d.now())
 		return false
@@ -238,6 +240,9 @@ func (d *driver) step(info *shard.CheckoutInfo) bool {
 	if verdict.Alarm != "" {
 		d.alarm(info, verdict.Alarm, verdict.Why)
 	}
+	// Settled means that the response must be written to the log. KeepHold lets a hold survive a declined payment, and reserveIfLate
+	// tries to get the seats of an expired hold back. Without such a response, a report is due only if the log is wrong about whether
+	// the provider refuses the refund.
 	if verdict.Settled {
 		if d.names.KeepsHold {
 			saga.KeepHold(&verdict.Settle)

@@ -62,11 +62,13 @@ func (d *driver) afterStep(info *shard.CheckoutInfo, settle *shard.Settle, res *
 	case shard.CheckoutUncollected:
 		d.alarm(info, "a booking was cancelled because its payment could not be captured", d.whyRefused())
 	case shard.CheckoutFailed:
+		// KeptHold recognizes a declined payment that is recorded as failed so that its hold stays held.
 		wasDeclined := saga.KeptHold(&shard.CheckoutInfo{State: res.Checkout, Reason: string(settle.Reason)})
 		if !d.mem.Cancelled && !wasDeclined { // a cancelled or declined payment is no fault
 			s.Logger.Warn("usher: checkout: the payment failed", logAttrs(d.names, info, d.whyRefused())...)
 		}
 	}
+	// Only a multi-event hold has Parts. mayBlock lets other drivers run while this driver waits for the other Raft groups.
 	if len(info.Parts) == 0 || s.ctx.Err() != nil {
 		return
 	}

@@ -19,7 +19,7 @@ import (
 
 // A refund can fail days after the payment provider accepted it. By then the checkout is complete, and its record may be gone, so only
 // the provider remembers such a refund. This file asks the providers for these refunds, raises an alarm for each, and lets an operator
-// mark it as handled. The leader of group 1 polls for the whole cluster.
+// mark it as handled. The leader of group 1, the first Raft group with events, polls for the whole cluster.
 //
 // A "charge" is Usher's key for one attempt to pay a hold. Providers are identified by their payment method, and a call waits for a
 // "turn" to stay within the provider's rate limits.
@@ -198,6 +198,7 @@ func (f *FailedRefunds) convert(ctx context.Context, method string, reported *pa
 	} else if !errors.Is(err, inventory.ErrUnknownHold) {
 		return out, false, err
 	}
+	// A busy checkout still calls its provider, and so retries the refund itself.
 	if checkout.Busy() {
 		return out, false, nil
 	}
@@ -255,8 +256,8 @@ func (f *FailedRefunds) invalidate() {
 	f.outdated = true
 }
 
-// end tells the provider that a failed refund was made some other way. seen is nil if there is no failed refund for
-// this ID.
+// end marks the failed refunds of the checkout r.CheckoutID as resolved, because an operator has refunded the buyer in another way. The
+// provider stores that mark, through its method SeeTo. seen is the refund's payment, or nil if the checkout has no failed refund.
 func (f *FailedRefunds) end(ctx context.Context, r *EndRequest) (seen *Payment, err error) {
 	if len(f.watchers) == 0 {
 		return nil, nil

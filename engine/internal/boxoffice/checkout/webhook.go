@@ -105,6 +105,8 @@ func (s *Service) handlePaymentChange(ctx context.Context, method string, provid
 		if err != nil || report == nil {
 			return WebhookResult{Known: true}, err
 		}
+		// If the payment has the wrong amount, RefusedFirst returns a failure to record before the report, so that the payment buys
+		// nothing.
 		if refused := saga.RefusedFirst(checkout, report); refused != nil {
 			if _, err := s.Record(ctx, ref.Group, refused); err != nil {
 				return WebhookResult{Known: true}, err
@@ -136,7 +138,7 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 	switch {
 	case err != nil:
 		return WebhookResult{}, err
-	case late:
+	case late: // the checkout is complete, so nothing will retry the refund
 		s.Refunds.alarm(&refund)
 		s.Refunds.invalidate()
 		return WebhookResult{Known: true}, nil
@@ -145,7 +147,8 @@ func (s *Service) handleRefundFailure(ctx context.Context, method string, p paym
 	if err != nil || ref == nil {
 		return WebhookResult{}, err
 	}
-	// Without this request, the leader would look the payment up only in two hours.
+	// The checkout may still be open. Ask its driver to look the payment up now, which it would otherwise do only in two hours. If no
+	// driver can be reached, raise the alarm here.
 	reply, err := s.askLeader(ctx, ref.Group, leaderRequest{Checkout: checkout.Number, Look: true})
 	if (err != nil || !reply.Driven) && s.Refunds.isFirstAlarm(notice.RefundFailed.Refund) {
 		s.raiseAlarm(ref, checkout, saga.RefundFailed, notice.RefundFailed)

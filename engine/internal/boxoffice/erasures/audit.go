@@ -34,17 +34,18 @@ func (r *run) redactAudit(ctx context.Context) error {
 		return err
 	}
 
-	// Decode each candidate, and commit a redaction if it has the person's data.
+	// The search has prefiltered the entries by their JSON text, with the test search.selects. Decode each candidate, and commit a
+	// redaction if it has the person's data.
 	var commits errgroup.Group
 	commits.SetLimit(redactAtOnce)
 	count := uint32(0)
-	for entry := range search.found.Newest() { // also yields entries that selects rejects, so they are filtered again
+	for entry := range search.found.Newest() { // it also yields entries that fail that test
 		var original, result directory.AuditRecord
 		if !search.selects(entry) || json.Unmarshal([]byte(entry.Action), &original) != nil {
 			continue
 		}
 
-		// Only a holder, a reason, or an entry-mail address in the request's path ("@", or escaped with "%") needs redacting.
+		// Only a holder, a reason, or an e-mail address in the request's path ("@", or escaped with "%") needs redacting.
 		mayBePersonal := original.Holder != "" || original.Reason != "" || strings.ContainsAny(original.Action, "@%")
 		if !mayBePersonal {
 			continue
@@ -58,8 +59,9 @@ func (r *run) redactAudit(ctx context.Context) error {
 		}
 		isOwnCaller := search.ownKeys[original.KeyID] || original.Venues != "" && r.coversVenues(strings.Split(original.Venues, ","))
 
-		// An entry that names nothing in scope can matter only to the erasure of a person, and only if its caller is of the erasure's
-		// venues.
+		// Skip a call that names no searched event and no erased record, with one exception: the erasure of a person also covers such
+		// calls by callers who are limited to the erasure's venues, and by all callers if the erasure has no list of venues. Those
+		// calls may still contain the person's holder id or address.
 		namesNothingInScope := !searched && !erased
 		isForeignCaller := len(r.Venues) > 0 && !isOwnCaller
 		if namesNothingInScope && (r.Kind == directory.OfEvent || isForeignCaller) {

@@ -72,7 +72,9 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		return items, nil
 	}
 
-	// If the holder is not the person, the order or the provider options may still identify them.
+	// If the holder is not the person, the checkout is still theirs if its options or its order have their address, or if an earlier
+	// run has noted its hold. A search by holder would miss that hold, so it is added here, with its bundle if it covers several
+	// events. held is false once the state has forgotten the hold.
 	var holder []byte
 	h, held := o.Seats().Event(checkout.Event).Hold(checkout.Hold)
 	if held {
@@ -89,7 +91,8 @@ func (r *run) visitCheckout(o *boxoffice.Office, g int, n uint32, items []group.
 		hold = f
 	}
 
-	// Erase the order, or only its personal details.
+	// Erase the whole order if its hold is gone, or if the shop's reference itself identifies the person (isPersonal). Otherwise erase
+	// only the order's personal details.
 	switch {
 	case order == nil:
 	case !held || f.isPersonal(order, holder): // without its hold it can no longer be booked

@@ -29,8 +29,11 @@ import (
 )
 
 // This file is the API of erasures: it records a request in the directory, which is Raft group 0, and reports its progress. An erasure
-// is "open" until it is finished, and Erased is set once the replicated state holds nothing more of the person. The "key" is the
-// cluster's secret for hashing the person's holder id or address. An "organizer" is identified by the venues of the caller's API key.
+// is "open" until it is finished, and Erased is set once the replicated state holds nothing more of the person. An "organizer" is
+// identified by the venues of the caller's API key.
+//
+// The type key is the "erasure key": the cluster's secret for hashing the person's holder id or address. It is unrelated to API keys
+// and idempotency keys.
 
 // ErrUnknown means that there is no erasure with an id.
 var ErrUnknown = errors.New("usher: no such erasure")
@@ -53,7 +56,7 @@ type Request struct {
 	Kind    directory.ErasureKind
 	Subject string // the holder id, the e-mail address or the event's id
 	Venues  []string
-	// Organizer lists the venues of the caller's key, and Venues may be a subset of them. Both are sorted.
+	// Organizer lists the venues of the caller's API key, and Venues may be a subset of them. Both are sorted.
 	Organizer []string
 	// Caller and Key are the caller's name and idempotency key. Key may be empty.
 	Caller, Key string
@@ -128,7 +131,8 @@ func (s *Service) add(ctx context.Context, k key, r *Request) (id [16]byte, err 
 		return id, err
 	}
 
-	// Describe the person only by keyed hashes.
+	// Describe the person only by keyed hashes. For an address, Guest is the hash from which the person's holder ids as a guest, a
+	// buyer without an account, are derived.
 	now := s.Replicas.Reader(directoryGroup).Now()
 	spec := &directory.ErasureSpec{ID: id, KeyID: k.id(), Kind: r.Kind, Venues: r.Venues, At: now, Deadline: now + s.Within.Milliseconds()}
 	if r.Kind == directory.OfEvent {
@@ -255,7 +259,7 @@ const idPrefix = "erase_"
 // PublicID returns an erasure's id as callers see it.
 func PublicID(id [16]byte) string { return idPrefix + publicid.Encoding.EncodeToString(id[:]) }
 
-// open returns the key, and the erasures that are not finished; none if the directory has halted.
+// open returns the erasure key, and the erasures that are not finished; none if the directory has halted.
 func (s *Service) open() (k key, open []*directory.Erasure) {
 	_ = s.viewDirectory(func(d *directory.Directory) {
 		all := d.Erasures()

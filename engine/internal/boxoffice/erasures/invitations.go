@@ -49,6 +49,8 @@ func (r *run) eraseInRoom(ctx context.Context, at eventRef, room uint32) error {
 	defer r.pinRoom(at.group, room)()
 	var items []group.EraseItem
 	if err := walk(ctx, at.group, r.viewRooms, func(rs *waitroom.Rooms) uint32 { return rs.Room(room).LastInvitation() }, func(rs *waitroom.Rooms, n uint32) {
+		// An invitation loses its code if that identifies the person, or is any address in the erasure of an event. Otherwise, if the
+		// erasure covers ("owns") the invitation's holder id, a pseudonym replaces that id.
 		invitation, ok := rs.Room(room).InvitationAt(n)
 		switch code, holder := []byte(invitation.Code), []byte(invitation.Holder); {
 		case !ok:
@@ -70,6 +72,7 @@ func (r *run) coversRoom(g int, events []uint32) (covered bool, err error) {
 		return false, nil
 	}
 	err = r.viewOffice(g, func(o *boxoffice.Office) {
+		// r.events maps the events at the erasure's venues to their ids, so an empty id means another venue.
 		covered = !slices.ContainsFunc(events, func(no uint32) bool {
 			return r.events[eventRef{g, no}] == "" || !r.searches(eventRef{g, no}) && r.isOnSale(o, eventRef{g, no})
 		})

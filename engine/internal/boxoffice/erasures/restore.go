@@ -22,15 +22,15 @@ import (
 )
 
 // A restore from a backup would bring back erased personal data, revoked API keys and removed staff. So the continuous backup stores
-// each such change as a separate "record" (Records), and a restore applies the records to the restored state machines before any node
-// starts (Reapply).
+// each such change as a separate "record" (see Records), and a restore applies the records to the restored state machines before any
+// node starts (Reapply).
 //
-// An erasure stores only a keyed hash of the person, and "notes" that list the records that it has found. The directory, Raft group 0,
-// holds erasures, API keys and staff.
+// An erasure stores only a keyed hash of the person, and "notes" that list the holds, bookings and other data that it has found. The
+// directory, Raft group 0, holds erasures, API keys and staff.
 
-// Records returns the erasures, revocations of keys and removals of staff that a continuous backup has not stored yet, so that
-// Reapply can repeat them after a restore. Each is an encoded command, and never changes.
-// An erasure has a keyed hash of the person, but not the key.
+// Records returns the erasures, revocations of API keys and removals of staff that a continuous backup has not stored yet, so that
+// Reapply can repeat them after a restore. Each is an encoded command, and never changes. An erasure has a keyed hash of the person,
+// but not the cluster's erasure key, which is the secret for that hash.
 func (s *Service) Records(stored func(name string) bool) (records []continuous.Record, err error) {
 	var all []*directory.Erasure
 	var keys []*directory.Key
@@ -73,8 +73,8 @@ type Reapplied struct {
 }
 
 // Reapply applies erasures and revocations to a restored state, except for those that the state already contains. machines holds the
-// state machines of all groups by number, at a consistent cut. records holds the data of Records, in any order, and may have
-// duplicates.
+// state machines of all groups by number, all restored to the same moment, the "cut". records holds the data of Records, in any order,
+// and may have duplicates.
 func Reapply(machines []machine.Machine, records [][]byte) (Reapplied, error) {
 	r := newRestored(machines)
 	var list []*directory.PutErasure
@@ -123,7 +123,7 @@ func decodeRecord(data []byte) command.Command {
 	return c
 }
 
-// revoke revokes a key, if the state has it, and says so in the audit log. The other groups need no entry: no node of the new
+// revoke revokes an API key, if the state has it, and says so in the audit log. The other groups need no entry: no node of the new
 // cluster has ever accepted the key.
 func (r *restored) revoke(c *directory.RevokeKey) {
 	if r.apply(directoryGroup, c).Count == 0 { // nothing has changed

@@ -17,8 +17,8 @@ import (
 // number.
 //
 // Erasing replaces the holder id with a pseudonym, and removes names and addresses. A "run" is one attempt to apply an erasure. Its
-// method owns tests whether a holder id or an address is covered, and is tests whether a text is the one to erase. A record is "noted"
-// if an earlier attempt has found it.
+// method "owns" tests whether the erasure covers a record with some holder id and address, and its method "is" tests whether a text is
+// exactly the holder id or address to erase. A record is "noted" if an earlier attempt has found it.
 //
 // A "bundle" is a hold or booking over several events, with one "part" in each; bundle number 0 means none. The payment for a move is
 // a booking record of its own, which callers do not see.
@@ -54,6 +54,7 @@ func (r *run) eraseEvent(ctx context.Context, at eventRef) error {
 	defer r.pin(at)()
 	for range 2 {
 		f := r.newFindings(at)
+		// eraseRenewals also erases the next season's holds and bookings that were made from the bookings found.
 		if err := cmp.Or(f.search(ctx), f.eraseRenewals(ctx)); err != nil || len(f.parties)+len(f.holds)+len(f.bookings)+len(f.mentions) == 0 {
 			return err
 		}
@@ -123,7 +124,8 @@ func (f *findings) commitAll(ctx context.Context) error {
 	return f.eraseMentions(ctx)
 }
 
-// ownsBooking reports whether booking n is the person's, and older than the erasure.
+// ownsBooking reports whether booking n is the person's, and older than the erasure. A noted booking always counts. Otherwise the
+// holder, the address or the shop's order reference must match, but an erasure by holder id accepts only the holder.
 func (f *findings) ownsBooking(o *boxoffice.Office, n uint32) bool {
 	e := o.Seats().Event(f.at.event)
 	b := e.Booking(n)

@@ -24,8 +24,7 @@ import (
 // count against the venue's quota, which is reserved before the command is committed.
 //
 // ref is this node's copy of the event before the change, and "next" is its settings afterwards. "Meta" is the encoded settings. A
-// command is "Priced" if it changes prices. A "channel" keeps seats for buyers who know its key. Vouchers are stored either in the
-// settings or in a separate list of the event.
+// command is "Priced" if it changes prices. A "channel" keeps seats for some buyers, as in a presale.
 
 // Change is a change of an event's settings.
 type Change struct {
@@ -36,7 +35,7 @@ type Change struct {
 }
 
 // PlanChange returns the command that applies change to an event's settings, and warnings about prices, vouchers, channels and dates.
-// The caller sets the command's key.
+// The caller sets the command's idempotency key.
 func (m *Manager) PlanChange(ctx context.Context, ref *catalog.Event, change Change) (*boxoffice.ChangeEvent, []chart.Problem, error) {
 	planned, err := m.plan(ctx, ref, change)
 	if err != nil {
@@ -61,7 +60,8 @@ type plannedChange struct {
 
 // plan validates a change, and builds its command and its warnings. It reserves no quota, so previews use it too.
 func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (*plannedChange, error) {
-	// Apply the change to a copy of the settings.
+	// Apply the change to a copy of the settings. Vouchers are stored either in the settings or in a separate list of the event.
+	// vouchers.Begin lets the change edit both kinds as settings, and voucherEdit.Finish below stores them again.
 	voucherEdit, editableVouchers, err := vouchers.Begin(ctx, ref, change.Vouchers)
 	if err != nil {
 		return nil, err
@@ -124,8 +124,8 @@ func (m *Manager) plan(ctx context.Context, ref *catalog.Event, change Change) (
 	return &plannedChange{cmd: cmd, next: next, warnings: slices.Concat(warnings, seatWarnings, voucherEdit.Warnings(next)), room: room}, nil
 }
 
-// SpecOf returns a copy of an event's settings for a change. It lists every channel, but only with its presale, not its seats or its
-// key.
+// SpecOf returns a copy of an event's settings for a change. It lists every channel, but only with its presale, not its seats or the
+// secret key that buyers present.
 func SpecOf(ref *catalog.Event) (eventspec.Spec, error) {
 	spec, err := ref.Settings.DeepCopy()
 	if err != nil {
@@ -177,6 +177,8 @@ func (m *Manager) checkChange(ctx context.Context, ref *catalog.Event, next *set
 	if err := m.awaitSupport(ctx, next); err != nil {
 		return err
 	}
+	// An "orphan" is a single free seat that a claim would leave between taken seats. Preventing orphans needs the seating plan, which
+	// knows the neighbours of each seat.
 	lacksSeatingPlan := ref.PlanSum == [32]byte{}
 	restrictsOrphans := settings.OrphanPolicies[next.Orphans] != settings.OrphanPolicies[eventspec.OrphansAllow]
 	if lacksSeatingPlan && next.Orphans != was.Orphans && restrictsOrphans {

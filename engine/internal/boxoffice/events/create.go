@@ -95,7 +95,8 @@ func (m *Manager) createdBefore(ctx context.Context, set *settings.Settings, key
 		return nil, rejection
 	}
 
-	// An event's epoch is derived from the idempotency key that created it.
+	// An event's epoch is derived from the idempotency key that created it. With MayRetryAnonymous, the first attempt may have derived
+	// the epoch without the caller's name.
 	hasSameKey := placement.Create.Epoch == keyEpoch(key.Caller, id, key.Value) || key.MayRetryAnonymous && placement.Create.Epoch == keyEpoch("", id, key.Value)
 	if !hasSameKey {
 		return nil, rejection
@@ -147,6 +148,7 @@ func (m *Manager) create(ctx context.Context, set *settings.Settings, spec *even
 	if err != nil {
 		return nil, nil, err
 	}
+	// The plan is the form of the chart in which the state machine searches for the best seats.
 	assignment.Create.Plan, err = m.Charts.PutPlan(ctx, index)
 	if err != nil {
 		return nil, nil, err
@@ -176,6 +178,7 @@ func (m *Manager) chartOf(ctx context.Context, set *settings.Settings) (catalog.
 // same epoch finds the first one's event.
 func (m *Manager) assignGroup(ctx context.Context, assignment *directory.PlaceEvent, key txn.Key) error {
 	id := assignment.Create.ID
+	// Keep the new event out of the groups whose replicas have stopped.
 	if halted := m.Replicas.HaltedGroups(); halted != 0 && m.Replicas.Supports(raftfsm.Version16) {
 		assignment.Avoid = halted
 	}
@@ -220,7 +223,7 @@ func newPlacement(set *settings.Settings, sum [32]byte, key txn.Key) (*directory
 	p.Create = shard.CreateEvent{ID: set.EventID(), Chart: sum, Meta: meta, Rules: set.Rules(), OnsaleAt: set.Onsale()}
 	rand.Read(p.Create.Secret[:])
 	rand.Read(p.Create.Epoch[:])
-	if key.MayRetryAnonymous {
+	if key.MayRetryAnonymous { // the first attempt may have been sent without the caller's name
 		key.Caller = "" // the same request gives the same event, with or without a caller's name
 	}
 	if key.Value != "" {
@@ -251,8 +254,8 @@ func (m *Manager) checkPossible(ctx context.Context, set *settings.Settings, by 
 	return err
 }
 
-// checkSeries rejects a series that has events of other venues. It is needed only during an upgrade: afterwards the directory
-// keeps the series of organizers apart.
+// checkSeries rejects a series that has events of other venues. It is needed only during an upgrade, while the caller's venues cannot
+// be sent to the directory and by is empty. Afterwards the directory keeps the series of organizers apart.
 func (m *Manager) checkSeries(ctx context.Context, set *settings.Settings, by directory.Scope) error {
 	venues := m.Venues(ctx)
 	if set.Series == "" || len(venues) == 0 || len(by) > 0 {
@@ -286,7 +289,8 @@ func (m *Manager) saleEnd(ctx context.Context, set *settings.Settings) (int64, e
 		}
 		return end, nil
 	}
-	// A relative end may have passed, so that a whole day's slots can be created at noon.
+	// Reject an explicit offsale_at that has passed while the event's day has not. An end that is relative to the event's start is
+	// accepted even if it has passed, so that a whole day's time slots can be created at noon.
 	if set.OffsaleAt != nil && now.Before(set.EndOfDay()) && !now.Before(chosenEnd) {
 		placed, err := m.isPlaced(ctx, set.EventID()) // if so, this may be a retry
 		if err == nil && !placed {

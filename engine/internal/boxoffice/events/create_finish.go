@@ -20,7 +20,6 @@ import (
 // reserves its id and names its group. Finish creates the event in that group. Any node may do so, and several may try at once.
 //
 // "Meta" is the event's encoded settings. A chart's "plan" is the form in which the state machine searches for the best seats.
-// Limits.Offers holds the rules by which a waiting room holds seats for the "requests" that buyers make while they wait.
 
 // Finish creates a placed event in its group, opens its waiting room, and marks it active in the directory.
 func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
@@ -37,7 +36,8 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return err
 	}
 
-	// Complete the command that creates the event.
+	// Complete the command that creates the event. Limits.Offers holds the rules by which a waiting room holds seats for the "requests"
+	// that buyers make while they wait. A guest is a buyer without an account.
 	create.Limits = m.holdLimits(&set)
 	if set.WaitingRoom == nil {
 		create.Limits.Guests.NoGuests = false // no guest can be waiting for the event yet, and most events then store no limits
@@ -51,8 +51,10 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 			create.Limits.Offers = nil // the first request stores them with a command of their own
 		}
 	}
+	// A deleted event's id can be used again, so the activation names this placement by its nonce, and the event gets an epoch of its
+	// own. The epoch tells the event's seat versions from those of an earlier event with the id.
 	activate := &directory.ActivateEvent{EventID: create.ID}
-	if m.Replicas.Supports(raftfsm.Version16) { // from then on, an id can be used again
+	if m.Replicas.Supports(raftfsm.Version16) { // older clusters cannot delete events
 		create.Epoch = directory.UniqueEpoch(&create)
 		activate.Placement = p.Nonce()
 	}
@@ -61,7 +63,8 @@ func (m *Manager) Finish(ctx context.Context, p *directory.Placement) error {
 		return fmt.Errorf("%w: channels of event %s: %w", disk.ErrDamaged, create.ID, err)
 	}
 
-	// Send the chart to the group, and create the event there.
+	// Send the chart to the group, and create the event there. RetryIfDropped repeats both steps if the group drops the chart as unused
+	// in between.
 	var res shard.Result
 	err = m.Charts.RetryIfDropped(ctx, group, func() (err error) {
 		if err = m.sendCharts(ctx, group, &create); err == nil {

@@ -68,7 +68,8 @@ func (m *Manager) DeleteChart(ctx context.Context, chartID string, oldVersions b
 	if err := m.Replicas.AwaitVersion(ctx, raftfsm.Version16, "deletions"); err != nil {
 		return err
 	}
-	// The directory must know which charts the events are on, also those that moved before the cluster was upgraded.
+	// The directory must know which charts the events are on, even for events that changed charts before the cluster was upgraded.
+	// Reconcile reports that from each group.
 	if err := m.Replicas.CatchUp(ctx, directoryGroup, replicas.Linearizable); err != nil {
 		return err
 	}

@@ -85,7 +85,8 @@ func (c *Refunds) add(v txn.View, n uint32, cancelledAt int64, bundles []bundleR
 		return bundles
 	}
 
-	// Combine the states of the booking's payments.
+	// Combine the states of the booking's payments, ignoring those that never had money. The booking is "settled" if no payment is
+	// still reserved or being refunded. For a bundle, any payment without a provider counts as owed until addBundle has checked it.
 	booking := ev.Booking(n)
 	cancelled := booking.State == inventory.BookingCancelled
 	status := refundStatus{}
@@ -128,6 +129,8 @@ func (c *Refunds) addNight(v txn.View, n uint32, cancelledAt int64) {
 	night := booking.NightOf(v.No)
 	imported := booking.Imported()
 	share := booking.LedgerOf(night)
+	// An open night awaits a refund if it has money that the organizer does not keep. A night that has ended counts if a refund for a
+	// cancellation was recorded since the event was cancelled, and stays pending until the provider has made that refund.
 	open := !booking.Sale().Cancelled && booking.Nights[night].End == 0
 	status := refundStatus{ofEvent: open && share.Net > share.Kept && !imported}
 	pending := open

@@ -78,6 +78,7 @@ func (s *Sales) sells(listed *directory.Listed, now time.Time) (selling bool, er
 		if no, ok := o.Seats().Find(listed.ID); ok && !o.Seats().Archived(no) {
 			ev := o.Seats().Event(no)
 			selling = ev.OnsaleAt() <= now.UnixMilli() && !ev.SaleOver(now.UnixMilli()) && hasSeatsLeft(ev)
+			// A presale sells the seats that are reserved for its channel, and can begin before the general sale.
 			for _, presale := range ev.Presales() {
 				selling = selling || ev.SaleOf(presale.Channel, now.UnixMilli()).Left
 			}

@@ -31,7 +31,7 @@ func (m *Manager) awaitSupport(ctx context.Context, set *settings.Settings) erro
 		}
 	}
 	if set.GuestCheckout || set.ConfirmEmail || set.MailTo != "" {
-		_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall()) // now, so that no guest has to write to the log
+		_, err := guests.EnsureSecret(ctx, m.Replicas, m.Wall()) // it signs guests' tokens; create it now, not during a sale
 		return err
 	}
 	if what := set.NeedsVersion17(); what != "" {
@@ -58,8 +58,10 @@ func (m *Manager) clusterSupports(ctx context.Context, want uint32) (bool, error
 	return version >= want, err
 }
 
-// holdLimits returns the limits on holds to store with an event. During an upgrade it returns none, unless they limit a hold's
-// lifetime, so that the event need not wait. A buyer's first claim after the upgrade then stores them.
+// holdLimits returns the limits on holds to store with an event, including the rules for guests, who are buyers without an account.
+// While some nodes are too old to store limits, it returns none, so that the event need not wait for the upgrade. A buyer's first claim
+// after the upgrade then stores them. The exceptions are a limit on a hold's lifetime (Life) and the limits that need version 17, which
+// are always returned.
 func (m *Manager) holdLimits(set *settings.Settings) inventory.HoldLimits {
 	l := set.LimitsToStore()
 	if rules := set.GuestRules(); rules.Percent != 0 || m.Replicas.Supports(network.Since) {
