@@ -107,7 +107,7 @@ func (b *Booking) PlanTender(correction *ledger.TenderCorrection, by string) ([]
 }
 
 // PlanKeptRefund returns the records that refund an amount of kept money, or all of it if amount is nil. The caller must set the From
-// field of each record, which is the sum of the payment's earlier refunds.
+// field of each record to the money that its payment has kept so far, so that the log rejects the command if that amount has changed.
 func (b *Booking) PlanKeptRefund(amount *payment.Money) ([]shard.JournalEntry, error) {
 	current := b.keepBooks()
 	if slices.ContainsFunc(current.Disputes, func(d dispute.Record) bool { return d.Status == dispute.Open }) {
