@@ -183,7 +183,8 @@ func (f *findings) compare(sales []sale, stored map[string]*storedBooking) (lost
 		}
 	}
 
-	// No seat may be in two of the replica's bookings either. These include the visitor's bookings, which the record lacks.
+	// No seat may be in two of the replica's bookings either. These include bookings that a real person has made on the demo's
+	// page, which the record lacks.
 	booked := map[string]bool{}
 	for _, b := range stored {
 		for _, seat := range b.seatIDs {
@@ -201,7 +202,8 @@ func (f *findings) noteSeat(taken map[string]bool, seat string) {
 	taken[seat] = true
 }
 
-// compareDigests makes the replicas that were checked hash their whole state at one log entry, and adds the results to the audit.
+// compareDigests makes the replicas that were checked hash their whole state at one log entry, and adds the results to the audit. It
+// compares only r.Group, the Raft group whose log holds the rush's event.
 func (r *Rush) compareDigests(a *Audit) error {
 	leader, ok := r.cfg.Cluster.Leader(r.Group)
 	if !ok {

@@ -73,6 +73,7 @@ func (r *Rush) awaitOpening(ctx context.Context, rng *rand.Rand, people []person
 	r.inside.Add(int64(len(people)))
 	for i := range people {
 		p := &people[i]
+		// Next chooses the person's first step in the shop. The pause that it suggests is replaced by the wait for the opening.
 		p.step, _ = p.Next(&openHabits, rng, buyer.Entered)
 		r.wake(ctx, p, time.Until(r.opens)+time.Duration(rng.ExpFloat64()*float64(clickWithin)))
 	}
@@ -124,6 +125,7 @@ func (r *Rush) letIn(ctx context.Context, rng *rand.Rand, waiting map[uint32]*pe
 	if err != nil {
 		return err
 	}
+	// Admitted visits every admission that is still valid, including those of people who have been sent to the shop already.
 	err = line.View(func(v engine.LineView) {
 		v.Admitted(func(number uint32, _ int64, _ bool) {
 			if p := waiting[number]; p != nil {

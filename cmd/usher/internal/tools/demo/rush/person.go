@@ -17,8 +17,7 @@ import (
 // step and the pause before it. When the pause is over, one of a fixed pool of goroutines, the callers, carries the step out
 // against the cluster.
 //
-// cluster.Retry makes a call on a node that is up, and repeats it after an outage. A request is what a person asked for on joining
-// the waiting room; their admission then holds such seats.
+// cluster.Retry makes a call on a node that is up, and repeats it after an outage.
 
 var (
 	// habits are those of people who have been admitted.
@@ -40,8 +39,8 @@ var (
 
 const (
 	bestShare = 0.15 // share of claims that ask for the best available seats instead of naming some
-	// holdTTL outlasts a failover, but not a visitor who keeps two nodes down for long. abandonTTL is for the holds of people
-	// who leave without a word.
+	// holdTTL is long enough for a failover, but holds expire if the demo's user keeps two nodes down for long. abandonTTL is for the
+	// holds of people who leave without paying or releasing them.
 	holdTTL    = 30 * time.Second
 	abandonTTL = 4 * time.Second
 	// lastSeats is the share of free seats below which everybody who gets seats pays for them.
@@ -54,6 +53,7 @@ const (
 const enter = buyer.Leave + 1
 
 // person is one of the crowd. There are too many for a goroutine each, so a timer hands a person to one of the callers for each step.
+// The embedded Buyer provides Party, the number of seats that the person wants, and Intent, what they will do with a hold.
 type person struct {
 	buyer.Buyer
 	no     uint32
@@ -144,10 +144,11 @@ func isTooLate(err error) bool {
 var endings = []error{
 	engine.ErrHoldExpired, engine.ErrHoldReleased, engine.ErrAdmissionExpired, engine.ErrAdmissionReplayed,
 	engine.ErrStaleFencingToken, // the hold has expired, and somebody else has its seats
-	engine.ErrLimitExceeded,     // staff have lowered the limit below the seats that were held for a request
+	engine.ErrLimitExceeded,     // staff have lowered the limit below the seats that the waiting room has held for the person
 }
 
-// enter fetches the admission token, and accepts the seats that were held for the person's request, which counts as their claim.
+// enter fetches the person's admission token. Some people said which seats they want when they joined the waiting room, which has then
+// held such seats for their turn. enter accepts that hold, and counts it as the person's claim.
 func (r *Rush) enter(ctx context.Context, p *person) (buyer.Outcome, error) {
 	outcome, err := cluster.Retry(ctx, r.cfg.Cluster, func(ctx context.Context, e *engine.Engine) (buyer.Outcome, error) {
 		line, err := e.LineOf(ctx, r.EventID)

@@ -62,7 +62,8 @@ func (r *Rush) chooseSeats(rng *rand.Rand, party int) []string {
 		return nil
 	}
 
-	// Draw seats in several rows, and keep those in the most popular row.
+	// Draw seats in several rows, and keep those in the most popular row. r.taste models which rows people prefer: Choose draws free
+	// seats side by side, and RankOf gives the rank of a seat's row, where a lower rank is more popular.
 	var seats []int
 	for range rowsCompared {
 		other := r.taste.Choose(rng, v.Packed, v.room, party, func(buyer.Row) bool { return true })
