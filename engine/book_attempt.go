@@ -62,7 +62,8 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	}
 	a.invalid = cmp.Or(a.invalid, input.CheckRecipient("email", a.order.Email))
 
-	// Every checkout has a key, so that the command is safe to retry. A request without one gets a random key.
+	// Every checkout has an idempotency key, so that the command is safe to retry. A request without one gets a random one. a.keyed
+	// says whether the caller gave one.
 	if a.keyed {
 		namesResolved := orderErr == nil
 		a.setFingerprint(&key, r, namesResolved)
@@ -73,8 +74,9 @@ func (e *instance) newAttempt(ctx context.Context, r *BookRequest) (*attempt, er
 	return a, nil
 }
 
-// setFingerprint completes the idempotency key with a hash of the request, which tells a retry from another request with the same
-// key. namesResolved is false if the attendees' names could not be matched to seats.
+// setFingerprint completes the idempotency key with a hash of the request, which tells a retry from another request with the same key.
+// Attendees' names belong to seats, which the request identifies by id and the log by number, so an order with names is described in
+// both forms. namesResolved is false if the ids could not be converted to numbers.
 func (a *attempt) setFingerprint(key *txn.Key, r *BookRequest, namesResolved bool) {
 	fields := append(make([]string, 0, 5), r.HoldID, strconv.FormatUint(a.cmd.Token, 10), r.PaymentMethod, string(r.PaymentOptions))
 	if r.Seller != "" {

@@ -107,8 +107,9 @@ func (a *attempt) respond(ctx context.Context, res *shard.Result) (Booking, erro
 	return b, nil
 }
 
-// rejected responds to an attempt that has failed with cause, unless an earlier attempt of the same request has a result. If that
-// attempt is still being paid, it keeps waiting: a late payment may buy the seats even if the hold has expired.
+// rejected responds to an attempt that has failed with cause, unless an earlier attempt of the same request has a result.
+// AgreeOnResult returns that result, or else the error for the caller. If the earlier attempt is still being paid, rejected waits for
+// its outcome, because a payment may buy the seats even after the hold has expired.
 func (a *attempt) rejected(ctx context.Context, cause error) (_ Booking, err error) {
 	a.stored, err = a.request.AgreeOnResult(ctx, cause)
 	switch {
@@ -147,7 +148,8 @@ func paymentError(c *shard.CheckoutInfo) error {
 	return paymentFailed(c)
 }
 
-// paymentFailed returns why a checkout has failed that left the hold in place.
+// paymentFailed returns the error for a failed checkout whose hold stays held. That includes a declined payment if the event keeps
+// holds after a decline, which saga.KeptHold reports.
 func paymentFailed(c *shard.CheckoutInfo) error {
 	if saga.KeptHold(c) {
 		return &PaymentDeclinedError{Reason: reasonOfDecline(saga.Reason(c)), StillHeld: true}

@@ -37,12 +37,15 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 	change.Buyer = buyerOf(identityFrom(ctx)) != ""
 	op.Optimistic = true
 	op.MaxTries = MaxSeatsPerHold // each ticket may be changed by a request of its own, all at once
+	// If a stay cannot be extended because seats are taken, the error lists all the added nights on which they are taken.
 	op.Rejected = func(ref *catalog.Event, res *shard.Result) error {
 		return e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, res))
 	}
 
-	// The fingerprint, which tells a retry from another request, has the seats' numbers in the booking's first event. A booking
-	// within one series may have a seat that only another night has. Its fingerprint then uses the seats' ids, in op.Fields.
+	// op.NumberedFields builds the fingerprint, which tells a retry from another request, from the seats' numbers in the booking's
+	// first event. That fails for a seat that the first event lacks. If all events of the booking are in one series, another night may
+	// have the seat, so the fingerprint uses the seats' ids, in op.Fields, instead. For any other booking the request fails: with
+	// RefuseBooking's error if the booking does not allow this kind of change, and otherwise with the lookup's error.
 	if numbered := op.NumberedFields; numbered != nil {
 		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
 			fields, lookupErr := numbered(ref)
@@ -75,7 +78,8 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 	change.Mixed = !e.replicas.Supports(raftfsm.Version16)       // the cluster has nodes of an earlier release
 	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
 
-	// Plan the change. If it costs money but names no payment method, also find out whether the log would reject it anyway.
+	// Plan the change. If it costs money but names no payment method, also call plan.Refuse, which predicts whether the log would
+	// reject the change anyway.
 	var rejected shard.Result
 	var plan *bookings.PlannedChange
 	err := change.WithNights(ctx, ref, func(v txn.View) (err error) {

@@ -17,9 +17,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file changes a booking's order details, which are the shop's own data such as the buyer's address and the attendees' names,
-// and converts them between the API's form and the log's. The log calls them an order. It
-// identifies a booking by its event, ref, and its number there, n.
+// This file changes a booking's order details, which are the shop's own data such as the buyer's address and the attendees' names. It
+// also converts them between the API's form and the log's form, which is called an order. The log identifies a booking by its event,
+// ref, and its number there, n.
 
 // BookingChange updates a booking's order details. Nil and absent fields are unchanged.
 type BookingChange struct {
@@ -61,7 +61,7 @@ func (eng *Engine) ChangeBooking(ctx context.Context, r BookingChange) (Booking,
 		details.BuyerName = *r.BuyerName
 	}
 	change.NoNames = r.NoNames
-	change.NoFree = r.NoMetadata
+	change.NoFree = r.NoMetadata // Free is the log's name for metadata.
 
 	// The whole request, as JSON, tells a retry from another request with the same idempotency key.
 	request, err := json.Marshal(r)

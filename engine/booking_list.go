@@ -88,8 +88,9 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 	// Wait for each group's replica at most once, however many bookings are read.
 	ctx = replicas.OneRead(ctx)
 
-	// The scan calls read for each record that it finds. A record may be one event's part of a larger booking, so read loads the
-	// whole booking, and checks it against the query again.
+	// The scan calls read for each record that it finds. A record may be one event's part of a larger booking, so read loads the whole
+	// booking, and checks it against the query again. txn.Fresh first waits until the replica is as recent as the caller's consistency
+	// level requires, and txn.AsIs does not wait.
 	read := func(record records.Ref) (b Booking, ok bool, err error) {
 		whole, err := records.WholeBooking(ctx, record)
 		if err == nil {

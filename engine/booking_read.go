@@ -27,6 +27,8 @@ import (
 //
 // It returns the booking's current state, unless asSold is true. Then it returns the booking as it was sold: with its tickets even
 // if it was cancelled since, and with the sale's amount in place of the ledger.
+//
+// reader says whether to wait until this replica is as recent as the caller requires (txn.Fresh), or not to wait (txn.AsIs).
 func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.Reader, asSold bool) (Booking, error) {
 	var b Booking
 	var order boxoffice.OrderInfo
@@ -38,6 +40,7 @@ func readBooking(ctx context.Context, ref *catalog.Event, n uint32, reader txn.R
 	whole, err := billing.Read(ctx, ref, n, reader, func(v txn.View, money *account.Booking, i int) error {
 		night := &money.Nights[i]
 		if i == 0 {
+			// The link that is mailed for a season ticket's renewal gives access only to the booking of that renewal.
 			if records.HidesBooking(caller, v, night.Record) {
 				return ErrUnknownBooking
 			}
@@ -104,8 +107,8 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 	}
 }
 
-// setVersion sets b.Version to the version that the event b.EventID has after a change. first is the version of the event in which
-// the booking was first recorded, which may be another event.
+// setVersion sets b.Version, which must be the version of the event b.EventID after a change. The parameter first is the version of
+// the event that holds the booking's first record. If b.EventID may be another event, its version is taken from b.Items.
 func setVersion(b *Booking, first uint64) {
 	b.Version = first
 	i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID })

@@ -35,8 +35,9 @@ func (b *Booking) Revision() string {
 // ifRevision returns op with the added condition that the booking has the given revision. An empty revision adds no condition. A
 // retry still gets its first response.
 //
-// The revision is checked after the command is built. If somebody changes the tickets before that check, the check fails. If they
-// change them afterwards, the log rejects the outdated command.
+// op.Command builds the command from the booking's current state, and ifRevision checks the revision after that. If somebody changes
+// the tickets before the check, the check fails. If they change them afterwards, the log rejects the outdated command. op.Optimistic
+// then makes the engine build the command again, which repeats the check.
 func ifRevision[T any](ctx context.Context, op txn.Op[T], booking uint32, revision string) txn.Op[T] {
 	if revision != "" {
 		build := op.Command

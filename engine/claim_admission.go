@@ -54,8 +54,9 @@ type claimAdmission struct {
 	begun  bool        // the session has begun, as far as this replica knows
 }
 
-// admit checks the claim's admission token for an event, if the event or the mode needs one. It does not begin the session: the
-// log does, when it decides the claim.
+// admit checks the claim's admission token for an event, if the event sells only to admitted buyers or the claim asks for ModeQueue.
+// Staff at the counter are exempt. For all others, the application's Config.Admission decides if it is set, and otherwise the event's
+// waiting room. admit does not begin the session: the log does, when it decides the claim.
 func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (err error) {
 	if !ref.Gated && c.mode != ModeQueue { // An event is gated if it sells only to admitted buyers.
 		return nil
@@ -95,7 +96,8 @@ func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (
 		return nil
 	}
 
-	// Count the rejection in the metrics, unless the unbatched path will check the claim again and count it then.
+	// Count the rejection in the metrics, unless the claim will be run again on its own, and be counted then. That happens after
+	// errMustWait, and to a batched claim that is for several nights (c.pkg) or may be a retry.
 	mayBeRetry := token != "" && r.IdempotencyKey != ""
 	checkedAgain := err == errMustWait || c.isBatched() && (c.pkg != nil || mayBeRetry)
 	if !checkedAgain {
@@ -207,9 +209,9 @@ func (a *claimAdmission) line() string {
 // mayBeginSession reports whether the claim may be the first use of its admission.
 func (a *claimAdmission) mayBeginSession() bool { return a.room != nil && !a.begun }
 
-// beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's
-// first use too. Usually the log begins it with the claim, but not if the voucher or the idempotency key ends the claim first, or
-// if a leader of an earlier release rejects the claim from memory.
+// beginSession makes sure that the holder's session has begun, because a claim that loses, or is a retry, counts as the token's first
+// use too. Usually the log begins the session when it decides the claim. It does not if a rejected voucher or a known idempotency key
+// ends the claim earlier, or if a leader of an earlier release rejects the claim without logging it.
 func (c *claim) beginSession(ctx context.Context) error {
 	a := &c.admission
 	if !a.mayBeginSession() {

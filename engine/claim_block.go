@@ -25,7 +25,8 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 		c.(*claim).prefetch()
 	}
 
-	// Pick out the plain wins. All other claims are finished one by one.
+	// Pick out the plain wins: new holds on a single event, without substitutes for taken seats. Done builds and delivers the response
+	// to each other claim by itself.
 	wins := make([]win, 0, claims.BlockSize)
 	for i := range block {
 		c := block[i].(*claim)
@@ -39,7 +40,8 @@ func finishBlock(block []claims.Claim, results []command.Result) {
 		}
 	}
 
-	// Count the wins and name their seats together. Then complete each hold, and deliver it to its caller.
+	// Count the wins and name their seats together. Then grant completes each hold with its times and price, and deliver hands it to
+	// its caller. Each request of the call may have a caller of its own, whose context is ctx.
 	countWins(wins)
 	holds := namedHolds(wins)
 	for i, w := range wins {

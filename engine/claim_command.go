@@ -29,7 +29,8 @@ func (c *claim) attachCredentials(cmd *command.Buffer, group int) {
 	}
 }
 
-// fillCompactCommand copies a claim that fits the compact command into hold.
+// fillCompactCommand copies a claim into hold. The log has two commands for claims. The compact one, shard.Hold, only names seats of
+// one event, which is all that most claims need. The general one, shard.Claim, can express every claim.
 func (c *claim) fillCompactCommand(hold *shard.Hold, group int) {
 	item := &c.parts[0].item
 	hold.Event = item.Event
@@ -40,7 +41,7 @@ func (c *claim) fillCompactCommand(hold *shard.Hold, group int) {
 	hold.Admitted = c.admission.covers(group)
 	hold.Lease = c.mode == ModeLease
 	hold.Buyer = c.buyer // The limits for members of the public apply.
-	hold.Mark = c.mark   // A guest's IP network has a limit too.
+	hold.Mark = c.mark   // The mark identifies the IP network of a buyer without an account, which has a limit too.
 }
 
 // generalCommand returns the general command for the whole claim.
@@ -88,7 +89,8 @@ func (c *claim) claimOf(group int, items []inventory.Item) *shard.Claim {
 		ByLine:   c.admission.line() != "", // A presale channel's own queue has admitted the holder.
 	}
 
-	// The search for a stay also considers the nights next to it, even if the stay is a single night.
+	// A stay is a claim for the same seats on consecutive nights (c.pkg). Its search prefers seats that are taken on the nights just
+	// before and after it, so that long gaps stay free for long stays. That applies even if the stay is a single night.
 	if c.pkg != nil && len(extra.adjacent) > 0 {
 		extra.command.Adjacent = extra.adjacent
 		extra.command.Same = true

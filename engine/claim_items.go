@@ -161,7 +161,8 @@ func (c *claim) reservation() *claims.Bundle {
 	}
 
 	// The first event's group decides the bundle. It knows how long its own events allow a hold to last, but must be told the limits
-	// of the other groups. Others, the limit for callers who are not buyers, is 0 if no event sets a limit.
+	// of the other groups. lifeOf returns the strictest limits of some parts. Its field Others is the limit for callers who are not
+	// buyers, and is 0 if no event sets a limit.
 	if lifeOf(c.parts...).Others != 0 {
 		elsewhere := slices.DeleteFunc(slices.Clone(c.parts), func(p claimPart) bool { return p.ref.Group == c.group() })
 		bundle.Life = lifeOf(elsewhere...)

@@ -48,7 +48,8 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 		encoded = input.AppendFingerprint(encoded, r.WaiveFees...)
 	}
 
-	// Store the key with its fingerprint. A buyer's key also names the buyer, whose keys the log limits.
+	// Store the key with its fingerprint. The log limits how many idempotency keys one buyer may use, so NameBuyer records the buyer
+	// in the key.
 	c.key.Hash = hash
 	c.key.Print = sha256.Sum256(encoded)
 	c.formerKey = formerHash
@@ -56,7 +57,8 @@ func (c *claim) makeKey(ctx context.Context, r *HoldRequest, items []ItemRequest
 	return nil
 }
 
-// namesOnlySeats reports whether the request is simply for the seats that it names, without further conditions.
+// namesOnlySeats reports whether the request is simply for the seats that it names. Such a request is for one event, neither searches
+// for seats nor takes substitutes, sets no condition on the seats, and has no presale key, ticket type, voucher or unusually long TTL.
 func (r *HoldRequest) namesOnlySeats(mode Mode) bool {
 	plainMode := mode == ModeDirect || mode == ModeLease || mode == ModeQueue
 	onlySeats := len(r.Items) == 0 && r.Best == nil && len(r.Areas) == 0

@@ -104,8 +104,9 @@ func (c *claim) prepareNights(ctx context.Context, r *HoldRequest) error {
 		}
 	}
 
-	// The log can search for the best seats if all nights are alike. Otherwise runNights searches on this node, and plans the
-	// parts once it has the seats.
+	// The log can search for the best seats if all nights number their seats alike, the package sells the whole category (IsUniform),
+	// and the nights share one search index (haveOnePlan). Otherwise runNights searches on this node, and plans the parts once it has
+	// the seats.
 	c.sameSeats = r.Best != nil && c.pkg.IsUniform(r.Best.Category) && c.haveOnePlan()
 	if r.Best != nil && !c.sameSeats {
 		_, err := c.askForBest(r) // This validates the search, and gives each part its channel.
@@ -188,8 +189,9 @@ func checkInPackage(p *catalog.Package, r *HoldRequest, people int) error {
 	return nil
 }
 
-// runNights sends a prepared claim for a package or a span to the log, and writes the granted hold to h. The log searches for the
-// best seats if it can, since nobody can then take them first. Otherwise this node searches, and does so again if it loses the seats.
+// runNights sends a prepared claim for a package or a span to the log, and writes the granted hold to h. The log searches for the best
+// seats if it can, since nobody can then take them first. That also requires terms that can be completed before the seats are known
+// (canPriceBest). Otherwise this node searches, and does so again if another claim takes the seats first.
 func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
 	if r.Best == nil || c.sameSeats && c.canPriceBest(r.Best) {
 		return c.claimNights(ctx, h)
@@ -200,7 +202,8 @@ func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
 	return err
 }
 
-// claimNights sends the planned parts to the log, and writes the granted hold to h.
+// claimNights sends the planned parts to the log, and writes the granted hold to h. It first divides the amounts that apply to a whole
+// span, such as a voucher of a fixed amount, among the nights.
 func (c *claim) claimNights(ctx context.Context, h *Hold) error {
 	if err := c.shareSpanPrice(ctx, nil); err != nil {
 		return err
@@ -226,7 +229,8 @@ func (c *claim) setAdjacent(events []*catalog.Event) {
 	}
 }
 
-// searchAndClaimNights finds the best seats on this replica, and claims exactly these.
+// searchAndClaimNights finds the best seats on this replica, and claims exactly these. It holds the series' search lock until the
+// claim is decided, because the concurrent searches of this node would otherwise all find the same seats.
 func (c *claim) searchAndClaimNights(ctx context.Context, r HoldRequest, h *Hold) error {
 	unlock, err := c.pkg.LockSearch(ctx)
 	if err != nil {

@@ -179,7 +179,7 @@ func (c *claim) replayOr(ctx context.Context, cause error, h *Hold) error {
 		return cause
 	}
 
-	// Reject returns the stored result of an earlier attempt if there is one, and otherwise an error.
+	// AgreeOnResult returns the stored result of an earlier attempt if there is one, and otherwise an error.
 	request := txn.Request{Event: c.parts[0].ref, Key: c.key, Former: c.formerKey}
 	res, err := request.AgreeOnResult(ctx, cause)
 	if err != nil {
@@ -216,6 +216,7 @@ func (p *claimPart) substituted(got []uint32) []Substitution {
 // substitutions pairs the wanted seats that were not granted with the granted seats that were not wanted,
 // both in chart order.
 func substitutions(ref *catalog.Event, wanted, got []uint32) (out []Substitution) {
+	// The event may have moved to another chart since ref was read. Covering returns a copy whose chart has the granted seats.
 	ref, got = ref.Covering(got)
 	gone, others := seatsWithout(wanted, got), seatsWithout(got, wanted)
 	for i := range min(len(gone), len(others)) {

@@ -154,8 +154,9 @@ func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *bo
 	return t.Count <= spare
 }
 
-// hideReserved limits b.offered to the ticket types that the caller may buy. Staff may buy all types. Others may buy a reserved type
-// only through a channel, such as a presale: one of their own channels, or the one that the hashed key opens.
+// hideReserved limits b.offered to the ticket types that the caller may buy. An event can reserve a type for certain channels, which
+// are sales to a closed audience, such as a presale. Staff may buy all types. Others may buy a reserved type only through such a
+// channel: one of their own channels, or the one that key opens. key is the hash of the request's channel key, or zero.
 func (b *termsBuilder) hideReserved(caller *access.Identity, channels []string, key [16]byte) error {
 	if caller.IsStaffOf(b.ref.ID) {
 		return nil

@@ -32,6 +32,7 @@ func (eng *Engine) Hold(ctx context.Context, r HoldRequest) (h Hold, err error) 
 	case err != nil:
 		h = Hold{Routing: c.routing} // Even a rejected claim says how it was routed.
 		if r.Through != "" {
+			// If a span's seats are taken, make the error list the nights on which they are taken.
 			err = c.nameNightsInTheWay(ctx, &r, err)
 		}
 	case c.override: // Staff may have taken places that a waiting room had promised to others.
@@ -88,7 +89,8 @@ func (c *claim) hold(ctx context.Context, e *instance, r *HoldRequest, h *Hold) 
 			err = c.run(ctx, h)
 		}
 
-		// Start over if the claim may have failed only because this node was behind the leader.
+		// Start over if the claim may have failed only because this node was behind the leader. In that case catchUpIfStale catches
+		// up, and replaces the error by errCaughtUp. Otherwise the claim ends here, and count records a prepared claim in the metrics.
 		if err != nil && try < txn.MaxTries {
 			err = c.catchUpIfStale(ctx, r, err)
 		}

@@ -56,7 +56,9 @@ func (eng *Engine) ChangeHold(ctx context.Context, r HoldChange) (Hold, error) {
 	r.AtCounter = r.AtCounter && identityFrom(ctx).May(access.Run)
 	r.Override = r.Override && r.AtCounter && e.replicas.Supports(shard.GuaranteeVersion)
 
-	// The command is built again if the settings change before it is committed, or if a search loses its seats.
+	// commit calls op.Command, and calls it again if the event's settings change before the command is committed. retrySearch repeats
+	// the whole commit if another buyer takes the seats that a search has found. c is never sent to the log, and only provides the
+	// checks of a claim.
 	c := &claim{e: e, claimOptions: claimOptions{buyer: limitsCaller(ctx, e.replicas)}}
 	op := txn.Op[Hold]{
 		Event: ref, Key: idempotencyKey(ctx, "change hold", r.IdempotencyKey), Optimistic: true,
@@ -102,6 +104,7 @@ func (c *claim) changeCommand(ctx context.Context, ref *catalog.Event, r *HoldCh
 			return ErrSettingsChanged // This error makes commit build the command again.
 		}
 		hasNights := v.Office.PriceTerms(v.No, cmd.Hold).Package != nil
+		// Reject now what the log would reject, such as a hold that has ended or is being paid.
 		if err := v.Office.RefuseHoldChangeAs(v.Now, v.No, cmd.Hold, cmd.Token, hasNights); err != nil {
 			return err
 		}

@@ -190,7 +190,8 @@ func (call *holdCall) prepare(slab *claimSlab, block []claim, first int) {
 			err = c.prepare(caller, &rs[i])
 		}
 
-		// Unless an error is final, the unbatched path must check whether this node is behind, or the claim is a retry.
+		// isFinal reports whether the error stands even if this node is behind the leader, or the claim is a retry. After any other
+		// error, Engine.Hold runs the claim again and checks both.
 		switch {
 		case err == nil:
 			slab.ready = append(slab.ready, c)

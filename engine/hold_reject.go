@@ -19,8 +19,9 @@ import (
 // reject ends a claim that this node has rejected without asking the log. If the claim's idempotency key was granted a hold before,
 // reject writes that hold to h. Otherwise it returns cause, or errCaughtUp if the claim must be checked again.
 func (c *claim) reject(ctx context.Context, cause error, h *Hold) error {
-	// Catch up, unless that cannot change anything. If an admission is required, this replica knows the event's waiting room, and
-	// so it also has every hold that was granted before the room was added.
+	// Catch up with the leader, unless that cannot change anything. ErrAdmissionRequired for a single event is such a case. A claim
+	// without an admission token can have been granted only before the event got its waiting room. This replica knows of the room, so
+	// it also has every hold from before then.
 	upToDate := c.caughtUp || len(c.parts) == 1 && errors.Is(cause, ErrAdmissionRequired)
 	if !upToDate && c.e.replicas.MayBeBehind(ctx, cause) {
 		err := c.catchUp(ctx)
@@ -54,7 +55,8 @@ func (c *claim) rejectUnprepared(ctx context.Context, r *HoldRequest, cause erro
 }
 
 // isFinal reports whether an error of prepare can be returned as it is, because neither a newer replica nor an earlier attempt can
-// change the response.
+// change the response. A request with an idempotency key may have had an earlier attempt, so most of its errors are not final. Without
+// such a key, an error is final if the admission has failed, or if a lagging replica cannot have caused it (MayBeBehind).
 func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
 	if c.stage == claimUnchecked { // The request failed before the checks that depend on this node's copy of the events.
 		return true
@@ -74,7 +76,8 @@ func (c *claim) isFinal(ctx context.Context, r *HoldRequest, err error) bool {
 // catchUpIfStale catches up and returns errCaughtUp if the log may have rejected the claim because this node built it from
 // outdated state. Otherwise it returns err.
 func (c *claim) catchUpIfStale(ctx context.Context, r *HoldRequest, err error) error {
-	// This node looks up the keys of the caller's channels. With an old key, the channel's seats appear to be blocked.
+	// For a request with Channels, this node looks up each channel's key in its own replica. If the channel has got a new key since,
+	// the log treats the channel's seats as blocked, or the channel as unknown.
 	keyMayBeOld := len(r.Channels) > 0 && !c.caughtUp
 	_, seatsUnavailable := err.(*SeatsUnavailableError)
 

@@ -61,6 +61,7 @@ func readHoldAfter(ctx context.Context, ref *catalog.Event, n uint32, res *shard
 		if !found || info.Bundle != 0 && !committedHere {
 			return ErrUnknownHold
 		}
+		// The link that is mailed for a season ticket's renewal gives access only to the hold of that renewal.
 		if records.HidesHold(identityFrom(ctx), v, n) {
 			return ErrUnknownHold
 		}
@@ -234,8 +235,9 @@ func addHoldPayment(h *Hold, ref *catalog.Event, c *shard.CheckoutInfo) {
 	h.Payment = p
 }
 
-// holdPaymentStatus converts a checkout's state to the status in Hold.Payment. If a booking was made, it is
-// succeeded: refunds after a cancellation show only in the booking.
+// holdPaymentStatus converts a checkout's state to the status in Hold.Payment. If a booking was made, the status is succeeded: refunds
+// after a cancellation show only in the booking. A decline after which the hold stays held is stored as a failed checkout, and
+// saga.KeptHold recognizes it.
 func holdPaymentStatus(c *shard.CheckoutInfo) HoldPaymentStatus {
 	switch c.State {
 	case shard.CheckoutPaying:
