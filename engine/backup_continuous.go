@@ -13,8 +13,9 @@ import (
 	"github.com/usherhq/usher/raftfsm/backup/continuous"
 )
 
-// This file configures the continuous backup, which uploads every change to an object store, and reports its state. Package
-// continuous does the uploading. A snapshot is a full copy of a group, a set of events that share one Raft log.
+// This file configures the continuous backup, which uploads every change to an object store, and reports its state. Package continuous
+// does the uploading. Events are spread over groups, each with its own Raft log. The backup consists of snapshots, which are full
+// copies of the groups, and of the changes that follow them.
 
 // ContinuousBackup configures a backup that follows every change: see Config.Backup. [RestoreFrom] restores it to any moment of the
 // retention time. All nodes of a cluster need the same settings. One of them at a time, the shipper, uploads the changes.
@@ -97,7 +98,8 @@ type BackupStatus struct {
 	Enabled bool `json:"enabled"` // Config.Backup is set; else all other fields are zero
 	// Shipper is the ID of the node that ships; empty while there is none.
 	Shipper string `json:"shipper,omitempty"`
-	// Restorable is true while the store is known to have a complete backup, and no gap is open.
+	// Restorable is true while the store is known to have a complete backup, and no gap is open. A gap is a period that cannot be
+	// restored, and it is open until new snapshots have been uploaded: see BackupGap.
 	Restorable bool `json:"restorable"`
 	// Lag is the age of the oldest change that a restore would lack; 0 if there is none. Unless a gap is open, it is at
 	// most the time since this node started. In JSON it is lag_seconds.

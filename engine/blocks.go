@@ -87,8 +87,8 @@ func (r *BlockRequest) check() error {
 	return cmp.Or(input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel())
 }
 
-// checkChannel validates the channel and its key. With Unblock, Channel and Until only choose among standing places, so they need
-// Areas.
+// checkChannel validates the channel and its key. With Unblock, Channel and Until only select which standing places go back on sale,
+// so a request without Areas must not set them. A ChannelKey is never allowed with Unblock.
 func (r *BlockRequest) checkChannel() error {
 	switch {
 	case r.Unblock && (r.ChannelKey != "" || r.Channel != "" && len(r.Areas) == 0):
@@ -143,7 +143,9 @@ func restriction(r *BlockRequest, ref *catalog.Event) (_ *shard.Restrict, err er
 	return cmd, nil
 }
 
-// blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict.
+// blockCommand returns a Block or an Allot if that suffices, because clusters of an earlier version do not know Restrict. Only
+// Restrict can carry an override, standing places, an end, or a channel without its channel key. The parameter key is the hashed
+// idempotency key.
 func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (command.Command, error) {
 	restrict, err := restriction(r, ref)
 	if err != nil {

@@ -108,7 +108,8 @@ func buyerOf(i *access.Identity) string {
 	return i.Holder
 }
 
-// limitsCaller reports whether the caller is a buyer whose holds are limited. These limits need cluster version 16.
+// limitsCaller reports whether the stricter limits on the size and duration of buyers' holds apply to the caller. They apply only to a
+// buyer, and only once all nodes support cluster version 16.
 func limitsCaller(ctx context.Context, set *replicas.Set) bool {
 	return buyerOf(CallerFrom(ctx).Identity) != "" && set.Supports(raftfsm.Version16)
 }
@@ -120,10 +121,12 @@ func markOf(ctx context.Context, set *replicas.Set) network.Mark {
 	return guests.Mark(set, buyerOf(c.Identity), c.Address)
 }
 
-// callerVenues returns the venues that share the quotas of the caller in the context. It returns nil if the caller has all venues.
+// callerVenues returns the venues that share the quotas of the caller in the context, which are those of its API key. It returns nil
+// if the caller has all venues.
 //
-// A request from a web page may have fewer Venues than its API key, because the page's origin narrows them. Those venues must not get
-// a quota of their own, so the result is then the list in Organizer, whose venues are separated by commas.
+// Identity.Venues is normally that list. But for a request from a web page (Identity.Page), it is narrowed to the venues that allow
+// the page's origin. That subset must not get a quota of its own, so callerVenues then uses Identity.Organizer, which has the API
+// key's full list, separated by commas.
 func callerVenues(ctx context.Context) []string {
 	switch i := CallerFrom(ctx).Identity; {
 	case i == nil:

@@ -73,7 +73,8 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 		}
 	}
 
-	// Check that the caller may store the chart, and store it.
+	// Check that the caller may store the chart, and store it. CheckPage rejects a call from a web page unless the caller's venues own
+	// the chart id. The log rejects the id of another venue's chart, and ForeignChart converts that error to ErrForbidden.
 	if err := e.catalog.CheckPage(ctx, chartID); err != nil {
 		return info, false, err
 	}

@@ -10,8 +10,9 @@ import (
 // This file defines the id of a cluster, and the error of an engine that has met a cluster with another id. Both are the exported
 // forms of types in package raftfsm, and convert to those types for their text.
 
-// OtherClusterError explains why an engine has stepped down in favour of another cluster. It serves no requests until an operator
-// decides which of the two to keep. Ready returns it.
+// OtherClusterError explains why an engine has stepped down in favour of another cluster. Either the addresses in its Cluster.Join
+// lead to a separate cluster that has priority, or a cluster that was restored from a backup has replaced its own. The engine serves
+// no requests until an operator decides which of the two to keep. Ready returns this error.
 type OtherClusterError struct {
 	Cluster ClusterID `json:"cluster"` // the engine's own
 	Other   ClusterID `json:"other"`   // the one that has priority

@@ -45,11 +45,11 @@ type Config struct {
 	Replicas int
 	// Cluster, if not nil, makes the engine one node of a cluster. Each node has its own Dir.
 	Cluster *Cluster
-	// Assembling is called while a new node waits for its cluster, with what the node waits for; nil logs
-	// that to Logger. It must not block.
+	// Assembling is called while a new node waits to form or join its cluster. Its argument says what the node is waiting for. If it
+	// is nil, that text goes to Logger. It must not block.
 	Assembling func(string)
-	// Groups is the number of shard groups, 1…64; 0 means 8. Fixed when Dir is first
-	// used.
+	// Groups is the number of groups over which the events are spread, 1…64; 0 means 8. Each group has its own Raft log and leader,
+	// and a replica is one copy of a group. Fixed when Dir is first used.
 	Groups int
 	// LogStore is the storage of the log; empty means LogStoreWAL. Fixed when Dir is first used.
 	LogStore LogStore
@@ -104,7 +104,8 @@ type Config struct {
 	// The node purges its files after half that time, which takes a snapshot of each group. 0 means 24 hours. Give all nodes of a
 	// cluster the same value.
 	EraseWithin time.Duration
-	// Router has the thresholds for ModeAuto; nil means router.DefaultTable.
+	// Router has the thresholds by which the engine chooses how a claim with ModeAuto competes for seats; nil means
+	// router.DefaultTable.
 	Router *router.Table
 	// HeatOff turns off the counting of contention, to measure what counting costs. Heat and the router
 	// then see every event as quiet.

@@ -134,8 +134,9 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 		return Checkin{}, fmt.Errorf("%w: %s (%s)", ErrTicketForeign, ref.ID, ref.Settings.Title())
 	}
 
-	// Commit the scan. The log stores an offline scan even if the ticket is already checked in, since an exit between the two may
-	// still be reported. The commit then succeeds, so ReadBack passes the conflict to the caller through duplicate.
+	// Commit the scan. An offline scan is stored even if the ticket is already checked in, because another offline scanner may yet
+	// report an exit between the two scans. The commit then succeeds, but the caller must still learn of the conflict. So ReadBack,
+	// which builds the response after the commit, leaves that error in duplicate.
 	var duplicate error
 	in, err := commit(ctx, txn.Op[Checkin]{
 		Event: ref, Key: idempotencyKey(ctx, "check-in", r.IdempotencyKey),
@@ -152,6 +153,7 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 			if !errors.Is(res.Err, ErrTicketEnded) {
 				return checkedInError(ctx, ref, res)
 			}
+			// Explain adds ErrTicketLost if the ticket comes from a move or a reissue that a restore has lost.
 			return txn.Local(ctx, ref, func(v txn.View) error { return tickets.Explain(v, cmd.Ticket, res.Err) })
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {

@@ -13,10 +13,8 @@ import (
 	"github.com/usherhq/usher/shard/boxoffice"
 )
 
-// This file lists an event's valid tickets in chart order, for a printed door list. The API calls each attendee a Guest. A booking
-// that covers several events is a bundle, with a record in each event, and only another of those events may know its code or that
-// it is cancelled. A pass is one code for the same seat on every night of a package. v is a view of the event's state, and v.No is
-// the event's number in its Raft group.
+// This file lists an event's valid tickets in chart order, for a printed door list. The API calls each attendee a Guest. In the
+// functions, v is a view of the event's state, and v.No is the event's number in its Raft group.
 
 // GuestQuery selects a page of an event's door list.
 type GuestQuery struct {
@@ -55,7 +53,8 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 		return GuestPage{}, err
 	}
 
-	// Read a page of tickets from this event, and note the bookings that also cover other events.
+	// Read a page of tickets from this event, and note the bookings that also cover other events. Such a booking is a bundle, with a
+	// record in each event, and its code or its cancellation may be recorded only in another of those events.
 	ctx = replicas.OneRead(ctx)
 	multiEvent := make(map[string]records.Ref) // by booking id
 	page, err := read(ctx, e, tickets.EventToList(q.EventID, q.After), func(v txn.View, _ uint32) (GuestPage, error) {
@@ -65,7 +64,8 @@ func (eng *Engine) Guests(ctx context.Context, q GuestQuery) (GuestPage, error) 
 		for i := 0; i < len(found) && err == nil; i++ {
 			listed := &found[i]
 
-			// Load the booking's passes, and note whether the booking is a bundle.
+			// Load the booking's passes, and note whether the booking is a bundle. A pass is one code for the same seat on every night
+			// of a package, such as a season ticket.
 			if passes[listed.Booking] == nil {
 				passes[listed.Booking], err = doorPasses(v, listed.Booking)
 			}

@@ -15,9 +15,8 @@ import (
 )
 
 // This file serves the list of valid tickets that a scanner keeps, so that it can work offline. The scanner first downloads all
-// bookings page by page, and then continues with the same cursor to get those that have changed. A booking that covers several
-// events is a bundle, with a record in each event. A pass is one code for the same seat on every night of a package. In the
-// functions, v is a view of the event's state, and v.No is the event's number in its Raft group.
+// bookings page by page, and then continues with the same cursor to get those that have changed. In the functions, v is a view of the
+// event's state, and v.No is the event's number in its Raft group.
 
 // DoorListQuery selects a page of the list that a scanner keeps.
 type DoorListQuery struct {
@@ -33,7 +32,8 @@ type DoorList struct {
 	Next  string        `json:"next,omitempty"`  // of the next page or, after the last one, of later changes; empty in a search
 	More  bool          `json:"more,omitempty"`  // the next page is there already
 	Reset bool          `json:"reset,omitempty"` // the list begins again, and the scanner must empty its copy first
-	// SoldAfter is on the last page. The ids of tickets that are sold later sort after it, and all others before.
+	// SoldAfter is set on the last page. The ids of tickets that are sold later sort after it, and all others before. An offline
+	// scanner can thus tell a ticket that is newer than its list from one that is no longer valid.
 	SoldAfter string `json:"sold_after,omitempty"`
 	Cancelled bool   `json:"cancelled,omitempty"` // the event is cancelled, so no ticket admits
 	// SectionNames and AreaNames come with Reset. They map Ticket.Section and Ticket.AreaID to the names that buyers see.
@@ -55,7 +55,7 @@ type DoorBooking struct {
 	BookingCode string       `json:"booking_code,omitempty"`
 	BuyerName   string       `json:"buyer_name,omitempty"`
 	Tickets     []DoorTicket `json:"tickets"`          // the valid ones
-	Passes      []DoorPass   `json:"passes,omitempty"` // of a package
+	Passes      []DoorPass   `json:"passes,omitempty"` // each is one code for the same seat on every night of a package
 }
 
 // DoorTicket is a valid ticket with its newest scan.
@@ -112,8 +112,8 @@ func (eng *Engine) DoorList(ctx context.Context, q DoorListQuery) (DoorList, err
 	return list, nil
 }
 
-// doorListPage reads the page that q asks for from the event's own records. For each booking that also covers other events, it adds
-// the record to multiEvent, under the booking's index in the page.
+// doorListPage reads the page that q asks for from the event's own records. A booking that also covers other events is a bundle, with
+// a record in each event. doorListPage adds each such record to multiEvent, under the booking's index in the page.
 func doorListPage(v txn.View, q *DoorListQuery, multiEvent map[int]records.Ref) (list DoorList, err error) {
 	list.Items = []DoorBooking{}
 	list.Cancelled = v.Office.IsCancelled(v.No)

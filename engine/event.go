@@ -300,7 +300,9 @@ func isUniform(ref *catalog.Event) bool {
 	return !ref.Settings.Unpublished && !ref.Settings.HasPrivatePrices() && len(ref.Settings.Presales) == 0
 }
 
-// pricesFor returns the price settings that a caller may see, and the Event.Audience.
+// pricesFor returns the price settings that a caller may see, and the Event.Audience. If the event hides nothing, everybody gets the
+// full settings, which are those of staff. Otherwise a buyer gets the public prices, and those of the buyer's own channels if the
+// event is in the buyer's scope (Reaches).
 func pricesFor(caller *access.Identity, ref *catalog.Event) (PriceSettings, string) {
 	switch s := &ref.Settings; {
 	case isUniform(ref):

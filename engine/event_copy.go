@@ -90,7 +90,8 @@ type eventCopier struct {
 	incomplete bool // a block or the vouchers were rejected, so the copy stays unpublished
 }
 
-// key returns the idempotency key of a step. It covers the request, so a mismatch can only mean that the source has changed.
+// key returns the idempotency key of a step. The key is a hash of the whole request, so different requests never share a key. If a
+// step gets ErrIdempotencyMismatch, the source must therefore have changed since an earlier attempt.
 func (c *eventCopier) key(step ...any) string {
 	return fmt.Sprintf("%x", input.HalfFingerprint(c.IdempotencyKey, c.EventID, c.Fingerprint, fmt.Sprint(c.WithoutBlocks, c.WithoutVouchers), fmt.Sprintf("%#v", step)))
 }
@@ -172,8 +173,8 @@ func (c *eventCopier) create(ctx context.Context) (string, error) {
 	return ev.EventID, err
 }
 
-// complete copies the blocks and the voucher list, and ends with a change of the settings. So a copy whose settings have changed is
-// left alone, even by a retry that comes after the keys of the steps have expired.
+// complete copies the blocks and the vouchers, and ends with a change of the copy's settings, which raises their version above 1. That
+// version marks the copy as complete. A retry leaves such a copy alone, even after the idempotency keys of the steps have expired.
 func (c *eventCopier) complete(ctx context.Context, id string) (Event, error) {
 	if err := replicas.Resume(ctx); err != nil { // CreateEvent gave up the call's turn for its commit
 		return Event{}, err

@@ -122,6 +122,8 @@ func (eng *Engine) Feed(ctx context.Context, q FeedQuery) (FeedPage, error) {
 		if err != nil || len(page.Items) > 0 || page.More {
 			return page, err
 		}
+		// A server may limit how many calls run at once. Pause gives up this call's turn during the sleep, and Resume waits for
+		// another.
 		replicas.Pause(ctx)
 		select {
 		case <-changed:
@@ -153,7 +155,8 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 			continue
 		}
 		item, err := e.feedItem(readCtx, entry, q.Scope)
-		// A booking with a part in a group that has halted, or has no leader, holds back only the changes of its own group.
+		// A booking over several events cannot be read while the group of one of them has halted or has no leader. Stall then holds
+		// back this entry and the later ones of its group, so that their order is kept. Other groups continue.
 		if errors.Is(err, ErrHalted) || errors.Is(err, ErrNoQuorum) && ctx.Err() == nil {
 			reader.Stall(entry)
 			stalled = true
@@ -179,9 +182,10 @@ func (e *instance) feedPage(ctx context.Context, reader *webhooks.Reader, q *Fee
 	return page, nil
 }
 
-// afterEntries returns the context in which to describe feed entries that have already been read. It makes reads of other groups
-// current, so that a booking's parts there are no older than its entry, which may be the last that a shop gets. A booking within
-// one group waits for nothing.
+// afterEntries returns the context in which to describe feed entries that have already been read. A booking may have records in other
+// groups, whose replicas here may be older than the entry. The shop may never get another entry for that booking, so it would keep the
+// outdated data. The context therefore makes reads of other groups linearizable, with at most one wait for each group. A booking
+// within one group waits for nothing.
 func afterEntries(ctx context.Context) context.Context {
 	if replicas.LevelOf(ctx) != replicas.Local {
 		ctx = replicas.WithLevel(ctx, replicas.Linearizable)

@@ -24,12 +24,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file opens the links that Usher mails to buyers. A link is an id, a dot and a signature that also covers the address it was
-// sent to. The id names one of four targets: an order, an offer from the waiting list, a renewal, or a turn (an admission) in a
-// waiting room. Opening a link gives a short-lived buyer token for that target. A guest is a buyer without an account.
+// This file opens the links that Usher mails to buyers. A guest, a buyer without an account, has no password, so a link is their way
+// back to a purchase from any device. Opening a link gives a short-lived buyer token for the link's target.
 //
-// An order is a booking. A renewal is a long hold that keeps a subscriber's seats for the next season. Staff can reissue tickets,
-// which gives them new codes and must end the links that were mailed before. ref is this node's copy of an event.
+// A link is an id, a dot and a signature that also covers the e-mail address it was sent to. The id names one of four targets: an
+// order (a booking), an offer from the waiting list, a turn (an admission) in a waiting room, or a renewal (a long hold that keeps a
+// subscriber's seats for the next season).
+//
+// Staff can reissue tickets, which gives them new codes and must end the links that were mailed before. ref is this node's copy of an
+// event.
 
 const (
 	linkTokenLife = 15 * time.Minute // short, because a token outlives a correction of the address
@@ -45,8 +48,8 @@ type linkTarget struct {
 	offerBooking string        // the id of the booking that the offer has become
 }
 
-// OpenLink exchanges a mailed link for a buyer token, without writing to the log. That of an order reaches only its booking, and that
-// of a renewal only its hold and booking. That of an offer or an admission is the guest's token for its events.
+// OpenLink exchanges a mailed link for a buyer token, without writing to the log. The token for an order reaches only that booking,
+// and the token for a renewal only its hold and booking. The token for an offer or an admission lets the guest act in its events.
 // Errors: guest.ErrLinkInvalid, read errors.
 func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, error) {
 	e := instanceOf(eng)
@@ -69,8 +72,8 @@ func (eng *Engine) OpenLink(ctx context.Context, link string) (guest.LinkToken, 
 		return err
 	})
 
-	// The token must not reach orders of another address. A turn's link for a confirmed guest needs no such check: whoever reads
-	// that guest's mail can sign in as the guest anyway.
+	// The token must not reach orders with another e-mail address than the link's. The check is skipped for the link of a turn, which
+	// has a queue ticket, if the guest has confirmed the link's address: whoever reads that mail can sign in as the guest anyway.
 	if err == nil && (target.Ticket == "" || !hasConfirmed(secret, target.EventID, target.HolderID, target.email)) {
 		err = e.checkOwnOrders(ctx, &target)
 	}

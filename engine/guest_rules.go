@@ -14,8 +14,9 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file decides where a guest, a buyer without an account, may buy. A guest's token is for a whole venue, and may be older
-// than an event's settings, so the settings are checked at each use. A guest is confirmed after proving an e-mail address.
+// This file decides where a guest, a buyer without an account, may buy. A guest's token is for a whole venue, and may be older than an
+// event's settings, so the settings are checked at each use. A guest is anonymous at first, and confirmed after entering a code that
+// was mailed to them. An event with ConfirmEmail sells only to confirmed guests.
 //
 // ref is this node's copy of an event. The events of a series, its nights, may share one waiting room, in which a buyer says which
 // nights they want. An empty list means any night.
@@ -53,8 +54,10 @@ func (e *instance) guestNights(ctx context.Context, ref *catalog.Event, holder s
 }
 
 // chooseGuestNights returns the nights for which a guest waits, given the events that share the waiting room. It fails if the guest
-// wants a night that does not sell to them. If the guest wants any night, it lists only the nights that their token can buy.
-// Otherwise a guest could queue again, anonymously or at another venue, for a second chance at a night with ConfirmEmail.
+// wants a night that does not sell to them.
+//
+// If the guest wants any night but cannot buy all of them, the result lists the nights that their token can buy. Otherwise one person
+// could get extra chances at a night with ConfirmEmail, by queueing again as an anonymous guest or through another venue's night.
 func chooseGuestNights(ref *catalog.Event, sharing []*catalog.Event, confirmed bool, wanted []string) ([]string, error) {
 	if err := checkSellsToGuests(ref, confirmed); err != nil || len(sharing) == 0 {
 		return wanted, err

@@ -24,7 +24,9 @@ func (eng *Engine) CheckSale(ctx context.Context, q guest.SaleQuery) (check gues
 		return check, err
 	}
 
-	// Find the problems, and choose the most serious one as the warning.
+	// Find the problems, and choose the most serious one as the warning. Two of them leave the event open to scripts that pose as many
+	// guests. UnknownAddresses means that the IP addresses of most guests are unknown, so the limits per network cannot work.
+	// AnonymousGuests means that the event's settings do not protect it from guests who have confirmed no e-mail address.
 	check.UnknownAddresses = ref.Settings.GuestCheckout && e.guestAddresses.MostlyUnknown(q.HiddenAddresses) // IP addresses
 	check.AnonymousGuests = ref.Settings.IsUnprotected()
 	check.CanBuy = q.Trusting || !lacksShop // A server that trusts every caller needs no tokens. Guest checkout is considered below.

@@ -68,8 +68,9 @@ func (eng *Engine) GuestToken(ctx context.Context, r guest.Request) (token guest
 	token.Confirmed = guests.IsConfirmed(token.HolderID)
 	token.RefreshToken = guests.RefreshToken(secret, now, venue, token.HolderID)
 
-	// Attach the e-mail address to the refresh token, unless older nodes would reject it. Only a newly confirmed guest needs that
-	// check: if a returning guest's token has an address, all nodes accept one already.
+	// Attach the e-mail address to the refresh token, unless nodes of an older release would reject such a token. Only a guest who
+	// presents a mailed code (Confirms) needs that check. A returning guest has an address only if their old refresh token had one,
+	// which shows that all nodes accept it.
 	if !r.Confirms() || e.acceptsAddresses(ctx) {
 		token.RefreshToken = guests.WithAddress(token.RefreshToken, address)
 	}
@@ -100,8 +101,9 @@ func (e *instance) confirmedGuest(ctx context.Context, venue string, r *guest.Re
 	return guests.ConfirmedHolder(secret, venue, mailbox), address, nil
 }
 
-// errRefreshToken rejects a refresh token. A node that is behind may lack the newest secret, so guests.Verify catches up before it
-// returns this error. It would not do so for ErrUnauthenticated, which returningGuest therefore adds only afterwards.
+// errRefreshToken rejects a refresh token. A node that is behind may lack the newest secret, so guests.Verify catches up with the
+// leader before it returns this error. Verify would not catch up for an ErrUnauthenticated, so returningGuest wraps the error in
+// ErrUnauthenticated only after Verify has returned.
 var errRefreshToken = errors.New("the refresh_token is invalid, has expired, or is for another venue")
 
 // returningGuest verifies a refresh token, and returns its holder and its address, if it has one.

@@ -17,8 +17,8 @@ import (
 // what that command would do. Either way, each item gets its result in m.results. An item whose order reference was imported
 // before is not imported again. Bookings are numbered from 1, so the number 0 means none.
 
-// run imports a batch. Then it leaves the group alone for as long as that has taken, so that an import uses at most half of
-// the group's time.
+// run imports a batch. It then pauses for as long as the import has taken, so that imports use at most half of the time of the event's
+// Raft log, and claims are not starved.
 func (m *importer) run(ctx context.Context, b *importBatch) error {
 	began := time.Now()
 	res, err := m.e.replicas.Commit(ctx, b.ref.Group, &boxoffice.ImportBookings{Event: b.ref.No, Items: b.items})
@@ -26,9 +26,9 @@ func (m *importer) run(ctx context.Context, b *importBatch) error {
 		return err
 	}
 
-	// The result has one grant for each item. An import reuses the fields of a claim's grant: Hold is the booking, Token says how
-	// the item compares with an earlier import, and Version counts the places left if the item was refused because a
-	// waiting room has promised its places to admitted buyers.
+	// The result has one element of Granted for each item. That type is made for claims, and an import gives its fields other
+	// meanings. Hold is the booking's number. Token is the item's outcome, such as ImportKnown for one that was imported before. If
+	// Token is ImportPromised, a waiting room keeps the item's places for admitted buyers, and Version is the number of places left.
 	for i, g := range res.Granted {
 		if g.Token == boxoffice.ImportPromised {
 			m.results[b.indexes[i]] = ImportResult{Status: ImportFailed, Err: &PromisedError{EventID: b.ref.ID, Available: int(g.Version)}}
@@ -55,7 +55,8 @@ func (m *importer) dryRun(ctx context.Context, b *importBatch) error {
 		for i := range b.items {
 			existing, match := v.Office.Known(b.ref.No, &b.items[i])
 
-			// An item that is new must get past the event's state, and past the earlier items of the dry run.
+			// Known has found no earlier import if existing is 0. Such an item must survive two checks: RefuseImport predicts whether the
+			// log would reject it, and plan whether an earlier item of the dry run has taken its places.
 			var out shard.Result
 			if existing == 0 {
 				out.Err = v.Seats().RefuseImport(v.Now, b.ref.No, &b.items[i].Import, &out)

@@ -22,9 +22,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file connects the engine to package mailing, which decides when to send mail. It has the methods by which staff and buyers
-// ask for mail. The outbox delivers queued mail as it does webhooks, to a subscriber of its own, webhooks.MailSubscriber. It sets
-// a rejected message aside, which is to dead-letter it.
+// This file connects the engine to package mailing, which decides when to send mail. It has the methods by which staff and buyers ask
+// for mail. The outbox, which delivers webhooks, also delivers queued mail: it treats mail as one more receiver, with the id
+// webhooks.MailSubscriber.
 
 // SendsMail reports whether the engine has a Config.Mail.
 //
@@ -67,7 +67,8 @@ func (eng *Engine) ResendMail(ctx context.Context, r mail.Resend) (mail.Log, err
 	})
 }
 
-// FailedMail lists the dead-lettered mail of the caller's venues. Errors: *InvalidError, read errors.
+// FailedMail lists the dead-lettered mail of the caller's venues: rejected messages that the outbox keeps in a separate list, so that
+// later messages can go on. Errors: *InvalidError, read errors.
 func (eng *Engine) FailedMail(ctx context.Context, q mail.FailedQuery) (mail.FailedPage, error) {
 	e := instanceOf(eng)
 	if err := e.checkReady(ctx, input.PageLimit(&q.Limit), webhooks.CheckFailedPosition(q.After)); err != nil {
@@ -76,6 +77,7 @@ func (eng *Engine) FailedMail(ctx context.Context, q mail.FailedQuery) (mail.Fai
 	found, next, incomplete, err := e.outbox.Failed(ctx, [][16]byte{webhooks.MailSubscriber}, identityFrom(ctx), q.After, q.Limit)
 	page := mail.FailedPage{Items: []mail.Failed{}, Next: next, Incomplete: incomplete}
 	for _, f := range found {
+		// Aside records the failure: the mail server's reply code, the time, and whether the message is being sent again.
 		code := int(f.Aside.Status)
 		item := mail.Failed{EventID: f.EventID, BookingID: f.BookingID, Status: mailing.FailureStatus(code), ReplyCode: code, At: unixMilli(f.Aside.Since)}
 		if f.Aside.Retry {

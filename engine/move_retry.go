@@ -64,8 +64,12 @@ func (e *instance) movedBefore(ctx context.Context, ref *catalog.Event, change *
 	return Booking{}, rejection
 }
 
-// refuseReusedPayment rejects a planned move whose prepaid payment is used up. It must run after the move has been planned: if an
-// earlier request completes after this check, the plan is then out of date, and the log rejects it.
+// refuseReusedPayment rejects a planned move whose prepaid payment is used up. There are two cases. The payment has already bought
+// this move, and the request would succeed again because it names a standing area in which the booking has more places. Or the payment
+// has bought nothing, and is being refunded.
+//
+// It must run after the move has been planned: if an earlier request completes after this check, the plan is then out of date, and the
+// log rejects it.
 func (e *instance) refuseReusedPayment(ctx context.Context, ref *catalog.Event, change *bookings.Change) error {
 	paid := e.receiptOf(ctx, change)
 	if paid.Reference == "" {
@@ -109,7 +113,8 @@ func (e *instance) awaitPrepaidMove(ctx context.Context, ref *catalog.Event, n u
 		return err
 	}
 
-	// Wait for that move only if it uses this payment.
+	// Wait for that move only if it uses this payment. Either its checkout, the log's record of the payment, is still being paid with
+	// this receipt (IsPaying), or the checkout has already recorded the receipt's method and reference (Names).
 	awaitsCapture := paid.Names(payment.Method, payment.Payment)
 	if !paid.IsPaying(&payment) && !awaitsCapture {
 		return nil

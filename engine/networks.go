@@ -106,7 +106,8 @@ func (all networkCounts) change(id network.ID, change func(*guest.Network)) {
 	all[id] = counts
 }
 
-// addTickets counts each network's queue tickets. A ticket is deferred if its network already had its share of the line.
+// addTickets counts each network's queue tickets. A ticket is deferred if its network already had its share of the line, and is
+// promoted when other tickets of that network leave.
 func (all networkCounts) addTickets(lines []*waitroom.Room) {
 	// A network that crowds a line is listed even if it has nothing else.
 	for _, line := range lines {

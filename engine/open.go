@@ -247,7 +247,7 @@ func (e *instance) startJobs() {
 		e.outbox.WatchVenues()
 	}
 
-	// These jobs run for each group while this node leads it.
+	// These jobs run for each group while this node leads it. Their runner, term, stops them when the node loses the leadership.
 	e.replicas.WhileLeading(e.leaderJobs, func(term *jobs.Runner, g *raftfsm.Group) {
 		e.replicas.KeepUpgraded(term, g)
 		events.LogInvalidValues(term, e.cfg.Logger, e.replicas, g.No())
