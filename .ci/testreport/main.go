@@ -29,6 +29,8 @@ func main() {
 	}
 }
 
+// run does the work of both modes. minimums come from the file of -rounds. A property test repeats itself for a number of random
+// rounds, and that file gives the lowest number for each such test, so that CI notices a test that has become shorter.
 func run() error {
 	minimums, err := readRounds(*roundsFile)
 	if err != nil {

@@ -85,6 +85,7 @@ func declaredTests(root string, tags []string, everywhere bool) (tests []string,
 	return tests, err
 }
 
+// testName matches the names that go test accepts: Test or Fuzz, not followed by a lower-case letter.
 var testName = regexp.MustCompile(`^(Test|Fuzz)($|\P{Ll})`)
 
 // testsOf returns the functions of a file that go test runs: tests, fuzz targets, and examples with an output.

@@ -107,6 +107,8 @@ func (r *report) take(e event) {
 		p.running[e.Test] = true
 	case "output":
 		p.output[e.Test] = append(p.output[e.Test], e.Output)
+
+		// Any line of output may state how many rounds a property test has run, or belong to the report of a data race or a timeout.
 		p.noteRounds(e)
 		p.noteRace(e.Output)
 		p.noteTimeout(e.Output)
@@ -164,6 +166,8 @@ func (r *report) endTest(p *pkg, e event) {
 	if e.Elapsed >= slowSeconds {
 		fmt.Fprintf(r.out, "        %s took %.0f s\n", e.Test, e.Elapsed)
 	}
+
+	// Check the logged number of rounds against each minimum that is about this test.
 	for _, m := range r.minimums {
 		if n := p.rounds[m.test+" "+m.measure]; m.covers(test) && n < m.rounds {
 			r.complain("%s: %s was %d, but must be at least %d", test, m.measure, n, m.rounds)

@@ -23,7 +23,8 @@ func usherCallers(callers, replicas int) *load.Load {
 	return usherClaims(fmt.Sprintf("Usher, callers: %d, replicas: %d", callers, replicas), "--clients", strconv.Itoa(callers), "--nodes", strconv.Itoa(replicas))
 }
 
-// usherEvents returns a load in which 4,096 callers claim seats of several events that are on sale at once.
+// usherEvents returns a load in which 4,096 callers claim seats of several events that are on sale at once. For one event it returns
+// the load of usherCallers, which does the same work, so that the two share a measurement.
 func usherEvents(events int) *load.Load {
 	if events == 1 {
 		return usherCallers(4096, 3)
@@ -63,7 +64,8 @@ func redisPipelined(by int) *load.Load {
 	return r.Load(fmt.Sprintf("Redis, 64 connections, pipelined by %d", by))
 }
 
-// redisHot returns a load in which 4,096 callers compete for the given number of seats, which are soon free again.
+// redisHot returns a load in which 4,096 callers compete for the given number of seats. A seat is free again after hotTTL, a fraction
+// of a second, so that claims keep winning. The other Redis loads use longTTL, which outlasts the run.
 func redisHot(seats int) *load.Load {
 	r := load.RedisLease{Callers: 4096, Pipeline: 128, Seats: seats, TTL: hotTTL}
 	return r.Load(fmt.Sprintf("Redis, hot seats: %d", seats))

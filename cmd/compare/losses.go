@@ -54,7 +54,8 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	return text, losses
 }
 
-// isLoss reports whether ratios of new to old costs are beyond the tolerance, and above 1 in four of five pairs.
+// isLoss reports whether the ratios of new to old costs show a regression. Their median must be above the tolerance, and the new
+// binary must be worse in at least four fifths of the pairs, so that a few noisy runs cannot cause a loss.
 func isLoss(ratios []float64) bool {
 	if len(ratios) < minPairs {
 		return false
@@ -65,8 +66,8 @@ func isLoss(ratios []float64) bool {
 	return beyondTolerance && mostPairsWorse
 }
 
-// pairs returns a metric's values for this binary and for the older binary, and their ratios. It skips rounds that lack either
-// value.
+// pairs returns a metric's values for this binary and for the older binary, and their ratios. It skips rounds that lack either value.
+// A round holds its results by name, b.name gives that name for one binary, and m.of picks the metric out of the results.
 func (r *results) pairs(b benchmark, m metric, binary string) (ours, theirs, ratios []float64) {
 	for _, round := range r.Rounds {
 		now := m.of(round[b.name(thisBinary)])

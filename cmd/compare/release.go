@@ -172,6 +172,7 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 	return b
 }
 
+// benchmarkIDs lists the names that --only accepts.
 func benchmarkIDs(all []benchmark) string {
 	var ids []string
 	for _, b := range all {

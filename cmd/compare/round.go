@@ -63,6 +63,8 @@ func (r *runner) round(ctx context.Context, n int) (map[string]load.Figures, err
 func (r *runner) measure(ctx context.Context, l timedLoad) (f load.Figures, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, maxTime, fmt.Errorf("not done after %v", maxTime))
 	defer cancel()
+
+	// Room returns a copy of the lab that works in a new subdirectory.
 	lab, remove, err := r.lab.Room()
 	if err != nil {
 		return load.Figures{}, err

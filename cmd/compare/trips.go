@@ -56,6 +56,8 @@ func tripRows() []row {
 			usher:  one.Usher("Usher, 1 node, 64 clients", load.Cluster{}),
 			rivals: []rival{{name: "Redis alone", load: one.Redis("Redis alone, 64 clients", "redis-server"), goal: 1.1}},
 		},
+
+		// The last two arguments are the percentile to compare, and the goal against Valkey.
 		steady("p50", "median", latency, 1.1),
 		steady("p99", "99th percentile", tailLatency, 2),
 	}

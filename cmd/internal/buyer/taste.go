@@ -190,7 +190,8 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 }
 
 // ChoosePair is for a crowd in which everybody wants a pair, and as early in the chart as possible. It returns the first seat of a
-// free pair, or -1 if there is none. A buyer chooses from few pairs, so that buyers compete, and from more after each refusal.
+// free pair, or -1 if there is none. seats is the number of seats in m. A buyer first chooses among the earliest few free pairs, so
+// that buyers compete, and widens that choice with each refused claim, which b.Refusals counts.
 func (b *Buyer) ChoosePair(m Map, seats int) int {
 	// Skip a random number of free pairs: fewer than 64 at first, and twice as many after each refusal.
 	// If there are fewer free pairs than that, take the last.

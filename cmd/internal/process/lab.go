@@ -88,6 +88,7 @@ func (l *Lab) Find(program string) (string, error) {
 		return filepath.Abs(program)
 	}
 	for _, dir := range l.Folders {
+		// Skip Valkey's stand-ins for the programs of Redis, or Valkey would be measured under the name of Redis.
 		if path, err := exec.LookPath(filepath.Join(dir, program)); err == nil && !isValkeyAsRedis(path) {
 			return filepath.Abs(path)
 		}

@@ -103,7 +103,7 @@ func (l *Lab) Start(ctx context.Context, o Options, program string, args ...stri
 	}
 	l.processes = append(l.processes, p)
 
-	// If the process exits before Stop is called, the whole measurement fails.
+	// If the process exits before Stop is called, l.fail ends the whole measurement with an error.
 	go func() {
 		defer close(p.exited)
 		_ = p.cmd.Wait() // ProcessState has the status

@@ -16,6 +16,8 @@ import (
 
 // Profile records a CPU profile of each server of the tier while do runs, and saves it as PREFIX.NAME.pprof. A server that is
 // killed in the meantime leaves no profile.
+// A tier is a set of servers of one kind, such as a cluster's nodes. The profiles come from their operations listeners, at
+// Process.Admin.
 func (t Tier) Profile(prefix string, do func()) error {
 	if err := os.MkdirAll(filepath.Dir(prefix), 0o755); err != nil {
 		return err

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file is the driver of the realistic workload for Redis and PostgreSQL. It makes the claims, times them, and audits the
-// result. Each system implements the interface inventory. An admission is the token with which a waiting room lets a buyer in.
+// This file runs the realistic workload against Redis and PostgreSQL. It makes the claims, times them, and audits the result. Each
+// system implements the interface inventory. An admission is the token with which a waiting room lets a buyer in.
 
 // Real is the realistic workload of "usher bench claims --real", for a system other than Usher. Each claim comes from a new buyer,
 // wants a pair of seats, and is checked for its idempotency key, its admission and the per-holder limit. Creating events and
@@ -107,6 +107,8 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 
 		// Time the claims, until the event has no more buyers or the time is used up.
 		start := time.Now()
+
+		// send spreads the claims over the connections, and returns the response and the latency of each claim that it has made.
 		responses, took, err := send(ctx, r.Connections, r.Batch, inv.claim, claims, start.Add(d-elapsed))
 		if err != nil {
 			return Figures{}, err
@@ -130,6 +132,7 @@ func (r Real) sell(ctx context.Context, inv inventory, d time.Duration) (Figures
 
 // claims returns the claims of an event's buyers. Seats are numbered from 0, row by row, the best row first.
 func (r Real) claims(event int) []claim {
+	// pairs assigns two adjacent seats to each buyer. No two buyers get the same seats, so every claim can win.
 	pairs := buyer.PairsOf(r.Seats)
 	claims := make([]claim, pairs.Buyers())
 	for i := range claims {

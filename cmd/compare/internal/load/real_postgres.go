@@ -14,8 +14,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the realistic workload, Real, against PostgreSQL. Real's driver calls the methods of postgresInventory: it opens
-// an event, admits its buyers, sends their claims, and finally asks which seats are free.
+// This file runs the realistic workload, Real, against PostgreSQL. Real.sell calls the methods of postgresInventory: it opens an
+// event, admits its buyers, sends their claims, and finally asks which seats are free.
 //
 // real.sql defines the schema and the function that decides a claim. For named seats, the table seats has a record for each seat.
 // For best available, the table runs has a record for each row of seats, with two columns: stop is the number after the row's last

@@ -16,8 +16,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/process"
 )
 
-// This file runs the realistic workload, Real, against Redis. Real's driver calls the methods of redisInventory: it opens an
-// event, admits its buyers, sends their claims, and finally asks which seats are free. The script real.lua decides each claim.
+// This file runs the realistic workload, Real, against Redis. Real.sell calls the methods of redisInventory: it opens an event, admits
+// its buyers, sends their claims, and finally asks which seats are free. The script real.lua decides each claim.
 //
 // An event is sold in one of two ways. With named seats, a seat is taken if its key exists. With best available (Real.Best), a
 // sorted set holds the event's free seats, the best first.
@@ -153,6 +153,9 @@ func (r *redisInventory) command(client rueidis.Client, c *claim, now, expires s
 		keys = append(keys, seatKey(c.event, seat))
 		seats[k] = strconv.Itoa(seat)
 	}
+
+	// c.request is a text that describes the claim. The script stores it with the idempotency key, to detect a reuse of that key for
+	// another claim.
 	return client.B().Evalsha().Sha1(r.script).Numkeys(int64(len(keys))).Key(keys...).
 		Arg(c.request(), c.admission, now, expires, strconv.Itoa(c.quantity), strings.Join(seats, " ")).Build()
 }

@@ -41,6 +41,8 @@ func copyLate(ctx context.Context, to, from net.Conn, delay time.Duration) {
 	defer to.Close()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
+
+	// An alarm is a kernel timer, which sleeps more precisely than a Go timer.
 	alarm, err := newAlarm(ctx)
 	if err != nil {
 		return

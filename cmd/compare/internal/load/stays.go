@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/cmd/internal/buyer"
 )
 
-// This file is the driver of the hotel workload. It generates the stays, times their claims, and audits the result. Each system
-// under test implements the interface hotel.
+// This file runs the hotel workload. It generates the stays, times their claims, and audits the result. Each system under test
+// implements the interface hotel.
 
 // Stays is a load of random stays of 1 to 7 nights in a hotel. Every system gets the same stays in the same order. They fill four
 // fifths of a hotel's room nights; then the next hotel opens, which is not measured. Only claims that win are counted. The load
@@ -73,6 +73,9 @@ func (s Stays) sell(ctx context.Context, h hotel, d time.Duration) (Figures, err
 			return Figures{}, err
 		}
 		start := time.Now()
+
+		// send spreads the stays over the connections until the deadline, and returns the room and the latency of each stay that it
+		// has claimed.
 		rooms, took, err := send(ctx, s.Connections, s.Batch, h.claim, stays, start.Add(d-elapsed))
 		if err != nil {
 			return Figures{}, err
@@ -112,7 +115,8 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	}
 	random.Shuffle(len(possible), func(i, j int) { possible[i], possible[j] = possible[j], possible[i] })
 
-	// So far no two stays overlap. Follow some of them with a rival, which begins on a later or the same night of that stay.
+	// So far no two stays overlap. Make every rivalEvery-th claim a rival of the claim before it. The rival wants the same room, from
+	// a random night of that stay to its last night, so the room can go to only one of the two.
 	for _, wanted := range possible[:len(possible)*4/5] {
 		stays = append(stays, wanted)
 		if len(stays)%rivalEvery == rivalEvery-1 {

@@ -17,8 +17,8 @@ import (
 )
 
 // This file runs the hotel workload, Stays, against Usher. Each room is a seat, each night is an event, and a stay is a claim for
-// the same seat in consecutive events. The driver, Stays.sell, calls the methods of usherHotel: it opens a hotel, sends claims,
-// and finally asks which rooms are taken.
+// the same seat in consecutive events. Stays.sell calls the methods of usherHotel: it opens a hotel, sends claims, and finally asks
+// which rooms are taken.
 
 // Usher returns the load for a cluster of three processes. The clients call the node that leads the Raft group of the hotel's
 // events.
@@ -119,7 +119,8 @@ func (u *usherHotel) appendClaim(to []byte, s stay) []byte {
 	return fmt.Appendf(to, `"seat_ids":["%d"]}`, s.room)
 }
 
-// roomIn returns the room in the response to a claim, or noRoom if the claim has lost.
+// roomIn returns the room in the response to a claim, or noRoom if the claim has lost. To save CPU time, it cuts the seat id out of
+// the body with between, and does not parse the JSON.
 func roomIn(status int, body []byte) (int, error) {
 	if status == http.StatusConflict && bytes.Contains(body, []byte(`"seats_unavailable"`)) {
 		return noRoom, nil

@@ -48,7 +48,8 @@ type redisGroup struct {
 	copies  []*redisInventory // a client for each server, in the same order
 }
 
-// add starts the primary, or a further replica.
+// add starts the primary, or a further replica. r only configures the client for that server, with which the admissions are stored and
+// the free seats are listed.
 func (g *redisGroup) add(ctx context.Context, lab *process.Lab, program string, r Real) error {
 	flags := []string{"--repl-diskless-sync-delay", "0"}
 	if len(g.servers) > 0 {
@@ -69,8 +70,9 @@ func (g *redisGroup) disconnect() {
 	}
 }
 
-// prepare stores the buyers' admissions, and encodes their claims. It returns a seller, which is all that the driver needs to
-// measure: where to connect, the bytes to send, and functions to read a response and to list a server's free seats.
+// prepare stores the buyers' admissions from the waiting room, and encodes their claims. It returns a seller, which is all that
+// RoundTrips.sell needs to measure: where to connect, the bytes to send, and functions to read a response and to list a server's free
+// seats.
 func (g *redisGroup) prepare(ctx context.Context, claims []claim) (seller, error) {
 	primary := g.copies[0]
 	replicated := len(g.copies) > 1

@@ -52,10 +52,10 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 			return Figures{}, err
 		}
 
-		// A seller is what the driver needs to measure: the addresses, the encoded requests, and how to read the results.
+		// A seller is what t.sell needs to measure: the addresses, the encoded requests, and how to read the results.
 		s := seller{servers: nodes, addrs: nodes.Addrs(), requests: sale.requests(claims), read: readHold, free: sale.free}
-		// Wait until every node shows an empty seat map. A node can show its map only once it knows the shop's key, so this also
-		// waits for the key to be replicated.
+		// An audit without claims waits until every node shows all seats as free. The audit reads the seat maps with the shop's API
+		// key, so it also waits until that key has been replicated to every node.
 		if err := t.audit(ctx, s, nil, nil); err != nil {
 			return Figures{}, err
 		}
@@ -105,7 +105,8 @@ var realEvent = fmt.Sprintf(`{"venue_id":"stadium","event_date":"2099-01-01","ch
 	"waiting_room":{"scope":"event","max_active":10000000,"new_per_minute":10000000,"first_use_seconds":%[4]d,"session_seconds":%[1]d}}`,
 	int(buyer.HoldTTL.Seconds()), buyer.PerHolder, buyer.ChildTicket, int(buyer.AdmissionTime.Seconds()))
 
-// open puts the event on sale, and gives each claim its admission. The shop's key comes last, because all calls need a key from then on.
+// open puts the event on sale, and gives each claim its admission from the waiting room. It creates the shop's API key last, because
+// the cluster trusts every caller only until its first API key exists.
 func (u *usherSale) open(ctx context.Context, lab *process.Lab, claims []claim) error {
 	leader, err := findLeader(ctx, u.nodes)
 	if err != nil {

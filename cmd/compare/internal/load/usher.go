@@ -121,5 +121,7 @@ func usherMap(ctx context.Context, lab *process.Lab, seats int, from MapPort, d 
 		}
 		addr = gateway[0].Addr
 	}
+
+	// get runs wrk, after checking that the response has the size of the packed map, two bits for each seat.
 	return get(ctx, lab, fmt.Sprintf("http://%s/v1/events/%s/seats?format=packed", addr, event), packedBytes(seats), d)
 }
