@@ -38,10 +38,13 @@ func (c *AuditCmd) Run(ctx context.Context, t *cli.Term) error {
 func printAudit(t *cli.Term, page *access.AuditPage) {
 	table := cli.Table{Next: page.Next, Empty: "No changes found.", Header: "AT\tKEY\tNAME\tFROM\tCHANGE\tRESPONSE\tREASON"}
 	for _, e := range page.Items {
+		// Status is the HTTP status of the response, or 0 if there was none. Made is the path of the resource that the call created.
 		status := ""
 		if e.Status != 0 {
 			status = strings.TrimSpace(strconv.Itoa(e.Status) + " " + e.Made)
 		}
+
+		// Privilege is set for a routine action, such as a sale, and says why that action needed an operator, e.g. external_payment.
 		action := e.Action
 		if e.Privilege != "" {
 			action += " (" + e.Privilege + ")"

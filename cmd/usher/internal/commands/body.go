@@ -29,6 +29,7 @@ func addGiven(body, flags object) object {
 func onlyGiven(flags object) object { return addGiven(object{}, flags) }
 
 // addAmount adds the value of a flag to the body of a request, under the flag's name, unless it is empty.
+// text is an amount of money with its currency, such as 5.00EUR.
 func addAmount(body object, flag, text string) error {
 	if text == "" {
 		return nil

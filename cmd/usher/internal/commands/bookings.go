@@ -254,7 +254,8 @@ type bookingsCancelCmd struct {
 	client.WriteFlags
 }
 
-// Run cancels the seats, and prints what is left of the booking.
+// Run cancels the seats, and prints what is left of the booking. The embedded someSeats holds c.Booking and the flags that choose
+// seats, tickets or nights. Its method body turns that choice into the body of the request.
 func (c *bookingsCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.body()
 	if err != nil {

@@ -22,9 +22,12 @@ type bookingsDisputeCmd struct {
 }
 
 // Run records the dispute, and prints the booking.
+// A booking can have several payments: that of the sale, and one for each move to more expensive seats.
 func (c *bookingsDisputeCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"dispute_id": c.Dispute, "status": c.Status}
 	addGiven(body, object{"payment_id": c.PaymentID, "reason": c.Cause})
+
+	// An amount that was typed without a currency gets the booking's currency.
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
 		return err
 	}

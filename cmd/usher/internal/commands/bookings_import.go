@@ -83,7 +83,8 @@ func (c *bookingsImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		rest = rest[n:]
 	}
 
-	// Report the lines that could not be read, the bookings that were refused, and the totals.
+	// Report the lines that could not be read (list.Grouped), the bookings that the server has refused (rejected), and the totals.
+	// Both lists merge similar problems into one message.
 	for _, q := range append(list.Grouped, rejected.List()...) {
 		fmt.Fprintln(t.Err, c.File.Question(q))
 	}
@@ -195,6 +196,8 @@ func chartOf(ctx context.Context, server *client.API, e *engine.Event) (*chart.C
 }
 
 // send imports one batch. It counts the outcomes in counts, and prints each as JSON or adds the refused bookings to rejected.
+// c.Override is the flag --override, from guaranteeFlag. It imports bookings even for places that a waiting room has promised to
+// admitted buyers.
 func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *client.API, batch []bookinglist.Booking, counts map[engine.ImportStatus]int, rejected *unclear.Groups) error {
 	// Convert the bookings to their JSON form, and post them.
 	items := make([]importItem, len(batch))

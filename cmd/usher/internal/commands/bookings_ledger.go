@@ -36,6 +36,7 @@ type bookingsPayOutCmd struct {
 }
 
 // Run records the payout, and prints the ledger.
+// InCurrencyOf gives the booking's currency to an amount that was typed without one.
 func (c *bookingsPayOutCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := onlyGiven(object{"method": c.Method, "by": c.By, "with": c.With})
 	if err := addAmount(body, "amount", client.InCurrencyOf(ctx, c, client.BookingPath(c.Booking)).Amount(c.Amount)); err != nil {
@@ -66,7 +67,7 @@ type bookingsCorrectPaymentCmd struct {
 	client.WriteFlags
 }
 
-// Run corrects the payment, and prints the ledger.
+// Run corrects the method of a payment at the counter, which the API calls its tender, and prints the ledger.
 func (c *bookingsCorrectPaymentCmd) Run(ctx context.Context, t *cli.Term) error {
 	body := object{"method": c.Method}
 	addGiven(body, object{"payment_id": c.PaymentID})

@@ -42,7 +42,8 @@ func (c *bookingsMoveCmd) Run(ctx context.Context, t *cli.Term) error {
 		return errors.New("nothing to change: give FROM=TO, --best-for or --ticket-type, or else --to-night or --through")
 	}
 
-	// Build the request. The tickets of --best-for get the best available seats, one each.
+	// Build the request. c.Night, from nightFlag, limits the move to some events of a booking for several nights. c.Override, from
+	// overrideFlag, allows a move that breaks a limit or a rule. The tickets of --best-for get the best available seats, one each.
 	body := object{"seats": seats}
 	addGiven(body, object{"override": c.Override, "ticket_types": types, "channel": c.Channel, "event_id": c.ToNight, "event_ids": c.Night, "through": c.Through})
 	if len(c.BestFor) > 0 {
@@ -65,6 +66,7 @@ type dryRunFlag struct {
 }
 
 // printPreview prints what a dry run of a move or a cancellation would charge, refund and keep.
+// Covered is money that is not refunded because the buyer already has it back through a chargeback.
 func printPreview(t *cli.Term, p *ledger.Preview) {
 	t.Line("nothing was changed")
 	printUnlessZero(t, "due", p.Due, p.Currency)

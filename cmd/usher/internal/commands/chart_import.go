@@ -67,7 +67,8 @@ func (c *chartImportCmd) Run(ctx context.Context, t *cli.Term) error {
 		c.ChartID = c.File.ChartID()
 	}
 
-	// Upload the file. No media type is sent: the server recognizes the format, and a file's extension may be wrong.
+	// Upload the file. No media type is sent: the server recognizes the format, and a file's extension may be wrong. query.On appends
+	// the query to the path, and c.On, from SheetFlags, appends --column and --sheet.
 	query := client.Query{"format": c.Format, "dry_run": client.IfSet(c.DryRun), "if_sha256": c.IfSHA256}
 	maps.Copy(query, c.switches())
 	status, raw, err := server.Call(ctx, client.Put(c.On(query.On(client.ChartPath(c.ChartID))), data))
@@ -114,8 +115,8 @@ func (c *chartImportCmd) refused(t *cli.Term, raw json.RawMessage, rejection *cl
 	return fmt.Errorf("%s: %s, nothing was stored (%d %s)", c.File.Name(), cli.Counted(max(details.Total, len(rejection.Problems)), "problem"), rejection.Status, rejection.Code)
 }
 
-// dryServer starts a server without data in this process. It serves dry runs only, and treats them as any other server
-// would. end stops it.
+// dryServer starts a server in this process, and returns its address and a function that stops it. The server has a zero engine,
+// without data, so it can serve only dry runs. With it, a dry run parses the file exactly as a real import does.
 func dryServer() (addr string, end func() error, err error) {
 	s, err := transport.New(transport.Config{Engine: transport.View(new(engine.Engine))})
 	if err != nil {

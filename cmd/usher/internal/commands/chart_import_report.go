@@ -40,6 +40,8 @@ func (c *chartImportCmd) report(t *cli.Term, status int, raw json.RawMessage) er
 	}
 	printReadAs(t, result.ReadAs)
 	c.printProblems(t, result.Warnings)
+
+	// The server's warning about drawings that it has left out cannot name a flag, so name the flag here.
 	if len(result.Warnings) > 0 && strings.Contains(result.Warnings[0].Problem, "ask for its drawings") {
 		t.Printf("To ask for them, add --drawings.\n")
 	}
@@ -138,6 +140,7 @@ func (c *chartImportCmd) printProblems(t *cli.Term, all []chart.Problem) {
 }
 
 // printNext prints the command that puts an event on sale. It lists every category, because one without a price is free.
+// c.Arg returns the flag --server for that command, or "" for the default server.
 func (c *chartImportCmd) printNext(t *cli.Term, result *transport.ChartReport) {
 	t.Printf("\nNext, put an event on sale. Replace YYYY-MM-DD by its date, and each PRICE by an amount such as 25.00EUR:\n\n")
 	t.Printf("  usher event create --chart-id %s --venue-id %s --event-date YYYY-MM-DD%s", result.ChartID, result.ChartID, c.Arg())

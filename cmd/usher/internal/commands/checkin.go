@@ -161,14 +161,17 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	refused := 0
+
+	// local converts a time to the venue's time zone.
 	local := venueTime(c.Folder)
 	for _, scan := range scans {
 		key := sha256.Sum256([]byte(scan.At.Format(time.RFC3339Nano) + scan.Door + scan.Ticket))
 		accepted, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: scan.Ticket, Door: scan.Door, Scanned: scan.At, Exit: scan.Exit})
 		var problem *client.Problem
 
-		// Listed is the ticket as the door's downloaded list had it, and is empty in scans by older releases. If the server has
-		// checked in a ticket with another id, the ticket was replaced after the download.
+		// A scan that the server refuses is printed, and any other error stops the upload. An accepted scan is printed only if the
+		// server has checked in another ticket than scan.Listed, which is the ticket in the door's downloaded list. The ticket was
+		// then replaced after the download. Scans by older releases have no Listed.
 		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
 			refused++
 			t.Line("%s  %s  %s", cli.Time(local(scan.At)), cmp.Or(placeOf(&scan.Listed), scan.Ticket), problem.Detail)

@@ -110,7 +110,8 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 	}
 	entry := s.tickets[id]
 
-	// Refuse a ticket that is not valid, or whose holder is already inside.
+	// Refuse a ticket that is not valid, or whose holder is already inside. A ticket counts as lost in a restore only if it was
+	// scanned as a signed JWT, because only the signature proves that a ticket with this id was really sold.
 	isSigned := strings.Contains(text, ".")
 	wasLost := slices.ContainsFunc(s.lost, func(r engine.TicketRange) bool { return r.From < id && id < r.To })
 	switch {

@@ -35,6 +35,8 @@ func (c *eventAvailabilityCmd) Run(ctx context.Context, t *cli.Term) error {
 	})
 }
 
+// addSpanOffers adds a row for each category or area, with the number of places that are free throughout the span, and their price.
+// Amount is the price of the cheapest place. MaxAmount is that of the most expensive, and is zero if all cost the same.
 func addSpanOffers(table *cli.Table, kind string, offers map[string]engine.SpanOffer) {
 	for _, name := range slices.Sorted(maps.Keys(offers)) {
 		offer := offers[name]

@@ -47,6 +47,8 @@ type eventBlockCmd struct {
 }
 
 // Run prints how many seats and places have left general sale.
+// c.Override, from guaranteeFlag, takes places even if a waiting room has promised them to admitted buyers. c.Reason is --reason, from
+// client.WriteFlags.
 func (c *eventBlockCmd) Run(ctx context.Context, t *cli.Term) error {
 	action := "block"
 	if c.Channel+c.ChannelKey != "" {

@@ -30,6 +30,7 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	var e engine.Event
 	raw, err := client.Send(ctx, c, client.Post(path+"/cancel", body), &e)
 	if err == nil && c.Wait {
+		// refundWait polls the event until no refund is pending. It updates e, and returns the JSON of the last response.
 		wait := refundWait{term: t, server: c, said: map[string]bool{}}
 		raw, err = wait.run(ctx, &e, raw)
 	}
@@ -43,6 +44,8 @@ func (c *eventCancelCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
+// printCancellation prints the result of a dry run. A booking may cover several events. SeriesBookings counts those that would lose
+// only this event, and MultiEventBookings those that would lose their other events too.
 func printCancellation(t *cli.Term, dryRun *struct{ Cancellation preview.Cancellation }) {
 	c := &dryRun.Cancellation
 	t.Line("would cancel %s with %s", cli.Counted(c.Bookings, "booking"), cli.Counted(c.Tickets, "ticket"))

@@ -53,8 +53,8 @@ func (c *eventChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// For several nights, showChange prints a table of its own and does not call the function below. Warn of doubtful prices here
-	// instead.
+	// For several nights, showChange prints a table of its own, and does not call the function below, which would warn of prices that
+	// look mistyped. Warn of them here instead. Given an empty event, printWarnings checks only the prices.
 	if c.several() {
 		printWarnings(t, new(engine.Event), c.Price)
 	}
@@ -119,6 +119,9 @@ func (c *eventChangeCmd) change() (object, error) {
 	if c.Publish || c.Unpublish {
 		change["unpublished"] = c.Unpublish
 	}
+
+	// c.Override, from guaranteeFlag, takes places even if a waiting room has promised them to admitted buyers. addSettings adds the
+	// flags of the embedded settingFlags, and addRoom those of roomFlags.
 	addGiven(change, object{"timezone": c.Timezone, "if_version": c.IfVersion, "override": c.Override})
 	if err := cmp.Or(c.addSettings(change, c.EventDate), c.addRoom(change, c.WaitingRoom)); err != nil {
 		return nil, err

@@ -24,6 +24,7 @@ type eventChartCmd struct {
 }
 
 // Run gives the event its new chart.
+// c.Override, from guaranteeFlag, allows a change that takes away places which a waiting room has promised to admitted buyers.
 func (c *eventChartCmd) Run(ctx context.Context, t *cli.Term) (err error) {
 	body := struct {
 		ChartID           string                  `json:"chart_id"`

@@ -85,8 +85,9 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 				return err
 			}
 
-		// Another event has the copy's id. Skipping the copy is fine unless --whole-series would leave a gap in the new series. There is
-		// no gap if the slot is occupied, since checkSeriesOf has checked that event, or if the other event is in the same series.
+		// Another event already has the copy's id. The copy is skipped, unless that would leave a gap in a new series. It leaves no
+		// gap in three cases: the slot is occupied, and checkSeriesOf has accepted the occupant; no whole series is being copied; or
+		// the other event belongs to the copy's series.
 		case hasCode(err, "event_exists") && (exists || !c.WholeSeries || c.seriesHasIDOf(ctx, next)):
 			t.Notef("skipped %s: %v", next.slot(), err)
 		default:
@@ -160,6 +161,8 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 // copy that was cancelled or postponed since.
 func (c *eventCopyCmd) seriesHasIDOf(ctx context.Context, next plannedCopy) bool {
 	var earlier engine.Event
+
+	// A slot has the form of an event's id, so it is also the id that the copy would get.
 	err := c.ReadEvent(ctx, next.slot(), &earlier)
 	return err == nil && earlier.Series == next.series
 }

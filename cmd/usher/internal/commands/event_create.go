@@ -31,7 +31,9 @@ type eventCreateCmd struct {
 	client.ServerChange
 }
 
-// Validate checks the flags. kong calls it after parsing.
+// Validate demands --chart-id. kong, the command-line library, calls it after parsing. No chart is needed with --room-standalone
+// (c.Standalone), and the JSON of --settings may name the chart instead. If --venue-id is missing too, the error is left to kong's
+// check of the required flags.
 func (c *eventCreateCmd) Validate() error {
 	if c.ChartID == "" && c.VenueID != "" && !c.Standalone && c.Settings == "" {
 		return errors.New("missing flags: --chart-id=ID")

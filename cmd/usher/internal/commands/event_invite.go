@@ -60,6 +60,8 @@ func (c *eventInviteCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err != nil {
 		return c.File.Explain(t, client.Questions(err), err)
 	}
+
+	// Print, from cli.Reading, shows how the file's columns were understood. Changed counts the codes that already existed.
 	got.Print(t)
 	printFileWarnings(t, got.Warnings)
 	t.Printf("%s added, %d already existed\n", cli.Counted(got.Added, "invitation"), got.Changed)
@@ -86,6 +88,7 @@ func (c *eventInviteCmd) send(ctx context.Context, server *client.API, body []by
 		path += "?seats=" + strconv.Itoa(c.Seats)
 	}
 	// No media type is sent: the server recognizes the format.
+	// c.On, from SheetFlags, adds --column and --sheet to the query.
 	_, err = server.Do(ctx, client.Post(c.On(path), body), &got)
 	return got, err
 }

@@ -15,10 +15,8 @@ import (
 	"github.com/usherhq/usher/engine/onsale"
 )
 
-// eventOnsaleCmd is usher event onsale. It prints the live numbers of a sale: the waiting room, bookings, revenue, and the requests,
-// in which waiting buyers say what seats they want. A waiting room has a general line (queue), and may have a line for each presale
-// channel. Buyers who come before the opening wait in its lobby, and admitted buyers are "inside". Several events, or nights, can
-// share a room.
+// eventOnsaleCmd is usher event onsale. It prints the live numbers of a sale: the waiting room, the bookings and the revenue. A
+// waiting room has a general line (queue), and may have a further line for each presale channel.
 type eventOnsaleCmd struct {
 	Event   string `arg:"" placeholder:"ID" help:"The event."`
 	History bool   `env:"-" xor:"history" help:"Print the sale's history from its start. With --json, it comes with the revenue and the demand."`
@@ -63,6 +61,7 @@ func (c *eventOnsaleCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // showLine prints the line that --line names, and the requests of its buyers.
 func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
+	// lineQuery turns a channel's name or a line's id into the query parameter that selects the line.
 	line, err := lineQuery(ctx, c, c.Event, c.Line)
 	if err != nil {
 		return err
@@ -73,8 +72,8 @@ func (c *eventOnsaleCmd) showLine(ctx context.Context, t *cli.Term) error {
 	})
 }
 
-// showRequests prints what the waiting buyers have asked for. An error is only a warning, because an earlier release lacks the
-// route.
+// showRequests prints the requests of a waiting room, in which waiting buyers say what seats they want. Several events, or nights, can
+// share a room, and the requests are then split by night. An error is only a warning, because an earlier release lacks the route.
 func (c *eventOnsaleCmd) showRequests(ctx context.Context, t *cli.Term, r *engine.Room) {
 	path := client.Query{"line": r.LineID}.On(client.EventPath(c.Event) + "/room/demand")
 	isShared := len(r.Events) > 1
@@ -200,6 +199,8 @@ var limitWords = map[string]string{
 }
 
 // printRoom prints the state of one line of a waiting room, and a summary of each channel line that the response lists.
+// Buyers who come before the opening wait in the lobby. Buyers are "inside" once they are admitted, whether they have begun to shop
+// (InShop) or not (Admitted). Promised counts the free places that a room with a guarantee keeps for them.
 func printRoom(t *cli.Term, eventID string, room *engine.Room) {
 	t.Field("line", room.Channel)
 	t.Field("room", strings.TrimSuffix(room.State+": "+room.Reason, ": "))

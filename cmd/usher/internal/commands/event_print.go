@@ -13,6 +13,8 @@ import (
 
 // printSettings prints an event that was created or changed. prices holds the values of --price, which are checked for likely
 // errors.
+// The functions named …Words each describe one setting in a few words. A guest is a buyer without an account, and a standalone event
+// is only a waiting room, without seats.
 func printSettings(t *cli.Term, e *engine.Event, prices []string) {
 	printPrices(t, e.Prices)
 	if len(e.Taxes) > 0 {

@@ -91,6 +91,8 @@ func printChangedNights(t *cli.Term, result *changedNights) {
 		for _, change := range night.Changes {
 			details = append(details, fmt.Sprintf("%s: %s → %s", strings.Join(change.Path, "."), settingText(change.From), settingText(change.To)))
 		}
+
+		// Changed counts all changes on this night. Changes describes them only in a dry run of settings, and at most the first 50.
 		if night.Changed > len(details) {
 			details = append(details, fmt.Sprintf("%d in all", night.Changed))
 		}

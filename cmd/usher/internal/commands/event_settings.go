@@ -120,6 +120,7 @@ func addDisplayNames(body object, setting string, texts []string, want string) e
 	return err
 }
 
+// dateForm and timeForm match YYYY-MM-DD and HH:MM. They also match the empty value of a flag that was not given.
 var (
 	dateForm = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})?$`)
 	timeForm = regexp.MustCompile(`^(\d{2}:\d{2})?$`)

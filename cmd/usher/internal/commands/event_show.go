@@ -128,6 +128,8 @@ func printPriceList(t *cli.Term, e *engine.Event) {
 	for _, name := range slices.Sorted(maps.Keys(e.TicketTypeInfo)) {
 		t.Field("type", typeWords(e, name))
 	}
+
+	// A reserved ticket type is only for staff, and for the buyers of the listed channels, who know a key as in a presale.
 	for _, name := range slices.Sorted(maps.Keys(e.ReservedTypes)) {
 		t.Field("reserved", fmt.Sprintf("%s: for %s", name, strings.Join(append([]string{"staff"}, e.ReservedTypes[name].Channels...), ", ")))
 	}

@@ -42,6 +42,7 @@ func (c *eventOnsaleCmd) isStandalone(ctx context.Context) bool {
 	return c.ReadEvent(ctx, c.Event, &event) == nil && isStandalone(&event)
 }
 
+// printLineHistory prints, for each interval of the sale, how many people were waiting and how many had been admitted and were inside.
 func (c *eventOnsaleCmd) printLineHistory(t *cli.Term, s *onsale.Summary) {
 	table := cli.Table{Empty: "Nobody has joined yet.", Header: "UNTIL\tWAITING\tINSIDE"}
 	for _, p := range s.History {

@@ -162,8 +162,9 @@ func explainFile(t *cli.Term, file cli.File, err error) error {
 
 // request returns the request that generates codes (--count), or that uploads the file.
 func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
-	// Each flag is prepared in two forms. Generated codes get it in the JSON body. A file is itself the body, so it gets the flag
-	// in the query, written like a spreadsheet's cell, as the default for its rows.
+	// Each flag is prepared in two forms, because the two requests carry it differently. A request for generated codes has the flag in
+	// its JSON body. An upload has the file as its body, so the flag goes into the query, in the notation of a spreadsheet's cell. The
+	// server uses that value for the rows that lack one.
 	body := object{"count": c.Count}
 	query := client.Query{"dates": c.Dates, "decimal": c.Decimal, "currency": c.Currency, "dry_run": client.IfSet(c.DryRun)}
 	for name, n := range map[string]int{"uses": c.Uses, "tickets": c.Tickets, "tickets_per_use": c.TicketsPerUse} {
@@ -198,6 +199,8 @@ func (c *addVouchersCmd) request(t *cli.Term) (r client.Request, err error) {
 	if c.Count > 0 {
 		return client.Post(vouchersPath(c.Event), body), nil
 	}
+
+	// query.On appends the query to the path, and c.On, from SheetFlags, appends --column and --sheet.
 	data, err := c.File.Read(t)
 	return client.Post(c.On(query.On(vouchersPath(c.Event))), data), err
 }

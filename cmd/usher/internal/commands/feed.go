@@ -141,6 +141,8 @@ func aboutChange(changeType string, data json.RawMessage) (string, error) {
 		}
 		return fmt.Sprintf("%s  starts %s", e.EventID, cli.Time(e.Local(e.StartsAt))), err
 	case "queue":
+		// An admission from a waiting room. If the buyer asked for seats while waiting, it names their hold, or NoHold says why there
+		// is none.
 		var a engine.QueueAdmission
 		err := client.Decode(data, &a)
 		return strings.TrimSpace(fmt.Sprintf("%s  %s  %s", a.EventID, a.HolderID, cmp.Or(a.HoldID, string(a.NoHold)))), err

@@ -97,6 +97,7 @@ type holdRequest struct {
 }
 
 // Run holds the seats, and prints what they will cost.
+// c.Override, from guaranteeFlag, takes places even if a waiting room has promised them to admitted buyers.
 func (c *holdsCreateCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.request()
 	if err != nil {

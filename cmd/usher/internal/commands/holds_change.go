@@ -46,6 +46,9 @@ func (c *holdsChangeCmd) Run(ctx context.Context, t *cli.Term) error {
 	if err := c.keepTypes(body, &hold); err != nil {
 		return err
 	}
+
+	// c.Counter, from counterFlags, makes c.path choose the routes below /v1/counter, which are for box office staff. --all-fees needs
+	// those routes, and so does --override, which takes places that a waiting room has promised to admitted buyers.
 	c.Counter = c.Counter || c.AllFees || c.Override
 	body["fencing_token"] = hold.FencingToken
 	return client.Show(ctx, t, c, client.Patch(c.path("/reservations/"+url.PathEscape(c.Hold)), body), printPricedHold)
@@ -100,8 +103,9 @@ func (c *holdsChangeCmd) request() (object, error) {
 	return body, nil
 }
 
-// keepTypes rewrites a request that only removes seats or places from the hold, so that the remaining places keep their ticket
-// types. It leaves any other request unchanged.
+// keepTypes rewrites a request that only removes seats or places from the hold, so that the remaining places keep their ticket types.
+// Otherwise a place that the request names without a type would get the base price. It leaves any other request unchanged. It fails if
+// an area shrinks and it is unclear which of its ticket types should stay.
 func (c *holdsChangeCmd) keepTypes(body object, hold *pricedHold) error {
 	areas, _ := c.areas() // the method request has already reported any error
 

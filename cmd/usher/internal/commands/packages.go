@@ -106,8 +106,8 @@ func (c *packagesSetCmd) nights(ctx context.Context) (ids []string, _ error) {
 	return ids, err
 }
 
-// printPackage prints a package's status and its offers. An offer is the price for one category and ticket type. EventIDs lists all
-// events of the package, and Nights only those still to come.
+// printPackage prints a package's status and its offers. An offer is the price for one category and ticket type, and its FirstPrice
+// includes the fees of an online order. EventIDs lists all events of the package, and Nights only those still to come.
 func printPackage(t *cli.Term, p *engine.Package) {
 	t.Line("package %s is %s: %d of %s to come", p.Name, p.Status, len(p.Nights), cli.Counted(len(p.EventIDs), "night"))
 	t.Field("name", p.DisplayName)

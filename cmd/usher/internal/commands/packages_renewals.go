@@ -30,6 +30,7 @@ type packagesRenewCmd struct {
 const renewalsEvery = 500 * time.Millisecond
 
 // Run starts the renewals, which continue in the background.
+// c.path, from packageArgs, is the URL path of the new season's package.
 func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
 	var progress renewal.Report
 	body := onlyGiven(object{"from_event_id": c.From, "from_package": c.FromPackage, "deadline": c.Deadline, "channel": c.Channel, "dry_run": c.DryRun})
@@ -55,6 +56,8 @@ func (c *packagesRenewCmd) Run(ctx context.Context, t *cli.Term) error {
 	return nil
 }
 
+// printRenewalCounts prints how many subscribers have each status. Incomplete counts those with missed places, which are places of
+// last season that could not be held again.
 func printRenewalCounts(t *cli.Term, eventID string, r *renewal.Report) {
 	counts := r.Counts
 	t.Line("renewals of %s: %s, deadline %s", r.Package, r.Status, t.Time(eventID, r.Deadline))

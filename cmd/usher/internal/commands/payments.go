@@ -43,7 +43,8 @@ func printOpenPayments(t *cli.Term, page *engine.OpenPaymentPage) {
 	table.Print(t)
 }
 
-// whatIsOpen describes what the provider still has to do.
+// whatIsOpen describes what the provider still has to do. Wants is the provider's next step: authorize, capture, refund or void.
+// OnItsWay means that the refund was issued but has not arrived yet.
 func whatIsOpen(p *engine.OpenPayment) string {
 	switch p.Wants {
 	case "authorize":

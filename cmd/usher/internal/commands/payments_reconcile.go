@@ -68,7 +68,8 @@ func (c *paymentsReconcileCmd) collect(ctx context.Context) (all *ledger.Mismatc
 			return nil, false, err
 		}
 
-		// Unsupported names the payment methods whose providers cannot list their payments.
+		// Unsupported names the payment methods whose providers cannot list their payments. If a page names such methods, compares no
+		// payment and has no next page, then it is no evidence that any provider can list them.
 		onlyUnsupported := len(page.Unsupported) > 0 && page.Compared == 0 && page.Next == ""
 		listed = listed || !onlyUnsupported
 		all.Compared += page.Compared

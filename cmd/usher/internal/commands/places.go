@@ -50,6 +50,7 @@ type someSeats struct {
 	overrideFlag
 }
 
+// body returns the body of a request about the chosen places. It leaves out the flags that were not given.
 func (s *someSeats) body() (object, error) {
 	areas, err := s.areas()
 	return onlyGiven(object{"seat_ids": s.Seats, "areas": areas, "ticket_ids": s.Ticket, "event_ids": s.Night, "override": s.Override}), err

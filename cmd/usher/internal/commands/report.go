@@ -86,7 +86,8 @@ func printReport(t *cli.Term, r *report.Report) {
 	all := append([]report.Sales{r.Sales}, r.OtherCurrencies...)
 	rates := newRateTable("OF")
 
-	// Add the columns for tax, and for money transferred by exchanges, only if the report has any.
+	// Add the columns for tax and for transfers only if the report has any. Money is transferred when tickets are exchanged for
+	// another event.
 	taxed := slices.ContainsFunc(all, func(s report.Sales) bool { return s.Total.Tax != nil })
 	if taxed {
 		table.Header += "\tTAX_IN_NET"

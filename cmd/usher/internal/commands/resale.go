@@ -21,7 +21,8 @@ type resaleGiveBackCmd struct {
 	client.WriteFlags
 }
 
-// Run puts the seats on sale, all or none.
+// Run puts the seats on sale, all or none. The embedded someSeats holds c.Booking and the flags that choose seats, tickets or nights.
+// Its method body turns that choice into the body of the request.
 func (c *resaleGiveBackCmd) Run(ctx context.Context, t *cli.Term) error {
 	body, err := c.body()
 	if err != nil {

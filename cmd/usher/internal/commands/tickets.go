@@ -46,7 +46,8 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// List the passes first, in the form of tickets. A span's pass replaces its tickets, while a package's tickets are listed too.
+	// List the passes first, in the form of tickets. A pass without a package belongs to a span, and is printed instead of the span's
+	// tickets. The pass of a package is printed in addition to its tickets.
 	var all []engine.SignedTicket
 	spans := make(map[string]string) // the events of each pass of a span, by its id
 	for _, p := range list.Passes {
@@ -127,7 +128,9 @@ type ticketsDownloadCmd struct {
 	client.ServerFlag
 }
 
-// Run saves the files that an offlineScanner reads. Downloading again renews the list.
+// Run saves the files that usher checkin scan --offline reads: the public keys that verify tickets, the event, and the list of valid
+// tickets. A fourth file, lostFile, holds the ids of tickets whose sale was lost when a backup was restored. Those ids come with any
+// page of the door list, so the shortest page is enough. Downloading again renews the files.
 func (c *ticketsDownloadCmd) Run(ctx context.Context, t *cli.Term) error {
 	server, err := c.API()
 	if err != nil {

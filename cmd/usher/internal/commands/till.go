@@ -104,7 +104,8 @@ func (c *tillCloseCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// Read the open period. If the card total was not counted, take it from the ledger.
+	// Read the open period, which is the time since the last closing; the API calls it a span. If the card total was not counted, take
+	// it from the ledger.
 	var period till.Report
 	if _, err := client.Send(ctx, c.ServerFlag, client.Get(client.Query{"seller": c.Seller, "from": momentText(c.From)}.On("/v1/till/report")), &period); err != nil {
 		return err
@@ -181,6 +182,8 @@ func printClosings(t *cli.Term, all ...till.Closing) {
 				inCurrency(balance.Difference, balance.Currency), closing.Reason)
 			rates.add(balance.Tax, balance.Currency, closing.To, balance.Method)
 		}
+
+		// A closing is stored without its tax if it has too many rates.
 		if closing.TaxOmitted {
 			rates.Add(closing.To, "", "too many rates: see usher till report", "", "")
 			rates.hasRows = true

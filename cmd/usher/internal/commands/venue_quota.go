@@ -66,6 +66,9 @@ func printQuotaUsage(t *cli.Term, u *quota.Usage) {
 	table := cli.Table{Header: "QUOTA\tUSED\tLIMIT\tNOTE"}
 	for _, name := range quota.Names() {
 		use := u.Quotas[name]
+
+		// Default means that the venue has no limit of its own for this quota. A default limit also counts the usage of the other
+		// venues of the caller's API key, and Counted is that sum.
 		note := ""
 		if use.Default {
 			note = "default"
