@@ -88,6 +88,8 @@ func (c *backupCmd) pipe(w io.Writer, body io.Reader) (*backupReport, error) {
 		return nil, fmt.Errorf("the backup needs a temporary file, whose directory TMPDIR sets: %w", err)
 	}
 	defer f.Close()
+
+	// key.Stream(0) returns a cipher stream that starts at offset 0 of the file. The file is read twice: to verify it, and to copy it.
 	key := disk.NewScratchKey()
 	decrypted := func() io.Reader { return cipher.StreamReader{S: key.Stream(0), R: fromStart(f)} }
 	rep, err := c.download(body, cipher.StreamWriter{S: key.Stream(0), W: f}, decrypted())

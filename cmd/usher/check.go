@@ -30,7 +30,8 @@ type checkCmd struct {
 func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
 	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
 
-	// Find the directories of all replicas. One value of --data may list several paths, as when it comes from a variable.
+	// Find the directories of all replicas. PathList splits a value of --data that lists several paths, as an environment variable
+	// may.
 	c.Data = cli.PathList(c.Data)
 	var dirs []string
 	for _, data := range c.Data {
@@ -45,6 +46,8 @@ func (c *checkCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 
 	// Verify them, and print the report.
+	// inspect.Folders does all the checks. Its error means that a directory could not be read, while faults in the data are in
+	// rep.Problems.
 	rep, err := inspect.Folders(ctx, dirs...)
 	if err != nil {
 		return err

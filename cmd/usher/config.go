@@ -72,12 +72,14 @@ func (c *showNodeCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 	defer node.stopTraces()
+
+	// InFlags rewords an error, so that it names the flag instead of the Go field.
 	if err := node.engine.Validate(); err != nil {
 		return server.InFlags(err)
 	}
-	// The HTTP server's settings can be validated only with an engine, but this command must not open one. A zero engine is
-	// enough, once the three settings that would call it are turned off: bot protection for joins and for holds, and
-	// ClosedWithoutKeys.
+	// The HTTP server's settings can be validated only with an engine, but this command must not open one. transport.View wraps a zero
+	// engine in the server's interface. That is enough, once the three settings that would call the engine are turned off: bot
+	// protection (People) for joins and for holds, and ClosedWithoutKeys, which rejects all requests until an API key exists.
 	node.server.Engine = transport.View(new(engine.Engine))
 	node.server.People.Join = false
 	node.server.People.Hold = false

@@ -61,6 +61,7 @@ func (c *gatewayCmd) Run(ctx context.Context, t *cli.Term) error {
 	site.HTTPS = cfg.certificates
 	g := server.Gateway{Site: site}
 	if err := g.Open(cfg.gateway); err != nil {
+		// InFlags rewords the error, so that it names the flag instead of the Go field.
 		return server.InFlags(err)
 	}
 
@@ -133,6 +134,8 @@ func (c *gatewayCmd) checkTrust(log *slog.Logger) error {
 	case c.KeyFile == "":
 		return fmt.Errorf("--listen %s can be reached from other machines, and a cluster without keys gives them full access: run usher key create --name gateways --role gateway --out gateway.key on a node's machine, and use --key-file. On a private network, --trust-callers starts without a key", c.Listen)
 	}
+
+	// The gateway has an API key. CheckPublic, from the embedded SiteFlags, fails unless the listener also has HTTPS.
 	return c.CheckPublic("--listen", c.Listen)
 }
 

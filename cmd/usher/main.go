@@ -39,7 +39,8 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 
 	// Tune the Go runtime before anything is parsed. The slack is how much garbage the heap may gather between collections. Every
-	// command but the gateway gets a node's settings, which include one more scheduler thread for disk writes.
+	// command but the gateway gets the settings of a node. For a node, addThread raises GOMAXPROCS by one, so that a goroutine in a
+	// disk write does not delay the others.
 	if len(os.Args) > 1 && os.Args[1] == "gateway" {
 		heap.Tune(ctx, heap.GatewaySlack)
 	} else {
@@ -75,6 +76,8 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		err = t.Out.Err // the report could not be written
 	}
 	if err != nil {
+		// ExplainDeniedFile adds the file's owner to a permission error. config.Explain removes secrets from the message, and says
+		// where the flags that it names were set.
 		t.PrintError(config.Explain(disk.ExplainDeniedFile(err)))
 		return exitFailed
 	}

@@ -31,8 +31,8 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 		return fmt.Errorf("--data %s has %d replicas: choose one, e.g. %s", c.Data, len(dirs), dirs[0])
 	}
 
-	// The node may have missed erasures of personal data and revocations of keys. --erasures-from names continuous backups from
-	// which they are repeated.
+	// The node may have missed erasures of personal data and revocations of API keys. --erasures-from names continuous backups from
+	// which they are repeated. c.source, from storeFlags, opens those backups. Without the flag, erasureSource.Store is nil.
 	const noBackupToRestore = ""
 	erasureSource, err := c.source(ctx, noBackupToRestore, t.In)
 	if err != nil {
@@ -44,7 +44,8 @@ func (c *recoverCmd) Run(ctx context.Context, t *cli.Term) error {
 		return fmt.Errorf("%w%s", server.InFlags(err), c.remedy(err))
 	}
 
-	// Report what was recovered, and what the operator must do next.
+	// Report what was recovered. An aftermath prints which erasures and revocations were repeated, which sales were in flight, and
+	// what the operator must do next.
 	advice := aftermath{
 		readStores: erasureSource.Store != nil, erasures: rep.Erasures, revokedKeys: rep.RevokedKeys, unfinished: rep.Unfinished, access: rep.Access,
 		replaces: c.Replace, isolated: rep.Isolated,

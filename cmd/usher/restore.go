@@ -20,6 +20,8 @@ import (
 // object store (--from). Files are handled here, and everything that reads a continuous backup is in restore_from.go.
 
 // restoreCmd makes a data directory from a backup, or verifies one.
+// A cut is one consistent moment of a continuous backup. The embedded storeFlags say how continuous backups are read, and supply the
+// fields ErasuresFrom, IdentityFile and AllowPartial.
 type restoreCmd struct {
 	From   string     `xor:"source" placeholder:"URL" help:"A continuous backup: the --backup-to of its servers."`
 	File   string     `xor:"source" placeholder:"FILE" help:"A file of usher backup; - reads standard input, and needs space for a copy of it beside --data."`
@@ -46,7 +48,8 @@ func (c *restoreCmd) Validate() error {
 func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
 
-	// Check the flags. Without --file, the source is a continuous backup.
+	// Check the flags. Without --file, the source is a continuous backup. With --file, a continuous backup is read only for
+	// --erasures-from, so --identity-file and --allow-partial are useless without that flag.
 	hasUnusedStoreFlags := len(c.ErasuresFrom) == 0 && (c.IdentityFile != "" || c.AllowPartial)
 	switch {
 	case !c.Verify && c.Data == "":
@@ -80,7 +83,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 		return fmt.Errorf("%s: %w", c.File, server.InFlags(err))
 	}
 
-	// Report the result, and what the operator must do next.
+	// Report the result. An aftermath prints which sales were in flight when the backup was made, and what the operator must do next.
 	advice := aftermath{cut: rep.Manifest.MadeAt, unfinished: rep.Unfinished, replaces: c.Replace, isolated: rep.Isolated, verifyOnly: c.Verify}
 	if c.JSON {
 		return advice.printJSON(t, rep)

@@ -49,6 +49,7 @@ func (c *restoreCmd) fromStore(ctx context.Context, t *cli.Term, file io.Reader)
 	}
 	bar.End()
 	if err != nil {
+		// InFlags rewords the error, so that it names the flag instead of the Go field.
 		return fmt.Errorf("%s: %w%s", c.sourceName(), server.InFlags(err), c.remedy(err))
 	}
 
@@ -96,7 +97,8 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 		}
 	}
 
-	// Read the private key, which the encryption tool age calls an identity.
+	// Read the private key, which the encryption tool age calls an identity. system.Decoded converts a file that Windows has written
+	// as UTF-16.
 	switch c.IdentityFile {
 	case "":
 	case "-":

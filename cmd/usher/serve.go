@@ -64,7 +64,8 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 	}
 	defer cfg.stopTraces()
 
-	// Open the ports first, because mail and the cluster need to know the server's address.
+	// Open the ports first, because mail and the cluster need to know the server's address. A site is the listeners together with
+	// their HTTP settings.
 	site, err := server.Listen(log, c.Listen, c.APIListen, c.AdminListen, c.MonitorListen)
 	if err != nil {
 		return err
@@ -87,6 +88,7 @@ func (c *serveCmd) serve(ctx context.Context, t *cli.Term, log *slog.Logger) err
 	}
 	node.Config.Checkup = c.checkup(node, &cfg.engine, cfg.mail) // answers usher doctor
 	if err := node.Open(ctx, cfg.engine); err != nil {
+		// InFlags rewords the error, so that it names the flag instead of the Go field.
 		return server.InFlags(err)
 	}
 
@@ -200,7 +202,8 @@ func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
 }
 
 // checkTrust refuses an API address that other machines can reach without HTTPS, because callers' keys could be read in transit.
-// With --trust-callers it only warns, since callers then send no secrets. It sets c.public.
+// CheckPublic, from the embedded SiteFlags, makes that test. If such an address has HTTPS, checkTrust sets c.public, and the node then
+// rejects all requests until an API key exists. With --trust-callers it only warns, since callers then send no secrets.
 func (c *serveCmd) checkTrust(log *slog.Logger) error {
 	for _, api := range []struct{ flag, name, addr string }{{"--listen", "listen", c.Listen}, {"--api-listen", "api_listen", c.APIListen}} {
 		if api.addr == "" && api.flag != "--listen" {

@@ -109,7 +109,8 @@ func (c *Config) load() error {
 	return errors.Join(problems...)
 }
 
-// add checks one key and its value, and stores them in c.entries. Relative paths start at dir.
+// add checks one key and its value, and stores them in c.entries. flagOf finds the flag that the key names, textsOf turns the YAML
+// value into command-line text, and decodeValue parses that text. Relative paths start at dir.
 func (c *Config) add(p yamlPair, dir string) (err error) {
 	flag, err := flagOf(p, c.ctx.Selected(), c.ctx.Model)
 	if err != nil {
@@ -153,7 +154,8 @@ func (c *Config) inFile(flag *kong.Flag) configEntry {
 	return configEntry{}
 }
 
-// overridden reports whether the command line or the environment sets this flag, or another flag that excludes it.
+// overridden reports whether the command line or the environment sets this flag, or another flag that excludes it. The second case
+// lets a flag on the command line replace a conflicting choice in the file. onCommandLine returns nil for a flag that was not typed.
 func (c *Config) overridden(flag *kong.Flag) bool {
 	return slices.ContainsFunc(c.ctx.Flags(), func(other *kong.Flag) bool {
 		// Two flags exclude each other if their xor tags share a name.

@@ -33,6 +33,8 @@ const byDefault = "default"
 const noSeparator = -1
 
 // settings returns the flags that have a value, in the order of the help.
+// For each flag that a file can set, the first of these sources wins: the command line, an environment variable, the file, and the
+// flag's default.
 func (c *Config) settings() (all []setting) {
 	for _, flag := range ConfigKeys(c.ctx.Selected()) {
 		s := setting{flag: flag}
@@ -128,6 +130,7 @@ func (c *Config) Show(w io.Writer) error {
 			return err
 		}
 		// Add the source as a comment. For a list with items, the comment goes behind the key.
+		// OnScreen replaces any control characters in the file's name.
 		if comment := OnScreen(s.source); len(value.Content) > 0 {
 			key.LineComment = comment
 		} else {

@@ -33,6 +33,7 @@ func flagOf(p yamlPair, command *kong.Node, app *kong.Application) (*kong.Flag, 
 	}
 
 	// The key may belong to another command, as in a node's file that is given to a gateway.
+	// Leaves(true) lists the commands that can be run, without the hidden ones.
 	for _, other := range app.Leaves(true) {
 		if flagNamed(ConfigKeys(other), key) != nil {
 			return nil, fmt.Errorf("%s is a key of %s, not of this command", key, other.FullPath())

@@ -18,7 +18,9 @@ import (
 // secret.
 const redacted = "<redacted>"
 
-// redact returns one value of a flag without secrets.
+// redact returns one value of a flag without secrets. A path is shown, unless it names no file and looks like a secret that was given
+// by accident. A URL loses only its secret components. Any other value is removed if its flag is tagged as secret. Finally, a value
+// that is not a path is removed entirely if it still contains a known kind of secret.
 func redact(flag *kong.Flag, text string) string {
 	switch {
 	case text == "":
@@ -120,6 +122,8 @@ func redactQuery(query string) string {
 	for i, p := range parameters {
 		name, escaped, _ := strings.Cut(p, "=")
 		value, err := url.QueryUnescape(escaped)
+
+		// letters returns the name in lower case and without separators.
 		if err != nil || !slices.Contains(harmlessParameters, letters(name)) || redactURL(value, pathIsPublic) != value {
 			parameters[i] = redacted
 		}

@@ -60,7 +60,7 @@ func unaliased(n *yaml.Node) *yaml.Node {
 	return n
 }
 
-// variable matches what a shell or a template would have replaced.
+// variable matches a reference that a shell or a template would have replaced: ${NAME}, $(NAME), $NAME or %NAME%.
 var variable = regexp.MustCompile(`\$\{\w+[^}]*\}|\$\(\w+\)|(^|[/:@=-])\$[A-Za-z_]|^%[A-Za-z_]\w*%`)
 
 // scalar returns the text of a single value. It refuses values that the user probably did not mean, such as an unexpanded variable.

@@ -66,7 +66,9 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 		return m, "want an amount and its currency, e.g. 25.00EUR, with no more decimals than the currency has"
 	}
 
-	// Refuse what is ambiguous, and convert a number with decimals to minor units.
+	// Refuse what is ambiguous, and convert a number with decimals to minor units. Three forms are refused: a whole number such as "25
+	// EUR", which may mean euros or cents; more decimals than the currency has; and a comma before three digits, which may separate
+	// thousands.
 	m.Currency = strings.ToUpper(code)
 	decimals := payment.Decimals(m.Currency)
 	integer := groups[1]
@@ -114,7 +116,8 @@ func SplitPrices(values []string) []string {
 	return splitPrices(values, func(price string) string { return price })
 }
 
-// splitPrices splits values at each comma that follows a complete price. It applies rewrite to each price before parsing it.
+// splitPrices splits values at each comma that follows a complete price and is followed by another CATEGORY=AMOUNT. rewrite is applied
+// to each price before it is parsed and returned, so that a caller can add the currency to an amount that lacks one.
 func splitPrices(values []string, rewrite func(string) string) (all []string) {
 	for _, v := range values {
 		from := 0

@@ -17,11 +17,12 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file verifies a waiting room's draw, which is the lottery that orders the people who came before the opening. The server
-// publishes a commitment, the hash of a secret seed, before the draw, and the seed and the list of entrants afterwards. Anyone can
-// then repeat the draw. A tier is a class of priority, and its number is called a lane.
+// This file verifies a waiting room's draw, which is the lottery that orders the people who came before the opening. Before the draw,
+// the server publishes a commitment, which is the hash of a secret seed. Afterwards it publishes the seed and the list of entrants, so
+// that anyone can repeat the draw.
 
-// DrawList is the published list of a draw. Its CSV has a header, and then a line for each entrant with id, tier and position.
+// DrawList is the published list of a draw. Its CSV has a header, and then a line for each entrant with id, tier and position. A tier
+// is a class of priority. The CSV gives a tier's name, while package waitroom needs a number, which it calls a lane.
 type DrawList struct {
 	Entrants  []waitroom.DrawEntry // in the order of the list; each Ordinal is a position in the queue, which Verify overwrites
 	Tiers     []string             // the tiers' names, indexed by lane, in the order in which the list first names them

@@ -78,6 +78,7 @@ type ServerFlag struct {
 }
 
 // API returns a client of the API.
+// Trust, from CAFlag, trusts the CA of --server-ca, and authenticate, from KeyFlag, makes the client send the API key of --key-file.
 func (f ServerFlag) API() (*API, error) {
 	a, err := At("--server", f.Server, DefaultServer)
 	if err != nil {
@@ -114,6 +115,8 @@ func (f AdminFlag) API() (*API, error) {
 		return nil, err
 	}
 	a.hint = "is this the operations listener of an usher server?"
+
+	// The operations listener refuses changes without this header, which a web page in an operator's browser cannot send.
 	a.header.Set(transport.OperatorHeader, "usher")
 	a.client.Timeout = 5 * time.Minute // a removal waits for groups to move
 	return a, errors.Join(f.Trust(), f.authenticate(a))

@@ -138,8 +138,9 @@ func Decode(raw []byte, into any) error {
 	return d.Decode(into)
 }
 
-// InCurrencyOf returns a lazy lookup of the currency of the event or booking at a path. If the lookup fails, amounts stay as they
-// were typed.
+// InCurrencyOf returns a function that looks up the currency of the event or booking at a path. Commands use it to complete amounts
+// that were typed without a currency. The server is called at most once, and only when the currency is needed. If the lookup fails,
+// the currency is "", and amounts stay as they were typed.
 func InCurrencyOf(ctx context.Context, server Target, path string) cli.InCurrency {
 	return sync.OnceValue(func() string {
 		// A booking has an Amount, and an event has prices. This struct decodes either.
