@@ -68,8 +68,8 @@ func (e *PassError) Is(target error) bool { return target == ErrTicketEnded }
 // PassID returns the id in the scanned or typed text of a season pass, without verifying it. ok is false for any other text.
 func PassID(text string) (id string, ok bool) { return tickets.PassID(text) }
 
-// PassHash returns what door lists have in place of a pass's id, which would admit their readers to other nights: the first 16
-// bytes of its SHA-256, in hex.
+// PassHash returns the first 16 bytes of the SHA-256 of a pass's id, in hex. A door list, which a scanner downloads for one night,
+// has this hash instead of the id, because whoever read the id there could use it to enter on other nights.
 func PassHash(passID string) string { return tickets.PassHash(passID) }
 
 // DoorPass tells an offline scanner what a season pass stands for.
@@ -99,6 +99,8 @@ func (eng *Engine) PassByText(ctx context.Context, text string) (found Pass, _ e
 	if err != nil {
 		return found, err
 	}
+
+	// If this replica finds no such pass, Confirm catches up with the leader and looks again.
 	err = txn.Confirm(ctx, ref, func(ref *catalog.Event) error {
 		all, err := e.passes(ctx, ref, n, func(p boxoffice.Pass) bool { return p.Code() == pass.Code })
 		if len(all) == 0 {
@@ -138,7 +140,8 @@ func (e *instance) passes(ctx context.Context, first *catalog.Event, booking uin
 		return nil, err
 	}
 
-	// Collect, for each position, the tickets that a pass still stands for.
+	// Collect, for each position, the tickets that a pass still stands for. t.Reissue is a ticket's issue number. IsPassIssue is
+	// false for a ticket that was reissued alone, and so has a code of its own.
 	byPosition := make(map[int][]passTicket)
 	var issue uint32 // the newest issue number; nights that are long over may still have an earlier one
 	if err := records.EachPart(ctx, records.Ref{Event: first, Number: booking}, func(v txn.View, n uint32) error {
@@ -248,7 +251,8 @@ func (e *instance) checkInPass(ctx context.Context, r *CheckinRequest, cmd *boxo
 		return Checkin{}, err
 	}
 
-	// A move gives the ticket another code, which this replica may not have known. So if the ticket has ended, look it up again.
+	// Check the ticket in. Moving a booking to other seats gives its tickets new codes, and this replica may still have had the old
+	// code. So if the ticket has ended, look it up again in the leader's current state, and retry.
 	for range txn.MaxTries {
 		in, err := e.checkIn(ctx, night, r, cmd)
 		if !errors.Is(err, ErrTicketEnded) {

@@ -14,9 +14,11 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file is the operator's view of payments. A checkout is the series of steps, such as authorize, capture and refund, that
-// Usher takes with a payment provider. Operators list the checkouts that still need a step, and resolve by hand those that the
-// provider will never complete. The providers' own webhooks also arrive here.
+// This file is the operator's view of payments. A checkout is the series of steps, such as authorize, capture and refund, that Usher
+// takes with a payment provider. Operators list the checkouts that still need a step, and resolve by hand those that the provider
+// will never complete. The providers' own webhooks also arrive here.
+//
+// Payments are stored with their events, and the events that share one Raft log form a group.
 
 // PaymentQuery selects a page of payments of all events.
 type PaymentQuery struct {
@@ -26,8 +28,8 @@ type PaymentQuery struct {
 
 // Payment is a hold's checkout as operators see it.
 type Payment struct {
-	// CheckoutID is the hold's id. It ends in ".1" for the second attempt to pay, and in ":500" after 500
-	// (in minor units) were refunded.
+	// CheckoutID is the hold's id, with suffixes that tell the hold's payments and refunds apart. For example, the second attempt to
+	// pay adds ".1", and an earlier refund of 500 minor units adds ":500".
 	CheckoutID string `json:"checkout_id"`
 	EventID    string `json:"event_id"`
 	HoldID     string `json:"hold_id"`
@@ -101,6 +103,8 @@ func (eng *Engine) OpenPayments(ctx context.Context, q PaymentQuery) (page OpenP
 		if info.Owes() != 0 {
 			item.ToReturn = billing.Money(info.Owes(), info.Currency)
 		}
+
+		// While the payment is disputed, its refund waits. Withheld is the text that tells staff so.
 		if info.Disputes.Open {
 			item.Problem = checkout.Withheld
 		}
@@ -151,6 +155,9 @@ func (eng *Engine) PaymentMismatches(ctx context.Context, q ledger.MismatchQuery
 		return ledger.MismatchPage{}, err
 	}
 	page, err := e.payments.Reconcile(ctx, q)
+
+	// A cluster that was restored only for a rehearsal is isolated, and may not call providers. refuseIsolated turns that refusal
+	// into an *InvalidError, since a retry would fail too.
 	return page, refuseIsolated(err)
 }
 

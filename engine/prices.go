@@ -26,11 +26,10 @@ import (
 // seats, but commits nothing. So it repeats on this node's replica the checks that a real claim gets when it is applied from the
 // Raft log ("the log"). Package pricing does the arithmetic.
 //
-// A claim's terms are what determines its price: its ticket types, voucher and channel. A channel is a set of seats that is
-// reserved for buyers who have its key. A place is a seat, or room for one person in a standing area. A package or a span is
-// several events, its nights, that are sold together.
+// A claim's terms are what determines its price: its ticket types, voucher and channel. A channel is a set of seats that is reserved
+// for buyers who have its key.
 
-// Settings of an event's prices; see the fields of EventSpec.
+// Settings of an event's prices; see the fields of EventSpec. A place is a seat, or room for one person in a standing area.
 type (
 	// PriceSettings holds all price settings besides EventSpec.Prices, which are the prices by category.
 	PriceSettings = eventspec.PriceSettings
@@ -54,7 +53,7 @@ type (
 	Percent = pricing.Percent
 )
 
-// The values of Fee.Per.
+// The values of Fee.Per. A package or a span is several events, its nights, that are sold together.
 const (
 	PerTicket  = pricing.PerTicket  // per place; refunded with it
 	PerBooking = pricing.PerBooking // once for each event of a booking, but once for a package or a span; refunded with the last place
@@ -110,9 +109,11 @@ type Quote struct {
 	EventIDs []string      `json:"event_ids,omitempty"` // the nights that the package or span has now
 }
 
-// Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best,
-// and does not check whether named seats are free. It begins no session in a waiting room. It never asks Config.Admission, which may
-// accept a token only once, so with that a gated event rejects all quotes that need an admission. Read-only.
+// Quote prices a selection and checks its ticket types and voucher as Hold does, but holds nothing. It finds the seats for Best, and
+// does not check whether named seats are free. It begins no session in a waiting room. Read-only.
+//
+// An application may check admission tokens itself, with Config.Admission. Quote never calls that function, which may accept a token
+// only once. In such an application, an event that requires admissions rejects the quotes for which NeedsAdmission is true.
 //
 // Errors: *InvalidError, *UnknownSeatError, *SeatsUnavailableError if there are no best seats, *ClaimSizeError, *TicketsMissingError,
 // a claim's errors about vouchers and admissions, ErrUnknownEvent, ErrUnknownArea, ErrUnknownChannel, ErrNoPlan, read errors.
@@ -200,7 +201,8 @@ func (c *claim) quote(ctx context.Context, ref *catalog.Event, r *QuoteRequest) 
 		return q, checkVoucher(ctx, ref, r.Voucher)
 	}
 
-	// Plan the claim: its seats, its terms and its channel.
+	// Plan the claim as Hold does. resolveOne looks up the requested seats, and makeTerms the ticket types and the voucher.
+	// pairCompanions applies the event's rule for companion seats, and openChannels gives the claim access to the caller's channels.
 	part, err := c.resolveOne(ref, &wanted)
 	if err == nil {
 		const only = 0 // the index of the claim's only event

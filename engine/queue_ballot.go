@@ -18,9 +18,8 @@ import (
 // last long enough for an e-mail to be read, so that buyers need not watch the line. The log announces such an admission, a buyer's
 // turn, with an entry in the feed.
 //
-// The feed is the list of changes that shops poll. A queue ticket stands for a buyer's position. A buyer may have asked for seats
-// while waiting, and the admission then holds seats; that hold is the ticket's offer. A channel is a set of reserved seats, whose
-// buyers may have a line of their own and a presale before the general sale.
+// The feed is the list of changes that shops poll. A buyer may have asked for seats while waiting, and the admission then holds
+// seats. That hold is the Offer of the buyer's queue ticket, the record of their position.
 
 // QueueAdmission is the FeedItem.News of queue.admitted: the turn of a holder who has given JoinRequest.Email. The feed has it only
 // while it lasts. It lacks the queue ticket and the admission token, since readers of the feed may have no permission to buy.
@@ -37,9 +36,11 @@ type QueueAdmission struct {
 	ExpiresAt    time.Time    `json:"expires_at"`
 }
 
-// confirmedAddress returns the e-mail address in the token of a guest, a buyer without an account. It is used if the guest joins
-// without giving an address. It returns "" if no mail would be sent, so that no address is stored without need. A standalone room,
-// which only queues visitors and sells no tickets, sends no such mail.
+// confirmedAddress returns the e-mail address that a guest, a buyer without an account, has confirmed. The guest's token carries
+// that address, and Join uses it if the guest gives none.
+//
+// It returns "" if no mail would be sent, so that no address is stored without need. A standalone room, which only queues visitors
+// and sells no tickets, sends no such mail.
 func (e *instance) confirmedAddress(ctx context.Context, ref *catalog.Event, holder string) string {
 	if !guests.IsConfirmed(holder) {
 		return ""
@@ -109,8 +110,11 @@ func (e *instance) announced(ctx context.Context, ref *catalog.Event, about uint
 	})
 }
 
-// saleEnd returns when the admission stops being of use for an event, in Unix milliseconds, or 0 for never. For a channel's buyer
-// without a hold that is the end of the presale, if the general sale has not begun by then. Otherwise it is the end of the sale.
+// saleEnd returns when the admission stops being of use for an event, in Unix milliseconds, or 0 for never. That is normally the end
+// of the sale.
+//
+// The exception is a buyer who was admitted for a presale, an early sale to the buyers of a channel (a set of reserved seats). If
+// the presale ends before the general sale begins, and the admission has held no seats, it is of use only until the presale ends.
 func (a *announcedAdmission) saleEnd(v txn.View) int64 {
 	for _, presale := range v.Settings.StoredPresales() {
 		endsEarly := v.Now < presale.Until && presale.Until < v.Settings.Onsale()

@@ -18,14 +18,15 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file chooses the line that a buyer joins, or that a call is about. A channel is a set of seats that is reserved for some
-// buyers. Besides its general line, a waiting room has a line for each channel that has a presale, or whose buyers have asked for
-// one. Each line has its own lobby, draw and limits. It admits to the channel's seats and, during a presale of all seats, to those
-// of the general sale. A night is one of the events that share a waiting room.
+// This file chooses the line that a buyer joins, or that a call is about. A line is one queue of a waiting room. Besides its general
+// line, a room may have a line for each channel, a set of seats that is reserved for some buyers.
 //
-// A presale is a period before the general sale in which only a channel's buyers may buy. The lobby holds those who come before
-// the opening, until the draw puts them in order. In the code each line is a room of its own, so a *catalog.Room or a *queue.Room
-// is one line. ref is this node's copy of the event that a call names.
+// A channel gets a line if its buyers ask for one, or if it has a presale: a period before the general sale in which only they may
+// buy. The line admits to the channel's seats and, during a presale of all seats, to those of the general sale. Each line has its
+// own draw and limits.
+//
+// In the code each line is a room of its own, so a *catalog.Room or a *queue.Room is one line. ref is this node's copy of the event
+// that a call names.
 
 // ChannelLine is the line of a channel in a waiting room.
 type ChannelLine struct {
@@ -93,8 +94,10 @@ func mayJoinChannel(ref *catalog.Event, r *JoinRequest) bool {
 	return r.ChannelKey != "" || r.Channel != "" || len(r.Channels) > 0 && len(ref.Settings.Presales) > 0
 }
 
-// chooseLine returns the line that a holder joins. A channel that has nothing to sell any more sends its buyers to the general one.
-// It limits r.Nights to the events at which the holder has the channel.
+// chooseLine returns the line that a holder joins. A channel that has nothing to sell any more sends its buyers to the general line.
+//
+// Several events, called nights, may share a waiting room. For a channel's line, chooseLine limits r.Nights to the events at which
+// the holder has the channel.
 func (e *instance) chooseLine(ctx context.Context, ref *catalog.Event, general *catalog.Room, r *JoinRequest) (*catalog.Room, error) {
 	// Find the channel: by its key, by its name, or else as the holder's channel whose presale is next.
 	channel := ""

@@ -14,10 +14,11 @@ import (
 	"github.com/usherhq/usher/waitroom"
 )
 
-// This file publishes the draw of a waiting room. Buyers who come before the opening wait in the lobby, and the draw then puts
-// these entrants in a random order that anyone can verify. A room has a general line, and may have one more line for each channel,
-// a set of reserved seats. Each line has its own draw, and in the code each is a room of its own. A progress document is the
-// status that all waiting buyers share.
+// This file publishes the draw of a waiting room. Buyers who come before the opening wait in the lobby, and the draw then puts these
+// entrants in a random order that anyone can verify.
+//
+// A room has a general line, and may have one more line for each channel, a set of reserved seats. Each line has its own draw, and
+// in the code each is a room of its own.
 
 // Draw has the public data of a waiting room's draw, with which anyone can verify it: Commitment is SHA-256(Seed), and
 // Digest is the SHA-256 of all entrants' 16 bytes in the order of WriteEntrants. Before the draw only Commitment is
@@ -56,9 +57,11 @@ func (eng *Engine) DrawOf(ctx context.Context, eventID string) (Draw, error) {
 	return draw, nil
 }
 
-// DrawChunk returns a chunk of the draw that a progress document names, for [progress.DrawnPlace]. It never changes, and is empty if
-// the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent, ErrNoWaitingRoom, ErrDrawNotDone, and
-// read errors.
+// DrawChunk returns one piece of a draw's result, in which [progress.DrawnPlace] looks up a buyer's position. drawID comes from the
+// progress document, the status that all waiting buyers share.
+//
+// A chunk never changes. It is empty if the waiting room has another draw, or the draw has no such chunk. Errors: ErrUnknownEvent,
+// ErrNoWaitingRoom, ErrDrawNotDone, and read errors.
 func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk int) (data []byte, err error) {
 	e := instanceOf(eng)
 	ref, general, err := e.eventRoom(ctx, eventID)
@@ -66,7 +69,8 @@ func (eng *Engine) DrawChunk(ctx context.Context, eventID, drawID string, chunk 
 		return nil, err
 	}
 
-	// Look for the draw in all of the room's lines. If none has it, that may be because a draw is still to come.
+	// Look for the draw in all of the room's lines. If no line has it, the result is ErrDrawNotDone while some line may still hold
+	// its draw, and an empty chunk otherwise. A channel's line that is already open without a draw is not waited for.
 	found := false
 	err = e.replicas.RetryAfterCatchUp(ctx, general.Group, func() error { // drawID may come from a node that is ahead of this one
 		rooms, err := general.ChannelRooms(ctx, ref.No) // the id of a draw names its line

@@ -17,8 +17,7 @@ import (
 // request that looks invalid, takes the ordinary path alone on a worker, so that it does not delay the others.
 //
 // A queue ticket stands for a buyer's position in a room, and a Place describes that position. Several events, called nights, may
-// share a room. A guest is a buyer without an account. A joining buyer may bring a request for seats, which a requestCodec packs
-// for the Raft log.
+// share a room.
 
 // JoinEach is Join for the requests of many callers, at a fraction of its cost. rs[i] is made by CallerFrom(callers[i]), and nothing
 // else of that context is used. Unless there is a context for each request, all requests get an *InvalidError.
@@ -69,7 +68,9 @@ func (eng *Engine) QueuePlaces(ctx context.Context, tickets []string, answer fun
 }
 
 // cachedRoom returns the waiting room for a request that can be sent in a batch. It returns nil if the request needs the ordinary
-// Join: it has a visitor's address, an e-mail address or perhaps a channel, or its event is unpublished or not cached.
+// Join. That is so if it has a visitor's IP address, if it may be for the line of a channel (a set of reserved seats), or if its
+// event is unpublished or not cached. It is also so if there is an e-mail address to store, from the request or from the caller's
+// token.
 func (e *instance) cachedRoom(caller context.Context, r *JoinRequest) *catalog.Room {
 	if r.VisitorAddress.IsValid() || r.Email != "" {
 		return nil
@@ -229,7 +230,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	for _, i := range indexes {
 		r := &c.rs[i]
 
-		// A guest, or a caller with a limited scope, may wait only for some of the events that share the room.
+		// A guest (a buyer without an account), or a caller that is limited to some events, may wait only for some of the events
+		// that share the room. guests.IsHolder reports whether a holder id is a guest's.
 		if guests.IsHolder(r.HolderID) || len(r.Nights) == 0 && room.Shared() && identityFrom(c.callers[i]).Limited() {
 			r = c.withNights(visitor, i, &sharing)
 			if r == nil {
@@ -238,7 +240,8 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 			}
 		}
 
-		// A request for seats needs a codec that the log is prepared for.
+		// A joining buyer may also ask for seats, which a codec packs for the Raft log. The codec is not ready until the log has the
+		// events' rules and names, and only Join writes those.
 		if r.Request != nil && codec == nil {
 			codec, _ = c.e.localCodec(visitor, room.Room) // after an error, Join decides
 		}
@@ -292,8 +295,9 @@ func (c *joinCall) join(room *catalog.Room, indexes []int) {
 	}
 }
 
-// withNights returns a copy of request i with the nights that its caller may wait for, or nil if Join must decide. sharing caches
-// the events that share the room, for the room's other requests.
+// withNights returns a copy of request i with the nights that its caller may wait for. It returns nil if Join must decide: after an
+// error, or if only one of the holder and the caller is a guest. sharing caches the events that share the room, for the room's other
+// requests.
 func (c *joinCall) withNights(ctx context.Context, i int, sharing *[]*catalog.Event) *JoinRequest {
 	r := c.rs[i]
 	caller := identityFrom(c.callers[i])

@@ -25,9 +25,8 @@ import (
 // tier, the wanted events (nights) and the wanted seats. An invitee is an entrant with an invitation code, which is empty unless
 // the room needs one. The log answers with a queue ticket, which stands for the buyer's position.
 //
-// "The log" is the Raft log of the event's group. A room has a general line, and may have a line for each channel, a set of
-// reserved seats. A guest is a buyer without an account; the guests of one network (an IP address or prefix) may have only a share
-// of a line. A caller's scope is the venues and events that its key or token allows.
+// "The log" is the Raft log that stores the event. A room has a general line, and may have a line for each channel, a set of
+// reserved seats. A guest is a buyer without an account.
 
 // JoinRequest asks for a position in the waiting room of an event or of its series.
 type JoinRequest struct {
@@ -76,7 +75,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		return Place{}, err
 	}
 
-	// Convert the request to the log's form. The mark identifies a guest's network, which may have only a share of the line.
+	// Find the e-mail address to which the admission is announced. If the request has none, confirmedAddress returns the address
+	// that a guest has confirmed, which the guest's token carries.
 	emailGiven := r.Email != ""
 	if !emailGiven {
 		r.Email = e.confirmedAddress(ctx, ref, r.HolderID)
@@ -85,6 +85,9 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 	if err != nil {
 		return Place{}, err
 	}
+
+	// Convert the request to the log's form. The mark identifies a guest's network (an IP address or prefix), because the guests of
+	// one network may have only a share of the line.
 	entrant, err := e.entrant(ctx, room, &r, nil)
 	if err != nil {
 		return Place{}, err
@@ -108,8 +111,8 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 		return Place{}, err
 	}
 
-	// Store the address to which the admission is announced. An address from the token must not replace one that the guest has
-	// given.
+	// Store the e-mail address. A guest who joins again without giving an address keeps the address of the earlier join, if it had
+	// one: the address in the guest's token must not replace it.
 	if contact.Email != "" && !emailGiven && !got.New {
 		if p, err := e.positionAfterWrite(ctx, room.Room, got.Ticket); err != nil || p.HasEmail {
 			return p, err
@@ -128,6 +131,9 @@ func (eng *Engine) Join(ctx context.Context, r JoinRequest) (Place, error) {
 
 // allowedNights returns the nights that a request may wait for. ref is the event that the request names. As in JoinRequest.Nights,
 // an empty result means all events of the room.
+//
+// A guest, or a visitor for whom a backend joins, may wait only for events that accept such guests. A caller whose key or token is
+// limited to some venues or events, its scope, waits by default for the events in that scope.
 func (e *instance) allowedNights(ctx context.Context, ref *catalog.Event, r *JoinRequest) ([]string, error) {
 	switch caller := identityFrom(ctx); {
 	case caller.IsGuest():

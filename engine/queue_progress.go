@@ -21,8 +21,7 @@ import (
 // each event's stock: how many places are left in each category, and at what prices. A channel is a set of reserved seats, and has
 // a line of its own with its own stock.
 //
-// A place is a seat, or room for one person in a standing area. A ticket type is a kind of price, such as an early-bird price; it
-// may have dates, and a cap on its number of tickets. A preselected type is one that pages choose by default.
+// A place is a seat, or room for one person in a standing area.
 
 // Progress returns the progress document of an event's waiting room, as this process's replica had it at most a second ago.
 // Callers share it, and must not change it. Errors: ErrUnknownEvent, ErrNoWaitingRoom, and read errors.
@@ -92,7 +91,8 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 		return nil, err
 	}
 
-	// Find the ticket types that pages select by default, and that are on sale.
+	// Find the preselected ticket types that are on sale. A ticket type is a kind of price, such as an early-bird price, and may
+	// have dates and a cap on its number of tickets. A preselected type is one that pages choose by default.
 	var preselected []string
 	for _, name := range input.SortedKeys(ref.Settings.TypesFor([]string{channel}).TicketTypes) {
 		onSale := cmp.Or(types[name].Status, TypeOnSale) == TypeOnSale // a type without dates or a cap has no status
@@ -101,7 +101,8 @@ func scanStock(ctx context.Context, ref *catalog.Event, channel string, at int64
 		}
 	}
 
-	// Count and price each category.
+	// Count and price each category. The total includes all categories. visit gets only those that have seats or places (Has), and
+	// that are among the first MaxOfferCategories of the chart.
 	stock := &progress.Stock{Currency: ref.Prices.Currency}
 	free := make([]settings.FreePlaces, len(pools)) // reused for each category
 	for i, c := range ref.Chart.Chart().Categories {
@@ -141,7 +142,8 @@ func poolsOf(v txn.View, channel string) (pools []freePool) {
 		pools = append(pools, pool)
 	}
 
-	// A channel's buyers have the channel's own pool, and the general one too unless they are limited to the channel.
+	// A Reach says which seats a buyer may claim: those of its Channel and, unless Only is set, those on general sale. So a
+	// channel's buyers have the channel's own pool and perhaps the general pool. The zero Reach is the general sale alone.
 	var reach inventory.Reach
 	if channel != "" {
 		const fromChannelLine = true

@@ -20,9 +20,9 @@ import (
 // itself. That hold is called an offer. The waiting room knows a buyer only by a hash, so an offer is pending until the buyer
 // accepts it and becomes its holder.
 //
-// "The log" is the Raft log of the event's group, and the waiting room is a state machine behind it. A queue ticket stands for a
-// buyer's position. Several events, called nights, may share a room. A guest is a buyer without an account, and a guest's holds
-// carry a mark of their network. ref is this node's copy of an event, and n the number of a ticket or a hold.
+// "The log" is the Raft log that stores the event, and the waiting room is a state machine behind it. A queue ticket stands for a
+// buyer's position. Several events, called nights, may share a room. ref is this node's copy of an event, and n the number of a
+// ticket or a hold.
 
 // Limits of a SeatRequest.
 const (
@@ -128,8 +128,8 @@ func (eng *Engine) AcceptHold(ctx context.Context, r AcceptRequest) (Hold, error
 	return h, replicas.Applied(err)
 }
 
-// acceptHold commits the command that gives offer n to its holder. If the caller is a guest, the event must accept such guests, or
-// must have accepted them when the offer was made.
+// acceptHold commits the command that gives offer n to its holder. If the caller is a guest, a buyer without an account, the event
+// must accept such guests, or must have accepted them when the offer was made.
 func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string) error {
 	if err := checkGuestCaller(ctx, ref); err != nil && !offeredBeforeChange(ctx, ref, n) {
 		return err
@@ -142,8 +142,11 @@ func acceptHold(ctx context.Context, ref *catalog.Event, n uint32, holder string
 }
 
 // offeredBeforeChange reports whether hold n was offered to a guest before the event's settings began to exclude such guests. The
-// guest may then still pay for it. The log makes no offer to an excluded guest, so it is enough to check that the log's current
-// rule excludes the hold's guest. Before cluster version 18, the log recorded neither the guests nor that rule.
+// guest may then still pay for it.
+//
+// The hold's Mark describes its guest, and HoldLimits().Guests is the log's rule for which guests may buy. The log makes no offer to
+// an excluded guest. So if the rule excludes the hold's guest now, the rule has changed since the offer. Before cluster version 18,
+// the log recorded neither the mark nor the rule.
 func offeredBeforeChange(ctx context.Context, ref *catalog.Event, n uint32) bool {
 	before, _ := txn.Get(ctx, ref, func(v txn.View) (bool, error) { // an error counts as false, so the settings decide
 		h, found := v.Inventory().Hold(n)

@@ -22,13 +22,14 @@ import (
 // categories and ticket types become small numbers, from a table that the room keeps. The events that share a room are its nights,
 // and a set of nights is a uint64 with one bit for each.
 //
-// A line is one queue of a room: the general one, or that of a channel, which is a set of reserved seats. A party is the people of
-// one request. When a buyer is admitted, the room holds seats for the request; that hold is an offer. The state machine behind the
-// Raft log ("the log") makes offers by itself, so the log must first have each event's OfferRules, its categories, types and
-// prices.
+// When a buyer is admitted, the room holds seats for the request; that hold is an offer. The state machine behind the Raft log ("the
+// log") makes offers by itself, so the log must first have each event's OfferRules: its categories, types and prices.
 
 // requestCodec converts between a SeatRequest and the log's form, for one version of a line's events. A crowd brings a million
 // requests a second, so what each event allows is worked out in advance, as sets of nights. A codec never changes once it is built.
+//
+// A line is one queue of a room: the general one, or that of a channel, which is a set of reserved seats. A party is the people of
+// one request.
 type requestCodec struct {
 	// These fields say what the codec was built from.
 	channel string           // of the line; empty for the general line
@@ -151,7 +152,9 @@ func (c *requestCodec) addNight(night uint64, ref *catalog.Event, rules *invento
 		}
 	}
 
-	// Add the categories. The rules identify each by its number in the chart, and by the hash of the name that it had then.
+	// Add the categories. The rules identify each by its number in the chart, and by the hash of a name. A renamed category is
+	// listed under its former names too. New requests may use only the current name, and only if the category has seats or places
+	// (Has). Stored requests may still have the number of a former name, so that number unpacks to the category's current name.
 	for _, category := range rules.Categories {
 		inChart := ref.Chart.Chart().Categories
 		number := uint8(1 + slices.Index(c.names.Categories, category.Name)) // 0 if the room's table lacks the name
@@ -244,6 +247,8 @@ func (c *requestCodec) prepareLog(ctx context.Context, set *replicas.Set, groupN
 			return err
 		}
 	}
+
+	// An offer looks up what its holder already has. IndexHolders builds the index for that, a portion with each command.
 	if c.allow != nil {
 		for more := true; more; { // otherwise the first offer would index all holders in one long command
 			res, err := set.Commit(ctx, groupNo, &group.IndexHolders{Room: c.allow.Room})

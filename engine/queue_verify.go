@@ -101,7 +101,9 @@ func (e *instance) verifyAdmission(ctx context.Context, r *VerifyRequest) (none 
 		return none, err
 	}
 
-	// Begin or extend the session if the request asks for that. Otherwise only check the deadline.
+	// Begin or extend the session if the request asks for that. Visit also binds the admission to the browser and applies the idle
+	// time, while Enter only begins the session. Otherwise only check the deadline: a token whose session is over counts as
+	// replayed, and a token that was never used as expired.
 	deadline := admission.Deadline
 	started := admission.State == waitroom.InShop
 	var sessionEnd time.Time

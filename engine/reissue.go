@@ -19,9 +19,7 @@ import (
 // This file gives a booking's tickets new ids, so that the old ones no longer admit. A booking over several events has one part in
 // each. If the events are nights of one series, one command changes all parts; otherwise each part has a command of its own.
 //
-// Each event belongs to a Raft group, and a booking's events may be in different groups. The feed is the list of changed bookings
-// that shops poll. A season pass is one code for the same seat on all nights of a package, a set of nights that is sold together.
-// A txn.Op describes a write; its Fields tell a retry from another request with the same idempotency key.
+// A season pass is one code for the same seat on all nights of a package, a set of nights that is sold together.
 
 // ReissueRequest names tickets of a booking that get new ids. If none are given, it means all valid ones.
 type ReissueRequest struct {
@@ -65,6 +63,7 @@ func (eng *Engine) ReissueTickets(ctx context.Context, r ReissueRequest) (Bookin
 	}
 
 	// Commit, and read the booking back.
+	// A txn.Op describes a write. Its Fields tell a retry from another request with the same idempotency key.
 	op := txn.Op[uint64]{
 		Event: ref, Key: idempotencyKey(ctx, "reissue", r.IdempotencyKey),
 		Fields:   slices.Concat([]string{r.BookingID}, slices.Sorted(slices.Values(r.TicketIDs)), slices.Sorted(slices.Values(r.EventIDs))),
@@ -104,7 +103,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		partVersion, err := changeTickets(ctx, e, bookings.Reissue(part), checkRest, op)
 		switch {
 		case err != nil && i > 0:
-			// Shops must still hear of the earlier parts. This announcement has no key, so that it does not replace that of a retry.
+			// Shops must still hear of the earlier parts. This announcement has no idempotency key. If it used the request's key,
+			// the announcement of a later retry would count as a duplicate.
 			_ = announceReissue(context.WithoutCancel(ctx), first, booking, "")
 			return 0, replicas.Applied(err)
 		case err != nil:
@@ -114,7 +114,8 @@ func (e *instance) reissueEach(ctx context.Context, op txn.Op[uint64], booking u
 		}
 	}
 
-	// Changes in other groups do not reach the feed by themselves.
+	// The events may be in different groups, each with its own Raft log. Changes in other groups than the first event's do not reach
+	// the feed, the list of changed bookings that shops poll, so they are announced there.
 	if slices.ContainsFunc(parts, func(part tickets.Part) bool { return part.Event.Group != first.Group }) {
 		return version, replicas.Applied(announceReissue(context.WithoutCancel(ctx), first, booking, r.IdempotencyKey))
 	}
@@ -136,7 +137,8 @@ func announceReissue(ctx context.Context, first *catalog.Event, booking uint32, 
 	return err
 }
 
-// reissueSeason commits op for all nights of a booking in a series at once.
+// reissueSeason commits op for all nights of a booking in a series at once. The command is planned from the tickets' current state.
+// Optimistic makes commit plan it again if that state has changed in between.
 func reissueSeason(ctx context.Context, op txn.Op[uint64], booking uint32, r *ReissueRequest) (uint64, error) {
 	op.Optimistic = true
 	op.MaxTries = MaxSeatsPerHold

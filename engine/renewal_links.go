@@ -18,13 +18,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file makes, mails and opens the links of renewals. A renewal is a long hold of a package for a subscriber, somebody who had
-// these seats last season. A campaign is the start of all renewals of one package. The link lets the subscriber pay without an
-// account.
+// This file makes, mails and opens the links of renewals. A renewal is a long hold of a package, a set of events that are sold
+// together, for a subscriber: somebody who had these seats last season. The link lets the subscriber pay without an account.
 //
-// A package is a set of events of a series, its nights, that are sold together. The Raft log stores each renewal as a
-// boxoffice.Renewal, which names events and holds by their numbers. Opening a link gives the browser a token, whose scope says
-// what it may reach.
+// The Raft log stores each renewal as a boxoffice.Renewal, which names events and holds by their numbers in their group, the events
+// that share that log.
 
 // renewalLink returns a subscriber's link. It names the renewal's first hold, so it survives changes of seats and of the deadline.
 // groupNo is the number of the renewal's group.
@@ -36,7 +34,8 @@ func (e *instance) renewalLink(ctx context.Context, groupNo int, stored *boxoffi
 	return e.mail.Link(ctx, first.HoldID(stored.FirstHold), subscriber.LinkSubject())
 }
 
-// readRenewal returns copies of the renewal that find returns and of its campaign, or guest.ErrLinkInvalid.
+// readRenewal returns copies of the renewal that find returns and of its campaign, or guest.ErrLinkInvalid. A campaign is the start
+// of all renewals of one package.
 func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.Office) *boxoffice.Renewal) (stored boxoffice.Renewal, campaign boxoffice.Campaign, err error) {
 	err = txn.Read(ctx, ref, func(v txn.View) error {
 		found := find(v.Office)
@@ -50,7 +49,8 @@ func readRenewal(ctx context.Context, ref *catalog.Event, find func(*boxoffice.O
 	return stored, campaign, err
 }
 
-// renewalLinkTarget returns what the link to a renewal's hold opens, or guest.ErrLinkInvalid.
+// renewalLinkTarget returns what the link to a renewal's hold opens, or guest.ErrLinkInvalid. Opening a link gives the browser a
+// token, and the target's scope says what that token may reach.
 func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, hold uint32) (target linkTarget, _ error) {
 	ctx = WithCaller(ctx, Caller{}) // the browser may still have the token of another link
 	stored, campaign, err := readRenewal(ctx, ref, func(o *boxoffice.Office) *boxoffice.Renewal { return o.RenewalOfHold(ref.No, hold) })
@@ -88,7 +88,8 @@ func (e *instance) renewalLinkTarget(ctx context.Context, ref *catalog.Event, ho
 }
 
 // checkStillOwn returns guest.ErrLinkInvalid if a renewal's booking no longer belongs to the subscriber: it was erased or reissued,
-// or has another address than the link was sent to. A new address counts only some time after the booking was made.
+// or has another e-mail address than the link was sent to. Another address is tolerated for bookedOfferLife after the booking was
+// made, so that the link's page can still show the tickets to whoever has just paid.
 func (e *instance) checkStillOwn(ctx context.Context, bookingID string, subscriber *renewals.Person) error {
 	booking, err := e.BookingByID(ctx, bookingID)
 	hasOtherAddress := booking.Email != "" && mail.Mailbox(booking.Email) != mail.Mailbox(subscriber.Email)

@@ -24,9 +24,8 @@ import (
 // set of nights that are sold together. A renewal holds the subscriber's seats in the new package until a deadline. The leader of
 // the package's group makes these holds in the background; package renewals has that job.
 //
-// A campaign is the start of all renewals of one package. The Raft log stores each renewal as a boxoffice.Renewal, which names
-// events, holds and bookings by their numbers in the group. A subscriber's link lets them pay without an account. In all
-// functions, ref is this node's copy of an event of the new season.
+// The Raft log stores each renewal as a boxoffice.Renewal, which names events, holds and bookings by their numbers in the group, the
+// events that share that log. In all functions, ref is this node's copy of an event of the new season.
 
 // StartRenewals makes the group's leader hold last season's places for each subscriber, as a hold of a package that lasts until a
 // deadline. It returns at once, with a report without items. Another call tries again those that were not held or have expired, and
@@ -46,6 +45,8 @@ func (eng *Engine) StartRenewals(ctx context.Context, r renewal.Request) (renewa
 	return commit(ctx, txn.Op[renewal.Report]{
 		Event: ref, Key: idempotencyKey(ctx, "start renewals", r.IdempotencyKey), Fields: []string{r.Package, r.FromEventID, r.FromPackage, r.Deadline, r.Channel},
 		Command: func(ref *catalog.Event, key inventory.Key) (command.Command, error) {
+			// The campaign is the record that starts all renewals of the package. Each subscriber gets a link to pay without an
+			// account, and the links need a secret of the cluster, which EnsureSecret creates.
 			campaign, _, err := renewals.Check(ctx, ref, &r, identityFrom(ctx))
 			if err == nil {
 				_, err = guests.EnsureSecret(ctx, e.replicas, e.cfg.Clock.Wall()) // so that reading the links never writes
@@ -95,6 +96,8 @@ func (e *instance) renewalReport(ctx context.Context, ref *catalog.Event, q *ren
 	}
 	for i := range page {
 		item, person, err := e.renewalItem(ctx, ref.Group, &page[i])
+
+		// Use counts the memory that the result keeps, and may let other requests take their turn.
 		if err = cmp.Or(err, replicas.Use(ctx, bookingBytes)); err != nil {
 			return none, err
 		}
@@ -168,6 +171,8 @@ func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
 	if group.IsPseudonym(holder) || !a.e.replicas.Supports(shard.OriginsVersion) {
 		return nil
 	}
+
+	// Find last season's booking. from stays nil if the hold is no renewal.
 	from, err := txn.Get(ctx, ref, func(v txn.View) (*boxoffice.Subscription, error) {
 		if r := v.Office.RenewalOfHold(v.No, hold); r != nil {
 			return new(r.From), nil
@@ -184,6 +189,9 @@ func (a *attempt) addSubscriber(ctx context.Context, holder string) error {
 	case err != nil:
 		return err
 	}
+
+	// Complete fills in the name, address and language that the order lacks. It returns false if the person was erased, or if the
+	// order has another address.
 	if person.Complete(&a.order) {
 		a.subscriber = holder
 	}

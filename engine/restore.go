@@ -25,9 +25,8 @@ import (
 // restored moment must not be undone, so erasures of personal data, revocations of keys and changes of access are applied again
 // where a continuous backup knows of them.
 //
-// A cluster's state is divided into Raft groups, each with its own log and state machine. Group 0 is called the directory, and
-// holds the shared data, such as keys; it is not the data directory on disk. A cut is a consistent state of all groups at one
-// moment. An evicted event is one that is no longer kept in memory.
+// A cluster's state is divided into Raft groups, each with its own log and state machine. Group 0 is called the directory, and holds
+// the shared data, such as API keys; it is not the data directory on disk.
 
 // UnfinishedSale is a purchase or a paid move that was in flight in the restored data. The buyer may already have its tickets from the old
 // cluster. The new one completes or refunds it, and its tickets then have other ids: send them again.
@@ -101,16 +100,16 @@ type RestoreOptions struct {
 	Isolated bool
 }
 
-// Restore creates the data directory dir from a backup; dir must not exist or must be empty. Open then
-// finds a single node with all data of the backup. Everything in it keeps its id, and holds their fencing tokens.
+// Restore creates the data directory dir from a backup; dir must not exist or must be empty. Open then finds a single node with all
+// data of the backup. Everything in it keeps its id, and each hold keeps its fencing token.
 //
 // Everything that the old cluster granted after the backup is lost: its ids are unknown, and its fencing
 // tokens are lower than all new ones. What it ended after the backup is valid again: cancelled and used tickets,
 // withdrawn vouchers. Each event gets a new epoch, so that watchers read it again. Later erasures, revocations of keys and the
 // decisions of an [AccessReport] are undone too, unless you restore the backup as a [BackupSource.File].
 //
-// The whole backup is verified before anything is written, evicted events by their checksums. Errors: ErrBadBackup, ErrFolderInUse,
-// *DirInUseError, *InvalidError.
+// The whole backup is verified before anything is written. Evicted events, which are no longer kept in memory, are verified only by
+// their checksums. Errors: ErrBadBackup, ErrFolderInUse, *DirInUseError, *InvalidError.
 func Restore(ctx context.Context, backup io.ReadSeeker, dir string, o RestoreOptions) (*BackupReport, error) {
 	switch {
 	case ctx == nil:
@@ -288,6 +287,9 @@ func VerifyFrom(ctx context.Context, from BackupSource) (*RestoreReport, error) 
 		if err := s.Check(); err != nil {
 			return err
 		}
+
+		// A restore begins a new era, with epochs, ids and fencing tokens that differ from the old cluster's. Rehearse that in
+		// memory.
 		return backup.NewFolder{At: time.Now()}.BeginEras(s.Machines)
 	})
 }

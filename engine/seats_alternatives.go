@@ -12,7 +12,7 @@ import (
 // This file proposes other seats to a buyer whose wanted seats are taken. The engine knows a seat by a number that never changes,
 // while the seat map and the search use its position in the event's current chart.
 
-// MaxAlternatives is the most groups that Alternatives returns.
+// MaxAlternatives is the most groups of seats that Alternatives returns.
 const MaxAlternatives = 10
 
 // Alternatives proposes up to max groups of as many seats as seatIDs has. Each group is adjacent in one row, in the
@@ -39,7 +39,8 @@ func (eng *Engine) Alternatives(ctx context.Context, eventID string, seatIDs []s
 		return nil, err
 	}
 
-	// Search around the wanted seats' positions in the chart. Each result is the first seat of a group.
+	// Search around the wanted seats' positions in the chart. Shown is the event's current chart, and Apart marks the aisles and
+	// other breaks in its rows. Each result of Neighbours is the first seat of a group.
 	var out [][]string
 	wanted = ref.Chart.Places(wanted) // from numbers to positions
 	if len(wanted) < len(seatIDs) || ref.Chart.Shown() != seatMap.Chart {

@@ -19,8 +19,8 @@ import (
 // ordinary operation on each in turn; series_steps.go has these steps. The change is not atomic, and the result reports on each
 // night.
 //
-// A caller's scope is the venues and events that its key allows. An error carries an outcome, which says whether the call has
-// taken effect. Once a night has been changed, the outcome of a failed call is unknown.
+// An error carries an outcome, which says whether the call has taken effect. Once a night has been changed, the outcome of a failed
+// call is unknown, and replicas.AfterSteps marks the error accordingly.
 
 const (
 	// MaxChangedNights is how many events one SeriesChange may select, besides those that it skips.
@@ -194,7 +194,8 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 	if ref.Settings.Series == "" {
 		return nil, input.Invalid("event_id", "%s is not in a series", ref.ID)
 	}
-	// A night may just have been created through another node. A named night must be found even if the dates leave it out.
+	// Read the leader's current list, because a night may just have been created through another node. If the filter names nights,
+	// list all dates, so that a named night outside the period is not reported as unknown.
 	period := catalog.Period{From: filter.From, To: filter.To, WithoutPast: filter.From == ""}
 	if len(filter.EventIDs) > 0 {
 		period = catalog.Period{}
@@ -204,7 +205,8 @@ func (e *instance) selectNights(ctx context.Context, ref *catalog.Event, filter 
 		return nil, err
 	}
 
-	// Apply the filter. found maps the id of each night that the filter names to whether the caller may use that night.
+	// Apply the filter. found maps the id of each night that the filter names to whether that night exists and is in the caller's
+	// scope, the venues and events that the caller's API key allows.
 	caller := identityFrom(ctx)
 	found := make(map[string]bool)
 	for _, id := range filter.EventIDs {

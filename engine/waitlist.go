@@ -25,9 +25,8 @@ import (
 // free, the log holds them for it; that hold is the party's offer. A waiting list is not a waiting room, which is the queue before
 // a sale.
 //
-// "The log" is the Raft log of the event's group, with the state machine behind it. A write is described by a txn.Op: Command
-// builds the command, Rejected words a rejection, and ReadBack builds the response. Its Fields tell a retry from another request
-// with the same idempotency key. ref is this node's copy of the event, and n is a party's number in it.
+// "The log" is the Raft log that stores the event, with the state machine behind it. ref is this node's copy of the event, and n is
+// a party's number in it.
 
 // Errors of waiting lists.
 var (
@@ -198,8 +197,9 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		cmd.MaxPrice = new(r.Choices.MaxPrice.Amount)
 	}
 
-	// fields returns the texts that identify the request under its idempotency key. Op.Fields has the category by name, and
-	// Op.NumberedFields by its number in the chart. NumberedFields also fills in the command's criteria.
+	// fields returns the texts that tell a retry from another request with the same idempotency key. They are used in two forms
+	// below: Op.Fields has the category by name, and Op.NumberedFields by its number in the chart. As a side effect, NumberedFields
+	// fills in criteria, the seats that the command asks for.
 	criteria := &cmd.Wish
 	fields := func(category string) []string {
 		wish := fmt.Sprintf("{%d %s %d %d %t}", r.Quantity, category, r.Accessible, r.Companion, r.Apart)
@@ -215,6 +215,7 @@ func (eng *Engine) JoinWaitlist(ctx context.Context, r WaitRequest) (WaitlistEnt
 		return WaitlistEntry{}, err
 	}
 
+	// In a txn.Op, Command builds the command, Rejected turns a rejection into an error, and ReadBack builds the response.
 	return commit(ctx, txn.Op[WaitlistEntry]{
 		Event: ref, Key: idempotencyKey(ctx, "waitlist", r.IdempotencyKey),
 		Fields: fields(strconv.Quote(r.Category)), // a retry may come after the category was renamed
@@ -320,6 +321,8 @@ func offerTerms(ctx context.Context, tickets *OfferTickets, ref *catalog.Event, 
 			builder.in.Tickets = append(builder.in.Tickets, TicketRequest{Type: name, Count: tickets.Types[name]})
 		}
 	}
+
+	// hideReserved removes the ticket types that the caller may not buy. build then checks the request, and fills in builder.terms.
 	var noChannelKey [16]byte
 	if err = builder.hideReserved(identityFrom(ctx), tickets.Channels, noChannelKey); err == nil {
 		err = withoutBest(builder.build(quantity))
@@ -349,6 +352,7 @@ func (e *instance) joinThroughRoom(ctx context.Context, ref *catalog.Event, r *W
 		return nil, nil
 	}
 
+	// All nodes know the newer rules, but the event's log may not have switched to them yet. Upgrade makes it switch.
 	if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
 		return nil, err
 	}

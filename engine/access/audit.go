@@ -16,8 +16,8 @@ import (
 // This file is the audit log of operators' actions. Each action is recorded twice: Begin stores it before it runs, and End or Reject
 // adds its result. The records are JSON texts in the directory, the Raft group (number 0) that holds the cluster's shared data.
 //
-// An organizer is the tenant that a key belongs to, named by the key's venues. The cluster version is the newest format that all
-// nodes understand; before version 16, an action and its result were stored as two entries.
+// The cluster version is the newest format that all nodes understand. Before version 16, an action and its result were stored as two
+// entries.
 
 // AuditEntry records an operator's action. It is stored before the action runs, so no action can go unrecorded.
 type AuditEntry struct {
@@ -88,8 +88,8 @@ func (acc *Access) Begin(ctx context.Context, entry AuditEntry) (number uint32, 
 		return 0, replicas.NotApplied(err)
 	}
 
-	// Wait for the write even if the caller gives up. The action is then not taken, and its entry must be marked as rejected.
-	// Otherwise it would stay without a result, and count as a change.
+	// Wait for the write even if the caller gives up. The action is then not taken, and its entry must be marked as rejected. An
+	// entry without a result would be retained as if its action had changed something.
 	detached, cancel := context.WithTimeout(context.WithoutCancel(ctx), recordTimeout)
 	defer cancel()
 	res, err := a.propose(detached, cmd)
@@ -105,8 +105,9 @@ const (
 	statusCallerGone = 499 // as in nginx's logs
 )
 
-// shareOf returns the share (an organizer's quota) of the audit log that an entry counts against. An organizer's keys of the same
-// name have one share, so rotating a key does not reset it.
+// shareOf returns the share of the audit log, a quota of entries, that an entry counts against. The share depends on the organizer,
+// the tenant that is named by the API key's venues, and on the key's name. So replacing a key by one of the same name does not reset
+// the quota.
 func (a *service) shareOf(action record) uint64 {
 	organizer := action.Venues
 	if ring, err := a.currentKeys(); err == nil && action.Session == "" && ring.byID[action.KeyID] != nil {

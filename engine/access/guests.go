@@ -11,13 +11,11 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// A buyer's token is normally signed by a shop. This file covers the tokens that the cluster signs itself: for a guest, who is a buyer
-// without an account, and for a link in a mail. A guest's requests count against the quotas of an organizer, which is found through
-// the keys of the venue's shops.
+// A buyer's token is normally signed by a shop. This file covers the tokens that the cluster signs itself: for a guest, who is a
+// buyer without an account, and for a link in a mail.
 //
-// An organizer is a tenant of the cluster, named by the venues of its API key, joined by commas. A holder id names a buyer, and is
-// the token's sub claim. A renewal is a hold of a subscriber's seats for the next season. A ring is this node's copy of all API
-// keys.
+// Quotas belong to organizers. An organizer is a tenant of the cluster, named by the venues of its API key, joined by commas. No API
+// key signs a guest's token, so the guest's organizer is found through the keys of the venue's shops.
 
 // IsGuestToken reports whether a bearer token looks like one that the cluster has issued, to a guest or for a mailed link. It
 // verifies nothing.
@@ -26,18 +24,21 @@ func IsGuestToken(token string) bool { return guests.IsToken(token) }
 // IsGuest reports whether the caller is a buyer without an account at a shop.
 func (i *Identity) IsGuest() bool { return i != nil && i.Role == Buyer && guests.IsHolder(i.Holder) }
 
-// IsRenewalLink reports whether the caller has the token of a renewal's link. It reaches only the hold and the booking of that renewal.
+// IsRenewalLink reports whether the caller has the token of a renewal's link. A renewal is a hold of a subscriber's seats for the
+// next season, and the token reaches only that hold and its booking.
 func (i *Identity) IsRenewalLink() bool { return i != nil && strings.HasPrefix(i.Booking, "hold_") }
 
-// IsReservedHolder reports whether a holder id is one that the engine uses itself. No buyer may have it.
+// IsReservedHolder reports whether a holder id is one that the engine uses itself. No buyer may have it. A holder id names a buyer,
+// and is the sub claim of their token.
 func IsReservedHolder(id string) bool { return input.IsReservedHolder(id) }
 
 var errReservedSubject = errors.New("the token's sub is reserved for Usher's own use")
 
 var errGuestSubject = errors.New("the token's sub begins with " + guests.HolderPrefix + ", which is reserved for guests")
 
-// applyIssuer applies the rules that depend on who signed a token. A shop's token must not use a holder id that is reserved for guests
-// or for the engine. A token that the cluster has signed gets its organizer, and its booking and email claims are accepted.
+// applyIssuer applies the rules that depend on who signed a token. A shop's token must not use a holder id that is reserved for
+// guests or for the engine. A token that the cluster has signed gets its organizer, and its booking and email claims are accepted. r
+// is this node's copy of all API keys.
 func (r *ring) applyIssuer(i *Identity, booking, email string) error {
 	signedByShop := !strings.HasPrefix(i.KeyID, guests.KeyPrefix)
 	if signedByShop {

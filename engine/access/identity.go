@@ -8,8 +8,7 @@ import (
 )
 
 // This file says what an authenticated caller may do. Staff and backends have an API key or a session, whose role gives them
-// permissions. A buyer has a token that names a holder, the owner of holds and bookings; a guest is a buyer without an account. An
-// order link is a link in a mail that opens one booking. A caller's scope is the venues and events that it is limited to.
+// permissions. A buyer has a token that names a holder, the owner of holds and bookings; a guest is a buyer without an account.
 
 // Identity is an authenticated caller. A nil Identity is trusted with everything.
 type Identity struct {
@@ -33,8 +32,9 @@ type Identity struct {
 	Tier     string   // the waiting room's tier that the buyer may join
 	Channels []string // names of the channels whose seats the buyer may claim
 	Origin   string   // the only web origin allowed to send the token; "" allows all
-	// Booking is set for the token of an order link. It has only a visitor's permissions, and package transport lets it read and
-	// resell this booking. For the link of a renewal, it is the id of the renewal's first hold.
+	// Booking is set for the token of an order link, a link in a mail that opens one booking. The token has only a visitor's
+	// permissions, and package transport lets it read and resell this booking. For the link that renews a season ticket, Booking is
+	// the id of the renewal's first hold.
 	Booking string
 	// Email is the address that a guest has confirmed, if their token has it.
 	Email string
@@ -66,7 +66,8 @@ func (i *Identity) ActsFor(holderID string) bool {
 	return i == nil || i.Role != Buyer || holderID == i.Holder
 }
 
-// Reaches reports whether the event is in the caller's scope. Outside it, the caller sees only what is public.
+// Reaches reports whether the event is in the caller's scope, the venues and events that the caller is limited to. Outside the
+// scope, the caller sees only what is public.
 func (i *Identity) Reaches(eventID string) bool {
 	if !i.Limited() {
 		return true
@@ -94,8 +95,8 @@ func (i *Identity) OwnsChart(chartID string) bool {
 	})
 }
 
-// Scope separates idempotency keys: callers of different scopes may use the same one. It stays the same when a key is
-// replaced by another one of the same name.
+// Scope returns the namespace of the caller's idempotency keys, so that different callers may use the same idempotency key. The
+// namespace stays the same when an API key is replaced by another one of the same name. It is unrelated to the scope of Reaches.
 func (i *Identity) Scope() string {
 	switch {
 	case i == nil:

@@ -7,7 +7,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/directory"
 )
 
-// While a shop migrates to API keys, it may send a request without a key and retry it with one. This file tracks that period.
+// While a shop migrates to API keys, it may send a request without an API key and retry it with one. This file tracks that period.
 //
 // A retry must get the response of the first attempt, which is stored under an idempotency key and the caller's name. So for as
 // long as responses to calls without an API key may exist, a call with an API key must look for them too. The time of the last
@@ -20,8 +20,8 @@ const (
 	noteEvery = time.Hour
 )
 
-// NoteKeyless records that a call without a key was accepted although there are keys. It writes at most once an hour, and does
-// not wait for that.
+// NoteKeyless records that a call without an API key was accepted although there are API keys. It writes at most once an hour, and
+// does not wait for the write.
 func (acc *Access) NoteKeyless() {
 	a := serviceOf(acc)
 
@@ -44,8 +44,8 @@ func (acc *Access) NoteKeyless() {
 	}()
 }
 
-// FollowsKeyless reports whether a request with a key may be the retry of one without. This holds until all stored
-// responses to keyless calls have expired.
+// FollowsKeyless reports whether a request with an API key may be the retry of one without. This holds until all stored responses to
+// keyless calls have expired.
 func (acc *Access) FollowsKeyless() (bool, error) {
 	a := serviceOf(acc)
 	ring, err := a.currentKeys()
@@ -53,7 +53,8 @@ func (acc *Access) FollowsKeyless() (bool, error) {
 		return false, err
 	}
 
-	// Calls without a key were accepted until the first key was created, and may have been for up to noteEvery after the last note.
+	// Calls without an API key were accepted until the first API key was created. They may also have been accepted for up to
+	// noteEvery after ring.keyless, the time that NoteKeyless last recorded.
 	last := max(ring.keys[0].Created, ring.keyless+noteEvery.Milliseconds())
 	return a.now().UnixMilli() < last+responsesKept.Milliseconds(), nil
 }

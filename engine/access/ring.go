@@ -36,6 +36,8 @@ func (acc *Access) HasKeys() (bool, error) {
 // KnowsKeys returns an ErrStarting while the engine is starting, and may not have read all keys that are in its log.
 func (acc *Access) KnowsKeys() error {
 	a := serviceOf(acc)
+
+	// Only the second result of Inherited matters here: it says whether this node's replica of the directory is ready.
 	if _, ready := a.replicas.Reader(directoryGroup).Inherited(); ready {
 		return nil
 	}

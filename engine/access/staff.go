@@ -47,7 +47,8 @@ type NewStaff struct {
 	Venues []string
 	// SessionLength is that of the session which the first link starts. 0 means the default.
 	SessionLength time.Duration
-	// By is the scope of IdempotencyKey. The person does not depend on that caller's key.
+	// By is the caller, in whose namespace IdempotencyKey is looked up. The person stays on the list if that caller's API key is
+	// revoked.
 	By             *Identity
 	IdempotencyKey string
 }
@@ -159,7 +160,8 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 	idPrefixOfKey := fmt.Sprintf("stf_%.8x", input.Fingerprint(request.By.Scope(), "add staff", key))
 	person.ID = fmt.Sprintf("%s%.4x", idPrefixOfKey, input.Fingerprint(append(staffFields(person), key)...))
 
-	// Add the person, unless an earlier request with this key has done so.
+	// Add the person, unless an earlier request with this idempotency key has done so. An id with the same prefix and another ending
+	// comes from a different request with that idempotency key.
 	state, err := a.latestStaff(ctx)
 	switch earlier := state.find(func(person *directory.Staff) bool { return strings.HasPrefix(person.ID, idPrefixOfKey) }); {
 	case err != nil: // returned below

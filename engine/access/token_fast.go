@@ -102,7 +102,7 @@ func (s *signer) signedPayload(token string, headerLen int) string {
 	defer s.verifiers.Put(v)
 	text := append(v.token[:0], token...)
 
-	// A token is headerLen.payload.signature. The signature has a fixed length, which gives the index of the second dot.
+	// A token is header.payload.signature. The signature has a fixed length, which gives the index of the second dot.
 	dot := len(token) - len(v.signature) - 1
 	if dot <= headerLen || text[dot] != '.' {
 		return ""
@@ -181,7 +181,7 @@ func (p *payload) skipUnknown(name string) {
 	}
 }
 
-// skip steps past spaces, and past a token if that comes next.
+// skip steps past spaces, and past token, a piece of JSON syntax such as "{", if that comes next.
 func (p *payload) skip(token string) (found bool) {
 	for p.text != "" && p.text[0] == ' ' {
 		p.text = p.text[1:]
@@ -190,7 +190,7 @@ func (p *payload) skip(token string) (found bool) {
 	return found
 }
 
-// need steps past a token that must come next.
+// need steps past a piece of JSON syntax that must come next.
 func (p *payload) need(token string) {
 	if !p.skip(token) {
 		p.text = ""

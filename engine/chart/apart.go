@@ -31,7 +31,8 @@ func (x *Index) Apart() []bool {
 	maxUsualGap := 2 * median(scratch)
 
 	// Compare each gap with its row's usual gap. A row that is not straight may be drawn as several strips, one behind another, and
-	// there a close seat is not always a neighbour.
+	// there a close seat is not always a neighbour. For such a row, locate loads the seats' coordinates into neighbours.at, and
+	// findPairs works out which seats sit beside each other, which touch then reports. maxGap is the factor 1.5.
 	var neighbours neighbourhood
 	for _, row := range x.rows {
 		seats := x.chart.Sections[row.section].Rows[row.row].Seats
@@ -64,8 +65,8 @@ func (s *Seat) distance(t *Seat) float64 {
 	return hypot(*s.X-*t.X, *s.Y-*t.Y)
 }
 
-// hypot is math.Hypot as amd64 computes it. On arm64 that fuses a product and a sum, so the last bit can differ, and with it whether a gap of
-// exactly 1.5 seats is an aisle.
+// hypot is math.Hypot as amd64 computes it. On arm64, math.Hypot fuses a product and a sum, so the last bit can differ, and with it
+// whether a gap of exactly 1.5 seats is an aisle. The conversion to float64 prevents that fusion.
 func hypot(x, y float64) float64 {
 	long := max(math.Abs(x), math.Abs(y))
 	short := min(math.Abs(x), math.Abs(y))

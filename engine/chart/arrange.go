@@ -37,7 +37,11 @@ func (c *Chart) ArrangeContext(ctx context.Context) error {
 }
 
 // A walk finds the best order of one row's seats. It links neighbouring seats into chains, and joins the chains into one path. Seats
-// are identified by their index in the row's current order, and at holds their coordinates.
+// are identified by their index in the row's current order.
+//
+// The embedded neighbourhood knows which seats sit beside each other. Its method locate loads the coordinates into the field at, and
+// fails if a seat has none. findPairs then finds the neighbours and medianGap, their usual distance. touch reports whether two seats
+// are neighbours.
 type walk struct {
 	neighbourhood
 	links [][2]int // the neighbours of each seat in its chain, −1 for none

@@ -1,7 +1,6 @@
 package chart
 
-// This file handles the floors of a chart, such as stalls and a balcony. Each section and each standing area may name its floor. A
-// Place is the location of a field in the chart, for error messages, and a checker collects such errors. A box is a bounding box.
+// This file handles the floors of a chart, such as stalls and a balcony. Each section and each standing area may name its floor.
 
 // Floors returns the names of the chart's floors, in the order in which its sections and then its areas first name
 // them. It returns nil for a chart without floors. Floors may overlap, so positions on different floors can be equal.
@@ -16,7 +15,8 @@ func (c *Chart) Floors() (floors []string) {
 	return floors
 }
 
-// eachFloor calls visit for each section and then for each area.
+// eachFloor calls visit for each section and then for each area. p is the location of the floor's field in the chart, and p.I is the
+// index of the section or area.
 func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	for i := range c.Sections {
 		visit(Place{Kind: ASection, I: i, Field: "floor"}, c.Sections[i].Floor)
@@ -26,11 +26,12 @@ func (c *Chart) eachFloor(visit func(p Place, floor string)) {
 	}
 }
 
-// Floor returns the name of seat i's floor, or "" in a chart without floors. It must be called on an index in chart order, such as
-// Shown returns.
+// Floor returns the name of seat i's floor, or "" in a chart without floors. x must number its seats in chart order. The index of an
+// event that has moved to another chart does not, so call Floor on the result of [Index.Shown].
 func (x *Index) Floor(i uint32) string { return x.chart.Sections[x.rowOf(i).section].Floor }
 
-// floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name.
+// floors checks that all sections and areas name a floor, or none does. Buyers choose a floor by its name. v.text checks that a name
+// is printable and not too long, and v.note records a problem.
 func (v *checker) floors(c *Chart) {
 	named := len(c.Floors()) > 0
 	c.eachFloor(func(p Place, floor string) {
@@ -65,6 +66,8 @@ func (c *Chart) floorBounds() func(floor string) box {
 		if boxes[floor] == nil {
 			boxes[floor] = new(emptyBox())
 		}
+
+		// Extend the floor's box to include this section's seats, or this area.
 		if p.Kind == ASection {
 			boxes[floor].section(&c.Sections[p.I])
 		} else {

@@ -89,7 +89,7 @@ func (g *Grown) Grow(x *Index, renamed map[string]string) (*Grown, error) {
 }
 
 // GrowRenaming is like Grow, but also renames categories. categories maps former names to distinct new ones. A renamed category
-// keeps its number, unless another category keeps the new name: it then gets the number of that one.
+// keeps its number. If another category already has the new name and keeps it, the two merge, and use that other category's number.
 func (g *Grown) GrowRenaming(x *Index, renamed, categories map[string]string) (*Grown, error) {
 	old := g.Index()
 	byPosition := NewGrown(x)
@@ -147,9 +147,12 @@ func withRenamed(names []string, renamed map[string]string) []string {
 	for oldName, newName := range renamed {
 		formerly[newName] = oldName
 	}
+
+	// Find the names that stay. Suppose that A is renamed to B, and B to C, but C exists and is not renamed. Then B must keep its
+	// name, and so must A. formerly leads back along such a chain, from a new name to the name that was to be replaced by it.
 	stays := make(map[string]bool, len(names))
 	for _, name := range names {
-		// If a category keeps its name, a category that is renamed to that name must keep its old name too, and so on along the chain.
+		// Start at a name that is not renamed, and follow the chain until no name was to become the current one.
 		keepsName := renamed[name] == ""
 		for keepsName && !stays[name] {
 			stays[name] = true

@@ -54,7 +54,9 @@ func (c *Chart) Layout() {
 	c.arrangeDrawings()
 }
 
-// layoutFromScratch draws a chart whose seats and areas have no coordinates. If the chart has a focal point, the drawing is moved so that its own focus lies there.
+// layoutFromScratch draws a chart whose seats and areas have no coordinates. It works on a plan, a layout that can still be moved
+// before writePositions copies it to the seats. A plan's focus is the point that its rows face, and inner is its pitch, if it has
+// one. If the chart has a focal point, the plan is moved so that its focus lies there.
 func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	p := draw(unplaced)
 	if len(c.FocalPoints) > 0 {
@@ -69,7 +71,8 @@ func (c *Chart) layoutFromScratch(unplaced []*Section) {
 	}
 }
 
-// draw draws the sections as a stadium or as a hall. Sections that fit no side of a stadium form a hall below it.
+// draw draws the sections as a stadium or as a hall. Sections that fit no side of a stadium form a hall below it. sides sorts the
+// sections into those around the pitch and those beside it, and drawBowl draws the stadium.
 func draw(sections []*Section) *plan {
 	if around, beside := sides(sections); around != nil {
 		p := drawBowl(around)

@@ -3,15 +3,15 @@ package chart
 // This file gives coordinates to the seats of a stadium whose chart has none. Each side follows a curve: a straight piece between two
 // rounded corners (layout_curve.go). Positions are lengths along that curve from the middle of the side, and distances behind it.
 //
-// A "block" is a measured section, whose width and depth are counted in seats and rows, and a "strip" is one measured row of that
-// section. The "front line" is the curve of the first row. c.limit() is the position at which a side ends. c.along(s, d) converts
-// position s on the front line to the length along a parallel curve d behind it, and c.back is the inverse.
+// A "block" is a section whose width and depth have been measured in seats and rows, and a "strip" is one of its rows. A "tier" is a
+// series of blocks side by side, and a "stand" holds the tiers of one side. The "front line" is the curve of the first row.
+// c.limit() is the position at which a side ends.
 
-// drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another. A block is a
-// measured section, a tier is a series of blocks side by side, and a stand holds the tiers of one side.
+// drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another.
 func drawBowl(around *stadium) *plan {
 	for i := range around {
 		for _, tier := range around[i].tiers {
+			// Line up the rows of the tier's sections by their numbers.
 			align(tier)
 		}
 	}
@@ -144,7 +144,8 @@ func skyline(blocks []*block, from, to float64) float64 {
 	return behind
 }
 
-// draw places the seats, with each row in the middle of its section's piece.
+// draw places the seats, with each row in the middle of its section's piece. A row is longer than the front line in the corners, so
+// c.along(s, d) converts position s on the front line to the length along the parallel curve d behind it.
 func (s *stand) draw(p *plan, c curve) {
 	for _, tier := range s.tiers {
 		for _, section := range tier {
@@ -173,6 +174,9 @@ func (c curve) run(tier []*block, front, start, aisle float64) float64 {
 		section.front = front
 		for _, strip := range section.strips {
 			behind := front + RowPitch*float64(strip.depth)
+
+			// Measure the row along its own curve, and let c.back convert its end to a position on the front line. The section ends
+			// with the row that reaches farthest.
 			section.to = max(section.to, c.back(c.along(position, behind)+SeatPitch*float64(strip.width), behind))
 		}
 		position = section.to

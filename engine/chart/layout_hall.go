@@ -21,7 +21,8 @@ func drawHall(sections []*Section) *plan {
 		groups = append(groups, groupSideBySide(floor)...)
 	}
 
-	// Draw each group centred on x = 0, behind the group before it.
+	// Draw each group centred on x = 0, behind the group before it. align lines up the rows of a group's sections by their numbers,
+	// and runLength is the group's width, with one aisle for each section.
 	for _, sideBySide := range groups {
 		align(sideBySide)
 		x := -(runLength(sideBySide) - Aisle) / 2
@@ -106,6 +107,8 @@ var sideways = map[string]bool{
 // sharedName returns the part of a section's name that it shares with the sections beside it: "stalls" for "stalls-left" and for "Left stalls", "" for
 // "Left". For other names this is the part before the last "-", "_" or space.
 func sharedName(name string) string {
+	// A name that begins with a word such as "left" shares what follows, if that is nothing or one word of at least three letters.
+	// In "Left A" and "Left 12", the rest names the section itself, so the general rule below applies.
 	if first, rest := firstWord(name); sideways[first] {
 		rest = strings.TrimLeft(rest, "-_ ./")
 		if rest == "" || len(rest) > 2 && strings.IndexFunc(rest, func(r rune) bool { return !unicode.IsLetter(r) }) < 0 {

@@ -89,8 +89,11 @@ func firstWord(name string) (first, rest string) {
 	return strings.ToLower(name), ""
 }
 
-// tierOf returns the name of a section's tier, given the rest of the section's name. It is the first digit of a three-digit number ("214" is on tier
-// 2), or a word of at least two letters ("VIP_B", "upper-3") that does not mean a block or a place side by side. All other sections are on the first tier, "".
+// tierOf returns the name of a section's tier. tail is the section's name without its side. There are three cases:
+//
+// If tail begins with a word of at least two letters, as in "VIP_B" or "upper-3", that word is the tier. Words such as "block" and
+// "left" do not count. If tail is a number of three digits, its first digit is the tier: "214" is on tier 2. All other sections are
+// on the first tier, whose name is "".
 func tierOf(tail string) string {
 	tail = strings.ToLower(strings.TrimLeft(tail, "-_ ./"))
 	letters := 0
@@ -134,7 +137,8 @@ func isCode(stem string) bool { return len(stem) == 2 || strings.Trim(stem, "ivx
 
 // spreadOverSides distributes each tier's sections over the four sides in chart order. The top and bottom sides get 30% of the width each, the others 20%.
 func spreadOverSides(sections []*Section) *stadium {
-	// Sort the sections into tiers, on one long stand.
+	// Sort the sections into tiers, on one long stand. A short code such as "AA" or "IV" that only one section has is that section's
+	// own name, so the section stays on the first tier.
 	all := new(stand)
 	around := new(stadium)
 	sectionsOfTier := map[string]int{}

@@ -68,7 +68,8 @@ func (svc *Service) Save(ctx context.Context, r Save) (Draft, error) {
 		return Draft{}, err
 	}
 
-	// Build the command. Without an idempotency key it gets a random key, so that it can be proposed again if its result is lost.
+	// Build the command. If the caller has given no idempotency key, OrRandom makes one up, so that the command can be proposed
+	// again if its result is lost.
 	cmd := &directory.SaveDraft{
 		ChartID: r.ChartID, By: s.venues(ctx), Revision: newRevision(), IfRevision: replaces, KeepPictures: r.Pictures == nil,
 		Key:          s.key(ctx, "save draft", r.IdempotencyKey).OrRandom(r.ChartID),
@@ -115,8 +116,8 @@ func (svc *Service) AwaitWritable(ctx context.Context, chartID string) error {
 
 // beginWrite returns an error if a write may not be proposed. invalid holds the results of the caller's input checks.
 //
-// It checks the chart's owner, although the state machine does so too. The state machine
-// knows only the venues that share the caller's quotas, and a page's web origin can limit the caller to fewer.
+// It checks that the caller owns the chart, although the state machine does so too. The state machine knows only the venues that
+// share the caller's quotas. A call from a web page may be limited to fewer venues: those that allow the page's origin.
 func (s *service) beginWrite(ctx context.Context, chartID string, invalid ...error) error {
 	if err := s.ready(ctx, invalid...); err != nil {
 		return err

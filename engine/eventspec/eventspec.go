@@ -11,9 +11,8 @@ import (
 	"github.com/usherhq/usher/engine/tax"
 )
 
-// The settings below use these terms. A claim is a request for seats, and a hold keeps the seats of a successful claim while its holder,
-// the buyer, pays. A place is room for one person: a seat, or one unit of a standing area. A guest is a buyer without an account. A
-// channel is a set of seats that is reserved for buyers who know its key. A group is one of the cluster's Raft groups.
+// The settings below use these terms. A claim is a request for seats, and a hold keeps the seats of a successful claim while its
+// holder, the buyer, pays. A place is room for one person: a seat, or one unit of a standing area.
 
 // Spec describes a new event: a venue, a date and, if the venue has several events a day, a time. The
 // event's id is venue_id:event_date[:show_time].
@@ -27,11 +26,11 @@ type Spec struct {
 	// IDSuffix, 2…99, is appended to the event's id after an underscore; 0 means none. A postponed or cancelled event keeps its id, so
 	// another event at its old date and time needs a suffix.
 	IDSuffix int `json:"id_suffix,omitempty"`
-	// Unpublished hides the event from all callers but those with a key for it: see access.Identity.IsStaffOf. For the others its id
-	// is unknown. They keep the holds, bookings and tickets that they already have.
+	// Unpublished hides the event from all callers but staff with an API key for it: see access.Identity.IsStaffOf. For the others
+	// its id is unknown. They keep the holds, bookings and tickets that they already have.
 	Unpublished bool `json:"unpublished,omitempty"`
-	// Series groups events, for example the nights of a residency. All events of a series are in one group.
-	// Same alphabet as VenueID; empty means none.
+	// Series ties events together, for example the nights of a residency. All events of a series share one Raft log. It has the same
+	// alphabet as VenueID; empty means none.
 	Series string `json:"series,omitempty"`
 	// OnsaleAt is when the sale begins; nil or a past time means immediately.
 	OnsaleAt *time.Time `json:"onsale_at,omitempty"`
@@ -57,7 +56,7 @@ type Spec struct {
 	Resale ResalePolicy `json:"resale,omitempty"`
 	// Checkout says what buyers are asked before they pay; nil means nothing.
 	Checkout *Checkout `json:"checkout,omitempty"`
-	// GuestCheckout lets visitors buy without an account at a shop: the cluster issues their tokens.
+	// GuestCheckout lets guests, visitors without an account at a shop, buy: the cluster issues their tokens.
 	GuestCheckout bool `json:"guest_checkout,omitempty"`
 	// ConfirmEmail makes guests confirm an e-mail address with a code before they join the queue or hold seats.
 	ConfirmEmail bool `json:"confirm_email,omitempty"`
@@ -70,13 +69,13 @@ type Spec struct {
 	Limits  *Limits `json:"limits,omitempty"`
 	// PairCompanions sells companion seats only together with an accessible seat, except at the counter.
 	PairCompanions bool `json:"pair_companions,omitempty"`
-	// Channels are by name: 1–64 of A-Z a-z 0-9 . _ -. They are the same ones that Engine.Block creates and Engine.Blocks
-	// lists.
+	// Channels are sets of seats that are reserved for buyers who know the channel's key. They are listed by name: 1–64 of A-Z a-z
+	// 0-9 . _ -. They are the same channels that Engine.Block creates and Engine.Blocks lists.
 	Channels map[string]Channel `json:"channels,omitempty"`
 	// WaitingRoom, if not nil, sells the event only to holders that it has admitted.
 	WaitingRoom *WaitingRoom `json:"waiting_room,omitempty"`
-	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same key returns the
-	// event that the first request created. With another key the error is ErrEventExists.
+	// IdempotencyKey is 1–128 printable ASCII characters, or empty. A retry with the same idempotency key returns the event that the
+	// first request created. With another idempotency key the error is ErrEventExists.
 	IdempotencyKey string `json:"-"`
 }
 

@@ -73,8 +73,8 @@ func (p *provider) FailedRefunds(ctx context.Context) ([]payment.FailedRefund, e
 	return call(ctx, p, "FailedRefunds", func() ([]payment.FailedRefund, error) { return inner.FailedRefunds(ctx) })
 }
 
-// SeeTo implements payment.RefundWatcher. A provider that does not watch refunds knows no failed refund, so the result is then
-// payment.ErrUnknownPayment.
+// SeeTo implements payment.RefundWatcher: it marks a failed refund as settled in another way. A provider that does not watch refunds
+// knows no failed refund, so the result is then payment.ErrUnknownPayment.
 func (p *provider) SeeTo(ctx context.Context, refund, how string) error {
 	inner, ok := p.inner.(payment.RefundWatcher)
 	if !ok {

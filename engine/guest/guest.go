@@ -10,8 +10,10 @@ import (
 )
 
 // A guest is anonymous, or has confirmed an e-mail address. To confirm it, the guest sends a CodeRequest, receives a Challenge, and
-// then presents that challenge with the code from the mail. A "link" is a URL in a mail, which can be exchanged for a LinkToken. One
-// secret of the cluster signs tokens, codes and links.
+// then presents that challenge with the code from the mail.
+//
+// A guest has no account to sign in to, so mails about a booking, a waiting list or an admission contain a "link": a URL that can be
+// exchanged for a LinkToken. One secret of the cluster signs tokens, codes and links.
 
 var (
 	// ErrCheckoutOff means that the event does not sell to guests.
@@ -70,7 +72,8 @@ type LinkToken struct {
 	EntryID   string    `json:"entry_id,omitempty"`
 	Ticket    string    `json:"ticket,omitempty"` // the queue ticket, for the link to an admission
 	Email     string    `json:"email,omitempty"`  // with Ticket: the address to which the link was sent
-	// Renewal is set for the link of a renewal, with Email if the subscriber has an address.
+	// Renewal is set for the link of a renewal, which offers a season ticket's subscriber the same seats for the next season. Email
+	// is then set too, if the subscriber has an address.
 	Renewal *renewal.Offer `json:"renewal,omitempty"`
 }
 

@@ -45,8 +45,9 @@ func (b *budget) give(n int64) {
 // used returns the number of pages that exist.
 func (b *budget) used() int64 { return b.max - max(b.left.Load(), 0) }
 
-// makeRoom drops the maps of quiet events. Then it drops the coldest maps until an eighth
-// of the events and of the pages is free for events that become hot before the next tick.
+// makeRoom drops the maps of quiet events, which have no recent claims and no viewers; dropIdle ends such a map, and reports whether
+// it did. Then makeRoom drops the coldest maps until an eighth of the events and of the pages is free for events that become hot
+// before the next tick. Ticks come about once a second.
 func (h *Heat) makeRoom() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -66,7 +67,8 @@ func (h *Heat) makeRoom() {
 	h.maps.Store(&all)
 }
 
-// coldest orders events by claims and viewers, those with the fewest first. Ties go to the newest event.
+// coldest orders events by claims and viewers, those with the fewest first. Ties go to the newest event. A map's Pulse is its
+// summary as of the last tick, and a viewer is a person who is looking at seats.
 func coldest(all map[Key]*Map) []Key {
 	score := make(map[Key]float64, len(all))
 	for event, m := range all {

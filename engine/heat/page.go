@@ -62,7 +62,8 @@ func (p *page) add(i uint32, won bool, n uint32) {
 	}
 }
 
-// tick decays the page's counts and adds the window.
+// tick decays the page's counts and adds the window. d.all is the factor for the older counts. d.window is the factor for the
+// window, whose attempts are on average only half a tick old.
 func (p *page) tick(d decay) {
 	switch {
 	case p.dirty.Swap(false):

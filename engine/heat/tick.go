@@ -63,7 +63,9 @@ func (m *Map) addToSections(i int, p *page) {
 	}
 }
 
-// tickClaims ages the counts of whole claims, as opposed to seats, and publishes the event's Pulse.
+// tickClaims ages the counts of whole claims, as opposed to seats, and publishes the event's Pulse, its summary of claims and
+// viewers. setSampling decides from the latest rate of claims what share of them is counted until the next tick. m.seconds decays
+// like the counts, so that dividing by it gives a rate.
 func (m *Map) tickClaims(d decay, elapsed time.Duration) {
 	won, lost := m.takeClaims()
 	m.setSampling(won+lost, elapsed)

@@ -1,7 +1,8 @@
 package heat
 
-// Viewer is a person who is viewing an event, for example through a websocket subscription. It counts for one focus at
-// a time, and for none after Close. Its methods may be called repeatedly, but only by one goroutine at a time.
+// Viewer is a person who is viewing an event, for example through a websocket subscription. Viewers add to the heat of their focus,
+// the seats or the section that they look at. A Viewer counts for one focus at a time, and for none after Close. Its methods may be
+// called repeatedly, but only by one goroutine at a time.
 type Viewer struct {
 	heat      *Heat
 	event     Key
@@ -16,9 +17,11 @@ func (h *Heat) Viewer(event Key, shape *Shape) *Viewer {
 	return &Viewer{heat: h, event: event, shape: shape}
 }
 
-// Look moves the viewer to a focus, which must have the viewer's shape. The zero Focus clears it. Look reports whether
-// the focus is counted, which is not the case while too many events or pages are in use. If the event was dropped as
-// the coldest, the viewer counts again from its next Look.
+// Look moves the viewer to a focus, which must come from the viewer's Shape, its chart's seats and sections. The zero Focus clears
+// it.
+//
+// Look reports whether the focus is counted, which is not the case while the heat maps are at their limits of events or memory. To
+// stay within these limits, the map of the least busy event may be dropped. Its viewers then count again from their next Look.
 func (v *Viewer) Look(f Focus) bool { return v.LookAs(1, f) }
 
 // LookAs moves the viewer to a focus as Look does, and counts it as this number of people, which must be positive.
@@ -33,7 +36,8 @@ func (v *Viewer) LookAs(people int, f Focus) bool {
 		return true
 	}
 
-	// Count the new focus in the event's heat map. Try again if the map is dropped meanwhile.
+	// Count the new focus in the event's heat map, which open finds or creates. addViewer fails if the map was dropped meanwhile,
+	// and the loop then tries again with a new map. It also fails if memory is short, which counts as missed.
 	for m := v.heat.open(v.event, v.shape); m != nil; m = v.heat.open(v.event, v.shape) {
 		if m.addViewer(f, people) {
 			v.countedIn = m

@@ -9,9 +9,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file lists, retries and drops the dead letters of a venue's webhook. The state calls such a message `Aside`, and knows each
-// webhook as a "subscriber" with a 16-byte id. A Ref names a webhook. s.find looks the webhook up, and also reports the validation
-// error that it is given as its last argument.
+// This file lists, retries and drops the dead letters of a venue's webhook. They are kept by s.outbox, which delivers webhooks and
+// knows each webhook as a "subscriber" with a 16-byte id.
 
 // DeadLetter is a message that a webhook's receiver has rejected for so long that later ones were sent instead. It stays in the
 // list until it is delivered, is dropped, or its booking changes: that change has its own message.
@@ -25,7 +24,7 @@ type DeadLetter struct {
 	Retrying  bool      `json:"retrying,omitempty"` // it is being sent again
 }
 
-// DeadLetterQuery selects a page of a webhook's dead letters.
+// DeadLetterQuery selects a page of a webhook's dead letters. The embedded Ref names the webhook by its venue and its id.
 type DeadLetterQuery struct {
 	Ref
 	After string // DeadLetterPage.Next of the previous page
@@ -43,12 +42,16 @@ type DeadLetterPage struct {
 // DeadLetters lists a webhook's dead letters. Error: ErrUnknownWebhook.
 func (svc *Service) DeadLetters(ctx context.Context, q DeadLetterQuery) (DeadLetterPage, error) {
 	s := serviceOf(svc)
+
+	// find looks the webhook up, unless its last argument is a validation error.
 	webhook, err := s.find(ctx, q.Ref, input.PageLimit(&q.Limit))
 	if err != nil {
 		return DeadLetterPage{}, err
 	}
 	found, next, incomplete, err := s.outbox.Failed(ctx, [][16]byte{shard.VenueSubscriber(webhook.ID)}, nil, q.After, q.Limit)
 	page := DeadLetterPage{Items: []DeadLetter{}, Next: next, Incomplete: incomplete}
+
+	// A message's field Aside is the record of its failure.
 	for _, message := range found {
 		page.Items = append(page.Items, DeadLetter{
 			MessageID: message.ID(), Type: message.Type(), EventID: message.EventID, BookingID: message.BookingID,
@@ -81,6 +84,7 @@ func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) 
 
 // changeDeadLetters retries or drops the chosen dead letters, as step says, and returns how many there were.
 func (s *service) changeDeadLetters(ctx context.Context, c Choice, step shard.AsideStep) (int, error) {
+	// Choose validates the selection, and find returns that error if there is one.
 	which, err := s.outbox.Choose(c.MessageIDs, c.All)
 	webhook, err := s.find(ctx, c.Ref, err)
 	if err != nil {

@@ -22,6 +22,9 @@ type Service struct {
 	impl any // *service, hidden to keep builds fast: see engine/instance.go
 }
 
+// service implements Service. outbox delivers webhooks, and gives access to this node's replicas. ready returns an error if the
+// engine cannot serve a call, or if one of invalid, the results of input checks, is an error. origins caches which venues allow each
+// web origin.
 type service struct {
 	outbox  *webhooks.Outbox
 	ready   func(ctx context.Context, invalid ...error) error
@@ -44,7 +47,9 @@ func New(o engineOutbox, ready func(ctx context.Context, invalid ...error) error
 	return &Service{&service{outbox: o, ready: ready}}
 }
 
-// read is the first step of an operation on a venue. It returns the integrations, as recent as the context asks for.
+// read is the first step of an operation on a venue. It returns the webhooks and origins of all venues, as recent as the context
+// asks for. They are stored in the directory, the Raft group that holds the cluster's shared data. read fails if one of invalid is
+// an error.
 func (s *service) read(ctx context.Context, venueID string, invalid ...error) (x directory.Integrations, err error) {
 	if err := s.ready(ctx, append(invalid, checkVenue("venue_id", venueID))...); err != nil {
 		return x, err

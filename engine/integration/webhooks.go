@@ -20,10 +20,11 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file creates, changes and lists a venue's webhooks. They are stored in the directory, the Raft group (number 0) that holds the
-// cluster's shared data. Creating and changing go through put, a compare-and-swap. Delivering the messages is not done here.
-// s.read returns the stored webhooks of all venues, and s.outbox gives access to the replicas, the clock and the state of deliveries.
-// Service is the exported handle, and serviceOf returns its implementation.
+// This file creates, changes and lists a venue's webhooks. They are stored in the directory, the Raft group (number 0) that holds
+// the cluster's shared data. Creating and changing go through put, a compare-and-swap. Delivering the messages is not done here.
+//
+// Service is the exported handle, and serviceOf returns its implementation, s. s.read returns the stored webhooks of all venues, and
+// s.outbox gives access to the replicas, the clock and the state of deliveries.
 
 var (
 	// ErrUnknownWebhook means that the venue has no webhook with this id.
@@ -231,8 +232,12 @@ func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...err
 	}, invalid...)
 }
 
-// put reads a webhook, edits it and writes it with compare-and-swap, retrying after a conflict. If the webhook does not exist, change
-// gets a new one with Revision 0. invalid holds the results of the caller's input checks; if one is an error, put fails with it.
+// put reads a webhook, edits it and writes it with compare-and-swap, retrying after a conflict. If the webhook does not exist,
+// change gets a new one with Revision 0. invalid holds the results of the caller's input checks; if one is an error, put fails with
+// it.
+//
+// A write whose result was lost can conflict with itself when it is sent again. After a conflict the change may therefore have taken
+// effect, and AfterSteps marks the outcome of any later error as unknown.
 func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
 	for conflicts := 0; ; conflicts++ { // a write whose result was lost can conflict with itself
 		stored, err := s.read(withLeaderRead(ctx), venueID, invalid...)

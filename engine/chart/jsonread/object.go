@@ -6,7 +6,8 @@ import (
 )
 
 // This file reads JSON objects and lists. New has already checked the syntax, so only the structure can be wrong. r.next returns the
-// next byte that is not white space, without consuming it. r.Note records a problem at the current path, which push and pop maintain.
+// next byte that is not white space, without consuming it. r.Note records a problem at the current path, which push and pop
+// maintain. r.Skip steps past the next value without reading it.
 
 // Field describes one field of an object that fills a T: its name, whether it is required, and how to read its value.
 type Field[T any] struct {

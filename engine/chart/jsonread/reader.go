@@ -117,8 +117,9 @@ func (r *Reader) Where() string {
 	return string(path)
 }
 
-// Aside calls read, and then puts the Reader back where it was. It returns the problems that read noted, which the Reader does not
-// keep, and which do not stop it. Only what read counted with Count stays counted.
+// Aside lets a caller look ahead, or try to read a value without committing to the result. It calls read, and then puts the Reader
+// back where it was. The problems that read noted are returned; the Reader neither keeps them nor stops because of them. Only the
+// counters of Count keep what read has added.
 func (r *Reader) Aside(read func()) []Problem {
 	was := *r
 	r.problems = nil
