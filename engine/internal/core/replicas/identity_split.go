@@ -11,9 +11,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/disk"
 )
 
-// This file converts a data directory with several replicas for one process into the directories of separate nodes. An identity is
-// the file that names a directory's nodes and its fixed settings. The `Founders` are the nodes that bootstrap a cluster, and an
-// incarnation is a random id of one node's data directory.
+// This file converts a data directory with several replicas for one process into the directories of separate nodes. An identity is the
+// file that names a directory's nodes and its fixed settings.
 
 // Split makes each replica of a data directory a node of one cluster, by giving its subdirectory an identity of its own. The logs
 // stay as they are, since their Raft configurations already name these nodes. It returns the ids of the nodes.
@@ -29,7 +28,8 @@ func Split(dir string, nodes int) (ids []string, err error) {
 		return nil, err
 	}
 
-	// A crash may have interrupted an earlier call. The remaining nodes then join the cluster that it has begun.
+	// A crash may have interrupted an earlier call. A node whose own identity already has a membership was converted by that call, and
+	// the remaining nodes must get the same membership instead of a new one.
 	cluster := newMembership(whole.NodeIDs)
 	var remaining []int // the indexes of the nodes that are not members yet
 	used := false       // whether any replica has logs
@@ -60,7 +60,8 @@ func Split(dir string, nodes int) (ids []string, err error) {
 	return whole.NodeIDs, nil
 }
 
-// newMembership returns what all nodes that bootstrap a new cluster have in common.
+// newMembership returns what all nodes that bootstrap a new cluster have in common. That is a random cluster id, and the list `Founders`
+// of these nodes. Each node gets an incarnation, a random id of its data directory.
 func newMembership(nodeIDs []string) Membership {
 	m := Membership{Voters: len(nodeIDs)}
 	rand.Read(m.Cluster[:])

@@ -7,8 +7,8 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file carries the consistency level of reads in a context. A read is served by a local replica, which may lag behind its
-// group's leader. Set.AwaitFreshness waits until the replica has reached the level.
+// This file carries the consistency level of reads in a context. A read is served by a local replica, which may lag behind the leader of
+// its group, the set of events that share one Raft log. Set.AwaitFreshness waits until the replica has reached the level.
 
 // Level says how current the result of a read must be. engine.Consistency has the same values.
 type Level int
@@ -21,7 +21,7 @@ const (
 	Linearizable Level = 2  // every write that was committed before the read began
 )
 
-// levelKey is the context key of the consistency level. Its value is a Level or a *read.
+// levelKey is the context key of the consistency level. Its value is a Level, or a *read in a context from OneRead.
 type levelKey struct{}
 
 // read is the state of one read of many records: see OneRead.

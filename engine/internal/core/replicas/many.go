@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/propose"
 )
 
-// This file proposes many commands to one group at once, so that they share log entries. Proposing and waiting are separate steps,
-// which lets a caller have batches in several groups in flight.
+// This file proposes many commands to one group (a set of events with one Raft log) at once, so that they share log entries. Proposing
+// and waiting are separate steps, which lets a caller have batches in several groups in flight.
 
 // Many is a batch of commands that were proposed together in one group. Each has its own result.
 type Many struct {
@@ -29,8 +29,8 @@ func (s *Set) ProposeMany(ctx context.Context, group int, requests []*propose.Re
 	return s.ProposeWithKeys(ctx, group, requests)
 }
 
-// ProposeWithKeys proposes commands that already carry the API keys of their callers. The caller must call Wait with the same
-// context.
+// ProposeWithKeys proposes commands that already carry the API keys of their callers, whereas ProposeMany gives all commands the API key
+// of the one caller in ctx. The caller must call Wait with the same context.
 func (s *Set) ProposeWithKeys(ctx context.Context, group int, requests []*propose.Request) *Many {
 	m := &Many{set: s, group: group}
 	m.propose(ctx, requests)
@@ -45,6 +45,7 @@ func (m *Many) propose(ctx context.Context, requests []*propose.Request) {
 	} else if g := m.set.Leader(m.group); g != nil {
 		g.ProposeMany(m.batch)
 	} else {
+		// The first node of a process forwards commands to other processes.
 		m.set.nodes[0].ProposeMany(ctx, m.group, m.batch)
 	}
 }
@@ -57,8 +58,8 @@ func (s *Set) ProposeHolds(ctx context.Context, group int, h *propose.Holds) boo
 	return g != nil && ctx.Err() == nil && g.ProposeHolds(h)
 }
 
-// FailedHolds takes over after the log entry of a ProposeHolds has failed with err. requests lists its holds. The Wait
-// method of the result retries the requests that are safe to retry.
+// FailedHolds turns a batch of ProposeHolds, whose log entry has failed with err, into a Many. requests has one request for each hold of
+// the batch. Each is marked as failed, so that Many.Wait retries those that are safe to retry.
 func (s *Set) FailedHolds(group int, requests []*propose.Request, err error) *Many {
 	m := &Many{set: s, group: group, batch: propose.NewBatch(requests)}
 	s.nodes[0].Group(group).FailHolds(m.batch, err)
@@ -108,6 +109,8 @@ func (m *Many) Err(r *propose.Request) error {
 	if ended := m.set.owner.Err(); ended != nil && mayRetry(err, retryable) {
 		return NotApplied(ended)
 	}
+
+	// Callers need not know about routing, so the error that a node is not the leader is reported as a missing quorum.
 	return asNoQuorum(err)
 }
 

@@ -18,8 +18,8 @@ import (
 // This file opens the replicas of a process: one in memory, one or several in a data directory, or one that is a member
 // of a cluster.
 //
-// A node has one replica of every Raft group. The identity of a data directory is a file that names its nodes and its fixed
-// settings.
+// A node has one replica of every Raft group, which is a set of events with one log. The identity of a data directory is a file that
+// names its nodes and its fixed settings.
 
 // NodeConfig says which replicas to open. The fields are those of engine.Config, unless they say otherwise.
 type NodeConfig struct {
@@ -43,6 +43,7 @@ func OpenNodes(ctx context.Context, cfg NodeConfig, set *Set) (*disk.DirLock, er
 	cfg.Node.Causes = new(command.VectorClock) // the last known entry of each group, shared by all replicas of this process
 	o := opener{NodeConfig: cfg, set: set}
 	err := o.open(ctx)
+	// The Explain functions add an explanation to a permission error or a full disk, and return other errors unchanged.
 	return o.lock, disk.ExplainDeniedFolder(cfg.Node.Dir, disk.ExplainFull(cfg.Node.Dir, err))
 }
 
@@ -62,6 +63,8 @@ func (o *opener) open(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
+	// Warn if this process runs as root in another user's directory, since that user could not use the files that root writes.
 	if why := disk.Misplaced(o.Node.Dir); why != "" {
 		o.Node.Logger.Warn("usher: " + why)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/peertls"
 )
 
-// This file starts a node of a cluster. It reads the identity of the data directory, opens the port for other nodes, waits until
-// the node has joined or bootstrapped a cluster, and only then opens the logs.
+// This file starts a node of a cluster. It reads the identity of the data directory (the file that names the node and its cluster), opens
+// the port for other nodes, waits until the node has joined or bootstrapped a cluster, and only then opens the logs.
 
 // Cluster holds the fields of engine.Cluster, and the engine's callbacks.
 type Cluster struct {
@@ -27,7 +27,7 @@ type Cluster struct {
 
 	Join            []string // the addresses of other nodes
 	BootstrapExpect int      // how many nodes bootstrap a new cluster together
-	Voters          int      // how many replicas of each group vote
+	Voters          int      // how many replicas vote in each group, a set of events with one Raft log
 	ReadReplica     bool     // the node never votes
 	Insecure        bool     // nodes talk in plaintext, which is allowed only on loopback
 	ReplaceLost     bool     // a node that has lost its data may join again under a new name
@@ -51,7 +51,8 @@ func (o *opener) openMember(ctx context.Context) error {
 		return err
 	}
 
-	// Join or bootstrap a cluster, and create the groups' directories if this is the first start.
+	// Join or bootstrap a cluster, and then let markUsed create the groups' directories if this is the first start. A later start can
+	// thus tell that a missing directory was lost.
 	port, err := o.openPort(c, id)
 	if err != nil {
 		return err
@@ -88,7 +89,7 @@ func (o *opener) openPort(c *Cluster, id *Identity) (*bootstrap.Port, error) {
 		}
 	}
 
-	// Load the certificates. Plaintext is allowed only on loopback.
+	// Load the certificates. BindTo checks that the node's own certificate names this node. Plaintext is allowed only on loopback.
 	var security *peertls.Security
 	if !c.Insecure {
 		security, err = peertls.Load(c.TLS, o.Node.Logger)

@@ -17,9 +17,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file sends one command to the leader of a group, and retries it through elections. Every error carries an outcome, which
-// says whether the command was applied, was not, or may have been. A rejection by the state machine, such as a taken seat, is a
-// result and not an error.
+// This file sends one command to the leader of a group (a set of events with one Raft log), and retries it through elections. Every error
+// carries an outcome, which says whether the command was applied, was not, or may have been. A rejection by the state machine, such as a
+// taken seat, is a result and not an error.
 
 // Propose runs a command in a group and returns the state machine's result. The caller must not use
 // the request afterwards. Propose waits out elections. It retries a command whose outcome is
@@ -67,6 +67,7 @@ func (s *Set) ProposeFull(ctx context.Context, group int, r *propose.Request, re
 // caller must free. That may be another request than r.
 func (s *Set) Decide(ctx context.Context, group int, r *propose.Request, retryable bool) (*propose.Request, error) {
 	r.APIKey = s.APIKey(ctx)
+	// Measure the time that the call spends waiting for the log.
 	ctx, wait := s.BeginWait(ctx, timing.Log, group)
 	err := s.proposeOnce(ctx, group, r)
 	if err != nil {
@@ -100,8 +101,8 @@ func (s *Set) retryWith(ctx context.Context, r *propose.Request, retryable bool,
 		err = attempt(r)
 	}
 
-	// An earlier attempt to extend a hold may have reached the hold's limit, so that the last attempt was rejected. Repeated turns
-	// that rejection into a success.
+	// An earlier attempt to extend a hold may have reached the hold's limit, so that the last attempt was rejected. The hold was extended
+	// nonetheless, so Repeated turns that rejection into a success.
 	if extend, ok := r.Cmd.(*shard.Extend); ok && maybeApplied {
 		extend.Repeated(&r.Result.Result)
 	}
@@ -134,7 +135,9 @@ func (s *Set) proposeOnce(ctx context.Context, group int, r *propose.Request) (e
 	return err
 }
 
-// mayRetry reports whether a command that failed with err may be proposed again.
+// mayRetry reports whether a command that failed with err may be proposed again. A missing leader or quorum is temporary, so the command
+// is retried if it was certainly not applied, or if retryable says that applying it twice is safe. A command that the log has deferred
+// with errOffering had no effect, and is always retried.
 func mayRetry(err error, retryable bool) bool {
 	if errors.Is(err, outcome.ErrNotLeader) || errors.Is(err, outcome.ErrNoQuorum) {
 		return retryable || outcome.Of(err) == outcome.NotApplied

@@ -54,6 +54,9 @@ func (s *Set) AwaitVersion(ctx context.Context, want uint32, feature string) err
 		if err != nil || version >= want {
 			return err
 		}
+
+		// Pause lets other calls run while this one waits. backOff then sleeps for a moment, and returns false if ctx or the engine has
+		// ended.
 		Pause(ctx)
 		if time.Now().After(end) || !s.backOff(ctx) {
 			return &versionError{feature, want, version}
@@ -101,11 +104,11 @@ func (s *Set) KnowFormerKeys(ctx context.Context) (bool, error) {
 	return err == nil && version >= raftfsm.KeysVersion, err
 }
 
-// Upgrade switches a group of events to the newest rules that all nodes support. Each group records in its own log which version's
-// rules it applies, so that all replicas switch at the same entry.
+// Upgrade switches a group (a set of events with one Raft log) to the newest rules that all nodes support. Each group records in its own
+// log which version's rules it applies, so that all replicas switch at the same entry.
 //
-// During a rolling upgrade, the newest common rules are the old release's. A group can lack even these, if it had no events until
-// then. Versions before raftfsm.Version16 are not recorded.
+// Upgrade has work to do even in the middle of a rolling upgrade: a group without events is not upgraded, so it may still lack the rules
+// of the old release. Versions before raftfsm.Version16 are not recorded, so Upgrade does nothing for them.
 func (s *Set) Upgrade(ctx context.Context, group int) error {
 	var current uint32
 	if err := s.Reader(group).View(func(st *shard.State) { current = st.Version() }); err != nil || current >= raftfsm.ClusterVersion {
@@ -117,7 +120,8 @@ func (s *Set) Upgrade(ctx context.Context, group int) error {
 		return err
 	}
 
-	// Give the group's feed of bookings a secret first, so that every upgraded group has one.
+	// The command KeyFeed gives the group's feed, its list of changed bookings, a random secret. It is committed first, so that every
+	// upgraded group has such a secret.
 	var key shard.KeyFeed
 	rand.Read(key.Secret[:])
 	if _, err := s.Commit(ctx, group, &key); err != nil {

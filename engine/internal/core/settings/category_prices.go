@@ -25,7 +25,8 @@ type numberedSeat struct {
 	number uint32 // in the log
 }
 
-// CategoryPrices scans the chart x, which is indexed by the log's seat numbers, and returns the prices of its categories.
+// CategoryPrices scans the chart x and returns the prices of its categories. The log knows a seat by a number, which may differ from the
+// seat's position in the displayed chart after the event has moved to another chart.
 func (s *Settings) CategoryPrices(x *chart.Index) *CategoryPrices {
 	c := &CategoryPrices{settings: s, list: s.Pricing().List(), ownPrice: map[string][]numberedSeat{}, plain: map[string]bool{}}
 	shown := x.Shown() // the current chart, indexed by position; x.Number converts a position to the seat's number
@@ -54,7 +55,7 @@ func (c *CategoryPrices) Has(category string) bool {
 type FreePlaces struct {
 	Channel string
 	Count   uint32
-	Seats   seating.SeatSet // of all categories; it may be nil if no seat has a price of its own
+	Seats   seating.SeatSet // the free seats of all categories, by number; may be nil if no seat has a price of its own
 }
 
 // PriceRange holds the lowest and the highest price of some places, each with all fees of an order of only that place.
@@ -66,9 +67,9 @@ type PriceRange struct {
 // Range returns the prices of a ticket type in a category that has seats or places, for the line of a channel. An empty channel
 // means the general line.
 //
-// free lists the free places that the line's buyers can get. Low is the price of the cheapest free place, or of the cheapest place
-// if none is free. High is always the price of the most expensive place, free or not, because the log compares a request's maximum
-// price with it.
+// free lists the free places that the line's buyers can get. Low is the price of the cheapest free place, or of the cheapest place if
+// none is free. High is always the price of the most expensive place, free or not, because a waiting buyer can request seats up to a
+// maximum price, and the log compares that maximum with High.
 func (c *CategoryPrices) Range(category, channel, ticketType string, free ...FreePlaces) PriceRange {
 	r := PriceRange{Low: math.MaxInt64}
 	lowestFree := int64(math.MaxInt64)

@@ -11,8 +11,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file decides which prices and ticket types a caller sees. A channel is a group of buyers with seats, and perhaps prices, of
-// its own. A ticket type may be reserved for staff and for some channels, and is hidden from all other buyers.
+// This file decides which prices and ticket types a caller sees. A channel is a set of seats, perhaps with prices of their own, for the
+// buyers who know its key. Such a buyer belongs to the channel. A ticket type may be reserved for staff and for some channels, and is
+// hidden from all other buyers.
 
 // hides returns a predicate for the ticket types that are hidden from a buyer who belongs to these channels. A type is hidden if it
 // is reserved, and not for any of the channels.
@@ -40,6 +41,7 @@ func (s *Settings) TypesFor(channels []string) *pricing.Settings {
 func (s *Settings) HasPrivatePrices() bool { return len(s.ReservedTypes)+len(s.ChannelPrices) > 0 }
 
 // StaffPrices returns a copy of the price settings without the vouchers. The caller may change its maps, but not what is in them.
+// PriceSettings is embedded in Settings, and holds the fields TicketTypes, ReservedTypes, ChannelPrices and SeatPrices, among others.
 func (s *Settings) StaffPrices() eventspec.PriceSettings {
 	p := s.PriceSettings
 	p.Vouchers = nil

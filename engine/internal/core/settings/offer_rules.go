@@ -13,13 +13,10 @@ import (
 // This file condenses an event's settings for the log's offers. A buyer in a waiting room can request seats, and the log then holds
 // seats for the request by itself, as an offer. The log cannot read the settings, so it gets the limits, names and highest prices
 // that it needs as inventory.OfferRules.
-//
-// A channel is a group of buyers with seats, and perhaps prices and ticket types, of its own. The empty channel is the general
-// sale, and the empty ticket type is the base type, the standard ticket. A ticket rule may demand company: a child's ticket, say,
-// may need an adult's ticket in the same order.
 
 // OfferRules returns what the log needs to serve requests. x is the event's chart.
 func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
+	// An unpublished event is hidden from buyers. PairCompanions sells a companion seat only together with an accessible seat.
 	rules := &inventory.OfferRules{HoldSeconds: uint32(s.HoldSeconds), Hidden: s.Unpublished, Paired: s.PairCompanions}
 	if s.Limits != nil {
 		rules.Min, rules.Max = uint32(s.Limits.MinPerClaim), uint32(s.Limits.MaxPerClaim)
@@ -36,7 +33,9 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 		}
 	}
 
-	// List the ticket types that some buyer may have, with the rules on which types need the company of others.
+	// List the ticket types that some buyer may have. A type can be reserved for the buyers of certain channels, which are sets of seats
+	// for those who know a key, and hides tells whether a type is hidden from all the given channels. The empty type is the base type,
+	// the standard ticket.
 	channels := s.channelsWithOwnOffers()
 	rules.Types = input.SortedKeys(without(s.TicketTypes, s.hides(channels)))
 	rules.Types = rules.Types[:min(len(rules.Types), inventory.MaxOfferTypes)]
@@ -45,8 +44,8 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 		rules.Company = append(rules.Company, s.companyOf(rules.Types[i], types))
 	}
 
-	// Add a list for the general sale and for each channel. A list has a bit for each ticket type that is hidden from its buyers.
-	// The number of prices is limited, so the last lists may get none.
+	// Add a list for the general sale, whose channel is the empty string, and for each channel. A list has a bit for each ticket type
+	// that is hidden from its buyers. The number of prices is limited, so the last lists may get none.
 	pricesLeft := inventory.MaxOfferPrices
 	for _, channel := range append([]string{""}, channels...) {
 		list := inventory.OfferList{Channel: inventory.NameHash(channel)}
@@ -64,7 +63,8 @@ func (s *Settings) OfferRules(x *chart.Index) *inventory.OfferRules {
 	return rules
 }
 
-// companyOf converts the ticket rule of the type name. The result has one bit for each of types whose tickets count as its company.
+// companyOf converts the ticket rule of the type name. Such a rule demands company: a child's ticket, say, may need an adult's ticket in
+// the same order. The result has one bit for each of types whose tickets count as its company.
 func (s *Settings) companyOf(name string, types []string) inventory.TypeCompany {
 	rule, ruled := s.TicketRules[name]
 	c := inventory.TypeCompany{Ruled: ruled, PerNeeded: uint32(min(rule.PerNeeded, waitroom.MaxQuantity))}
@@ -94,8 +94,9 @@ func (c *CategoryPrices) highest(categories []chart.Category, channel string, ty
 	return prices
 }
 
-// channelsWithOwnOffers returns the channels that have prices or ticket types of their own, those with a presale first.
-// The number of the other channels is capped, so that the total stays within inventory.MaxChannels.
+// channelsWithOwnOffers returns the channels that have prices or ticket types of their own, those with a presale first. A presale lets a
+// channel's buyers buy before the general sale. There are at most inventory.MaxPresales of those, so the number of the other channels is
+// capped to keep the total within inventory.MaxChannels.
 func (s *Settings) channelsWithOwnOffers() []string {
 	var presales, others []string
 	all := input.SortedKeys(s.ChannelPrices)

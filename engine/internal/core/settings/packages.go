@@ -45,7 +45,8 @@ func (s *Settings) packagePrices() map[string]pricing.Package {
 	return all
 }
 
-// HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package.
+// HasBegun reports whether it is too late at now, in unix ms, to sell the event as part of a package. That is the case from missedAt on,
+// which is the show time or, without one, the end of the event's day, unless the sale expects late arrivals.
 func (s *Settings) HasBegun(now int64) bool { return now >= s.missedAt().UnixMilli() }
 
 // CheckPackage makes the checks of a package that do not depend on the settings of its nights. categories lists the categories of
@@ -56,7 +57,8 @@ func CheckPackage(p *eventspec.Package, categories []string) error {
 		return input.Invalid(bad.Field, "%s", bad.What)
 	}
 
-	// A price is divided into a share for each night, and cards are charged only in multiples of the currency's step.
+	// A price is divided into a share for each night, and cards are charged only in multiples of the currency's step, such as 10 minor
+	// units in a currency with three decimals. ForPlaces yields every price with the path of its field.
 	for m, field := range prices.ForPlaces() {
 		if step := payment.Step(m.Currency); m.Amount%step != 0 {
 			return input.Invalid(field+".amount", "%d is not a multiple of %d, so its shares could not be refunded to a card", m.Amount, step)

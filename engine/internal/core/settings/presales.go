@@ -12,8 +12,8 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file validates and reads presales. A presale lets the buyers of a channel, who know its key or belong to it, buy before the
-// general sale begins. It opens the channel's own seats or, with AllSeats, those of the general sale too.
+// This file validates and reads presales. A channel is a set of seats for certain buyers, such as those who know its key. A presale lets
+// these buyers buy before the general sale begins. It opens the channel's own seats or, with AllSeats, those of the general sale too.
 
 // fillPresales checks the presales of channels, and stores them. A channel that gives no presale keeps the one that it has in old,
 // which is nil for a new event.
@@ -42,7 +42,8 @@ func (s *Settings) fillPresales(channels map[string]eventspec.Channel, old *Sett
 	return nil
 }
 
-// normalizePresale checks a presale's times, and gives them their stored form.
+// normalizePresale checks a presale's times, and converts them from what staff have typed to RFC 3339, the stored form. storedTime
+// converts that form to Unix milliseconds.
 func (s *Settings) normalizePresale(p *eventspec.Presale) error {
 	typed := *p
 	err := cmp.Or(input.Required("from", p.From != ""), s.normalizeTime(&p.From, "from", startOfPeriod), s.normalizeTime(&p.Until, "until", endOfPeriod))
@@ -71,7 +72,8 @@ func (s *Settings) FirstPresale() int64 {
 	return 0
 }
 
-// NextPresale returns which of these channels has the earliest presale that has not ended at now, or "" if none has.
+// NextPresale returns which of these channels has the earliest presale that has not ended at now, or "" if none has. A presale counts
+// only if both now and its beginning are before Onsale, the start of the general sale.
 func (s *Settings) NextPresale(channels []string, now int64) string {
 	for _, p := range s.StoredPresales() {
 		beforeGeneralSale := max(now, p.From) < s.Onsale()

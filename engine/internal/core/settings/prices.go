@@ -26,7 +26,8 @@ func (s *Settings) Pricing() *pricing.Settings {
 	}
 }
 
-// SamePrices reports whether the same seats cost the same with both settings, without a voucher.
+// SamePrices reports whether the same seats cost the same with both settings, without a voucher. Rounded must be equal too, since it says
+// whether fees and discounts are rounded to an amount that a card can be charged.
 func (s *Settings) SamePrices(t *Settings) bool {
 	if s.onlyByCategory() && t.onlyByCategory() {
 		return maps.Equal(s.Prices, t.Prices) && s.Rounded == t.Rounded
@@ -42,7 +43,8 @@ func (s *Settings) SamePrices(t *Settings) bool {
 	return sameCurrency && sameJSON(a, b)
 }
 
-// onlyByCategory reports whether only Prices decide what places cost.
+// onlyByCategory reports whether only Prices, the price of each category, decide what places cost. PriceSettings is embedded in Settings,
+// and holds most of the other settings that affect a price.
 func (s *Settings) onlyByCategory() bool {
 	p := &s.PriceSettings
 	otherPrices := len(p.TicketTypes) + len(p.ChannelPrices) + len(p.SeatPrices) + len(s.Packages)

@@ -70,7 +70,8 @@ func (w *room) checkScope(series string) error {
 	return input.OneOf("scope", w.Scope, eventspec.ScopeEvent, eventspec.ScopeSeries)
 }
 
-// IsBallot reports whether the event's admissions last so long that buyers can be told of them by mail.
+// IsBallot reports whether the waiting room works as a ballot: an admitted buyer has so long to begin shopping that buyers need not watch
+// the line, and can be told of their admission by mail.
 func (s *Settings) IsBallot() bool {
 	return s.WaitingRoom != nil && s.WaitingRoom.FirstUseSeconds > maxLiveFirstUse
 }
@@ -97,7 +98,8 @@ func (w *room) checkTiers() error {
 	return nil
 }
 
-// parseRatio parses a tier's ratio. "3:1" means three general admissions for each admission from the tier's own lane.
+// parseRatio parses a tier's ratio. "3:1" means three general admissions for each admission from the tier's lane, the separate queue in
+// which its buyers wait.
 func parseRatio(s string) (general, lane uint16, ok bool) {
 	generalText, laneText, hasColon := strings.Cut(s, ":")
 	var terms [2]uint16

@@ -12,10 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file validates the rules of an event's sale, and converts them to the forms in which the log enforces them. They are its
-// mode (how a claim gets its seats), its policy on orphans (single free seats between taken ones), its limits on holders and holds,
-// and its rules for guests, who are buyers without an account.
+// This file validates the rules of an event's sale, and converts them to the forms in which the log enforces them.
 
+// modes lists the ways in which a claim can get its seats. An event's mode is its setting Strategy.
 var modes = [...]eventspec.Mode{eventspec.ModeDirect, eventspec.ModeSkipLocked, eventspec.ModeOptimistic, eventspec.ModeLease, eventspec.ModeQueue, eventspec.ModeAuto}
 
 // ModeNumber returns the mode's index in modes, or -1 if it is unknown.
@@ -33,7 +32,7 @@ func ModeNames() []string {
 // CheckMode rejects an unknown mode.
 func CheckMode(field string, m eventspec.Mode) error { return input.OneOf(field, m, modes[:]...) }
 
-// OrphanPolicies maps each policy to its form in the log.
+// OrphanPolicies maps each policy on orphans, which are single free seats between taken ones, to its form in the log.
 var OrphanPolicies = map[eventspec.Orphans]seating.Orphans{
 	"": seating.OrphansAllow, eventspec.OrphansAllow: seating.OrphansAllow, eventspec.OrphansAvoid: seating.OrphansAvoid, eventspec.OrphansForbid: seating.OrphansForbid,
 }
@@ -46,7 +45,8 @@ func CheckOrphans(o eventspec.Orphans) error {
 // maxPerHolder is the highest Limits.PerHolder.
 const maxPerHolder = 1000
 
-// Rules returns the event's rules in the log's form.
+// Rules returns the event's rules in the log's form. Gated means that a claim needs an admission from the waiting room. PerHolder limits
+// the places of one holder, the owner of holds and bookings.
 func (s *Settings) Rules() inventory.Rules {
 	r := inventory.Rules{Orphans: OrphanPolicies[s.Orphans], Gated: s.WaitingRoom != nil || s.Strategy == eventspec.ModeQueue}
 	if s.Limits != nil && s.Limits.PerHolder > 0 {
@@ -65,8 +65,8 @@ func (s *Settings) HoldLife() inventory.Life {
 	return inventory.LifeOf(uint32(s.Limits.MaxHoldSeconds))
 }
 
-// HoldLimits returns the event's limits on holds in the log's form. By default a buyer may hold inventory.DefaultBuyerSeats at
-// once. If the event's limits per claim, or its waiting room's limit per holder, are higher, BuyerSeats is raised to match.
+// HoldLimits returns the event's limits on holds in the log's form. By default a buyer may hold inventory.DefaultBuyerSeats at once. If
+// the event's limits per claim, or its waiting room's limit per holder (tourLimit), are higher, BuyerSeats is raised to match.
 func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	if n := s.tourLimit(); n > inventory.DefaultBuyerSeats {
 		l.BuyerSeats = uint32(n)
@@ -81,9 +81,9 @@ func (s *Settings) HoldLimits() (l inventory.HoldLimits) {
 	return l
 }
 
-// LimitsToStore returns the limits that are written to the log when the settings change. They are HoldLimits together with the
-// limits of ticket types and the presales, which are too costly to compute for each claim. The result leaves out the OfferRules,
-// which depend on the chart.
+// LimitsToStore returns the limits that are written to the log when the settings change. They are HoldLimits together with the limits of
+// ticket types and the presales, which are too costly to compute for each claim. The result leaves out the OfferRules, by which the log
+// holds seats for waiting buyers, because those depend on the chart.
 func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	l := s.HoldLimits()
 	if types := s.TypeLimits(); len(types) > 0 {
@@ -95,8 +95,8 @@ func (s *Settings) LimitsToStore() inventory.HoldLimits {
 	return l
 }
 
-// GuestRules returns the rules for guests in the log's form. They say what percentage of the event the guests of one IP network may
-// take, and which guests may not buy, so that the log holds no seats for them.
+// GuestRules returns the rules for guests, who are buyers without an account, in the log's form. They say what percentage of the event
+// the guests of one IP network may take, and which guests may not buy, so that the log holds no seats for them.
 func (s *Settings) GuestRules() network.Rules {
 	rules := network.Rules{NoAnonymous: s.ConfirmEmail, NoGuests: !s.GuestCheckout}
 	if s.Limits != nil {
@@ -105,10 +105,12 @@ func (s *Settings) GuestRules() network.Rules {
 	return rules
 }
 
-// IsUnprotected reports whether a script can become any number of buyers at no cost.
+// IsUnprotected reports whether a script can become any number of buyers at no cost. That is the case if guests may buy without
+// confirming an email address.
 func (s *Settings) IsUnprotected() bool { return s.GuestCheckout && !s.ConfirmEmail }
 
-// GuestWarnings warns of a sale that IsUnprotected.
+// GuestWarnings warns of a sale for which IsUnprotected is true. A standalone event is only a waiting room without seats, and gets no
+// warning.
 func (s *Settings) GuestWarnings() []chart.Problem {
 	if !s.IsUnprotected() || s.IsStandalone() {
 		return nil

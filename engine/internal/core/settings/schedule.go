@@ -55,8 +55,9 @@ func (s *Settings) starts() ([]time.Time, error) {
 }
 
 // setStart sets StartsAt. old holds the event's settings before a change, and is nil for a new event. An unchanged time zone is not
-// checked again, because earlier releases accepted more zones. An unchanged start is not computed again, because they took either
-// occurrence of a show time that daylight saving repeats.
+// checked again, because earlier releases accepted more zones. If the date and the show time are unchanged too, the old start is kept.
+// When daylight saving repeats a show time, earlier releases may have chosen its second occurrence, and computing the start again would
+// move the event.
 func (s *Settings) setStart(old *Settings) error {
 	if old == nil || old.Timezone != s.Timezone {
 		if err := localtime.CheckZone(s.Timezone); err != nil {
@@ -73,8 +74,8 @@ func (s *Settings) setStart(old *Settings) error {
 	return err
 }
 
-// correctStart moves the start of an event without a show time to its own day. Earlier releases stored an hour of the day before
-// where clocks skip midnight.
+// correctStart moves the start of an event without a show time to its own day. Such an event starts at midnight. On a day whose midnight
+// is skipped by daylight saving, earlier releases stored 23:00 of the day before instead.
 func (s *Settings) correctStart() {
 	if s.ShowTime != "" || s.Local(s.StartsAt).Hour() != 23 {
 		return
@@ -145,8 +146,9 @@ func (s *Settings) missedAt() time.Time {
 	return missed
 }
 
-// Outlasts returns a function that reports whether a hold keeps its seats from others until it is too late to sell them. Times are
-// in unix ms. Only long holds count, because it is normal that buyers are still paying when a show begins.
+// Outlasts returns a function that reports whether a hold keeps its seats from others until it is too late to sell them. Times are in
+// unix ms. Only long holds count, such as those that staff make for an invoice, because it is normal that buyers are still paying when a
+// show begins.
 func (s *Settings) Outlasts(now int64) func(expires int64) bool {
 	missed := s.missedAt().UnixMilli()
 	return func(expires int64) bool { return expires > missed && inventory.IsLong(expires-now) }

@@ -85,7 +85,9 @@ func (s Schedule) showTimeWarning() string {
 	return fmt.Sprintf("%s occurs twice in %s because clocks go back: the event starts the first time, %s", s.ShowTime, s.Timezone, localtime.Format(found[0]))
 }
 
-// onsaleWarning warns of a sale that begins too late, or whose future start has stayed while the event has moved.
+// onsaleWarning warns in two cases. If the sale begins only when seats are of no use any more, it begins too late. If the sale begins in
+// time, but the event has moved while the start of its sale is unchanged and still to come, the organizer may have forgotten to move that
+// start too.
 func (s Schedule) onsaleWarning(old Schedule, now time.Time) string {
 	if s.OnsaleAt == nil || s.OnsaleAt.Before(s.missedAt()) {
 		if old.Settings != nil && s.Onsale() == old.Onsale() && s.Onsale() > now.UnixMilli() {

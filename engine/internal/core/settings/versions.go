@@ -14,6 +14,8 @@ import (
 // NeedsBoxOffice names a setting that nodes before raftfsm.BoxOfficeVersion would ignore. It returns "" if there is none.
 func (s *Settings) NeedsBoxOffice() string {
 	switch {
+	// Older nodes know only one price for each category. FirstChannels are the channels (reserved sets of seats) that an event is created
+	// with.
 	case !s.onlyByCategory():
 		return "ticket types, fees and vouchers"
 	case s.FirstChannels != nil:
@@ -51,10 +53,11 @@ func (s *Settings) NeedsVersion16() string {
 	return ""
 }
 
-// NeedsVersion17 names a setting that nodes before cluster version 17 do not know, or returns "". It leaves out the settings for
-// guests.
+// NeedsVersion17 names a setting that nodes before cluster version 17 do not know, or returns "". It does not check the settings for
+// guests, the buyers without an account.
 func (s *Settings) NeedsVersion17() string {
 	for name, t := range s.TicketTypeInfo {
+		// Older nodes know only the display name of a ticket type, and none for the base type, whose name is empty.
 		if t != (eventspec.TicketTypeInfo{DisplayName: t.DisplayName}) {
 			return "ticket types with taxes, dates, a cap or preselect"
 		} else if name == "" { // an older node would reject every later change of the event

@@ -77,7 +77,8 @@ func (s *Settings) VoucherEnd(end int64) string {
 	return s.Local(time.UnixMilli(end)).Format(time.RFC3339Nano)
 }
 
-// VoucherLimits returns the limits of a stored voucher in the form of the log, without their Series.
+// VoucherLimits returns the limits of a stored voucher in the form of the log. It does not set the field Series, which is for a voucher
+// whose limits count over all events of a series.
 func VoucherLimits(v *pricing.Voucher) boxoffice.VoucherLimits {
 	return boxoffice.VoucherLimits{Until: storedTime(v.ValidUntil), Tickets: uint32(v.Tickets), PerUse: uint32(v.TicketsPerUse)}
 }

@@ -31,7 +31,7 @@ type Key struct {
 	MayRetryAnonymous bool
 	// Buyer is the holder whose share of the idempotency table the key uses; empty: the caller is not a buyer.
 	Buyer string
-	// From is the buyer's IP address. A guest's key also uses the share of its network.
+	// From is the buyer's IP address. Guests, the buyers without an account, also have one common share for each IP network.
 	From netip.Addr
 }
 
@@ -57,8 +57,8 @@ func (k *Key) Hash(ctx context.Context, event *catalog.Event) (hash [16]byte, fo
 	return input.HalfFingerprint(k.Caller, k.Operation, event.ID, k.Value), former, nil
 }
 
-// OfSubject returns the key's hash for a command of the cluster's directory. Such a command belongs to no event, so subject, the
-// thing that it is about, is the key's scope. An empty key has the zero hash.
+// OfSubject returns the key's hash for a command of the cluster's directory, the log that tracks charts, API keys and quotas. Such a
+// command belongs to no event, so subject, the thing that it is about, is the key's scope. An empty key has the zero hash.
 func (k Key) OfSubject(subject string) (hash [16]byte) {
 	if k.Value == "" {
 		return hash
@@ -87,8 +87,8 @@ func (k *Key) For(ctx context.Context, event *catalog.Event, fields ...string) (
 	return key, former, err
 }
 
-// Request returns a request with the key's hash. The caller must then add the fingerprint, with SetFields or SetNumberedFields. An
-// empty key gives the zero inventory.Key, and a request that is not prepaid.
+// Request returns a request with the key's hash. The caller must then add the fingerprint, with SetFields or SetNumberedFields. An empty
+// key gives the zero inventory.Key, and ignores prepaid, which otherwise says that the caller has already taken money for the request.
 func (k *Key) Request(ctx context.Context, event *catalog.Event, prepaid bool) (r Request, err error) {
 	r.Event = event
 	if k.Value != "" {

@@ -7,8 +7,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// A booking can cover several events, its nights, and then has one record in each. These records together are a bundle. This file
-// lets a reader see all the nights of a booking at one moment, if they are in one group.
+// A booking can cover several events, its nights, and then has one record in each. These records together are a bundle, and each record
+// is one of its parts. This file lets a reader see all the nights of a booking at one moment, if they are in one group, a set of events
+// with one Raft log.
 //
 // A View is an event together with its group's state, under the group's lock. An event counts as loaded if its state is in memory,
 // and the view has its current settings and chart. Events are identified by their numbers in the group, such as View.No.

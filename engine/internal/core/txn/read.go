@@ -24,8 +24,8 @@ func Read(ctx context.Context, event *catalog.Event, fn func(View) error) error 
 	return event.Replicas.RetryAfterCatchUp(ctx, event.Group, func() error { return Local(ctx, event, fn) })
 }
 
-// View is an event and the state of its group at one moment. It is valid only while the function that gets it runs. That
-// function holds the group's read lock, so it must be quick, and must not read again or propose.
+// View is an event and the state of its group (the events that share its Raft log) at one moment. It is valid only while the function
+// that gets it runs. That function holds the group's read lock, so it must be quick, and must not read again or propose.
 type View struct {
 	*catalog.Event                           // with the settings and the chart that the state has
 	Office         *boxoffice.Office         // the state of the event's group: its seats, orders and payments
@@ -36,7 +36,7 @@ type View struct {
 // Seats returns the seats, holds and checkouts of all events in the group.
 func (v View) Seats() *shard.State { return v.Office.Seats() }
 
-// Inventory returns the seats, holds and bookings of the event.
+// Inventory returns the seats, holds and bookings of the event. No comes from the embedded Event, and is the event's number in its group.
 func (v View) Inventory() *inventory.Event { return v.Office.Seats().Event(v.No) }
 
 // Head returns the settings and totals of the event, which stay in memory even if the event is evicted.
@@ -118,8 +118,8 @@ func (r Reader) View(ctx context.Context, event *catalog.Event, fn func(View) er
 	return Local(ctx, event, fn)
 }
 
-// ViewHead calls fn with a view that is as fresh as r demands, but does not load an evicted event. So fn may read only View.Head,
-// and what the box office knows without the archive.
+// ViewHead calls fn with a view that is as fresh as r demands, but does not load an evicted event. So fn may read only View.Head, and
+// those records of View.Office that stay in memory when an event is evicted to the archive on disk.
 func (r Reader) ViewHead(ctx context.Context, event *catalog.Event, fn func(View) error) error {
 	if r == AsIs {
 		return local(ctx, event, fn)

@@ -29,8 +29,8 @@ type Request struct {
 	unresolved bool // the request names a seat or category that the chart lacks now; see Key.SetNumberedFields
 }
 
-// Propose sends a command that carries the request's key through the log of the event's group, and returns its result. If
-// retryable is set, the command is proposed again when its outcome is unknown.
+// Propose sends a command that carries the request's key through the Raft log that holds the event, and returns its result. If retryable
+// is set, the command is proposed again when its outcome is unknown.
 func (r *Request) Propose(ctx context.Context, cmd command.Command, retryable bool) (shard.Result, error) {
 	proposal := propose.NewRequest()
 	proposal.Cmd = cmd
@@ -48,15 +48,17 @@ func (r *Request) Recall(result *shard.Result) (known bool) {
 	}
 	group := r.Event.Replicas.Reader(r.Event.Group)
 	_ = group.View(func(state *shard.State) { // a replica that has stopped fails the next step
+		// KnownKey picks the form of the key under which an earlier attempt is stored, which may be the former hash.
 		key := state.KnownKey(group.Now(), r.Event.No, r.Key, r.Former)
 		known = state.Recall(group.Now(), r.Event.No, &key, result)
 	})
 	return known
 }
 
-// AgreeOnResult ends a request whose attempt has failed with cause. If another attempt has succeeded, it returns that result. Otherwise it
-// returns the error for the caller. If cause was found without the log, it must have been found on a replica that had caught up
-// with the leader, as Confirm ensures.
+// AgreeOnResult ends a request whose attempt has failed with cause. If another attempt has a result, AgreeOnResult returns that result.
+// Otherwise it returns the error for the caller, and first stores the rejection of a prepaid request in the log. A node can reject a
+// request by itself, without the log. The caller must then have checked the request on a replica that had caught up with the leader, as
+// Confirm does.
 func (r *Request) AgreeOnResult(ctx context.Context, cause error) (result shard.Result, err error) {
 	// A failure such as a timeout says nothing about the request, which may be retried.
 	if !replicas.IsRejection(cause) {

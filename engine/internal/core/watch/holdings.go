@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/internal/core/catalog"
 )
 
-// This file finds out when the holds, the bookings or the waiting list entry of some holders of an event have changed.
+// This file finds out when the holds, the bookings or the waiting list entry of some holders of an event have changed. A holder is the
+// buyer who owns such records.
 //
 // The state has no index by holder, because claims would have to maintain it. So a [Tracker] reads the state from outside, and
 // each poll reads only:
@@ -18,10 +19,9 @@ import (
 //   - the holds that a waiting room has offered, until they are accepted;
 //   - the active holds of followed holders, and their entries if the waiting list has changed.
 //
-// A holder who has nothing costs nothing. No step holds the group's lock for more than records.ScanAtOnce records.
+// A holder who has nothing costs nothing. No step holds the lock on the state for more than records.ScanAtOnce records.
 //
-// A party is an entry of the waiting list. The feed lists a group's bookings in the order of their last change. A stamp is a hash
-// of a record's state, and an event's epoch changes when it is restored from a backup.
+// In this list, a party is an entry of the waiting list, and the feed is the list of bookings in the order of their last change.
 
 // MaxHoldings is how many holds and how many bookings of a holder are tracked: the newest ones.
 const MaxHoldings = 100
@@ -67,9 +67,9 @@ type Tracker struct {
 	epoch string   // the event's epoch, for which the fields below are valid; empty before the first poll
 	at    position // how far new records have been scanned
 	seq   uint64   // how far the feed has been read
-	list  uint64   // the waiting list's stamp when the entries were last compared
+	list  uint64   // a hash of the waiting list when the entries were last compared
 
-	pending []uint32 // ascending: the scanned holds that get their holder only when they are accepted
+	pending []uint32 // ascending: the holds that a waiting room has offered, which get their holder when accepted
 }
 
 // Follow makes the next poll report a holder, and later ones report changes. holder must be spelled as the state stores it.
@@ -110,7 +110,8 @@ func (t *Tracker) disown(f *follower, booking uint32) {
 	}
 }
 
-// reset forgets all that was read, since numbers may mean other records in another epoch.
+// reset forgets all that was read, but keeps following the same holders. A restore from a backup gives an event a new epoch, in which the
+// same numbers may mean other records.
 func (t *Tracker) reset(epoch string) {
 	holders := maps.Keys(t.followers)
 	*t = Tracker{
@@ -130,7 +131,8 @@ func (t *Tracker) Poll(ctx context.Context, event *catalog.Event) (changed []Hol
 		return nil, nil
 	}
 
-	// Mark the followers whose records may have changed.
+	// Mark the followers whose records may have changed as dirty. The steps are in holdings_scan.go. begin resets the tracker if the
+	// epoch is new, and the others make the reads that the top of this file lists.
 	steps := []func(context.Context, *catalog.Event) error{
 		t.begin, t.scanForNewcomers, t.scanNewRecords, t.findAccepted, t.readFeed, t.compareHolds, t.compareEntries,
 	}

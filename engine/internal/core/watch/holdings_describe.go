@@ -37,8 +37,8 @@ type part struct {
 func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *follower) (*Holdings, error) {
 	holdings := &Holdings{Holder: f.holder, Truncated: f.truncated}
 
-	// Read the follower's holds, bookings and entry in this event. Parts of multi-event records are only noted, since their ids
-	// belong to other events.
+	// Read the follower's holds, bookings and entry in this event. A record with a Bundle is one part of a multi-event record. Such parts
+	// are only noted, since their ids belong to other events.
 	var holdParts, bookingParts []part
 	var secret [32]byte
 	if err := txn.Local(ctx, event, func(v txn.View) error {
@@ -78,6 +78,8 @@ func (t *Tracker) describe(ctx context.Context, event *catalog.Event, f *followe
 		f.holdStamp = holdsStamp(v, f.holds)
 		f.partyStamp = partyStamp(v, f.holder)
 		if p, ok := v.Office.Party(v.No, v.Office.PartyOf(v.No, f.holder)); ok {
+			// A restore from a backup changes the ciphers that make public ids. FirstHold and Salt select the ciphers from the time when
+			// the party joined.
 			ciphers := v.Ciphers.At(p.FirstHold, p.Salt)
 			id := ciphers.ID(publicid.Party, v.Group, v.No, p.Number)
 			stamp := frame.Mix(f.partyStamp, uint64(p.Expires))

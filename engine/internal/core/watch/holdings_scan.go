@@ -12,10 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/inventory"
 )
 
-// This file has the steps of Tracker.Poll. They find the followers (followed holders) whose records have changed, and mark them
-// dirty. A party is an entry of the waiting list. A pending hold is one that a waiting room has offered, and that has no holder
-// until it is accepted. A stamp is a hash of a record's state. The feed lists a group's bookings in the order of their last
-// change. Records are known by their numbers, which rise from 1 in each event.
+// This file has the steps of Tracker.Poll. They find the followers (followed holders) whose records have changed, and mark them dirty, so
+// that Poll reads their records again. A record is a hold, a booking or a party, which is an entry of the waiting list. Records are known
+// by their numbers, which rise from 1 in each event.
 
 // comparedAtOnce is how many followers are compared under one lock. Each takes several cache misses.
 const comparedAtOnce = records.ScanAtOnce / 8
@@ -81,7 +80,8 @@ func (t *Tracker) scan(v txn.View, among map[string]*follower, at *position) boo
 	ev := v.Inventory()
 	budget := records.ScanAtOnce
 
-	// Scan the active holds. NextHeld returns 0 after the last one. A pending hold is kept for findAccepted.
+	// Scan the active holds. NextHeld returns 0 after the last one. A pending hold is one that a waiting room has offered. It has no
+	// holder until it is accepted, so it is kept for findAccepted.
 	for ; at.hold < ev.LastHold() && budget > 0; budget-- {
 		at.hold = ev.NextHeld(at.hold)
 		if at.hold == 0 {
@@ -173,7 +173,8 @@ func (f *follower) add(list []uint32, n uint32) (_ []uint32, dropped uint32) {
 	return slices.Delete(list, 0, 1), dropped
 }
 
-// readFeed marks the followers whose bookings the feed has listed as changed since the last poll.
+// readFeed marks the followers whose bookings the feed has listed as changed since the last poll. The feed lists the bookings of all
+// events in one Raft log in the order of their last change, and t.seq is how far it has been read.
 func (t *Tracker) readFeed(ctx context.Context, event *catalog.Event) error {
 	var onlyEvent shard.EventSet
 	var changes []inventory.FeedEntry
@@ -202,7 +203,8 @@ func (t *Tracker) readFeed(ctx context.Context, event *catalog.Event) error {
 	})
 }
 
-// compareHolds marks the followers whose active holds have changed.
+// compareHolds marks the followers whose active holds have changed. It compares their stamp, a hash of their state, with the stamp from
+// the last time that they were read.
 func (t *Tracker) compareHolds(ctx context.Context, event *catalog.Event) error {
 	return t.compare(ctx, event, t.holding, func(v txn.View, f *follower) bool { return holdsStamp(v, f.holds) != f.holdStamp })
 }
