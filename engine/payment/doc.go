@@ -4,10 +4,10 @@
 //
 // # What checkout does with a provider
 //
-// Checkout authorizes the payment for a hold, books the seats in the Raft log, and only then captures the payment. A
-// payment that is no longer needed is voided, or refunded if it was captured. The leader of the event's group makes
-// these calls. After a leader change, another process may retry a call, while the first one is still in flight or long
-// after it. A provider must then behave as follows:
+// Checkout authorizes the payment for a hold, books the seats in the Raft log, and only then captures the payment. A payment that is no
+// longer needed is voided, or refunded if it was captured. The node that leads the event's Raft log makes these calls. After a leader
+// change, another process may retry a call, while the first one is still in flight or long after it. A provider must then behave as
+// follows:
 //
 //	call       finds the payment by            when the call is retried
 //	Authorize  Charge.Key                      the same payment in its current state, whatever that is

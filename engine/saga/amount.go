@@ -30,7 +30,9 @@ func WrongAmount(c *shard.CheckoutInfo) *payment.AmountError {
 	return nil
 }
 
-// wrongPaid parses the paid amount from a checkout's reason. ok is false if the reason is about something else.
+// wrongPaid parses the paid amount from a checkout's reason. ok is false if the reason is about something else. The reason has one of two
+// forms: that of wrongAmountReason, which begins with wrongAmountPrefix, or that of the state machine, which gives the amounts in minor
+// units.
 func wrongPaid(c *shard.CheckoutInfo) (paid payment.Money, ok bool) {
 	text, ok := strings.CutPrefix(c.Reason, wrongAmountPrefix)
 	if !ok {
@@ -64,6 +66,9 @@ func Reason(c *shard.CheckoutInfo) string {
 	if e := WrongAmount(c); e != nil {
 		return wrongAmountReason(c, e.Paid)
 	}
+
+	// After a decline that has kept the hold, the stored reason begins with a prefix that marks this case, and that is not meant for
+	// people.
 	if KeptHold(c) {
 		return strings.TrimPrefix(c.Reason, keptDeclinePrefix)
 	}

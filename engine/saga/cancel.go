@@ -13,13 +13,14 @@ const (
 	// redirectWait is how long a buyer may still pay on another site, in milliseconds of log time after the hold's end. Voiding at
 	// once would fail payments whose seats are still free.
 	redirectWait = 15 * 60_000
-	// latePoll is longer than pollMax, because most of these buyers have left, and providers limit lookups.
+	// latePoll is the longest delay between lookups after the hold has expired. It is longer than the usual pollMax, because most of
+	// these buyers have left, and providers limit lookups.
 	latePoll = 30 * time.Second
 )
 
-// cancel voids a payment whose hold still stands. The log learns of it only after the provider has confirmed it, so the buyer never
-// has two payments that can succeed. Calls alternate between a void and a poll, so a void that had no effect is retried after the next
-// poll.
+// cancel voids a payment whose hold still stands. The log learns of the void only after the provider has confirmed it, so the buyer never
+// has two payments that can succeed. If the payment is still open afterwards, cancel runs again. It flips voidTried each time, and so
+// alternates between an immediate void and a delayed lookup (poll), instead of repeating the void without a pause.
 func (j *judge) cancel() Verdict {
 	j.mem.PaymentID = j.payment.ID
 	j.mem.Cancelled = true
@@ -33,7 +34,8 @@ func (j *judge) cancel() Verdict {
 	return Verdict{}
 }
 
-// awaitsRedirect reports whether a pending payment stays open although its hold has expired.
+// awaitsRedirect reports whether a pending payment stays open although its hold has expired. That is the case for up to redirectWait if
+// the buyer is paying on another site, and has not given the payment up.
 func (j *judge) awaitsRedirect() bool {
 	return j.payment.Redirect && !j.mem.Cancelled && j.now.Log < j.checkout.Until+redirectWait
 }

@@ -1,6 +1,6 @@
-// Package saga is plumbing, not for applications: it decides which call a checkout makes to its payment provider next, and
-// which part of the result goes into the log. It is pure: the checkout's record comes from the log, times are arguments, and
-// the package itself calls no provider. A driver just loops over
+// Package saga is plumbing, not for applications: it decides which call a checkout makes to its payment provider next, and which part of
+// the result goes into the log. It is pure: the checkout's record comes from the log, times are arguments, and the package itself calls
+// no provider. The driver, which is the caller's code that makes the calls for one checkout, just loops over
 //
 //	step := saga.Next(hold, &record, &memory, now)             // make the call step.Ask, or come back at memory.At
 //	v := saga.JudgeAnswer(&record, &memory, step, answer, now) // write v.Settle to the log if v.Settled

@@ -12,9 +12,9 @@ import (
 )
 
 // This file interprets a payment provider's response: what to write to the log, when to call again, and when to raise an alarm. The
-// meaning depends on the checkout's state. It is "paying" until the money is authorized, and "booked" until it is captured. It is
-// "lapsed" if the hold ended first. It is "unwinding" while an unwanted payment is voided or refunded, and "refunding" while money for
-// cancelled tickets is returned. docs/internals/architecture.md has a diagram.
+// meaning depends on the checkout's state. It is "paying" until the money is authorized, and "booked" until it is captured. Its state is
+// CheckoutLapsed if the hold ended first. It is "unwinding" while an unwanted payment is voided or refunded, and "refunding" while money
+// for cancelled tickets is returned. docs/internals/architecture.md has a diagram.
 //
 // An empty Verdict writes nothing, and leaves the next call to the flags in Memory. Chiefly, Doubt makes that call a Lookup, and
 // Refused holds a rejection that a Lookup must confirm.
@@ -64,12 +64,13 @@ func JudgeAnswer(c *shard.CheckoutInfo, m *Memory, s Step, a Answer, now Times) 
 		return j.afterCall(s.Ask)
 	}
 
-	// Handle an error. After an unknown error, the call may or may not have had its effect.
+	// Handle an error. After an unknown error, the call may or may not have had its effect, so Later schedules a lookup after a delay.
 	var notDone *payment.NotDoneError
 	var refundErr *payment.RefundFailedError
 	var busy *payment.BusyError
 	switch {
 	case errors.As(a.Err, &notDone):
+		// The call had no effect, so it is repeated after a delay, without a lookup.
 		m.putOff(now, notDone.After)
 		return Verdict{}
 	case errors.As(a.Err, &refundErr) && s.Ask == Refund:
@@ -115,7 +116,9 @@ type judge struct {
 	now      Times
 }
 
-// afterCall handles the successful result of any call but Lookup.
+// afterCall handles the successful result of any call but Lookup. If the buyer has given the payment up, a void that finds it declined
+// counts as successful. The result of an Authorize, or of any call while the checkout is paying, is judged like a lookup. Otherwise the
+// payment must have the status that the call should have caused.
 func (j *judge) afterCall(ask Ask) Verdict {
 	switch {
 	case ask == Void && j.mem.Cancelled && j.payment.Status == payment.Declined:
@@ -198,6 +201,7 @@ func (j *judge) whilePaying() Verdict {
 		}
 		return v
 	case payment.Pending:
+		// Void a payment that the buyer has given up, if it still waits for their action (Next). Otherwise keep polling.
 		if j.mem.Cancelled && len(j.payment.Next) > 0 {
 			return j.cancel()
 		}
@@ -215,9 +219,9 @@ func (j *judge) whilePaying() Verdict {
 	return v
 }
 
-// wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log learns of
-// it, so that the seats stay held. If that fails, fallback goes into the log, which then records the payment and releases the
-// hold.
+// wrongAmount handles a payment of the wrong amount. The first time, the payment is voided or refunded before the log learns of it, so
+// that the seats stay held. If that fails, fallback goes into the log, which then records the payment and releases the hold. Memory.Other
+// makes Next void or refund the payment, and OtherSeen records that this was tried. Words is the reason that the buyer is shown.
 func (j *judge) wrongAmount(fallback Verdict) Verdict {
 	if j.mem.OtherSeen {
 		return fallback
@@ -353,6 +357,7 @@ func (j *judge) partlyRefunded() Verdict {
 	switch {
 	case j.payment.Refunded+j.payment.Returning >= j.amountOwed():
 		return j.refundPending()
+	// A chargeback forbids refunds for now.
 	case j.checkout.Disputes.Withholds():
 		return j.whileDisputed()
 	case j.mem.Failed:
@@ -435,6 +440,7 @@ func (j *judge) unknownPayment(ask Ask) Verdict {
 		j.mem.Unknown = true
 		j.mem.Refused = ""
 		return Verdict{}
+	// A refund is due, and the provider may still accept it although the lookup has failed. Try it, unless a chargeback forbids refunds.
 	case j.checkout.State == shard.CheckoutRefunding && ask == Lookup, j.checkout.State == shard.CheckoutUnwinding && j.checkout.Taken && ask == Lookup:
 		if j.checkout.Disputes.Withholds() {
 			return j.whileDisputed()
@@ -453,7 +459,8 @@ func (j *judge) unknownPayment(ask Ask) Verdict {
 // lostPayment handles a payment that the provider does not know at all. A payment that was never made may
 // still appear, but after a day the checkout stops waiting for it.
 func (j *judge) lostPayment() Verdict {
-	// asked is the log time of the last call.
+	// asked is the log time of the last call. Once the wait is over, a booked checkout is reported as uncollected, and one that has taken
+	// no money as voided. In all other cases the lookups go on, with an alarm if the log has the payment's id.
 	overdue := j.mem.asked >= j.checkout.Until+giveUpAfter
 	switch {
 	case overdue && j.checkout.State == shard.CheckoutBooked:

@@ -29,7 +29,7 @@ const (
 
 // Times holds the two clocks of a driver, and a random number.
 type Times struct {
-	Log int64         // the group's log time, unix ms
+	Log int64         // the time of the event's Raft log, unix ms
 	Run time.Duration // the process's own clock, which never goes back
 	// Jitter in [0, 1) spreads out retries.
 	Jitter float64
@@ -117,11 +117,14 @@ func (m *Memory) follow(c *shard.CheckoutInfo) {
 		return
 	}
 
-	// Doubt carries over only into the first step, or if the payment's disputes have changed.
+	// A new step normally needs no lookup, since the record has just confirmed the last call. But a driver that has taken the checkout
+	// over keeps the Doubt that New gave it, and a change in the payment's disputes (chargebacks) sets Doubt. So do the states in the
+	// switch below.
 	first := m.step == recordStep{}
 	disputed := !first && m.step.disputes != here.disputes
 	*m = Memory{step: here, Doubt: first && m.Doubt || disputed, PaymentID: m.PaymentID, Cancelled: m.Cancelled}
 	switch {
+	// The hold has ended before the payment, or an unwanted payment was captured and must be refunded.
 	case c.State == shard.CheckoutLapsed, c.State == shard.CheckoutUnwinding && c.Taken:
 		m.Doubt = true // the payment's state must be known before it can be ended
 	case c.State == shard.CheckoutRefunding && !first:

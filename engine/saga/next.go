@@ -10,9 +10,9 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file chooses the next call to a payment provider, from a checkout's record in the log and its driver's Memory. The usual
-// sequence is Authorize and then Capture. A checkout that is "unwinding" must give its payment back: by Void, or by Refund if the
-// money was already taken. Whenever the outcome of a call is in doubt, a Lookup comes first.
+// This file chooses the next call to a payment provider, from a checkout's record in the log and the Memory of its driver, the code that
+// makes the calls. The usual sequence is Authorize and then Capture. A checkout that is "unwinding" must give its payment back: by Void,
+// or by Refund if the money was already taken. Whenever the outcome of a call is in doubt, a Lookup comes first.
 //
 // In the record, Until is the end of the hold, Taken says that the money was captured, and Disputes.Covered is what chargebacks have
 // paid in place of refunds. In Memory, Left is what the provider can still refund, in the currency LeftIn.
@@ -45,20 +45,22 @@ type Step struct {
 // Next returns the next call for a checkout; hold is the hold's public id. None means no call before m.At, or none at
 // all if the checkout is done.
 func Next(hold string, c *shard.CheckoutInfo, m *Memory, now Times) Step {
+	// Clear the memory if the record has moved on to another step. A checkout is busy while it still needs calls.
 	m.follow(c)
 	if !c.Busy() || now.Run < m.At {
 		return Step{}
 	}
 	if m.Spoken {
-		// The last verdict has not changed the record: the log was unreachable, or ignored it. Retrying immediately would not help.
+		// Spoken says that the last response was to be written to the log, and follow clears it when the record moves on. So the record
+		// has not changed: the log was unreachable, or ignored it. Retrying immediately would not help.
 		m.Spoken = false
 		m.Later(now)
 		return Step{}
 	}
 	ask := m.ask(c)
 	if ask == Authorize && now.Log >= c.Until {
-		// The hold has expired but has not been swept yet. Do not start a payment for it: after a day, nothing would be
-		// waiting for that payment.
+		// The hold has expired, but the log has not released it yet. Do not start a payment for it: a checkout waits for an unknown
+		// payment only until a day after the hold's end, so a payment that starts late might never be voided.
 		m.backOff(now)
 		return Step{}
 	}
@@ -95,6 +97,7 @@ func (m *Memory) ask(c *shard.CheckoutInfo) Ask {
 		return Refund
 	case m.Other != nil, m.voidNext:
 		return Void
+	// An uncaptured payment is voided without a lookup first, unless the provider has just refused that call.
 	case c.State == shard.CheckoutUnwinding && !c.Taken && m.Refused == "":
 		return Void // it is safe to retry, and its result gives the payment's state
 	case m.Doubt: // the outcome of the last call is unknown

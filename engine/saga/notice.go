@@ -5,13 +5,15 @@ import (
 	"github.com/usherhq/usher/shard"
 )
 
-// This file interprets a payment that was looked up because of a provider's webhook, or "notice". Any node can receive one, so it has
-// no driver's Memory of earlier calls. A Verdict says what to write to the log: its Settle reports the payment's state.
+// This file interprets a payment that was looked up because of a provider's webhook, or "notice". Any node can receive one, whereas only
+// one node drives the checkout, making its calls to the provider. So the Memory of those calls is not available here. A Verdict says what
+// to write to the log: its Settle reports the payment's state.
 
-// JudgePayment returns the verdict on a payment's current state, for a caller that is not driving the checkout. If
-// there is nothing to report, the verdict carries a no-op status, so that the log can still record the webhook that
-// delivered it. If even that could do harm, the verdict is empty.
+// JudgePayment returns the verdict on a payment's current state, for a caller that is not driving the checkout. The log records a webhook
+// together with a report. So if the payment changes nothing, the verdict carries a report that the log ignores in the checkout's state.
+// If there is no such harmless report, the verdict is empty.
 func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
+	// Judge the payment as the result of a lookup by a node that has just taken the checkout over.
 	m := New()
 	m.follow(c)
 	v := JudgeAnswer(c, &m, Step{Ask: Lookup}, Answer{Payment: p}, Times{})
@@ -19,7 +21,8 @@ func JudgePayment(c *shard.CheckoutInfo, p payment.Payment) Verdict {
 		return v
 	}
 
-	// The payment changes nothing. Find a report that the log will ignore.
+	// The payment changes nothing. Find a report that the log will ignore: either that of an authorized or captured payment, which
+	// moneyVerdict returns, or the report that a capture has failed.
 	j := judge{checkout: c, mem: &m, payment: p}
 	if verdict, paid := j.moneyVerdict(); paid {
 		return verdict

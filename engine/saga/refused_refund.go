@@ -9,9 +9,9 @@ import (
 // This file handles a refund that the provider refuses, for example because the payment is too old. That can last until staff pay
 // the buyer in another way, so such a refund must cost the provider's rate limits almost nothing.
 //
-// A judge interprets one response of the payment provider, and returns a Verdict: what to write to the log, and which alarm to raise.
-// It counts the refusals in the driver's Memory, which may be lost. A lasting refusal is therefore also reported to the log, which
-// sets RefundRefused in the checkout's record.
+// A judge interprets one response of the payment provider, and returns a Verdict: what to write to the log, and which alarm to raise. It
+// counts the refusals in the Memory of the node that makes the checkout's calls, which may be lost. A lasting refusal is therefore also
+// reported to the log, which sets RefundRefused in the checkout's record.
 
 const (
 	refundRefused = "the refund was refused" // the alarm
@@ -23,6 +23,7 @@ const (
 
 // refundAgain lets Next make the refund, after a delay if the provider has just refused it.
 func (j *judge) refundAgain() Verdict {
+	// Refused holds the provider's last rejection. tryAgain clears it, and then adds the delay and the alarm.
 	wasRefused := j.mem.Refused != ""
 	v := j.tryAgain(refundRefused)
 	if wasRefused {
@@ -42,8 +43,10 @@ func (j *judge) countRefusal(v Verdict) Verdict {
 	return v
 }
 
-// RefundReport returns the report that is due if the checkout's record is wrong about whether the provider refuses its refund. It
-// is apart from the Verdict because the checkout continues without it: a cluster below shard.RefusedRefundVersion cannot store it.
+// RefundReport returns the report that is due if the checkout's record is wrong about whether the provider refuses its refund. It is
+// apart from the Verdict because the checkout continues without it: a cluster below shard.RefusedRefundVersion cannot store it. If the
+// provider has accepted the refund, a report is due to clear a recorded refusal. If the refund has failed, or was refused lastingRefusals
+// times in a row, a report is due to record that. Nothing is due for a checkout that needs no refund.
 func RefundReport(c *shard.CheckoutInfo, m *Memory) (report shard.Settle, due bool) {
 	report = shard.Settle{Checkout: c.Number, Step: c.Returned} // the amount refunded before identifies the refund
 	switch {

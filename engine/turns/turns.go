@@ -194,7 +194,8 @@ func (t *Turns) dispatch() {
 	now := time.Now()
 	t.updateLimits(now)
 	for {
-		// Try to let one call go, by priority. After a long streak of buyers, a background call gets the first chance.
+		// Try to let one call go, by priority. After a long streak of buyers, a background call gets the first chance. wait becomes 0 if
+		// a call went, stays noCallWaits if these queues are empty, and is otherwise the time until a call can go.
 		order := [...]Priority{Paid, Buyer, Background}
 		wait := noCallWaits
 		if t.buyerStreak >= backgroundEvery-1 {

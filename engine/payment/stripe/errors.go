@@ -121,8 +121,9 @@ func replayed(r *stripego.APIResponse) bool {
 	return r != nil && r.Header.Get("Idempotent-Replayed") == "true"
 }
 
-// isStoredFailure reports whether err is a failure that Stripe stored under the idempotency key. The
-// same request may succeed under another key.
+// isStoredFailure reports whether err is a failure that Stripe stored under the idempotency key. The same request may succeed under
+// another key. That holds for a replayed server error, for a request on which Stripe did not start, and for a refusal because of the
+// intent's status, which may have changed since.
 func isStoredFailure(err error) bool {
 	var e *stripego.Error
 	return errors.As(err, &e) && replayed(e.LastResponse) &&
@@ -147,5 +148,7 @@ func laterIfTemporary(what string, n int, err error) error {
 	if !errors.As(err, &e) || !isTemporary(e) || serverError(e) {
 		return nil
 	}
+
+	// Keep only the text of the error. The error itself may wrap ErrRejected, which would make checkout give up.
 	return &payment.NotDoneError{After: temporaryBackoff[n-1], Err: errors.New(asError(what, err).Error())}
 }

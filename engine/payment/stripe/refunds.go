@@ -167,8 +167,8 @@ func setRefunded(current *payment.Payment, refunds []*stripego.Refund) {
 	}
 }
 
-// refundOfCall returns the refund that a call has made, or nil. It uses the metadata, because Stripe may
-// forget the call's idempotency key after a day.
+// refundOfCall returns the refund that a call has made, or nil. It uses the metadata, because Stripe may forget the call's idempotency
+// key after a day. An overtaken refund does not count, since it must be made again if the dispute is won.
 func refundOfCall(refunds []*stripego.Refund, call string) *stripego.Refund {
 	for _, r := range refunds {
 		if r.Metadata[metaCall] == call && !wasOvertaken(r) {
