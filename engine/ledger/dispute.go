@@ -29,8 +29,8 @@ type Dispute struct {
 type DisputeRequest struct {
 	BookingID, DisputeID string // DisputeID is 1–128 printable ASCII characters; use the provider's id
 	Status               payment.DisputeStatus
-	// PaymentID names the extra payment for a move to other seats. Empty means the payment that the dispute was recorded for
-	// before, or else the sale's payment.
+	// PaymentID says which of the booking's payments is disputed, since a move to other seats can add an extra payment. Empty means the
+	// payment that the dispute was recorded for before, or else the sale's payment.
 	PaymentID      string
 	Amount         *payment.Money // nil: as recorded before, or else the whole payment
 	Reason         string         // up to 255 bytes; empty: as recorded before
@@ -50,6 +50,7 @@ type DisputeQuery struct {
 type DisputePage struct {
 	Items []Dispute `json:"items"`
 	Next  string    `json:"next,omitempty"` // empty on the last page
-	// Incomplete means that items may be missing, because a group has halted: see engine.ErrHalted.
+	// Incomplete means that items may be missing, because a group (a set of events with one Raft log) has stopped on this node: see
+	// engine.ErrHalted.
 	Incomplete bool `json:"incomplete,omitempty"`
 }

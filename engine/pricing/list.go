@@ -116,8 +116,8 @@ func (s *List) TicketLines(charges []Line, price int64, ticketType string) []Lin
 	return s.feeCharges(append(charges, Line{price, taxes, notAFee}), price, false)
 }
 
-// BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum.
-// A package or a span has the fees on the total of its sale, whatever sum is.
+// BookingLines appends the fees per booking, for tickets whose discounted prices add up to sum. For a night of a package or a span, sum
+// is ignored, and the fees are computed on the total of all nights.
 func (s *List) BookingLines(charges []Line, sum int64) []Line {
 	if s.share != nil {
 		sum = s.share.total

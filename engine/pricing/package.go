@@ -62,14 +62,15 @@ type share struct {
 	off     int64 // this night's share of the discount
 }
 
-// discount returns what a voucher takes off a night whose places cost sum. Single tickets, whose share is nil, compute the discount
-// themselves, as does a night of a span with a percentage. Other nights use their precomputed share.
+// discount returns what a voucher takes off a night whose places cost sum. For a sale of one event, s is nil, and the voucher is applied
+// to sum. So is a percentage in a span. A fixed amount in a span, and any voucher in a package, counts once for all nights, so the night
+// gets s.off, its share that was computed in advance.
 func (s *share) discount(v *Voucher, sum, step int64) int64 {
 	switch {
 	case s == nil, s.isSpan && v.Amount == nil:
 		return v.off(sum, step)
 	case s.isSpan:
-		return min(s.off, sum) // the log may have found the seats in a cheaper channel than the claim expected
+		return min(s.off, sum) // the seats may cost less than was expected when the shares were computed
 	}
 	return s.off
 }

@@ -25,7 +25,8 @@ type Settings struct {
 	AnyAmount bool
 }
 
-// ChannelPrices are the prices of a channel's seats. Anything they omit falls back to the general prices.
+// ChannelPrices are the prices of a channel, a set of seats that is reserved for buyers who know its key. Anything they omit falls back
+// to the general prices.
 type ChannelPrices struct {
 	Prices      map[string]Money            `json:"prices,omitempty"`       // by category
 	TicketTypes map[string]map[string]Money `json:"ticket_types,omitempty"` // by ticket type, then by category

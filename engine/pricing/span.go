@@ -22,13 +22,14 @@ func (s *List) InSpan(night SpanShare) *List {
 	return s.withShare(&share{isSpan: true, total: night.Total, off: night.Off}, night.First)
 }
 
-// SpanAmount returns what one place costs on all nights of a span, without a voucher: the sum of the bills that the nights' InSpan
-// lists would make. It does not allocate. Both slices are by night.
+// SpanAmount returns what one place costs on all nights of a span, without a voucher: the sum of the bills that the nights' InSpan lists
+// would make. It does not allocate. Both slices are by night. A night whose list has no currency has no prices, and adds nothing.
 func SpanAmount(nights []*List, places []Place) (amount int64) {
 	var prices int64
 	charges := make([]Line, 0, 8)
 	for i, list := range nights {
 		if list.currency != "" {
+			// of returns the place's price. TicketLines adds the fees per ticket to it, and Gross adds the taxes.
 			price := list.of(&places[i])
 			prices += price
 			amount += list.Gross(list.TicketLines(charges, price, places[i].Type)...)
@@ -47,8 +48,9 @@ func (s *List) BookingFeesVary() bool {
 	})
 }
 
-// ShareSpan divides a sale among the nights of a span. sums lists what the places of each night cost, before the discount and the
-// fees. The zero Voucher means no discount.
+// ShareSpan divides a sale among the nights of a span. sums lists what the places of each night cost, before the discount and the fees.
+// The zero Voucher means no discount. Voucher.off computes a discount, and spread subtracts it from the nights in proportion to their
+// sums. Both round to step, the smallest amount that can be charged.
 func ShareSpan(sums []int64, voucher Voucher, currency string) []SpanShare {
 	step := payment.Step(currency)
 	var sum int64

@@ -11,8 +11,9 @@ import (
 	"time"
 )
 
-// Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe
-// for concurrent use. Do not copy it, change it or decode into it after calling one of them.
+// Document is the state of a waiting room at one moment, without anything that belongs to one holder. Its methods are safe for concurrent
+// use. Do not copy it, change it or decode into it after calling one of them. Holders (the buyers) who arrive before the sale opens wait
+// in a lobby, until a random draw gives each a position in line.
 type Document struct {
 	Epoch      string    `json:"epoch"`             // changes only after a restore from a backup; positions must then be read again
 	Version    uint64    `json:"version"`           // of the waiting room; grows within an epoch
@@ -57,7 +58,7 @@ type Night struct {
 	Stock       *Stock `json:"stock,omitempty"` // nil: the sale is over, or the document is from an older node or gateway
 }
 
-// Lane is one line of a waiting room: the general one, or that of a tier. Admissions alternate between the lanes.
+// Lane is one of the queues within a line: the general one, or that of a tier. Admissions alternate between the lanes.
 type Lane struct {
 	// A tier is a class of buyers with priority; Tier is empty for the general lane. A tier gets Share admissions for every Every
 	// general admissions. Served counts its admissions since Document.Clock had the value Base.
@@ -74,7 +75,8 @@ type Lane struct {
 	// Fronts lists, for each of the document's nights, the first position that waits for that night. If nobody waits for it, the front
 	// is the first position that has not been given out yet.
 	Fronts []int `json:"fronts"`
-	// CheckUpTo is the last position with an unused admission that Fronts do not show, because its night is not published.
+	// CheckUpTo covers the nights that are not published, and so have no element in Fronts. It is the last position that has an unused
+	// admission for such a night. Holders up to that position must fetch their own position to learn whether they were admitted.
 	CheckUpTo int `json:"check_up_to,omitempty"`
 }
 

@@ -4,12 +4,12 @@ import "sort"
 
 // This file computes a buyer's position in a waiting room from the progress document that all buyers share.
 //
-// The room has lanes: lane 0 is the general one, and each priority tier has its own. A ticket has a fixed "drawn" position in its
-// lane. Its "rank" counts only the tickets that still wait there. Admissions alternate between the lanes by a logical clock, which
-// ticks once for each general admission: a tier gets Share admissions for every Every ticks.
+// The room has lanes: lane 0 is the general one, and each priority tier has its own. A ticket stands for one waiting buyer, and has a
+// fixed "drawn" position in its lane. Its "rank" counts only the tickets that still wait there. Admissions alternate between the lanes by
+// a logical clock, which ticks once for each general admission: a tier gets Share admissions for every Every ticks.
 
-// Position returns the position of a ticket that still waits, from 1. As of the document's version it is exact up to 1,000, and
-// within 1 % behind that. It is 0 in the lobby, and for an unknown tier.
+// Position returns the position of a ticket that still waits, from 1. As of the document's version it is exact up to 1,000, and within 1
+// % behind that. It is 0 in the lobby, where buyers wait until a draw gives them a position, and for an unknown tier.
 func (d *Document) Position(t Ticket) int {
 	lane, ok := d.laneOf(t)
 	if !ok {
@@ -34,8 +34,8 @@ func (d *Document) position(lane, drawn int) int {
 	due := d.Clock + rank // due is the value of Clock at which the position is admitted
 	n := rank             // the position so far
 	if l := &d.Lanes[lane]; lane > 0 {
-		// A tier's ticket is due at the tick, rounded up, at which the tier has earned Served+rank admissions. One general ticket goes
-		// first for each tick until then.
+		// A tier's ticket is due at the tick, rounded up, at which the tier has earned Served+rank admissions. Served counts the tier's
+		// admissions since the clock was at Base. One general ticket goes first for each tick until then.
 		due = l.Base + ((l.Served+rank)*l.Every+l.Share-1)/max(l.Share, 1)
 		n += min(max(due-d.Clock, 0), int64(d.Lanes[0].Waiting))
 	}
@@ -52,7 +52,8 @@ func (d *Document) position(lane, drawn int) int {
 	return int(n)
 }
 
-// dueBy returns how many waiting tickets of a tier are due when the clock is at a time.
+// dueBy returns how many waiting tickets of a tier are due when the clock is at a time. That is the admissions that the tier has earned
+// since Base, less those already served, and at most the number of its waiting tickets.
 func (l *Lane) dueBy(at int64) int64 {
 	return min(max((at-l.Base)*l.Share/max(l.Every, 1)-l.Served, 0), int64(l.Waiting))
 }

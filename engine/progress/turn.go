@@ -26,9 +26,9 @@ func (d *Document) Night(t Ticket) (n Night, ok bool) {
 	return n, ok
 }
 
-// Passed reports whether the front of the line has moved past a ticket, whose holder must then fetch their position at once. It is
-// true for every unused admission. It is false for a ticket that still waits, even one that was skipped, except within
-// Lane.CheckUpTo.
+// Passed reports whether the front of the line has moved past a ticket, whose holder must then fetch their position at once. It is true
+// whenever the holder was admitted and has not used the admission yet. It is false for a ticket that still waits, even one that was
+// skipped. The exception is a ticket at or before Lane.CheckUpTo, for which the document cannot tell, so Passed is true.
 func (d *Document) Passed(t Ticket) bool {
 	lane, ok := d.laneOf(t)
 	if !ok {
@@ -40,8 +40,8 @@ func (d *Document) Passed(t Ticket) bool {
 	return t.Drawn <= d.Lanes[lane].CheckUpTo || d.anyFront(lane, t, frontIsPast)
 }
 
-// IsNear reports whether the holder should connect: admission has passed the ticket, or is fewer than Near positions away
-// for a wanted night with something left.
+// IsNear reports whether the holder's turn is so near that they should connect to the waiting room. That is the case if the front has
+// passed the ticket, or is fewer than Near positions away for a wanted night with something left.
 func (d *Document) IsNear(t Ticket) bool {
 	lane, ok := d.laneOf(t)
 	return d.Passed(t) || ok && d.anyFront(lane, t, func(n Night, front int) bool {

@@ -8,7 +8,8 @@ import (
 	"github.com/usherhq/usher/engine/payment"
 )
 
-// Request starts the renewals of a package, or another round of them.
+// Request starts the renewals of a package, or another round of them. A package is a season ticket: several events of a series, its
+// nights, that are sold together with the same seat.
 type Request struct {
 	EventID     string // any event of the new series
 	Package     string // the package to hold
@@ -18,7 +19,7 @@ type Request struct {
 	FromPackage string
 	// Deadline is a time as in RFC 3339, a local time in the event's zone, or a date, which means the end of that day.
 	Deadline       string
-	Channel        string // the channel that has the season's stock; optional
+	Channel        string // the channel (a reserved set of seats) that keeps the seats for subscribers; optional
 	DryRun         bool   // only count the subscribers
 	IdempotencyKey string // optional
 }
@@ -52,7 +53,7 @@ const (
 	Declined Status = "declined" // the hold was released
 	Expired  Status = "expired"
 	NotHeld  Status = "not_held" // none of the places could be held
-	// Incomplete is only for a Query. It selects the items with Missed.
+	// Incomplete is only for a Query. It selects the renewals for which some places could not be held: see Item.Missed.
 	Incomplete Status = "incomplete"
 )
 
@@ -130,7 +131,7 @@ type Missed struct {
 	EventID string `json:"event_id,omitempty"` // the first night to which the reason applies
 }
 
-// Offer is a renewal as its link shows it.
+// Offer is a renewal as the subscriber sees it after opening Item.Link.
 type Offer struct {
 	Status    Status    `json:"status"`
 	Package   string    `json:"package"`

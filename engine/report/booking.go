@@ -16,8 +16,8 @@ import (
 )
 
 // This file adds one booking to the sums of its event. Each grouping of a report, such as by category or by seller, has one "item" for
-// each key, and the booking's tickets and money are added to the item that they belong to. A booking over several events has one
-// "night" in each, and only this event's night is added. A ticket has "arrived" if an exchange brought it from another night.
+// each key, and the booking's tickets and money are added to the item that they belong to. A booking over several events has one "night"
+// in each, and only this event's night is added.
 
 // booking holds what reports need of a booking's record in one event. It shares no memory that the state changes.
 type booking struct {
@@ -72,7 +72,8 @@ func (b *booking) night() *account.Night { return &b.Booking.Nights[b.Night] }
 // sale returns the entry of the sale's payment, which even a booking without a ledger has.
 func (b *booking) sale() *ledger.Entry { return &b.Booking.Sale().Entry }
 
-// count returns how many tickets the event has sold to the booking, and how many of the booking's tickets are valid for it.
+// count returns how many tickets the event has sold to the booking, and how many of the booking's tickets are valid for it. A ticket has
+// arrived if an exchange brought it from another night, and then does not count as sold by this event.
 func (b *booking) count() (sold, valid int) {
 	for i := range b.Detail.Tickets {
 		t := &b.Detail.Tickets[i]
@@ -151,7 +152,8 @@ func (a *adder) addBooking(b *booking) {
 		}
 	}
 
-	// The counts go with the sale's payment, and the money with each entry of the ledger.
+	// Three groupings go by the ledger's entries. The counts of tickets and bookings belong to the item of the sale's payment. The money
+	// is cleared from whole, because each entry of the ledger adds its own money to its own item.
 	addPayment := func(e *ledger.Entry, amounts *sums) {
 		add(ByPaymentMethod, e.Method, amounts)
 		add(BySeller, e.Seller, amounts)
@@ -173,7 +175,8 @@ func (a *adder) addBooking(b *booking) {
 	a.lastMovedAt = max(a.lastMovedAt, lastMovement(b.ledger))
 }
 
-// addItem adds sums of the booking that is being added to an item.
+// addItem adds sums of the booking that is being added to an item. A heading names the item by its grouping, key and currency. If the
+// booking also has earlier nights, addItem notes it as a repeat.
 func (a *adder) addItem(h heading, s *sums) {
 	a.add(h, s)
 	if s.bookings > 0 && a.earlier != "" {

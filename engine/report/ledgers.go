@@ -21,8 +21,9 @@ type LedgerQuery struct {
 	Since   time.Time // only ledgers with an entry or a payout at this time or later; zero: all
 }
 
-// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share. A share is read without the
-// tickets of the other events, so its ForResale is too low if their listings would use up a chargeback first.
+// Share is one event's share of a booking's ledger. Most bookings have one event, and so one share. A share is read without the tickets
+// of the other events, so its ForResale, the money that is refunded once tickets are resold, can be too low. That happens after a
+// chargeback, which replaces refunds, if it would first replace those of the other events' tickets that are listed for resale.
 type Share struct {
 	EventID, BookingID string
 	Tickets            int // the booking's valid tickets for this event
@@ -59,6 +60,8 @@ func (s *service) sharesOf(ctx context.Context, t *tally, block int, since int64
 	if err != nil {
 		return err
 	}
+
+	// Copy the block's bookings under the lock. complete then gives them their ledgers, some of which are stored with other events.
 	bookings, err := txn.Get(ctx, event, func(v txn.View) ([]booking, error) { return readBlock(v, block, t.records) })
 	if err == nil {
 		bookings, err = s.complete(ctx, event, bookings, make(sources))

@@ -31,6 +31,8 @@ func (svc *Service) Movements(ctx context.Context, eventID string) (Report, iter
 	if err != nil {
 		return Report{}, nil, err
 	}
+
+	// The report has no grouping, and so only the totals.
 	return newReport("", 0, []*tally{t}), func(yield func(Movement) bool) {
 		for _, block := range t.movements {
 			for _, m := range block {
@@ -52,7 +54,8 @@ func movementsOf(list []booking) (all []Movement) {
 		return &all[len(all)-1]
 	}
 
-	// Each booking adds its sale, and each entry of its ledger adds its money.
+	// Each booking adds the tickets that this event has sold to it, unless it was imported or its payment has failed. Each entry of its
+	// ledger adds its money, at the time of the sale if the entry has no time of its own.
 	for i := range list {
 		b := &list[i]
 		l := cmp.Or(b.ledger, &ledger.Ledger{})

@@ -68,6 +68,7 @@ func (s *service) findFirstEvents(ctx context.Context, own *catalog.Event, list 
 		}
 		if err := txn.Group(own.Replicas, group, func(state *shard.State) {
 			for _, b := range bookings {
+				// Find sets Link.First to the booking's first event, if the group knows the booking.
 				b.Find(state, own)
 				byEvent[b.Link.First] = append(byEvent[b.Link.First], b)
 			}
@@ -88,6 +89,7 @@ func followLinks(first txn.View, eventID string, bookings []*booking, digests so
 		digests[event] = cmp.Or(bookings[0].Link.Digest, first.Seats().DigestOf(first.No))
 	}
 	for _, b := range bookings {
+		// Follow reads the whole booking from the first event, and sets Link.BookingID.
 		if err := b.Follow(first, eventID); err != nil {
 			return err
 		}

@@ -149,7 +149,9 @@ func (s *sheet) addCell(t *tally, c *cell) {
 	}
 }
 
-// sorted returns the rows: the ordered ones first, then the others by key, and last the one without a key.
+// sorted returns the rows in the order of the report. First come those that keep the order of the chart or of the list of events, and
+// then the others by key. Next is the row TaxOverlap, which corrects for money that is counted under several taxes. The row without a key
+// is last.
 func (s *sheet) sorted() []*row {
 	rank := func(r *row) int {
 		switch {
@@ -195,6 +197,7 @@ func (s *sheet) cut(top int) (rest row) {
 // as the rest.
 func (s *sheet) sales(currency string, top int) Sales {
 	if s.by == ByTax {
+		// Give each rate's row its tax, and add a row for the untaxed money.
 		s.completeRates()
 	}
 	figures := func(r *row) Figures {

@@ -20,10 +20,10 @@ import (
 
 // This file computes an event's "tally": its sums for every grouping that a report can have. newTally is the entry point.
 //
-// A "walk" adds the bookings up in blocks, each under one lock of the group, so sales go on in between. Before each block, the
-// group's feed tells which bookings have changed meanwhile, and their blocks are read again. The walk ends under a lock in which
-// no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold again during the walk counts once.
-// The next report continues from there.
+// A "walk" adds the bookings up in blocks, each under one lock of the group (the events that share a Raft log), so sales go on in
+// between. Before each block, the group's feed tells which bookings have changed meanwhile, and their blocks are read again. The walk
+// ends under a lock in which no block is outdated, so the sums are those of one moment: a seat that was cancelled and sold again during
+// the walk counts once. The next report continues from there.
 //
 // The feed is the group's log of changed bookings, numbered by seq. An event numbers its booking records from 1, and v.No is the
 // event's own number in its group. A "cell" is the sums of one item of a report, such as one category.
@@ -198,8 +198,9 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 		now.channels = channelsOf(ev)
 	}
 
-	// Start over if the basis has changed, or if the feed cannot tell what has changed: the feed is empty, is too far ahead, or
-	// belongs to a replica that is behind the tally.
+	// Start over if the basis has changed, or if the feed cannot tell what has changed. An empty feed records no changes at all. A
+	// replica that is behind the tally lacks changes that the blocks already include. A feed that is more than maxBehind changes ahead is
+	// too long to search.
 	end := s.FeedEnd()
 	feedIsEmpty := end == 0 && first
 	replicaIsBehind := end < w.seq || ev.Bookings() < w.records
@@ -253,7 +254,8 @@ func (w *walk) follow(v txn.View, first bool) (caughtUp bool) {
 
 var channelSeed = maphash.MakeSeed()
 
-// channelsOf returns a hash of which seats are in which channel. That can change without any booking or setting.
+// channelsOf returns a hash of which seats are in which channel. That can change without any booking or setting. A channel is a set of
+// seats that is reserved for certain buyers. The hash covers each seat number at which the channel changes.
 func channelsOf(ev *inventory.Event) (hash uint64) {
 	if ev.Channels() == 0 {
 		return 0

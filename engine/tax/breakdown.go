@@ -43,9 +43,10 @@ type Item struct {
 
 // Charge adds one ticket or one fee to the breakdown, and returns what the buyer pays for it, and the tax in that.
 //
-// The net amount is price / (1 + the included rates), and the included taxes share the rest of the price. Each added tax is the net
-// amount × its rate. Both are rounded half up to a multiple of step, so gross grows strictly with the price. With
-// Rate.RoundTax, the sum of the included taxes is rounded half up instead of the net amount.
+// s holds the taxes that apply, and is nil if there are none. A tax is either included in the price or added to it. step is the smallest
+// amount that can be charged. The net amount is price / (1 + the included rates), and the included taxes share the rest of the price.
+// Each added tax is the net amount × its rate. Both are rounded half up to a multiple of step, so gross grows strictly with the price.
+// With Rate.RoundTax, the sum of the included taxes is rounded half up instead of the net amount.
 func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	if s == nil {
 		b.AddUntaxed(price)
@@ -56,7 +57,8 @@ func (b *Breakdown) Charge(price int64, s *Set, step int64) (gross, tax int64) {
 	}
 	net := s.net(price, step)
 
-	// Compute each tax. An included tax takes its share of what is left, so that the last one gets the rounding error.
+	// Compute each tax. An included tax takes its share of what is left, so that the last one gets the rounding error. decimal.Round(x,
+	// a, b, step) returns x × a / b, rounded to a multiple of step.
 	includedLeft := price - net
 	percentLeft := s.included
 	for i := range s.keys {

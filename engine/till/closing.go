@@ -25,7 +25,8 @@ import (
 // entry of the audit log. Close is the entry point.
 //
 // The audit log cannot reject a conflicting entry. So Close writes its entry, reads the log back, and confirms the entry only if no
-// overlapping closing came first. A closing covers the venues of its caller, and an empty list of venues means all.
+// overlapping closing came first. A closing covers the venues of its caller, and an empty list of venues means all. A span, which
+// CloseRequest and Closing embed, names the till (Seller) and the times From and To.
 //
 // A till is the money of one seller, and the ledgers of the bookings say what it should hold. Times are those of the audit log's
 // clock.
@@ -90,7 +91,10 @@ func (s *Service) Close(ctx context.Context, q CloseRequest) (Closing, error) {
 	if err := s.check(ctx, &q); err != nil {
 		return Closing{}, err
 	}
-	for s.audit.Now().Before(q.To) { // wait until To, at most clockSkew, or a sale before To could be in no closing
+
+	// To may be up to clockSkew ahead of this node's clock. Wait until then, since a sale that is made after the sums are read but before
+	// To would be in no closing. Pause lets other calls run meanwhile.
+	for s.audit.Now().Before(q.To) {
 		replicas.Pause(ctx)
 		if !clock.Sleep(ctx, 10*time.Millisecond) {
 			return Closing{}, &outcome.Error{Outcome: outcome.NotApplied, Err: ctx.Err()}
@@ -201,7 +205,8 @@ func (r *record) isWithin(venues []string) bool {
 }
 
 // overlaps reports whether a closing that is earlier in the log may cover some of the same money: it shares a venue with r, and either
-// ends after r begins, or was written after r's sums were read.
+// ends after r begins, or was written after r's sums were read. The second case is known from r.After, the newest closing that r's writer
+// had seen.
 func (r *record) overlaps(earlier record) bool {
 	return earlier.concerns(r.Venues) && (earlier.To.After(r.From) || r.After != 0 && earlier.number > r.After)
 }

@@ -225,6 +225,7 @@ type exchange struct {
 
 // addShare adds what a span's seller has taken and paid out of one event's share of a booking. It collects transfers in exchanges.
 func (r *Report) addShare(share report.Share, span Span, exchanges map[exchange]Entry) {
+	// A taking is an entry of the ledger as a till sees it: Person has moved Sum at the time When, with the payment method With.
 	for taking := range account.Takings(share.Ledger) {
 		if !span.has(taking.Person, taking.When) {
 			continue
@@ -246,7 +247,7 @@ func (r *Report) addShare(share report.Share, span Span, exchanges map[exchange]
 		default: // a transfer, which matters only if the two transfers of its exchange differ in tax
 			key := exchange{share.BookingID, taking.When.UnixMilli()}
 			other, hasOther := exchanges[key]
-			if hasOther && taking.Type == ledger.TransferOut { // the entry names the new night
+			if hasOther && taking.Type == ledger.TransferOut { // name the event that the tickets have moved to
 				e.EventID = other.EventID
 			}
 			e.Type = taxAdjustment
