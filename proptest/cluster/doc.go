@@ -1,14 +1,17 @@
 // Package cluster has tests of real processes. It exports nothing. Partitions, pauses and failing disks are left to the
 // simulator in package sim.
 //
+// A group is a set of events that share one Raft log, and so one leader.
+//
 // Clusters of nodes run on loopback addresses. Their clients call every node, half of them over one websocket, and may retry a
 // call at another node with the same idempotency key.
 //
 // A history records the beginning, the end and the result of each call: done, refused, not applied, or
-// unknown. At the end porcupine looks for an order of each seat's calls that explains all responses. (A call of unknown outcome
-// may take effect at any time. A refusal that names the seat is a read of it.) Every node is asked for every hold and
-// booking, all nodes have to show the same seats, `usher check` verifies each directory, and all directories are compared at an
-// entry that all of them have.
+// unknown. At the end porcupine, a linearizability checker, looks for an order of each seat's calls that explains all responses. A call
+// of unknown outcome may take effect at any time, and a refusal that names the seat counts as a read of the seat.
+//
+// Then every node is asked for every hold and booking, and all nodes have to show the same seats. `usher check` verifies each data
+// directory, and the data directories are compared at a log entry that all of them have.
 //
 // In the first four tests below, and in the upgrade from a release that has the box office, one event is a real on-sale
 // (onsale_test.go).
@@ -24,16 +27,18 @@
 //	TestSeatModelDetectsEveryFault, TestUnansweredTriesStayOpen   the checker itself
 //
 // For stays of several nights, each night's event is in another group. The groups' leaders are killed in turn, the nodes'
-// TLS certificates change, and backups are made at the same time. Groups learn of a decision one after the other, so a
-// seat's calls have no common order. Instead, a census is taken once nothing is pending: every seat that is not free has
+// TLS certificates change, and backups are made at the same time. The groups learn one after the other whether a stay
+// was granted, so no single order explains the calls. Instead, a census of all seats is taken once nothing is pending:
+// every seat that is not free has
 // one owner, who asked for it and has all the nights, on every node and in the last backup.
 //
 //	TestClusterStaysSurviveLeaders
 //	TestCensusDetectsEveryFault   the census itself
 //
-// For a lobby of 2,000 people, the group's leader is killed while they wait, during the draw, and while people are admitted.
-// Everybody keeps the acknowledged place, the first of each lane were admitted, people who left stay out, and the published
-// data gives the same draw again.
+// People who join a waiting room before it opens wait in its lobby, and a lottery, the draw, then orders them. With 2,000 people in the
+// lobby, the group's leader is killed while they wait, during the draw, and while people are admitted. Everybody must keep the
+// acknowledged position, each lane (the general one or a priority tier's) must be admitted from its front, people who left must stay
+// out, and the published data must give the same draw again.
 //
 //	TestClusterLobbySurvivesLeaders
 //

@@ -60,7 +60,8 @@ func list(all []location) string {
 	return strings.Join(where, " and ")
 }
 
-// A declaration's name counts as one of the names of a match. These are what it adds to the number of equal names.
+// The name of the surrounding function counts as one more name of a match. These constants are what that name adds to the count of equal
+// names: 1 in the function that the mutant names, and 0 in the search through all functions.
 const (
 	inAnyFunction   = 0
 	inNamedFunction = 1
@@ -113,7 +114,8 @@ func mostNames(all []location) (found []location) {
 	return found
 }
 
-// matches returns the matches of a mutant's code in a declaration. same is inNamedFunction or inAnyFunction.
+// matches returns the matches of a mutant's code in a declaration. same is the initial count of equal names: inNamedFunction or
+// inAnyFunction.
 func (m *Module) matches(f *file, d decl, p pair, same int) (all []location) {
 	// try adds the nodes to the result if they have the form of the old code, and at least half of the names are equal.
 	try := func(nodes []ast.Node) {

@@ -22,9 +22,11 @@ type names struct {
 // ambiguous marks a name of the mutant that matches different names of the source.
 const ambiguous = " "
 
-// note records that a name of the mutant stands for a name of the source. role is "." for a field or method, and otherwise empty. The
-// name counts as unchanged if mutantName equals comparedName, which is sourceName adjusted for a package qualifier that the source has
-// added or dropped.
+// note records that a name of the mutant stands for a name of the source. role is "." for a field or method, and otherwise empty, so that
+// a field and a variable of the same name are mapped separately.
+//
+// The name counts as unchanged if mutantName equals comparedName. That is usually sourceName. The two differ if code has moved between
+// packages: when the mutant's Hold has become shard.Hold, sourceName is "shard.Hold" and comparedName is "Hold".
 func (m *names) note(role, mutantName, sourceName, comparedName string) {
 	m.all++
 	if strings.EqualFold(mutantName, comparedName) {
@@ -46,7 +48,7 @@ func (m *names) matches(code, src ast.Node) bool {
 	case *ast.Ident:
 		return m.ident("", c, src)
 	case *ast.SelectorExpr:
-		if y, ok := src.(*ast.Ident); ok { // the code has moved into the package whose name it had
+		if y, ok := src.(*ast.Ident); ok { // the mutant has pkg.Name, and the source only Name: the code has moved into pkg
 			x, ok := c.X.(*ast.Ident)
 			if !ok || !c.Sel.IsExported() || !y.IsExported() {
 				return false

@@ -22,8 +22,8 @@ func FirstSeed(t testing.TB) int {
 // full is set by the build tag slow.
 var full bool
 
-// The default of rapid suits pure functions. A state machine needs more steps: with 30, a run rarely gets as far as
-// the eviction of an idempotency record. The command line is parsed later, so it overrides this.
+// init replaces the defaults of rapid, the property testing library. They suit pure functions, and a state machine needs more steps: with
+// 30, a run rarely gets as far as the eviction of an idempotency record. The command line is parsed later, so it overrides these values.
 func init() {
 	setFlag("rapid.steps", 60)
 	setFlag("rapid.checks", 10) // the tag slow raises it
@@ -48,8 +48,8 @@ func Rounds(t testing.TB, name string, few, many int) int {
 	return FromEnv(t, name, few)
 }
 
-// FromEnv returns the number in an environment variable, or otherwise if it is not set. It logs the number, and .ci/run
-// fails if that is below the minimum in .ci/rounds.
+// FromEnv returns the number in the environment variable name, or the argument otherwise if the variable is not set. It logs the number
+// for the CI script .ci/run, which fails if the number is below the minimum in .ci/rounds.
 func FromEnv(t testing.TB, name string, otherwise int) int {
 	t.Helper()
 	n := otherwise
