@@ -90,8 +90,12 @@ func (r *Rush) liveNights() []*rushNight {
 	return slices.DeleteFunc(slices.Clone(r.nights), func(n *rushNight) bool { return n.deleted })
 }
 
-// predict returns the error with which a change must be rejected, and a label of that case for Seen. It returns "" and nil if the
-// change must succeed. It does not apply to the retry of a change that has succeeded.
+// predict returns the error with which a change must be rejected, and a label of that case for Seen. It returns "" and nil if the change
+// must succeed. It does not apply to the retry of a change that has succeeded.
+//
+// A change names one night in c.Event and the other nights in c.Room.Others, and RoomEvents lists them all in that order. c.Room.Open
+// holds the room's id and configuration. The change must name every night that has the room already, and IfVersion must be the present
+// version of each night's settings.
 func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	events := c.RoomEvents()
 	open := waitroom.UnpackRoom(c.Room.Open)
@@ -123,7 +127,8 @@ func (r *Rush) predict(c *boxoffice.ChangeEvent) (why string, _ error) {
 	return "", nil
 }
 
-// noteChange updates the model after a change has succeeded. A room that already exists takes only Session and Auto from the command.
+// noteChange updates the model after a change has succeeded. A room that already exists takes only two settings from the command: the
+// length of a buyer's session (Session), and whether the rate of admissions is automatic (Auto).
 func (r *Rush) noteChange(c *boxoffice.ChangeEvent) {
 	open := waitroom.UnpackRoom(c.Room.Open)
 	room, exists := r.rooms[open.ID]

@@ -53,8 +53,8 @@ func (r *Rush) createNight() error {
 
 func (n *rushNight) id() string { return fmt.Sprintf("arena:2030-06-%02d", n.no+1) }
 
-// renameNight changes a night's title, which shifts the room's section within the settings. Sometimes it tries to switch Rules.Gated
-// instead, which a change without a room must not do.
+// renameNight changes a night's title, which shifts the room's text within the settings. Sometimes it tries to switch Rules.Gated instead,
+// the rule that claims need an admission. That must be rejected, because the command brings no room.
 func (r *Rush) renameNight() error {
 	n := r.anyNight()
 	c := &boxoffice.ChangeEvent{Event: n.no, OnsaleAt: n.onsale, Rules: n.rules}
@@ -74,7 +74,8 @@ func (r *Rush) renameNight() error {
 	return err
 }
 
-// endNight now and then cancels or deletes a night. The first one stays, so that the chart does.
+// endNight now and then cancels or deletes a night. The first night is never ended, so that the chart stays in use and new nights can be
+// created with it.
 func (r *Rush) endNight() error {
 	n := r.anyNight()
 	if n.no == 0 || n.cancelled || property.OneIn(r.Dice, 2) {
@@ -100,7 +101,8 @@ func (r *Rush) endNight() error {
 	return err
 }
 
-// planChange builds a command as a node does, from what it knows now. A few of the commands are invalid.
+// planChange builds a command that gives nights a waiting room, as a node would from the present state. sendChange applies the command
+// later, when it may be stale. A few of the commands are invalid from the start.
 func (r *Rush) planChange() error {
 	n := r.anyNight()
 	open := r.randomRoom()
@@ -110,7 +112,8 @@ func (r *Rush) planChange() error {
 	}
 	room.Open = open.Pack()
 
-	// List the other nights that share the room, add some that have none, and rarely name any night at all.
+	// List the other nights that share the room, add some that have none, and rarely name any night at all. From and To delimit the room's
+	// text within each night's settings, which the command replaces.
 	rules := inventory.Rules{Gated: true, PerHolder: uint32(2 + r.Roll(3))}
 	for _, other := range r.liveNights() {
 		shares := other.room != nil && other.room.id == open.ID

@@ -50,7 +50,9 @@ func (h *BlockHouse) exchange() error {
 		return nil
 	}
 
-	// Build the command. It states whether the new ticket comes from the channel, and is stale if that statement is wrong.
+	// Build the command. It states whether the new ticket comes from the channel, and is stale if that statement is wrong. find returns
+	// the spots that a buyer with the channel's key would get. A named seat of the channel counts as the channel's even if the seat is
+	// taken, in which case find returns nothing.
 	c := h.changeOf(o, boxoffice.ActionExchange, from)
 	c.Changes[0].Seat = to[0]
 	c.Channel = h.someChannel()
@@ -99,7 +101,8 @@ func (h *BlockHouse) hasTicketList(o *blockOrder) bool {
 	return h.Second.Office.Tickets(0, o.booking).Revision != 0
 }
 
-// changeOf returns a command that applies an action to the booking's first valid ticket for this seat or area.
+// changeOf returns a command that applies an action to the booking's first valid ticket for a seat or area. The argument place is the code
+// of that seat, or of one place in that area.
 func (h *BlockHouse) changeOf(o *blockOrder, action boxoffice.Action, place uint32) *boxoffice.ChangeTickets {
 	tickets := h.Second.Office.Tickets(0, o.booking)
 

@@ -22,8 +22,8 @@ import (
 // list, and its "offer" is the hold that it gets when seats become free. A "move" is an exchange that waits for a payment. Seen counts
 // the cases that the run has reached.
 
-// CapHouse is one test run of ticket types with dates and caps. It uses the replicas, the clock and the payment provider of a House, but
-// none of its steps.
+// CapHouse is one test run of ticket types with dates and caps. It embeds a House, the model test of one event's sale, for the replicas,
+// the clock (now) and the payment provider, but uses none of the House's steps.
 type CapHouse struct {
 	*House
 	limits  inventory.TypeLimits
@@ -165,7 +165,8 @@ func (h *CapHouse) noteSales() {
 	}
 }
 
-// noteOffers checks that each new offer has as many of its party's types as were available.
+// noteOffers checks the ticket types of each new offer, and records them in the model. A party must get each type that it asked for as
+// long as the limits allow that type, and the default type otherwise. TypesLost must say whether the party had to accept the default.
 func (h *CapHouse) noteOffers() error {
 	offered := map[uint32]boxoffice.Party{} // by hold
 	for n := range h.wishes {
@@ -195,7 +196,8 @@ func (h *CapHouse) noteOffers() error {
 	return nil
 }
 
-// Verify compares the counts of both replicas with the model. No digest covers them.
+// Verify compares each replica's limits and counts of issued tickets with the model. Both replicas are read, because the digest with which
+// Check compares the replicas does not cover the counts.
 func (h *CapHouse) Verify() error {
 	var want []uint32
 	for _, l := range h.limits {

@@ -29,7 +29,8 @@ func (h *CapHouse) randomTypes(n uint32) (types []string) {
 	return types
 }
 
-// typeTerms returns the terms for tickets of these types. Only adjacent tickets are merged, so that a type can be listed more than once.
+// typeTerms returns the terms for tickets of these types. Terms are the pricing data that a command brings, here the number of tickets of
+// each type. Only adjacent tickets are merged, so that a type can be listed more than once.
 func typeTerms(types []string) (t boxoffice.EventTerms) {
 	for i, name := range types {
 		switch {
@@ -85,7 +86,7 @@ func (h *CapHouse) claimTypes() error {
 	return h.try(h.predict(types, nil, datesAndCaps), command.Envelope{Cmd: c, Terms: claimTerms(types)}, func(out *shard.Result) { h.granted[out.Number] = types })
 }
 
-// unpaidHold returns a hold that is neither being paid nor ended, unless the sale is over.
+// unpaidHold returns a random hold that is still held and is not being paid. It returns false if there is none, or if the sale is over.
 func (h *CapHouse) unpaidHold() (inventory.HoldInfo, bool) {
 	open := slices.DeleteFunc(slices.Sorted(maps.Keys(h.granted)), func(n uint32) bool {
 		hold, _ := h.event().Hold(n)
@@ -228,7 +229,8 @@ func (h *CapHouse) someTicket(action boxoffice.Action) (*sale, *boxoffice.Change
 	return s, c
 }
 
-// exchange gives a ticket a random type and maybe another seat, at once or after a payment.
+// exchange gives a ticket a random type and maybe another seat, at once or after a payment. While that payment is open, s.move is the
+// exchange's number, and s.pending holds the types that the booking will have. With Override, the types' dates do not apply.
 func (h *CapHouse) exchange() error {
 	s, c := h.someTicket(boxoffice.ActionExchange)
 	if c.Changes == nil || s.move != 0 {
@@ -256,7 +258,9 @@ func (h *CapHouse) exchange() error {
 	})
 }
 
-// endTicket cancels a ticket or its booking, or lists it for resale, where it still counts.
+// endTicket cancels a ticket or its whole booking, or lists the ticket for resale (ActionGiveBack). A listed ticket still counts against
+// its cap, so the model does not change in that case. Cancelling a ticket also dooms an exchange whose payment is open, so the types that
+// the exchange would give (s.pending) are dropped.
 func (h *CapHouse) endTicket() error {
 	s, c := h.someTicket(boxoffice.ActionCancel)
 	switch {

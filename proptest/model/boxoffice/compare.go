@@ -29,8 +29,8 @@ func (h *House) Verify() error {
 	return errors.Join(h.compareBookings(h.Second), h.compareDoors(h.Second.Office), h.compareVouchers(h.Second.Office), h.compareWaiting())
 }
 
-// compareBookings checks that the replica has exactly the model's active bookings. It skips the records that are not shown as bookings
-// of their own.
+// compareBookings checks that the replica has exactly the model's active bookings. It skips the records that callers do not see as
+// bookings (BookingIsShown), such as the record of an extra payment for a change of seats.
 func (h *House) compareBookings(m *machine.Seats) error {
 	e := m.State.Event(0)
 	shown := 0
@@ -144,7 +144,9 @@ func (h *House) compareWaiting() error {
 		if waits := h.parties[p.Number] != nil; !h.over && waits != (p.Status == boxoffice.PartyWaiting) {
 			return fmt.Errorf("the office has %+v; in the model it waits: %v", p, waits)
 		}
-		// An offer would show where a party's voucher may come from, but few runs get that far after the vouchers were rewritten.
+
+		// Check where the party's voucher may come from: the event's settings or its separate voucher list. A wrong source would also show
+		// in the hold that the party is offered, but few runs reach an offer after the vouchers have changed.
 		if want := h.parties[p.Number]; !h.over && want != nil && sourceOf(p.Terms) != want.voucher {
 			return fmt.Errorf("party %d waits with %+v; in the model it is %+v", p.Number, p.Terms, *want)
 		}

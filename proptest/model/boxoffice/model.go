@@ -214,8 +214,9 @@ func (h *House) follow() error {
 			return fmt.Errorf("booking %d is of hold %d, which nobody has asked for", n, record.Hold)
 		}
 
-		// End the resale listings that this record has bought. If it was cancelled at once, its standing places, whose code comes
-		// last, are free again but still count as sold here.
+		// End the resale listings that this record has bought. sell leaves as many standing listings on sale as the area has unsold
+		// places. If the record was cancelled at once, its standing places are free again, but the sale still took place, so they are
+		// subtracted. The code for standing places is the last in a list.
 		unsold := h.unsoldPlaces()
 		if last := sold[len(sold)-1]; last >= seats && record.State != inventory.BookingBooked {
 			unsold -= min(unsold, inventory.People([]uint32{last}))
@@ -231,7 +232,8 @@ func (h *House) follow() error {
 	return h.followOffers()
 }
 
-// followMoves ends the moves whose money is captured or lost. A move succeeds unless its booking has changed meanwhile.
+// followMoves ends the moves whose money is captured or lost. The checkout, Usher's record of the payment, is still open in the three
+// states that the loop skips. A paid move succeeds unless its booking has changed meanwhile.
 func (h *House) followMoves() error {
 	for _, checkout := range slices.Sorted(maps.Keys(h.moves)) {
 		mv := h.moves[checkout]
@@ -256,7 +258,8 @@ func (h *House) followMoves() error {
 	return nil
 }
 
-// rebook gives a moved booking its new tickets, and transfers the check-ins of the old tickets to them.
+// rebook gives a moved booking its new tickets, and transfers the check-ins of the old tickets to them. A check-in that already names one
+// of the new seats belongs to an earlier, cancelled ticket for that seat. It is dropped, so that it does not count for the new ticket.
 func (h *House) rebook(mv *move) {
 	h.bookings[mv.booking].tickets = mv.has
 	var counting []checkin

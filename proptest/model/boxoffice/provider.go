@@ -52,7 +52,13 @@ const (
 	usual                              // the call succeeds; all higher numbers mean the same
 )
 
-// answer takes the next step of a checkout, and returns what the provider reports.
+// answer makes the provider call that a checkout needs next, and returns what the provider reports. The checkout's state selects the call:
+//   - CheckoutPaying, and CheckoutLapsed, whose hold has expired meanwhile: charge the buyer.
+//   - CheckoutBooked: capture the reserved money.
+//   - CheckoutUnwinding: the payment is unwanted. Refund it if it was captured (Taken), and void it otherwise.
+//   - CheckoutRefunding: refund the amount c.Refunding.
+//
+// The report of a refund identifies that refund by its Step, the amount that was refunded before it.
 func (p *provider) answer(c *shard.CheckoutInfo, outcome providerOutcome) (shard.Settle, error) {
 	report := shard.Settle{Checkout: c.Number, Payment: []byte(c.Payment), Amount: c.Amount, Currency: c.Currency}
 	record := &payment{}
@@ -129,6 +135,8 @@ func (h *House) report(c *shard.CheckoutInfo, outcome providerOutcome) error {
 	if err != nil {
 		return err
 	}
+
+	// A failed capture cancels the booking, so end removes it from the model. After the command, follow adds its other side effects.
 	if r.Word == shard.ReportUncollected {
 		h.end(c.Booking)
 	}

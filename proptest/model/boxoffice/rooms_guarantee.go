@@ -81,7 +81,8 @@ func (h *GuaranteeHouse) promised() (places int) {
 
 func (h *GuaranteeHouse) spare() int { return max(h.free()-h.promised(), 0) }
 
-// predict returns why a holder, or staff, cannot take places from the general sale, or nil. It notes an override that was needed.
+// predict returns why a holder, or staff, cannot take places from the general sale, or nil. A holder may take their own promised places
+// and the spare ones. Staff have an empty holder, and so no promise. predict also notes an override that was needed.
 func (h *GuaranteeHouse) predict(holder string, places int, override bool) error {
 	own := cmp.Or(h.turns[holder], new(turn)).left
 	if places <= own+h.spare() {
@@ -193,6 +194,9 @@ func (h *GuaranteeHouse) followAdmissions() error {
 		if spare < h.limit {
 			h.Seen["admitted to the last places"]++
 		}
+
+		// The promise is what the buyer's limit still allows, as far as places are spare, and an offer uses some of it at once. The
+		// promise's ceiling also covers the places that the buyer has already, since releasing those restores the promise.
 		has := int(h.placesOf(0, holder))
 		places := min(spare, max(h.limit-has, 0))
 		h.turns[holder] = &turn{ticket: n, places: min(places+has, h.limit), left: places - offered[holder]}
@@ -201,7 +205,8 @@ func (h *GuaranteeHouse) followAdmissions() error {
 	return nil
 }
 
-// covers reports whether spare places are enough to admit the next buyer. An empty shop admits a buyer to any remainder.
+// covers reports whether spare places are enough to admit the next buyer. That takes the full per-holder limit. If nobody is inside, any
+// spare place is enough, because the last places could otherwise never be sold.
 func (h *GuaranteeHouse) covers(spare int) bool {
 	return spare >= h.limit || spare > 0 && len(h.turns) == 0
 }

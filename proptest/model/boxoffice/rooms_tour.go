@@ -106,6 +106,9 @@ func (h *TourHouse) claim() error {
 	}
 	want := h.predict(first.Event, holder, inventory.People(first.Seats))
 	atSecond := h.predict(second.Event, holder, more)
+
+	// A claim for either night (Any) succeeds if the second night is possible, and otherwise has the first night's result. A claim for
+	// both nights fails with the first night's error, and without one has the second night's result.
 	secondDecides := c.Any && atSecond == nil || !c.Any && want == nil
 	if secondDecides {
 		want = atSecond

@@ -138,6 +138,9 @@ func (h *House) giveBack() error {
 	b.tickets = staying
 	for _, t := range going {
 		h.resale = append(h.resale, forResale{booking: n, ticket: t})
+
+		// takenBack counts the seat's resale entries that may be listed as taken back. After the upgrade that isolated reports, giving the
+		// seat back again removes one such entry.
 		if h.isolated() && b.takenBack[t.seat] > 0 {
 			b.takenBack[t.seat]--
 			h.Seen["given back again"]++
@@ -247,8 +250,8 @@ func (h *House) join() error {
 	p := &party{holder: fmt.Sprint("party ", h.Keys), quantity: uint32(1 + h.Roll(4))}
 	c := &boxoffice.JoinWaitlist{Wish: boxoffice.Wish{Quantity: p.quantity, Apart: true}, Holder: []byte(p.holder), Offer: 5 * minute, Key: key}
 
-	// From a certain version on, the waiting list waits for the waiting room, and a party remembers who was in that queue before it.
-	// Sometimes the party joins the queue too.
+	// isolated reports whether the replicas have been upgraded to the version in which the waiting list yields to the waiting room. A
+	// party then remembers the room's newest queue ticket, to know who was there first. Sometimes the party joins the room too (visit).
 	if h.isolated() {
 		if !h.hasRoomFor(p.quantity) && property.OneIn(h.Dice, 4) {
 			var err error

@@ -61,8 +61,8 @@ func (h *House) changeVoucher() error {
 	return h.follow()
 }
 
-// rewriteVouchers notes that a change of the settings has dropped the voucher list's override. From then on, a party that already
-// waits can get the voucher only from the list.
+// rewriteVouchers updates the model after a change of the event's settings has dropped the voucher list's entry for the voucher. From then
+// on, a party that already waits can get the voucher only from the list, so min lowers fromSettings to fromList (see partyVoucher).
 func (h *House) rewriteVouchers() {
 	delete(h.vouchers, voucher)
 	for _, p := range h.parties {
@@ -129,7 +129,9 @@ func (h *House) voucherTerms(tickets int, replaced uint32) (*boxoffice.Terms, er
 	return &boxoffice.Terms{Events: []boxoffice.EventTerms{t}}, want
 }
 
-// partyVoucher says where the voucher of a party that waits may come from. Each value allows what the lower ones do.
+// partyVoucher says from where a waiting party may get its voucher when its offer is made. A party that chose the voucher from the event's
+// settings may get it from there or from the voucher list. A party with fromList gets it only while the list has it. So each value allows
+// what the lower ones do.
 type partyVoucher int
 
 const (
@@ -229,7 +231,8 @@ func (h *House) offerOf(codes []uint32, source partyVoucher) *booking {
 	return b
 }
 
-// compareVouchers checks the voucher list, the voucher's usage, and that each hold keeps its discount and its share of a span.
+// compareVouchers checks the voucher list and the voucher's usage. It also checks that each hold keeps its discount, and its share of the
+// price if the hold was claimed as one night of several.
 func (h *House) compareVouchers(o *boxoffice.Office) error {
 	got := map[string]boxoffice.Voucher{}
 	for _, v := range o.Vouchers(0, 0) {

@@ -79,6 +79,10 @@ func (w *Venues) saveAgain() error {
 }
 
 // save predicts the result of a save, sends its documents and then the save itself, and updates the model.
+//
+// A retry of the draft's latest save succeeds. A retry of the save that created a draft must fail once the draft is deleted, or it would
+// bring the draft back. Any other save must name the present revision, which is 0 without a draft. A new draft also needs room in the
+// venue's quota of charts, which exceeds checks.
 func (w *Venues) save(c *directory.SaveDraft) error {
 	var want error
 	old := w.drafts[c.ChartID]

@@ -188,7 +188,8 @@ func (w *Venues) admit(e *venueEvent) error {
 	return nil
 }
 
-// seriesFor returns the series that a new event joins, or nil.
+// seriesFor returns the first event of the series that a new event joins, or nil if the event begins a series. All events use the same
+// series name, so this tests that unrelated organizers do not share a series. A venue that has an event stays in that event's series.
 func (w *Venues) seriesFor(venue string, by directory.Scope) *venueEvent {
 	live := slices.DeleteFunc(slices.Clone(w.all), func(e *venueEvent) bool { return e.removedAt != 0 })
 	if at := slices.IndexFunc(live, func(e *venueEvent) bool { return e.venue == venue }); at >= 0 {
@@ -230,7 +231,8 @@ func (w *Venues) create(e *venueEvent) error {
 	return err
 }
 
-// activate is the last step of a creation. If it comes late, it must leave the next event with the id alone.
+// activate is the last step of a creation. A late activation of a removed event must not activate a new event with the same id. The nonce,
+// which the directory gives each assignment, tells the two apart.
 func (w *Venues) activate(e *venueEvent) error {
 	if !e.inGroup {
 		return nil

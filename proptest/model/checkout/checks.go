@@ -83,6 +83,10 @@ func (x *Run) verifyCheckout(bought *purchase, info *shard.CheckoutInfo) error {
 
 // checkPromise returns an error if what the waiting buyer was told is no longer true. It also records the first definite result as the one
 // that the buyer is told.
+//
+// A buyer who was told of a booking must keep it. After a reported failure or an expired hold, a booking is allowed only if the checkout
+// is marked Late, which says that the payment arrived afterwards. A late payment that ends without a booking must give a reason. Busy
+// means that the checkout still needs a call to the provider.
 func (x *Run) checkPromise(p *purchase, info *shard.CheckoutInfo) error {
 	// A toldState of 0 means that the buyer has not been told a result yet.
 	toldOfFailure := p.toldState != 0 && p.toldState != shard.CheckoutBooked && p.toldState != shard.CheckoutCaptured
@@ -235,6 +239,8 @@ func (x *Run) finish() error {
 	if x.Roll(3) > 0 || len(x.leaders) > 1 {
 		x.leaders = []*process{{since: x.now}}
 	}
+
+	// A silent provider sends only the essential webhooks: those about changes that Usher could not learn in another way.
 	if x.rates.silent {
 		x.notices = slices.DeleteFunc(x.notices, func(n pendingNotice) bool { return !n.essential })
 	}
@@ -313,6 +319,8 @@ func (x *Run) finishRound() error {
 			return err
 		}
 	}
+
+	// Let the leader advance each open checkout until the checkout is complete or has to wait.
 	for _, j := range x.openJobs(x.leader()) {
 		for steps := 0; ; steps++ {
 			did, err := x.advance(x.leader(), j)

@@ -35,6 +35,9 @@ func (x *Run) disputePayment() error {
 	if !ok || checkout.Payment == "" || paid == nil || paid.captured == 0 || paid.hasFailedRefund() {
 		return nil
 	}
+
+	// Without a booking, the payment can be disputed only while Usher is returning captured money (Taken), and only if no earlier dispute
+	// of the payment has named a booking.
 	if checkout.Booking == 0 && (!checkout.Taken || paid.chargeback.Booking != 0) {
 		return nil
 	}
@@ -68,7 +71,8 @@ func (x *Run) disputePayment() error {
 	return fmt.Errorf("a late report has reopened the dispute of %s", paid.id)
 }
 
-// decideDispute closes a dispute. That takes days, so no call or report is still on its way.
+// decideDispute closes a dispute. That takes days, so nothing from before may still be in flight: a new leader replaces all earlier ones,
+// and all delayed provider calls and their results are delivered first.
 func (x *Run) decideDispute(d *deposit, to dispute.Status) error {
 	x.leaders = []*process{{since: x.now}}
 	if _, err := x.deliverCalls(true); err != nil {
@@ -110,7 +114,9 @@ func (x *Run) covered(d *deposit) int64 {
 	return x.house.Disputes().Totals(d.chargeback.Payment).Covered
 }
 
-// refuseDisputed rejects a refund during a dispute. After a lost dispute a provider allows it, so the run fails if Usher pays twice.
+// refuseDisputed rejects a refund during a dispute. After a lost dispute a provider allows refunds, so the run fails if Usher pays twice.
+// Usher must first have deducted the whole chargeback from the refunds that it owes. And the refunds, including those in flight
+// (returning), must not exceed the captured amount together with the chargeback.
 func (t *fakeProvider) refuseDisputed(d *deposit, amount int64) error {
 	switch c := &d.chargeback; {
 	case c.Status == dispute.Open:

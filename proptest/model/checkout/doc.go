@@ -1,7 +1,9 @@
 // Package checkout tests payments for the seats of a small venue.
 //
-// A [Run] combines the checkouts of package shard, the decisions of engine/saga, and a simulated provider that
-// does no more than the contract of payment.Provider says. Calls get lost, are executed without a response,
+// A checkout is the log's record of one attempt to pay for a hold, and package engine/saga decides which call to the payment provider it
+// needs next. A [Run] combines both with a simulated provider that does no more than the contract of payment.Provider says.
+//
+// Calls get lost, are executed without a response,
 // arrive late or twice, or are refused. A buyer pays after a decline; provider webhooks come late, twice, or not at
 // all. Buyers dispute payments. The leader may crash between any two steps, or may not know that another node leads. The provider's
 // responses reach the log late, twice, or never.
@@ -11,7 +13,7 @@
 // reserved, no seat held, and no checkout open.
 //
 //	TestSagasAgainstProvider, TestSagasFromSeeds
-//	TestSagasEveryDeath     one buyer: stories × fates of each call × a crash of the leader before each step
+//	TestSagasEveryDeath     scripted purchases of one buyer, with each outcome of each call, and a leader's crash before each step
 //
 // Begin with run.go, then provider.go.
 package checkout

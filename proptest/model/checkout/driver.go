@@ -43,7 +43,8 @@ type job struct {
 	answer saga.Answer  // the response to step, from jobAnswered on
 	report shard.Settle // the command to propose, in jobSettling
 
-	// While mustLookUp is set, the only calls that saga may choose are a lookup and a void.
+	// While mustLookUp is set, the only calls that saga may choose are a lookup and a void. An earlier call may have taken effect
+	// unnoticed, so saga must learn the payment's state before it charges, captures or refunds.
 	mustLookUp bool // the result of the last call is unknown, or the process has just become the leader
 }
 
@@ -154,6 +155,8 @@ func (x *Run) advance(worker *process, j *job) (moved bool, err error) {
 		verdict := saga.JudgeAnswer(&j.info, &j.memory, j.step, j.answer, x.times())
 		j.phase = jobIdle
 		if verdict.Settled {
+			// The response gives a report for the log. For a payment whose multi-event hold has expired, reserveAgain first claims the
+			// seats again, and adds the outcome to the report.
 			j.report = verdict.Settle
 			j.phase = jobSettling
 			if err := x.reserveAgain(j); err != nil {
@@ -179,7 +182,9 @@ func (x *Run) begin(worker *process, j *job) bool {
 		if !ok {
 			return false
 		}
-		// If the record has changed, the result of the last call is known.
+
+		// If the log has changed the checkout's state, its refunded amount (Returned) or whether its money is captured (Taken), the result
+		// of the last call is known.
 		j.mustLookUp = j.mustLookUp && info.State == j.info.State && info.Returned == j.info.Returned && info.Taken == j.info.Taken
 		j.info = info
 	}
@@ -190,7 +195,9 @@ func (x *Run) begin(worker *process, j *job) bool {
 	if j.mustLookUp && j.step.Ask != saga.Lookup && j.step.Ask != saga.Void {
 		x.provider.fail("checkout %d, %s: %v is asked without a look at what there is", j.n, checkoutNames[j.info.State], j.step.Ask)
 	}
-	// The provider refuses such a refund while the dispute is open, but would make it if the dispute were lost meanwhile.
+
+	// No refund may be sent while the buyer disputes the payment, or while a chargeback still has to be deducted (Credit). The provider
+	// refuses a refund during a dispute, but would make it if the dispute were lost meanwhile.
 	if d := j.info.Disputes; j.step.Ask == saga.Refund && (d.Open || d.Credit > 0) {
 		x.provider.fail("checkout %d, %s: a refund is sent, though the log has a dispute: %+v", j.n, checkoutNames[j.info.State], d)
 	}
