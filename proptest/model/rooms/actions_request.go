@@ -87,7 +87,7 @@ func (x *Run) useOffer() error {
 	hold := property.Pick(x.Dice, offers...)
 	m, ticket := x.sessionOf(hold)
 
-	// An accepted offer has its hold replaced.
+	// The buyer changes the seats of an accepted offer, which replaces its hold by a new one. stock.Kept has what each hold has taken.
 	if !ticket.Offer.Pending {
 		next := x.stock.newHold(x.stock.Kept[hold])
 		x.stock.release(hold)
@@ -102,7 +102,10 @@ func (x *Run) useOffer() error {
 	ticketRef := waitroom.TicketRef{Room: m.No, Ticket: ticket.No}
 	offerEnd := ticket.Deadline
 	miss := property.Pick(x.Dice, 0, 0, 0, waitroom.MissLimit)
-	if property.OneIn(x.Dice, 4) { // a gate has let the buyer into the shop
+
+	// Sometimes the buyer has already visited a website that the room guards. The visit begins the session, and sets its Deadline to a
+	// short idle timeout. SessionEnd is the latest that further visits can move that deadline to.
+	if property.OneIn(x.Dice, 4) {
 		if err := x.applyVisit(m, &waitroom.Visit{TicketRef: ticketRef, Event: hold.Event, Idle: 300}); err != nil {
 			return err
 		}

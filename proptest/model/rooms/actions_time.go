@@ -75,14 +75,15 @@ func (x *Run) stepBy(limit int) error {
 		x.stock.Busy = false
 	}()
 
-	// Choose one of the two kinds of step. StepShared divides the budget for offers among the due rooms that have requests.
+	// Choose one of the two kinds of step. StepShared divides the work that a log entry may spend on offers among the due rooms in which
+	// buyers have requested seats. x.shares tells the models how many rooms those are.
 	step := (*waitroom.Rooms).Step
 	if x.Roll(4) > 0 { // a run has too few rooms for them to share the limit too
 		step = (*waitroom.Rooms).StepShared
 		x.shares = len(slices.DeleteFunc(slices.Clone(x.models), func(m *Model) bool { return !m.due(x.now) || len(m.requests()) == 0 }))
 	}
 
-	// Step the rooms, the replica and each model, and compare the numbers of admissions.
+	// Step the rooms and the replica (both returns their results a and b), then each model, and compare the numbers of admissions.
 	a, b := both(x, func(rs *waitroom.Rooms) result { n, more := step(rs, x.now, limit); return result{n, more} })
 	want := result{}
 	for i, m := range x.models {
@@ -102,10 +103,12 @@ func (x *Run) stepBy(limit int) error {
 	return nil
 }
 
-// countDrawn returns how many participants of the draw have a position.
+// countDrawn returns how many participants of the draw have a position (an Ordinal) in the real room.
 func (x *Run) countDrawn(m *Model) (n int) {
 	r := x.rooms.Room(m.No)
-	// Holders that were just listed are not in the model's list before its draw begins.
+
+	// The participants are the tickets in m.Listed. The real room steps before the model, so the model may not have begun its draw yet
+	// (DrawAt is 0). m.Listed is then empty, and the tickets in the lobby count instead.
 	for i := uint32(1); ; i++ {
 		t, ok := r.Ticket(i, x.now)
 		if !ok {

@@ -64,7 +64,8 @@ func (m *Model) takesEntrants() bool {
 	return m.State != waitroom.Closed && m.State != waitroom.Draining
 }
 
-// validNights reports whether n is a set of the room's events, ranks up to four of them, and has no other bits set.
+// validNights reports whether n is a set of the room's events, ranks up to four of them, and has no other bits set. It unpacks n and packs
+// it again with waitroom.Prefer, which reproduces only a valid value.
 func (m *Model) validNights(n waitroom.Nights) bool {
 	same, ok := waitroom.Prefer(m.namedNights(n)...)
 	return ok && same == n && bits.Len64(n.Set()) <= len(m.Events)
@@ -135,7 +136,8 @@ func (m *Model) Enter(now int64, n, event uint32) (int64, error) {
 	return t.Deadline, nil
 }
 
-// NoteHold records a hold for a session, unless the hold belongs to one already. A full list first drops the holds that have ended.
+// NoteHold records a hold for the session of ticket n, unless the hold belongs to a session already. A full list first drops the holds
+// that have ended, except the ticket's offer. If the list is still full, the new hold marks the overflow, and no later hold is recorded.
 func (m *Model) NoteHold(n uint32, h Hold) {
 	t := m.ticket(n)
 	if t == nil || !t.inside() || len(t.Holds) > rememberedHolds {
@@ -188,7 +190,8 @@ func (m *Model) Set(now int64, c *waitroom.Set) error {
 	return nil
 }
 
-// set applies the fields of a valid change that its Mask selects. It first credits the time until now at the old pace.
+// set applies the fields of a valid change that its Mask selects. The pace is the number of admissions a minute, and Credit is the token
+// bucket that enforces it. set first fills the bucket for the time until now at the old pace.
 func (m *Model) set(now int64, c *waitroom.Set) {
 	m.addCredit(now)
 	if c.Mask&waitroom.SetMaxActive != 0 {

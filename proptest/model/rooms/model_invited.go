@@ -69,6 +69,8 @@ func (m *Model) Withdraw(now int64, code string) error {
 				line.giveUp(now, t)
 			}
 		}
+
+		// The invitation names the ticket with which it was used. The holder may have joined again since, so the newest ticket leaves.
 		return m.Leave(now, m.newest(m.ticket(withdrawn.Ticket).ID).No)
 	}
 	return nil
@@ -102,8 +104,9 @@ func (m *Model) JoinInvited(now int64, invitees []waitroom.Invitee) ([]waitroom.
 	return list, nil
 }
 
-// useElsewhere assigns an unused invitation to a holder who does not want to wait in this room, and reports whether that was possible. An
-// invitation must name a ticket, so the holder joins and leaves at once.
+// useElsewhere assigns an unused invitation to a holder who does not want to wait in this room, and reports whether that was possible.
+// Such a holder joins a channel's line or the event's waiting list instead. An invitation must name a ticket of this room, so the holder
+// joins and leaves at once, unless the holder had an active ticket already.
 func (m *Model) useElsewhere(now int64, v *Invitation, id [16]byte, holder string) bool {
 	m.openIfDue(now)
 	got := m.join(&waitroom.Entrant{ID: id})

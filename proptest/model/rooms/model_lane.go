@@ -80,6 +80,9 @@ func (m *Model) earliest(eligible func(lane int) bool) int {
 }
 
 // next returns the next ticket to admit; nil if there is none, or if the draw has not revealed it yet.
+//
+// A lane's front is its first waiting ticket for which seats are left. While the draw still hides some of a lane's positions, the search
+// stops at the first hidden ticket, and the lane's front is unknown.
 func (m *Model) next() *Ticket {
 	fronts := make([]*Ticket, len(m.Lanes))
 	frontUnknown := make([]bool, len(m.Lanes))

@@ -56,7 +56,7 @@ func (x BuyerRun) Actions() map[string]func() error {
 	return all
 }
 
-// crowd returns many places in an event's area.
+// crowd returns a claim's request for up to 100 places in the standing area of one of the first three events.
 func (g *gen) crowd() inventory.Item {
 	no, _ := g.event()
 	if no > 2 { // created later, perhaps without a plan
@@ -78,7 +78,8 @@ func (x BuyerRun) stand() error {
 	return x.Do(&shard.Claim{Items: []inventory.Item{x.item(item.Event, x.m.Events[item.Event])}, TTL: x.TTL(), Holder: holder, Buyer: x.buyer()})
 }
 
-// spendKeys makes one buyer use a new key for each of several commands, which is more than the share of a small table.
+// spendKeys makes one buyer send six commands, each with a new idempotency key. In an event with a small idempotency table, that exceeds
+// the buyer's share of the table. SetBuyer marks a key as that buyer's.
 func (x BuyerRun) spendKeys() error {
 	no, e := x.event()
 	buyer := uint64(1 + x.Roll(4))
@@ -168,7 +169,8 @@ func (g *gen) buyerTTL() int64 {
 	return property.Pick[int64](g.Dice, inventory.MinTTL, 3_000, inventory.MaxTTL, inventory.MaxTTL)
 }
 
-// key returns no key, a new one, or rarely one that was used for another command. It may be a buyer's.
+// key returns the zero key, which means none, or a new idempotency key, or rarely a key that another command has used. In a run with
+// buyers, most keys are marked as those of one of four buyers.
 func (g *gen) key() inventory.Key {
 	k := g.plainKey()
 	if !k.IsZero() && g.buyers && g.Roll(4) > 0 {

@@ -74,6 +74,8 @@ func (x *Run) restore() error {
 		}
 	}
 	x.raiseFloor()
+
+	// The feed of bookings, which webhooks read, has an era id too. newEra checks that this id is new.
 	return x.newEra()
 }
 
@@ -114,7 +116,8 @@ func (m *Model) holds() (n int) {
 	return n
 }
 
-// checkTokens checks that every new grant has a higher token than all grants before the last restore.
+// checkTokens checks that every new grant has a higher token than all grants before the last restore. A claim with a Txn is exempt. It
+// prepares a multi-event hold (a bundle), and if it is repeated, it returns holds that may date from before the restore.
 func (x *Run) checkTokens(op Op, out *shard.Result) error {
 	if out.Err != nil || out.Replayed || x.highest == nil {
 		return nil
@@ -168,7 +171,7 @@ func (x *Run) reload() error {
 	return err
 }
 
-// freeze takes a snapshot that is written later.
+// freeze captures the state twice. Keep writes one copy now, and Thaw later checks that the other copy still gives the same bytes.
 func (x *Run) freeze() error { return x.Keep(x.state.Freeze(), x.state.Freeze()) }
 
 // load returns the state machine that a snapshot holds.

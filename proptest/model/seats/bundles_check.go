@@ -67,7 +67,9 @@ func (x *BundleRun) checkParticipant(b shard.BundleInfo) error {
 	return nil
 }
 
-// checkHome checks that every part of a held or booked bundle exists in its group. A part may be booked only if the bundle is.
+// checkHome checks the home group's record b of a held or booked bundle. Every part must be held or booked in its group, and a part may be
+// booked only if the bundle is. A participant must also have its own record of the bundle, which JoinedBundle finds, and the part's hold
+// must belong to that record.
 func (x *BundleRun) checkHome(group uint16, b shard.BundleInfo) error {
 	if b.State != shard.BundleHeld && b.State != shard.BundleBooked {
 		return nil
@@ -117,6 +119,8 @@ func (x *BundleRun) checkTold(b shard.BundleInfo) error {
 	if !ok {
 		home.State = shard.BundleEnded
 	}
+
+	// A participant that was never told of the booking has only holds to release, so it ends a bundle that the home group has cancelled.
 	alike := home.State == b.State || home.State == shard.BundleCancelled && b.State == shard.BundleEnded
 	if !alike {
 		return fmt.Errorf("at home it is in state %d", home.State)

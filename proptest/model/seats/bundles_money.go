@@ -33,7 +33,8 @@ type checkoutKey struct {
 	checkout uint32
 }
 
-// account returns the account of a checkout. A checkout created from an old booking was paid before.
+// account returns the account of a checkout, and creates it at the first call. A checkout that no Pay command has started (Paid is false
+// in the model) exists only to refund an earlier booking, so its account begins with the money captured.
 func (x *BundleRun) account(group uint16, c *shard.CheckoutInfo) *providerAccount {
 	at := checkoutKey{group, c.Number}
 	if x.accounts[at] == nil {
@@ -87,7 +88,8 @@ func (x *BundleRun) callProvider(group uint16, checkout *shard.CheckoutInfo, sen
 	report.Amount = account.amount
 	report.Currency = checkout.Currency
 
-	// The right amount has arrived after the hold expired, so try to get the seats again.
+	// The right amount has arrived after the hold expired. For a hold over several events, reserveAgain claims the seats again, and puts
+	// the outcome into the report.
 	if checkout.State == shard.CheckoutLapsed && (account.reserved || account.taken) && account.amount == checkout.Amount {
 		if err := x.reserveAgain(group, checkout, report, send); err != nil {
 			return fmt.Errorf("reserving the seats of checkout %d of group %d again: %w", checkout.Number, group, err)

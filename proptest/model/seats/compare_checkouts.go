@@ -98,13 +98,15 @@ func (m *Model) compareFeed(s *shard.State) error {
 	if s.FeedEnd() != m.Feed.Seq {
 		return fmt.Errorf("the feed ends at %d, model %d", s.FeedEnd(), m.Feed.Seq)
 	}
+
+	// The feed's key is the secret that is used for the ids of changes and for cursors.
 	if s.FeedKey() != m.Feed.Key {
 		return fmt.Errorf("the feed's key is %v, model %v", s.FeedKey(), m.Feed.Key)
 	}
 
 	// Check the feed of a set of events, and the subscribers' positions.
 	all := m.feedAfter(0)
-	odd := shard.EventSet{false, true, false, true}
+	odd := shard.EventSet{false, true, false, true} // indexed by event number: selects events 1 and 3
 	want := slices.DeleteFunc(slices.Clone(all), func(f inventory.FeedEntry) bool { return f.Event != 1 && f.Event != 3 })
 	if got := s.FeedOf(odd, 0, 5, nil); !slices.Equal(got, want[:min(5, len(want))]) {
 		return fmt.Errorf("the feed of events 1 and 3 is %+v\nmodel %+v", got, want)
@@ -147,7 +149,8 @@ func (m *Model) compareFeed(s *shard.State) error {
 	return nil
 }
 
-// compareAside compares a webhook's dead letters: the changes that its receiver rejected.
+// compareAside compares a webhook's dead letters: the changes that its receiver rejected. "Aside" in these names means a dead letter. A
+// later change of the same booking supersedes a dead letter, so each one must be its booking's last change.
 func (m *Model) compareAside(s *shard.State, subscriber [16]byte) error {
 	var got []ModelAside
 	for a := range s.AsideChanges(subscriber) {

@@ -102,8 +102,9 @@ func (g *gen) sameOnAll(c *shard.Claim) {
 	}
 }
 
-// asSpan makes the claim a span of consecutive events, by turning its last event into an adjacent one. It may add another adjacent event,
-// which can have any plan, or be unknown.
+// asSpan makes the claim a span of consecutive events, such as a hotel stay. A span names the events just before and after it in Adjacent,
+// because the search prefers seats that are taken there. asSpan turns the claim's last event into an adjacent one. It may add another
+// adjacent event, which can have any plan, or be unknown.
 func (g *gen) asSpan(c *shard.Claim) {
 	if last := len(c.Items) - 1; last > 0 {
 		c.Adjacent = []uint32{c.Items[last].Event}
@@ -137,7 +138,8 @@ func (g *gen) item(no uint32, e *ModelEvent) inventory.Item {
 	return it
 }
 
-// asRead sets the versions at which the caller read the seats, mostly the present ones.
+// asRead makes the item conditional on its seats being unchanged since the caller read them. It sets either one version for the whole
+// event (Since), or a version for each seat. The versions are mostly the present ones. An event's version is the length of its History.
 func (g *gen) asRead(e *ModelEvent, it *inventory.Item) {
 	if g.Roll(2) == 0 {
 		it.IfSince = true
@@ -253,7 +255,8 @@ func (g *gen) begin() Op {
 	return &shard.Begin{Event: no, Groups: []uint16{2, 5}[g.Roll(2):], Wait: int64(1 + g.Roll(3_000)), Key: g.key()}
 }
 
-// decide mostly returns a correct commit.
+// decide returns a command that commits or aborts a bundle, mostly a correct commit. It lists the bundle's real parts in this group, and a
+// made-up part for each other group (Pending). Now and then one part has a wrong hold number.
 func (g *gen) decide() Op {
 	c := &shard.Decide{Bundle: uint32(g.Roll(len(g.m.Bundles) + 2)), Commit: g.Roll(3) > 0, Late: g.Roll(2) == 0, TTL: g.TTL()}
 	b := g.someBundle()

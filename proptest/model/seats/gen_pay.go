@@ -187,7 +187,8 @@ func (g *gen) cancelSeatsOf(no uint32, e *ModelEvent, booking uint32) Op {
 	return c
 }
 
-// endPayment lets an operator end a payment, mostly the present refund.
+// endPayment lets an operator end a payment by hand, mostly the present refund. Sometimes Step is wrong, or the operator's name (By) or
+// the reason is empty or too long.
 func (g *gen) endPayment() Op {
 	c := &shard.EndPayment{Checkout: uint32(len(g.m.Checkouts) + 1), By: []byte("ann"), Reason: []byte("written off")[:1+g.Roll(11)]}
 	if k := g.someCheckout(); k != nil && !property.OneIn(g.Dice, 30) {
@@ -204,7 +205,8 @@ func (g *gen) endPayment() Op {
 	return c
 }
 
-// deliver records a webhook's progress in the feed, removes a webhook, or gives the feed its key.
+// deliver records a webhook's progress in the feed, or removes the webhook (Gone). Rarely it returns a KeyFeed instead, which gives the
+// feed the secret for the ids of its changes.
 func (g *gen) deliver() Op {
 	end := g.m.Feed.Seq
 	if !g.m.Feed.Begun && g.Roll(4) > 0 {
@@ -225,7 +227,9 @@ func (g *gen) deliver() Op {
 	return c
 }
 
-// setAside lets a webhook refuse a change, mostly the next one, or an operator handle refused ones.
+// setAside returns a command about dead letters, the changes that a webhook's receiver has refused. With AsideSet, the webhook refuses a
+// change, mostly one of its next three, and Status is the receiver's HTTP status. With AsideRetry or AsideDrop, an operator resends or
+// discards dead letters, mostly one of those that m.aside lists. Step is the kind of command here, and unrelated to a report's Step.
 func (g *gen) setAside() Op {
 	c := &shard.SetAside{Subscriber: [16]byte{byte(g.Roll(3))}, Step: property.Pick(g.Dice, shard.AsideSet, shard.AsideSet, shard.AsideSet, shard.AsideRetry, shard.AsideDrop)}
 	next := g.m.feedAfter(g.m.delivered(c.Subscriber))

@@ -247,7 +247,10 @@ func (e *ModelEvent) statusWhenFree(seat uint32) inventory.Status {
 	return inventory.Available
 }
 
-// ModelAnswer is the stored result of a command with a key.
+// ModelAnswer is an entry of the idempotency table: the stored result of a command with a key, or a link to such an entry.
+//
+// Links exist because a retried request may carry two hashes for its key: its own, and a former one under which an earlier attempt may
+// still arrive. A link leads from the former hash to the result, so that the request takes effect only once.
 type ModelAnswer struct {
 	Key  inventory.Key
 	At   int64

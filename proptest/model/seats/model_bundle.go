@@ -119,7 +119,8 @@ func (h *ModelHold) setEnd(ends int64) {
 	}
 }
 
-// endBundles ends the bundles of holds that have just ended, starting with the last one.
+// endBundles ends the bundles of holds that have just ended, because a bundle's holds end together. m.end queues those holds in m.ended,
+// and endBundles takes the last one first.
 func (m *Model) endBundles(now int64) {
 	for len(m.ended) > 0 {
 		h := m.ended[len(m.ended)-1]
@@ -206,7 +207,7 @@ func (m *Model) beginBundle(now int64, c *shard.Begin, out *shard.Result) {
 		return
 	}
 
-	// A retried request may carry a former key, which linked maps to the key under which it is stored.
+	// A request can be known under two hashes of its idempotency key. linked returns the key with the hash under which it is stored.
 	key := e.linked(now, c.Key)
 	if c.Wait < 1 || c.Wait > inventory.MaxTTL || !otherGroups(c.Groups) {
 		out.Err = inventory.ErrBadRequest
@@ -241,6 +242,9 @@ func otherGroups(list []uint16) bool {
 
 // replayTxn handles a prepare claim that must not grant seats, and reports whether it has written the result into out. A repeated claim
 // gets the holds of the first. A claim for a bundle that has ended, or that its own home group does not know, gets an error.
+//
+// It returns false if the claim must be decided as usual: the claim has no Txn, or it is the first claim for its bundle in this group. At
+// that point the home group has a bundle without parts, and any other group has no record of the bundle yet.
 func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 	b := m.joined(c.Txn)
 	if c.Txn.Home == 0 {
@@ -273,7 +277,9 @@ func (m *Model) replayTxn(c *shard.Claim, out *shard.Result) bool {
 	return true
 }
 
-// decide commits or aborts an open bundle. For a bundle that is already decided, it reports the decision.
+// decide commits or aborts an open bundle. For a bundle that is already decided, it reports the decision. An abort with Late comes from
+// the driver, the leader's job that cleans up after a crashed request. That request may only be slow, so such an abort waits for the
+// deadline.
 func (m *Model) decide(now int64, c *shard.Decide, out *shard.Result) {
 	b := m.bundle(c.Bundle)
 	if b == nil || b.Home != 0 {

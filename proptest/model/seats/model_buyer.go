@@ -21,7 +21,8 @@ type Offer struct {
 	TTL    int64
 }
 
-// offer holds seats for a holder. From IsolationVersion on, the hold counts against the holder's limits as a buyer.
+// offer holds seats for a holder. Once the group is upgraded to IsolationVersion, which limits what one caller can take from the others,
+// the hold counts against the holder's limits as a buyer.
 func (m *Model) offer(now int64, c *Offer, out *shard.Result) {
 	upgraded := m.Version >= shard.IsolationVersion
 	m.claim(now, &shard.Claim{Items: []inventory.Item{c.Item}, Holder: c.Holder, TTL: c.TTL, Admitted: true, Buyer: upgraded}, out)
@@ -92,7 +93,8 @@ func (m *Model) lifeEnd(e *ModelEvent, h *ModelHold, buyer bool) int64 {
 	return h.HeldAt + life
 }
 
-// extendedEnd returns the end of a hold after an extension. It returns false, and sets out.Err, if the extension is refused.
+// extendedEnd returns the end of a hold after an extension. It returns false, and sets out.Err, if the extension is refused. Only a
+// buyer's command has a BuyerTTL, the most by which the buyer may extend. Another caller's TTL of over an hour is exempt from all limits.
 func (m *Model) extendedEnd(now int64, e *ModelEvent, h *ModelHold, c *shard.Extend, out *shard.Result) (int64, bool) {
 	buyer := c.BuyerTTL > 0
 	end := now + c.TTL
@@ -139,7 +141,8 @@ func (m *Model) payingEnd(e *ModelEvent, h *ModelHold, c *shard.Pay) int64 {
 
 // refuseKey returns why there is no room for this key's result, or nil.
 func (e *ModelEvent) refuseKey(k *inventory.Key) error {
-	// Count the stored results of this buyer, and of all buyers.
+	// Count the entries of all buyers, and this buyer's stored results. An entry with a Link only leads from a second hash of a key to a
+	// result, so it does not count against the buyer's own share.
 	own := 0
 	buyers := 0
 	size := e.maxKeys()
@@ -167,7 +170,8 @@ func (e *ModelEvent) refuseKey(k *inventory.Key) error {
 	return nil
 }
 
-// charge uses up one entry of a buyer's share of the idempotency table, if there is room. No request matches that entry.
+// charge uses up one entry of a buyer's share of the idempotency table, if there is room. It is for commands that create a record without
+// storing a result, such as a further try to pay, so that the share limits those too. The entry has no hash, so no request matches it.
 func (e *ModelEvent) charge(now int64, k *inventory.Key) {
 	if k.Buyer() != 0 && e.refuseKey(k) == nil {
 		e.Answers = append(e.Answers, ModelAnswer{Key: inventory.Key{Print: k.Print}, At: now})

@@ -58,7 +58,7 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 		return
 	}
 
-	// A retried request may carry a former key. Continue with the key under which the request is stored.
+	// A retried request can be known under two hashes of its idempotency key. Continue with the hash under which it is stored.
 	linked := *c
 	linked.Key = e.linked(now, c.Key)
 	c = &linked
@@ -83,6 +83,7 @@ func (m *Model) pay(now int64, c *shard.Pay, out *shard.Result) {
 	case e.refuseKey(&c.Key) != nil:
 		out.Err = e.refuseKey(&c.Key)
 	default:
+		// The first checkout starts the feed of booking changes, which webhooks read.
 		m.beginFeed()
 		k := m.newCheckout(now, e, h, c)
 		if k.Try > 0 {
@@ -158,9 +159,9 @@ func (m *Model) newCheckout(now int64, e *ModelEvent, h *ModelHold, c *shard.Pay
 	}})
 }
 
-// addCheckout sets the checkout's number and its try, which is one more than that of the hold's latest
-// checkout. For a hold so old that its checkouts may be forgotten, the try is the checkout's number, which
-// is unique.
+// addCheckout stores a checkout, and sets its number and its Try. The try is included in the provider's key for the charge, so it must
+// differ between the checkouts of one hold. It is normally one more than that of the hold's latest checkout. For a hold so old that its
+// checkouts may be forgotten, the try is the checkout's number, which is unique.
 func (m *Model) addCheckout(k ModelCheckout) *ModelCheckout {
 	k.Number = uint32(len(m.Checkouts) + 1)
 	h := m.Events[k.Event].Find(k.Hold)
@@ -199,7 +200,7 @@ func (m *Model) endUnpaidCheckout(h *ModelHold) {
 	}
 }
 
-// forget removes the fields that are needed only while a payment is possible.
+// forget clears the fields that are needed only while a payment is possible. The checkout itself stays, and is not marked as Forgotten.
 func (k *ModelCheckout) forget() {
 	k.Parts = nil
 	k.Options = nil

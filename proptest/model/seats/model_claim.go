@@ -29,7 +29,8 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 		return
 	}
 
-	// A retry gets the stored result. The first item's event keeps the idempotency key.
+	// A retry gets the stored result. The first item's event keeps the idempotency key. With Any, the result's Count is the index of
+	// the granted item, which gives the event of the hold.
 	keyEvent := m.event(c.Items[0].Event, out)
 	if keyEvent.replay(now, &c.Key, out) {
 		if c.Any && out.Err == nil && int(out.Count) < len(c.Items) {
@@ -37,6 +38,8 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 		}
 		return
 	}
+
+	// A claim with a Txn has no key. replayTxn answers it if it was applied before, or if its bundle has ended or is unknown.
 	if m.replayTxn(c, out) {
 		return
 	}
@@ -51,7 +54,8 @@ func (m *Model) claim(now int64, c *shard.Claim, out *shard.Result) {
 	}
 	m.event(keyEvent.No, out)
 
-	// Choose the seats, and grant them unless something is refused.
+	// Choose the seats, and grant them unless something is refused. refuseKey checks that the idempotency table has room. In a refusal,
+	// markUndecided flags the seats that an uncommitted bundle holds, since they may become free in a moment.
 	picks := m.choose(now, c, out)
 	if out.Err == nil {
 		out.Err = keyEvent.refuseKey(&c.Key)
@@ -221,7 +225,8 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 		return seats, e.refuseExactly(now, seats, &asked, out)
 	}
 
-	// The item names its seats. They must be unchanged since the caller read them, and taken ones may be substituted.
+	// The item names its seats. They must be unchanged since the caller read them. IfGone says what happens if some are taken: the claim
+	// is refused (GoneRefuse), gets substitutes (GoneReplace), or is refused with the substitutes as a suggestion (GoneSuggest).
 	if err := e.refuseChanged(item, out); err != nil {
 		return nil, err
 	}
@@ -233,6 +238,8 @@ func (m *Model) chooseItem(now int64, e *ModelEvent, c *shard.Claim, i int, toge
 		return nil, e.refuseUnavailable(now, item.Seats, asked.channel, out)
 	}
 	seats := append(slices.Clone(got), areas...)
+
+	// If the search has changed the seats, it has applied the policy on orphans. So orphansChecked also means that there are substitutes.
 	asked.orphansChecked = !slices.Equal(got, wanted)
 	if asked.orphansChecked && item.IfGone == inventory.GoneSuggest {
 		out.Granted = append(out.Granted, inventory.Granted{Event: e.No, Version: e.Version(), Seats: seats})

@@ -132,7 +132,10 @@ func (m *Model) setDelivered(id [16]byte, seq uint64) error {
 	return nil
 }
 
-// setAside dead-letters a change, or retries or drops dead letters. A retry or a drop with Seq 0 applies to all of them.
+// setAside applies a command about a subscriber's dead letters, and counts the affected ones in out.Count. c.Step is the kind of command:
+//   - AsideSet makes change c.Seq a dead letter, unless a later change of its booking has superseded it. If the change is a dead letter
+//     already, its entry is replaced.
+//   - AsideRetry marks dead letters to be sent again, and AsideDrop removes them. With Seq 0, both apply to all dead letters.
 func (m *Model) setAside(now int64, c *shard.SetAside, out *shard.Result) {
 	byOperator := c.Step == shard.AsideRetry || c.Step == shard.AsideDrop
 	validSet := c.Step == shard.AsideSet && c.Seq != 0

@@ -60,7 +60,8 @@ func isBadSettle(c *shard.Settle) bool {
 	return badWord || badPayment || c.Amount < 0 || c.Step < 0 || len(c.Reason) > inventory.MaxReasonLen
 }
 
-// otherPayment reports whether the result is about another payment than the checkout's.
+// otherPayment reports whether the report is about another payment than the checkout's. A checkout in one of the four listed states has no
+// money yet, so it accepts a report about any payment.
 func (k *ModelCheckout) otherPayment(c *shard.Settle) bool {
 	switch k.State {
 	case shard.CheckoutPaying, shard.CheckoutDeclined, shard.CheckoutFailed, shard.CheckoutVoided:
@@ -250,8 +251,11 @@ func (m *Model) onCaptured(now int64, k *ModelCheckout) {
 	m.setMoney(now, k, inventory.ChangeCaptured, func(b *ModelBooking) { b.Money = money })
 }
 
-// onNotPaid handles the report that no money is reserved. If the checkout is already returning money, a
-// decline or failure is outdated, because money came after it.
+// onNotPaid handles the report that no money is reserved. The effect depends on how far the checkout has come:
+//   - During the payment, a decline releases the hold. Any other report fails the checkout, and the hold gets its own end back.
+//   - After the booking, a void means that the money cannot be captured, which cancels the booking.
+//   - After the hold has expired, or while reserved money is being released, a void completes the checkout. A decline or a failure does
+//     so only for an expired hold without a known payment. Otherwise such a report is outdated, because money came after it.
 func (m *Model) onNotPaid(now int64, e *ModelEvent, k *ModelCheckout, c *shard.Settle) {
 	switch {
 	case k.State == shard.CheckoutPaying && c.Word == shard.ReportDeclined:
@@ -358,7 +362,8 @@ func (m *Model) setMoney(now int64, k *ModelCheckout, kind inventory.ChangeKind,
 	}
 }
 
-// endPayment ends a refund, or the release of reserved money, that an operator has dealt with.
+// endPayment ends a refund, or the release of reserved money, that an operator has dealt with. It records that in m.Endings, and sets
+// out.Count to 1. If the checkout is complete already (not Busy) or has moved on to another refund, the command succeeds without effect.
 func (m *Model) endPayment(now int64, c *shard.EndPayment, out *shard.Result) {
 	k := m.checkout(c.Checkout)
 	switch {

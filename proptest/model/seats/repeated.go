@@ -9,8 +9,10 @@ import (
 )
 
 // This file tests commands that arrive with two idempotency keys: their own, and a former one under which an earlier attempt may have
-// been applied. The command must take effect only once. After a success, the table may store a "link" from the former key to the
-// command's own. The file has the call of the real state machine, the model, and the generator.
+// been applied. The file has the call of the real state machine, the model, and the generator.
+//
+// The command must take effect only once, even if the earlier attempt is delayed and arrives last. So after a success, the idempotency
+// table may store a "link" from the former key to the command's own, through which that attempt finds the stored result.
 //
 // A key has a Hash, which identifies it, and a Print, the fingerprint of its request. The idempotency table of an event is e.Answers, and
 // e.newest returns its latest entry with a hash. A payment in flight and an open bundle (a hold over several events) keep their keys

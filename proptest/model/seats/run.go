@@ -64,7 +64,8 @@ func (x *Run) Do(op Op) error {
 		return fmt.Errorf("the command runs at time %d, model %d", now, x.now)
 	}
 
-	// Record what the reads say before the command runs.
+	// Record what the reads say before the command runs. A retried command may carry two idempotency keys, and keyed is the command with
+	// the key that the state machine knows. The digest, a hash of the state, is kept to check that it changes with the data.
 	keyed := x.asKnown(now, op)
 	predicted := x.readBefore(now, keyed)
 	x.holdsBefore = x.m.holds()
@@ -135,10 +136,13 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	if f.isException(op, &want) {
 		return nil
 	}
+
+	// keyNotReached says that a claim may have been decided without a look at its key, so that Replay need not agree with the result. That
+	// holds for a rejected claim, and for a claim with a Txn, which prepares a multi-event hold (a bundle) and has no key.
 	keyNotReached := false
 	if c, ok := op.(*shard.Claim); ok {
-		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull)                 // only the log checks the room for keys
-		keyNotReached = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{} // checked before the key
+		f.mustBeCertain = f.mustBeCertain && !errors.Is(want.Err, inventory.ErrIdempotencyFull) // only the log checks the room for keys
+		keyNotReached = want.Err != nil && want.Err != inventory.ErrIdempotencyMismatch || c.Txn != shard.Txn{}
 	}
 
 	// The key must have been known exactly if the command was a retry, and with the same result.
@@ -162,8 +166,12 @@ func (f *knownBefore) compare(op Op, want shard.Result) error {
 	return nil
 }
 
-// isException reports whether to skip the comparison, because the idempotency table does not have the command's whole result: the key
-// of a payment in flight is in its checkout, and a checkout's state may have changed since.
+// isException reports whether to skip the comparison, because the idempotency table does not have the command's whole result. The result
+// of a Settle, a payment provider's report, has the payment's present state. The key of a Pay is kept in its checkout, the record of the
+// payment, and reaches the table only when the payment ends.
+//
+// A CancelSeats is compared, but isException first copies the checkout's state into the recalled result, since the table does not store
+// it.
 func (f *knownBefore) isException(op Op, want *shard.Result) bool {
 	switch op.(type) {
 	case *shard.Settle:

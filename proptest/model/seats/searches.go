@@ -223,7 +223,8 @@ func (x *SearchRun) endHold() {
 	}
 }
 
-// overrunRing changes some seats, and then changes others so often that the event's ring of recent changes no longer lists the first.
+// overrunRing changes some seats, and then changes others so often that the event's ring of recent changes no longer lists the first. A
+// cached ranking can then not catch up from the ring, and the next search must still be right.
 func (x *SearchRun) overrunRing(event uint32) {
 	x.endHold()
 	x.endHold()

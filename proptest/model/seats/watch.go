@@ -54,7 +54,8 @@ func (w *watcher) follow(s *shard.State) error {
 	return w.followFeed(s, unnotified)
 }
 
-// followFeed checks that there was a notification if the feed has grown.
+// followFeed checks that there was a notification if the feed has grown, or if a subscriber's progress or retries have changed. unnotified
+// says that there was none since the last read. AsideChanges lists a subscriber's refused changes, and Retry marks those to send again.
 func (w *watcher) followFeed(s *shard.State, unnotified bool) error {
 	var delivered [maxSubscriber]uint64
 	var retries [maxSubscriber]int
@@ -106,6 +107,8 @@ type digestBefore struct {
 	digest uint64
 }
 
+// digestBefore records what compare needs after the command op. Of the SetAside commands it covers only an operator's retry or drop of
+// refused changes, not the refusal itself (AsideSet). For all other commands it returns the zero value, which checks nothing.
 func (x *Run) digestBefore(op Op) (was digestBefore) {
 	switch c := op.(type) {
 	case *shard.Settle:
