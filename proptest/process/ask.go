@@ -16,7 +16,7 @@ import (
 
 // These helpers let a test ask a cluster of real processes about its state, over HTTP or with the usher command, and create API keys.
 
-// Groups returns the state of a node's replicas. It fails if the node is not ready.
+// Groups returns the state of a node's replica of each Raft group, by group number. It fails if the node is not ready.
 func (c *Cluster) Groups(n *Node) ([]engine.GroupStatus, error) {
 	var v struct {
 		Groups []engine.GroupStatus `json:"groups"`

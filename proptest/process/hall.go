@@ -43,7 +43,8 @@ func CreateEvent(id, more string) Request {
 // Seat returns the id of a seat.
 func Seat(row, n int) string { return fmt.Sprintf("%d-%d", row, n) }
 
-// GroupOf returns the group of events that a hold is in. That is the first byte of the hold's id, which is written in base 32.
+// GroupOf returns the number of the Raft group that stores a hold. The number is the first byte of the hold's id, which is written in
+// base 32.
 func GroupOf(hold string) int {
 	const digits = "0123456789abcdefghjkmnpqrstvwxyz"
 	text := strings.TrimPrefix(hold, "hold_")

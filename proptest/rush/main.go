@@ -1,5 +1,9 @@
-// Command rush measures the automatic pace on loopback. It starts `usher protect` before a shop that serves 50 requests a second, sends
-// a crowd that wants 20 times as many, and prints how the shop fares. It takes four minutes, and fails if the goal is missed.
+// Command rush measures the automatic pace of `usher protect`, a gate that puts a waiting room in front of a site. The pace is the
+// rate of admissions, which the gate adapts to the site's response times.
+//
+// The command starts the gate on loopback, in front of a shop that serves 50 requests a second, sends a crowd that wants 20 times as
+// many, and prints how the shop fares. It takes four minutes. It fails unless, once the pace has settled, 95 % of the responses are
+// fast and the shop is at least 60 % busy.
 //
 //	go run ./proptest/rush ./usher
 package main

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// VisitFlags are the flags that CheckVisits expects of the gate.
+// VisitFlags are the flags that CheckVisits expects of the gate: /buy needs an admission from the waiting room, /static never does,
+// and a visit to /buy/thanks ends the admission.
 var VisitFlags = []string{"--guard", "/buy", "--except", "/static", "--done", "/buy/thanks"}
 
 // CheckVisits takes visitors through a gate (usher protect) at origin, which must guard the site of StartSite and admit one visitor at a
@@ -14,7 +15,8 @@ func CheckVisits(t *testing.T, origin string) {
 	const target = "/buy?size=9&size=10&q=a%2Bb"
 	long := "/buy?q=" + strings.Repeat("%2Bb", 1700)
 
-	// A client without cookies reaches nothing guarded, whatever it says about its request.
+	// A client without cookies reaches nothing guarded, even if its headers name an open path, or it spells /buy in another way.
+	// reaches fails the test unless the request gets through to the site.
 	crawler := newBrowser(t, origin)
 	crawler.Jar = nil
 	crawler.reaches("/static/a.css")
@@ -38,6 +40,9 @@ func CheckVisits(t *testing.T, origin string) {
 	}
 
 	// Bob waits in two tabs until Ada is done. Somebody else who opens his link must wait, and so must Ada when she returns.
+	//
+	// waits expects the queue page, and returns the queue ticket and the link back to the site. comesBack reloads that link until the
+	// visitor is admitted.
 	bob := newBrowser(t, origin)
 	ticket, back := bob.waits(target)
 	again, backToLong := bob.waits(long)

@@ -134,6 +134,8 @@ func (g *Guide) startShell() {
 	c.Env = append(os.Environ(), "USHER_LISTEN="+g.Address(API), "USHER_SERVER=http://"+g.Address(API),
 		"USHER_ADMIN_LISTEN="+g.Address(Operations), "USHER_ADMIN=http://"+g.Address(Operations),
 		"USHER_LOG_LEVEL=error") // warnings about this machine are not on the page
+
+	// Give the shell its own process group, so that kill also ends the commands that the shell starts.
 	kill := process.Group(c)
 	c.WaitDelay = process.Timeout
 	in, err := c.StdinPipe()

@@ -115,9 +115,11 @@ func (d *Disk) change(op string, fd int, path string, off, n int64) (replaced bo
 	switch {
 	case d.isFullFor(op, fd, path, off):
 		return true, syscall.ENOSPC
+	// The process asks, with fadvise, to drop the file from the page cache.
 	case op == "evict":
 		d.evict(fd)
 	case op == "unlink":
+		// Record the directory's listing, so that a power loss may bring the removed name back.
 		d.noteNames(filepath.Dir(path))
 	case op == "truncate" && path == "":
 		d.noteTruncation(pathOf(fd), off)

@@ -146,7 +146,8 @@ func dial(ctx context.Context, address string) (net.Conn, error) {
 		case <-time.After(wait):
 		}
 
-		// A silently blocked link gives no response. A firewall, a closed port or a full backlog refuses the connection.
+		// l is nil if nothing has ever listened at the address. If either direction is silently blocked, the SYN gets no response, and
+		// the loop sends it again. A firewall, a closed port or a full backlog refuses the connection at once.
 		l := listeners[address]
 		rejected := l != nil && from.Host.blocks[link{to: l.process.Host, reject: true}] > 0
 		if l != nil && !rejected && !(from.Host.reaches(l.process.Host) && l.process.Host.reaches(from.Host)) {

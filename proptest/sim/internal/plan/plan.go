@@ -45,14 +45,17 @@ type Plan struct {
 	Requests bool
 	// Exchanges adds a series of two nights, whose buyers exchange tickets for the other night.
 	Exchanges bool
-	// Ballot makes the offers of Requests last for half an hour, and announces them by mail.
+	// Ballot changes the workload Requests: the seats that are held for an admitted buyer stay on offer for half an hour, and are
+	// announced by mail.
 	Ballot bool
-	// Packages sells a series of two nights as a package too. With Eviction, last season's packages are renewed.
+	// Packages also sells a series of two nights as a package: the same seat on both nights, at one price. With Eviction, last
+	// season's packages are renewed.
 	Packages bool
 	// Spans adds a series of five nights that is also sold in spans of consecutive nights, like hotel stays. Buyers extend,
 	// shorten and shift their stays.
 	Spans bool
-	// Eviction adds past events, which each node evicts at another time, and late refunds. It cannot be combined with EarlyFaults.
+	// Eviction adds past events, which each node moves from memory to disk at a different time, and late refunds for these events. It
+	// cannot be combined with EarlyFaults.
 	Eviction bool
 	// Cancellation adds an event that is cancelled during the sale.
 	Cancellation bool
@@ -64,9 +67,9 @@ type Plan struct {
 	Guarantee bool
 	// Choices adds claims with any_of and same_seats.
 	Choices bool
-	// Keys gives a venue to a second organizer, whose keys are replaced and revoked.
+	// Keys gives a venue to a second organizer, whose API keys are replaced and revoked.
 	Keys bool
-	// Feed makes shops follow the feed during the sale. Otherwise only the audit reads it.
+	// Feed makes shops follow the feed of changed bookings during the sale. Otherwise only the final audit reads the feed.
 	Feed bool
 	// These add steps to the buyers of the other workloads.
 	Guests, Vouchers, Resale, Waitlist, Door bool

@@ -125,6 +125,7 @@ func (r *rush) shop(firstSeat int) {
 	switch {
 	case err == nil:
 		r.useEarlyHold(b, times)
+	// A rejection is correct only once the addition of the room has begun. The rejection also proves that the room exists.
 	case r.begun && errors.Is(err, engine.ErrAdmissionRequired):
 		r.knownAt = min(r.knownAt, times.end) // even if the change is not acknowledged yet
 		r.queueAndClaim(request)
@@ -146,7 +147,8 @@ func (r *rush) queueAndClaim(request engine.HoldRequest) {
 	count("admitted by an added room")
 }
 
-// claimInBothRushes makes a claim that may span two groups, and that either room rejects.
+// claimInBothRushes claims a seat in one event of each rush, without an admission. The two events may be in different Raft groups. The
+// claim must be rejected as soon as either event has its room.
 func claimInBothRushes(seat int) {
 	b := newBuyer()
 	times, err := b.claimOwnSeats(claimOfNights([]*event{rushes[0].nights[0], oneOf(rushes[1].nights)}, seat))
@@ -156,6 +158,8 @@ func claimInBothRushes(seat int) {
 		first.useEarlyHold(b, times)
 	case times.lastAttempt > times.start: // an attempt that was given up may still have its seat in one group
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired, engine.ErrSeatsUnavailable)
+
+		// The final audit repeats the claim, to learn whether the abandoned attempt has won.
 		b.unsureClaim = times.start
 	default:
 		expect(b.holder+"'s claim", err, engine.ErrAdmissionRequired)
@@ -168,6 +172,8 @@ func (r *rush) useEarlyHold(b *buyer, claimed callTimes) {
 		fail("added room", "%s's claim began at %v and needed no admission, but the room was known at %v", b.holder, claimed.start, r.knownAt)
 	}
 	<-r.added
+
+	// With the room in place, a retry of the claim must still return the same hold, and the buyer must be able to pay.
 	b.retryLate()
 	if b.pay() {
 		count("hold paid after a room was added")

@@ -24,8 +24,9 @@ func audit() {
 	// Settle the calls whose outcome a buyer could not know, and retry a few claims.
 	for _, b := range buyers {
 		switch {
-		// A call that timed out may have taken effect although its retry was rejected. The buyer has then noted the call as
-		// unsure.
+		// A call that timed out may have taken effect although its retry was rejected. The buyer has then left a function that undoes
+		// the call (resolve), or has marked its claim or its change of seats as unsure. Repeating an unsure call with the same
+		// idempotency key reveals the outcome.
 		case b.resolve != nil:
 			b.resolve()
 		case b.unsureClaim != 0:
@@ -130,7 +131,8 @@ func seatsIn(ev *event, parts []engine.HoldItem) (ids []string) {
 
 // compare checks a seat map against what the buyers have. The area "lawn" gets only short holds, which must have expired.
 func (ev *event) compare(m *engine.SeatMap) error {
-	// Build the expected map. The presale's seats are blocked unless a buyer has them.
+	// Build the expected map. Only requestEvent has a presale. Its seats from firstClubSeat on are kept for a club, and so are blocked
+	// unless a buyer has them.
 	want := slices.Repeat([]engine.SeatStatus{engine.SeatAvailable}, seatCount)
 	standing := map[engine.SeatStatus]map[string]int{engine.SeatHeld: {}, engine.SeatBooked: {}} // places, by status and area
 	for no := firstClubSeat; ev == requestEvent && no < seatCount; no++ {

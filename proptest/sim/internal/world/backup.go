@@ -45,7 +45,8 @@ func checkRestores() {
 	}
 	rand.Shuffle(len(moments), func(i, j int) { moments[i], moments[j] = moments[j], moments[i] })
 
-	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps.
+	// Flush the backup, and take a copy of it. After a fault, its status must be truthful about gaps, the periods that cannot be
+	// restored. inspect runs the function in a node's process, and eventually retries until the function succeeds.
 	var store *storetest.Memory
 	var status engine.BackupStatus
 	eventually("backup", func() error {
@@ -65,6 +66,9 @@ func checkRestores() {
 		n.stayDown()
 	}
 	oldest := restore(engine.BackupSource{Store: store}, checkState).Oldest
+
+	// A moment is covered if neither the restore nor the status says that the backup begins later. A gap excuses a moment only if a
+	// fault has hit the backup.
 	isCovered := func(at time.Time) bool {
 		return at.After(oldest) && at.After(status.Oldest) && !(backupFaulted && inGap(status, at))
 	}
@@ -75,7 +79,8 @@ func checkRestores() {
 		count("restore to a moment")
 	}
 
-	// Go on to the disaster, if one is planned and no node's data is in doubt.
+	// If the plan has a disaster, go on to it: the backup is restored on one machine, and the old nodes come back. mayChange is false
+	// while a node may have corrupt files, or is being replaced.
 	if script.Disaster != "" && mayChange(nil) {
 		checkDisaster(store)
 	}
@@ -218,7 +223,8 @@ func checkCut(ctx context.Context, e *engine.Engine, moment time.Duration) error
 		}
 	}
 
-	// Sort the buyers' bookings into kept and missing. No kept booking may be later than the moment, or than a missing one.
+	// Sort the buyers' bookings into kept and missing. No kept booking may be later than the moment, or than a missing one. b.booked
+	// holds the times at which the buyer's call of Book began and ended.
 	for _, b := range customers() {
 		switch _, err := e.BookingByID(ctx, b.booking.BookingID); {
 		case err == nil:

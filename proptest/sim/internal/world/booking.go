@@ -14,15 +14,14 @@ import (
 	"github.com/usherhq/usher/proptest/sim/internal/kernel"
 )
 
-// This file has the steps of a simulated buyer from payment on: booking, moving and cancelling. The buyer records each response in
-// the histories of its seats, with the call's start and end, and the final audit checks those histories for linearizability. An
-// end of never means "at some later time". b.parts is what the buyer has in each event, and script is the run's plan.
+// This file has the steps of a simulated buyer from payment on: booking, moving and cancelling. The buyer records each response in the
+// histories of its seats, with the call's start and end, and the final audit checks those histories for linearizability. b.parts is
+// what the buyer has in each event, and script is the run's plan.
 //
 // Each event counts the standing places, capped tickets and vouchers that are certainly taken. countTaken subtracts the buyer's
 // before a call that may free them, and adds what is left afterwards.
 //
-// If a change is rejected although an earlier attempt may still win, b.unsureMove records when it began, and the audit calls
-// b.tryMove again. A stay is a booking of one place on consecutive nights, and a package is one seat on all nights of a series.
+// fail ends the run, expect does so for an error that it does not list, and count records that a rare path was reached.
 
 // paymentOutcomes are the outcomes that buyers request from the sandbox provider. The eight empty ones mean success.
 var paymentOutcomes = append(make([]string, 8), "decline", "capture_fail", "pending", "late")
@@ -47,6 +46,8 @@ func (b *buyer) payWith(outcome string) bool {
 	case "capture_fail": // the seats are booked before the capture, and freed after it
 		expect(b.holder+"'s payment", err, engine.ErrPaymentDeclined)
 		count("capture failed")
+
+		// The end never means that the operation takes effect at some unknown later time.
 		b.recordOp(book, times.start, never)
 		b.recordOp(free, times.start, never)
 		return false
@@ -67,6 +68,8 @@ func (b *buyer) payWith(outcome string) bool {
 	if b.guestToken != "" {
 		count("guest booking")
 	}
+
+	// From now on, no linearizable read may show an older version of the event.
 	eventByID(booking.EventID).acknowledge(booking.Version)
 	if len(b.request.Items) > 1 && !b.request.AnyOf && script.Groups > 1 {
 		count("multi-group booking")
@@ -123,7 +126,8 @@ func (b *buyer) changeBooking() {
 	}
 }
 
-// changeTickets may resell, exchange, move or cancel a ticket of a pair or a package. A stay gets other nights.
+// changeTickets may resell, exchange, move or cancel a ticket of a pair of seats or of a package, which is one seat on all nights of a
+// series. A stay, which is one place on consecutive nights, gets other nights instead.
 func (b *buyer) changeTickets() {
 	if b.isStay() {
 		b.changeStays()
@@ -240,7 +244,8 @@ func (b *buyer) move() {
 		return times, nil
 	}
 
-	// If the move is rejected while an earlier attempt may still win, the audit sends it again.
+	// times.unsure means that an earlier attempt got no clear response, and may still win although the move was rejected. The final
+	// audit then calls b.tryMove again.
 	if times, err := b.tryMove(); err != nil && times.unsure {
 		b.unsureMove = times.start
 	}

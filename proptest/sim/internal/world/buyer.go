@@ -19,9 +19,7 @@ import (
 // it was told in the history of each seat, which the audit checks for linearizability, and keeps in parts what it has in each event.
 // script is the run's plan, fail ends the run, and count records that a rare path was reached.
 //
-// A call is unsure if one of its attempts got no clear response, and so may still take effect after a retry was rejected. An
-// operation with the end never takes effect at some unknown later time. The pit is a small standing area, early-bird is a ticket
-// type with a cap, and the inn is a series of nights that are sold as stays.
+// A call is unsure if one of its attempts got no clear response, and so may still take effect after a retry was rejected.
 
 const (
 	// hotSeats is how many seats, from the first, most buyers want.
@@ -100,6 +98,7 @@ func (b *buyer) shop(ev *event) {
 		held = b.claimAnyOf()
 	case script.Choices && kernel.OneIn(10):
 		held = b.claimSameSeats()
+	// The inn is a series of events that are sold as stays of consecutive nights.
 	case slices.Contains(inn, ev) && !kernel.OneIn(4):
 		held = b.visitInn()
 	case script.Packages && slices.Contains(series, ev) && kernel.OneIn(3):
@@ -126,6 +125,7 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 		r.EventID = ""
 		r.Items = sharedSeats()
 	case kind < 4:
+		// The pit is a small standing area.
 		r.Areas = []engine.AreaRequest{{AreaID: "pit", Quantity: 2}}
 	case kind < 6:
 		r.Best = &engine.BestRequest{Quantity: 2}
@@ -135,6 +135,7 @@ func randomClaim(ev *event, manyNights bool) engine.HoldRequest {
 		r.SeatIDs = pair(rand.N(among - 1))
 		r.Tickets = []engine.TicketRequest{{Type: "child", SeatID: r.SeatIDs[1]}}
 		if script.Pricing && !kernel.OneIn(3) {
+			// Each event has only a few tickets of this type.
 			r.Tickets[0].Type = earlyBird
 		}
 	}
@@ -164,6 +165,7 @@ func (b *buyer) send(r engine.HoldRequest) (engine.Hold, callTimes, error) {
 func (b *buyer) claim(r engine.HoldRequest) bool {
 	r.HolderID, r.IdempotencyKey = b.holder, b.holder
 	if r.EventID != "" && r.AdmissionToken == "" {
+		// signIn may make the buyer a guest, who has no account and gets a holder id from the cluster.
 		r.HolderID = b.signIn(r.EventID)
 	}
 	b.request = r
@@ -280,8 +282,9 @@ func (b *buyer) recordHold(h engine.Hold, start, end time.Duration) {
 	}
 }
 
-// recordOp records an operation in the history of each of the buyer's seats. For a hold over unrelated events it has no end, because some groups may
-// apply it after the response.
+// recordOp records an operation in the history of each of the buyer's seats. If the hold covers unrelated events, these may be in
+// different Raft groups, and some groups may apply the operation after the response. The operation then gets the end never, which
+// means that it takes effect at some unknown later time.
 func (b *buyer) recordOp(v verb, start, end time.Duration) {
 	if len(b.parts) > 1 && !b.inSeries() && !b.isStay() {
 		end = never

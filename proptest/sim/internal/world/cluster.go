@@ -234,7 +234,8 @@ func (n *node) stopped(p *kernel.Process, started time.Duration, err error) {
 	diskFailed := p.DiskFailed && (says(syscall.ENOSPC.Error()) || says(syscall.EIO.Error()))
 	diskStalled := started < n.stalledUntil && says("the disk is stalled")
 
-	// A start verifies all files, and must say that one is corrupt. But bbolt may panic at a page that changes after that.
+	// A start verifies all files, and must say that one is corrupt. But bbolt may panic at a page that changes after that. So the
+	// process under which the bit flipped is also excused if it crashed, or was still opening the engine.
 	reportsCorruption := says(engine.ErrDamaged.Error()) || errors.Is(err, engine.ErrDamaged)
 	metFlippedBit := p == n.flippedUnder && (n.engine == nil || crashed)
 
@@ -291,7 +292,7 @@ type nodeDigest struct {
 	digest uint64
 }
 
-// digests holds the first digest that any replica had at a position.
+// digests holds the first digest, a hash of the whole state, that any replica had at a position.
 var digests = map[logPosition]nodeDigest{}
 
 // digestEvery is the number of entries between comparisons of digests. A divergence persists, so the next comparison finds it.

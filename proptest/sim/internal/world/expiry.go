@@ -13,8 +13,9 @@ import (
 // This file checks in the simulator that a short hold expires neither too early nor too late. The allowed window depends on the faults in
 // the run's plan (script), since they make clocks drift and entries arrive late.
 
-// timeMayJump reports whether a group's time may jump. That takes a wrong wall clock, and a node that boots: only the wall clock
-// can tell such a node how long it was off.
+// timeMayJump reports whether the clock by which a Raft group expires holds may jump. That takes a wrong wall clock, and a node that
+// boots: only the wall clock can tell such a node how long it was off. The listed faults can make a node boot or start with an empty
+// disk. With EarlyFaults, the wall clock may already be wrong at the first boot.
 func timeMayJump() bool {
 	return hasFault(plan.ClockJump) &&
 		(script.EarlyFaults || hasFault(plan.PowerLoss, plan.PowerInSync, plan.CrashInInstall, plan.LoseDisk, plan.FlipBit, plan.FailedSync, plan.Join))

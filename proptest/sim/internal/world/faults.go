@@ -62,12 +62,15 @@ func hasFault(kinds ...plan.Kind) bool {
 // announce counts a fault that begins, and adds it to the history.
 func announce(f plan.Fault, target string) {
 	count(plan.Faults)
+
+	// The check of the mail excuses a duplicate message that was sent close to one of these times.
 	upsets = append(upsets, kernel.Now())
 	count(string(f.Kind))
 	note("FAULT %s for %v", strings.TrimSpace(string(f.Kind)+" "+target), f.For)
 }
 
-// targets returns the servers that a fault's target names now.
+// targets returns the servers that a fault's target names now. A target is "gateway", "all" for all nodes, a node such as "n2", or the
+// leader or one follower of a Raft group, such as "leader:1" or "follower:1".
 func targets(target string) (all []*server) {
 	if target == "gateway" && gateway != nil {
 		return []*server{gateway}
@@ -267,6 +270,7 @@ func (n *node) harm(f plan.Fault) {
 		n.Skew += jump
 		time.Sleep(f.For)
 		n.Skew -= jump
+	// Make the node lead every Raft group. The target "follower:G" limits the transfer to group G.
 	case plan.Transfer:
 		for group := range script.Groups + 1 {
 			if only, ok := strings.CutPrefix(f.Target, "follower:"); !ok || only == strconv.Itoa(group) {

@@ -22,14 +22,16 @@ const (
 	greedyGuests = 16
 	greedyParty  = 10
 
-	// These are the shares of anonymous guests: half of 1 % of the hall, and half of the smallest share of a line.
+	// These are the most that the guests of one network may have: 50 places, which is half of 1 % of the hall, and 7 entries in the
+	// lobby, which is half of the smallest share of a waiting room's line.
 	greedyPlaces, greedyEntries = 50, 7
 )
 
 var greedyAddress = netip.MustParseAddr("203.0.113.7")
 
 func runGreedyNetwork() {
-	// Create one event that is on sale, and one whose waiting room stays a lobby, because its sale opens long after the run.
+	// Create one event that is on sale, and one whose sale opens long after the run. Whoever joins the waiting room of the second
+	// event stays in its lobby, where buyers wait for the opening draw. The final audit ignores both events.
 	spec := engine.EventSpec{
 		VenueID: "greedy", EventDate: "2099-12-30", ChartID: "hall", IdempotencyKey: "greedy-hall",
 		GuestCheckout: true, HoldSeconds: 3600, Limits: &engine.Limits{NetworkPercent: 1},
@@ -79,7 +81,8 @@ func claimGreedily(name string, token guest.Token, eventID string) int {
 	return greedyParty
 }
 
-// joinGreedily returns 1 if the guest is in the lobby, and 0 if the guest is deferred.
+// joinGreedily joins the waiting room. It returns 1 if the guest is in the lobby, and 0 if the guest was kept out because the network
+// has used up its share.
 func joinGreedily(name string, token guest.Token, eventID string) int {
 	position, _ := mustCall(name+" joins", fromGreedyAddress(token, func(ctx context.Context, e *engine.Engine) (engine.Place, error) {
 		return e.Join(ctx, engine.JoinRequest{EventID: eventID, HolderID: token.HolderID})

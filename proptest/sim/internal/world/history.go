@@ -142,9 +142,11 @@ func (ev *event) record(seatIDs []string, o operation) {
 	}
 }
 
-// saw records that a response has shown a seat with a status. It ignores the status held where no history may list the hold. That
-// is so in the shared row, where a multi-event claim that loses holds some seats for a while without saying which, and in
-// requestEvent, where seats that are held for a waiting buyer may expire before that buyer learns of them.
+// saw records that a response has shown a seat with a status.
+//
+// A seat that is seen as held is not recorded if its hold may be missing from the history, because the check would then fail wrongly.
+// That can happen in two cases. In the shared row, a multi-event claim that loses holds some seats for a while without saying which.
+// In requestEvent, the waiting room holds seats for a buyer, and the hold may expire before that buyer learns of it.
 func (ev *event) saw(holder string, no int, status engine.SeatStatus, start, end time.Duration) {
 	mayHaveUnknownHolds := categoryOf(no) == "shared" || ev == requestEvent
 	if status != engine.SeatHeld || !mayHaveUnknownHolds {

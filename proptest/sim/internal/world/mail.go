@@ -108,7 +108,9 @@ func addressee(to string) *buyer {
 
 // checkRepeat checks that a buyer is told the same twice only if the first sender could not record its success.
 func checkRepeat(to string, l *letter) {
-	// Find the latest earlier message with the same content, and look for an excuse.
+	// Find the latest earlier message with the same content, and look for an excuse. There are two kinds. The buyer may have undone a
+	// change, for example by withdrawing a ticket from resale (takesBack), so that the same content is news again. Or the cluster may
+	// not know that it has sent the first message.
 	for _, first := range slices.Backward(mailboxes[to]) {
 		differs := first.postponed != l.postponed || first.cancelled != l.cancelled || first.forResale != l.forResale || !slices.Equal(first.tickets, l.tickets)
 		senderChanged := first.from != l.from || first.elections != l.elections
@@ -116,6 +118,7 @@ func checkRepeat(to string, l *letter) {
 		case first.forResale > l.forResale && addressee(to).takesBack: // the order may be as it was before the resale
 		case differs:
 			continue
+		// A stay is a booking of consecutive nights, which its buyer may extend, shorten or shift.
 		case len(addressee(to).stays) > 2: // each change of a stay adds two entries; a second change may have undone the first
 		case first.replyLost:
 			count("mail repeated after a lost reply")

@@ -89,6 +89,7 @@ func (a *asker) visit() {
 	joined := a.join()
 	a.checkLine()
 	if script.Ballot && joined.unsure {
+		// The final audit calls resolve, a field of the embedded buyer.
 		a.resolve = a.leaveAllLines
 	}
 
@@ -125,6 +126,8 @@ func (a *asker) join() (times callTimes) {
 		r.Email = a.email()
 	}
 	a.position, times = mustCall(a.holder+" asks", func(ctx context.Context, e *engine.Engine) (engine.Place, error) { return e.Join(ctx, r) })
+
+	// After an unsure join, a delayed attempt could overwrite a later change of the request, so wanted stays nil.
 	if !times.unsure {
 		a.wanted = r.Request
 	}
@@ -221,7 +224,9 @@ func (a *asker) checkOffer() {
 		count("offer in a presale")
 	}
 
-	// The seats must be neighbours that fit the request, and must have been on sale to this buyer at the time.
+	// The seats must be neighbours that fit the request, and must have been on sale to this buyer at the time. Nobody is served before
+	// the presale, and only members during it. The club's line gets the last row and the general line gets the other rows, except
+	// during a presale that covers all seats.
 	fits := len(a.hold.SeatIDs) == a.position.Request.Quantity
 	allowed := !admitted.Before(presaleAt) && (a.member || !inPresale)
 	for i, id := range a.hold.SeatIDs {
@@ -234,7 +239,8 @@ func (a *asker) checkOffer() {
 		fail("requests", "%s (member: %t) has asked for %+v, and got %v at %v of the presale", a.holder, a.member, a.position.Request, a.hold.SeatIDs, admitted.Sub(presaleAt))
 	}
 
-	// Within one line, offers must have been made in the order of the draw.
+	// Within one line, offers must have been made in the order of the draw. Fencing tokens rise with each hold, and so show the order
+	// of the offers.
 	for _, b := range askers {
 		servedInSameLine := b.inClubLine() == a.inClubLine() && b.hold.HoldID != ""
 		drawnEarlier := b.position.Drawn < a.position.Drawn

@@ -198,8 +198,9 @@ func checkDraw() {
 	}
 }
 
-// checkDrawChunk looks up the fans' positions as browsers do, in the room's progress document and a chunk of the draw, which may come
-// from different nodes. drawn maps each entrant to its expected position.
+// checkDrawChunk looks up the fans' positions as browsers do. A browser reads the draw's id from the room's progress document, a
+// public summary of the queue. It then fetches a chunk of the draw's result, and finds its position there by the number of its queue
+// ticket. The two reads may go to different nodes. drawn maps each entrant to its expected position.
 func checkDrawChunk(drawn map[string]int) {
 	doc := mustRead("the progress", func(ctx context.Context, e *engine.Engine) (*progress.Document, error) {
 		return e.Progress(ctx, roomEvent.id)

@@ -117,7 +117,8 @@ func (b *buyer) samePlaceOn(nights []*event) (parts []engine.HoldItem) {
 	return parts
 }
 
-// buyPastStay books a stay whose first night is evicted during the sale.
+// buyPastStay books a stay whose first night is over before the main sale begins. Nodes evict that night from memory during the sale.
+// The purchase is made before the "holiday", the days that the nodes' clocks skip in between.
 func (b *buyer) buyPastStay(seat int) {
 	b.claimSpan([]*event{innPast[0], inn[0]}, engine.HoldRequest{SeatIDs: []string{seatID(seat)}})
 	b.payBeforeHoliday()
@@ -173,6 +174,8 @@ func (b *buyer) changeStay(key string) {
 		BookingID: b.booking.BookingID, Through: change.wanted[len(change.wanted)-1].id, IdempotencyKey: key,
 		PaymentMethod: "bank", PaymentOptions: paymentOptions(oneOf(paymentOutcomes)),
 	}
+
+	// EventID names the new first night. If the first night stays the same, the field is optional, and both forms are tested.
 	if change.wanted[0].id != b.parts[0].EventID || kernel.OneIn(2) {
 		r.EventID = change.wanted[0].id
 	}

@@ -48,6 +48,8 @@ func waitForSeats(ev *event) {
 	waitingParties--
 	if offered {
 		count("waiting party served")
+
+		// Go on as an ordinary buyer, who books or releases the hold.
 		p.proceed()
 	}
 }
@@ -55,6 +57,8 @@ func waitForSeats(ev *event) {
 // wait reports whether the party has an offer. Otherwise it has left the list.
 func (p *party) wait() bool {
 	if !p.join() {
+		// The list has refused, but a delayed attempt may still put the party on it. The audit then joins again with the same
+		// idempotency key, which finds such an entry, and leaves.
 		if p.joined.unsure {
 			p.resolve = func() {
 				if p.join() {
@@ -123,7 +127,8 @@ func (p *party) recordOffer() {
 	}
 }
 
-// overtook reports whether p joined after other, but got its offer first.
+// overtook reports whether p joined after other, but got its offer first. Fencing tokens rise with each hold, and so show the order of
+// the offers.
 func (p *party) overtook(other *party) bool {
 	return other.joined.end < p.joined.start && p.hold.FencingToken < other.hold.FencingToken
 }
