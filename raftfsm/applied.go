@@ -79,8 +79,9 @@ func (g *Group) awaitCommitted() error {
 	defer cancel()
 	index, err := g.leaderIndex(ctx)
 	if err != nil {
-		// A halted leader has acknowledged nothing since its panic, so that entry is the target. With a fixed binary this
-		// replica may apply it. A non-voter cannot take over, and would otherwise never become ready.
+		// A leader whose state machine has panicked is halted, and cannot give an index. It has acknowledged nothing since the panic,
+		// so a starting replica waits for the entry that panicked instead. With a fixed binary, this replica may apply that entry.
+		// Without this fallback a non-voter, which cannot take over, would never become ready.
 		halt := g.leaderPanic(ctx)
 		if halt == nil || g.hasStarted() {
 			return err
@@ -114,6 +115,8 @@ func (g *Group) becomeReady() {
 	if g.no != directoryGroup {
 		_ = g.View(func(s *shard.State) { g.inherited = s.Checkouts() }) // an error: the replica has halted, so no checkout begins here
 	}
+
+	// From now on entries carry the cluster's present time, which may correct the time that this replica loaded from disk.
 	g.clock.EndReplay()
 	// A caller who sees the replica ready may wait for its background jobs to finish, so the jobs start first.
 	g.leadership.Set(g.leaderTerm())

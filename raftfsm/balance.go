@@ -26,7 +26,9 @@ func (p *planner) spread(ctx context.Context, v *view, even bool) (moved bool) {
 		}
 	}
 
-	// Make one transfer after another, until none is needed.
+	// Make one transfer after another, until none is needed. NextLead suggests a group and its new leader, and with duringSales false
+	// it spares the groups that have an event on sale. The move is necessary if the present leader is not among the nodes that are
+	// able to lead. Any other move only improves the balance.
 	const duringSales = false
 	for ctx.Err() == nil {
 		g, to, ok := directory.NextLead(v.zones(), leads, duringSales)

@@ -97,12 +97,14 @@ func (g *Group) compare(ctx context.Context) (uint64, error) {
 		}
 		return 0, err
 	}
+
+	// Notes keeps the digests that this replica has computed at recent Checksum entries.
 	own, ok := g.fsm.Notes.Newest()
 	if !ok {
 		return 0, errors.New("this replica has recorded no digest")
 	}
 
-	// Collect the digests, and halt the replicas that are wrong.
+	// Collect the digests, and halt the replicas that are wrong. judge takes the digest of a majority of the voters as the right one.
 	all := replicas.all()
 	digests := g.askDigests(ctx, own.Index, all)
 	digests[g.node.cfg.NodeID] = own.Digest

@@ -39,6 +39,7 @@ var timers = []struct {
 	{
 		at: func(t shard.DueTimes) int64 { return t.Rooms },
 		step: func(m *machine.Seats) command.Command {
+			// With Shared, the limit applies to all rooms together instead of to each room. Older cluster versions lack that option.
 			return &waitroom.Admit{Limit: stepLimit, Shared: m.State.Version() >= shard.IsolationVersion}
 		},
 	},
@@ -67,7 +68,8 @@ func (g *Group) proposeDue(ctx context.Context, cache *shard.DueCache) (next tim
 				}
 			})
 
-			// If nothing is due yet, note how long the job may sleep, and go on to the next timer.
+			// If nothing is due yet, shorten the job's sleep to this timer's wait, but not below dueEvery, and go on to the next
+			// timer. The comparison is in milliseconds, because the wait of an idle timer would overflow a Duration.
 			if step == nil {
 				if waitMs := dueAt - now; waitMs < next.Milliseconds() {
 					next = min(next, max(time.Duration(waitMs)*time.Millisecond, dueEvery))

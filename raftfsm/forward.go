@@ -33,7 +33,8 @@ func (n *Node) Propose(ctx context.Context, group int, r *propose.Request) error
 		return g.Propose(ctx, r)
 	}
 
-	// This node does not lead. Refuse the request if it cannot be forwarded.
+	// This node does not lead. Refuse the request if it cannot be forwarded: this replica has halted at a panic, no other leader is
+	// known, only a leader may propose the command, or the node is too new to know which format commands must have (mayForward).
 	if p := g.Panic(); p != nil { // the leader has probably panicked too, and this replica could not read the result back
 		return &outcome.Error{Outcome: outcome.NotApplied, Err: p}
 	}
@@ -120,6 +121,8 @@ func (g *Group) readIndex(ctx context.Context, linearizable bool) (uint64, error
 	if err := g.fsm.HaltedErr(); err != nil {
 		return 0, err
 	}
+
+	// A read that is not linearizable needs no proof of leadership. The leader only has to know all that its predecessors committed.
 	if !linearizable && g.appliedInOwnTerm() {
 		return g.lastCommitted(), nil
 	}

@@ -89,7 +89,7 @@ type Group struct {
 
 	// These fields describe the replica's progress and role.
 	ready     atomic.Bool   // it has applied everything that was committed when it started
-	inherited uint32        // the last checkout that began before the replica was ready; constant once ready is set
+	inherited uint32        // the number of the last checkout (payment for a hold) begun before ready was set
 	settled   atomic.Bool   // this replica leads, and the group's voters match the directory's plan
 	lag       atomic.Uint64 // committed entries that are not applied yet
 
@@ -156,6 +156,8 @@ func (g *Group) open(dir string) error {
 	if files, ok := snaps.(*store.SnapshotStore); ok {
 		log = store.NewGapLog(log, files.Newest) // lets the log continue after a snapshot from the leader
 	}
+
+	// Both callbacks for faults stop the node: g.fail does only that, and g.fence first cuts off a replica whose data is corrupt.
 	g.sealedLog = store.NewSealedLog(log, g.checkEntry, g.fence)
 	g.watchedLog = store.NewWatchedLog(g.sealedLog, cfg.HangLimit, g.fail, store.OnFail(g.fail), store.OnStored(g.metrics.stored))
 	var running atomic.Pointer[raft.Raft] // nil until raft has started; for the callbacks that are created before it
@@ -213,9 +215,11 @@ func (g *Group) open(dir string) error {
 	g.fsm.RaiseApplied(g.snapshotIndex())
 	g.sealedLog.Started()
 
-	// Connect the replica to the process's vector clock (its "causes"), by which a backup orders the entries of different groups.
+	// Connect the replica to the process's vector clock (Config.Causes), by which a backup orders the entries of different groups.
+	// Entries may carry that clock only once all nodes can read it. enableCauses learns that from the cluster version in the snapshot,
+	// because a purge of erased personal data may have left no log entry that shows it.
 	g.followCauses()
-	g.enableCauses() // from the snapshot's cluster version: a purge may have emptied the logs
+	g.enableCauses()
 
 	// Start saving the group's time, and start accepting commands.
 	if !cfg.InMemory {
@@ -468,7 +472,7 @@ func (g *Group) ProposeMany(b *propose.Batch) {
 // nothing was queued, and the caller can then use ProposeMany.
 func (g *Group) ProposeHolds(h *propose.Holds) bool { return g.proposer.ProposeHolds(h) }
 
-// FailHolds fails a batch of requests that were proposed as Holds, with the error that the Holds got.
+// FailHolds fails all requests of b with err. It is for claims that were queued with ProposeHolds, and have failed there with err.
 func (g *Group) FailHolds(b *propose.Batch, err error) {
 	b.Failed = g.node.cfg.Metrics.forwards.CountUnknown
 	b.Fail(b.Requests, err)
@@ -498,7 +502,8 @@ func (g *Group) ViewDirectory(f func(*directory.Directory)) error {
 	return g.fsm.View(func(m machine.Machine) { f(m.(*machine.Directory).Dir) })
 }
 
-// HasRevocation reports whether this replica of a shard group has applied a revocation; false if it has halted.
+// HasRevocation reports whether this replica of a shard group has applied the revocation in the command c, such as that of an API key.
+// It returns false if the replica has halted.
 func (g *Group) HasRevocation(c command.Command) (has bool) {
 	_ = g.fsm.View(func(m machine.Machine) { has = m.(*machine.Seats).HasRevocation(c) })
 	return has

@@ -23,7 +23,7 @@ const (
 // NodeHealth is the health of a node of the cluster, as this node sees it.
 type NodeHealth struct {
 	NodeID  string    `json:"node_id"`
-	Answers bool      `json:"answers"`
+	Answers bool      `json:"answers"`           // whether the node is reachable
 	Since   time.Time `json:"since"`             // when it last became reachable or unreachable; no earlier than this process's start
 	Problem string    `json:"problem,omitempty"` // why it is unreachable
 	// Certificate is what the node last reported about its own certificate; nil if it has none or runs an older release.
@@ -123,8 +123,8 @@ func (w *healthWatcher) updateNode(now time.Time, n *watchedNode, response healt
 	n.Certificate = response.Report.Certificate
 }
 
-// stamp formats a time for a log attribute. telemetry.Throttle then treats each occurrence as a new fault, and does not
-// suppress it.
+// stamp formats a time for a log attribute. The node's logger suppresses repeated messages (telemetry.Throttle). With a time among its
+// attributes, each occurrence counts as a new fault, and is logged.
 func stamp(now time.Time) string { return now.UTC().Format(time.RFC3339) }
 
 // logLeaderless logs when groups have lost their leader, and when all have one again.

@@ -133,8 +133,8 @@ func (g *Group) awaitFollower(ctx context.Context, id string) bool {
 	return false
 }
 
-// handOver lets raft transfer the leadership. It suspends the leader lease first: in a transfer, the new leader and its
-// voters do not wait for the timeout on which the lease relies.
+// handOver lets raft transfer the leadership. It first suspends the leader lease, with SuspendEvidence: in a transfer, the new leader
+// and its voters do not wait for the timeout on which the lease relies.
 func (g *Group) handOver(to string) error {
 	done := make(chan error, 1)
 	go func() { // this goroutine may be left behind, because raft never responds if it is blocked
@@ -143,6 +143,7 @@ func (g *Group) handOver(to string) error {
 		err := future.Until(transfer, g.abandon).Error()
 		resumeLease()
 		if err != nil {
+			// After a failed transfer, raft refuses all writes until it has called the target again. End the backoff for that node.
 			g.trans.RetryNow(raft.ServerID(to))
 		}
 		done <- err

@@ -127,9 +127,12 @@ func (g *Group) followLeader() {
 	}
 	g.updateLeaderMetric(g.IsLeader())
 	if leader := g.Leader(); leader != "" {
+		// Fail the requests that were forwarded to an earlier leader, which may be unreachable.
 		g.node.forwards.Redirect(g.no, leader)
 	}
 	g.updateLag()
+
+	// The proposer, which batches commands into entries, needs the round-trip time to tell whether the network is its bottleneck.
 	g.proposer.SetNetworkDelay(g.trans.NetworkDelay(raftnet.Voters(g.raft)))
 }
 

@@ -29,11 +29,11 @@ var ClusterVersion = opcode.Newest
 // holds over several groups, version 2 membership and checksums.
 const (
 	RoomsVersion       = 3 // waiting rooms
-	AsideVersion       = 5 // feed changes that a subscriber refused are dead-lettered (shard's snapshotVersion 5)
+	AsideVersion       = 5 // dead letters: changes of bookings that a subscriber has refused are kept separately
 	ReplacementVersion = 5 // all nodes accept the certificate of usher-0 for usher-0.2, which replaces it
-	LongHoldersVersion = 5 // holders of more than 128 bytes
-	SaleEndsVersion    = 6 // sales that end (shard's snapshotVersion 6 and 7)
-	KeysVersion        = 7 // callers' keys, and what operators did
+	LongHoldersVersion = 5 // holder ids of more than 128 bytes
+	SaleEndsVersion    = 6 // events whose sale has an end
+	KeysVersion        = 7 // API keys, and the audit log of operators' actions
 	InvitationsVersion = 7 // invitation-only waiting rooms
 	BoxOfficeVersion   = 8 // what package boxoffice does, and events with channels
 	FloorsVersion      = 9 // charts with floors or views
@@ -214,7 +214,8 @@ func (n *Node) registerOnce(ctx context.Context) error {
 		return fmt.Errorf("%w: the cluster is at version %d, but this binary supports only up to version %d: upgrade it", directory.ErrOldProgram, version, ClusterVersion)
 	}
 
-	// Handle a node without a usable entry. In a new cluster, the directory's leader first records the initial members.
+	// Handle a node without a usable entry. The directory of a new cluster has no cluster id until its leader has recorded the initial
+	// members. Only those members have the list, joined.Founders, so a node that joined later just waits.
 	joined := &n.cfg.Cluster.Joined
 	switch {
 	case cluster.IsZero() && len(joined.Founders) > 0:

@@ -101,6 +101,8 @@ func OpenNode(cfg Config) (*Node, error) {
 	if err := n.openGroups(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
+
+	// A node that was refusing requests before its restart, because another cluster takes precedence, may have to go on refusing.
 	if err := n.restoreSuspension(); err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -143,8 +145,9 @@ func (n *Node) openPort() {
 	n.calls = peer.NewCalls(n.mux, outcome.WireErrors{}, n.cfg.Logger)
 }
 
-// prepare checks the configuration, locks the data directory, and refuses one that is removed, quarantined or incompletely
-// restored. Nothing is written before these checks pass.
+// prepare checks the configuration, and locks the data directory. It refuses the directory if the node was removed from its cluster,
+// if a replica was quarantined because it differed from the others, or if a restore did not finish. Nothing is written before these
+// checks succeed.
 func (n *Node) prepare() (err error) {
 	if err := n.cfg.fill(); err != nil {
 		return err

@@ -233,7 +233,9 @@ type PanicStatus struct {
 	Objection string `json:"objection,omitempty"`
 }
 
-// panicStatus returns nil unless the replica has halted because of a panic.
+// panicStatus returns nil unless the replica has halted because of a panic. A skip needs a command to name (Position counts from 1), a
+// cluster version that has skips, and the certainty that the entry was never applied. Doubt checks the last condition against the
+// record on disk, which also covers earlier runs of the node and the survivors that it has seen.
 func (g *Group) panicStatus() *PanicStatus {
 	p := g.Panic()
 	if p == nil {

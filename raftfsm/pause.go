@@ -47,7 +47,8 @@ func (g *Group) Pause(ctx context.Context, lease time.Duration) (*Pause, error) 
 		return nil, fmt.Errorf("group %d: %w", g.no, err)
 	}
 
-	// Wait until the entries in flight are applied.
+	// Wait until the entries in flight are applied. The embedded propose.Pause closes Quiet when they are, and Ended when the pause is
+	// over.
 	select {
 	case <-p.Quiet():
 		return p, nil

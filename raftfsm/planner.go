@@ -24,7 +24,8 @@ const (
 	leadRetry = 15 * time.Second
 )
 
-// planner decides which nodes vote in each group and which lead it. It runs on the leader of the directory.
+// planner decides which nodes vote in each group and which lead it. It runs on the leader of the directory, which is the embedded
+// Node.
 type planner struct {
 	*Node
 	lastResponse map[string]time.Time // when each node last responded
@@ -137,7 +138,8 @@ func (p *planner) planOnce(ctx context.Context) error {
 	}
 	g, next, ok := directory.NextPlacement(nodes, groups, v.votersPerGroup)
 
-	// If the voters are where they should be, balance the leadership.
+	// NextPlacement has found no group whose voters should change, so balance the leadership. That waits until all nodes have been up
+	// for spreadAfter, unless the cluster has no events whose sale a move could disturb.
 	if !ok {
 		if allNodesStable || v.events == 0 {
 			p.spread(ctx, v, alsoEvenOut)

@@ -143,7 +143,7 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 	all := bootstrap.Rivals(append([]bootstrap.Answer{{Addr: mine.Self.Addr, Hello: mine}}, seen...))
 	own := all[0]
 
-	// Find the strongest other cluster that takes precedence over this one.
+	// Find the other cluster that takes precedence over this one and over all the rest. A cluster that is suspended does not count.
 	var winner *bootstrap.Rival
 	var foreignNodes []string
 	for _, other := range all[1:] {
@@ -155,10 +155,12 @@ func (n *Node) checkOtherClusters(seen []bootstrap.Answer, wasReady bool) {
 
 	// Suspend this node if there is such a cluster. Otherwise it may resume.
 	switch {
+	// The responses may be incomplete, so leave the decision to the next round.
 	case winner != nil && !wasReady:
 		return
 	case winner != nil:
 		n.suspend(&OtherClusterError{Cluster: own.Cluster, Other: winner.Cluster, NodeID: winner.Nodes[0].Self.NodeID, Addr: winner.Nodes[0].Addr, Empty: own.Data != bootstrap.DataThere})
+	// The node that caused the suspension has responded, and no longer takes precedence. Its silence would not prove that.
 	case n.otherClusters.answered(seen):
 		n.resume()
 	}

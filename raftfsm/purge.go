@@ -184,7 +184,9 @@ func (p *purger) poll() time.Duration {
 	return jobs.Never
 }
 
-// isDue reports whether to purge now. It waits for half of the deadline, so that one purge covers many erasures.
+// isDue reports whether to purge now. After a start, any backlog is due at once, because the node is not ready before the purge.
+// Later, an erasure or a removal waits for half of the time that it is allowed, so that one purge covers many. An erasure has its own
+// deadline, whereas the time of a removal counts from when isDue first sees it.
 func (p *purger) isDue(b *backlog) bool {
 	now := p.node.Group(directoryGroup).Now()
 	if !b.removals {
@@ -280,7 +282,8 @@ func (g *Group) beginPurge() (c logCut, err error) {
 	}
 	c.index = max(c.index, g.Applied())
 
-	// Commit no-op entries until the log's present file has ended, and purgeTrailing entries follow it.
+	// The log is deleted in whole files, so the file that holds the entry c.index must end first. Commit no-op entries (Filler) until
+	// Boundary knows the last entry of that file, and purgeTrailing entries follow it.
 	boundaryKnown := false
 	for entriesAfter := 0; entriesAfter < purgeTrailing; {
 		if !boundaryKnown {
@@ -353,7 +356,8 @@ func (n *Node) erasureWarning() (text string) {
 		open := d.OpenErasures()
 		checked := false // whether the newest overdue erasure has been checked; nodes purge in order, so one tells enough
 
-		// Go from the newest erasure to the oldest. An erasure without a sequence number has not finished yet.
+		// Go from the newest erasure to the oldest. An erasure can be late in two ways. One without a sequence number has not finished
+		// in all groups yet, and open counts those that are left to look at. A finished one may still be in the files of some nodes.
 		for i := len(all) - 1; i >= 0 && (open > 0 || !checked); i-- {
 			switch e := all[i]; {
 			case e.Sequence == 0:

@@ -187,7 +187,8 @@ func (n *Node) Lineage() directory.Lineage {
 	return a.Lineage(own)
 }
 
-// YieldTo suspends the node permanently if l proves that its cluster replaces this one. Whoever has sent l need not be trusted.
+// YieldTo suspends the node permanently if the lineage l proves that its cluster replaces this one. The sender of l need not be
+// trusted: Replaces checks what l claims, and Verifies checks that l comes from a restore of this cluster's own backup.
 func (n *Node) YieldTo(l directory.Lineage) {
 	if a, own := n.ancestry(); l.Replaces(a.Lineage(own)) && a.Verifies(own, l) {
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &l})
@@ -201,7 +202,9 @@ func (n *Node) meet(other bootstrap.Answer) {
 	case theirs.Lineage.Replaces(own): // the other node belongs to the successor
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), Other: other.Cluster, NodeID: other.Self.NodeID, Addr: other.Addr, ReplacedBy: &theirs.Lineage})
 	case theirs.ReplacedBy.Replaces(own), theirs.ReplacedBy.At != 0 && other.Cluster == n.clusterID():
-		// The other node has only heard of a successor: either one that names this cluster, or that of a node of this same cluster.
+		// The other node is not in the successor, but reports that its own cluster was replaced. That applies here too if the
+		// successor's lineage names this cluster, or if the other node belongs to this same cluster. At is the time of the restore,
+		// and is 0 if there was no replacement.
 		n.suspend(&OtherClusterError{Cluster: n.clusterID(), ReplacedBy: &theirs.ReplacedBy})
 	}
 }

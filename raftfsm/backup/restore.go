@@ -141,7 +141,9 @@ func (f *NewFolder) beginEra(state machine.Machine) error {
 // ErrIsolatedData is returned for NewFolder.Replace if the data is that of an isolated copy.
 var ErrIsolatedData = errors.New("the data is that of an isolated copy, which cannot replace a cluster")
 
-// setOrigin records in the cluster's directory whether the new cluster replaces the cluster whose data it gets, or is a copy of it.
+// setOrigin records whether the new cluster replaces the cluster whose data it gets, or is a copy of it. d is the state of group 0,
+// the cluster's metadata. Its ancestry lists the clusters that the data came from, and its names identify the old cluster. A copy does
+// not keep the secrets among these names, so it can never prove that it replaces the original.
 func (f *NewFolder) setOrigin(d *directory.Directory) error {
 	if f.Isolated {
 		d.Isolate()

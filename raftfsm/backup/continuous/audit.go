@@ -16,15 +16,14 @@ import (
 // needs a checkpoint and the segments after it. If the newest of these are bad, the audit asks for a new checkpoint. If older ones
 // are bad, it records a gap.
 //
-// The location is the object store that holds the backup. A session is one period in which this node uploads. A plan lists the
-// objects that a restore from one checkpoint would read. Records are the erasures and key revocations, which are stored apart from
-// the log.
+// The location is the object store that holds the backup. A session is one period in which this node uploads.
 
 // keepAudited audits the store at once, and then in rounds.
 func (s *session) keepAudited(ctx context.Context) error {
 	a := &auditor{session: s, store: s.quietLocation(auditAttempts), spans: make(map[checkpointID]*span)}
 
-	// Earlier sessions have verified the existing checkpoints, and the segments between them.
+	// Earlier sessions have verified the existing checkpoints, and the segments between them. Setting readUpTo marks the objects up to
+	// that time as read.
 	s.state.Lock()
 	for i, c := range s.checkpoints {
 		a.span(c).base.readUpTo = c.at
@@ -79,7 +78,8 @@ const (
 
 var errLogEnds = errors.New("the log ends early")
 
-// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums.
+// auditor checks that the store still has what a restore needs. It cannot decrypt, so it checks names and checksums. The embedded
+// session supplies the state of the upload, such as checkpoints, run and needsRepair, and the mutex state that guards these fields.
 type auditor struct {
 	*session
 	store    location               // has limited retries, and its errors do not count as failures of shipping
@@ -152,6 +152,9 @@ func (a *auditor) auditLatest(ctx context.Context, checkpoints []checkpointName,
 	}
 
 	hasNewerCheckpoint := a.checkpoints[len(a.checkpoints)-1] != checkpoints[len(checkpoints)-1]
+
+	// A restore that ends in an earlier run, or before the last uploaded segment, would lose data: that opens a gap and needs a
+	// repair. A restore that gets to the end, but only from an earlier checkpoint, needs just the repair, which is a new checkpoint.
 	endsEarly := reach.end.run != a.run || reach.end.seq < uploadedSeq
 	switch {
 	case hasNewerCheckpoint: // it was completed during the examination, so the result is out of date
@@ -220,8 +223,9 @@ func (a *auditor) examine(ctx context.Context, checkpoints []checkpointName, nex
 	return reach, nil
 }
 
-// verifiedPlan returns the plan of a restore from a checkpoint, cut off before the first corrupt segment. next is the manifest of
-// the following checkpoint, or nil. If the checkpoint itself cannot be restored, the error is a *badObject or errAbandoned.
+// verifiedPlan returns the plan of a restore from a checkpoint: the objects that the restore would read, cut off before the first
+// corrupt segment. next is the manifest of the following checkpoint, or nil. If the checkpoint itself cannot be restored, the error is
+// a *badObject or errAbandoned.
 //
 // A manifest's Through is the number of the last segment that the checkpoint needs in order to be consistent.
 func (a *auditor) verifiedPlan(ctx context.Context, checkpoint checkpointName, next *manifest) (*plan, error) {
@@ -284,7 +288,8 @@ func (a *auditor) verifyChunks(ctx context.Context, p *plan) error {
 	return err
 }
 
-// auditRecords makes the session upload again the records that are missing or corrupt.
+// auditRecords makes the session upload again the records that are missing or corrupt. Records are the erasures of personal data and
+// the revocations of API keys, which are stored apart from the log.
 func (a *auditor) auditRecords(ctx context.Context) error {
 	// lost begins as the set of records that the session believes to be stored. Each counts as lost until it is found intact.
 	lost := a.records.all()

@@ -20,7 +20,8 @@ import (
 // A run is a sequence of segments without a gap, and is named after its first checkpoint. A repair is a checkpoint that is made
 // because corrupt or missing objects have opened a gap: a period that cannot be restored.
 
-// keepCheckpoints makes a checkpoint whenever one is due. Quiet groups get a new one too, so that erased data leaves the store.
+// keepCheckpoints makes a checkpoint whenever one is due, for as long as the session, one period in which this node uploads, lasts.
+// Quiet groups get a new checkpoint too, so that erased data leaves the store.
 func (s *session) keepCheckpoints(ctx context.Context) error {
 	backoff := retryAfter
 	for {
@@ -90,10 +91,11 @@ func (s *session) isCheckpointDue() bool {
 
 // checkpoint uploads the states of all groups, while the stream goes on.
 func (s *session) checkpoint(ctx context.Context) (err error) {
-	// The checkpoint begins with the segment that is being filled now.
+	// The checkpoint begins with the segment that is being filled now. s.open describes the stream just before that segment: its name
+	// is that of the previous segment, To holds the last entry of each group, and Bytes is the size of the run's log.
 	s.state.Lock()
 	id := s.nextCheckpointID()
-	from := s.open // where that segment begins: To holds the last entry of each group before it
+	from := s.open
 	isFirstOfRun := s.latest == nil
 	isRepair := s.needsRepair
 	s.state.Unlock()
@@ -130,7 +132,8 @@ func (s *session) checkpoint(ctx context.Context) (err error) {
 		return err
 	}
 
-	// Complete the checkpoint with its manifest. A repair also closes the open gap.
+	// Complete the checkpoint with its manifest. A repair also closes the open gap, which began at the time Broken in the session's
+	// progress, and records that gap in the store.
 	result.Through = through.seq
 	result.Writer = through.writer
 	name := checkpointName{id, through.at}
