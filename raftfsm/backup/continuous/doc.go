@@ -1,10 +1,11 @@
 // Package continuous keeps a continuous backup in an object store, and restores it to any moment.
 //
-// One node of a cluster ships, from its own replicas. It merges the committed entries of all groups into one stream, in
-// which each entry follows everything that it may depend on (merge.go). Every prefix of that stream is therefore a
-// consistent cut. The stream is uploaded in segments (stream.go). Now and then a checkpoint adds a snapshot of each group
-// (checkpoint.go), which makes older objects unnecessary (prune.go). A restore loads a checkpoint and replays the segments
-// after it (restore.go).
+// A cluster divides its data among groups, each with a Raft log of its own. One node ships the backup: it uploads these logs from
+// its own replicas. That node merges the committed entries of all groups into one stream, in which each entry follows everything
+// that it may depend on (merge.go). Every prefix of that stream is therefore a consistent cut: a state in which no group depends on
+// an entry that another group lacks. The stream is uploaded in segments (stream.go). Now and then a checkpoint adds a snapshot of
+// each group (checkpoint.go), which makes older objects unnecessary (prune.go). A restore loads a checkpoint and replays the
+// segments after it (restore.go).
 //
 // A run is a stream without a gap. If the node's log no longer has an entry that the store lacks, a new run begins with a new
 // checkpoint. Shipping therefore never keeps a log from being compacted, and no sale waits for the store.

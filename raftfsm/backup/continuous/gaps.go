@@ -110,8 +110,9 @@ func (s *session) storeGap(ctx context.Context, g Gap) error {
 	return (&uploader{Shipper: s.Shipper}).put(ctx, g.name(), nil, nil, uncompressed)
 }
 
-// findLosses compares the oldest and the newest objects in the store with the progress that this node knew before the session. An
-// audit cannot find losses at either end, because nothing that is left refers to them.
+// findLosses compares the oldest and the newest objects in the store with the progress that this node knew before the session. The
+// audit, a job that reads the stored objects back, cannot find losses at either end, because nothing that is left refers to them.
+// previous is that progress, and end describes what the store has now.
 func (s *session) findLosses(ctx context.Context, previous progress, end storeEnd) error {
 	// Nothing can have been lost if this node knew of no backup, or only of one that is past the retention time.
 	if previous.Stored == nil || !previous.Newest.After(s.retainedFrom()) {
@@ -124,7 +125,8 @@ func (s *session) findLosses(ctx context.Context, previous progress, end storeEn
 		return nil
 	}
 
-	// It may have lost its newest segments.
+	// The store may have lost its newest segments. If it ends before the last segment that this node knew of, try to read that
+	// segment. isBad means that the segment is missing or corrupt; any other error is a failure of the store.
 	if previous.Segment != "" && previous.Segment != end.segment.String() && end.time().Before(previous.Newest) {
 		if _, err := s.location.get(ctx, previous.Segment); isBad(err) {
 			s.openGap(end.time(), err)
@@ -133,7 +135,8 @@ func (s *session) findLosses(ctx context.Context, previous progress, end storeEn
 		}
 	}
 
-	// It may have lost its oldest checkpoints.
+	// The store may have lost its oldest checkpoints. It has not if one of them is as old as the oldest moment that this node knew
+	// of.
 	if slices.ContainsFunc(end.checkpoints, func(c checkpointName) bool { return !c.at.After(previous.Oldest) }) {
 		return nil
 	}

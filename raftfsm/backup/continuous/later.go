@@ -9,8 +9,8 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file reads only the directory, the state of group 0, from a backup. A cut is a consistent state of all groups at one
-// moment, and a location is where a backup is stored.
+// This file reads only the directory from a backup. The directory is the state of Raft group 0, which holds the cluster's metadata,
+// such as its API keys. A cut is a consistent state of all groups at one moment, and a location is where a backup is stored.
 
 // DirectoryCut is the state of group 0 at a cut.
 type DirectoryCut struct {

@@ -11,7 +11,8 @@ import (
 
 // This file defines the names of the objects in a backup location. A checkpoint is a snapshot of every group, which a manifest
 // describes. A segment is an uploaded piece of the log, and a run is a sequence of segments without a gap. HIGH and LOW are the
-// hexadecimal digits of maxSeq minus the segment's number.
+// hexadecimal digits of maxSeq minus the segment's number. WRITER and PREVIOUS identify who uploaded the segment and the one before
+// it. An erasure is a request to remove personal data, which every restore must repeat.
 //
 //	owner/CLUSTER                             the cluster that writes here
 //	checkpoints/ID-TIME                       a manifest

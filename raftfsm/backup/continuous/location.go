@@ -222,7 +222,8 @@ func (loc *location) chain(ctx context.Context, run checkpointID, from, upTo uin
 		after = segmentPrefix(run, upTo)
 	}
 
-	// The names list the newest segment first.
+	// The names list the newest segment first. Of several segments with one number, keep the one whose writer the next newer
+	// segment names as its predecessor. If there is no such segment, keep the one that is listed last.
 	err = loc.scan(ctx, runDir(run), after, func(o listed) bool {
 		name, ok := parseSegmentName(o.name)
 		segment := listedSegment{name, o.modified}

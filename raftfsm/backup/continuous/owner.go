@@ -46,7 +46,8 @@ func (s *session) claim(ctx context.Context, end storeEnd, hadBackup bool) error
 		}
 	}
 
-	// If another cluster's name is there too, withdraw.
+	// If another cluster's name is there too, withdraw: delete this cluster's name, and report the conflict. That is unnecessary if
+	// the location has a manifest, because the check at the top has shown that this cluster wrote it.
 	other := slices.IndexFunc(owners, func(name string) bool { return name != ownerObject })
 	if err != nil || other < 0 || end.latest != nil { // a checkpoint of this cluster proves ownership, even beside another name
 		return err
@@ -76,8 +77,9 @@ func (s *session) checkHistory(ctx context.Context, stored []position) error {
 	for group, last := range stored {
 		var differs bool
 
-		// The store's last command must be an entry of this cluster. If this replica is behind it, the leader must have got that
-		// far. Otherwise the two checksums must match.
+		// The last uploaded command, whose index is last.Command, must be an entry of this cluster. If this replica has not applied
+		// that index yet, ask the group's leader how far the log is committed: a log that ends earlier cannot be the uploaded one.
+		// Otherwise compare the checksum of the local entry with the uploaded checksum.
 		if log := s.logs[group]; last.Command > log.Applied() {
 			const linearizable = true
 			index, err := s.cfg.Node.ReadIndex(ctx, group, linearizable)

@@ -19,8 +19,9 @@ import (
 // deletesAtOnce is the number of concurrent deletions. A busy hour has thousands of segments.
 const deletesAtOnce = 8
 
-// keepPruned deletes the checkpoints and log segments that no restore within the retention time needs. It does so at the beginning
-// too, because the last session may have ended half-way.
+// keepPruned deletes the checkpoints and log segments that no restore within the retention time needs. A session is one period in
+// which this node uploads the backup. keepPruned also prunes when the session begins, because the last session may have ended
+// half-way.
 func (s *session) keepPruned(ctx context.Context) error {
 	var pruned checkpointID // the oldest checkpoint that the last prune kept
 	for {
@@ -60,7 +61,8 @@ func firstNeeded(checkpoints []checkpointName, cutoff time.Time) int {
 // includes the objects of unfinished checkpoints. The manifests go first, so that no restore begins with a checkpoint that is half
 // gone.
 func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error {
-	// Find out what the kept checkpoints need.
+	// Find out what the kept checkpoints need. A manifest names its run, and in From the first segment that a restore from it
+	// reads. The loop goes from the newest checkpoint to the oldest, so the oldest one of each run sets neededFrom.
 	neededFrom := make(map[checkpointID]uint64) // the first needed segment, by run
 	kept := make(map[checkpointID]bool)
 	for _, c := range slices.Backward(keep) {
@@ -98,7 +100,8 @@ func (s *session) prune(ctx context.Context, keep, drop []checkpointName) error 
 	return s.deleteIf(ctx, logDir, func(name string) bool {
 		segment, ok := parseSegmentName(name)
 		from, needed := neededFrom[segment.run]
-		// Delete a segment from before its run's oldest kept checkpoint, or of an earlier run that has no such checkpoint.
+		// Delete a segment from before its run's oldest kept checkpoint, or of an earlier run that has no such checkpoint. s.run is
+		// the run that is being uploaded, whose first checkpoint may not be complete yet.
 		inUnneededRun := !needed && isOld(segment.run) && segment.run != s.run
 		return ok && (segment.seq < from || inUnneededRun)
 	})

@@ -39,7 +39,7 @@ type recordList struct {
 	applied uint64          // the applied index of group 0, which holds the records, at the last update; 0 forces an update
 }
 
-// missing returns the records that the store is not known to have, or none if the directory has not changed since the last call.
+// missing returns the records that the store is not known to have, or none if group 0 has not changed since the last call.
 func (l *recordList) missing(s *Shipper) ([]Record, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -67,7 +67,7 @@ func (l *recordList) all() map[string]bool {
 	return maps.Clone(l.stored)
 }
 
-// load lists the store. It is called before the session runs.
+// load finds out which records the store already has. It is called before this node begins to upload, and so needs no lock.
 func (l *recordList) load(ctx context.Context, loc *location) error {
 	all, err := loc.records(ctx)
 	l.stored = make(map[string]bool, len(all))

@@ -24,7 +24,8 @@ import (
 // replay loads the checkpoint of a plan, applies its segments, and returns the resulting state. If an object is corrupt or
 // missing, it returns a *badObject together with the last cut before that object; the state is nil if there is no such cut.
 func (r *restorer) replay(ctx context.Context, p *plan) (*State, error) {
-	// Add the objects of this replay to the progress total.
+	// Add the objects of this replay to the progress total: the segments, and the chunks in which each group's state is stored.
+	// p.Groups, p.From and p.Through come from the manifest that the plan embeds.
 	names := p.needed()
 	planned := r.done + len(names)
 	for _, b := range p.Groups {
@@ -96,7 +97,8 @@ type plan struct {
 	skips    []machine.Skips // by group: the commands that an operator has skipped after a panic
 }
 
-// replayer holds the state of all groups during one replay.
+// replayer holds the state of all groups during one replay. The embedded State is the result so far: each group's state machine
+// (Machines), its last applied entry (Indexes), and the time that the replay has reached (Cut).
 type replayer struct {
 	*plan
 	State
@@ -190,8 +192,8 @@ func (r *restorer) noteGap(rp *replayer) {
 // apply applies records to the groups' states. object names their source, for errors. If mayStop is true, apply stops at the first
 // time record after the target time, and returns true.
 func (rp *replayer) apply(object string, records []record, mayStop bool) (reached bool, err error) {
-	// An operator may skip a command that panics. If this binary does not panic, it has applied the command, and the state is
-	// wrong.
+	// If a command panicked in the cluster, an operator may have skipped it, which a later entry records. This binary may have
+	// applied that command without a panic. The state then differs from the cluster's, and the replay must fail.
 	if rp.noteSkips(records, rp.Indexes) {
 		return false, &badEntry{badObject: badObject{object, "it skips a command that the state already has"}}
 	}

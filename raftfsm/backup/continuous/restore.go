@@ -17,13 +17,11 @@ import (
 // each a snapshot of every group, and segments of the log between them. A restore loads the latest checkpoint before the target
 // time, and replays the segments after it (replay.go).
 //
-// A cut is a consistent state of all groups at one moment. A run is a sequence of segments without a gap. A *badObject is the
-// error for an object that is corrupt or missing, and a *badEntry for an intact log entry that cannot be applied. Evicted events
-// are past events that a state keeps as packed blocks.
+// A cut is a consistent state of all groups at one moment. A run is a sequence of segments without a gap.
 
 // Load returns the state at the latest cut that is not after src.At, or that of src.File. It verifies every checksum, and the
-// invariants of what is not evicted.
-// Errors: ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
+// invariants of all events but the evicted ones, which are past events that the state keeps only as packed blocks. Errors:
+// ErrNoBackup, ErrEncrypted, backup.ErrBadBackup, and those of the store.
 func Load(ctx context.Context, src Source) (*State, error) {
 	r, err := newRestorer(ctx, src)
 	if err != nil {
@@ -127,7 +125,9 @@ func (r *restorer) loadCut(ctx context.Context) (*State, error) {
 	var faults []*badObject
 	var newestFailedAt time.Time // the time of the newest unusable checkpoint; a cut before it has lost data
 
-	// Try the checkpoints from the newest back, and collect the distinct faults on the way.
+	// Try the checkpoints from the newest back, and collect the distinct faults on the way. A fault is a *badObject, the error for
+	// an object that is corrupt or missing. The first checkpoint that yields a state ends the search. That state is partial if a
+	// fault has stopped its replay early, or if it ends before a newer checkpoint that was unusable.
 	for _, checkpoint := range slices.Backward(r.checkpoints) {
 		if r.isAfterTarget(checkpoint.at) {
 			continue
@@ -180,7 +180,8 @@ func (r *restorer) loadFrom(ctx context.Context, checkpoint checkpointName) (*St
 	p.until = r.At
 	state, err := r.replay(ctx, p)
 
-	// If an entry cannot be applied, a later segment may say that an operator has skipped its command.
+	// A *badEntry is the error for an intact log entry that cannot be applied. A later segment may say that an operator has skipped
+	// its command, so collect all such skips, and replay again.
 	if _, stuck := errors.AsType[*badEntry](err); stuck {
 		if err := r.findSkips(ctx, p); err != nil {
 			return nil, err

@@ -90,7 +90,8 @@ func (s *Shipper) assign(id string) {
 }
 
 // assignee returns the node that should ship, or "". This node does not ship until it has caught up with its cluster (CaughtUp
-// returns nil), because another cluster may turn out to take precedence over its own.
+// returns nil), because until then the node's cluster may turn out to be one that must not serve, such as a cluster that a restore
+// has replaced.
 func (s *Shipper) assignee() string {
 	s.mu.Lock()
 	id := s.assigned
@@ -228,7 +229,8 @@ func (s *Shipper) ask(ctx context.Context, id string, probe bool) (theirs progre
 	return theirs, err
 }
 
-// copyProgress returns another node's progress, and takes it over unless this node ships.
+// copyProgress returns another node's progress, and takes it over unless this node ships. If the other node has not read the store
+// yet, only its errors are copied, so that this node keeps what it already knows of the backup.
 func (s *Shipper) copyProgress(ctx context.Context, id string) (theirs progress, ok bool) {
 	theirs, err := s.ask(ctx, id, withoutProbe)
 	if err != nil {

@@ -86,7 +86,8 @@ func (s *Shipper) runSession(ctx context.Context, gap error) (err error) {
 	s.setProblem("Delete", nil)
 	s.setProblem("audit", nil)
 
-	// Run the session's jobs. The first that fails ends them all.
+	// Run the session's jobs. They upload the log, upload checkpoints, delete expired objects, watch for other writers, and read
+	// the stored objects back to verify them. The first job that fails ends them all.
 	jobs, ctx := errgroup.WithContext(ctx)
 	jobs.Go(func() error { return sess.stream(ctx) })
 	jobs.Go(func() error { return sess.keepCheckpoints(ctx) })
@@ -150,7 +151,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 		return err
 	}
 
-	// Work out the gaps: those that are recorded, and any loss since this node last saw the store.
+	// Work out the gaps: those that are recorded, and any loss since this node last saw the store. A gap that is still open needs a
+	// new checkpoint to close it, which needsRepair asks for.
 	previous := s.ownProgress()
 	s.update(func(p *progress) {
 		p.Gaps = storedGaps
@@ -163,6 +165,8 @@ func (s *session) begin(ctx context.Context, end storeEnd, gap error) error {
 	if err := s.findLosses(ctx, previous, end); err != nil {
 		return err
 	}
+
+	// If the store has a backup that this session cannot continue, a gap begins where that backup ends.
 	if len(end.checkpoints) > 0 && (runEnd == nil || gap != nil) {
 		s.openGap(end.time(), cmp.Or(gap, errors.New("its newest objects are corrupt or missing")))
 	}

@@ -76,7 +76,9 @@ func New(cfg Config) *Shipper {
 		s.logs = append(s.logs, cfg.Node.Group(no))
 	}
 	s.metrics.init()
-	cfg.Node.AnswerBackupProgress(s.serveProgress)
+	cfg.Node.AnswerBackupProgress(s.serveProgress) // other nodes ask this one how far the backup is
+
+	// A purge cuts the logs to remove erased personal data from the disk. It first gives the backup time to upload these entries.
 	cfg.Node.BeforePurge(s.Flush)
 	return s
 }
@@ -168,6 +170,7 @@ func (s *Shipper) Finish() {
 	}
 	s.mu.Lock()
 	canUpload := s.shipper == s.cfg.Node.ID()
+	// Failures to delete old objects or to read objects back (the audit) do not keep segments from being uploaded.
 	for operation := range s.problems {
 		holdsUpUploads := operation != "Delete" && operation != "audit"
 		if holdsUpUploads {

@@ -86,7 +86,8 @@ type collector struct {
 func (c *collector) collect(ctx context.Context) error {
 	var mergedUpTo time.Time // when the last sample that was merged was taken
 	for {
-		// Take the samples that have not been merged yet, including a fresh one.
+		// Take the samples that have not been merged yet, including a fresh one. The samples, their lock mu and the tick belong to
+		// the Shipper, which the session embeds. wantsSegment is set by a checkpoint that waits for the segment to end.
 		wanted := c.wantsSegment.Load() // before the sample, so that a checkpoint's time is not before its beginning
 		now := c.sample()
 		c.mu.Lock()
