@@ -3,8 +3,8 @@ package command
 import "github.com/usherhq/usher/shard"
 
 // This file has the Buffer, in which a command waits to be proposed, and into which a command is decoded. A hold is the command
-// that claims named seats, and a release gives them up. A command's prefixes are data about its request, such as the API key or
-// the terms (pricing) of a claim.
+// that claims named seats, and a release gives them up. A command's prefixes are optional data about its request, which precede the
+// command in the log: for example the API key, or the terms that determine a claim's price.
 
 // Buffer is an Envelope (a command with its optional prefixes) that has built-in memory for the most frequent commands, so that
 // these need no allocation. Cmd may point into the Buffer, so copy only the Envelope, never the Buffer.

@@ -34,7 +34,10 @@ func Encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 }
 
 // Aliases of the state machines' types. An Envelope is a command with its optional prefixes in the log: the caller's API key, a
-// former idempotency key of the request, the terms (pricing) of a claim, and an admission from a waiting room.
+// former key, the terms (pricing) of a claim, and an admission from a waiting room.
+//
+// Idempotency keys are hashed together with their caller. The former key is the hash that the request's idempotency key had if an
+// earlier attempt was sent without an API key. It lets the retry find that attempt's result.
 type (
 	Command  = opcode.Command
 	Envelope = group.Envelope
@@ -94,8 +97,8 @@ func (enc *encoder) encode(buf []byte, e *Envelope) (_ []byte, fits bool) {
 	return buf, withinLimits && !op.SnapshotOnly && prefixesFit(e)
 }
 
-// prefixesFit reports whether the command may have its prefixes. Only holds and claims may have terms, and they may have an
-// admission only if Admitted is set.
+// prefixesFit reports whether the command may have its prefixes. Only holds and claims may have terms or an admission. An admission
+// also requires the command's flag Admitted, which says that a waiting room has let the buyer in.
 func prefixesFit(e *Envelope) bool {
 	if e.FormerKey != nil && !formerKeyFits(e) {
 		return false

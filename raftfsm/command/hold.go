@@ -15,8 +15,9 @@ import (
 // hand-written codec, which is faster than the general one, shard.Hold.Fields. TestHoldCodecMatchesFields compares the two.
 //
 // The layout is: op (1 byte), event (4), TTL (4), the holder with its length (1, or 255 and then 2), the seats (4 each) with their
-// count (2). With opHoldFlags, a byte of hold flags, a byte for Admitted and perhaps a mark (4) follow; the mark identifies a
-// guest's network. The last byte says whether an idempotency key follows: the key's hash, and a fingerprint of the request.
+// count (2). With opHoldFlags, a byte of hold flags, a byte for Admitted (a waiting room has let the buyer in) and perhaps a mark
+// (4) follow; the mark identifies a guest's network. The last byte says whether an idempotency key follows: the key's hash, and a
+// fingerprint of the request.
 
 // The numbers of the ops that the reader treats specially. Package shard defines them.
 const (
@@ -29,7 +30,8 @@ const (
 	opClaimAdjacent = 253
 )
 
-// The bits in the byte of hold flags.
+// The bits in the byte of hold flags. flagLease means that later commands must show the hold's fencing token, flagBuyer that the
+// caller is a buyer with a limit on held seats, and flagMark that a mark follows.
 const (
 	flagLease    = 1
 	flagBuyer    = 2
@@ -42,7 +44,8 @@ func isClaimOp(number uint8) bool {
 	return number == opClaim || number == opClaimOverride || number == opClaimAdjacent
 }
 
-// holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark.
+// holdFits reports whether a hold is within the limits of the encoding. Only a buyer's hold may have a mark. A guest is a buyer
+// without an account, and the mark identifies the guest's IP network, so that one network cannot hold too many seats.
 func holdFits(h *shard.Hold) bool {
 	return len(h.Seats) <= seating.MaxSeatsPerHold &&
 		len(h.Holder) <= inventory.MaxHolderLen &&

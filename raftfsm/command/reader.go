@@ -21,7 +21,8 @@ import (
 // There are two ways to read. Next decodes one command into memory that the caller may keep. NextBlock decodes several into a
 // block, which belongs to the Reader and is overwritten by the next call.
 
-// Reader decodes an entry's commands. Their byte slices point into the entry.
+// Reader decodes an entry's commands. Their byte slices point into the entry. The embedded wire.Reader has the unread bytes (Buf),
+// the number of commands read so far (At) and the first error (Err), which Fail sets.
 type Reader struct {
 	wire.Reader
 	Head Head
@@ -166,7 +167,9 @@ func (r *Reader) prefixes(e *Envelope, claim *claimMemory) (number uint8) {
 	e.Admission = waitroom.TicketRef{}
 	e.APIKey = 0
 
-	// Each prefix is optional, but their order is fixed.
+	// Each prefix is optional, but their order is fixed. The former key is a second hash of the request's idempotency key, under
+	// which an earlier attempt may have been recorded. The admission is the queue ticket with which a waiting room has let the
+	// buyer in.
 	number = r.U8()
 	if number == opcode.PrefixAPIKey {
 		e.APIKey = apikey.ID(r.U32()) | apikey.ID(r.U32())<<32

@@ -6,8 +6,9 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// Skip says that a command of an earlier entry of the same log is not applied, because it panics. No state machine sees a
-// Skip: it is the only command of its entry, and package machine replays the log without the command that it names.
+// Skip says that a command of an earlier entry of the same log is not applied, because it panics. An operator asks for a Skip so
+// that the replicas, which have halted at that command, can go on. No state machine sees a Skip: it is the only command of its
+// entry, and package machine replays the log without the command that it names.
 type Skip struct {
 	Index    uint64 // of the earlier entry
 	Position uint32 // of the command in that entry, from 1

@@ -34,7 +34,8 @@ type Listed struct {
 	stored    frame.Stored // an archived batch of placements, which compress well together
 }
 
-// listed returns the summary of a newly placed event, with the footprint that follows from its creation.
+// listed returns the summary of a newly placed event, with the footprint that follows from its creation. The footprint is what
+// counts against the venue's quota: the event's seats, the size of its settings (Meta), and the charts that it needs.
 func (d *Directory) listed(p *Placement) *Listed {
 	create := &p.Create
 	event := &Listed{ID: create.ID, Series: p.Series, Group: p.Group, Active: p.Active, SeriesNo: p.SeriesNo, Nonce: p.Nonce(), placement: p}
@@ -49,7 +50,8 @@ func (d *Directory) listed(p *Placement) *Listed {
 	return event
 }
 
-// Nonce returns a hash that tells the event from earlier and later events with the same id.
+// Nonce returns a hash that tells the event from earlier and later events with the same id. It covers the event's random secret,
+// and its epoch, which follows from the request that created the event.
 func (p *Placement) Nonce() [16]byte {
 	h := sha256.Sum256(slices.Concat([]byte("nonce\x00"), p.Create.Secret[:], p.Create.Epoch[:]))
 	return [16]byte(h[:])

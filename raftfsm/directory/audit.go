@@ -14,9 +14,9 @@ import (
 // This file has the commands of the audit log, which records what operators do. BeginAudit adds an entry before an action runs,
 // and EndAudit adds its result. audit_store.go stores the entries.
 //
-// The log is kept in the directory, the replicated state of group 0. Its memory is divided into pools, and each caller has a share
-// of a pool, so that nobody can push out the entries of others. Older releases wrote plain records, packed into chunks; these are
-// kept beside the entries, and use the same sequence of numbers.
+// The log is kept in the directory, the replicated state of group 0. Its memory is bounded, and divided into pools for different
+// kinds of action. A share is one caller's entries in a pool. A full pool drops entries from its largest share, so that nobody can
+// push out the entries of others.
 
 // MaxAuditRecord is the largest size of an action or of a result, in bytes.
 const MaxAuditRecord = 4 << 10
@@ -139,7 +139,8 @@ func (d *Directory) RestoreAuditEntries(c *AuditEntries) error {
 	return nil
 }
 
-// auditLog is the audit log. Clusters below shard.IsolationVersion write chunks, which stay after an upgrade.
+// auditLog is the audit log. Clusters below shard.IsolationVersion write plain text records instead of entries, and pack them into
+// chunks. The chunks stay after an upgrade, and records and entries use one sequence of numbers.
 type auditLog struct {
 	last    uint32 // number of the newest entry or record; 0: there was none
 	entries auditStore

@@ -64,8 +64,9 @@ func (c *Audit) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Append to the last chunk, unless it is full or its numbers would not be consecutive. They are not if an entry in the newer
-	// format has taken a number from d.audit.last in between.
+	// Append to the last chunk, unless it is full or its numbers would not be consecutive. Records share the counter d.audit.last
+	// with the entries of the newer format (audit_store.go). A chunk stores only its first number, so a new chunk must begin if
+	// such an entry has taken a number in between.
 	d.audit.last++
 	size := auditHead + len(c.Record)
 	n := len(chunks.list)

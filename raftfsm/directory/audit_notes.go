@@ -9,9 +9,10 @@ import (
 	"github.com/usherhq/usher/shard/spelling"
 )
 
-// This file indexes the notes in the audit log, the record of what operators do. Some actions leave no other trace, and so store
-// their data in their audit entry as a note: a JSON object that names a seller and venues. Only entries in the pool AuditChanges,
-// the actions that changed something, are indexed.
+// This file indexes the notes in the audit log, the record of what operators do. Some actions, such as the closing of a till,
+// change nothing but the audit log. They store their data in their audit entry as a note: a JSON object that names a seller (the
+// member of staff) and venues. The index finds these notes without a scan of the log. Only entries in the pool AuditChanges, the
+// actions that changed something, are indexed.
 
 // notes indexes the audit entries that have a note. The keys are the note's seller, each of its venues ("" stands for all), and
 // the entry's number. The index is derived, so snapshots do not store it.

@@ -16,7 +16,7 @@ import (
 // This file names and deletes charts in the directory, the replicated state of group 0. The directory stores each chart document
 // under its sum, a SHA-256. A chart id names a sequence of such documents, its versions, of which the last is current. d.names
 // lists all versions, and d.byName maps an id to their indexes in that list. An id may also have a draft, the chart designer's
-// unfinished work.
+// unfinished work. d.charts holds the documents, and d.named the sums of those that are a version of some id.
 //
 // Each id belongs to a venue. A Scope, always called by or By, lists the venues of the caller, and is empty for a caller who has
 // all venues. A command's apply method runs on every replica, and writes the result to out.
@@ -265,6 +265,7 @@ func (d *Directory) RefuseChart(c *NameChart, bytes int64) (venue string, err er
 	if current, _ := d.ChartNamed(c.ChartID); c.Conditional && current != c.If && current != c.Sum {
 		return "", ErrChartReplaced
 	}
+	// refuseGrowth returns a *QuotaError if the new version would exceed the venue's quota.
 	return venue, d.refuseGrowth(venue, c.By, growth{chart: &ChartVersion{ChartID: c.ChartID, Sum: c.Sum}, chartBytes: bytes})
 }
 
@@ -359,7 +360,8 @@ func (c *DeleteChart) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Find the versions that the caller's events are on. They prevent a full deletion, and survive a deletion of old versions.
+	// Find the versions that the caller's events are on, which each event lists in Charts. They prevent a full deletion, and
+	// survive a deletion of old versions.
 	keep := map[[32]byte]bool{current: c.OldVersions}
 	for _, l := range d.events {
 		for _, u := range l.Charts {

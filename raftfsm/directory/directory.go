@@ -19,12 +19,11 @@ import (
 // steps. PlaceEvent reserves its id and chooses the shard group that will hold its seats; the result is its placement. Once that
 // group has created the event, ActivateEvent marks it as active.
 //
-// A command can have several ops, its numbers in the log. It uses the oldest op that can carry its fields, so that older releases
-// can read it.
+// An op is the number that identifies a type of command in the log. A command that has gained fields over time has several ops. It
+// uses the oldest op that can carry the fields that are set, so that older releases can read it.
 //
-// A venue is the text of an event's id before the first colon. A series is a set of events that belong together, such as a season.
-// An event's epoch is a value that follows from the request that created it. A *Listed is the summary of an event that always
-// stays in memory, while the full Placement may be evicted to disk.
+// A venue is the text of an event's id before the first colon. For each event the directory keeps a summary, a *Listed, which
+// always stays in memory. The full Placement may be evicted to disk, and mustPlacement then reads it back.
 
 // Directory is the state of group 0: charts by their ids and SHA-256 sums, events by group, and the nodes. Methods that change
 // nothing may run at the same time.
@@ -83,7 +82,8 @@ func New(groups int) *Directory {
 	}
 }
 
-// PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken.
+// PlaceEvent adds an event to the directory and chooses its group. From then on the event's id is taken. The event may belong to a
+// series, a set of events such as a season.
 type PlaceEvent struct {
 	Series  string // events of one series share a group; empty: none
 	ChartID string
@@ -208,8 +208,8 @@ func (d *Directory) Venues() iter.Seq[string] { return maps.Keys(d.byVenue) }
 // EventsAt returns the ids of a venue's events in order of creation. The slice must not be written to, and is valid until the next change.
 func (d *Directory) EventsAt(venue string) []string { return d.byVenue[venue] }
 
-// apply adds the event, and returns its group in out.Number. If the id is taken, the epoch distinguishes a retry (by its
-// idempotency key, or after an unknown outcome) from another creation. Errors: shard.ErrEventExists, shard.ErrEventDeleted,
+// apply adds the event, and returns its group in out.Number. If the id is taken, Create.Epoch tells a retry from another creation:
+// the epoch follows from the request, so only a retry has the same one. Errors: shard.ErrEventExists, shard.ErrEventDeleted,
 // ErrUnknownChart, ErrGroupFull, ErrQuotaExceeded.
 func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if c.Create.ID == "" || len(c.Create.Meta) > inventory.MaxMetaLen {
@@ -238,7 +238,8 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 		return
 	}
 
-	// Choose the group: that of the event's series, or else the emptiest.
+	// Choose the group: that of the event's series, or else the emptiest. The stored placement leaves out Avoid, which matters only
+	// for this choice.
 	placement := &Placement{PlaceEvent: *c, Group: d.emptiestGroup(c.Avoid), PlacedAt: now}
 	placement.Create.Meta = bytes.Clone(c.Create.Meta)
 	placement.By = slices.Clone(c.By)
@@ -248,7 +249,10 @@ func (c *PlaceEvent) apply(d *Directory, now int64, out *shard.Result) {
 	if first != nil {
 		placement.Group = first.Group
 	}
-	if d.removed[placement.Group] > 0 && d.placed(int(placement.Group)) >= shard.MaxEvents { // logs from before deletions have no such check
+
+	// Check the group's limit only once it has deleted an event. Releases that could not delete events had no such check, and their
+	// logs must replay with the same results.
+	if d.removed[placement.Group] > 0 && d.placed(int(placement.Group)) >= shard.MaxEvents {
 		out.Err = ErrGroupFull
 		return
 	}
@@ -288,7 +292,7 @@ func (d *Directory) add(event *Listed) {
 	d.byID[event.ID] = len(d.events)
 	d.events = append(d.events, event)
 	d.load[event.Group]++
-	count(d.totals, event, 1)
+	count(d.totals, event, 1) // add the event to its venue's use of quotas
 	d.byVenue[event.Venue()] = append(d.byVenue[event.Venue()], event.ID)
 	if event.Series != "" {
 		d.series[event.Series] = append(d.series[event.Series], event.ID)

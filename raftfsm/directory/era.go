@@ -10,9 +10,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file has what changes in the directory when a cluster is restored from a backup. Each restore begins a new era. Three
-// values of an event depend on the era: its epoch, the scope of its version numbers; its secret; and its fencing tokens, which
-// increase with each grant. A placement is the directory's record of an event's creation.
+// This file has what changes in the directory when a cluster is restored from a backup. Each restore begins a new era.
+//
+// Three values of an event depend on the era. Its epoch is the scope of its version numbers: versions from different epochs cannot
+// be compared. Its secret is a random value that the event gets when it is created. Its fencing tokens are numbers that increase
+// with each granted hold, and so expose a stale holder.
 
 // Era distinguishes a restored cluster from the one that was backed up. The old cluster may have created and sold events that the
 // backup lacks, or has only in the directory. If the same request creates them here, Era gives them another epoch, secret and
@@ -120,8 +122,8 @@ func (d *Directory) Restored(seed [32]byte, at int64) error {
 	return nil
 }
 
-// CreationOf returns the command that creates a placed event in its group. After a restore, the era's salt is mixed into its epoch
-// and secret. p itself keeps the epoch of the original request.
+// CreationOf returns the command that creates an event in its Raft group. p is the event's placement, the directory's record of its
+// creation. After a restore, the era's salt is mixed into its epoch and secret. p itself keeps the epoch of the original request.
 func (d *Directory) CreationOf(p *Placement) shard.CreateEvent {
 	create := p.Create
 	if d.era.Base == 0 {
@@ -141,8 +143,9 @@ func UniqueEpoch(c *shard.CreateEvent) [16]byte {
 	return [16]byte(h[:])
 }
 
-// CreatedFrom reports whether the event e, as its group has it, was created from the placement p. That is so if its epoch is one
-// that p can lead to. An event whose group was restored has a new epoch, which cannot be checked, and is accepted.
+// CreatedFrom reports whether the event e, as its group has it, was created from the placement p. That is so if its epoch is one of
+// the four that p can lead to: with or without the salt of a restore, and with or without UniqueEpoch. An event that existed before
+// a restore has more than one era. The restore gave it a new epoch, which cannot be checked, so such an event is accepted.
 func (d *Directory) CreatedFrom(p *Placement, e inventory.Head) bool {
 	c := d.CreationOf(p)
 	if wasRestored := len(e.Eras()) > 1; wasRestored {

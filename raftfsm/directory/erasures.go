@@ -32,7 +32,9 @@ const (
 	OfEvent  ErasureKind = 3
 )
 
-// ErasureSpec says what to erase. It identifies a person only by a keyed hash, and never changes.
+// ErasureSpec says what to erase. It never changes. It identifies a person only by a keyed hash of their e-mail address or of their
+// holder id, the shop's name for a buyer. A guest is a buyer without an account, whose holder ids are derived from their e-mail
+// address.
 type ErasureSpec struct {
 	ID      [16]byte
 	KeyID   [8]byte // identifies the erasure key
@@ -374,7 +376,7 @@ func (d *Directory) Unpurged(e *Erasure, voters []string) (nodes []string) {
 		}
 	}
 
-	// Leave out those that have purged it in all groups.
+	// Leave out the nodes that have purged it in all groups. No node can have done so while the erasure has no sequence number.
 	return slices.DeleteFunc(nodes, func(id string) bool {
 		at, known := d.erasures.findNode(id)
 		lagsBehind := func(p Purged) bool { return p.Erasures < e.Sequence }

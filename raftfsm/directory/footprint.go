@@ -130,7 +130,8 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 	next.ReservedAt = now
 	next.measured = true
 
-	// Accept it if its charts exist, are not too many, and fit the quota.
+	// Accept the new footprint if its charts exist, are not too many, and fit the quota. Each unfinished change may have added a
+	// chart with an id, so only those charts count towards maxReservations.
 	named := 0
 	for _, u := range next.Charts {
 		if u.ChartID != "" {
@@ -153,9 +154,10 @@ func (c *Reserve) apply(d *Directory, now int64, out *shard.Result) {
 // ReservedFor is how long a reservation lasts if its change does not reach the event's group, in ms.
 const ReservedFor = 60_000
 
-// Accepts reports whether a footprint that was measured at a version of the event's settings should replace the present one. A
-// reservation is made for a change of one version. So a measurement of a later version always counts, but a measurement of the
-// same version counts only once no reservation is in force.
+// Accepts reports whether a footprint that was measured at a version of the event's settings should replace the present one.
+// Reserve raises the footprint ahead of a change of the version l.Version. A measurement of a later version includes that change,
+// and always counts. A measurement of the same version may come from before the change and would undo the reservation, so it counts
+// only once no reservation is in force.
 func (l *Listed) Accepts(now int64, version uint32) bool {
 	reservationIsOver := l.ReservedAt == 0 || l.ReservedAt+ReservedFor <= now
 	return version > l.Version || (version == l.Version && reservationIsOver)

@@ -8,7 +8,8 @@ import (
 	"strconv"
 )
 
-// This file decides whether a restored cluster replaces another cluster.
+// This file decides whether a restored cluster replaces another cluster. If both run after a restore, they could sell the same
+// seats, so the replaced cluster must stop selling.
 //
 // No single ID names a cluster in all of its backups: a single node has no cluster ID, and older backups have no backup ID. So a
 // cluster has several [ClusterNames], and any one of them identifies it. A restore records these names in the new cluster's [Ancestry].
@@ -87,13 +88,15 @@ func (a Ancestry) Lineage(own ClusterNames) Lineage {
 	}
 }
 
-// Verifies reports whether l comes from a restore that had a backup of the cluster with ancestry a and the names own, or of one
-// that it replaces.
+// Verifies reports whether another cluster's lineage l is genuine. a and own are this cluster's ancestry and names. l must have a
+// proof that was made with a secret of this cluster, or of a cluster that this one replaces. A restore can make such a proof only
+// from a backup of that cluster, so public names are not enough to stop a sale.
 func (a Ancestry) Verifies(own ClusterNames, l Lineage) bool {
 	return overlap(l.Proofs, own.proofs(l.At), a.Replaced.proofs(l.At))
 }
 
-// Replaces reports whether the cluster with lineage l replaces the one with lineage o, which must then stop selling.
+// Replaces reports whether the cluster with lineage l replaces the one with lineage o, which must then stop selling. That is so if
+// l was restored later than o, and replaces either o itself or a cluster that o replaces too.
 func (l Lineage) Replaces(o Lineage) bool {
 	return l.At > o.At && overlap(l.Replaced, o.Names, o.Replaced)
 }

@@ -19,15 +19,12 @@ import (
 // only to callers who are limited to some venues, and all these venues share it: a key of a hundred venues gets no more memory
 // than a key of one. Throughout, by lists the caller's venues, and is empty for a caller who has all of them.
 //
-// A chart is stored under its sum, a hash of its document. A chart id names a sequence of such documents, its versions, and
-// d.named holds their sums. A document without an id stays in memory while an event needs it. A *Listed is the summary of an
-// event, and its Charts lists the documents that it needs; Changed marks one that the event has moved to after its creation. An
-// archived event is not in memory.
+// A chart is stored under its sum, a hash of its document. A chart id names a sequence of such documents, its versions.
 
 // Resource is what a quota limits. The numbers are in the log.
 type Resource uint8
 
-// The resources. The first three leave out archived events.
+// The resources. The first three leave out archived events, which have been moved from memory to disk.
 const (
 	Events Resource = iota
 	Seats
@@ -148,7 +145,7 @@ func (d *Directory) Usage(venue string, by Scope) (own, counted Amounts) {
 	return d.usage(venue, by, growth{}, withCharts)
 }
 
-// growth is what a command would add.
+// growth is what a command would add. A *Listed is the directory's summary of an event.
 type growth struct {
 	event      *Listed       // a new event, or a replacement of the event with its id
 	chart      *ChartVersion // a new chart version
@@ -182,8 +179,12 @@ func (d *Directory) refuseGrowth(venue string, by Scope, g growth) error {
 	return nil
 }
 
-// mayAddCharts reports whether a growth can raise Charts or ChartBytes. A new event on a chart that has an id cannot, and
-// neither can a change of an event that has never left its chart.
+// mayAddCharts reports whether a growth can raise Charts or ChartBytes. If it cannot, the costly count of charts is skipped.
+//
+// An event's Charts lists the documents that it needs, and Changed marks one that the event has moved to after its creation. Such a
+// chart takes extra memory. So does a chart that is no version of any id, and so is missing from d.named, because only events keep
+// it in memory. A new event with neither kind adds nothing. A change of an existing event adds nothing if the event has never left
+// its chart.
 func (d *Directory) mayAddCharts(g growth) bool {
 	if g.event == nil {
 		return true
@@ -325,7 +326,9 @@ func (d *Directory) tallyEventCharts(tallies map[string]*tally, g growth) {
 	}
 }
 
-// addChartsOf counts an event's charts that no chart id covers, and the extra index of a chart that the event has moved to.
+// addChartsOf counts the memory that an event's charts take beyond what tallyCharts has counted. A chart without an id counts here,
+// unless the growth g is about to give it one. A chart that the event has moved to needs an index of its own, which counts as much
+// as the chart, once for each seating plan.
 func (t *tally) addChartsOf(d *Directory, l *Listed, g growth) {
 	for _, use := range l.Charts {
 		if !d.named[use.Sum] && (g.chart == nil || g.chart.Sum != use.Sum) {

@@ -24,8 +24,10 @@ func (s Scope) has(venue string) bool { return len(s) == 0 || slices.Contains(s,
 
 // Series returns the events of the series that a new event at a venue would join, and the series' number. Read-only.
 //
-// That is the series of this name that has an event at the venue. Otherwise it is the oldest one whose events are all the caller's.
-// For a caller with all venues, it is the oldest one with an event whose creator had the venue too. Otherwise the series is new.
+// Of the series with this name, the event joins one that already has an event at the venue. If there is none, it joins the oldest
+// series of the same organizer. For a caller with some venues, that is a series whose events are all at those venues. A caller with
+// all venues acts for any organizer, so the series must have an event whose creator had this venue too. If no series qualifies, the
+// event begins a new one: events is nil, and no is an unused number.
 func (d *Directory) Series(name, venue string, by Scope) (events []*Listed, no uint32) {
 	// Sort the events with this series name into their series, and find the next unused number.
 	var sameName [][]*Listed // in the order of their oldest events
