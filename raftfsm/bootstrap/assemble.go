@@ -17,9 +17,8 @@ import (
 )
 
 // This file gets a new node into a cluster. The node asks every configured address for its Hello, in which a node describes itself
-// and its cluster, if it has one. An Answer is a Hello with its address, and a Rival is a cluster that the answers have revealed.
-// The node joins such a cluster, or bootstraps a new one together with other new nodes, which become its initial members
-// (Founders). The result is a Joined, the description of the cluster.
+// and its cluster, if it has one. The node joins a cluster that it finds in this way, or bootstraps a new one together with other
+// new nodes, which become its initial members (Founders). The result is a Joined, the description of the cluster.
 
 // Config says how a node that is not in a cluster finds one.
 type Config struct {
@@ -136,8 +135,12 @@ func (p *Port) askAll(ctx context.Context, addrs []string) ([]Hello, []error) {
 	return hellos, errs
 }
 
-// chooseCluster returns the cluster to which the addresses lead, or nil if there is none. Among several clusters it chooses the
-// one that outweighs the others. If two weigh the same, or all are suspended, why says so, and the node must wait.
+// chooseCluster returns the cluster to which the addresses lead, or nil if there is none. An Answer is a Hello with its address,
+// and a Rival is one cluster that the answers have revealed.
+//
+// Among several clusters it chooses the one that outweighs the others: a restored cluster outweighs the one that it replaces, a
+// cluster with data outweighs an empty one, and otherwise more reachable nodes decide. A suspended cluster has stopped serving in
+// favor of another, and is never chosen. If two weigh the same, or all are suspended, why says so, and the node must wait.
 func chooseCluster(seen []Answer) (best *Rival, why string) {
 	all := Rivals(seen)
 	suspendedReason := ""
@@ -181,7 +184,8 @@ func (p *Port) joinCluster(ctx context.Context, cluster *Rival, seen []Answer, r
 	var refusedErr error
 	for _, node := range cluster.Nodes {
 		j, why, err := p.joinAt(ctx, node.Addr, joinRequest{self, replaceLost})
-		// A refusal is final, unless this node asks to replace a lost member. It is final then too if that member still responds.
+		// A refusal is final, unless this node asks to replace a lost member. Even such a request is refused permanently if the
+		// member to be replaced still responds, which the text StillAnswers in the error indicates.
 		refusedPermanently := err != nil && (!replaceLost || strings.Contains(err.Error(), StillAnswers))
 		switch {
 		case j != nil || refusedPermanently:

@@ -14,8 +14,8 @@ import (
 // cluster may serve requests, because the nodes of the others would deny holds and bookings that exist. Every node decides by the
 // same rule which cluster takes precedence:
 //
-//  1. A cluster that was restored to replace the other. Or one that has a majority, if the other is a copy of it: a staging
-//     copy therefore cannot take its original out of service.
+//  1. A cluster that was restored to replace the other. Likewise, an original precedes a copy that was restored from its
+//     backup, provided that a majority of the original's nodes is up. A staging copy therefore cannot take it out of service.
 //  2. A cluster that has charts or events, then one for which this is unknown, then an empty one. Nodes without data
 //     therefore never serve in place of those that have it.
 //  3. The cluster with more reachable nodes. A single stray node, whatever its data, therefore cannot take a cluster
@@ -110,7 +110,7 @@ func (r *Rival) add(answer Answer) {
 	}
 }
 
-// outranks reports whether r takes precedence by rule 1.
+// outranks reports whether r takes precedence by rule 1. Any value of serving other than ServingNot shows that r has a majority.
 func (r *Rival) outranks(o *Rival) bool {
 	isServingOriginal := r.serving != ServingNot && o.lineage.IsCopyOf(r.lineage)
 	return r.lineage.Replaces(o.lineage) || isServingOriginal

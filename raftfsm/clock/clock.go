@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// This file defines a group's time, by which holds expire. The leader writes its time, the stamp, into each log entry. Every
+// This file defines a Raft group's time, by which holds expire. The leader writes its time, the stamp, into each log entry. Every
 // replica sets its own Logical clock by these stamps, so a new leader continues where the old one stopped.
 
 // Clock provides the machine's time. An embedder can replace it. Its methods must be safe for concurrent use.
@@ -97,8 +97,9 @@ func (l *Logical) EndReplay() {
 // Follow is called before Applied, with own set if this process has stamped the entry. It sets back a clock that runs faster than
 // the leader's, which would otherwise get further and further ahead, and expire holds early once this replica is elected.
 //
-// An entry that is only late looks the same, as after an outage. So the clock must have been ahead of all entries for followFor, and
-// these must have arrived at about the pace of their stamps, unlike a backlog.
+// The clock also seems to be ahead when entries merely arrive late, as after an outage. So Follow corrects it only after a streak:
+// the clock must have been ahead of every entry for followFor. These entries must also have arrived at about the pace of their
+// stamps, whereas a backlog arrives faster.
 func (l *Logical) Follow(stamp int64, own bool) {
 	if own || !l.replayed.Load() {
 		l.ahead = aheadStreak{}

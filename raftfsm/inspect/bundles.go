@@ -87,8 +87,11 @@ func homeProblem(states []*shard.State, home int, b *shard.BundleInfo) string {
 	return ""
 }
 
-// participantProblem checks a group's record of a bundle whose home is another group. The two states must be equal, unless the
-// home has yet to tell this group, which is then in home.Pending. It returns "" if there is no problem.
+// participantProblem checks a group's record of a bundle whose home is another group. The two states must be equal, unless the home
+// has yet to tell this group, which is then in home.Pending. It returns "" if there is no problem.
+//
+// The states are ordered. A bundle is open until its home decides, and then held. It goes on to be either ended (aborted, released
+// or expired), or booked and perhaps cancelled later.
 func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) string {
 	if int(b.Home) >= len(states) || states[b.Home] == nil {
 		return ""
@@ -96,6 +99,7 @@ func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) s
 	home, homeHasIt := states[b.Home].Bundle(b.At) // At is the bundle's number in its home group
 	notToldYet := slices.Contains(home.Pending, uint16(group))
 	switch {
+	// A bundle that its home does not have may be open or ended here, but it cannot have been held or booked.
 	case !homeHasIt && b.State != shard.BundleOpen && b.State != shard.BundleEnded:
 		return fmt.Sprintf("it exists here, but group %d, which decides, does not have it", b.Home)
 	case !homeHasIt, b.State == home.State:
@@ -107,7 +111,7 @@ func participantProblem(states []*shard.State, group int, b *shard.BundleInfo) s
 	case home.State == shard.BundleEnded && b.State == shard.BundleOpen:
 		return "" // held here after the home group ended the bundle: this group will ask, and end it too
 	case home.State == shard.BundleCancelled && b.State == shard.BundleEnded:
-		return ""
+		return "" // in both states, the bundle has given up its seats
 	}
 	return fmt.Sprintf("its state is %d here, but %d in group %d, which decides", b.State, home.State, b.Home)
 }

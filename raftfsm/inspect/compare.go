@@ -10,12 +10,12 @@ import (
 	"github.com/usherhq/usher/raftfsm/machine"
 )
 
-// This file checks that the data directories of several stopped nodes agree. A copy is one node's replica of a group, and a mark
-// is the term and hash of one log entry. It also checks that every event in the directory (group 0) exists in its own group.
+// This file checks that the data directories of several stopped nodes agree. It also checks that every event that the directory
+// group (group 0, the cluster's metadata) lists exists in its own group.
 //
-// An inspection is one check of these directories; it calls each directory a replica, and collects what is wrong as problems. A
-// storedGroup is one copy, and its field m is the state that a replay of its log has produced, or nil if the replay failed. An
-// event's placement is the directory's record of its creation and its group.
+// An inspection is one such check, and collects what is wrong as problems. Each element of in.replicas is one node's data
+// directory, which has a copy of every Raft group. A storedGroup is one such copy. Its field m is the state that a replay of its
+// log has produced, or nil if the replay failed.
 
 // compare compares the replicas of each group: entry by entry where their logs overlap,
 // and by the digest of the state at the last entry that all of them have.
@@ -111,8 +111,9 @@ func (in *inspection) lastCommon(copies []*storedGroup) uint64 {
 	return agreed
 }
 
-// marksAt compares the copies' entries at index i. It reports whether they are equal, and whether they have the same term.
-// inAllLogs is false if a log lacks the entry because a snapshot replaced it. Such an entry was committed.
+// marksAt compares the copies' entries at index i by their marks, each the term and hash of an entry. It reports whether they are
+// equal, and whether they have the same term. inAllLogs is false if a log lacks the entry because a snapshot replaced it. Such an
+// entry was committed.
 func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) {
 	first, ok := copies[0].mark(i)
 	equal = true
@@ -127,8 +128,9 @@ func marksAt(copies []*storedGroup, i uint64) (equal, sameTerm, inAllLogs bool) 
 	return equal, sameTerm, inAllLogs
 }
 
-// checkPlacements checks that each event that is active in the directory group exists in its own group. It needs the
-// data of a majority of the voters, because on a single replica the directory group may be ahead of the others.
+// checkPlacements checks that each event that is active in the directory group exists in its own group. An event's placement is the
+// directory group's record of its creation, and names that group. The check needs the data of a majority of the voters, because on
+// a single replica the directory group may be ahead of the others.
 func (in *inspection) checkPlacements() {
 	for _, replica := range in.replicas {
 		if len(replica.groups) == 0 || 2*len(in.replicas) <= len(replica.groups[0].voters()) { // no majority

@@ -41,7 +41,8 @@ func (g *storedGroup) replay(ctx context.Context, limit uint64) (machine.Machine
 func (g *storedGroup) replayUpToPanic(ctx context.Context) (machine.Machine, error) {
 	cause := g.panicked
 
-	// From is the first entry that the node never applied, and Doubt says why that entry may have been applied after all.
+	// record.From returns the first entry that the node never applied. record.Doubt returns a reason if the record cannot be
+	// trusted, because that entry may have been applied after all. The entries must not be left out then.
 	record, err := store.OpenUnapplied(g.dir, 0, 0)
 	if err != nil || record.Doubt(record.From()) != "" {
 		return nil, nil

@@ -7,7 +7,8 @@ import (
 )
 
 // This file runs periodic jobs. In production a ticker drives each job. A test, which may have moved the clock, calls
-// Scheduler.CatchUp instead of waiting: that runs all periodic jobs at once, until none has work left.
+// Scheduler.CatchUp instead of waiting: that runs all periodic jobs at once, until none has work left. A job belongs to a Runner,
+// which cancels it, and all Runners share one Scheduler, which keeps the time and lists the jobs.
 
 // periodic is a job that runs at an interval of real time, and when a test calls CatchUp.
 type periodic struct {

@@ -68,14 +68,16 @@ func (s *Scheduler) now() time.Duration {
 		return time.Since(s.start)
 	}
 
-	// Measure how much the clock has gained on real time since the last reading.
+	// Measure how much the clock has gained on real time since the last reading. reading is by the clock, and passed is real time.
+	// Their difference stays at s.offset unless the clock jumps.
 	reading := s.clock.Monotonic()
 	passed := time.Since(s.start)
 	jump := reading - passed - s.offset
 	s.offset += jump
 
-	// A coarse clock falls behind between its steps, and catches up with each step. So a small gain first pays off that lag, and
-	// a loss, a negative jump, adds to it.
+	// A coarse clock falls behind between its steps, and catches up with each step, which must not count as a jump. So s.lag
+	// remembers recent losses (negative jumps), and a small gain counts only as far as it exceeds them. After the subtraction, a
+	// negative jump is the lag that remains.
 	if jump <= maxJitter {
 		jump -= s.lag
 		s.lag = min(max(-jump, 0), maxJitter)

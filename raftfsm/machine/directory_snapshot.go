@@ -193,7 +193,7 @@ func (e *entryWriter) entryWithOrigin(stamp int64, origin uint64, c command.Comm
 	e.raw(e.buf)
 }
 
-// magicOf returns the first bytes of era snapshot. With directoryMagicEra, the era follows the number of groups.
+// magicOf returns the first bytes of a snapshot. With directoryMagicEra, the era follows the number of groups.
 func magicOf(era *directory.Era) string {
 	if era.Base == 0 {
 		return directoryMagic
@@ -201,7 +201,7 @@ func magicOf(era *directory.Era) string {
 	return directoryMagicEra
 }
 
-// writeEra writes the era, if there is one. Its Base is 0 in era cluster that was never restored.
+// writeEra writes the era, if there is one. Its Base is 0 in a cluster that was never restored.
 func writeEra(era *directory.Era, e *entryWriter) {
 	if era.Base != 0 {
 		e.raw(era.Salt[:])

@@ -65,7 +65,8 @@ func (l *lane) propose(ctx context.Context, r *propose.Request, span *trace.Span
 	return r.Await(ctx)
 }
 
-// proposeMany queues the requests of a batch, and refuses those that are too many.
+// proposeMany queues the requests of a batch, and refuses those that are too many. b.Enter counts the requests as callers, fails
+// those beyond maxCallers, and returns the rest.
 func (l *lane) proposeMany(b *propose.Batch, until time.Time) {
 	rs := b.Enter(l.callers, maxCallers)
 	if len(rs) == 0 {
@@ -251,7 +252,8 @@ func (l *lane) deliver(b *outBatch, reply []byte) (answered int, err error) {
 	var responses responseReader
 	var term uint64
 
-	// Record how far the leader's log has come, before any caller sees its result.
+	// Record how far the leader's log has come, before any caller sees its result. The floor is the index that this node's replica
+	// must reach before it shows these writes. The vector clock makes the entries that this node proposes later depend on them.
 	if end := len(reply) - termSize; b.hasCauses && end >= 0 {
 		term = binary.LittleEndian.Uint64(reply[end:])
 		reply = reply[:end]

@@ -44,8 +44,9 @@ func (m *Mux) identity() Identity { return *m.self.Load() }
 func (m *Mux) SetAllow(f AllowFunc) { m.allow.Store(&f) }
 
 // checkCaller decides whether to accept a connection with the header h. If err is not nil, the connection must be refused. A
-// connection for calls is accepted even from outside the cluster, since a request to join comes from there. notMemberErr then
-// says why the caller is no member.
+// connection for calls is accepted even from outside the cluster, since a request to join comes from there. notMemberErr then says
+// why the caller is no member. A connection that was meant for another node is always refused: checkMembership returns an error for
+// it too.
 func (m *Mux) checkCaller(h *hello) (notMemberErr, err error) {
 	membershipErr := m.checkMembership(h)
 	wrongNode := h.to != "" && h.to != m.identity().Node

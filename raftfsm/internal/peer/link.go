@@ -17,8 +17,9 @@ const (
 	redialGrow = 6 // doublings from redialMin to redialMax
 )
 
-// link is the connection to one node, or the attempt to make it. At most one dial is in progress. After a
-// failed dial the next one waits for a moment, and callers get the last error until then.
+// link is the connection to one node, or the attempt to make it. All calls from this node to that one share the connection, and the
+// link replaces it when it breaks. At most one dial is in progress. After a failed dial the next one waits for a moment, and
+// callers get the last error until then.
 type link struct {
 	owner *Calls
 	node  string
@@ -54,7 +55,8 @@ func (l *link) try() (*callConn, <-chan struct{}, error) {
 		if c.self == l.owner.mux.identity() && c.alive() {
 			return c, nil, nil
 		}
-		// The connection has ended, or belongs to an old identity. Calls in flight may still complete.
+		// The connection has ended, or this node has changed its identity since it was made, for example by joining a cluster.
+		// retire lets the calls in flight complete, and has the connection closed afterwards.
 		l.conn = nil
 		c.retire()
 	}

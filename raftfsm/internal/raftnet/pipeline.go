@@ -9,8 +9,9 @@ import (
 
 // This file wraps Raft's pipeline, the connection over which a leader sends entries to one follower without waiting for each
 // response. The wrapper avoids a deadlock in Raft, drops requests that say nothing new, and holds a response back until the
-// leader's own disk has the entries too. The leader sends entries while its disk still writes them, and Raft would otherwise
-// count them as stored. Like the transport, a pipeline sends nothing once the replica is fenced, or cut off after a fault.
+// leader's own disk has the entries too. The leader sends entries while its disk still writes them, and Raft would otherwise count
+// them as stored. Like the transport, a pipeline sends nothing once the replica is fenced, which means that a fault has cut it off
+// from its group permanently.
 
 // maxBufferedResponses bounds the responses that a pipeline buffers while Raft is not reading them, or while they wait for this
 // replica's own disk. Only a leadership transfer, in which Raft sends without a break, makes that many. The pipeline then
@@ -77,6 +78,8 @@ func (p *safePipeline) send(args *raft.AppendEntriesRequest, resp *raft.AppendEn
 		return nil, err
 	}
 	p.last.set(args, p.t.lostHeartbeats.Load())
+
+	// CatchUps keeps the leader from deleting entries that a lagging follower still needs, so tell it how far this follower is.
 	p.t.CatchUps.notePipelined(p.peer, args)
 	return p.AppendPipeline.AppendEntries(args, resp)
 }

@@ -19,9 +19,9 @@ import (
 
 var errNoResponse = errors.New("the node has not responded in time")
 
-// TimeoutNow asks a node to stand for election, to transfer leadership to it. Raft refuses all writes until the call returns, so
-// it waits only for TransferTimeout, although the request may still arrive later. It sends nothing if this replica is fenced, or
-// cut off after a fault.
+// TimeoutNow asks a node to stand for election, to transfer leadership to it. Raft refuses all writes until the call returns, so it
+// waits only for TransferTimeout, although the request may still arrive later. It sends nothing if this replica is fenced, which
+// means that a fault has cut it off from its group; t.unfenced checks that.
 func (t *Transport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
 	// The goroutine may outlive this call, so it gets its own request and response.
 	req := *args

@@ -104,8 +104,10 @@ func (g *voteGate) standing(transfer *Position) {
 
 // soliciting is called when this replica, as a candidate, asks another for its vote. It returns the request to send in place of
 // Raft's, and how long to wait first. A candidate has already voted for itself, so the only way to withhold that vote is to delay
-// asking for the others. Raft sets LeadershipTransfer in every election that skips the pre-vote. Voters do not withhold their
-// votes from such a request, so only a real transfer may keep the flag.
+// asking for the others.
+//
+// Raft sets LeadershipTransfer in every election that skips the pre-vote. Voters do not withhold their votes from such a request,
+// so only a real transfer may keep the flag.
 func (g *voteGate) soliciting(req raft.RequestVoteRequest) (_ *raft.RequestVoteRequest, wait time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -144,8 +146,8 @@ func (t *Transport) GiveUp(last Contact) bool {
 	return true
 }
 
-// RequestVote sends the RPC once this replica's own vote is no longer withheld. It sends nothing if the replica is fenced, or cut
-// off after a fault.
+// RequestVote sends the RPC once this replica's own vote is no longer withheld. It sends nothing if the replica is fenced, which
+// means that a fault has cut it off from its group; t.unfenced checks that.
 func (t *Transport) RequestVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
 	req, wait := t.votes.soliciting(*args) // a copy, since Raft shares args between goroutines
 	if wait > 0 {
