@@ -15,15 +15,16 @@ import (
 // snapshot), which a frame.Archive stores in compressed blocks: a head with the event's settings and totals, and a body with the
 // rest. Only an archivedEvent of a few hundred bytes stays in memory.
 //
-// Reads load the event from the archive, and the first command that changes the event brings it back into memory. No result or
-// digest depends on what is archived, so each replica decides for itself what to evict.
+// Reads load the event from the archive, and the first command that changes the event brings it back into memory. Neither a
+// command's result nor the digest, the hash by which replicas compare their states, depends on what is archived. So each replica
+// decides for itself what to evict.
 //
 // archive_evict.go evicts events, and archive_snapshot.go copies their blocks to snapshots and back.
 //
-// Events are known by their number in the group, no. A digest is the hash by which replicas compare their states. The feed lists a
-// group's bookings in the order of their last change.
+// Events are known by their number, no, in their group (the events that share one Raft log).
 
-// archive keeps track of a state's evicted events.
+// archive keeps track of a state's evicted events. Their bookings keep their positions in the feed, the list of a group's bookings
+// in the order of their last change.
 type archive struct {
 	to     frame.Archive    // stores the blocks; nil if all events stay in memory
 	events []*archivedEvent // by event number, and nil for an event in memory; it may be shorter than State.events
@@ -67,6 +68,8 @@ func (s *State) load(no uint32) *inventory.Event {
 func (s *State) reload(no uint32) *inventory.Event {
 	e := s.load(no)
 	s.events[no] = e
+
+	// A parsed event has no callbacks, so connect it to the state again.
 	e.WatchHolds(s.holdEnded)
 	e.WatchBookings(s.bookingAmended)
 	if _, ok := s.archive.watched[no]; ok {
@@ -83,8 +86,8 @@ func (s *State) reload(no uint32) *inventory.Event {
 	return e
 }
 
-// archiveVersion is the snapshot version of the frames in an archive. A state with archived events needs at least this version,
-// because its feed has begun and some of its sales have an end time.
+// archiveVersion is the version of the snapshot format in which an archive's frames are written. An event can be archived only if
+// its sale has an end time and the feed is in use, and a snapshot of such a state needs at least this version anyway.
 const archiveVersion = 7
 
 // archivedEvent is what stays in memory of an archived event. It never changes.
@@ -199,8 +202,8 @@ func (a *archivedEvent) wantDigest(f *frame.Reader, e *inventory.Event) {
 // ReloadedBookings counts the bookings that commands have brought back from the archive, on this replica.
 func (s *State) ReloadedBookings() uint64 { return s.archive.reloaded }
 
-// changeHead applies change to the head of archived event no, and stores the new head; in memory, if the archive fails. The caller
-// must have copied s.archive.events, which a snapshot may be reading.
+// changeHead applies change to the head of archived event no, and stores the new head. If the archive cannot store the head, the
+// head is kept in memory. The caller must have copied s.archive.events, which a snapshot may be reading.
 func (s *State) changeHead(no uint32, change func(*inventory.Event)) {
 	head := s.loadHead(no)
 	change(head)

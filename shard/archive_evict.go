@@ -24,9 +24,12 @@ type Eviction struct {
 	into *archivedEvent   // what will replace the event; nil until Store has succeeded
 }
 
-// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is left to do.
-// It skips an event whose tour (the events that share a per-holder limit with it) is still on sale. The caller must hold the write
-// lock. It then calls Store on each result, which may run concurrently with commands, and finally Evict.
+// EvictableEvents returns up to limit events whose sales ended before endedBefore (unix ms), and for which nothing is left to do. It
+// skips an event whose tour (the events that share a per-holder limit with it) is still on sale. It returns none without an archive,
+// or before the feed, the list of changed bookings that webhooks read, has been started.
+//
+// The caller must hold the write lock. It then calls Store on each result, which may run concurrently with commands, and finally
+// Evict.
 func (s *State) EvictableEvents(endedBefore int64, limit int) (list []Eviction) {
 	if s.archive.to == nil || !s.feed.begun {
 		return nil

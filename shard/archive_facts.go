@@ -32,7 +32,7 @@ func (s *State) Facts(no uint32) EventFacts {
 	return factsOf(s.events[no])
 }
 
-// ChartsOf returns the sums of the chart and the plan of event no, which must exist, without reading the archive.
+// ChartsOf returns the checksums of the chart and of the seating plan of event no, which must exist, without reading the archive.
 func (s *State) ChartsOf(no uint32) [2][32]byte {
 	if a := s.archive.get(no); a != nil {
 		return a.charts.Value()
@@ -40,7 +40,8 @@ func (s *State) ChartsOf(no uint32) [2][32]byte {
 	return chartsOf(s.events[no])
 }
 
-// DigestOf returns the digest of event no, which must exist, without reading the archive.
+// DigestOf returns the digest of event no, which must exist, without reading the archive. The digest is the hash by which replicas
+// compare their states.
 func (s *State) DigestOf(no uint32) uint64 {
 	if a := s.archive.get(no); a != nil {
 		return a.digest
@@ -88,10 +89,12 @@ func (s *State) ArchivedEvents() []uint32 {
 	return list
 }
 
-// HolderIndex returns the frame.Index of the holders of an archived event's bookings; nil if it has no bookings.
+// HolderIndex returns the stored frame.Index that finds an archived event's bookings by their holder, the buyer who owns them. It
+// returns nil if the event has no bookings.
 func (s *State) HolderIndex(no uint32) frame.Stored { return s.archive.get(no).holders }
 
-// HolderHash returns the hash of a holder in the result of HolderIndex. It is in snapshots, and never changes.
+// HolderHash returns the hash under which a HolderIndex lists a holder. Snapshots store these hashes, so the function must never
+// change.
 func HolderHash(holder []byte) uint32 { return uint32(frame.MixBytes(0, holder)) }
 
 // indexHolders builds the index that finds an event's bookings by the hash of their holder.

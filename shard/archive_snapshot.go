@@ -14,11 +14,14 @@ import (
 // blocks are verified by State.Check.
 //
 // An evicted, or "archived", event has three blocks: a head with its settings and totals, a body with the rest, and an index of its
-// bookings by holder. A snapshot is a sequence of records called frames, and is written from a Frozen, the state at one moment. A
-// frame.Reader or frame.Writer keeps its first error in Err, and a function that returns a frame's kind returns 0 when it fails.
+// bookings by holder.
+//
+// A snapshot is a sequence of records called frames, and is written from a Frozen, the state at one moment. A frame.Reader or
+// frame.Writer keeps its first error in Err.
 
-// historyAge is how long after the end of its sale an event is written as blocks even though it is in memory, in ms. It equals the
-// default age for eviction, so a node with the default can copy the history from a node that evicts later or never.
+// historyAge is the time after the end of its sale, in ms, from which an event counts as history. A snapshot stores such an event as
+// blocks even if the event is in memory. historyAge equals the default age for eviction. So a node with the default setting can
+// restore old events by copying their blocks, even if the snapshot comes from a node that evicts later or never.
 const historyAge = 30 * 24 * 60 * 60 * 1000
 
 // CopiesHistory reports whether the state's snapshots may contain blocks. Releases before HistoryVersion cannot read them.
@@ -32,7 +35,8 @@ func (s *State) IsHistory(no uint32) bool {
 	return e == nil || e.OffsaleAt() != 0 && e.OffsaleAt() <= s.now-historyAge
 }
 
-// inBlocks reports whether the snapshot stores an event as blocks. A nil event stands for an archived event.
+// inBlocks reports whether the snapshot stores an event as blocks. If the snapshot may contain blocks at all, it does so for an
+// archived event, for which e is nil, and for an event in memory that is history and has no work left.
 func (z *Frozen) inBlocks(e *inventory.Event) bool {
 	return z.archive != nil && (e == nil || evictable(e, z.now-historyAge))
 }
@@ -97,7 +101,8 @@ func (a *storedSummary) Fields(f *fields.Fields) {
 }
 
 // readEvicted restores an event that is stored as blocks. The frame with its summary is the reader's current frame. It returns the
-// kind of the next frame. If the event's sale ended after endedBefore, this replica keeps the event in memory, and so parses it.
+// kind of the next frame, or 0 after a failure. If the event's sale ended after endedBefore, this replica keeps the event in memory,
+// and so parses it.
 func (s *State) readEvicted(f *frame.Reader, endedBefore int64) frame.Kind {
 	a := &archivedEvent{eventSummary: s.readSummary(f)}
 	if f.Err != nil {

@@ -10,15 +10,15 @@ import (
 	"github.com/usherhq/usher/raftfsm/outcome"
 )
 
-// This file hands a group's state to a backup. To freeze a state is to take a cheap copy, which can be written out while the state
-// machine goes on applying entries.
+// This file hands the state of a group, one Raft log's share of the data, to a backup. To freeze a state is to take a cheap copy,
+// which can be written out while the state machine goes on applying entries.
 
 // FreezeAt freezes the present state. A backup pauses the group's proposals, and expects the entry at index to be the last one
 // applied. If it is not, the pause must have ended, and the error wraps outcome.ErrPauseEnded.
 func (f *FSM) FreezeAt(index uint64) (z *Frozen, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverChange(&err)
+	defer f.recoverChange(&err) // a panic halts the replica, and becomes the error
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ type FSM struct {
 	// These fields serve the eviction of ended events from memory to an archive on disk (archive.go).
 	archiveMu sync.Mutex                 // held during ArchiveEnded; taken before mu
 	evicted   atomic.Pointer[evictedSet] // nil if no event is evicted
-	reloaded  uint64                     // the state's count of reloaded bookings at the last evictReloaded
+	reloaded  uint64                     // how many bookings had been loaded back from the archive at the last evictReloaded
 
 	mu      sync.RWMutex // guards machine and its state
 	machine Machine
@@ -170,7 +170,7 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 func (f *FSM) applyOne(l *raft.Log) (err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverEntry(l, &err)
+	defer f.recoverEntry(l, &err) // a panic halts the replica, and becomes the error
 
 	// Apply the commands, note which events they changed, and record a digest if one of them asked for it.
 	err = f.HaltedErr()
@@ -216,7 +216,7 @@ func (f *FSM) ApplyEntry(l *raft.Log) (err error) {
 	if err := f.applyEntry(l); err != nil {
 		return err
 	}
-	f.evictReloaded()
+	f.evictReloaded() // limits the memory of the events that the replay has loaded back from the archive
 	return nil
 }
 
@@ -265,14 +265,16 @@ func (f *FSM) applyEntry(l *raft.Log) error {
 		return f.haltAt(l, reader.Err)
 	}
 
-	// Let the group's clock follow the entry's time. The origin tells whether this process proposed the entry.
+	// The group's clock stamps new entries. Follow sets that clock back if it runs ahead of the leader's, and so must know whether
+	// this process is the entry's origin. Applied then tells the clock the time that the log has reached.
 	f.clock.Follow(now, reader.Head.Origin == f.results.Origin)
 	f.clock.Applied(now)
 	f.bytes.Add(int64(len(l.Data)))
 	return nil
 }
 
-// nextResult returns where the result of the entry's next command goes.
+// nextResult returns where the result of the entry's next command goes: the next unused element of the slices in f.wanted, or
+// f.unwanted if nobody waits for the result.
 func (f *FSM) nextResult() *command.Result {
 	for len(f.wanted) > 0 {
 		if next := f.wanted[0]; len(next) > 0 {
@@ -343,7 +345,8 @@ func (f *FSM) UnlockSeats() { f.mu.RUnlock() }
 func (f *FSM) View(do func(Machine)) (err error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	defer f.recoverArchive(&err)
+	defer f.recoverArchive(&err) // an unreadable archive halts the replica, and becomes the error
+
 	// Checked under the lock, because the entry that halted the replica may be half applied.
 	if err := f.HaltedErr(); err != nil {
 		return err

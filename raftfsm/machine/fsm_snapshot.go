@@ -21,25 +21,27 @@ import (
 func (f *FSM) Snapshot() (_ raft.FSMSnapshot, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer f.recoverChange(&err)
+	defer f.recoverChange(&err) // a panic halts the replica, and becomes the error
 	if err := f.HaltedErr(); err != nil {
 		return nil, err
 	}
 	frozen := f.machine.Freeze()
-	f.bytes.Store(0)
+	f.bytes.Store(0) // restarts the count of log bytes since the last snapshot
 	return &fsmSnapshot{frozen: frozen, onSnapshot: f.onSnapshot, onCorrupt: f.haltForArchive}, nil
 }
 
 // Restore replaces the state by a snapshot's, which resumes a replica that has panicked. On an error the state stays as it was.
 func (f *FSM) Restore(in io.ReadCloser) error {
 	defer in.Close()
+
+	// A halt for any cause other than a panic is permanent, and a snapshot does not end it.
 	if err := f.HaltedErr(); err != nil && f.Panic() == nil {
 		return err
 	}
 	if err := f.restore(in); err != nil {
 		return fmt.Errorf("group %d: %w: %w", f.group, disk.ErrDamaged, err)
 	}
-	f.announceReplaced()
+	f.announceReplaced() // tells the FSM's listeners that any event may have changed
 	return nil
 }
 
@@ -50,7 +52,7 @@ func (f *FSM) restore(in io.Reader) error {
 	if err := Load(in, f.machine); err != nil {
 		return err
 	}
-	f.beginAnew()
+	f.beginAnew() // resets what the FSM knew about the old state, and ends a halt after a panic
 	return nil
 }
 

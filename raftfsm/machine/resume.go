@@ -41,9 +41,9 @@ func (f *FSM) applySkip(l *raft.Log, skip *command.Skip) error {
 		f.mu.Unlock()
 		return *halted
 	}
-	f.discard()
+	f.discard() // replaces the machine by an empty one
 	f.mu.Unlock()
-	f.announceReplaced()
+	f.announceReplaced() // tells the FSM's listeners that any event may have changed
 
 	// Rebuild the state without the lock, so that readers get their error at once.
 	rebuilt, err := f.recovery.Rebuild(l.Index)
@@ -51,7 +51,8 @@ func (f *FSM) applySkip(l *raft.Log, skip *command.Skip) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	// The replay may have panicked at another command, or failed.
+	// The replica stays halted if the replay panicked at another command, which the operator may skip in turn, or if the node is
+	// closing. Any other error halts the replica permanently.
 	if next, ok := errors.AsType[*Panic](err); ok {
 		f.recovery.Panicked(next)
 		f.halted.CompareAndSwap(halted, new(error(next))) // unless a permanent halt has come meanwhile
@@ -86,6 +87,6 @@ func (f *FSM) beginAnew() {
 	// End a halt that a panic has caused. Any other halt is permanent.
 	if halted := f.halted.Load(); f.Panic() != nil && f.halted.CompareAndSwap(halted, nil) {
 		f.recovery.Resumed()
-		f.signal.raise()
+		f.signal.raise() // wakes the goroutines that wait for an entry to be applied
 	}
 }

@@ -26,7 +26,7 @@ type Totals struct {
 	Rooms     int    `json:"waiting_rooms"`
 	Tickets   uint64 `json:"tickets"`  // queue tickets given since the rooms opened
 	Waiting   uint64 `json:"waiting"`  // people in line or in the lobby, where they wait for the draw
-	Admitted  uint64 `json:"admitted"` // admissions not used yet, and sessions
+	Admitted  uint64 `json:"admitted"` // admitted buyers, whether or not they have begun to shop
 }
 
 // TotalsOf returns the totals of a machine.
@@ -49,7 +49,7 @@ func shardTotals(state *shard.State) Totals {
 		if state.Deleted(event) {
 			continue
 		}
-		summary := state.Head(event)
+		summary := state.Head(event) // the event's settings and totals, which an archived event has too
 		totals.Events++
 		counts := summary.Counts()
 		totals.Seats += uint64(summary.Seats())
@@ -60,7 +60,7 @@ func shardTotals(state *shard.State) Totals {
 		cancelled := state.CancelledBookings(event)
 		totals.Cancelled += uint64(cancelled)
 		totals.Bookings += uint64(summary.Bookings() - cancelled)
-		if !state.Archived(event) { // an archived event has neither keys nor holds
+		if !state.Archived(event) { // an archived event has neither idempotency keys nor holds
 			totals.Keys += uint64(state.Event(event).Keys())
 			totals.Holds += uint64(state.Event(event).ActiveHolds())
 		}
@@ -100,7 +100,7 @@ func TotalsOfRooms(rooms *waitroom.Rooms, now int64) RoomTotals {
 		info := rooms.Room(room).Info(now)
 		totals.Joined += uint64(info.Joined)
 		totals.Lobby += uint64(info.InLobby)
-		totals.Waiting += uint64(info.Waiting + info.Deferred)
+		totals.Waiting += uint64(info.Waiting + info.Deferred) // deferred people are held back because their IP network has its share
 		totals.Unused += uint64(info.Admitted)
 		totals.Shop += uint64(info.InShop)
 		totals.Minute += uint64(info.AdmittedMinute)

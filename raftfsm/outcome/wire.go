@@ -83,7 +83,8 @@ var Numbered = map[uint16]error{
 	560: network.ErrPlaces, 561: network.ErrKeys, 562: network.ErrParties, 563: network.ErrMail,
 }
 
-// byNumber lists the numbers in ascending order, but errors that wrap another error come first: they are more specific.
+// byNumber lists the keys of Numbered in the order in which Number tries them. Errors that wrap another error come first, because
+// they are more specific than the error that they wrap. Within each of the two sets, the numbers ascend.
 var byNumber = slices.SortedFunc(maps.Keys(Numbered), func(a, b uint16) int {
 	rank := func(no uint16) int {
 		if errors.Unwrap(Numbered[no]) != nil {

@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// Server does the TLS handshake on an accepted connection. The peer's certificate must be signed by the CA
-// and valid for clients. Vouches then checks which node it names. If the handshake fails or ctx ends first,
-// Server closes c.
+// Server does the TLS handshake on an accepted connection. The peer's certificate must be signed by the CA and valid for clients.
+// Server does not check which node the certificate names: the caller does that with Vouches. If the handshake fails or ctx ends
+// first, Server closes c.
 func (s *Security) Server(ctx context.Context, c net.Conn) (*tls.Conn, error) {
 	return shake(ctx, c, tls.Server(c, s.current().server))
 }
@@ -21,8 +21,8 @@ func (s *Security) Server(ctx context.Context, c net.Conn) (*tls.Conn, error) {
 // valid for servers, and name nodeID. With "" any node is accepted, to ask which one is at an address. If the
 // handshake fails or ctx ends first, Client closes c.
 //
-// In TLS 1.3 the server checks this side's certificate only after that. If it refuses, the first Read returns
-// the error.
+// In TLS 1.3 the server checks the client's certificate only after the client has finished its handshake. So if the server refuses
+// the certificate, Client succeeds, and the first Read returns the error.
 func (s *Security) Client(ctx context.Context, c net.Conn, nodeID string) (*tls.Conn, error) {
 	return shake(ctx, c, tls.Client(c, s.current().clientConfig(nodeID)))
 }
@@ -35,15 +35,16 @@ func shake(ctx context.Context, raw net.Conn, c *tls.Conn) (*tls.Conn, error) {
 	}
 	var untrusted *tls.CertificateVerificationError
 	if errors.As(err, &untrusted) && ctx.Err() == nil {
-		err = explain(err, x509.ExtKeyUsageClientAuth)
+		err = explain(err, x509.ExtKeyUsageClientAuth) // adds this package's error for the cause, such as ErrExpired
 	}
 	err = fmt.Errorf("TLS with %v: %w", raw.RemoteAddr(), err)
-	_ = raw.Close() // it is given up, and ctx's end has closed it already
+	_ = raw.Close() // the error does not matter: if ctx has ended, raw is closed already
 	return nil, err
 }
 
-// serverConfig allows no session tickets: a resumed session would not be asked for a certificate, and so
-// could outlive the CA that signed it.
+// serverConfig returns the configuration for accepted connections. The material m is the node's certificate, key and trusted CAs, as
+// last read from their files. Session tickets are off: a resumed session would not be asked for a certificate, and so could outlive
+// the CA that signed it.
 func (m *material) serverConfig() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, SessionTicketsDisabled: true,
@@ -67,8 +68,8 @@ func (m *material) clientConfig(nodeID string) *tls.Config {
 			}
 			return checkNodeName(cs.PeerCertificates[0], nodeID)
 		},
-		// Always send this certificate. By default it is chosen by the server's list of CAs: while the two
-		// sides have different ones, none would be sent, which hides the fault.
+		// Always send this node's certificate. By default, crypto/tls sends a certificate only if the server lists its CA. If the
+		// two nodes trusted different CAs, the server would then report a missing certificate instead of the real fault.
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &m.own, nil },
 	}
 }

@@ -7,9 +7,11 @@ import (
 	"strings"
 )
 
-// Vouches returns an ErrPeerName unless the peer's certificate names the node: by a DNS name that is nodeID,
-// byte for byte, or by the URI usher:node:<nodeID>. A certificate for usher-0 is also valid for usher-0.2,
-// usher-0.3 and so on: see Replacement.
+// Vouches returns an ErrPeerName unless the peer's certificate names the node: by a DNS name that is nodeID, byte for byte, or by
+// the URI usher:node:<nodeID>.
+//
+// A node that has lost its data joins the cluster again under a numbered id (see Replacement), and keeps its certificate. So a
+// certificate for usher-0 is also valid for usher-0.2, usher-0.3 and so on.
 func Vouches(c *tls.Conn, nodeID string) error {
 	peers := c.ConnectionState().PeerCertificates
 	if len(peers) == 0 {
@@ -18,7 +20,8 @@ func Vouches(c *tls.Conn, nodeID string) error {
 	return checkNodeName(peers[0], nodeID)
 }
 
-// checkNodeName returns an error unless a certificate names a node; see Vouches.
+// checkNodeName returns an error unless a certificate names a node. coversMember compares each of the certificate's names with
+// nodeID, and accepts the numbered ids too.
 func checkNodeName(leaf *x509.Certificate, nodeID string) error {
 	if nodeID == "" {
 		return fmt.Errorf("%w: no node id is given", ErrPeerName)

@@ -17,8 +17,8 @@ const (
 	certMode = 0o644
 )
 
-// Write stores the pair, each file atomically, the key first. If one exists, the error is an ErrExists that names it,
-// and neither is written. With force it is replaced.
+// Write stores the private key and then the certificate, each atomically. With force, it replaces existing files. Without force, if
+// either file exists, it writes neither and returns an ErrExists that names the file.
 func (p *Pair) Write(certFile, keyFile string, force bool) error {
 	if err := Absent(force, certFile, keyFile); err != nil {
 		return err
@@ -29,8 +29,8 @@ func (p *Pair) Write(certFile, keyFile string, force bool) error {
 	return writeFile(certFile, p.Cert, certMode, force)
 }
 
-// WriteCert writes a copy of the CA's certificate to path, so that a directory has all that a node needs. The same one
-// may be there already; another is an ErrExists without force.
+// WriteCert writes a copy of the CA's certificate to path, so that a directory has all that a node needs. It does nothing if the
+// file already holds this certificate. If the file holds anything else, the error is an ErrExists, unless force is set.
 func (ca *CA) WriteCert(path string, force bool) error {
 	if there, err := readFile(path); err == nil && bytes.Equal(there, ca.text) {
 		return nil

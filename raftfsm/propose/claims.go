@@ -12,10 +12,10 @@ import (
 // log.
 //
 // A claimed seat is marked in its event's bitmap, in Proposer.claimed. Only run, the goroutine that builds the entries, uses the
-// marks. A claim has one or more items, each of which asks for seats of one event. It needs a seat if it is rejected without that
-// seat.
+// marks.
 
-// isClaimed reports whether an undecided entry claims a seat that this claim needs.
+// isClaimed reports whether an entry in flight claims a seat that this claim needs. A claim has one or more items, each of which
+// asks for seats of one event. An item's needed seats are those without which the claim is rejected.
 func (p *Proposer) isClaimed(claim *command.Envelope) bool {
 	for item := range claim.ClaimedItems() {
 		marked := p.claimed[claim.ClaimedEvent(item)]

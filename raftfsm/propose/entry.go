@@ -8,9 +8,7 @@ import (
 	"github.com/usherhq/usher/raftfsm/command"
 )
 
-// This file holds a log entry while the proposer fills it with commands, and encodes it for raft. A claim, a request for seats,
-// whose seat an undecided entry already claims is parked on an entry: it stays out of the log, and is queued again when that
-// entry completes.
+// This file holds a log entry while the proposer fills it with commands, and encodes it for raft.
 
 // entry is a log entry that is being built or is in flight, which means that raft has not completed it yet. Entries are reused.
 type entry struct {
@@ -25,6 +23,8 @@ type entry struct {
 	holds     []*Request
 	holdBytes int // the total length of the bulk requests' commands
 
+	// A claim is a request for seats. If an entry in flight already claims one of its seats, the claim has probably lost, so it is
+	// parked: it stays out of the log, and is queued again when the entry on which it is parked completes.
 	parked []*Request // the claims that wait for this entry, because it or an earlier entry claims their seats
 	marks  []seatMark // the seats that this entry claims
 	work   int        // the cost of applying the entry, in the unit of commandsInEntry
@@ -57,7 +57,7 @@ func (p *Proposer) newEntry() *entry {
 	last := len(p.spare) - 1
 	e := p.spare[last]
 	p.spare = p.spare[:last]
-	e.data = command.Begin(e.data)
+	e.data = command.Begin(e.data) // starts a new entry in the same memory
 	e.work = 0
 	e.holdBytes = 0
 	return e
@@ -99,7 +99,8 @@ func (e *entry) encode(head command.Head) (data []byte, results [][]command.Resu
 		head.Count += uint32(len(r.holds.Results))
 	}
 
-	// Finish the entry, and remember how much that added, to size the next slice.
+	// EndAfter completes the encoding with the head and the vector clock. Remember how many bytes that added, to size the next
+	// slice.
 	e.head = head
 	commandsEnd := len(data)
 	data = command.EndAfter(data, head, e.causes)

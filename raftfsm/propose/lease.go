@@ -13,10 +13,12 @@ import (
 // lease is the leader lease, under which a leader may reject a claim from memory, without the log.
 //
 // A node that hears from a leader gives no vote, not even to itself, for a fixed time, the vote hold
-// (raftnet.TransportConfig.VoteHold). An entry that was proposed at time t, and then was committed and applied here, proves that
-// a majority heard from this leader after t. So no other leader can have been elected before t + hold, and until then only this
-// replica can have committed entries. The lease is one tenth shorter than the hold, as a margin for clocks that run at different
-// speeds. Where clocks advance in steps (clock.Tick), the lease is one step shorter and the hold one step longer.
+// (raftnet.TransportConfig.VoteHold). An entry that was proposed at time t, and then was committed and applied here, proves that a
+// majority heard from this leader after t. So no other leader can have been elected before t plus the vote hold, and until then only
+// this replica can have committed entries.
+//
+// The lease is one tenth shorter than the vote hold, as a margin for clocks that run at different speeds. On some systems the clock
+// advances in coarse steps (clock.Tick). There, the lease is one step shorter still, and the vote hold one step longer.
 //
 // This reasoning is valid provided that
 //

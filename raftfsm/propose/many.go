@@ -13,8 +13,8 @@ import (
 // This file lets one caller propose several requests and be woken only once. Each request still has a result or an error of its
 // own, and the requests may end up in different log entries.
 //
-// The caller may withdraw a request that has no result in time. An error has an outcome, which says whether the command may have
-// taken effect: NotApplied or Unknown.
+// A request that has no result in time is withdrawn, which means that its caller stops waiting for it. Every error carries an
+// outcome: NotApplied if the command certainly had no effect, or Unknown if it may still take effect.
 
 // ProposeMany queues the requests of a batch, and does not wait for their results. The caller must call Batch.Await.
 func (p *Proposer) ProposeMany(b *Batch) {
@@ -97,7 +97,8 @@ func (b *Batch) Fail(requests []*Request, err error) {
 	}
 }
 
-// finishUnqueued completes a request that is in no queue, so that no other goroutine can take it.
+// finishUnqueued completes a request that is in no queue. Finish accepts only a request that was taken from the queue, so
+// finishUnqueued sets that state first. No other goroutine knows the request, so a plain store is enough.
 func (r *Request) finishUnqueued(err error) {
 	r.state.Store(requestTaken)
 	r.Finish(err)
@@ -154,7 +155,8 @@ func (b *Batch) await(ctx context.Context, deadlines []time.Time) {
 	}
 }
 
-// nextDeadline returns the earliest deadline of a request that is still waiting, or the zero time if no request is.
+// nextDeadline returns the earliest deadline of a request that is still waiting, or the zero time if no request is. A request is
+// over, and no longer waiting, once it is complete or withdrawn.
 func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	for i, r := range b.Requests {
 		if !r.isOver() && (next.IsZero() || deadlines[i].Before(next)) {
@@ -164,8 +166,8 @@ func (b *Batch) nextDeadline(deadlines []time.Time) (next time.Time) {
 	return next
 }
 
-// withdraw stops waiting for incomplete requests, with the error why. selects gets the index of each request, and reports whether
-// to withdraw it.
+// withdraw stops waiting for incomplete requests, with the error why. selects gets the index of each request, and reports whether to
+// withdraw it. abandon returns false for a request that has completed at the last moment, and so is already counted.
 func (b *Batch) withdraw(why error, selects func(i int) bool) {
 	for i, r := range b.Requests {
 		if !r.isOver() && selects(i) && r.abandon(why) {

@@ -5,11 +5,14 @@ import (
 	"slices"
 )
 
-// This file keeps claims (requests for seats) out of the next log entry if they have already lost. The leader refuses them from
-// its committed state. That is safe during the leader lease, a short time after each commit in which no other node can have
-// become the leader. Most losers were already refused on their callers' goroutines (early.go). The losers here came from other
-// nodes, were not checked early, or were parked, which means that they waited outside the log for an entry that raft had not
-// completed.
+// This file keeps claims (requests for seats) out of the next log entry if they have already lost. The leader refuses them from its
+// committed state. That is safe during the leader lease, a short time after each commit in which no other node can have become the
+// leader.
+//
+// A claim may also be parked: it then waits outside the log until an entry in flight, one that raft is still working on, completes.
+//
+// Most losers are refused earlier, on their callers' goroutines (early.go). The losers here came from other nodes, skipped that
+// early check, or have returned from parking.
 
 // refuseLost completes the claims of a batch that committed state has already decided. It parks a lost claim if the state is not
 // yet recent enough to refuse it. In both cases it sets the claim's element of batch to nil.
@@ -50,14 +53,15 @@ func (p *Proposer) refuseLost(batch []*Request) {
 // committed is raft's commit index from before the state was locked.
 func (p *Proposer) findLost(batch []*Request, state *leasedState, committed uint64) {
 	defer leaveToLog()
-	mustRenewLease := !state.fresh
+	mustRenewLease := !state.fresh // half of the lease has elapsed, and only a commit renews it
 	for i, r := range batch {
 		if !r.mayHaveLost() {
 			continue
 		}
 
-		// The caller may have seen on a follower every entry that was committed when the claim arrived. So the claim may be
-		// refused only from a state that includes those entries. A claim that returns from parking keeps its first index.
+		// The caller may have seen on a follower every entry that was committed when the claim arrived. So the claim may be refused
+		// only from a state that includes those entries. r.commitIndex records the last of them at the claim's first check, and
+		// stays the same when the claim returns from parking.
 		r.commitIndex = cmp.Or(r.commitIndex, committed)
 
 		switch {

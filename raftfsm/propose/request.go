@@ -103,9 +103,9 @@ func (r *Request) Err() error {
 		return err
 	}
 
-	// An earlier proposal may have been applied, so no failure of this proposal can promise that nothing has happened. A
-	// rejection for a revoked API key counts as such a failure: unlike other rejections, it says nothing about the earlier
-	// proposal.
+	// An earlier proposal may have been applied, so no failure of this proposal can promise that nothing has happened. A rejection
+	// for a revoked API key counts as such a failure: it says only that the retry was not allowed, and nothing about what became of
+	// the earlier proposal.
 	if err == nil && r.Result.Err == apikey.ErrRevoked {
 		err = r.Result.Err
 	}
@@ -175,7 +175,8 @@ func (r *Request) Free() {
 	requestPool.Put(r)
 }
 
-// Await waits until the request is complete, and returns its error. If ctx ends first, Await abandons the request.
+// Await waits until the request is complete, and returns its error. If ctx ends first, Await abandons the request. fetch returns
+// r.err, after it has loaded the request into the CPU's cache.
 func (r *Request) Await(ctx context.Context) error {
 	if ctx.Done() == nil {
 		<-r.done // much cheaper than a select

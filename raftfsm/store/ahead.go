@@ -31,9 +31,11 @@ type aheadWrite struct {
 
 var _ raft.MonotonicLogStore = (*AheadLog)(nil)
 
-// NewAheadLog wraps inner. canWait is called on Raft's main goroutine. It reports whether this replica leads and
-// needs another voter to commit anything. An error of inner's StoreLogs must be final, and inner must report it:
-// Raft may not see it.
+// NewAheadLog wraps inner. canWait is called on Raft's main goroutine. It reports whether this replica leads and needs another voter
+// to commit anything.
+//
+// Raft may never see the error of a write in the background. So after a failed StoreLogs, inner must refuse all later writes, and
+// must itself report the failure to the node.
 func NewAheadLog(inner raft.LogStore, canWait func() bool) *AheadLog {
 	return &AheadLog{LogStore: inner, canWait: canWait}
 }
@@ -41,8 +43,9 @@ func NewAheadLog(inner raft.LogStore, canWait func() bool) *AheadLog {
 // IsMonotonic reports whether the wrapped store allows no gaps.
 func (a *AheadLog) IsMonotonic() bool { return isMonotonic(a.LogStore) }
 
-// Storing returns nil and nil if the entry with this index is on the disk. While the entry is being written, it
-// returns a channel that is closed at the end of the write: then ask again. If the write failed, it returns the error.
+// Storing tells the transport whether the entry with this index is on the disk. If it is, both results are nil. While the entry is
+// being written, Storing returns a channel that is closed at the end of the write, after which the caller must ask again. If the
+// write failed, Storing returns the error.
 func (a *AheadLog) Storing(index uint64) (<-chan struct{}, error) {
 	w := a.last.Load()
 	if w == nil || index < w.first {

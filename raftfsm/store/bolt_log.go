@@ -49,8 +49,9 @@ func (s *Stores) openBoltLog(path string, readOnly bool) error {
 	return nil
 }
 
-// checkLastKey compares the last key with the index stored in its entry. The order of the keys bounds every other key, but not
-// the last, so a flipped bit in it could open a gap that takes years to scan.
+// checkLastKey compares the last key with the index stored in its entry. A flipped bit that makes any other key much larger breaks
+// the order of the keys, which openBolt verifies. The last key has no successor to reveal that. The log would seem to end at a huge
+// index, and a scan up to that index could take years.
 func (l *boltLog) checkLastKey() error {
 	last, err := l.LastIndex()
 	if err != nil || last == 0 {
@@ -72,7 +73,10 @@ func (l *boltLog) change(transaction func() error) error {
 	if err := l.failed.get(); err != nil {
 		return err
 	}
-	if err := onlyCorruption(verifyBoltMeta(l.path)); err != nil { // the transaction would overwrite a corrupt meta page, and hide the loss
+
+	// bbolt's two meta pages record its last transactions. A new transaction would overwrite a corrupt meta page and hide the loss,
+	// so verify them first. onlyCorruption ignores other errors, such as a lack of file descriptors.
+	if err := onlyCorruption(verifyBoltMeta(l.path)); err != nil {
 		return err
 	}
 	return l.failed.set(transaction())

@@ -2,9 +2,10 @@ package store
 
 import "github.com/hashicorp/raft"
 
-// GapLog wraps a log store that requires consecutive indexes, and lets it continue after a snapshot from the leader. Raft deletes
-// the old entries only after it has stored and restored that snapshot. If the process ends in between, they stay, and every later
-// append would fail.
+// GapLog wraps a log store that requires consecutive indexes, and repairs it after one kind of crash. A follower that is far behind
+// gets a snapshot from the leader, and raft deletes the follower's old entries only after it has stored and restored that snapshot.
+// If the process ends in between, the old entries stay. The next entry follows the snapshot and not the old entries, so the store
+// would reject every later append because of the gap.
 type GapLog struct {
 	raft.LogStore
 	newestSnapshot func() (index uint64, err error)
@@ -41,7 +42,7 @@ func (g GapLog) deleteBeforeGap(next uint64) error {
 	}
 	snapshot, err := g.newestSnapshot()
 	if err != nil || snapshot+1 < next {
-		return err // the store rejects the entries
+		return err // no snapshot covers the gap, so the log stays and the store will reject the append
 	}
 	first, err := g.FirstIndex()
 	if err != nil {

@@ -31,7 +31,8 @@ type Purger interface {
 	Purge(index uint64) error
 }
 
-// Boundary returns the last entry of the last segment that has entries up to index.
+// Boundary returns the last entry of the last segment that has entries up to index. If that segment is the tail, Boundary asks its
+// sealingWriter (see below) to seal it at the next append, and returns false.
 func (l *walLog) Boundary(index uint64) (end uint64, ok bool) {
 	for _, s := range *l.meta.segments.Load() {
 		switch {
@@ -57,7 +58,8 @@ func (l *walLog) Purge(index uint64) error {
 	return err
 }
 
-// RecoverTail opens the newest segment.
+// RecoverTail opens the tail, and wraps its writer so that Boundary can have it sealed early. A walFiler is what raft-wal calls to
+// create, open and delete the files of segments.
 func (f *walFiler) RecoverTail(info types.SegmentInfo) (types.SegmentWriter, error) {
 	w, err := f.Filer.RecoverTail(info)
 	if err != nil {

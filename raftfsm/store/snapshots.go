@@ -31,9 +31,6 @@ type SnapshotStore struct {
 //
 // The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would otherwise start from an older snapshot, although the
 // entries between the two may be gone.
-//
-// The error is disk.ErrDamaged if the newest snapshot is corrupt. Raft would start from an older one, although the entries between
-// the two may be gone.
 func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (*SnapshotStore, error) {
 	s := &SnapshotStore{dir: filepath.Join(groupDir, snapshotsDirName), onResult: onResult}
 	if err := errors.Join(disk.MakeDir(s.dir), s.removeUnfinished()); err != nil {
@@ -62,8 +59,10 @@ func OpenSnapshots(groupDir string, logger hclog.Logger, onResult func(error)) (
 	return s, nil
 }
 
-// adoptSnapshot verifies a snapshot. If an earlier release wrote its meta.json without a checksum, adoptSnapshot adds one. A node
-// starts only from the newest snapshot, so the state of an older snapshot is verified only before a checksum is added.
+// adoptSnapshot verifies a snapshot, and upgrades a snapshot of an earlier release, whose meta.json has no checksum.
+//
+// It always reads meta.json. It verifies the much larger state file in only two cases: for the newest snapshot, from which the node
+// starts, and before it rewrites a meta.json to add the checksum.
 func adoptSnapshot(dir string, isNewest bool) error {
 	snapshot, err := ReadSnapshot(dir)
 	if err != nil || snapshot.hasChecksum && !isNewest {

@@ -20,10 +20,12 @@ var nobody = []byte{0}
 // atomicVotes makes a vote one write. Raft writes the term and then the candidate, so a crash in between gives the new
 // term's vote to the candidate of an earlier term, whose log is then not checked (hashicorp/raft#661).
 //
-// Only the term is durable here, which is enough never to vote twice in it. The candidate serves only to repeat a vote that
-// is requested again, so it stays in memory, and after a restart all requests of that term are refused. A stored candidate is
-// never believed, since an older release may have left it torn. It is overwritten with nobody before the first vote, which
-// keeps the store safe for a rollback to such a release.
+// atomicVotes stores only the term of a vote, which is enough never to vote twice in that term. Raft needs the candidate only to
+// repeat its vote when the same candidate asks again. So the candidate stays in memory, and after a restart all requests for a vote
+// in that term are refused.
+//
+// An older release did store the candidate, and may have left one that belongs to another term. Such a candidate is never used. It
+// is overwritten with nobody before the first vote, which keeps the store safe for a rollback to that release.
 //
 // Raft calls it from its main goroutine.
 type atomicVotes struct {
@@ -55,7 +57,8 @@ func (v *atomicVotes) Set(key, val []byte) error {
 	return nil
 }
 
-// Get returns a value. A corrupt stored candidate is still an error, since the term shares its file.
+// Get returns a stored value. For the candidate it returns the one in memory instead, or nobody. It still reads the stored candidate
+// and reports any error but ErrNotFound, because corruption there may also affect the term in the same file.
 func (v *atomicVotes) Get(key []byte) ([]byte, error) {
 	val, err := v.StableStore.Get(key)
 	switch {

@@ -55,8 +55,8 @@ func (f *newSegment) Sync() error {
 	return err
 }
 
-// trackingFS remembers the files that wal.Open opens. If that fails, it leaves them open, and on Windows nobody could move or
-// remove the corrupt log until they are garbage collected.
+// trackingFS remembers the files that wal.Open opens, so that they can be closed if wal.Open fails. The library would leave them
+// open, and on Windows nobody could move or remove the corrupt log until the files are garbage collected.
 type trackingFS struct {
 	types.VFS
 	mu     sync.Mutex
@@ -107,8 +107,8 @@ var errReadOnly = errors.New("the store is read-only")
 // check` must not repair the damage that it reports.
 type readOnlyFS struct{ types.VFS }
 
-// Create returns an empty file in memory. raft-wal creates an empty tail segment if a crash lost the log's
-// own before anything in it was acknowledged.
+// Create returns an empty file in memory. raft-wal calls Create while it opens a log whose last segment, the tail, is missing. A
+// crash can cause that, but only before any entry in the tail was acknowledged.
 func (readOnlyFS) Create(string, string, uint64) (types.WritableFile, error) {
 	return &readOnlyFile{ReaderAt: bytes.NewReader(nil)}, nil
 }

@@ -21,9 +21,12 @@ import (
 // sectorBytes is the least that a disk writes or loses.
 const sectorBytes = 512
 
-// isTorn reports whether the last segment may end in a torn append. data is the segment, and start is the end of its intact
-// appends. The bytes from start on are corrupt, and not torn, if an intact append follows them or if they differ from an intact
-// append in only one bit.
+// isTorn reports whether the last segment may end in a torn append. data is the segment, and start is the end of its intact appends.
+// The bytes from start on are corrupt, and not torn, if an intact append follows them or if they differ from an intact append in
+// only one bit.
+//
+// The flipped bit is looked for twice. If readAppend can follow the frames to a commit frame, the append is known to end there. But
+// the flip may have broken a frame's header, so the whole rest of the data is also tried as one append.
 func isTorn(data []byte, start int) bool {
 	if _, end, _ := readAppend(data, start); end > 0 && hasFlippedBit(data[:end], start) {
 		return false // the first append is complete but has a flipped bit, whatever follows it

@@ -18,9 +18,12 @@ import (
 // only the last append, takes a corrupt frame for the end of the log, and deletes the segments that its list lacks. A segment is
 // one file of the log. The last one is the tail; the others are sealed, and end with an index.
 
-// The frames of a raft-wal segment (its package segment, format 0): a type, three zero bytes, and a number of
-// four bytes. For an entry or index that is the length of the data that follows, padded to 8 bytes. For a
-// commit, which has no data and ends an append, it is the CRC-32C of everything since the previous commit.
+// A segment (raft-wal's format 0) is a file header followed by frames. An append writes one frame for each entry, and ends with a
+// commit frame.
+//
+// A frame's header has a type, three zero bytes, and a number of four bytes. In an entry frame or an index frame, the number is the
+// length of the data that follows, which is padded to 8 bytes. A commit frame has no data, and its number is the CRC-32C of
+// everything since the previous commit.
 const (
 	walFileHeader  = 32
 	walFrameHeader = 8
@@ -67,7 +70,8 @@ func verifySegment(dir string, info types.SegmentInfo, readOnly bool) error {
 		return err
 	}
 
-	// The tail must be intact to its end, and a sealed segment up to its index. Only the tail may end in a torn append.
+	// The tail must be intact to its end, and a sealed segment up to its index. Anything else is corruption, unless isTorn finds
+	// that the tail ends in a torn append.
 	end, entries := intactAppends(data)
 	switch {
 	case isTail && end == len(data), !isTail && uint64(end) > info.IndexStart:

@@ -28,8 +28,8 @@ func (b Bug) SetFixed(is bool) { fixed.Store(b, is) }
 // Hold returns a command that holds a seat if the bug is fixed, and otherwise panics.
 func (b Bug) Hold(event, seat uint32) *Hold { return &Hold{Bug: b, Event: event, Seat: seat} }
 
-// Hold is a command that holds one seat. It gets its methods for applying from the embedded Command, so it panics with a nil
-// dereference while that is not set.
+// Hold is a command that holds one seat. The state machine applies it through the methods of the embedded Command. Until the bug is
+// fixed, that field is nil, so applying a Hold panics with a nil dereference.
 type Hold struct {
 	shard.Command // applies it; nil unless the bug is fixed
 	Bug           Bug
