@@ -17,11 +17,14 @@ func (s *Server) guardCaching(r *dispatch.Request, cacheControl string, set func
 	if !isRead(r.Method) {
 		return
 	}
+
+	// r.Sent is the response's status.
 	if s.isFile(r) && r.Sent < http.StatusBadRequest { // pages and their files need no further headers
 		return
 	}
 
-	// "Vary: *" matches no later request, so it works even in a cache that overrides Cache-Control.
+	// "Vary: *" matches no later request, so it works even in a cache that overrides Cache-Control. A response for which the route has
+	// chosen nothing is never stored.
 	switch {
 	case cacheControl == "" || strings.Contains(cacheControl, "no-store"):
 		set("Cache-Control", neverStored)
@@ -41,7 +44,8 @@ func (s *Server) sharedAcrossOrigins(r *dispatch.Request, cacheControl string) b
 	if r.Header.Values("X-Forwarded-For") == nil {
 		return false
 	}
-	// An immutable response may stay cached until an origin is allowed, even if none is now.
+	// An immutable response may stay cached until an origin is allowed, even if none is now. judge is asked about no origin in
+	// particular: its first result says whether any other origin may call the API.
 	someOriginAllowed, _ := s.origins.judge(noOrigin, noOrigin)
 	return someOriginAllowed || strings.HasSuffix(cacheControl, "immutable")
 }

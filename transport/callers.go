@@ -23,8 +23,7 @@ import (
 // an Identity with a role. Two callers are special: the role Nobody is an anonymous visitor, and a caller without an Identity is trusted
 // with everything, as every caller is until the first key exists. An application can replace all this with its own Config.Callers.
 //
-// A node is a server with an engine. A gateway is a server without one, which relays its clients' calls to an upstream server. A
-// holder is the buyer for whom seats are held.
+// A node is a server with an engine. A gateway is a server without one, which relays its clients' calls to an upstream server.
 
 // callers authenticates requests. Nothing else in this package does.
 type callers struct {
@@ -73,7 +72,8 @@ func (c *callers) authenticate(r *http.Request) (context.Context, error) {
 // authenticateDirect authenticates a request that no gateway has relayed. pageOrigin is the origin of the server's own page if that
 // differs from the request's host, and otherwise "".
 func (c *callers) authenticateDirect(r *http.Request, pageOrigin string) (context.Context, error) {
-	// Staff who have signed in to the console name their session.
+	// Staff who have signed in to the console name their session. Named returns the session's ID, and is told whether the request
+	// opens a websocket (livePath). inSession verifies the session, and returns its caller.
 	if id := sessions.Named(r, r.Pattern == livePath); id != "" && c.hasSessions() {
 		caller, err := c.inSession(r.Context(), r.Header, id)
 		if addr, known := proxy.ClientAddr(r, c.proxies); known {
@@ -137,7 +137,8 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 	}
 
 	// Until the first key exists, tokens are not examined. The exception is the token of a guest, a buyer without an account: it is
-	// verified, so that the guest is the same holder before and after the first key.
+	// verified, so that the guest owns the same holds before and after the first key. A closed server makes no exception. KnowsKeys
+	// returns an error while the engine is starting, and may still find keys in its log.
 	keysUnknownErr := c.access.KnowsKeys() // asked first, since keys may be read meanwhile
 	hasKeys, err := c.access.HasKeys()
 	if err != nil {
@@ -162,8 +163,9 @@ func (c *callers) with(ctx context.Context, authorization, origin string) (engin
 		return engine.Caller{}, fmt.Errorf("%w: the token is for pages of %s, not of %q", access.ErrUnauthenticated, identity.Origin, origin)
 	}
 
-	// The caller's name keeps its idempotency keys apart from those of other callers. While a shop changes over to keys, a request
-	// may be the retry of a request that was first sent without a key, and must then get the original response.
+	// The caller's name keeps its idempotency keys apart from those of other callers. While a shop changes over to keys, a request may
+	// be the retry of a request that was first sent without a key, and must then get the original response. FollowsKeyless reports
+	// whether such retries can still arrive.
 	followsKeyless, err := c.access.FollowsKeyless()
 	return engine.Caller{
 		Name:             identity.Scope(),

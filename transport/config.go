@@ -23,9 +23,7 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// This file defines the configuration of a Server, with its defaults and its validation. An organizer is a tenant, with its own
-// venues. A visitor is an anonymous caller. A gateway is a Server without an engine, which relays calls to other servers. "Heat" shows
-// where on the seat map buyers compete, and the feed is the ordered list of changes that backends follow.
+// This file defines the configuration of a Server, with its defaults and its validation.
 
 // Config configures a Server. Only Engine is required.
 type Config struct {
@@ -44,22 +42,22 @@ type Config struct {
 	// AllowedOrigins lists the origins ("https://shop.example") whose pages may call the API and open the websocket.
 	// Pages of this host always may. Clients that are not browsers send no origin and are always accepted.
 	AllowedOrigins []string
-	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403
-	// if it is an [engine.ErrForbidden]. Its text goes to Logger, never to the client. Return [engine.BuyerCaller] for a buyer or
-	// a visitor: an [engine.Caller] with neither an Identity nor a Holder has full access. An Identity without an Organizer gets
-	// that of its Venues.
+	// Callers authenticates requests instead of Usher's own keys. An error rejects the request with a 401, or with a 403 if it is an
+	// [engine.ErrForbidden]. Its text goes to Logger, never to the client. Return [engine.BuyerCaller] for a buyer or an anonymous
+	// visitor: an [engine.Caller] with neither an Identity nor a Holder has full access. If an Identity has no Organizer, its list of
+	// Venues serves as one.
 	Callers func(r *http.Request) (engine.Caller, error)
 	// TrustCallers gives callers without a key full access even when keys exist, so that a shop can migrate gradually.
 	// While there are no keys they always have it, unless ClosedWithoutKeys is set.
 	TrustCallers bool
 	// ClosedWithoutKeys rejects all requests until a key exists. Use it for a publicly reachable server.
 	ClosedWithoutKeys bool
-	// ReadURL is the origin at which browsers reach the listener of ServeAPI, such as "https://reads.example.com". The page
-	// then reads from there, so its own origin must be one of AllowedOrigins. If ReadURL is "", the page does so only where
-	// it was reached without a proxy.
+	// ReadURL is the origin at which browsers reach the listener of ServeAPI, such as "https://reads.example.com". The page then reads
+	// from there, so its own origin must be one of AllowedOrigins. If ReadURL is "", the page reads from that listener only if the
+	// browser has reached the server without a proxy.
 	ReadURL string
-	// NoCalls rejects calls in websocket frames and in batches, and gateways. Use it behind a proxy that allows only some API
-	// paths, because a proxy cannot see these calls.
+	// NoCalls rejects API calls that are wrapped in websocket frames or in batches, and also rejects gateways. Use it behind a proxy
+	// that allows only some API paths, because a proxy cannot see these calls.
 	NoCalls bool
 	// TLS makes Serve and ServeAPI speak HTTPS. It needs a certificate, or a function that returns one. The operations
 	// listener still uses plain HTTP.
@@ -82,20 +80,20 @@ type Config struct {
 	TracerProvider trace.TracerProvider
 	// Limits bounds what clients may use. Zero fields have the values of DefaultLimits.
 	Limits Limits
-	// Upstream takes the place of Engine in a gateway. Only package gateway sets it.
+	// Upstream replaces Engine in a gateway, which is a Server that relays calls to other servers. Only package gateway sets it.
 	Upstream *Upstream
 }
 
 // Limits bounds what clients may use. Zero means the default. Negative values are refused, except in Callers.
 type Limits struct {
-	// Connections is how many websockets may be open. Further ones get a 503. An organizer, or all visitors together, can
-	// have 95 % of them.
+	// Connections is how many websockets may be open. Further ones get a 503. One organizer (a tenant with its own venues) can have 95
+	// % of them, and so can all anonymous visitors together.
 	Connections int
 	// Subscriptions is how many subscriptions a websocket may have, and in how many events it may have a focus.
 	Subscriptions int
-	// QueueBytes is how many bytes may wait to be sent to one websocket. When the queue is full, frames about heat are
-	// dropped first. Then frames about seats are dropped, and a fresh snapshot replaces them. If the queue is full
-	// again within a minute, the websocket is closed.
+	// QueueBytes is how many bytes may wait to be sent to one websocket. When the queue is full, frames about heat, which shows where
+	// buyers compete for seats, are dropped first. Then frames about seats are dropped, and a fresh snapshot replaces them. If the
+	// queue is full again within a minute, the websocket is closed.
 	QueueBytes int
 	// Tick is the minimum interval between two frames about the same event.
 	Tick time.Duration
@@ -113,7 +111,8 @@ type Limits struct {
 	// Exports is how many lists may be streamed to callers with a key at the same time. Buyers and visitors have four times
 	// as many slots of their own.
 	Exports int
-	// FeedWaits is how many callers may wait for the feed at the same time. Further ones get a 503.
+	// FeedWaits is how many callers may wait at the same time for the feed, the ordered list of changed bookings. Further ones get a
+	// 503.
 	FeedWaits int
 	// OpenFiles is how many files and sockets the process may have open when Serve or ServeAPI accepts a connection. At that
 	// number, idle connections are closed and new callers wait. By default there is no limit.

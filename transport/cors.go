@@ -17,13 +17,16 @@ import (
 // respond with 204. pageOrigin is the origin of the server's own page if that differs from the request's host, and otherwise "".
 func (s *Server) cors(r *dispatch.Request, pageOrigin string, add func(name, value string)) (isPreflight bool) {
 	origin := request.First(r.Header.Values("Origin"))
+
+	// originMatters is false if no other origin is allowed at all, so that the response is the same for every origin.
 	originMatters, allowed := s.origins.judge(origin, pageOrigin)
 	if r.Resource.IsProviderWebhook { // no page may call a provider's webhook
 		return false
 	}
 
-	// Tell caches to keep the responses for different origins apart, whether or not this origin is allowed. A read of the API says so
-	// even while no origin is allowed at all, because it may stay cached until that changes.
+	// Tell caches to keep the responses for different origins apart, whether or not this origin is allowed. A read of the API, unlike
+	// a static file, gets this header even while originMatters is false, because the response may still be cached when an origin is
+	// allowed later.
 	isAPIRead := isRead(r.Method) && !s.isFile(r)
 	if !originMatters && !isAPIRead {
 		return false
@@ -58,8 +61,9 @@ const (
 	corsMethods = "GET, HEAD, POST, PUT, PATCH, DELETE"
 	corsRequest = "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Admission-Token, Usher-Holder, X-Request-Id, Traceparent, Tracestate, " + botcheck.Header
 	corsMaxAge  = "600" // seconds a browser may remember a preflight
-	// corsVenueMaxAge is for an origin that only a venue allows. Once the venue removes the origin, its pages are no longer limited to
-	// that venue, so a remembered preflight must not let them go on.
+	// corsVenueMaxAge is for an origin that is allowed only by a venue's settings, and not by Config.AllowedOrigins. The server limits
+	// the calls from such an origin to that venue. Once the venue removes the origin, that limit is gone, and only the preflight stops
+	// the calls. So a browser must soon forget the preflight.
 	corsVenueMaxAge = "5"
 )
 

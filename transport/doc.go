@@ -4,10 +4,11 @@
 //	server, err := transport.New(transport.Config{Engine: transport.View(e), Page: web.Handler()})
 //	err = server.Serve(ctx, listener, nil)
 //
-// [View] makes the Engine of a [Config] from an [engine.Engine]. The [Server] that [New] returns has all routes. Either it
-// serves them on listeners of yours with [Server.Serve], or you mount [Server.Handler] in an HTTP server of your own.
-// Operators get a listener that nobody else can reach: the second one of Serve, or [Server.OpsHandler]. Callers
-// are authenticated by the engine's API keys, or by [Config.Callers]. Without either, whoever reaches the API may do everything.
+// [View] makes the Engine of a [Config] from an [engine.Engine]. The [Server] that [New] returns has all routes. Either it serves them
+// on listeners of yours with [Server.Serve], or you mount [Server.Handler] in an HTTP server of your own. The routes for operators
+// belong on a listener that nobody else can reach: give that listener to Serve as its last argument, or mount [Server.OpsHandler].
+// Callers are authenticated by the engine's API keys, or by [Config.Callers]. Without either, whoever reaches the API may do
+// everything.
 //
 // Usher registers nothing on [net/http.DefaultServeMux]. But Prometheus's client imports package expvar, which serves the command
 // line and memory statistics there, at /debug/vars. Give a public listener a mux of its own.
@@ -20,9 +21,9 @@
 // Package mailer sends the mail of an engine.
 package transport
 
-// For developers of this package: it has the listeners (listeners, apiport), their adapters to the request pipeline (httpconn,
-// frontconn), authentication (callers, ownauth, sockets, operators, relay_callers) and CORS (origin, cors). The packages in
-// internal do not know the Server.
+// For developers of this package: its files have the listeners (listeners.go, apiport.go), their adapters to the request pipeline
+// (httpconn.go, frontconn.go), authentication (callers.go, ownauth.go, sockets.go, operators.go, relay_callers.go) and CORS
+// (origin.go, cors.go). The packages in internal do not know the Server.
 //
 // A request goes through these packages, in this order:
 //
@@ -44,7 +45,7 @@ package transport
 // The others are:
 //
 //	live        websockets, and the hubs that send them the changes of events and waiting rooms
-//	gateway/    a gateway's link, its two ends (upstream, relay), and its mirrors
+//	gateway/    the connection from a gateway to a node (link), its two ends (upstream, relay), and the gateway's copies of state
 //	boxoffice/  the files that staff upload and download: spreadsheets, lists of codes, and exports
 //	sessions    signing in to the console
 //	ops         the operations listener

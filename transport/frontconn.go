@@ -24,8 +24,8 @@ import (
 // net/http. A client must not be able to tell the difference, so this file mirrors onMainPort and httpconn.go.
 //
 // The pipeline (package dispatch) authenticates, limits and routes every API request, whatever has carried it. A listener.Exchange is
-// one request and its response on the front. The API-only listener is a second port that has no streams. A gateway is a server without
-// an engine, which relays calls to this server.
+// one request and its response on the front. The front serves the main listener, and also the API-only listener, a second port that
+// has no streams.
 
 // serveFront is offered the requests of the main listener. It serves writes, the most frequent reads, and websocket handshakes. Wherever
 // it returns without a response, net/http gets the request.
@@ -33,6 +33,7 @@ func (s *Server) serveFront(exchange *listener.Exchange) {
 	f := s.newFrontConn(exchange)
 	defer f.free()
 
+	// livePath is the path of the websocket. An upgrade for any other target is left to net/http.
 	if exchange.IsUpgrade() {
 		if exchange.Target == livePath && f.SetTarget(exchange.Target) && f.readHeader() {
 			exchange.Upgrade(f.httpRequest())
@@ -114,8 +115,9 @@ func (f *frontConn) match() bool {
 	return !f.Resource.IsLong(f.Method)
 }
 
-// readHeader parses the request's headers. It returns false if the request must be left to net/http: it has no valid host, or comes from
-// a gateway or a console session, which are authenticated only there.
+// readHeader parses the request's headers. It returns false if the request must be left to net/http: it has no valid host, or it comes
+// from a console session or from a gateway (a server that relays calls to this one). Only the code behind net/http can authenticate
+// these two.
 func (f *frontConn) readHeader() (ok bool) {
 	f.host, ok = f.exchange.ReadHeader(&f.header)
 	return ok && f.header.Values(link.ClientHeader) == nil && f.header.Values(SessionHeader) == nil
@@ -166,7 +168,8 @@ func (f *frontConn) Authenticate() (context.Context, error) {
 	authorization := request.First(f.header.Values("Authorization"))
 	caller, err := s.callers.with(ctx, authorization, origin)
 
-	// Find the client's address, which a trusted proxy may have put in a header.
+	// Find the client's address, which a trusted proxy may have put in a header. If the address is unknown, noteProxy warns once of an
+	// untrusted proxy.
 	if addr, known := proxy.ClientAddrOfPeer(f.exchange.Conn().RemoteAddr(), f.header.Values, s.trusted); known {
 		caller.Address = addr
 	} else {

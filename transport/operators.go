@@ -71,8 +71,8 @@ func (s *Server) logOperation(r *dispatch.Request, pattern string, took time.Dur
 		return
 	}
 
-	// A stream is never logged as slow. forOperators has made every response a stream, but only backups and profiles really are. The
-	// patterns of profiles have no method.
+	// LogRequest never reports a stream as slow, and forOperators has made every response a stream. Only backups and profiles are
+	// expected to take long, so clear the stream of all other responses. A profile is recognized by its pattern, which has no method.
 	if hasMethod && route != "/backup" {
 		r.Response.Stream = nil
 	}
@@ -87,8 +87,8 @@ func withoutQuery(r *http.Request) *http.Request {
 	return plain
 }
 
-// operator returns who makes a request on the operations listener. A process on this machine is an admin. It is named
-// by its key, if it has sent one. TrustCallers does not count: it is for callers of the API.
+// operator returns who makes a request on the operations listener. A process on this machine is an admin. If the process has sent an
+// API key, the caller gets that key's name. Config.TrustCallers, which trusts callers without a key, applies only to the API.
 func (c *callers) operator(r *http.Request) (engine.Caller, error) {
 	if proxy.IsLocal(r) {
 		return c.admin(r), nil
@@ -140,7 +140,8 @@ func (s *Server) withKeyRoutes(h http.Handler) http.Handler {
 	keyPipeline.Add(s.api.KeyRoutes()...)
 	keyPipeline.Add(s.sessions.AdminRoutes(s.consoleBeside)...)
 
-	// forOperators has authenticated the caller already. It remains to check that a write has OperatorHeader.
+	// forOperators has authenticated the caller already. It remains to check that a write has OperatorHeader, a header that web pages
+	// of other sites cannot make a browser send.
 	checkOperator := func(r *http.Request) (context.Context, error) {
 		if r.Method == http.MethodGet || r.Method == http.MethodHead {
 			return r.Context(), nil

@@ -19,9 +19,7 @@ import (
 // This file normalizes the results of an application's own authentication (Config.Callers, or a middleware). It fills in a
 // buyer's missing fields, and keeps the text of the application's errors from clients.
 //
-// A caller without an Identity is trusted with everything, and the role Nobody is an anonymous visitor. A holder is the ID under which
-// a buyer holds seats. An organizer is a tenant, with its own share of the limits. A caller's Name keeps its idempotency keys apart
-// from those of other callers.
+// A caller without an Identity is trusted with everything, and the role Nobody is an anonymous visitor.
 
 // ownCheck wraps Config.Callers, so that its callers are completed and its errors are logged and hidden. It returns nil if check is nil.
 func ownCheck(check func(*http.Request) (engine.Caller, error), log *slog.Logger) func(*http.Request) (engine.Caller, error) {
@@ -64,8 +62,8 @@ var errTwoHolders = errors.New("a buyer's Caller.Holder and Identity.Holder diff
 
 var errReservedHolder = errors.New("a buyer's holder is reserved for Usher's own use")
 
-// accepted completes an application's caller. It returns an error if the caller names two different holders, or is a buyer with a
-// reserved holder ID.
+// accepted completes an application's caller. A holder is the ID under which a buyer holds seats. accepted returns an error if the
+// caller and its Identity name different holders, which ActsFor checks, or if the caller is a buyer with a reserved holder ID.
 func accepted(caller engine.Caller) (engine.Caller, error) {
 	caller = canonical(caller)
 	if !caller.Identity.ActsFor(caller.Holder) {
@@ -88,7 +86,8 @@ func canonical(caller engine.Caller) engine.Caller {
 		return caller
 	}
 
-	// Holders get the form in which the engine compares them. Without an organizer, the list of venues serves as one.
+	// Holders get the form in which the engine compares them. An organizer is a tenant, with its own share of the limits; if the
+	// identity names none, its list of venues serves as one.
 	caller.Holder = canonicalHolder(caller.Holder)
 	identity.Holder = canonicalHolder(identity.Holder)
 	if identity.Organizer == "" && len(identity.Venues) > 0 {
@@ -103,7 +102,8 @@ func canonical(caller engine.Caller) engine.Caller {
 		case identity.Holder == "":
 			identity.Role = access.Nobody
 		case caller.Name == "":
-			// Release 0.1.0 stores such a buyer's idempotency keys without a name. MayRepeatKeyless lets a retry still find them.
+			// A caller's Name keeps its idempotency keys apart from those of other callers, so the buyer needs one. Release 0.1.0
+			// stores such a buyer's idempotency keys without a name, and MayRepeatKeyless lets a retry still find them.
 			caller.Name = identity.Holder
 			caller.MayRepeatKeyless = true
 		}

@@ -17,18 +17,22 @@ import (
 // noteWrite is called after each response. If the request has changed seats, or has lost them to somebody else, noteWrite lets its
 // holder's websockets skip the delay.
 func (s *Server) noteWrite(r *dispatch.Request) {
-	// There is a delay only while the websockets are crowded. A nested call is inside a batch or a websocket frame.
+	// Crowded reports whether the websockets are under enough load to have a delay. Only whole HTTP requests count, and not the calls
+	// that are nested inside a batch or a websocket frame.
 	if !s.live.Crowded() || r.Nested || !mayChangeSeats(r) {
 		return
 	}
+
+	// r.Sent is the response's status.
 	succeeded := r.Sent < http.StatusMultipleChoices
 	lostSeats := r.Sent == http.StatusConflict
 	if !succeeded && !lostSeats {
 		return
 	}
 
-	// A gateway, which only relays calls to a node, cannot verify a token, and so does not know the holder. But the node has
-	// accepted the token, so the subject that it names is true.
+	// A gateway, which only relays calls to a node, cannot verify a token, and so does not know the holder. But the node has accepted
+	// the token, so the subject that the token names is true. SocketHolder derives the holder from that subject and the request's
+	// holder header, as it does for a websocket.
 	holder := r.Caller.Holder
 	if isGateway := s.mirrors != nil; holder == "" && isGateway {
 		named := subjectOf(request.BearerToken(request.First(r.Header.Values("Authorization"))))

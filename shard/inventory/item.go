@@ -10,7 +10,7 @@ import (
 
 // Item is what a claim wants of one event.
 type Item struct {
-	// Event is the event's number in its group.
+	// Event is the event's number in its group, the events that share one Raft log.
 	Event uint32
 	// Seats lists the wanted seats, strictly ascending, and then the codes of standing places (see AreaCode). With Best, it lists
 	// only standing places, or nothing.
@@ -27,7 +27,8 @@ type Item struct {
 	Best *seating.Best
 	// Orphans says whether the claim may leave single free seats. The stricter of this policy and the event's applies.
 	Orphans seating.Orphans
-	// Channel is the hash of a key that opens seats which are not on general sale. It is zero if the claim has no key.
+	// Channel is the hash of a channel's key, a secret that opens seats which are not on general sale. It is zero if the claim has no
+	// such key.
 	Channel [16]byte
 }
 
@@ -53,6 +54,8 @@ func (it *Item) Check() (people uint32, err error) {
 	// An item either asks for the best seats, and then says nothing about particular ones, or names what it wants.
 	if it.Best != nil {
 		aboutNamedSeats := len(named) > 0 || it.IfGone != GoneRefuse || it.Versions != nil || it.IfSince
+
+		// Best.Apart lets the party be split over several runs of seats, which is allowed for at most MaxApart people.
 		tooManyApart := it.Best.Apart && it.Best.Quantity > MaxApart
 		if aboutNamedSeats || tooManyApart {
 			return 0, ErrBadRequest

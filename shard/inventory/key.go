@@ -10,8 +10,9 @@ import (
 // After a command has succeeded, Remember stores its result. Errors are not remembered, because a refused command may succeed
 // later.
 //
-// The event's table of records (see key_table.go) holds two more kinds of record. A link leads from one key to the result of
-// another. A rejection is an error that the caller explicitly asks to remember.
+// The event's table of records (see key_table.go) holds two more kinds of record. A link leads from one key to the result of another.
+// Links exist because a key's hash covers the caller: while a shop changes over to API keys, two attempts of one request can have
+// different hashes, and both must get the same result. A rejection is an error that the caller explicitly asks to remember.
 //
 // Records are numbered in sequence, and expire after Retention. A record's field count normally holds a result, but the special
 // values isLink and isRejection mark the two other kinds.
@@ -44,7 +45,7 @@ func (e *Event) Replay(now int64, key *Key, out *Outcome) bool {
 		return false
 	}
 
-	// A link counts only for a retry of the same request.
+	// Follow a link only for a retry of the same request, which has the same fingerprint. To any other request the key is unknown.
 	if record.count == isLink {
 		record = e.recordOf(now, record.target())
 		if record == nil || !record.key.SameRequest(key) {

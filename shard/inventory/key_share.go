@@ -19,7 +19,8 @@ func (e *Event) RefuseKey(key *Key) error {
 		return nil
 	}
 
-	// A buyer's share shrinks once buyers have half of the table. Together they leave a quarter of it to the organizer.
+	// keys.shares counts the records of each buyer, and keys.ofBuyers counts those of all buyers. A buyer's share shrinks from usual
+	// to scarce once buyers have half of the table. Together they leave a quarter of the table to the organizer.
 	if buyer := key.Buyer(); buyer != 0 {
 		usual, scarce := keyShares(e.maxKeys)
 		switch used := keys.shares[buyer]; {
@@ -33,6 +34,7 @@ func (e *Event) RefuseKey(key *Key) error {
 		}
 	}
 
+	// The table is a queue of the records head ≤ n < next, and no caller may exceed its size.
 	if keys.next-keys.head >= uint64(e.maxKeys) {
 		return ErrIdempotencyFull
 	}
@@ -57,12 +59,15 @@ func (e *Event) refuseGuestKey(mark network.Mark) error {
 	// networks to use up the rest.
 	keys := &e.keys
 	ofBuyer, _ := keyShares(e.maxKeys)
+
+	// Until then, a network gets the event's percentage of the table, and at least the usual shares of two buyers.
 	share := e.limits.Guests.Share(e.maxKeys, 2*ofBuyer)
 	if keys.ofGuests >= e.maxKeys/2 && share != network.Unbounded {
 		share = network.Share(ofBuyer)
 	}
 
-	// Guests together stop at five eighths of the table, which leaves an eighth to the buyers of shops.
+	// Guests together stop at five eighths of the table, which leaves an eighth to the buyers of shops. share.For halves the network's
+	// share for a guest who has not confirmed an e-mail address.
 	switch {
 	case keys.ofNetworks[uint64(mark.Network())] >= share.For(mark):
 		return network.ErrKeys
@@ -101,6 +106,9 @@ func (e *Event) Charge(now int64, key *Key) {
 	if key.Buyer() == 0 || e.RefuseKey(key) != nil {
 		return
 	}
+
+	// Store a record without a result. Its fingerprint names the buyer, so the record counts towards the buyer's share. Its hash is a
+	// fixed marker followed by the record's number, which makes the hash unique.
 	receipt := Key{Print: key.Print} // gets a hash that no request's key matches
 	copy(receipt.Hash[:], buyerMark)
 	binary.LittleEndian.PutUint64(receipt.Hash[8:], e.keys.next)

@@ -15,10 +15,13 @@ import (
 func (e *Event) RefuseNetwork(terms *Terms, more uint32) error {
 	held := e.networkSeats[uint64(terms.Mark.Network())]
 
-	// If this buyer holds all that the network holds, only the buyer's own limits apply. So a share never excludes one large party.
+	// e.buyerSeats counts what each buyer holds. If this buyer holds all that the network holds, only the buyer's own limits apply. So
+	// a share never excludes one large party.
 	if held == 0 || held <= e.buyerSeats[e.holderID(terms.Holder)] {
 		return nil
 	}
+
+	// For halves the share if the guest is anonymous, which means that the guest has not confirmed an e-mail address.
 	if held+more > e.NetworkShare().For(terms.Mark) {
 		return network.ErrPlaces
 	}
@@ -42,6 +45,9 @@ func (e *Event) MarkHold(n uint32, mark network.Mark) {
 	if mark == 0 {
 		return
 	}
+
+	// ownHold returns the hold's page for writing. The mark changes the hold's hash, so the hash is replaced in e.sum, the checksum by
+	// which replicas are compared.
 	page, slot := e.ownHold(n)
 	e.sum -= page.sum(slot, n)
 	page.putMark(slot, mark)

@@ -13,8 +13,6 @@ import (
 // them held on admission. For an ordinary claim, the engine checks the event's settings before it proposes the command. But a
 // request is served long after it was made, by the state machine, to which these settings are opaque. So the event stores the few
 // that matter as OfferRules.
-//
-// The base type is the standard ticket, which has no name. Package fields encodes and decodes with the same calls.
 
 // OfferRules are the settings of an event that are needed to hold seats for a request. They are replaced, and never modified.
 type OfferRules struct {
@@ -25,12 +23,13 @@ type OfferRules struct {
 	// Categories lists the current names of the seat categories first, by number, and then the names that categories had before
 	// they were renamed.
 	Categories []NamedCategory
-	// Types lists the names of the ticket types, ascending, without the base type.
+	// Types lists the names of the ticket types, ascending, without the base type. The base type is the standard ticket, which has no
+	// name.
 	Types []string
 	// Lists holds the price list of the general sale, and then the lists of the channels that differ from it. A channel is a set
 	// of seats for buyers with a key.
 	Lists []OfferList
-	// Company is parallel to Types, or empty if no type has a rule.
+	// Company says, for each of the Types, which other tickets must be bought with it. It is empty if no type has such a rule.
 	Company []TypeCompany
 }
 

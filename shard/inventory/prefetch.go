@@ -14,8 +14,9 @@ type Prefetch struct {
 // prefetchSeats is how many seats of a claim are fetched. Further seats mostly follow them in memory.
 const prefetchSeats = 16
 
-// Add notes the addresses that a claim will look up: its seats, its holder's count, its idempotency key, and the hash that the key
-// formerly had. e and former may be nil. Read-only.
+// Add notes the addresses that a claim will look up: its seats, its holder's count, and its idempotency key. former is the hash that
+// the idempotency key had before the caller began to use an API key; a retry is looked up under both hashes. e and former may be nil.
+// Read-only.
 func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former *[16]byte) {
 	if e == nil {
 		return
@@ -29,6 +30,9 @@ func (f *Prefetch) Add(e *Event, seats []uint32, holder []byte, key *Key, former
 	if e.holders != nil {
 		f.addSlot(&e.holders.index, hashHolder(holder))
 	}
+
+	// Seats are stored in pages. Note each seat's page, and the seat's entry in page.last, which records its last change. Elements
+	// from e.seats on are not seats, but stand for places in standing areas.
 	for _, seat := range seats[:min(len(seats), prefetchSeats)] {
 		if seat >= e.seats {
 			break
@@ -54,6 +58,8 @@ func (f *Prefetch) Read() {
 	for _, word := range f.words {
 		sum += uint64(*word)
 	}
+
+	// The two reads fetch both ends of a page's header: its first field, and the last byte of the seats' packed statuses.
 	for _, page := range f.pages {
 		sum += page.gen + uint64(page.packed[len(page.packed)-1])
 	}

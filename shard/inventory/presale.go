@@ -58,13 +58,13 @@ func (e *Event) ReachOf(now int64, key [16]byte, byLine bool) (_ Reach, begun bo
 func (e *Event) reachAt(now int64, channel uint8, byLine bool) (_ Reach, begun bool) {
 	presale := e.presaleOf(channel)
 
-	// During the event's sale, a key adds its channel to the general sale. But the channel's line must not be a way past the
-	// general line, so its buyers get only the channel.
+	// During the event's sale, a key adds its channel to the general sale. But the channel's line must not be a way past the general
+	// line, so buyers who were admitted from the channel's line get only the channel's seats.
 	if now >= e.onsale {
 		return Reach{Channel: channel, Only: byLine}, now >= presale.From
 	}
 
-	// Before the event's sale, the presale decides.
+	// Before the event's sale, the presale decides. orNever turns an Until of 0 into a time that is never reached.
 	return Reach{Channel: channel, Only: !presale.AllSeats}, presale.From <= now && now < orNever(presale.Until)
 }
 
@@ -83,7 +83,8 @@ func (e *Event) SaleOf(channel string, now int64) ChannelSale {
 		return ChannelSale{Over: true, OpensAt: never, ChangesAt: never}
 	}
 
-	// Count what the channel has. Its standing places matter only until something free is found.
+	// Count the channel's seats: own.all is their total, and own.free is how many are neither held nor booked. The code below only
+	// compares these counts with 0, so the channel's standing places are added only until a free one is found.
 	presale := e.presaleOf(no)
 	own := e.allottedTo(no)
 	for i := 0; own.free == 0 && i < len(e.lots.list); i++ {

@@ -55,7 +55,8 @@ type RoomRules struct {
 // FollowRoom sets the rules of the event's waiting room. The copies that Event.Own makes have them too.
 func (e *Event) FollowRoom(r RoomRules) { e.room = r }
 
-// InTour reports whether a claim at now is subject to a limit that spans several events.
+// InTour reports whether a claim at now is subject to a limit that spans several events. A tour is a set of events that share a
+// waiting room and a limit per holder.
 func (e *Event) InTour(now int64) bool { return e.room.Tour && !e.SaleOver(now) }
 
 // Guarantees reports whether places of the event can be promised at now.
@@ -131,7 +132,8 @@ func (e *Event) GeneralOnReturn(hold uint32, has, dropped []uint32) (places int)
 // GeneralLostToChannels returns how many free places the general sale would lose by changes that RefuseChannels has allowed. The
 // result is negative if it would gain some. Read-only.
 func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
-	// The general sale loses the available seats that any channel gets.
+	// The general sale loses the available seats that any channel gets. A change with End ends its channel. A change with SetSeats
+	// replaces the channel's seats by two lists: Seats, which the channel must get, and IfFree, which it gets if they are available.
 	var allotted seating.SeatSet
 	allotted = allotted.Sized(int(e.seats+63) / 64) // an empty bit set, in words of 64 seats
 	for _, change := range changes {
@@ -166,10 +168,12 @@ func (e *Event) GeneralLostToChannels(changes ChannelChanges) (places int) {
 	return places
 }
 
-// GeneralLostToChart returns how many free places the general sale would lose by a move to a plan that RefuseChart has allowed.
-// The result is negative if it would gain some.
+// GeneralLostToChart returns how many free places the general sale would lose if the event moved to another plan, the geometry of a
+// changed chart. RefuseChart must have allowed the move. The result is negative if it would gain some.
 func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
-	// Free afterwards are the new seats, and the plan's old seats that are available or that it restores.
+	// Count the seats that are free after the move. Seats keep their numbers, so the numbers from e.seats on are new seats, which are
+	// all free. An old seat of the new plan is free if it is available now, or if the current chart lacks it (e.offers is false) and
+	// the new plan brings it back.
 	freeAfter := plan.Count() - e.seats
 	for seat := range e.seats {
 		if plan.Has(seat) && (e.Status(seat) == Available || !e.offers(seat)) {
@@ -177,7 +181,7 @@ func (e *Event) GeneralLostToChart(plan *seating.Plan) int {
 		}
 	}
 
-	// So are the standing places that each area has beyond what is held, booked or kept.
+	// Add the standing places that each area's new capacity leaves after those that are held, booked or off general sale.
 	for i, next := range plan.Areas() {
 		used := uint32(0)
 		if i < len(e.areas) {

@@ -10,6 +10,8 @@ package inventory
 // named channel first. bundle is the number that ties it to the subscriber's holds for the season's other events. The caller has checked
 // that the seats are free.
 func (e *Event) GrantRenewal(now, until int64, seats []uint32, holder []byte, channel string, bundle uint32) uint32 {
+	// Grant takes a channel by its number. KeyOf turns the name into the hash of the channel's key, and ChannelOfPlaces turns that
+	// hash into the number.
 	item := Item{Channel: e.KeyOf(channel)}
 	terms := Terms{TTL: until - now, Holder: holder, Channel: e.ChannelOfPlaces(&item)}
 	var out Outcome
@@ -24,10 +26,11 @@ func (e *Event) MarkRenewal(n uint32) {
 	e.noteRenewal(e.hold(n))
 }
 
-// EndRenewals ends expired renewals in the order of their numbers. After each, it calls more with the hold's bundle, and stops if
-// that returns false.
+// EndRenewals ends expired renewals in the order of their numbers. After each, it calls more with the number of the hold's bundle,
+// which is the subscriber's holds for all events of the season. It stops if more returns false.
 func (e *Event) EndRenewals(now int64, more func(bundle uint32) bool) {
-	// The scan computes the next due time anew, from the renewals that it leaves.
+	// The scan computes the next due time anew, from the renewals that it leaves. Holds are stored in pages: first is the number of a
+	// page's first hold, and page.active counts the page's holds in state HoldHeld.
 	e.renewalsDue = 0
 	for first, page := range e.holdPages() {
 		for slot := uint32(0); page.active > 0 && slot < page.used; slot++ {

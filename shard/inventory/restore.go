@@ -13,11 +13,11 @@ import (
 // error in f.Err, and a function may go on reading before it tests that. What is derived, such as counts and indexes, is not
 // stored but rebuilt.
 //
-// An era is the period between two restores from a backup. A channel is a set of seats for buyers who know its key. e.sum is the
-// checksum by which replicas are compared.
+// Whatever is read is also added to e.sum, the checksum by which replicas are compared.
 
-// Read reads event number no from a snapshot, for writing in generation gen. The caller has already advanced f to the event's
-// first frame. Read also returns the kind of the frame after the event. After an error, which is in f.Err, it returns no event.
+// Read reads event number no from a snapshot, for writing in the copy-on-write generation gen. The caller has already advanced f to
+// the event's first frame. Read also returns the kind of the frame after the event. After an error, which is in f.Err, it returns no
+// event.
 func Read(f *frame.Reader, no uint32, gen uint64, plans PlanFinder) (*Event, frame.Kind) {
 	e := &Event{gen: gen, no: no, due: never, nextEnd: never, history: new(history)}
 	e.readHeader(f, plans)
@@ -78,6 +78,8 @@ func (e *Event) readHeader(f *frame.Reader, plans PlanFinder) {
 	e.lastBooking = f.U32()
 	e.keys.head = f.U64()
 	e.keys.next = f.U64()
+
+	// The idempotency records are numbered head ≤ n < next, and era.Base is where the holds' fencing tokens begin.
 	badKeys := e.keys.head > e.keys.next || e.keys.next-e.keys.head > e.maxKeyRecords()
 	if e.seats > seating.MaxSeats || e.era.Base > MaxToken || badKeys {
 		f.Fail("event %q has %d seats, token base %d, keys %d…%d", e.id, e.seats, e.era.Base, e.keys.head, e.keys.next)
@@ -147,7 +149,8 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 		e.sum += a.sum(uint32(i))
 	}
 
-	// Every channel has a name. Channels that have not ended must differ in both name and key.
+	// A channel is a set of seats for buyers who know its secret, of which the hash is stored. Every channel has a name. Channels that
+	// have not ended must differ in both name and hash.
 	n := f.U32()
 	if n > MaxChannels {
 		f.Fail("event %q has %d channels", e.id, n)
@@ -167,9 +170,11 @@ func (e *Event) readRules(f *frame.Reader, plans PlanFinder) {
 	}
 }
 
-// readEras reads the eras that restores from a backup have begun. readHeader has already read the first era.
+// readEras reads the eras after the first, which readHeader has already read. An era is the period between two restores from a backup.
 func (e *Event) readEras(f *frame.Reader) {
 	count := f.U32()
+
+	// The bit datedEras in the count says that each era is followed by its time.
 	dated := count&datedEras != 0
 	count &^= datedEras
 	if count >= MaxEras {
@@ -190,7 +195,8 @@ func (e *Event) readEras(f *frame.Reader) {
 	}
 }
 
-// readLimits reads the frame of the event's HoldLimits. The newer limits follow only if one of them is set.
+// readLimits reads the frame of the event's HoldLimits. The limits that later releases have added (newerLimits) follow only if one of
+// them is set, which is what NeedVersion17 reports.
 func (e *Event) readLimits(f *frame.Reader) {
 	f.InOrder(0) // fails if the event has a second frame of limits
 	e.limits = HoldLimits{Life: f.U32(), BuyerSeats: f.U32()}
@@ -206,6 +212,7 @@ func (e *Event) readLimits(f *frame.Reader) {
 
 // finishRestore checks that no frame was missing, and computes what is derived.
 func (e *Event) finishRestore(f *frame.Reader) {
+	// The pages that were read must cover all bookings and idempotency records that the header has announced.
 	if uint64(len(e.bookingPages)) != (uint64(e.lastBooking)+bookingsInPage-1)/bookingsInPage {
 		f.Fail("event %s: bookings are missing", e.id)
 		return

@@ -5,9 +5,10 @@ package inventory
 type Outcome struct {
 	// Err is nil, or the reason why the command was refused: an error of this package or of package shard.
 	Err error
-	// Event is the event's number in its group.
+	// Event is the event's number in its group. A group is the events that share one Raft log.
 	Event uint32
-	// Number is the number of the hold or booking. With ErrLimitExceeded it is the limit, unless that is Rules.PerHolder.
+	// Number is the number of the hold or booking. If Err is ErrLimitExceeded, Number is instead the limit that was exceeded. It is
+	// not set if that limit is the event's general one, Rules.PerHolder.
 	Number uint32
 	// Token is the hold's fencing token, which grows with every grant.
 	Token uint64
@@ -30,8 +31,8 @@ type Outcome struct {
 type Conflict struct {
 	Seat   uint32 // the seat's number, or an AreaCode whose quantity is the number of places left
 	Status Status
-	// Undecided means that the seat is held for a claim over several groups that may still
-	// fail: the seat may soon be free again.
+	// Undecided means that the seat is held for a claim over events of several groups, and that the other groups may still refuse that
+	// claim. The seat may then soon be free again.
 	Undecided bool
 	Item      uint16 // index of the claim's item
 	Version   uint64 // the seat's version, if the claim required one

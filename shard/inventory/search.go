@@ -6,18 +6,18 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file caches the searches for the best available seats. A finder ranks the free seats of one event, for claims with one
-// Reach: the general sale, a channel, or both. Building a finder takes a scan of all seats, so finders are kept from one claim to
-// the next.
+// This file caches the searches for the best available seats. A finder ranks the free seats of one event, for claims with one Reach:
+// the general sale, a channel (a set of seats for buyers who know a secret), or both. Building a finder takes a scan of all seats, so
+// finders are kept from one claim to the next.
 //
 // Commands that change seats know nothing of finders, and pay nothing for them. Instead, a finder catches up from the event's ring
 // buffer of recent changes when it is next used.
 //
-// A channel is a set of seats for buyers who know its key. Each change raises the event's version by one, and changeAt(v) is the
-// seat that version v changed, or an area code if it changed a standing area, which finders ignore.
+// Each change raises the event's version by one, and changeAt(v) is the seat that version v changed, or an area code if it changed a
+// standing area, which finders ignore.
 
-// Scratch is a group's working memory for checking claims: buffers, and the finders. Finders are only a cache. They are in no
-// snapshot or digest, and no result depends on them.
+// Scratch is the working memory for checking claims: buffers, and the finders. All events of one Raft log share a Scratch. Finders are
+// only a cache. They are in no snapshot or digest, and no result depends on them.
 //
 // Commands write a Scratch, one at a time. Reads may share it between commands. The zero value is ready.
 type Scratch struct {
@@ -102,6 +102,8 @@ func (e *Event) canCatchUp(f *finder) bool {
 // may still fail. Read-only.
 func (e *Event) exhausted(item *Item, reach Reach, scratch *Scratch) bool {
 	f := scratch.finders[finderKey{e.no, reach}]
+
+	// This function must not update the finder, so it uses only a finder that is valid and at most maxReadAhead changes behind.
 	usable := f != nil && e.canCatchUp(f) && e.version-f.version <= maxReadAhead
 	if !usable || !f.Exhausted(item.Best, max(e.rules.Orphans, item.Orphans)) {
 		return false

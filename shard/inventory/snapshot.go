@@ -50,8 +50,8 @@ const (
 	frameTotals   frame.Kind = 182 // only in a head, see head.go
 )
 
-// VersionHasFeed reports whether snapshots of a version contain the feed and the state of bookings' money. Package
-// shard lists the versions.
+// VersionHasFeed reports whether snapshots of a version contain the feed, which orders the bookings by their last change, and the
+// state of each booking's payment. Package shard lists the versions.
 func VersionHasFeed(version uint16) bool { return version > 3 && version != 6 }
 
 // versionHasSaleEnds reports whether snapshots of a version contain the ends of sales.
@@ -143,7 +143,8 @@ func (e *Event) writeEras(f *frame.Writer) {
 	}
 }
 
-// writeLimits writes a frame with the event's HoldLimits, unless all of them are unset.
+// writeLimits writes a frame with the event's HoldLimits, unless all of them are unset. The limits that later releases have added
+// (newerLimits) follow only if one of them is set, which is what NeedVersion17 reports.
 func (e *Event) writeLimits(f *frame.Writer) {
 	if e.limits != (HoldLimits{}) {
 		f.Begin(frameLimits)
@@ -156,7 +157,8 @@ func (e *Event) writeLimits(f *frame.Writer) {
 	}
 }
 
-// writeEnds writes a frame for each page of seats in which a block or allotment has an end time.
+// writeEnds writes a frame for each page of seats in which a seat is off general sale until a given time. Such a seat is blocked, or
+// allotted to a channel, whose buyers know a secret.
 func (e *Event) writeEnds(f *frame.Writer) {
 	for _, pageNo := range slices.Sorted(maps.Keys(e.reasons)) {
 		if page := e.reasons[pageNo]; page.timed > 0 {
@@ -204,7 +206,8 @@ func (p *holdPage) write(f *frame.Writer, first uint32) {
 		f.U32(p.bundle(slot))
 	}
 
-	// The marks of guests follow only if a guest got one of the holds.
+	// A guest is a buyer without an account, and a guest's hold has a mark that identifies the guest's IP network. The marks follow
+	// only if a guest got one of the page's holds.
 	for slot := uint32(0); p.marks != nil && slot < p.used; slot++ {
 		f.U32(uint32(p.marks[slot]))
 	}

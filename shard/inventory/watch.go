@@ -1,7 +1,9 @@
 package inventory
 
-// This file tells the rest of a group what has happened in an event. An event knows nothing of waiting lists, payments or other
-// events, so it calls back, or leaves notes that the group collects. The copies that Event.Own makes inherit the watchers.
+// This file tells the rest of a group what has happened in an event. A group is the state machine of one Raft log: several events,
+// with their waiting lists and payments. An event knows nothing of waiting lists, payments or other events, so it calls back, or
+// leaves notes that the group collects. When Event.Own copies an event because a snapshot still reads it, the copy keeps the
+// callbacks.
 
 // WatchHolds makes the event call ended whenever a hold leaves the state HoldHeld.
 func (e *Event) WatchHolds(ended func(event, hold uint32)) { e.holdEnded = ended }

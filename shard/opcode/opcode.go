@@ -22,7 +22,7 @@ import (
 // MaxBytes is the largest size of an encoded command. Longer lists are sent in several commands.
 const MaxBytes = 100 << 10
 
-// Command is a change that all replicas of a group apply.
+// Command is a change that all replicas of one Raft log apply.
 type Command interface {
 	// Op returns how the log stores the command. If the type has several ops, it returns the oldest op that can hold the fields that
 	// are set, so that older releases can read as many logs as possible.
@@ -54,8 +54,8 @@ type Reusable interface {
 // Op describes one encoding of a command.
 type Op struct {
 	Number uint8
-	// Since is the cluster version that introduced the op. A replica halts at an op that it does not know, so the op is not
-	// proposed before all nodes have that version.
+	// Since is the cluster version that introduced the op. Cluster versions number the extensions of the log's format. A replica halts
+	// at an op that it does not know, so the op is not proposed before all nodes have that version.
 	Since        uint32
 	Office       bool // a command of the box office, which has its own numbers, and follows PrefixOffice in the log
 	LeaderOnly   bool // the leader does not accept the command from other nodes
@@ -64,7 +64,7 @@ type Op struct {
 	empty func() Command // returns a new command of the op's type; set by Define
 }
 
-// The numbers that introduce something other than a command.
+// These numbers are reserved for prefixes. In the log, a prefix stands before a command, and says something about that command.
 const (
 	PrefixAdmission = 27 // the admission that the following claim presents
 	PrefixFormerKey = 57 // the idempotency key that the following command may have had before

@@ -91,7 +91,8 @@ func (f *Finder) FindBest(request *Best, orphans Orphans, buffers *Buffers) ([]u
 		return f.searchPlainly(request, c, buffers)
 	}
 
-	// Try one group for the whole party, and then pieces, if they are allowed.
+	// Try one group for the whole party, and then pieces, if they are allowed. Pieces need a ranking for each size; while one is
+	// missing, a plain search finds the same seats.
 	f.taken = f.taken[:0]
 	if !f.takeGroup(c, buffers) {
 		if !request.Apart {
@@ -108,7 +109,8 @@ func (f *Finder) FindBest(request *Best, orphans Orphans, buffers *Buffers) ([]u
 	return f.taken, true
 }
 
-// worthRanking counts a search, and reports whether it should use a ranking.
+// worthRanking counts a search, and reports whether it should use a ranking. buffers.plainSearches is the number of plain searches
+// that must still run before another ranking may be built.
 func (f *Finder) worthRanking(c criteria, apart bool, buffers *Buffers) bool {
 	switch {
 	case c.size > maxRankedSize || apart && c.size > maxRankedApart:
@@ -234,8 +236,9 @@ func (f *Finder) takeGroup(c criteria, buffers *Buffers) bool {
 	r := f.ranking(c, buffers)
 	first, ok := r.best(f.plan, f.free)
 	if !ok {
-		// The root of the ranking's tree says whether there is any group, even one that the policy on orphans forbids. That proves
-		// nothing while earlier pieces of this search count as taken.
+		// Mark the ranking as exhausted only if the failure will last until a seat is freed. That is not so if groups exist but would
+		// leave an orphan (a single free seat), because a sale can change that; r.tree[0], the best of all groups, includes such
+		// groups. Nor is it so while earlier pieces of this search count as taken, because their seats are put back.
 		if len(f.taken) == 0 && r.tree[0] == noGroup {
 			r.exhaustedAt = f.freed
 		}

@@ -6,7 +6,7 @@ package seating
 //
 // qualify fills f.fit with the free seats that suit the request. findGroups fills f.groups with the seats that begin a group, and
 // keepExact removes the groups with the wrong number of accessible or companion seats. findClean fills f.clean with the groups that
-// leave no single free seat. f.spare is temporary memory for all steps.
+// leave no single free seat. f.spare is temporary memory for all steps. f.free, the input, holds all free seats.
 //
 // All these sets are bit sets with 64 seats to a word, so seat>>6 is the index of a seat's word.
 
@@ -28,7 +28,7 @@ func (f *search) qualify(accessible, companion uint16) {
 		copy(f.fit, candidates)
 	}
 
-	// Drop the accessible and companion seats, unless the party asks for them.
+	// Drop the accessible and companion seats, unless the party asks for them. p.plain holds the seats that are of neither kind.
 	fit := f.fit
 	plain := p.plain[:len(f.fit)]
 	if accessible == 0 && companion == 0 {
@@ -79,7 +79,8 @@ func (f *search) findGroups(n uint32, in window) bool {
 			follow[w] = fit[w] &^ starts[w]
 		}
 
-		// Keep in follow only the seats that begin a run of n−1 such seats. A group begins directly before each of these runs.
+		// Keep in follow only the seats that begin a run of n−1 such seats. A group begins directly before each of these runs. So
+		// keepFollowed keeps the qualifying seats whose next seat is in follow.
 		follow.erode(n - 1)
 		groups.keepFollowed(follow, 1)
 	}
@@ -127,6 +128,7 @@ func (f *search) findClean(n uint32, in window) bool {
 	clean := f.clean[in.from:in.to]
 	for i, groups := range f.groups[in.from:in.to] {
 		if groups != 0 {
+			// leaveOrphan returns the seats of this word at which a group would leave an orphan.
 			groups &^= f.plan.leaveOrphan(f.free, in.from+i, n)
 		}
 		clean[i] = groups

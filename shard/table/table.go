@@ -23,6 +23,7 @@ import (
 const RecordsInPage = 64
 
 const (
+	// blockPages is how many pages share a block, the upper level of a pageList.
 	blockPages = 256
 
 	forever = math.MaxInt64
@@ -99,7 +100,8 @@ func Add[R any, P record[R]](t *Table[R, P], gen uint64) uint32 {
 	// Begin a new page if the last page is full.
 	if (t.Last-1)%RecordsInPage == 0 {
 		page := &recordPage[R]{gen: gen, Due: forever, Recs: make([]R, PageSize(t.Last == 1, 1))}
-		// Put reads a record before it writes it. Fresh memory that is read first takes two page faults and a TLB shootdown.
+		// The records are already zero, and are cleared only to make the first access a write. Put reads a record before it writes it,
+		// and fresh memory that is read first takes two page faults and a TLB shootdown.
 		clear(page.Recs)
 		t.Pages.Set((t.Last-1)/RecordsInPage, page)
 	}
@@ -276,8 +278,8 @@ func Read[R any, P record[R]](t *Table[R, P], f *frame.Reader, kind frame.Kind, 
 	return nextKind
 }
 
-// pageList stores the pages of a table by their numbers from 0, in two levels. Pages that were dropped take nearly no room, so a
-// group may run for years, and a forged count in a snapshot costs at most 6 MiB.
+// pageList stores the pages of a table by their numbers from 0, in two levels. Pages that were dropped take nearly no room, so a table
+// may be in use for years, and a forged record count in a snapshot costs at most 6 MiB.
 type pageList[R any] struct {
 	blocks []pageBlock[R] // a block is nil if none of its pages exists
 }
