@@ -78,8 +78,8 @@ func (r *Request) WaitsForFeed() {
 	r.held.turn.Pause()
 }
 
-// send sends the response. The client decides how long that takes, so the request first releases all its grants, and then takes
-// only what the response needs.
+// send sends the response. The client decides how long that takes, so the request first releases all its grants, and then takes only what
+// the response needs. If unread responses exceed a share, the budget drops the earlier ones with the function that Conn.Breaker returns.
 func (r *Request) send() error {
 	res := &r.Response
 	budget := &r.pipeline.Budget
@@ -92,7 +92,8 @@ func (r *Request) send() error {
 		// The enclosing batch or websocket counts the response.
 
 	case isStreamedList:
-		// A list needs a slot. The result from which it is written stays in memory until the end.
+		// A list needs a slot. The result from which the list is written stays in memory until the end, so Stalled counts that result,
+		// unless it is small (freeCost).
 		err := r.Conn.CanStream()
 		if err != nil {
 			return err
@@ -106,7 +107,7 @@ func (r *Request) send() error {
 		}
 
 	case res.size() > limits.SmallBody && r.Method != http.MethodHead:
-		// A long body is counted until the client has read it.
+		// A long body is counted until the client has read it. With WritesFirst, Conn.Send itself calls CountUnread if it has to wait.
 		defer r.Times.Begin(timing.Send).End()
 		if !r.WritesFirst {
 			r.CountUnread()

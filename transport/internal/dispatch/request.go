@@ -34,9 +34,11 @@ type Request struct {
 	Multiplexed bool
 	// WritesFirst says that Conn.Send writes what it can at once, and itself calls CountUnread before it waits for the client.
 	WritesFirst bool
-	// Counted exempts the request from the rate limit, because it is counted elsewhere, or is a gateway's read for many callers.
+	// Counted exempts the request from the rate limit, because the limit has already counted it, or because a gateway makes this read
+	// once for many callers.
 	Counted bool
-	// SubjectFound says that what the path names is known to exist and to be in the caller's scope, so Config.Subject is not asked.
+	// SubjectFound says that what the path names is known to exist and to be in the caller's scope (the venues, events and bookings that
+	// the caller may touch). The pipeline then skips its own check, Config.Subject.
 	SubjectFound bool
 	// Backlog returns a channel while the client is behind with reading earlier responses, and otherwise nil. Reads wait until the
 	// channel is closed. Backlog itself may be nil.

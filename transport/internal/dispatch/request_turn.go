@@ -29,8 +29,8 @@ func (r *Request) waitForCapacity(route *Route) error {
 	return nil
 }
 
-// needsTurns reports whether the request's costly calls wait for turns. The HTTP requests of trusted callers, who have no identity,
-// do not: these callers cannot be told apart.
+// needsTurns reports whether the request's costly calls wait for turns. Turns are shared out by caller, and trusted callers have no
+// identity by which to tell them apart. So their calls take turns only if they are nested in a batch or a websocket frame.
 func (r *Request) needsTurns() bool { return r.Caller.Identity != nil || r.Nested }
 
 // WithTurn prepares a read for TakeTurn or TakeTurnOnce. It returns a context through which the engine can pause the turn.
@@ -47,8 +47,8 @@ func (r *Request) WithTurn(ctx context.Context) context.Context {
 // TakeTurn waits until a read may use a CPU, and until its client has read enough of the earlier responses.
 func (r *Request) TakeTurn() error { return r.held.turn.begin(r.Context(), resumeWithTurn) }
 
-// TakeTurnOnce waits for a read's first turn only: after a pause, the read continues without a turn. It is for a read that holds
-// something for which other reads wait during their turns.
+// TakeTurnOnce waits for a read's first turn only: after a pause, the read continues without a turn. It is for a read whose work other
+// reads wait for while they hold turns. If such a read needed another turn, it could deadlock with them.
 func (r *Request) TakeTurnOnce() error { return r.held.turn.begin(r.Context(), resumeWithoutTurn) }
 
 // largeBody is the size in bytes above which JSON takes about a millisecond to parse, and so needs a turn.

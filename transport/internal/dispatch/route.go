@@ -75,6 +75,7 @@ func (r *Request) afterRead() (auditEntry uint32, err error) {
 	if err := r.Decoded(); err != nil && r.input.denied == nil {
 		return 0, err
 	}
+	// If a large body has needed a turn on a CPU to be parsed, give that turn up, unless the write is costly too.
 	r.endParsingTurn()
 	auditEntry, err = r.beginAudit()
 	if err != nil {
@@ -172,16 +173,18 @@ func (t Route) EvenIfClosed() Route {
 	return t
 }
 
-// ForOrderLinks opens the route to the token of an order link, although that token lacks the permission. The path's {booking_id}
-// must be the link's own booking. The route is also opened to renewal links.
+// ForOrderLinks opens the route to the token of an order link, although that token lacks the permission. An order link gives a buyer
+// access to one booking and its tickets. The path's {booking_id} must be the link's own booking. The route is also opened to renewal
+// links.
 func (t Route) ForOrderLinks() Route {
 	t.exemptions.orderLinks = true
 	t.exemptions.renewalLinks = true
 	return t
 }
 
-// ForRenewalLinks opens the route to the token of a renewal link, although that token lacks the permission. The engine hides the
-// holder's other holds and bookings from the token.
+// ForRenewalLinks opens the route to the token of a renewal link, although that token lacks the permission. A renewal is a hold that
+// offers a season's subscriber their seats again, and its link gives access to that hold. The engine hides the holder's other holds and
+// bookings from the token.
 func (t Route) ForRenewalLinks() Route {
 	t.exemptions.renewalLinks = true
 	return t

@@ -139,18 +139,21 @@ func (t *turn) Pause() {
 // Resume waits for a new turn after a pause.
 func (t *turn) Resume(ctx context.Context) error { return t.Use(ctx, 0) }
 
-// Use counts more bytes of the call's result, and waits for a new turn if the call has paused or its turn has expired.
+// Use counts more bytes of the call's result, and waits for a new turn if the call has paused or its turn has expired. It does nothing
+// for a call that has ended, or that needs only its first turn.
 func (t *turn) Use(ctx context.Context, bytes int) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.resumes {
 		return nil
 	}
+	// Take the bytes from the memory budget. growResult gives the turn up if it has to wait.
 	if err := t.growResult(ctx, bytes); err != nil {
 		return err
 	}
 
-	// A read that has used its turn up queues like a new call, so that short reads get ahead of it.
+	// A write, and a read that has paused, go before their party's new calls. A read whose turn has expired queues like a new call, so
+	// that short reads get ahead of it.
 	hasPaused := t.grant == nil
 	if hasPaused || t.write {
 		return t.take(ctx, asResumingCall)

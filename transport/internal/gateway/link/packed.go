@@ -32,8 +32,8 @@ func DecodeCaller(payload []byte) (caller engine.Caller, _ error) {
 	return caller, packer.Err
 }
 
-// callerFields encodes or decodes a caller. A caller without an identity is trusted with everything, so that case is sent twice: as
-// the flag trusted, and as the absence of the identity.
+// callerFields encodes or decodes a caller. A caller without an identity is trusted with everything, and a truncated payload also decodes
+// as having no identity. So a missing identity is accepted only if the flag trusted, at the start of the payload, confirms it.
 func callerFields(p *Packer, caller *engine.Caller) {
 	address := caller.Address.AsSlice()
 	trusted := caller.Identity == nil

@@ -25,7 +25,8 @@ const (
 	refreshInterval = 10 * time.Millisecond
 	minBackoff      = 50 * time.Millisecond
 	maxBackoff      = time.Second
-	// unpublishedFor is how long hubs and other gateways have to learn that an event was unpublished and not deleted.
+	// unpublishedFor is how long the senders of websocket updates, and other gateways, have to learn that an event was unpublished and
+	// not deleted.
 	unpublishedFor = 5 * time.Second
 	// maxFormer is how many former epochs of an event are remembered.
 	maxFormer = 8
@@ -39,7 +40,9 @@ const (
 
 var errBehind = errors.New("mirror: the upstream is behind")
 
-// follower is the goroutine that updates an event. It has one request in flight at a time, so responses apply in order.
+// follower is the goroutine that updates an event. It has one request in flight at a time, so responses apply in order. The fields ctx,
+// id, mirror and state are those of the embedded event. So are the fields that mu guards: next is the refresh that a reader has asked
+// for, current is the refresh in flight, and interrupt cancels the follower's wait or long poll.
 type follower struct {
 	*event
 	pollAt, refreshAt time.Time       // the earliest times of the next requests
@@ -151,6 +154,7 @@ func (f *follower) update(ctx context.Context, wait bool, writes uint64) error {
 		st.writes = max(st.writes, writes)
 		f.backoff = 0
 		f.pollAt = time.Now().Add(res.Tick)
+	// The request was interrupted, or there is no copy yet that could be marked stale.
 	case ctx.Err() != nil, st.status == loading:
 		return err
 	case errors.Is(err, engine.ErrUnknownEvent):

@@ -13,11 +13,12 @@ import (
 	"github.com/usherhq/usher/transport/internal/backend"
 )
 
-// This file serves an event's heat, which says how contested its seats are, to a gateway's websockets. The gateway does not compute
-// heat: it regularly reports its viewers to the upstream, and keeps the last response. A class is the level of heat of one seat or
-// section, packed into four bits. A sight is what some viewers look at, and a look is the heat of a sight.
+// This file serves an event's heat, which says how contested its seats are, to a gateway's websockets. The gateway does not compute heat:
+// it regularly reports its viewers to the upstream, and keeps the last response.
 
-// reading is the upstream's response to one report of this gateway's viewers. It is immutable.
+// reading is the upstream's response to one report of this gateway's viewers. It is immutable. It has a class, which is a level of heat,
+// for each seat and section. It also has a look for each reported sight: a sight is the seats or the section that some viewers look at,
+// and its look is the number of those viewers and their chance of getting a seat.
 type reading struct {
 	epoch   string    // the event's epoch when the report was made; a new epoch can have another chart
 	asOf    time.Time // when the report was collected
@@ -77,7 +78,7 @@ func (f *frames) Next() engine.HeatChange {
 	return change
 }
 
-// Looks returns a look for each focus (the seats or section that one viewer looks at), and the upstream's count of viewers.
+// Looks returns a look for each focus, which is the engine's form of one viewer's sight. It also returns the upstream's count of viewers.
 func (f *frames) Looks(foci []engine.HeatFocus) ([]engine.HeatLook, int, error) {
 	r := f.latest()
 	looks := make([]engine.HeatLook, len(foci))

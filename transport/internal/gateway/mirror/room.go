@@ -115,8 +115,8 @@ func (r *room) Number(n uint32) uint32 {
 	return 0
 }
 
-// Ahead reports whether subscription n has a fetched position that the progress document has not replaced, because it is newer or the
-// ticket no longer queues.
+// Ahead reports whether the position of subscription n is served as the upstream has sent it, instead of being computed from the progress
+// document. That is so while the fetched position is newer than the document, and once the ticket no longer queues.
 func (r *room) Ahead(n uint32) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -183,8 +183,8 @@ func (v roomView) Stamp(n uint32) uint64 {
 	return 0
 }
 
-// Admitted calls fn for each followed ticket that is admitted, with its deadline in Unix milliseconds and whether its session has
-// started.
+// Admitted calls fn for each followed ticket that is admitted, with its deadline in Unix milliseconds and whether its holder has begun to
+// shop.
 func (v roomView) Admitted(fn func(n uint32, deadline int64, started bool)) {
 	for n, f := range v.r.admitted {
 		if p := f.fetched; p.ExpiresAt != nil {

@@ -15,9 +15,8 @@ import (
 // then fetched again: at once if they may have been admitted, and otherwise paced, a batch in each poll. A gap means that the
 // upstream could no longer list all changes, so every position may be outdated.
 //
-// The room's version grows with its changes. Its origin changes when all positions may be outdated, as after a restore. Tickets
-// wait in the lobby until the opening draw, after which the room's phase is "line". A follower's field due says how soon it must be
-// fetched again: never (current), from the published draw (drawn), paced, or atOnce.
+// The room's version grows with its changes. Its origin changes when all positions may be outdated, as after a restore. Tickets wait in
+// the lobby until the opening draw, after which the room's phase is "line".
 
 const (
 	pollsPerSecond = 4
@@ -178,8 +177,10 @@ func (r *room) review(update *engine.LineUpdate) (urgent, later []*ticketFollowe
 	return urgent, later[:min(max(perPoll, minPaced), maxBatch, len(later))]
 }
 
-// markDue decides whether an update outdates a follower's position, and how urgently. changed says that the update lists the
-// follower's ticket.
+// markDue decides whether an update outdates a follower's position, and how urgently. changed says that the update lists the follower's
+// ticket. The decision is stored in f.due, whose values are, in rising urgency: current (no fetch is needed), drawn (read the position
+// from the published result of the draw), paced and atOnce. f.outdate raises f.due, unless the position is already as new as the given
+// version.
 func (r *room) markDue(f *ticketFollower, update *engine.LineUpdate, changed bool) {
 	switch {
 	case changed:
@@ -230,6 +231,7 @@ func (r *room) refetch(batch []*ticketFollower) error {
 	defer r.mu.Unlock()
 	for i, f := range batch {
 		found, err := positions.at(i)
+		// f.needs is the version at which the position became outdated. An upstream that lags can return an older position.
 		behind := found != nil && found.Epoch == f.origin.epoch.Value() && found.Version < f.needs
 		if err != nil || behind || r.followers[f.handle] != f {
 			continue

@@ -88,8 +88,8 @@ type ProgressRequest struct {
 	Since  uint64 `json:"since"` // a version of the waiting room
 }
 
-// ProgressResponse holds the progress document, and the numbers of the tickets that have changed. After a gap, those are
-// the admitted ones.
+// ProgressResponse holds the progress document, and the numbers of the tickets that have changed. After a gap, it lists the admitted
+// tickets instead.
 type ProgressResponse = engine.LineUpdate
 
 // NewRoomSource returns the RoomSource of a node.

@@ -79,7 +79,8 @@ func (s *BackendSource) Seats(ctx context.Context, req SeatsRequest) (SeatsRespo
 	var res SeatsResponse
 	var err error
 
-	// Find the event's cursor. At level engine.Stale, a replica catches up before it reports an event as unknown.
+	// Find the event's cursor. A long poll reads local state, which may not have a new event yet. So an unknown event is looked up again
+	// at level engine.Stale, at which a replica catches up before it reports an event as unknown.
 	if req.Wait {
 		at, err = s.await(local, req)
 	}
@@ -147,6 +148,8 @@ func (s *BackendSource) await(ctx context.Context, req SeatsRequest) (engine.Cur
 
 // read returns what the mirror lacks of an event that was at this cursor a moment ago.
 func (s *BackendSource) read(ctx context.Context, req SeatsRequest, at engine.Cursor) (res SeatsResponse, err error) {
+	// A mirror that is up to date gets no seats, and one that is behind gets a delta. A mirror of another epoch gets a snapshot, also if
+	// the epoch changes while the delta is read.
 	res = SeatsResponse{Epoch: at.Epoch, Version: at.Version}
 	if at.Epoch == req.Epoch && at.Version > req.Version {
 		res, err = s.delta(ctx, req)

@@ -17,8 +17,9 @@ import (
 // queue joins and reads of queue positions. No call in a batch may block. A call that would have to is answered with api.ErrNotAsync
 // internally, and is then served on its own.
 
-// batch holds the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated,
-// limited and measured by the pipeline, and has its own response.
+// batch holds the calls of one kind that came in one message. They become one call of the engine. Each is still authenticated, limited
+// and measured by the pipeline, and has its own response. The embedded session supplies Pipeline, and Batches, which has the API's
+// methods for many calls at once.
 type batch struct {
 	*session // the gateway's link
 	begun    time.Time
@@ -87,6 +88,7 @@ func (b *batch) respond(i int, res dispatch.Response, err error) {
 		// Start the request anew, but keep its trace span. If admit has found the caller, the rate limit has already counted the
 		// call.
 		span := x.Span
+		// begin resets the request, and b.start serves it on a goroutine of its own.
 		x.begin()
 		x.Counted = x.Counted || x.caller != nil
 		x.Span = span

@@ -13,8 +13,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// This file serves queries: the requests that a gateway makes for itself rather than for a client, such as for its policy or for the
-// seats that it mirrors. A query arrives on the gateway's link as its name, a space, and JSON.
+// This file serves queries: the requests that a gateway makes for itself rather than for a client, such as for the seats that it mirrors,
+// or for its policy (which API keys and web origins are valid). A query arrives on the gateway's link as its name, a space, and JSON.
 
 // query serves a [link.Query], from JSON to JSON.
 type query func(context.Context, []byte) ([]byte, error)
@@ -90,7 +90,7 @@ func (l *session) identify(r link.Record) {
 	})
 }
 
-// catchUp returns when this node shows every acknowledged write. A linearizable list of events does that, because it waits for every
+// catchUp returns when this node shows every acknowledged write. A linearizable list of events does that, because it waits for every Raft
 // group that has events.
 func (s *Server) catchUp(ctx context.Context) error {
 	_, err := s.Backend.Events(engine.WithConsistency(ctx, engine.Linearizable), engine.EventFilter{Limit: 1})

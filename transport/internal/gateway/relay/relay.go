@@ -1,4 +1,5 @@
-// Package relay serves gateways, on a node or on another gateway. It is the adapter of package dispatch for their calls.
+// Package relay serves gateways, on a node or on another gateway. A gateway connects by a link, one websocket that carries the API
+// requests (calls) of all its clients. This package feeds those calls into the request pipeline of package dispatch.
 //
 //	relay     accepts links, and ends them
 //	session   one link, and the requests in flight on it
@@ -34,8 +35,8 @@ import (
 
 // Callers authenticates the clients of gateways. client is an encoded [link.Client]. Its methods are safe for concurrent use.
 type Callers interface {
-	// OfCall returns the caller of a call. expired says that the error is about a websocket's credentials, whose caller goes on
-	// as a visitor.
+	// OfCall returns the caller of a call. expired says that the error means only that a websocket has outlived its credentials. The call
+	// then continues as if it had none.
 	OfCall(ctx context.Context, client string, r *dispatch.Request) (_ engine.Caller, expired bool, _ error)
 	// OfSocket returns the caller of a websocket.
 	OfSocket(ctx context.Context, client string) (engine.Caller, error)
@@ -47,7 +48,8 @@ type Config struct {
 	Pipeline *dispatch.Pipeline
 	Live     *live.Server // serves the subscriptions that gateways send through tunnels
 	Callers  Callers
-	// Batches serves calls together. It is nil if the engine cannot, or if Callers may wait even with a context that has ended.
+	// Batches serves the calls of one message together. It is nil if the engine does not support that. It is also nil if Callers cannot
+	// be kept from blocking by a cancelled context, because no call in a batch may block.
 	Batches *api.API
 	Backend *backend.Backend
 	// Lines serves the waiting rooms, and CatchUp waits until this server shows all acknowledged writes. Only a gateway sets them. On

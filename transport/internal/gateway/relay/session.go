@@ -25,7 +25,8 @@ const (
 
 var errFull = &problem.Problem{Kind: problem.Overloaded, Detail: fmt.Sprintf("this gateway already has %d such requests in flight", maxInFlight)}
 
-// session serves the link of one gateway: a websocket that carries its calls, queries and tunnels (subscriptions).
+// session serves the link of one gateway: a websocket that carries its calls, queries and tunnels (subscriptions). The embedded Server
+// supplies the configuration, such as Batches and Drain, and the context stopping.
 type session struct {
 	*Server
 	conn    *link.Conn
@@ -112,6 +113,7 @@ func (l *session) receive(records []link.Record) {
 				l.fail(r.ID, err)
 			case l.Batches == nil || l.batched.Load() >= maxInFlight:
 				l.start(x.id, x.serve)
+			// The IsQuick functions recognize the calls that can be served in a batch.
 			case api.IsQuickClaim(x.Method, x.call.Target, x.Header, x.Text):
 				claims = l.addTo(claims, x)
 			case api.IsQuickJoin(&x.Request):

@@ -20,8 +20,9 @@ const tunnelBacklog = 32
 
 var errAbandoned = errors.New("the gateway has closed the tunnel")
 
-// tunnel serves one subscription of a gateway's client. It has a goroutine only while it has requests, because every buyer's page
-// has a tunnel.
+// tunnel serves one subscription of a gateway's client. It has a goroutine only while it has requests, because every buyer's page has a
+// tunnel. The embedded session supplies the link's connection (conn), its goroutines (working), the authentication of clients (Callers)
+// and the websocket server (Live).
 type tunnel struct {
 	*session // the gateway's link
 	id       uint64

@@ -116,7 +116,8 @@ type cached struct {
 	stale     bool      // the last revalidation has failed
 }
 
-// keyOf returns the cache key of a request. It returns false if the request is too unusual to share a response.
+// keyOf returns the cache key of a request. It returns false if the request is too unusual to share a response, for example if it does
+// not accept JSON or has a malformed query.
 func keyOf(r *dispatch.Request) (cacheKey, bool) {
 	_, usual := response.KeyOf("", &r.URL, r.Header)
 	_, wantsJSON := content.AcceptedType(r.Header.Values("Accept"), response.TypeJSON)
@@ -142,6 +143,8 @@ func (c *cache) lookUp(key cacheKey, minWrite uint64) (cached, *fetch) {
 		entry.element = c.recent.PushFront(entry)
 	}
 	c.recent.MoveToFront(entry.element)
+	// An immutable response is served as soon as it is cached. Any other response must show the caller's last write (minWrite), and must
+	// have been checked within freshFor.
 	neverChanges := key.immutable && entry.copy.shareable
 	if neverChanges || entry.copy.writes >= minWrite && time.Since(entry.copy.checked) < freshFor {
 		return entry.copy, nil

@@ -22,11 +22,11 @@ import (
 // That knowledge decides only the gateway's own limits and subscriptions. The policy, which the gateway polls from its upstream,
 // says which keys are no longer valid.
 //
-// A node uses the Name of an [engine.Caller] to separate idempotency keys. A gateway has none to separate, so there the Name holds
-// the encoded [link.Client] with which calls are made for the caller. It is empty for a client's own HTTP request, whose headers
-// hold that information.
+// On a gateway, the Name of an [engine.Caller] holds the encoded [link.Client]: the credentials and address with which calls are
+// forwarded for that caller. Name is empty for a client's own HTTP request, whose headers hold that information.
 
-// callers remembers what upstreams have said about keys. Only real keys get entries, so the cluster's limit bounds it.
+// callers remembers what upstreams have said about API keys. Only real keys get entries, so the cluster's limit on the number of API keys
+// bounds the maps.
 type callers struct {
 	mu      *sync.RWMutex
 	valid   map[string]error                       // by key id: nil, or why the key is no longer valid
@@ -129,6 +129,7 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 		_, _ = u.current(ctx) // for the first policy
 	}
 	switch {
+	// The cluster trusts callers without an API key, and the token does not have the form of one of Usher's credentials.
 	case u.Policy().Trusting && !access.IsOurs(token):
 		return nil
 	case !access.IsSecret(token):
@@ -154,6 +155,7 @@ func (u *Upstream) Presume(ctx context.Context, token string) *access.Identity {
 		return visitor
 	}
 	i = caller.Identity
+	// With OwnAuth, an application authenticates callers by any of their headers, so the secret alone does not decide the identity.
 	if i != nil && i.KeyID != "" && !u.Policy().OwnAuth {
 		c.mu.Lock()
 		c.secrets[sum] = i

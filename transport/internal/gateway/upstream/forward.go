@@ -71,6 +71,7 @@ func (f *Forwarder) handlerOf(route dispatch.Route) handler {
 		return f.stream
 	case route.Pattern == api.SeatsPath && route.Method == http.MethodGet:
 		return f.seats
+	// A chunk is a piece of the published result of a waiting room's draw, and never changes.
 	case route.Pattern == api.DrawChunkPath:
 		return f.drawChunk
 	case route.Needs == access.See && route.Method == http.MethodGet:
@@ -105,7 +106,8 @@ func asksForSpan(r *dispatch.Request) bool {
 	return values.Has("through")
 }
 
-// needsNode reports whether a public read must not be served from memory.
+// needsNode reports whether a public read must not be served from memory, because it asks for exact seat versions or for a stronger
+// consistency than "stale".
 func needsNode(r *dispatch.Request) bool {
 	q := r.URL.RawQuery
 	if !strings.Contains(q, "consistency") && !strings.Contains(q, "versions") && !strings.Contains(q, "%") {
@@ -229,7 +231,9 @@ func (f *Forwarder) call(r *dispatch.Request) (dispatch.Response, error) {
 	return responseOf(res), err
 }
 
-// longRead repeats a read whose response is too long for a batch.
+// longRead repeats, over HTTP, a read whose response is too long for the link. The response is streamed if the client's transport allows
+// that. Otherwise, as on a websocket, the response is read into memory, and the read first waits for one of the few turns that costly
+// calls share.
 func (f *Forwarder) longRead(r *dispatch.Request, from netip.Addr, c *link.Call) (dispatch.Response, error) {
 	if r.Conn.CanStream() == nil {
 		return f.stream(r)

@@ -16,14 +16,15 @@ import (
 	"github.com/usherhq/usher/transport/internal/request"
 )
 
-// throttle caches a node's 429 responses, and replays them until the caller may retry, so that floods end here. A gateway limits
-// calls by address itself, but only nodes know whose token is valid, and so which calls count for a holder or as joins.
+// throttle caches a node's 429 responses, and replays them until the caller may retry, so that floods end here. A gateway applies the
+// limit on calls per address itself. The limits per holder (a buyer with a token) and on joining a queue depend on whether a token is
+// valid, which only a node knows.
 type throttle struct {
 	mu       sync.RWMutex
 	refusals map[throttleKey]refusal
 }
 
-// throttleKey identifies a rate-limited caller by either its credentials or its network.
+// throttleKey identifies a rate-limited caller by either its credentials or its network (an IPv4 address or an IPv6 prefix).
 type throttleKey struct {
 	class         Class // the kind of call: writes, joins of a queue, or reads
 	authorization string

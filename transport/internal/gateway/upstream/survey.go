@@ -97,7 +97,8 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	c := &u.clusters
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	// An old release sends no lineage. No node of a restored cluster is that old, but a gateway in between, listed in Path, may be.
+	// An old release sends no lineage. No node of a restored cluster is that old, so once a restore is known, such a node is rejected. An
+	// old gateway, which a nonempty Path reveals, is accepted, because it may lead to the restored cluster.
 	if p.Lineage == nil {
 		return len(c.restored) == 0 || len(p.Path) > 0
 	}
@@ -105,7 +106,8 @@ func (u *Upstream) accepts(base string, p *link.Policy) bool {
 	if p.Replaced || anyReplaces(c.restored, lineage) {
 		return false
 	}
-	// At is set only for a restored cluster. Remember a new one, in place of those that it replaces.
+	// lineage.At is nonzero only for a restored cluster, and identifies the restore. Remember a newly seen restored cluster, and forget
+	// the clusters that it replaces.
 	if lineage.At != 0 && !slices.ContainsFunc(c.restored, func(known engine.Lineage) bool { return known.At == lineage.At }) {
 		all := append(slices.DeleteFunc(slices.Clone(c.restored), lineage.Replaces), lineage)
 		c.restored = all[max(0, len(all)-link.MaxRestored):]

@@ -18,7 +18,7 @@ import (
 
 const (
 	// maxTunnels bounds a gateway's tunnels. Subscriptions to a holder (a buyer's own holds) have a separate limit of the same size,
-	// because every page has one and they would crowd out the rest. One key may use half of what other callers leave free.
+	// because every page has one and they would crowd out the rest. One caller may use half of what the other callers leave free.
 	maxTunnels = 30_000
 	// maxBuyerTunnels bounds the tunnels of one buyer: two websockets with the default number of subscriptions.
 	maxBuyerTunnels = 128
@@ -37,7 +37,8 @@ type tunnelCounts struct {
 	manyKeyless bool // callers without an identity are taken to be many, so only the total limits them
 }
 
-// take counts a tunnel until release is called.
+// take counts a tunnel until release is called. i is nil for a trusted caller, who needs no API key. Identities with the same API key
+// count as separate callers if they are different buyers, whom Identity.Scope tells apart.
 func (t *tunnelCounts) take(i *access.Identity) (release func(), _ error) {
 	who := ""
 	if i != nil {
@@ -97,6 +98,7 @@ func (u *Upstream) OpenTunnel(ctx context.Context, frame []byte, binary, toHolde
 	err = u.attempt(ctx, repeatable, func(s *session) (err error) {
 		t.session = s
 		t.id, err = s.begin(link.KindTunnel, link.EncodeTunnel(&first, s.firstPolicy.Packed), func(r link.Record) {
+			// Anything but a valid frame ends the tunnel. If the link breaks, this function gets an empty record.
 			switch f := (link.TunnelFrame{}); {
 			case r.Kind == link.KindFrame && link.DecodeTunnel(r.Payload, &f) == nil:
 				receive(live.TunnelFrame(f))
