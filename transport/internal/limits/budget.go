@@ -7,10 +7,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The budget is a server's pools of memory, CPUs and slots, which all callers share. A request takes units from a pool, and gives
-// them back when it ends. The share of a Party (a caller, or a group of callers) is not fixed. It is a fraction of what the pool has
-// left, so it shrinks as more parties become busy, and something always remains for the next party. Network switches divide their
-// buffers in this way (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches").
+// The budget is a server's pools of memory, CPUs and slots, which all callers share. A request takes units from a pool, and gives them
+// back when it ends. The share of a Party (a caller, or a group of callers) is not fixed. It is a fraction of what the pool has left, so
+// it shrinks as more parties become busy, and something always remains for the next party. The groups are, for example, all buyers of one
+// organizer (a tenant with its own venues), or all visitors (callers without credentials). Network switches divide their buffers in this
+// way (Choudhury and Hahne, "Dynamic queue length thresholds for shared-memory packet switches").
 
 // SmallBody is the size in bytes up to which the body of an HTTP request or response is not counted. A connection's buffers
 // are as large, so the limit on connections bounds such bodies, and claims need no lock.
@@ -48,8 +49,8 @@ const downloadsPerExport = 4
 // spanMapSlots sizes the pool of live maps of spans and packages, so that all of them can be read in about a second.
 const spanMapSlots = 4096
 
-// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front of a waiting room. That is less than the 1/20 that
-// visitors must leave free (see wideShare), so shops can still connect when visitors have used up their share.
+// reserveDivisor reserves 1/25 of the websockets for queue tickets near the front of a waiting room. Visitors may take at most 19/20 of
+// the websockets. The reserve is smaller than the remaining 1/20, so shops can still connect when visitors have used up their share.
 const reserveDivisor = 25
 
 // NewBudget returns a budget. The only errors are the Registerer's, which may be nil.
@@ -74,8 +75,9 @@ func NewBudget(s BudgetSizes, log *slog.Logger, r prometheus.Registerer) (Budget
 		SpanMaps:  pool("span-maps", "slots for live maps of spans and packages", spanMapSlots),
 	}
 
-	// Choose how each pool is divided among parties. Strict sharing grants nothing beyond a party's share. Wide sharing lets one
-	// party have nearly all. Soft sharing gives each group half, and always grants the first request of a party that holds nothing.
+	// Choose how each pool is divided among parties. Strict sharing grants nothing beyond a party's share. Wide sharing lets one party
+	// have nearly all. Soft sharing lets a group of callers have up to half, and always grants the first request of a party that holds
+	// nothing.
 	b.Requests.sharing = strict
 	b.Responses.sharing = strict
 	b.Sockets.sharing = wide

@@ -159,6 +159,8 @@ func (p *Pool) exceeded(a *account, n int) *account {
 // unit that it holds. A party is single if it is one buyer or one network, and not a group.
 func (p *Pool) fits(a *account, n int) bool {
 	left := p.size - p.root.used - n
+	// Some pools grant the first request of a party that holds nothing, whatever its share: a soft pool to every party, and a pool of
+	// slots or websockets to a single party. A strict pool never does, because one request can ask for any number of bytes.
 	firstIsFree := p.sharing == soft || p.sharing != strict && a.party.single()
 	isOperators := a.party == Party{}
 	switch {
@@ -166,7 +168,7 @@ func (p *Pool) fits(a *account, n int) bool {
 		// A queue ticket has a fixed share.
 		return a.used+n <= perTicket
 	case a.used == 0 && firstIsFree:
-		// A party that holds nothing gets its first request, if the pool's sharing allows that.
+		// The party's parents are still checked, by exceeded.
 		return true
 	case p.reserve > 0 && a.party.kind != tickets && left < p.unusedReserve():
 		// The rest of the pool is reserved for queue tickets.

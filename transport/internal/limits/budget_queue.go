@@ -6,11 +6,13 @@ import (
 	"time"
 )
 
-// This file lets requests wait for room in a Pool, an amount of memory or slots that callers share. Each party, a caller or a group
-// of callers, has an account whose share limits what it may hold. When units are released, wake serves the waiters that now fit.
+// This file lets requests wait for room in a Pool, an amount of memory or slots that callers share. Each party, a caller or a group of
+// callers, has an account whose share limits what it may hold. When units are released, wake serves the waiters that now fit. A Grant is
+// what one request holds of the pool.
 
 // queue is a queue of requests that wait for room in a pool. Queues form the same tree as parties, and the members of each are
 // served in rotation. So a shop alternates with all of its buyers together, however many they are.
+// Each account has two queues: own has its waiters, and all rotates between own and the queues of the account's children.
 type queue struct {
 	members list.List // of *waiter in an account's own queue; otherwise of the *queue that are not empty
 	account *account

@@ -11,7 +11,8 @@
 //	guess    counts wrong vouchers and channel keys
 //	sockets  counts open websockets
 //
-// A [Budget] divides what all callers share, such as memory, CPU and slots, so that no party can use it up.
+// A [Budget] divides what all callers share into pools, such as memory, CPUs and slots for uploads. Each party, which is a caller or a
+// group of callers, has a share of every pool, so that no party can use a pool up.
 //
 //	budget         the pools of a server, and their metrics
 //	budget_party   whose share a caller uses

@@ -8,12 +8,13 @@ import (
 	"github.com/usherhq/usher/engine/access"
 )
 
-// This file rate-limits the guessing of secrets: voucher codes, channel keys, and mailed confirmation codes. Each attempt takes a
-// token from the caller's bucket and from the bucket of their address. The tokens are given back if the secret was right.
+// This file rate-limits the guessing of secrets: voucher codes, the keys that unlock a sales channel such as a presale, and mailed
+// confirmation codes. Each attempt takes a token from the caller's bucket and from the bucket of their address. The tokens are given back
+// if the secret was right.
 
 // Guess counts a request with n voucher codes or channel keys. It counts them before they are checked, so that guesses sent together
-// cannot exceed the limit. The caller must then call decided. If wrong is false, the tokens are given back. Nothing is counted for
-// the event or for the code, because one guesser would then lock out all buyers.
+// cannot exceed the limit. The caller must then call decided. If wrong is false, the tokens are given back. Only buyers are limited.
+// There is no limit per event or per code, because one guesser would then lock out all buyers.
 func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err error) {
 	if n == 0 || !l.Limits(c) || c.Identity.Role != access.Buyer {
 		return func(bool) {}, nil
@@ -37,9 +38,9 @@ func (l *Limiter) Guess(c engine.Caller, n int) (decided func(wrong bool), err e
 	}, nil
 }
 
-// Code counts a confirmation code before it is checked, for every caller. Call refund if it was right. Only the client that has asked
-// for a code knows its challenge, so nobody else can use up its tries. The challenge is the string that identifies one request for a
-// code.
+// Code counts a confirmation code before it is checked, for every caller. Call refund if it was right. The tries are counted per
+// challenge, the string that identifies one request for a code. Only the client that has asked for the code knows the challenge, so
+// nobody else can use up the tries.
 func (l *Limiter) Code(c engine.Caller, challenge string) (refund func(), err error) {
 	if l == nil {
 		return func() {}, nil

@@ -17,8 +17,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/problem"
 )
 
-// Limiter enforces a process's rate limits with token buckets. Most actions count twice: for the caller (a holder or an API key),
-// and for the caller's network address. Its methods are safe for concurrent use.
+// Limiter enforces a process's rate limits with token buckets. Most actions count twice: for the caller (an API key, or a holder, which
+// is a buyer with a token), and for the caller's network address. Its methods are safe for concurrent use.
 type Limiter struct {
 	rates   Rates // the value of each limit; 0 means no limit
 	log     *slog.Logger
@@ -144,8 +144,8 @@ func (l *Limiter) callerHash(c engine.Caller, byAddress bool) uint64 {
 	}
 }
 
-// key hashes the name of the caller's key, so that a replacement key shares its limits. Different organizers may use the same
-// name.
+// key hashes the name of the caller's API key, so that a replacement key shares its limits. The hash includes the organizer (the tenant
+// who owns the key), because different organizers may use the same name.
 func (l *Limiter) key(i *access.Identity) uint64 {
 	if i.Organizer == "" {
 		return maphash.String(l.seed, i.Name)
@@ -153,7 +153,7 @@ func (l *Limiter) key(i *access.Identity) uint64 {
 	return maphash.String(l.seed, i.Organizer)*31 + maphash.String(l.seed, i.Name)
 }
 
-// address returns a number for the network that an address counts as. All hidden addresses count as one.
+// address returns a number for the network that an address counts as. All addresses that a proxy hides count as one network.
 func (l *Limiter) address(a netip.Addr) uint64 {
 	network := guest.NetworkOf(a)
 	if !network.IsValid() {

@@ -8,7 +8,8 @@ import (
 // Limit identifies a rate limit.
 type Limit int
 
-// The limits. Each name says for whom it counts (a holder, an IP address, a key, a mailbox or a challenge), and what.
+// The limits. Each name says for whom the limit counts, and what it counts. Holder is a buyer with a token, Address an IP address, Key an
+// API key, and Recipient a mailbox. A Challenge is one request for a mailed confirmation code.
 const (
 	HolderCalls Limit = iota
 	AddressCalls

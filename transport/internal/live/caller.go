@@ -66,6 +66,7 @@ func (c *conn) authenticate(req clientFrame) error {
 func (c *conn) become(caller engine.Caller) {
 	before := engine.CallerFrom(c.ctx)
 	c.ctx = engine.WithCaller(c.life, caller)
+	// List the connection under its new holder, so that the holder's writes over HTTP can find it.
 	c.indexHolder()
 
 	// A renewed token keeps the private subscriptions. Another holder or a narrower scope does not.
@@ -80,11 +81,13 @@ func (c *conn) become(caller engine.Caller) {
 			forwarded.Become(caller)
 		}
 	}
+	// Have the new token checked regularly for expiry and revocation.
 	c.watchToken()
 }
 
-// keepsScope reports whether the identity now may see all holds and queue tickets that the identity before could see. An identity's
-// scope is the set of objects that it may touch.
+// keepsScope reports whether the identity now may see all holds and queue tickets that the identity before could see. That holds if now
+// is trusted, or is staff that may buy for anybody without being limited to some venues or events. Otherwise both identities must have
+// the same role, venues and events, and the same Scope, which is the name of the API key and, for a buyer, the holder.
 func keepsScope(before, now *access.Identity) bool {
 	if now == nil {
 		return true // a caller without an identity is trusted with everything

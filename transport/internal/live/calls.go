@@ -23,6 +23,7 @@ import (
 // takeCall starts the call in a frame of size bytes, or refuses it. It may wait until the connection has room for the call.
 func (c *conn) takeCall(body *request.Fields, size int) {
 	state := c.callsOf()
+	// c.opened is the holder header of the request that opened the websocket. It names the buyer for whom the calls act.
 	call := calls.ReadCall(body, c.opened)
 	call.Base = c.base // like its holder, the call inherits its base path from the request that opened the websocket
 
@@ -51,7 +52,8 @@ func (c *conn) takeCall(body *request.Fields, size int) {
 }
 
 // connCalls holds the calls of one connection. When too many are in flight, the reader waits for room. If no call ends within
-// Timing.Calls, the reader refuses further calls until one does, so that pings and subscriptions never wait for long.
+// Timing.Calls, the reader refuses further calls until one does, so that pings and subscriptions never wait for long. Room here means
+// capacity under the limits callsAtOnce and callBytes.
 type connCalls struct {
 	// Only the reader uses these two fields.
 	claims []*calls.Call   // claims that have been read, and not given to the engine yet

@@ -147,7 +147,8 @@ func (c *conn) enqueue(f frame) {
 	c.queue = append(c.queue, f)
 	c.bytes += f.size
 
-	// Urgent frames, and changes to the buyer's own holds, do not wait behind broadcasts to other websockets.
+	// Urgent frames, and changes to the buyer's own holds, do not wait behind broadcasts to other websockets. Two kinds of frame do not
+	// wake the writer at all: a deferred frame, which its hub flushes later, and the first responses of a new websocket, which share one
 	if f.urgent || c.noteOwnChange(f) {
 		c.hurryWriter()
 	} else if !f.deferred && !c.waitsForOpening(f) {

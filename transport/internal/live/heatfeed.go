@@ -17,8 +17,9 @@ import (
 // The methods of heatFeed run on the event's hub, the goroutine that serves its subscribers. The hub works in ticks, which are
 // much more frequent than rounds. A gateway is a server that gets the heat, with a delay, from a node: its upstream.
 
-// heatFeed serves the subscriptions to seats that have asked for heat. Between ticks, a subscription that is upToDate, and has not
-// missed a frame since, has been sent all changes that the feed has read.
+// heatFeed serves the subscriptions to seats that have asked for heat. A subscription that is upToDate gets only the changes. If its
+// connection has had to drop a frame about heat, conn.sendHeat returns false. The subscription is then no longer upToDate, and gets all
+// of the heat again.
 type heatFeed struct {
 	subs    map[*seatSub]struct{}
 	waiting map[*seatSub]struct{} // the members of subs that have joined, or have a new focus, and have not been served yet
@@ -100,8 +101,8 @@ func (f *heatFeed) sendToAll(h *hub) error {
 	f.viewers = viewers
 	f.sendWholeHeat(h, everybody)
 
-	// Send the looks. If any frames were deferred, tell the hub that all subscribers are due for a turn, in which the frames are
-	// written.
+	// Send the looks. Deferred frames are written only in a subscriber's turn. So if there are any, increment h.turns.round, which makes
+	// all subscribers due for a turn even if no seat has changed.
 	looks.deferred = deferred
 	sentLooks := looks.send(h.eventID)
 	if deferred && (changed || sentLooks) {

@@ -47,8 +47,8 @@ func (c *conn) subscribeHolder(ctx context.Context, req clientFrame) error {
 	return nil
 }
 
-// A hub polls its holders every few ticks. After a long poll it waits longer, so that polls take a fiftieth of the time at most, unless
-// clients would then wait for more than a second.
+// A hub works in short rounds called ticks, and polls its holders every ticksPerHolderPoll ticks. After a slow poll it pauses for
+// holderPollShare times the poll's duration, to bound the cost of polling, but for no longer than maxHolderPause.
 const (
 	ticksPerHolderPoll = 5
 	holderPollShare    = 50
@@ -57,8 +57,8 @@ const (
 
 // followableHolder returns the canonical id of a holder whom the client may follow: one whose holds and bookings it may list.
 func (c *conn) followableHolder(ctx context.Context, req clientFrame) (string, error) {
-	// On a server without API calls over websockets, a proxy decides which lists a client may read, and the proxy cannot see
-	// subscriptions.
+	// Where API calls over websockets are turned off, a proxy in front of the server decides which lists a client may read. The proxy
+	// cannot see subscriptions, so a subscription to a holder would bypass it.
 	behindProxy := c.server.calls == nil
 	canWatch := c.server.backend.WatchHolders != nil || c.server.Tunnels != nil
 	if behindProxy || !canWatch {

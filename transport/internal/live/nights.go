@@ -18,22 +18,22 @@ import (
 //
 // This file starts subscriptions to combined maps, on the connection's reader. nightshub.go has the hub's side.
 //
-// A gateway is a server that mirrors a node, its upstream. A visitor is a caller without credentials. A map's feed supplies its
-// current state. Slots are the unit in which the server limits how many combined maps are open.
+// A gateway is a server that mirrors a node, its upstream. Server.Tunnels, which forwards subscriptions there, is nil on a node.
 
 // subscribeNights starts a subscription to a combined map. The client always gets a snapshot, whatever version it has. The caller
 // holds c.following.
 func (c *conn) subscribeNights(ctx context.Context, req clientFrame) error {
 	server := c.server
 
-	// A node checks that the caller may see the map. A gateway, which mirrors a node, cannot: it follows the map as a visitor.
+	// A node checks that the caller may see the map. A gateway, which mirrors a node, cannot: it follows the map as a visitor, a caller
+	// without credentials.
 	if server.Tunnels == nil {
 		if _, err := server.nightsVersion(ctx, req.nights); err != nil {
 			return err
 		}
 	}
 
-	// If the gateway's upstream refuses the map to visitors, or has no slots left for them, it may still serve this caller.
+	// If the gateway's upstream refuses the map to visitors, it may still serve this caller, so forward the caller's own subscription.
 	mapHub, err := server.attachNights(ctx, req.nights)
 	if err != nil && server.maySeeMoreUpstream(ctx) && isRefusal(err) {
 		return c.subscribeUpstream(ctx, req)
@@ -55,7 +55,8 @@ func (l *Server) attachNights(ctx context.Context, subject *nights) (*hub, error
 		return h, nil
 	}
 
-	// The first subscriber pays for the map. All subscribers share its feed, so the feed is opened without a caller.
+	// The server limits the open maps by a pool of slots, and the map's slots come from the share of its first subscriber. All
+	// subscribers share the feed, which supplies the map's current state, so the feed is opened without a caller.
 	slots, err := takeMapSlot(ctx, l.limits.Budget.SpanMaps)
 	if err != nil {
 		return nil, err

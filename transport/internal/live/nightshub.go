@@ -15,7 +15,7 @@ import (
 // two reads.
 //
 // The map's versions are comparable only within one epoch. A gateway is a server that gets the map from a node, its upstream, as a
-// visitor: a caller without credentials. The hub's subscribers are h.newcomers, which wait for their first map, and h.turns.
+// visitor: a caller without credentials. The subscribers in h.newcomers wait for their first map, and h.turns holds those that have it.
 
 // tickNights reads the map, and sends its changes. If the map is gone, it ends all subscriptions, and the last of them ends the hub.
 func (h *hub) tickNights() error {
@@ -26,7 +26,8 @@ func (h *hub) tickNights() error {
 	}
 	h.handleOps()
 
-	// The hub retries after an error, unless the engine refuses the map or a gateway has lost its upstream node.
+	// The hub retries after an error, unless the error is a refusal, which another read would only repeat, or a gateway has lost its
+	// upstream node.
 	err := h.advanceNights()
 	upstreamLost := errors.Is(err, errUpstreamLost)
 	mapIsGone := err != nil && (upstreamLost || isRefusal(err))
@@ -50,6 +51,7 @@ func (h *hub) tickNights() error {
 
 // advanceNights reads the current map, and then sends its changes as the hub of a single event does.
 func (h *hub) advanceNights() error {
+	// First warn the subscribers if this server has lost its leader or upstream, and the map may be out of date.
 	if err := h.stale.check(h); err != nil {
 		return err
 	}

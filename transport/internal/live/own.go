@@ -10,8 +10,8 @@ import "time"
 // Any goroutine may ask for this with hurry. The methods of turns and hub run on the event's hub, the goroutine that serves its
 // subscribers in ticks.
 
-// hurry asks the hub to make a subscription prompt. It does not wake the hub: a hub with anything to send is awake, and an empty
-// tick would delay the change that is about to come.
+// hurry asks the hub to make a subscription prompt. It does not wake the hub, because the change of seats will do that. Ticks are a
+// minimum interval apart, so a tick that ran before the change had arrived would only delay it.
 func (s *seatSub) hurry() {
 	// hurriedAt is nonzero while a request is in the hub's inbox. A further call only updates the time.
 	alreadyPosted := s.hurriedAt.Swap(time.Now().UnixNano()) != 0
@@ -56,6 +56,7 @@ func (h *hub) sendPrompt(now time.Time) {
 	for s, left := range h.turns.prompt {
 		expired := now.After(left.until)
 		if !expired {
+			// Move the follower to the back of the queue for turns, and send it all changes since its version.
 			h.turns.requeue(s)
 			h.sendBacklog(s, atOnce)
 		}

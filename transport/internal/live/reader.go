@@ -76,7 +76,8 @@ func (c *conn) readFrames() (parked bool) {
 			frameBuffers.Put(frame)
 		}
 
-		// Send the responses that were held back for the client's first requests, or apply the rate limit.
+		// A websocket's first responses are held back, to share one write. That period, the opening, ends after an API call, or when the
+		// reader has to wait. Any frame other than an API call counts against the rate limit.
 		if !rateLimited {
 			c.endOpening()
 		} else if !c.awaitRateLimit() {
@@ -153,6 +154,7 @@ func growStack(i int) byte {
 
 // finish ends all subscriptions and calls. The reader calls it once, after its last request.
 func (c *conn) finish() {
+	// unfocusAll stops counting the client as a viewer of seats, and uncount removes the websocket from its caller's limit.
 	defer c.unfocusAll() // also if an application's engine panics
 	defer c.server.tokens.forget(c)
 	c.releaseFrame()

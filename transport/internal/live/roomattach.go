@@ -13,8 +13,7 @@ import (
 // a roomHub, the goroutine that polls that queue. Each subscription holds a reference to the hub: the first reference starts
 // it, and releasing the last one stops it. Server.mu guards the map of hubs and their reference counts.
 //
-// A gateway is a server that only mirrors a node. Backend.Line finds a ticket's queue and the ticket's number in it, and Line.Place
-// reads a ticket's status.
+// Backend.Line finds a ticket's queue and the ticket's number in it, and Line.Place reads a ticket's status.
 
 // subscribeTicket starts a subscription to a queue ticket, and replaces an earlier one. The ticket is its holder's secret:
 // anyone who knows it gets its admission token. The connection's reader calls it, and holds c.following.
@@ -45,7 +44,8 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 		return err
 	}
 
-	// Replace the earlier subscription.
+	// Replace the earlier subscription. The field first records the details that all tickets share, such as a pause, as the response
+	// shows them. The hub can then tell whether this client has missed a change of them.
 	c.unsubscribe(req.key())
 	s := &ticketSub{
 		sub:    c.newSub(req),
@@ -58,6 +58,7 @@ func (c *conn) subscribeTicket(req clientFrame) error {
 	}
 	s.noteSent(status)
 	c.add(req.key(), s)
+	// A trusted client without a token can lose its access, and the subscription must then end.
 	c.watchIfTokenless()
 
 	// Respond before the hub learns of the subscription, so that later changes follow the response.

@@ -12,8 +12,8 @@ import (
 // subscriptions to tickets, when they change. Before the draw, tickets are in the lobby and have no position, so their
 // followers all share one frame. All code here runs on the hub's goroutine.
 //
-// The hub is the goroutine that polls the waiting room. Its sweep is the check of every follower's ticket after a change. Line.Place
-// reads a ticket's status.
+// The hub is the goroutine that polls the waiting room. Several events can share one waiting room, so the hub keeps the facts for each
+// event. An engine.Place is a ticket's status.
 
 // roomFacts is the hub's record of one event's facts, and of what the lobby has been told.
 type roomFacts struct {

@@ -14,8 +14,8 @@ import (
 // takes several ticks. A follower is a subscription to one ticket. It is dirty if it has not been checked since the last
 // change, and checking the dirty followers is called a sweep. A gateway is a server that mirrors a node's waiting room.
 
-// roomHub tells the followers of one waiting room how their tickets stand. Between ticks, a follower that has not been sent
-// everything up to version is either dirty, or its update is not due yet and deferred is true.
+// roomHub tells the followers of one waiting room how their tickets stand. A follower that lacks an update is never forgotten: either it
+// is dirty, or the field deferred is set, so that a later tick checks all followers again.
 type roomHub struct {
 	server *Server
 	line   backend.Line // the waiting room's queue
@@ -126,6 +126,7 @@ func (h *roomHub) handleOps() {
 func (h *roomHub) add(s *ticketSub) {
 	s.index = len(h.subs)
 	s.tick = h.tick
+	// Check whether the follower's first frame still agrees with what all tickets share, such as a pause.
 	h.compareFacts(s)
 
 	// The follower's admission may have been signalled before it joined. If more followers are dirty than one tick can serve, the
@@ -134,7 +135,8 @@ func (h *roomHub) add(s *ticketSub) {
 		h.admissionsLeft = true
 	}
 
-	// The dirty followers must be adjacent in subs. If the new one is not next to the others, all become dirty.
+	// The dirty followers must be adjacent in subs. The new follower goes to the end, so it extends their range only if that range, which
+	// begins at h.next, reaches exactly to the end. Otherwise all become dirty.
 	if h.dirty == 0 {
 		h.next = len(h.subs)
 	}

@@ -180,7 +180,8 @@ func (h *roomHub) checkNext(count int) error {
 
 // update sends a checked follower what is new. It reports whether it had to read the ticket's whole status.
 func (h *roomHub) update(check ticketStatus) (readStatus bool, err error) {
-	// Decide from the cheap check whether a frame is due.
+	// Decide from the cheap check whether a frame is due. factsRevision counts the changes that concern all tickets, such as a pause. The
+	// action later means that the client's next frame must wait, since positions far from the front are sent less often.
 	s := check.sub
 	action := s.compare(check.state, check.position, h.factsRevision(s), h.version, h.tick)
 	if check.stamp != s.stamp && check.state != engine.QueueAdmitted {

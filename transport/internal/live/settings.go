@@ -61,15 +61,15 @@ const (
 	maxSpread      = 60 // seconds
 )
 
-// A ticket type at its cap changes with every hold that ends. So frames about limited types are at least limitedPause apart, and
-// further if the event would get more than limitedPerSecond of them from this server.
+// The status of a ticket type that has reached its limit can change with every hold that ends. So frames about limited types are at least
+// limitedPause apart, and further apart if this server would otherwise send more than limitedPerSecond of them for one event.
 const (
 	limitedPause     = time.Second
 	limitedPerSecond = 10_000
 )
 
 // mirroredSettings returns the settings with which a gateway responds to a subscription at once. It is nil on a node, whose hub reads
-// them once for all newcomers. After an error, clients poll instead.
+// them once for all newcomers. If it returns an error, the subscription is refused, and the client polls the settings instead.
 func (l *Server) mirroredSettings(ctx context.Context, eventID string) (*backend.Settings, error) {
 	if l.Tunnels == nil {
 		return nil, nil

@@ -39,8 +39,9 @@ func (t *tunnelSub) detach() { t.Close() }
 func (c *conn) subscribeUpstream(ctx context.Context, req clientFrame) (err error) {
 	t := &tunnelSub{sub: c.newSub(req), silent: req.handedOver}
 
-	// Waiting for the outcome keeps rejections in the order of their requests. But the response about a holder comes only
-	// with the upstream's next poll, so the reader does not wait for it if the event is known to exist.
+	// The connection's reader normally waits until the upstream accepts or rejects the subscription, which keeps rejections in the order
+	// of their requests. A subscription to a holder (one buyer's holds and bookings) is answered only when the upstream next polls its
+	// holders. So the reader does not wait for that answer if the event is known to exist.
 	toHolder := req.topic == topicHolder
 	if !toHolder || !c.server.hasHub(req.eventID) {
 		t.result = make(chan error, 1)
@@ -115,7 +116,8 @@ func (c *conn) handOver(s *eventSub, from resumePoint, why error) bool {
 		return false
 	}
 
-	// Write the request that the client would send to resume.
+	// Write the request that the client would send to resume. from.sent is the version of the seat map that the client was last sent, and
+	// has no epoch if there was none. With a version, the client keeps its map and does not notice the handover.
 	req := clientFrame{id: s.id, eventID: eventID, handedOver: from.sent.Epoch != ""}
 	fields := map[string]any{"event_id": eventID}
 	if s.subject == subjectSettings {
