@@ -12,9 +12,9 @@ import (
 // is held, booked, for resale, or being paid for in an exchange. The counts are derived from the records, so a new cap includes
 // earlier sales. They are kept up to date, because a sold-out type rejects claims at the full rate of an on-sale.
 //
-// The counts are an "issued" in the event's file, which holds all of the office's records about the event and may be evicted to the
-// archive. A hold's "terms" are the record of its ticket types and voucher. A late payment is a payment that succeeds after its hold
-// has ended.
+// The type issued holds the counts. It belongs to the event's "file", which has all box office records about the event, and may be
+// evicted to the archive on disk. The file's table "terms" has the ticket types and the voucher of each hold, and its table "paid"
+// has the tickets of each booking that has changed since its sale.
 
 // Errors of claims with a limited ticket type. Outcome.Number is the type's index in the event's inventory.TypeLimits.
 var (
@@ -55,8 +55,9 @@ func (o *Office) refuseTypes(now int64, event uint32, wanted, owned []TicketType
 	return nil
 }
 
-// TypesAreGone reports whether too few tickets are left of the types that an ended hold had, so that its late payment cannot be
-// booked. The dates of sale do not count, because the hold was made within them. It implements shard.Office.
+// TypesAreGone reports whether too few tickets are left of the types that an ended hold had. A payment that succeeds after the end
+// of that hold then cannot be booked. The dates of sale do not count, because the hold was made within them. It implements
+// shard.Office.
 func (o *Office) TypesAreGone(event, hold uint32) bool {
 	return o.refuseTypes(0, event, o.read(event).terms.typesOf(hold), nil, ignoreDates, new(inventory.Outcome)) != nil
 }
@@ -166,7 +167,8 @@ func (c *issued) recount(e *inventory.Event, booking uint32) {
 // their first change on; until then their Revision is 0. Tickets that one of the old commands in positional.go has cancelled count
 // until the booking's next change, because only the engine knows their types.
 func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
-	// A cancelled booking or night has no tickets, and an unchanged booking has the tickets that its hold was made with.
+	// A cancelled booking has no tickets. Neither has the record of a booking over several events (a bundle) that has lost all its
+	// seats in this event. An unchanged booking has the tickets that its hold was made with.
 	b := e.Booking(booking)
 	paid := c.file.paid.of(booking)
 	switch {
@@ -176,7 +178,8 @@ func (c *issued) ofBooking(e *inventory.Event, booking uint32) []TicketType {
 		return c.file.terms.typesOf(b.Hold)
 	}
 
-	// Otherwise count the stored tickets, and any further tickets that an exchange is being paid for.
+	// Otherwise count the stored tickets. A move is an exchange that waits for its payment. If the booking has a move that still
+	// applies to its tickets, each type counts with the larger of its numbers before and after the exchange.
 	types := paid.Tickets.List.types()
 	moves := &c.office.moves // the exchanges that need a payment
 	move := moves.get(moves.open[bookingRef{e.No(), booking}])
@@ -209,7 +212,8 @@ func (c *issued) check() error {
 	return nil
 }
 
-// addTerms stores the terms of a new hold, and counts its tickets. The hold of a late payment is booked already.
+// addTerms stores the terms of a new hold, and counts its tickets if the hold is still held. A payment that succeeds after its hold
+// has ended gets a new hold that is booked at once, and the tickets of that hold are counted with the booking.
 func (o *Office) addTerms(f *file, r termsRecord) {
 	f.terms.add(o.gen, r)
 	if f.issued != nil && len(r.Types) > 0 {

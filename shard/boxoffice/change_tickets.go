@@ -18,14 +18,13 @@ import (
 // change out. A booking's tickets are stored only from their first change on; their revision is 0 until then, and grows with each
 // change.
 //
-// Lists of seats hold codes: a seat's number, or a standing area with a number of places. A "move" is an exchange that waits for its
-// payment. A "listing" is a ticket that is up for resale. A booking over several events, or "nights", is a bundle; only a reissue of
-// its tickets is handled here. Methods named refuse… return why a change is not allowed, or nil.
+// Methods named refuse… return why a change is not allowed, or nil.
 
 // ErrBookingChanged means that a booking was changed since the change of its tickets was worked out.
 var ErrBookingChanged = errors.New("usher: the booking has changed")
 
-// Action is what ChangeTickets does.
+// Action is what ChangeTickets does. A ticket that is given back for resale gets a "listing", a numbered record that stays open
+// until the ticket is sold again or withdrawn.
 type Action uint8
 
 // The actions. The numbers are in the log and never change.
@@ -99,9 +98,11 @@ func (c *ChangeTickets) MinVersion() uint32 {
 	return 0
 }
 
-// apply changes the tickets or, if there is something to pay, begins the payment. out.Number is the booking; out.Count is the
-// number of the move if it has to be paid, else 0. The errors are those of RefuseChange, and ErrOffering.
+// apply changes the tickets or, if there is something to pay, begins the payment. An exchange that waits for its payment is a
+// "move". out.Number is the booking, and out.Count is the number of the move, or 0. The errors are those of RefuseChange, and
+// ErrOffering.
 func (c *ChangeTickets) apply(o *Office, now int64, out *shard.Result) {
+	// Once skips the function if the idempotency key already has a result.
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		// An exchange or a withdrawal from resale takes seats, like a claim, so the waiting list comes first.
 		if c.Action == ActionExchange || c.Action == ActionTakeBack {
@@ -187,6 +188,7 @@ func (c *ChangeTickets) carryOut(o *Office, now int64, before Tickets) {
 }
 
 // take gives the booking the places of its new tickets. The argument take lists the places that the booking did not have before.
+// These are deducted from the channel's standing places, and count as resold if other buyers had listed them.
 func (c *ChangeTickets) take(o *Office, now int64, after TicketList, take []uint32) {
 	o.reseat(now, c.Event, c.Booking, after)
 	e := o.seats.Own(c.Event)
@@ -217,16 +219,18 @@ func (o *Office) RefuseChange(now int64, c *ChangeTickets, out *shard.Result) er
 		return inventory.ErrUnknownBooking
 	}
 	switch b := o.seats.BundleOf(c.Event, c.Booking); {
-	case b.Number == 0 || c.Action == ActionReissue: // a booking of one event, or a reissue
+	case b.Number == 0 || c.Action == ActionReissue: // a booking over several events (a bundle) allows only a reissue here
 		if err := c.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return err
 		}
 		if err := c.refuseTickets(o, now, out); err != nil {
 			return err
 		}
+
+		// A waiting room may limit the holder across its events, and may have promised the free places to other buyers.
 		holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 		return o.refuseByRooms(now, holder, []placeChange{c.placeChange(o, now)}, c.Payment.Amount > 0, out)
-	case b.IsSplit(): // the nights of this booking now change independently, which takes a ChangeNights
+	case b.IsSplit(): // the events of this bundle now change independently, which takes the command ChangeNights
 		return ErrBookingChanged
 	}
 	return inventory.ErrBadRequest
@@ -264,7 +268,8 @@ func (c *ChangeTickets) refuseTickets(o *Office, now int64, out *shard.Result) e
 	// The limit does not apply to an imported booking, whose money another system has taken.
 	case c.Refund > o.seats.RefundableFor(c.Event, c.Booking)-c.Keep && e.Booking(c.Booking).Money != inventory.MoneyElsewhere:
 		return shard.ErrRefundTooHigh
-	// The engine must have priced as many places as the channel's as would now come from that channel.
+	// A channel can have its own prices, so the number of new places that come from the channel must be what the engine has priced.
+	// People counts the seats and standing places in a list.
 	case inventory.People(e.FromChannel(c.Channel, take)) != c.FromChannel:
 		return ErrBookingChanged
 	case c.Action != ActionTakeBack:
@@ -325,7 +330,9 @@ func (c *ChangeTickets) refuseOutdated(o *Office, e *inventory.Event, before Tic
 	return nil
 }
 
-// refuseMalformed rejects a command that the engine does not make.
+// refuseMalformed rejects a command that the engine does not make. Only an exchange can cost money, only an exchange or a
+// cancellation can refund money, and no command does both. A withdrawal from resale names only listings, and every other action
+// names only tickets.
 func (c *ChangeTickets) refuseMalformed(before TicketList) error {
 	pays := c.Payment.Amount != 0
 	refunds := c.Refund != 0

@@ -15,9 +15,7 @@ import (
 // continue the numbering of the old plan, so that holds and bookings stay valid. Bookings whose seats get other names are moved to
 // the end of the feed, so that its readers see the new names.
 //
-// Seats are named by codes: a seat's number, or a larger code that packs a standing area and a quantity. The feed is the list of
-// changed bookings that webhooks follow. A party is an entry of the event's waiting list, and an offer is a hold that is made for a
-// waiting buyer.
+// The feed is the list of changed bookings that webhooks follow.
 
 // ErrChartChanged means that an event has another plan than the one that a command continues.
 var ErrChartChanged = errors.New("usher: the event's chart was changed concurrently")
@@ -33,19 +31,19 @@ type ChangeChart struct {
 	Meta      []byte   // the event's new settings
 	Priced    bool     // prices differ, so the present settings must be kept for existing holds
 	Key       inventory.Key
-	// Renamed lists the seats and areas that get other IDs, labels or categories, ascending. An area is an inventory.AreaCode with
-	// the quantity 1. RenamedMany means that there are more than MaxRenamed; Renamed is then empty, and every seat counts as
-	// renamed.
+	// Renamed lists the codes of the seats and standing areas that get other IDs, labels or categories, ascending. A seat's code is
+	// its number, and an area's code is its inventory.AreaCode with the quantity 1, which is above all seat numbers. RenamedMany
+	// means that there are more than MaxRenamed; Renamed is then empty, and every seat counts as renamed.
 	Renamed     []uint32
 	RenamedMany bool
 	// RenamedBits is a bitmap of the renamed seats, for when Renamed is too short for them. Renamed then lists only the areas. Bit
 	// n%8 of byte n/8 stands for the seats whose numbers, shifted right by RenamedShift, are n.
 	RenamedBits  []byte
 	RenamedShift uint8
-	// Merged lists the renamed categories that could not keep their numbers. Waiting parties follow their category to its new
-	// number.
+	// Merged lists the renamed categories that could not keep their numbers. The parties on the event's waiting list follow their
+	// category to its new number.
 	Merged []MergedCategory
-	// Offers replaces the rules for offers in the event's inventory.HoldLimits.
+	// Offers replaces the event's rules for offers, which are the holds that a waiting room makes for its buyers.
 	Offers *inventory.OfferRules
 	// Override lets the change remove places that a waiting room has promised to buyers.
 	Override bool
@@ -172,11 +170,13 @@ func (c *ChangeChart) apply(o *Office, now int64, out *shard.Result) {
 			return
 		}
 
-		// Store the new settings, publish the renamed bookings, and let offers and waiting parties follow merged categories.
+		// Store the new settings, and publish the renamed bookings.
 		e = o.seats.Own(c.Event)
 		e.ChangeSettings(c.Meta, e.OnsaleAt(), e.OffsaleAt(), e.Rules())
 		out.Count = o.noteNewSettings(now, c.Event, history)
 		c.noteRenamed(o, now, e)
+
+		// Offers.After carries the former names of categories over to the new rules, so that a waiting buyer's request stays valid.
 		limits := e.HoldLimits()
 		into := c.mergedInto(e.Plan())
 		limits.Offers = c.Offers.After(limits.Offers, into)

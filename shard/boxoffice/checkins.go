@@ -13,13 +13,11 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file records the scans of tickets at the doors: entries, exits and their undoing. A ticket has a key, which never changes,
-// and a code, which is printed on it and is replaced when the ticket is changed or reissued. Scans are stored under the key. Doors
-// may be offline and report their scans late, so a scan is judged by its time among the ticket's other scans (door_scans.go).
+// This file records the scans of tickets at the doors: entries, exits and their undoing. Doors may be offline and report their scans
+// late, so a scan is judged by its time within the "timeline" of all scans of its ticket (door_scans.go).
 //
-// Scans are numbered records in a ledger, a table in copy-on-write pages whose current generation is gen. A "timeline" is one
-// ticket's scans in the order of their times. A "duplicate" is an entry that an offline door has allowed although the ticket was
-// already inside.
+// A ticket has a code, which is printed on it and is replaced when the ticket is changed or reissued. Scans are therefore stored
+// under the ticket's permanent key, Ticket.Key, which has nothing to do with a request's idempotency key.
 
 // MaxDoor is the maximum size in bytes of a door's name.
 const MaxDoor = 256
@@ -55,8 +53,11 @@ func (c *CheckIn) Fields(f *fields.Fields) {
 	f.Raw(c.Once[:])
 }
 
-// apply records the entry, or rejects it. It sets out.Number to the check-in's number. If it has stored a ScanDuplicate, out.Count
-// is the number of the entry that conflicts with the duplicate.
+// apply records the entry, or rejects it. It sets out.Number to the check-in's number.
+//
+// An entry conflicts with another entry of its ticket if no exit lies between them. An online door is told to refuse such an entry.
+// An offline door has already let the person in, so its scan is stored as a "duplicate", which does not count as an entry. out.Count
+// is then the number of the other entry.
 func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 	scan, refusal, ok := c.resolve(o, now, ScanEntry, out)
 	if !ok {
@@ -88,6 +89,7 @@ func (c *CheckIn) apply(o *Office, now int64, out *shard.Result) {
 		out.Count = other.Number
 		out.Number = o.write(scan.Ticket.Event).checkins.record(o.gen, now, scan)
 		return
+	// A used ticket is reported as used even if it has ended since. Only a replaced code gets its own error, in the next case.
 	case conflicts && !refusal.replaced:
 		out.Number = other.Number
 		out.Err = ErrAlreadyCheckedIn
@@ -109,15 +111,16 @@ type refusal struct {
 	replaced bool // the scanned code has been replaced by another
 }
 
-// resolve returns the record for a scan, and any reason why its code does not admit. ok is false if the command has failed.
+// resolve returns the record for a scan, and any reason why its code does not admit. That reason does not yet fail the command,
+// because a retry or an exit may ignore it. ok is false if the command has failed.
 func (c *CheckIn) resolve(o *Office, now int64, kind ScanKind, out *shard.Result) (scan Checkin, why refusal, ok bool) {
 	if o.find(c.Ticket.Event, out) == nil {
 		return scan, why, false
 	}
 	out.Event = c.Ticket.Event
 
-	// The record names the ticket by its key. An offline scan of an old code that still counts is judged as a scan of the current
-	// code.
+	// The record names the ticket by its permanent key. An offline scan (At > 0) of an old code is judged as a scan of the current
+	// code, unless a reissue had revoked the old code by then, which CountsScan tells.
 	found, _ := o.findTicket(c.Ticket)
 	scan = Checkin{Ticket: c.Ticket, At: now, Door: c.Door, Once: c.Once, Kind: kind}
 	scanned := c.Ticket
@@ -219,7 +222,8 @@ func (c *Checkin) keptUntil() int64 {
 	return c.Undone + inventory.Retention
 }
 
-// checkins stores an event's scans. Its maps are nil until the first scan, to keep small events small.
+// checkins stores an event's scans in a ledger: a table of numbered records in copy-on-write pages, whose current generation the
+// methods take as gen. Its maps are nil until the first scan, to keep small events small.
 type checkins struct {
 	ledger[Checkin]
 	byOnce map[[16]byte]uint32        // record numbers by idempotency key

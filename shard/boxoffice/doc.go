@@ -1,6 +1,8 @@
-// Package boxoffice manages events beyond the sale of seats: it changes and cancels them, stores prices, vouchers and orders,
-// moves bookings, serves waiting lists, resells tickets and checks them in. Package group joins it to the seats, so
-// that one command can change both.
+// Package boxoffice manages events beyond the sale of seats: it changes and cancels them, stores prices, vouchers and orders, moves
+// bookings, serves waiting lists, resells tickets and checks them in.
+//
+// A group is the set of events that share one Raft log, and each group has one [Office]. Package shard holds the group's seats, and
+// package group joins the office to them, so that one command can change both.
 //
 // Like package shard it is deterministic: no clock, goroutine, random source or I/O.
 //
@@ -12,7 +14,8 @@
 //
 // Its commands are defined as package opcode describes. They have variable-length fields, so a new field can be added at the end.
 //
-// A group that has never used any of this has an empty office, which is left out of snapshots and digests.
+// A group that has never used any of this has an empty office. That office is left out of snapshots, and out of the digest, the hash
+// by which replicas compare their states.
 //
 // Start reading at office.go and file.go, then at any command, such as [ChangeEvent].
 package boxoffice

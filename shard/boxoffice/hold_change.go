@@ -17,9 +17,7 @@ import (
 // computed from them, and a fencing token vouches for them. So a change replaces the hold by a new hold in one step. Whatever still
 // names the old hold, such as a payment in flight, is rejected.
 //
-// A "shrink" only gives seats back, and keeps the old prices. An "offer" is a hold that the waiting list has made for one of its
-// entries, a "party". A lease is a hold that can be used only with its fencing token. A package is a set of events that are sold
-// together; its hold is a "bundle" with one hold in each event. A tour is a set of events that share one limit per holder.
+// Methods named refuse… return why a change is not allowed, or nil.
 
 // ErrNotChangeable means that a hold is of a kind that does not allow the change. The errors that wrap it say why.
 var ErrNotChangeable = errors.New("usher: the hold cannot be changed in this way")
@@ -36,7 +34,7 @@ var (
 // ChangeHold replaces a hold by a hold with other seats or terms, and the same expiry. A rejected change leaves the hold as it is.
 type ChangeHold struct {
 	Hold    uint32
-	Token   uint64   // the hold's fencing token; 0 skips the check, unless the hold is a lease
+	Token   uint64   // the hold's fencing token; 0 skips the check, unless the hold is a lease, which requires it
 	Seats   []uint32 // all seats and area codes of the new hold, ascending
 	Channel [16]byte // hash of a channel's key; only seats that are added need it
 	Terms   EventTerms
@@ -107,6 +105,8 @@ func (c *ChangeHold) apply(o *Office, now int64, out *shard.Result) {
 		if out.Err = c.refuse(o, now, out); out.Err != nil {
 			return
 		}
+
+		// A tour is a set of events that share one limit per holder, which the larger hold must not exceed.
 		if out.Err = o.refuseGrowthInTours(event, c.Hold, []ChangeHold{*c}, out); out.Err == nil {
 			const noBundle = 0
 			c.replace(o, now, noBundle, &out.Outcome)
@@ -122,11 +122,13 @@ func (c *ChangeHold) newTerms() *EventTerms {
 	return &t
 }
 
-// replace makes a change that refuse has accepted. bundle is the number of the new hold's multi-event bundle, or 0.
+// replace makes a change that refuse has accepted. A bundle ties together the holds of one reservation over several events; bundle
+// is the number of the new hold's bundle, or 0.
 func (c *ChangeHold) replace(o *Office, now int64, bundle uint32, out *inventory.Outcome) {
 	event := c.Terms.Event
 
-	// Replace the hold in the inventory. out.Number is then the new hold.
+	// The old hold may be an "offer", which the waiting list has made for one of its entries, a "party". Look that party up, and
+	// replace the hold in the inventory. out.Number is then the new hold.
 	party := o.read(event).waitlist.byHold[c.Hold]
 	o.seats.Own(event).ReplaceIn(now, c.Hold, &inventory.Item{Seats: c.Seats, Channel: c.Channel}, c.Buyer, bundle, out)
 
@@ -191,7 +193,9 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 		return err
 	}
 
-	// Check that this kind of hold allows this kind of change. Added seats go to the waiting list first.
+	// Check that this kind of hold allows this kind of change. An offer of the waiting list can change only its terms. Seats can be
+	// added to a long hold only with the permission Long, unless the hold is a subscriber's renewal for the next season. Before any
+	// seats are added, BeforeClaim lets the waiting list choose among the free seats.
 	old, _ := o.seats.Event(newTerms.Event).HoldInfo(c.Hold)
 	_, added := inventory.Difference(old.Seats, c.Seats)
 	switch {
@@ -221,8 +225,9 @@ func (c *ChangeHold) refuse(o *Office, now int64, out *shard.Result) (err error)
 	return err
 }
 
-// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. asPackage says whether the change would be a
-// ChangePackageHold, which the hold of a package needs and no other hold allows. Read-only.
+// RefuseHoldChangeAs returns why a hold allows no change at all at now, or nil. A package is a set of events that are sold together.
+// asPackage says whether the change would be a ChangePackageHold, which the hold of a package needs and no other hold allows.
+// Read-only.
 func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64, asPackage bool) error {
 	if err := o.seats.CheckUsable(now, event, hold, token); err != nil {
 		return err
@@ -235,7 +240,7 @@ func (o *Office) RefuseHoldChangeAs(now int64, event, hold uint32, token uint64,
 	// A bundle can be changed only as a package, and the kind of command must match the kind of hold.
 	case h.Bundle() != 0 && !asPackage, asPackage != (o.PriceTerms(event, hold).Package != nil):
 		return ErrChangeOfBundle
-	case o.moves.byCheckout[paid.Number] != 0:
+	case o.moves.byCheckout[paid.Number] != 0: // the hold's payment is for an exchange of a booking's tickets
 		return ErrChangeOfExchange
 	case h.Paying():
 		return shard.ErrPaymentOpen

@@ -13,9 +13,7 @@ import (
 // makes an "extra payment", a hidden booking record for the money. The booking keeps its tickets until the command that records the
 // capture completes the move. If the tickets have changed meanwhile, the payment is refunded.
 //
-// A checkout is the state of one payment. It is "booked" when the money is authorized, and "captured" when the money is taken. The
-// revision of a booking's tickets grows with each change, and is 0 while they are not stored individually. A booking over several
-// events, or "nights", has its moves under its first record. o.gen is the copy-on-write generation of the tables.
+// A checkout is the state of one payment. It is "booked" when the money is authorized, and "captured" when the money is taken.
 
 // Payment says how the difference of an exchange is paid.
 type Payment struct {
@@ -38,7 +36,8 @@ func (p *Payment) list(f *fields.Fields) {
 	f.Text(&p.Seller, shard.MaxJournalName)
 }
 
-// beginPayment begins the move for an exchange. It stores the tickets, whose revision tells later whether they have changed.
+// beginPayment begins the move for an exchange. It also stores the booking's tickets with their next revision. Every change of the
+// tickets raises that number, so completeMove can tell whether they have changed during the payment.
 func (c *ChangeTickets) beginPayment(o *Office, now int64, before Tickets, out *shard.Result) {
 	_, take := TicketDifference(before.List, c.After(o, now, before.List))
 	listed := before.next(before.List)
@@ -99,6 +98,7 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 	case shard.CheckoutPaying, shard.CheckoutLapsed: // an expired payment can still succeed late
 		return
 	case shard.CheckoutBooked, shard.CheckoutCaptured:
+		// Nights is set if the move changes a booking over several events, which are called its nights.
 		if move.Nights != nil {
 			o.completeNights(now, &move, paid)
 		} else {
@@ -120,6 +120,9 @@ func (o *Office) followMove(now int64, n uint32, paid *shard.CheckoutInfo) {
 func (o *Office) completeMove(now int64, move *moveRecord, paid *shard.CheckoutInfo) {
 	e := o.seats.Event(move.Event)
 	tickets := o.Tickets(move.Event, move.Booking)
+
+	// The booking must be as it was when the move began. Normally the revision of its tickets shows that. A move of the older
+	// command MoveBooking has the revision 0, so fits also checks that its embedded Exchange still applies to the booking's seats.
 	canMove := move.State == MovePaying && e.Booking(move.Booking).State == inventory.BookingBooked && !e.HoldsUsedUp()
 	switch {
 	case !canMove || tickets.Revision != move.Revision || move.Revision == 0 && !move.fits(e.BookingSeats(move.Booking)):
@@ -231,7 +234,8 @@ func (r *moveRecord) keptUntil() int64 {
 
 type bookingRef struct{ event, booking uint32 }
 
-// moves stores the moves of a group.
+// moves stores the moves of a Raft group in a ledger: a table of numbered records in copy-on-write pages, whose current generation
+// is Office.gen.
 type moves struct {
 	ledger[moveRecord]
 	byCheckout map[uint32]uint32     // move numbers, by the checkout that pays
@@ -260,7 +264,8 @@ func (m *moves) init(seats *shard.State) {
 // isPaying reports whether a change of any night of a booking is being paid.
 func (o *Office) isPaying(event, booking uint32) bool { return o.OpenMove(event, booking) != 0 }
 
-// OpenMove returns the move that is being paid for any night of a booking, or 0 if there is none. Read-only.
+// OpenMove returns the move that is being paid for any night of a booking, or 0 if there is none. A booking over several events has
+// its moves under its first record, which NightOf finds. Read-only.
 func (o *Office) OpenMove(event, booking uint32) uint32 {
 	at := o.seats.NightOf(event, booking)
 	return o.moves.open[bookingRef{at.Event, at.Booking}]

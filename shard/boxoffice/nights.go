@@ -9,13 +9,13 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file changes a booking of several events, or "nights", such as a season ticket or a hotel stay. The booking is a bundle with
-// one booking record in each night. Its first change "splits" it: from then on each night has its own share of the money, and can be
-// changed or cancelled independently. An "arrival" is a night that gains new tickets in an exchange or in a change of a stay.
+// This file changes a booking of several events, or "nights", such as a season ticket or a hotel stay. Such a booking is a "bundle"
+// with one booking record, or "part", in each night. Its first change "splits" it: from then on each night has its own share of the
+// money, and can be changed or cancelled independently.
 //
-// The bundle's "parts" are its records. A "stay" is a booking of consecutive nights, which the API calls a span. A change that costs
-// more waits for its payment as a "move", while holds keep the new seats "aside". Methods named refuse… return why a change is not
-// allowed, or nil.
+// The command has three forms. With only Nights, it changes tickets within their nights. With To, it exchanges tickets of one night
+// for tickets of another night. With Stay, it adds nights to a booking of consecutive nights (a stay, or "span"), or drops some.
+// Methods named refuse… return why a change is not allowed, or nil.
 
 // ChangeNights changes the tickets of some nights of a booking, all or none.
 type ChangeNights struct {
@@ -97,7 +97,7 @@ func listNight(f *fields.Fields, c *ChangeTickets) {
 	f.Nested(c, opcode.MaxBytes)
 }
 
-// arrivals returns To, or the nights that Stay adds.
+// arrivals returns the nights that gain new tickets: To, or the nights that Stay adds.
 func (c *ChangeNights) arrivals() (all []*Arrival) {
 	if c.To != nil {
 		all = append(all, c.To)
@@ -121,8 +121,9 @@ func (c *ChangeNights) all() (all []*ChangeTickets) {
 	return all
 }
 
-// apply makes the change, or begins its payment. out.Number is the booking, and out.Count is the number of the pending move if there
-// is something to pay. With an error, out.Event is the night that has caused it.
+// apply makes the change, or begins its payment. A change that costs more waits for its payment as a "move", while holds keep its
+// new seats "aside". out.Number is the booking, and out.Count is the number of the move, or 0. With an error, out.Event is the night
+// that has caused it.
 func (c *ChangeNights) apply(o *Office, now int64, out *shard.Result) {
 	o.seats.Once(now, c.Event, &c.Key, out, func(*inventory.Event) {
 		if o.seats.Version() < shard.SeasonsVersion {
@@ -175,6 +176,8 @@ func (o *Office) RefuseNights(now int64, c *ChangeNights, out *shard.Result) err
 	if c.Stay != nil && !o.GrantsVouchers(now, c.Stay.Vouchers) { // after a payment, only the remaining uses are checked again
 		return ErrBookingChanged
 	}
+
+	// A waiting room may limit the holder across its events, and may have promised the free places to other buyers.
 	holder := o.seats.Event(c.Event).BookingHolder(c.Booking)
 	return o.refuseByRooms(now, holder, c.placeChanges(o, now), c.Payment.Amount > 0, out)
 }
@@ -202,7 +205,7 @@ func (c *ChangeNights) refuse(o *Office, now int64, paying bool, out *shard.Resu
 		out.Event = night.Event
 		err := night.refuseBooking(o, now, paying)
 		switch {
-		// A whole night can be cancelled only if it has not ended yet.
+		// A whole night can be cancelled only if the booking still has it. End is not 0 once the night was cancelled or exchanged.
 		case night.cancelsNight() && (err != nil || o.seats.NightOf(night.Event, night.Booking).End != 0):
 			err = ErrBookingChanged
 		case night.cancelsNight():

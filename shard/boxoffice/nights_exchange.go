@@ -12,9 +12,7 @@ import (
 // This file exchanges tickets of a booking for tickets of another event, or "night". The old tickets end, their money is transferred
 // in the journal, and new tickets "arrive" in the booking's record for the new night, which is added if the booking lacks it.
 //
-// The journal is the list of what became of a booking's money. A ticket's "origin" names the sale that it descends from, so that the
-// sale's voucher and fees follow it. The order holds the attendees' names, by the index of the night and the ticket's permanent key.
-// Methods named refuse… return why the exchange is not allowed, or nil.
+// The journal is the list of what became of a booking's money. Methods named refuse… return why the exchange is not allowed, or nil.
 
 // Arrival describes the new night's side of an exchange.
 type Arrival struct {
@@ -91,7 +89,8 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 		return inventory.ErrBadRequest
 	}
 
-	// The origins must name the new tickets, and nights that the booking will have.
+	// An origin names the sale that a ticket descends from, so that the sale's voucher and fees follow the ticket. The origins must
+	// name the new tickets, and nights that the booking will have.
 	nights := max(len(o.seats.BundleOf(command.Event, command.Booking).Parts), 1)
 	if command.Stay != nil { // a ticket with a voucher can have its origin on the night that is added for it
 		nights += command.Stay.NewRecordsThrough(change.Event)
@@ -124,6 +123,8 @@ func (a *Arrival) refuse(o *Office, now int64, command *ChangeNights, out *shard
 func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	from := &c.Nights[0]
 	old := from.before(o)
+
+	// NightOf returns a night's index within the booking, and the booking's first record, which has the journal.
 	source := o.seats.NightOf(from.Event, from.Booking)
 	to := c.recordFor(o, now, c.To, aside)
 	target := o.seats.NightOf(to.Event, to.Booking)
@@ -144,7 +145,8 @@ func (c *ChangeNights) exchange(o *Office, now int64, extra, aside uint32) {
 	first := c.To.arrive(o, now, &to)
 	arrived := o.Tickets(to.Event, to.Booking).List[first:]
 
-	// Move the attendees' names to the new tickets.
+	// Move the attendees' names to the new tickets. The booking's order stores each name under the index of the night (Part) and the
+	// ticket's permanent key (Seat).
 	record := o.read(c.Event).orders.of(c.Booking)
 	if len(record.Order.Names) == 0 {
 		return
@@ -171,10 +173,11 @@ func (c *ChangeNights) recordFor(o *Office, now int64, a *Arrival, aside uint32)
 	to.Booking = o.seats.AddNight(now, shard.Night{Event: c.Event, Booking: c.Booking}, to.Event, c.Payment.Currency)
 	to.From = Tickets{SoldAs: o.seats.Event(to.Event).Booking(to.Booking).Hold} // the new record has no tickets yet, only a hold that identifies its terms
 
-	// The record has the fees and taxes that its tickets were priced with, even if the settings have changed during the payment.
+	// The record must have the fees and taxes that its tickets were priced with, even if the settings have changed during the
+	// payment. Instead names the earlier hold whose prices apply.
 	terms := EventTerms{Event: to.Event, HoldTerms: HoldTerms{Counter: a.Counter}, Instead: aside}
 	if c.Stay != nil {
-		terms.Package = new(PackageShare) // a later night of a span
+		terms.Package = new(PackageShare) // marks a later night of a stay, which has no fees per booking
 	}
 	o.storeTerms(now, to.From.SoldAs, &terms)
 	o.write(to.Event).terms.noteSale(o.gen, o.seats.Event(to.Event), shard.Sale{Event: to.Event, Hold: to.From.SoldAs, Booking: to.Booking})

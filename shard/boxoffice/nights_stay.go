@@ -13,9 +13,8 @@ import (
 // with any number of nights on each side. The dropped nights put their money into one pool, from which the added nights take theirs.
 // A surcharge pays what the pool lacks, and what the pool does not need is refunded.
 //
-// A pass is the one code that admits to the same place on every night. Its "issue" is a serial number that grows when the passes are
-// replaced. Each added night copies its attendees' names and its passes from the tickets of an existing night, the "model".
-// Transfers of money are entries in the booking's journal.
+// Transfers of money are entries in the booking's journal. Each added night copies its attendees' names and its passes from the
+// tickets of an existing night, the "model". A pass is the one code that admits to the same place on every night.
 
 // Stay holds the details of a ChangeNights that extends, shortens or shifts a stay. It needs shard.SpansVersion.
 //
@@ -126,6 +125,7 @@ func (c *ChangeNights) refuseStay(o *Office, now int64, out *shard.Result) error
 }
 
 // stayIsWellFormed reports whether the lists of Stay fit together, and whether the added nights get what the dropped nights give.
+// Each element of Nights must either drop its night, or only change the night's prices without a transfer.
 func (c *ChangeNights) stayIsWellFormed() bool {
 	s := c.Stay
 	if c.To != nil || len(s.Transfers) != len(c.Nights) || s.Fees < 0 || s.Issue >= maxIssue || !IsPassIssue(s.Issue) {
@@ -222,7 +222,8 @@ func (c *ChangeNights) changeStay(o *Office, now int64, extra uint32, aside []ui
 	}
 }
 
-// putOnPasses makes the booking's passes stand for a record's new tickets, which begin at the index first.
+// putOnPasses makes the booking's passes stand for a record's new tickets, which begin at the index first. issue is the serial
+// number in the codes of the current passes. It is 0 at the sale, and grows when the passes are replaced.
 func (o *Office) putOnPasses(now int64, to *ChangeTickets, first int, copies []Model, issue uint32) {
 	paid := &o.write(to.Event).paid
 	record := paid.of(to.Booking)

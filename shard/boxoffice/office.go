@@ -12,9 +12,9 @@ import (
 	"github.com/usherhq/usher/shard/table"
 )
 
-// This file defines the Office, the box office's state in one Raft group, and the two ways in which it works besides its commands:
-// After follows up on each command, and Step does background work. A checkout is the state of one payment. A hold's "terms" are its
-// ticket types and voucher. Times are log times, in unix ms.
+// This file defines the Office, the box office's state for the events that share one Raft log (a "group"). It also has the two ways
+// in which the office works besides its commands: After follows up on each command, and Step does background work. Times are log
+// times, in unix ms.
 
 // Office holds what the box office knows about the events of one group. Most of it is in "files", one for each event about which
 // there is something to store. The file of an ended event can be evicted to the archive on disk.
@@ -27,8 +27,8 @@ type Office struct {
 
 	slots []slot // by event number; events beyond the end have no file
 
-	// These two tables refer to checkouts, which are numbered per group, so they are in no event's file. Their records are soon
-	// forgotten.
+	// These two tables refer to checkouts, the records of payments. Checkouts are numbered per group, so the tables are in no
+	// event's file. Their records are soon forgotten.
 	unpaid unpaidOrders // the orders of checkouts that have made no booking yet
 	moves  moves        // the exchanges of tickets that need a payment
 
@@ -170,23 +170,24 @@ func (o *Office) Changes() *table.Changes[uint32] { return o.taken }
 // After reacts to what a command has done to the seats: it records sales, completes paid moves, and serves waiting lists. It must
 // be called after each command that may have sold seats, or put some back on sale.
 func (o *Office) After(now int64) {
+	// Record what has become of the holds that keep seats for last season's subscribers.
 	o.followRenewals()
 
 	// Record each new booking. tooLate collects the sales for an event of a series that was cancelled meanwhile.
 	var tooLate []shard.Sale
 	for _, sale := range o.seats.TakeSales() {
 		o.storeOrder(sale)
-		o.noteFreeSale(sale)
+		o.noteFreeSale(sale) // mail about a booking that cost nothing counts against the buyer's IP network
 		o.noteSeller(sale)
-		o.noteLateRenewal(sale)
+		o.noteLateRenewal(sale)             // a subscriber's payment may have succeeded after the hold had ended
 		if o.slot(sale.Event) == (slot{}) { // the event has no file to update
 			continue
 		}
 		f := o.write(sale.Event)
 		e := o.seats.Event(sale.Event)
 
-		// A payment that succeeds after its hold has ended is booked with a new hold. The new hold gets the terms of the hold that
-		// was paid.
+		// A payment that succeeds after its hold has ended is booked with a new hold. The new hold gets the terms (the ticket types
+		// and the voucher) of the hold that was paid.
 		paidHold := sale.Hold
 		if c, ok := o.seats.Checkout(e.Booking(sale.Booking).Checkout); ok && e.Booking(sale.Booking).Bundle == 0 && c.Hold != paidHold {
 			paidHold = c.Hold
@@ -197,8 +198,8 @@ func (o *Office) After(now int64) {
 		f.terms.noteSale(o.gen, e, sale)
 		f.recount(sale.Booking)
 		f.waitlist.noteSale(o.gen, paidHold, sale.Booking)
-		f.waitlist.wakeNetworkOf(o.seats, sale)
-		f.cancelToo(sale.Booking)
+		f.waitlist.wakeNetworkOf(o.seats, sale) // the buyer's IP network holds fewer seats now, so others in it may get offers
+		f.cancelToo(sale.Booking)               // schedules the cancellation of the booking if its event is cancelled
 		if len(f.header.cancellation.Series) > 0 {
 			tooLate = append(tooLate, sale)
 		}
@@ -206,10 +207,10 @@ func (o *Office) After(now int64) {
 	}
 
 	// Follow up on everything else. The waiting lists come last, because the other steps may free seats.
-	o.callOffSales(now, tooLate)
-	o.followPayments(now)
-	o.followQueues(now)
-	o.serveFreed(now)
+	o.callOffSales(now, tooLate) // refunds the sales for cancelled events
+	o.followPayments(now)        // continues the exchanges and resales whose payments have changed
+	o.followQueues(now)          // wakes the waiting lists that a waiting room had held up
+	o.serveFreed(now)            // offers the freed seats to waiting lists
 }
 
 // NextDue returns a time, in unix ms, before which Step has nothing to do. Read-only.

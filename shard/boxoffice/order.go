@@ -9,9 +9,9 @@ import (
 	"github.com/usherhq/usher/shard/seating"
 )
 
-// This file defines the order, its limits and its encoding, and how a change is applied to it. A booking over several events has one
-// order, and each event is a "part". Free is the metadata. The list methods encode or decode, depending on the direction of their
-// argument. An erasure removes a buyer's personal data.
+// This file defines the order, which is what a shop stores with a booking: its own reference, the buyer's details, names and
+// metadata. It has the order's limits and encoding, and applies changes to it. The methods named list… encode or decode, depending
+// on the direction of their argument.
 
 // Limits of an order, in bytes of UTF-8.
 const (
@@ -43,7 +43,8 @@ type Order struct {
 	Language string // of the buyer's mail, as a BCP 47 tag; encoded after the fields of listLater
 }
 
-// SeatName is the name of the person who will use a ticket.
+// SeatName is the name of the person who will use a ticket. A booking over several events has one order for all of them, and its
+// record in each event is a "part".
 type SeatName struct {
 	Part uint32 // the index of the ticket's event in a booking over several events
 	Seat uint32 // the ticket's permanent key, which is the seat's number for a seat that was sold directly
@@ -99,7 +100,7 @@ func (r *Order) MinVersion() uint32 {
 		return shard.CheckoutVersion
 	}
 
-	// A key beyond the seat numbers belongs to a standing place, or to a ticket that a change has issued.
+	// A ticket's key beyond the seat numbers belongs to a standing place, or to a ticket that a change has issued.
 	if slices.ContainsFunc(r.Names, func(n SeatName) bool { return n.Seat >= seating.MaxSeats }) {
 		return shard.TicketsVersion
 	}
@@ -119,7 +120,7 @@ func (r *Order) IsZero() bool {
 	return r.Reference == "" && len(r.Terms) == 0 && !r.HasPersonalData()
 }
 
-// HasPersonalData reports whether the order has anything that an erasure always removes.
+// HasPersonalData reports whether the order has anything that is always removed when a buyer's personal data is erased.
 func (r *Order) HasPersonalData() bool {
 	return r.Email != "" || r.BuyerName != "" || r.Language != "" || len(r.Names) > 0 || len(r.Free) > 0
 }

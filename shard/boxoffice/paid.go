@@ -15,10 +15,6 @@ import (
 // they first change. Imports and the old commands of positional.go store a simpler list instead, of the price of each Place.
 //
 // The same record lists a booking's extra payments: the hidden booking records that hold the money paid for its exchanges.
-//
-// A place is named by a code: a seat's number, or a standing area packed with a number. In a booking's list of seats that number is
-// a quantity, and in a Place it is an ordinal. A booking over several events, or "nights", has a record in each, and its tickets can
-// be exchanged between them. gen is the current copy-on-write generation of the table.
 
 // Tickets are the listed tickets of a booking.
 type Tickets struct {
@@ -41,8 +37,9 @@ func (o *Office) Tickets(event, booking uint32) Tickets {
 	return o.read(event).paid.of(booking).Tickets
 }
 
-// Reissues returns how often tickets of a booking record were reissued. Mailed links depend on it. Reissues from before
-// shard.EndedLinksVersion do not count, because the links that were mailed after them must go on working. Read-only.
+// Reissues returns how often tickets of a booking record were given new codes to revoke their old codes. The links that are mailed
+// to the buyer depend on this count. Reissues from before the cluster version shard.EndedLinksVersion do not count, because the
+// links that were mailed after them must go on working. Read-only.
 func (o *Office) Reissues(event, booking uint32) uint32 {
 	return o.read(event).paid.of(booking).Reissues
 }
@@ -77,7 +74,9 @@ func (o *Office) SoldAs(event, booking uint32) uint32 {
 // maxExtraPayments limits the payments of one booking. No real booking is moved that often.
 const maxExtraPayments = 10_000
 
-// Place is what was paid for one place of a booking whose tickets are not listed yet.
+// Place is what was paid for one place of a booking whose tickets are not listed yet. A place is named by a code: a seat's number,
+// or a standing area packed with the place's ordinal. A booking's list of seats has only one code for each area, packed with a
+// quantity.
 type Place struct {
 	Seat   uint32 // code of the seat, or of a place in an area (inventory.AreaCode with its ordinal, from 1, as quantity)
 	Type   string // the ticket type; empty if there is none
@@ -96,8 +95,9 @@ func listPlaces(f *fields.Fields, list *[]Place) {
 	fields.List(f, list, seating.MaxSeatsPerHold, func(f *fields.Fields, p *Place) { p.list(f) })
 }
 
-// merged converts single places, as TicketPlace returns them, to a booking's list of seats: sorted, and with one code for each area,
-// whose low bits count its places. It reuses the memory of places.
+// merged converts single places to a booking's list of seats: sorted, and with one code for each area, whose low bits count its
+// places. The input has the form that TicketPlace returns, in which every standing place is its area's code with the quantity 1.
+// merged reuses the memory of places.
 func merged(places []uint32) []uint32 {
 	slices.Sort(places)
 	codes := places[:0]
@@ -126,10 +126,11 @@ type paidRecord struct {
 	Unspent  []uint32 // the Payments that have no seats, and whose exchange was not made
 	Reissues uint32   // how often some of its tickets were reissued, since shard.EndedLinksVersion
 
-	// These fields follow tickets through exchanges for other nights: see origins.go.
+	// A booking over several events, or "nights", has a record in each. These fields follow tickets through exchanges for other
+	// nights: see origins.go.
 	Origins  []Origin // of the tickets that have arrived
 	Departed []uint32 // the indexes of the tickets that have left
-	Away     uint32   // how many tickets with the voucher of this record's sale are live as arrivals, here or on other nights
+	Away     uint32   // how many tickets that this night sold with a voucher were exchanged, and are still valid or for resale
 
 	// These fields are set for a night that was added to a stay, a booking of consecutive nights.
 	OnPasses []uint32 // for each of the booking's passes (one code for all nights): 1 + the index of its ticket here, or 0
@@ -154,7 +155,8 @@ func (r *paidRecord) Fields(f *fields.Fields) {
 
 func (r *paidRecord) keptUntil() int64 { return never }
 
-// paid stores the paidRecords of an event's bookings.
+// paid stores the paidRecords of an event's bookings in a ledger: a table of numbered records in copy-on-write pages, whose current
+// generation the methods take as gen.
 type paid struct {
 	ledger[paidRecord]
 	byBooking map[uint32]uint32 // record numbers

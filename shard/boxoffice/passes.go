@@ -17,8 +17,7 @@ import (
 // Passes are sold with issue 0. Replacing them gives all tickets the same new even issue. A ticket that is reissued alone gets an
 // odd issue, and so leaves its pass.
 //
-// A ticket's Key is its first code, and never changes. Its later codes pack its index and an issue. Ticket.Revoked is the issue of
-// the reissue before the last. The booking has one record, with its own list of tickets, in each night.
+// The booking has one record, with its own list of tickets, in each night.
 
 // Pass names a season pass within its booking.
 type Pass struct {
@@ -38,8 +37,10 @@ func PassWith(code uint32) (p Pass) {
 // IsPassIssue reports whether an issue can belong to a pass, rather than to a ticket that was reissued alone.
 func IsPassIssue(issue uint32) bool { return issue%2 == 0 }
 
-// CodeFor returns the code of ticket i that a scan of its pass is recorded with. If the ticket has left the pass, that is a
-// revoked code, so that an earlier offline scan counts as it does for any reissued ticket.
+// CodeFor returns the code of ticket i that a scan of its pass is recorded with. While the pass stands for the ticket, that is the
+// ticket's current code. Otherwise it is the revoked code that the ticket had with the pass's issue, so that an earlier offline scan
+// counts as it does for any reissued ticket. The code with issue 0 is Ticket.Key, and codeOf packs each later code from the ticket's
+// index and an issue.
 func (l TicketList) CodeFor(i int, p Pass) uint32 {
 	switch {
 	case p.Issue >= l[i].Reissue:
@@ -116,7 +117,7 @@ func (c *ReissueSeason) apply(o *Office, now int64, out *shard.Result) {
 			for _, index := range c.pick(o, &night, after) {
 				ticket := &after[index]
 				ticket.Code = codeOf(index, issue)
-				ticket.Revoked = ticket.Reissue
+				ticket.Revoked = ticket.Reissue // Revoked keeps the issue of the reissue before the last
 				ticket.Reissue = issue
 				ticket.ReissuedAt = now
 			}
@@ -144,6 +145,8 @@ func (c *ReissueSeason) plan(o *Office, now int64, firstEvent *inventory.Event) 
 		if err := change.refuseBooking(o, now, o.isPaying(c.Event, c.Booking)); err != nil {
 			return nil, 0, err
 		}
+
+		// before returns the stored tickets, or night.From if the record's tickets have never changed and so are not stored.
 		tickets := change.before(o)
 		if err := change.refuseOutdated(o, e, tickets.List); err != nil || !tickets.List.Accepts(night.Changes) || tickets.List.Check() != nil {
 			return nil, 0, cmp.Or(err, inventory.ErrBadRequest)

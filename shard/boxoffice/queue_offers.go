@@ -12,9 +12,7 @@ import (
 // meets the request. It finds seats in the same way as the waiting list does, and shares the list's budget of work per log entry,
 // entryWork.
 //
-// Work is counted in units of roughly a microsecond. A Wish holds a buyer's criteria. A channel keeps places for buyers who know its
-// key, and can have its own queue, or "line", in the waiting room. A guest is a buyer without an account, whose "mark" names the IP
-// network that they came from.
+// Work is counted in units of roughly a microsecond.
 
 // lotsInWork is how many lots (blocked or allotted places of an area) an offer scans per unit of work, counting all its scans.
 const lotsInWork = 64
@@ -26,9 +24,9 @@ type QueueOffer struct {
 	Categories []uint32 // the acceptable categories, the preferred first; empty for any
 	Types      []TicketType
 	MaxPrice   *int64
-	Channel    string // of the buyer's line
+	Channel    string // set if the buyer waits in the line (queue) of a channel, which keeps places for those who know its key
 	Holder     []byte
-	Mark       network.Mark // set for a guest; the caller has checked that the guest's network may hold the seats
+	Mark       network.Mark // the IP network of a buyer without an account; the caller has checked the network's limit
 	TTL        int64        // ms
 
 	// OfferToQueue sets the remaining fields.
@@ -38,8 +36,8 @@ type QueueOffer struct {
 	Work         int  // in the unit of entryWork
 }
 
-// OfferToQueue holds seats for a request, and stores the result in q. It marks the hold as inventory.HoldPending. The errors are
-// those of a claim.
+// OfferToQueue holds seats for a request, and stores the result in q. It marks the hold as inventory.HoldPending, so that the hold
+// cannot be used until the buyer accepts it. The errors are those of a claim.
 func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	// Narrow the request to the ticket types that are available, and to the categories that the buyer can afford.
 	e := o.seats.Event(q.Event)
@@ -54,7 +52,7 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	}
 
 	// Claim seats that meet the criteria. reach says which seats the buyer may get: a channel's line also reaches that channel's
-	// seats.
+	// seats. wish.hold calls the function for each possible claim, the best first, until a claim is granted.
 	key := e.KeyOf(q.Channel)
 	byLine := q.Channel != ""
 	reach, _ := e.ReachOf(now, key, byLine)
@@ -78,8 +76,8 @@ func (o *Office) OfferToQueue(now int64, q *QueueOffer) (err error) {
 	return nil
 }
 
-// Wish restricts Party to the acceptable categories that are within MaxPrice. categories is the number of categories in the event's
-// plan. It returns false if none is left.
+// Wish returns the criteria for the search: Party, restricted to the acceptable categories that are within MaxPrice. categories is
+// the number of categories in the event's seat map. It returns false if no category is left.
 func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish, bool) {
 	wish, ranked := q.Party, q.Categories
 	if q.MaxPrice != nil {
@@ -100,7 +98,8 @@ func (q *QueueOffer) Wish(rules *inventory.OfferRules, categories uint16) (Wish,
 			return wish, false
 		}
 
-		// If every category is affordable, Among stays 0, so that the buyer shares the search of buyers without a maximum price.
+		// For a buyer who takes any category, the mask Among limits the search to the affordable categories. If every category is
+		// affordable, Among stays 0, so that the buyer shares the search of buyers without a maximum price.
 		allAffordable := affordable == 1<<categories-1
 		if len(ranked) == 0 && !allAffordable {
 			wish.Among = affordable

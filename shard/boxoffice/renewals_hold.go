@@ -14,15 +14,12 @@ import (
 // This file makes renewals: long holds that keep last season's seats for their subscribers, on every night (event) of the new
 // season's package. A campaign makes the renewals of one package, and each run of it is a round. The leader reads last season's
 // bookings, and proposes them in batches as Renew commands. A place is held only if it is free on all nights.
-//
-// A subscriber is "settled" once this round has handled them, or they have paid or declined. The feed is the list of changes that
-// webhooks follow. Terms are what determines the price of a hold. A place's code is a seat's number, or the code that all places of
-// a standing area share.
 
 // MaxRenew is the maximum number of subscribers in a Renew.
 const MaxRenew = 256
 
-// RenewalSubject is added to a renewal's number in the feed, to tell it from a waiting list's parties and from queue tickets.
+// RenewalSubject is added to a renewal's number in the feed, the list of changes that webhooks and mail follow. The offset tells the
+// renewal from the other subjects of notifications: entries of waiting lists, and queue tickets.
 const RenewalSubject = 1 << 30
 
 // MissReason says why a subscriber's place was not held. Zero means that it was.
@@ -58,7 +55,7 @@ func (m *MissedPlace) list(f *fields.Fields) {
 // WantedPlace is a place that a subscriber had last season. Its Reason is set if the engine already knows that it cannot be held.
 type WantedPlace struct {
 	MissedPlace
-	Codes []uint32 // the place's number in each night's chart, as TicketPlace returns it
+	Codes []uint32 // for each night: the seat's number, or the code that all places of its standing area share
 	Type  string
 }
 
@@ -70,12 +67,13 @@ type Subscriber struct {
 	TypesDropped bool
 }
 
-// Renew is a step of a campaign's round. It skips the subscribers that are settled, so it is idempotent.
+// Renew is a step of a campaign's round. It is idempotent, because it skips the subscribers who are "settled": this round has
+// handled them, or they have paid or declined.
 type Renew struct {
 	Campaign, Round uint32
 	Subscribers     []Subscriber
 	Status          CampaignStatus // the campaign's status after this step
-	Terms           Terms          // for each night to hold, without ticket types
+	Terms           Terms          // the nights to hold, each with what determines its price, except for ticket types
 }
 
 var opRenew = opcode.Define[Renew](opcode.Op{Number: 235, Since: shard.SeasonsVersion, Office: true})
@@ -250,7 +248,8 @@ func (c *Renew) checkOnAllNights(o *Office, place WantedPlace, check func(e *inv
 	return place
 }
 
-// whyMissed returns why some seats cannot be held, or 0 if they can. All but one of the seats are known to be free.
+// whyMissed returns why some seats cannot be held, or 0 if they can. All but one of the seats are known to be free, so the first
+// conflict is about that seat. A seat that is kept for a channel also has the status Blocked, and KeptFor names that channel.
 func whyMissed(e *inventory.Event, now int64, channel string, seats []uint32) MissReason {
 	var out inventory.Outcome
 	switch {

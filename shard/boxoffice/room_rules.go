@@ -10,8 +10,8 @@ import (
 // so that others must not take them (shard/inventory/promises.go). A change of a booking with Override
 // is exempt from both rules.
 //
-// A "move" is a change of a booking that waits for its payment, while holds keep its new places "aside". An "arrival" is a night
-// that gains tickets in an exchange. General sale means the places that no channel keeps for its own buyers.
+// General sale means the places that no channel keeps for its own buyers. inventory.People counts the seats and standing places in a
+// list.
 
 // refuseGrowthInTours returns inventory.ErrTourLimit if replacing a hold, in all its events, by the new holds in nights would take
 // the holder beyond a tour's limit.
@@ -36,7 +36,8 @@ func (o *Office) refuseGrowthInTours(event, hold uint32, nights []ChangeHold, ou
 	return nil
 }
 
-// placeChange is what a change does to a booking's places at one night.
+// placeChange is what a change does to a booking's places at one night. The fields Event, Booking, Channel and Override come from
+// the embedded command.
 type placeChange struct {
 	*ChangeTickets
 	free, take []uint32 // the seats and standing places that the booking gives up, and that it gains
@@ -49,7 +50,8 @@ func (c *ChangeTickets) placeChange(o *Office, now int64) placeChange {
 	return placeChange{c, free, take}
 }
 
-// placeChanges works out the places that each night frees and takes.
+// placeChanges works out the places that each night frees and takes. An "arrival" is a night that only gains tickets, in an
+// exchange.
 func (c *ChangeNights) placeChanges(o *Office, now int64) (changes []placeChange) {
 	for i := range c.Nights {
 		changes = append(changes, c.Nights[i].placeChange(o, now))
@@ -110,8 +112,8 @@ func (c placeChange) refusePromised(o *Office, now int64, mustPay bool, out *sha
 	return e.RefusePromised(now, nil, places, &out.Outcome)
 }
 
-// keepsAside reports whether the holds that keep a move's new places during its payment are all still active. A move is a change
-// that has to be paid first.
+// keepsAside reports whether all holds of a move are still active. A "move" is a change of a booking that waits for its payment,
+// while these holds keep its new places "aside".
 func (o *Office) keepsAside(r *moveRecord) bool {
 	for i, night := range r.Nights.all() {
 		if r.Holds[i] == 0 {

@@ -17,9 +17,7 @@ import (
 // not interpret. The event stores the current settings. The office counts their versions, and keeps earlier settings, because holds
 // and bookings keep the prices that they were made with.
 //
-// The office keeps them in the header of the event's "file" of records, which may be archived on disk. A channel keeps places for
-// buyers who know its key. An event is "gated" if claims need an admission from its waiting room. Besides the vouchers in Meta, an
-// event has a voucher list, whose entries can override them.
+// The earlier settings are in the header of the event's "file" of box office records, which may be archived on disk.
 
 // ErrSettingsChanged means that an event's settings are not of the version that a command requires.
 var ErrSettingsChanged = errors.New("usher: the event's settings have changed")
@@ -45,8 +43,9 @@ type ChangeEvent struct {
 	Key       inventory.Key
 	Channels  inventory.ChannelChanges
 	Limits    inventory.HoldLimits
-	// DropOverrides removes the entries with InSettings from the voucher list, because Meta now has what they said. From
-	// shard.TicketsVersion on it is set whenever Meta changes or drops a voucher.
+	// Besides the vouchers in Meta, an event has a voucher list, whose entries can override them. DropOverrides removes these
+	// overriding entries, because Meta now has what they said. From shard.TicketsVersion on it is set whenever Meta changes or drops
+	// a voucher.
 	DropOverrides bool
 	Vouchers      []Voucher   // changes of the voucher list, made after DropOverrides
 	Override      bool        // Channels may take places that a waiting room has promised
@@ -105,7 +104,8 @@ func (c *ChangeEvent) apply(o *Office, now int64, out *shard.Result) {
 		switch {
 		case o.IsCancelled(c.Event):
 			out.Err = ErrEventCancelled
-		// An event becomes gated only together with a waiting room, and never stops being gated.
+		// An event is "gated" if claims need an admission from its waiting room. It becomes gated only together with a waiting room,
+		// and never stops being gated.
 		case !c.Rules.Valid() || c.Rules.Gated != (e.Rules().Gated || c.Room != nil) || c.OffsaleAt < 0:
 			out.Err = inventory.ErrBadRequest
 		case c.IfVersion != 0 && c.IfVersion != history.version():
@@ -157,8 +157,10 @@ func (c *LimitHolds) apply(o *Office, now int64, out *shard.Result) {
 			out.Err = ErrSettingsChanged
 			return
 		}
+
+		// The stored rules for offers and for guests stay if the command has none. They belong to the same version of the settings.
 		limits := c.Limits
-		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers) // both are for these settings
+		limits.Offers = cmp.Or(limits.Offers, e.HoldLimits().Offers)
 		limits.Guests = cmp.Or(limits.Guests, e.HoldLimits().Guests)
 		o.setLimits(e, limits)
 	})
@@ -271,7 +273,9 @@ func (o *Office) refusesChannels(now int64, c *ChangeEvent, out *shard.Result) b
 	return out.Err != nil
 }
 
-// refuseChannels returns why the event cannot have the change's channels, or nil. Read-only.
+// refuseChannels returns why the event cannot have the change's channels, or nil. A channel keeps places for buyers who know its
+// key, so it takes them off general sale. Without Override, enough places must remain for what a waiting room has promised.
+// Read-only.
 func (c *ChangeEvent) refuseChannels(e *inventory.Event, now int64, out *shard.Result) error {
 	if err := e.RefuseChannels(c.Channels, &out.Outcome); err != nil {
 		return err

@@ -15,9 +15,9 @@ import (
 // only the log can enforce, such as a voucher's uses, and stores the terms with the hold so that its price can be computed again.
 //
 // A package is a set of events, or "nights", that are sold together at one price. A span is a run of consecutive nights at their
-// usual prices, such as a hotel stay. A voucher with a Series counts its uses over all events of that series. A late payment
-// succeeds after its hold has ended, and gets a new hold "instead". The functions named list… encode or decode, depending on the
-// direction of f.
+// usual prices, such as a hotel stay.
+//
+// The functions named list… encode or decode, depending on the direction of f.
 
 // Limits of the terms of a claim.
 const (
@@ -51,7 +51,7 @@ type EventTerms struct {
 	Instead     uint32 // an ended hold, already paid, that the new hold replaces at the same price; 0 if there is none
 	Limits      VoucherLimits
 	Tickets     uint32 // how many seats and places the claim is for; 0 unless Limits counts them
-	OtherNights uint32 // with Limits.Series: how many tickets of the claim's other events have the voucher
+	OtherNights uint32 // if the voucher counts over a series of events: its tickets in the claim's other events
 }
 
 // SetTickets notes that the claim is for n seats and places, if the voucher's limits count tickets. Limits must be set first.
@@ -286,7 +286,7 @@ func (o *Office) refuseTerms(now int64, t *EventTerms, replaced uint32, out *inv
 		owned = o.read(t.Event).terms.typesOf(replaced)
 	}
 
-	// The types' dates of sale do not bind a late payment.
+	// Instead is set for a late payment, which has succeeded after its hold had ended. The types' dates of sale do not bind it.
 	return o.refuseTypes(now, t.Event, t.Types, owned, t.Instead == 0, out)
 }
 
@@ -347,7 +347,8 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	f := o.write(t.Event)
 	record := termsRecord{Hold: hold, Types: t.Types, RecheckAt: now + recheckDelay}
 
-	// Allocate the optional fields only if the hold needs them.
+	// The record's optional fields are behind the pointer rest, to save memory. An ordinary night of a span points to a shared
+	// value, a hold with a voucher or other rare terms gets its own value, and any other hold leaves the pointer nil.
 	hasVoucherOrInstead := t.Voucher != "" || t.Discount != (Discount{}) || t.Instead != 0 ||
 		t.VoucherUses != 0 || t.Limits.Tickets != 0 || t.Tickets != 0
 	switch {
@@ -369,6 +370,7 @@ func (o *Office) storeTerms(now int64, hold uint32, t *EventTerms) {
 	}
 
 	// A hold that replaces an ended hold keeps that hold's prices. Any other hold records which of its seats belong to a channel.
+	// more returns a record's optional fields for reading, and change returns them for writing.
 	if ended := f.terms.of(t.Instead); ended != nil {
 		details := record.change()
 		details.Channel = ended.more().Channel

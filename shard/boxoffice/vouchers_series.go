@@ -13,8 +13,10 @@ import (
 // archived. A bundle, which is one reservation over several nights, counts as one use.
 //
 // A "use" is one hold or booking with the voucher, and is found in the record of its terms (its voucher and ticket types). Each
-// event has a slot, which holds its "file" of records in memory or archived on disk. Besides the exact counts, each event keeps a
-// cheap upper bound of its uses, on which older cluster versions decide.
+// event has a slot, which holds its "file" of such records in memory or archived on disk.
+//
+// Besides the exact counts, each event keeps a cheap upper bound of its uses. Older cluster versions decide on these bounds first,
+// and their logs must always apply with the same results.
 
 // seriesVoucher identifies a voucher of a series.
 type seriesVoucher struct {
@@ -58,7 +60,8 @@ func (o *Office) refuseSeriesUse(t *EventTerms, replaced uint32) (covered uint32
 		}
 	}
 
-	// Decide on the exact counts.
+	// Decide on the exact counts. If too few tickets are left, the voucher is "too small" as long as this event's share of them is
+	// at least one ticket, and otherwise it is used up.
 	used := o.seriesUsageWithout(voucher, t.Event, replaced)
 	ticketsLeft := int(t.Limits.Tickets) - int(used.Tickets)
 	share := ticketsLeft * int(t.Tickets) / max(wanted, 1)
@@ -83,7 +86,8 @@ func (o *Office) seriesUsageWithout(v seriesVoucher, event, hold uint32) Usage {
 		used = Usage{used.Uses - 1, used.Tickets - ofBundle.Tickets}
 	}
 
-	// Subtract the hold's own use, unless it was subtracted with its bundle above.
+	// Subtract the hold's own use, unless it was subtracted with its bundle above. useOf returns a zero hold if the record no longer
+	// uses the voucher. A bundle that has the voucher on another night as well still counts as a use.
 	r := f.terms.of(hold)
 	if r == nil || r.seriesVoucher() != v {
 		return used

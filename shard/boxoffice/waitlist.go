@@ -21,9 +21,7 @@ import (
 // network's, guests who may no longer buy, parties that must wait for the event's waiting room, and events that forbid leaving
 // single seats (orphans), where a claim can make the remaining seats suitable.
 //
-// A guest is a buyer without an account, whose "mark" names the IP network that they came from. Terms are the ticket types and the
-// voucher that an offer gets. o.queues is the view of the waiting rooms, whose rules apply once o.isolated reports a new enough
-// cluster version. The parties are in a ledger: numbered records in copy-on-write pages, whose current generation is gen.
+// A guest is a buyer without an account, whose "mark" names the IP network that they came from.
 
 // Errors of waiting lists.
 var (
@@ -54,7 +52,7 @@ type JoinWaitlist struct {
 	// For an event with a waiting room: the id by which the room knows the holder, and the code of an invitation, if any.
 	Entrant    [16]byte
 	Invitation string
-	Terms      Terms // for the offer; at most those of Event
+	Terms      Terms // the ticket types and the voucher for the offer, for this event only
 	Contact    Contact
 	MaxPrice   *int64       // the price limit from which Wish got its categories, in minor units, or nil; it is only displayed
 	Mark       network.Mark // set for a guest, whose network may have only a share of the list
@@ -114,6 +112,8 @@ func (c *JoinWaitlist) apply(o *Office, now int64, out *shard.Result) {
 			Mark: c.Mark,
 		}
 		if o.isolated() {
+			// isolated reports whether the cluster version is new enough for the list to follow the event's waiting room, o.queues.
+			// The party then comes after everybody who is in that room now.
 			party.Behind, party.OwnTicket = o.queues.AddParty(now, c.Event, c.Entrant, c.Holder, c.Invitation)
 		}
 		out.Number = o.write(c.Event).waitlist.add(o.gen, party)
@@ -148,7 +148,7 @@ func (c *JoinWaitlist) refuse(o *Office, now int64, e *inventory.Event, out *sha
 	if len(list.waiting) >= MaxWaiting {
 		return ErrWaitlistFull
 	}
-	if list.hasShareOf(c.Mark, e) {
+	if list.hasShareOf(c.Mark, e) { // the guest's network has as many waiting parties as it may
 		return network.ErrParties
 	}
 
@@ -179,6 +179,7 @@ func (c *JoinWaitlist) refuseHolder(o *Office, e *inventory.Event, out *shard.Re
 	// An invitation can set a lower limit than the event's; out.Number then says what it is. Within both limits, the limit of a tour
 	// remains to be checked. A tour is a set of events with one limit per holder.
 	switch {
+	// Only the second case can succeed. The first case, and a party beyond the event's limit, end in ErrLimitExceeded below.
 	case invitedSeats > 0 && invitedSeats < limit && current+c.Wish.Quantity > invitedSeats:
 		out.Number = invitedSeats
 	case limit == 0 || current+c.Wish.Quantity <= limit:
@@ -331,7 +332,8 @@ func (r *partyRecord) keptUntil() int64 {
 
 func (r *partyRecord) waits() bool { return r.Hold == 0 && r.LeftAt == 0 }
 
-// waitlist stores the parties of an event. Its maps are nil until the first party, to keep small events small.
+// waitlist stores the parties of an event in a ledger: a table of numbered records in copy-on-write pages, whose current generation
+// the methods take as gen. Its maps are nil until the first party, to keep small events small.
 type waitlist struct {
 	ledger[partyRecord]
 	byHolder  map[string]uint32       // a holder's newest party
@@ -452,9 +454,10 @@ func (r *partyRecord) status(e *inventory.Event, now int64) PartyStatus {
 	return PartyLapsed
 }
 
-// EndEra must be called at a restore from a backup, before shard.State.BeginEra. An era is the time between two restores, and is
-// identified by a salt. The number of the first hold after a party joined usually tells the party's era. That fails if no hold was
-// made in the era after the party joined, so EndEra stores the era's salt with such parties.
+// EndEra must be called at a restore from a backup, before shard.State.BeginEra. An era is the time between two restores. Each era
+// has its own salt, which keeps its IDs from repeating those that were lost with the restore, so a party's era must stay known. The
+// number of the first hold after a party joined usually tells the era. That fails if no hold was made in the era after the party
+// joined, so EndEra stores the era's salt with such parties.
 func (o *Office) EndEra() {
 	for event := range uint32(len(o.slots)) {
 		a := o.slots[event].archived

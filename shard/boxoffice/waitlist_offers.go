@@ -13,12 +13,15 @@ import (
 // with the terms (ticket types and voucher) that the party has asked for. waitlist_rounds.go decides whose turn it is.
 //
 // A voucher comes from the event's settings, which the state machine cannot read, or from its voucher list. f is the event's "file"
-// of records. o.worked counts work against the budget of the log entry. A guest's "mark" names the IP network that they came from.
+// of box office records, and o.worked counts work against the budget of the log entry.
 
 // offer holds seats that suit a party for it, if there are any.
 func (o *Office) offer(now int64, f *file, party uint32) error {
 	record := *f.waitlist.get(party)
 	e := o.seats.Event(f.event)
+
+	// A guest, who is a buyer without an account, gets no offer if the event no longer sells to guests, or if the guest's IP
+	// network, which record.Mark names, would hold too many seats.
 	if !record.mayBeOffered(e) {
 		return inventory.ErrLimitExceeded // the party is skipped, and keeps its position
 	}
@@ -115,8 +118,9 @@ func (o *Office) refusePartyTerms(now int64, event uint32, terms *Terms, p *part
 	return o.refuseTerms(now, &t, p.Hold, &out.Outcome)
 }
 
-// distrustSettings is called when vouchers in the event's settings are rewritten. The state machine cannot read their new limits, so
-// it marks the vouchers of waiting parties as Listed: an offer then gets its voucher only if the event's voucher list has it.
+// distrustSettings is called when vouchers in the event's settings are rewritten. Waiting parties have copies of the old vouchers,
+// and the state machine cannot read the new limits. So it sets Discount.Listed in these copies, which says that a voucher comes from
+// the event's voucher list. An offer then gets its voucher only if that list has it.
 func (w *waitlist) distrustSettings(gen uint64) {
 	for _, n := range w.waiting {
 		p := *w.get(n)

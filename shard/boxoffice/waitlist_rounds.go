@@ -15,9 +15,9 @@ import (
 // it. A round that uses up the work budget of its log entry is continued by the Step command, and until it ends nobody else gets
 // seats of the event.
 //
-// A party is one entry of the list, and an offer is a hold for it. A queue in this sense is not the event's waiting room, whose
-// rules are in waitlist_rooms.go. Budgets and waiting rooms apply only in cluster versions for which o.isolated is true. f is the
-// event's "file" of records, and o.gen is the copy-on-write generation of its tables.
+// A party is one entry of the list, and an offer is a hold for it. A queue of parties is not the event's waiting room. Only the
+// names roundBehindQueue and isBehindQueue refer to that room, whose buyers come before the parties who joined later
+// (waitlist_rooms.go).
 
 // ErrOffering means that seats of the event are still being offered to its waiting list. Nothing has changed, and the command
 // can be proposed again in a moment.
@@ -91,7 +91,8 @@ func (o *Office) BeginEntry() {
 	o.swept = 0
 }
 
-// isolated reports whether the group follows the rules of shard.IsolationVersion.
+// isolated reports whether the Raft group has reached the cluster version shard.IsolationVersion. Only from that version on do
+// rounds have a budget of work, and follow the rules of waiting rooms.
 func (o *Office) isolated() bool { return o.seats.Version() >= shard.IsolationVersion }
 
 // isAwaited reports whether a party waits for seats of an event that is on sale. An archived file has no such party.
@@ -133,7 +134,8 @@ func (o *Office) serveFreed(now int64) {
 		o.seats.EndExpired(now, event) // otherwise the search for one party would end holds, and free seats for a later party
 		f := o.write(event)
 
-		// Serve the round now if the entry has work to spare, and otherwise leave it to Step.
+		// Serve the round now if the entry has work to spare, and no earlier round is unfinished. Otherwise Step begins the round at
+		// the first party. Older cluster versions have no budget, and always serve the round now.
 		r := round{State: roundInterrupted}
 		if !o.isolated() || !f.waitlist.interrupted() && o.worked < entryWork {
 			r = o.serve(now, f, round{}, entryWork-o.worked)
