@@ -1,12 +1,11 @@
 package waitroom
 
-// This file admits waiting queue tickets: it lets their buyers into the sale. A ticket waits at a slot of a lane (the general queue or
-// a priority queue), and wants some of the room's events. It is passed over while all of those are sold out. If the ticket has a
-// request for seats, its admission also makes an offer: a hold of those seats. A set of events is a bit mask over Room.events.
+// This file admits waiting queue tickets: it lets their buyers into the sale. A ticket waits at a slot of a lane (the general queue or a
+// priority queue), and wants some of the room's events. It is passed over while all of those are sold out. A set of events is a bit mask
+// over Room.events.
 //
-// Admissions happen while a Raft log entry is applied, so expensive work has a budget for each entry. A ticket is barred, which ends
-// it without an admission, if at its turn none of its events sells to its buyer any more. A room with a guarantee promises places to
-// each buyer whom it admits.
+// If the ticket has a request for seats, its admission also makes an offer: a hold of those seats. In a room with a guarantee, the
+// admission promises places, which are then kept from other buyers.
 
 // admit admits as many of the next tickets as the room's limits allow, at most limit, and returns how many it admitted.
 func (r *Room) admit(now int64, limit int) uint32 {
@@ -24,7 +23,7 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	if takesPlaces && !r.rooms.seller.BeforeOffers(now, r.events) {
 		return 0
 	}
-	quota = min(quota, r.coveredAdmissions(now))
+	quota = min(quota, r.coveredAdmissions(now)) // how many more promises the free places cover
 
 	// Only tickets that want an event with seats left can be admitted.
 	withSeats := r.eventsWithSeats(now)
@@ -45,10 +44,12 @@ func (r *Room) admit(now int64, limit int) uint32 {
 	return admitted
 }
 
-// admitInTurn admits up to quota tickets in the order of their turns, and returns how many. On the way it bars up to maxBarred
-// tickets. withSeats is the set of events with seats left.
+// admitInTurn admits up to quota tickets in the order of their turns, and returns how many. withSeats is the set of events with seats
+// left. A ticket is excluded if none of its events sells to its buyer any more. Up to maxBarred such tickets are barred on the way, which
+// ends them without an admission.
 func (r *Room) admitInTurn(now int64, quota uint32, maxBarred int, withSeats uint64) (admitted uint32) {
-	// Offers and bars are expensive, so a log entry may spend only offerWork on them, and rs.entryWork is what it has spent so far.
+	// This runs while a Raft log entry is applied, and delays all later commands. Offers and bars are expensive, so an entry may spend
+	// only offerWork on them, and rs.entryWork is what it has spent so far.
 	// This room may add an equal share among the rs.sharing rooms that compete, plus 1 so that the share is never empty.
 	rs := r.rooms
 	budget := min(offerWork, rs.entryWork+1+offerWork/max(rs.sharing, 1))

@@ -10,14 +10,12 @@ import (
 	"github.com/usherhq/usher/shard/fields"
 )
 
-// This file verifies the waiting rooms. It recounts everything that a room derives from its queue tickets, admissions and invitations,
-// and compares the result with what the commands have maintained. It runs in tests, on restore and in usher check. A lane is one of a
-// room's queues, and a slot is a ticket's fixed index in its lane; the messages call a slot a place.
+// This file verifies the waiting rooms. It recounts everything that a room derives from its queue tickets, admissions and invitations, and
+// compares the result with what the commands have maintained. It runs in tests, on restore and in usher check.
 //
-// A ticket's holder, or entrant, is the buyer who has it, and a ticket is live until it ends. Tickets that come before the opening
-// wait in the lobby, until the draw gives them slots in random order. A deferred ticket is kept out of both, because its buyer's
-// network has too many tickets. A room's nights are its events, and its digest is a sum of one hash for each record. A general room
-// serves an event's buyers, and a sales channel may have a further room for the same events.
+// A buyer (the holder, or entrant) who comes before the opening gets a ticket in the lobby. At the opening, the draw gives those tickets
+// slots in random order. A slot is a fixed index in a lane, one of the room's queues; the error messages call a slot a place. At its turn
+// a ticket gets an admission, the permission to claim seats. A ticket is live until it ends.
 
 // Check recomputes everything that is derived, and returns an error about the first difference. It scans every ticket.
 //
@@ -45,7 +43,8 @@ func (rs *Rooms) check(scope checkScope) error {
 		return fmt.Errorf("%d ids of %d rooms", len(rs.byID), len(rs.list))
 	}
 
-	// Check each room, and count the events of the general rooms, which are exactly the events that must be indexed.
+	// An event has one general room, and may have a further room for each sales channel; Family lists them all. Check each room, and
+	// count the events of the general rooms, which are exactly the events that must be indexed.
 	events := 0
 	for no := range uint32(len(rs.list)) {
 		if a := rs.archived[no]; a != nil && scope == roomsInMemory {
@@ -80,7 +79,7 @@ type recount struct {
 	lanes   [1 + MaxTiers]laneRecount
 	demand  demand // the seats that waiting buyers have requested
 	entered uint32 // the tickets that are flagged as in the draw
-	sum     uint64 // the digest
+	sum     uint64 // the room's digest: the sum of one hash for each record
 }
 
 // laneRecount holds what a check has counted in one lane.
@@ -203,7 +202,8 @@ func (r *Room) checkSlot(n uint32) error {
 		return fmt.Errorf("it is in state %d, but has no place", state)
 	}
 
-	// With a lobby, no ticket has a slot before the draw. Without a lobby, each ticket gets its slot at once, unless it is deferred.
+	// With a lobby, no ticket has a slot before the draw. Without a lobby, each ticket gets its slot at once, unless it is deferred: kept
+	// out of the queue because its buyer's network has too many tickets.
 	neverQueued := !hasSlot && t.state&wasDeferred != 0
 	needsSlot := !r.cfg.Lobby
 	if r.phase == Before && !neverQueued && hasSlot != needsSlot {
@@ -241,8 +241,9 @@ func (r *Room) checkActive(c *recount) error {
 	return nil
 }
 
-// offerIsValid reports whether an admission has a result for its ticket's request if and only if there was a request. An offered hold
-// must belong to the session, and only a hold can be pending.
+// offerIsValid checks an admission's offer, which is the result of the buyer's request for seats: a hold, or the reason (Miss) why there
+// is none. There must be a result if and only if there was a request. An offered hold must be listed in the admission, and only a hold can
+// be pending, that is, not accepted yet.
 func (r *Room) offerIsValid(admission *admissionRecord) bool {
 	offer := admission.offer
 	hasRequest := r.ticket(admission.ticket).quantity() > 0
@@ -371,7 +372,7 @@ func (r *Room) checkTotals(c *recount) error {
 		return fmt.Errorf("the sum is %016x, recomputed %016x", r.sum, c.sum)
 	}
 
-	// Every set of events that the room counts must match, and no recounted set may be left over.
+	// Every set of events (nights) that the room counts must match, and no recounted set may be left over.
 	for _, s := range append([]setCount{{count: r.sets.anyNight}}, r.sets.list...) {
 		if c.sets[s.set] != s.count {
 			return fmt.Errorf("%d wait for nights %04x, counted %d", s.count, s.set, c.sets[s.set])

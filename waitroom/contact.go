@@ -8,12 +8,10 @@ import (
 	"github.com/usherhq/usher/shard/opcode"
 )
 
-// This file stores whom to mail when a queue ticket is admitted, and triggers that mail. It is for ballots, whose entrants do not
-// watch the queue.
+// This file stores whom to mail when a queue ticket is admitted, and triggers that mail. It is for ballots: sales in which a random draw
+// orders the buyers, who do not watch the queue.
 //
-// A ballot is a sale in which a random draw orders the buyers, the entrants. A room does not send mail itself: it puts an entry into
-// an event's feed, the event's list of changes, which the mailer follows. An event can have several rooms, one for each sales channel
-// besides the general one, which are called its family. Each of them is one line.
+// A room does not send mail itself. It puts an entry into an event's feed, the event's list of changes, which the mailer follows.
 
 // Contact is the recipient of a ticket's mail. It takes several times the memory of a ticket, and is removed when the ticket ends,
 // unless Room.lastingContact keeps it.
@@ -150,8 +148,8 @@ func (r *Room) announce(now int64, n uint32, candidates uint64) {
 	}
 }
 
-// TicketSubject returns the number by which an event's feed refers to ticket n. An event can have several rooms, and line is the index
-// of the ticket's room in Rooms.Family.
+// TicketSubject returns the number by which an event's feed refers to ticket n. An event has a general room, and may have a room for each
+// sales channel. Rooms.Family lists them, and line is the index of the ticket's room in that list.
 func TicketSubject(line int, n uint32) uint32 {
 	return ticketSubjectBit + uint32(line)*maxTickets + n - 1
 }

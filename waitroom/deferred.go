@@ -18,8 +18,7 @@ import (
 //   - The room has nobody else to admit: promoteToSpare.
 //
 // Tickets that come before the opening wait in the lobby for the draw, which puts them in random order. Later tickets go to the end of
-// a lane, one of the room's queues. A confirmed guest has confirmed an e-mail address, and an anonymous guest has not. withSeats is
-// the bit set of the room's events that have seats left.
+// a lane, one of the room's queues.
 
 // mustDefer reports whether a new ticket with a mark must be deferred. It may not overtake the deferred tickets with the same mark.
 func (r *Room) mustDefer(mark network.Mark, rules network.Rules) bool {
@@ -62,7 +61,7 @@ const MaxDeferred = 10_000
 // promoteAtOnce is how many deferred tickets one join, or the end of one ticket, promotes at most.
 const promoteAtOnce = 4
 
-// confirmedMark returns the mark of a network's confirmed guests.
+// confirmedMark returns the mark of a network's guests who have confirmed an e-mail address.
 func confirmedMark(id network.ID) network.Mark { return network.NewMark(id, true) }
 
 // anonymousMark returns the mark of a network's other guests.
@@ -133,6 +132,9 @@ func (r *Room) promoteToSpare(now int64, limit int) {
 		return
 	}
 	spare = min(spare, r.allowedAdmissions(now), uint32(limit))
+
+	// withSeats is the bit set of the events with seats left. Deferred tickets get a turn only if no waiting ticket wants one of those
+	// events (anyPossible), and a deferred ticket does.
 	withSeats := r.eventsWithSeats(now)
 	if spare == 0 || r.anyPossible(withSeats) || !r.deferred.sets.anyWithin(withSeats) {
 		return

@@ -6,12 +6,11 @@ import (
 )
 
 // This file updates waiting rooms when events are deleted. Queue tickets refer to a room's events, its nights, by index. So a deleted
-// event stays in the room's list, with its sale over, until a new event reuses its index. The parameter deleted reports whether an
-// event was deleted.
+// event stays in the room's list, with its sale over, until a new event reuses its index. The parameter deleted reports whether an event
+// was deleted.
 //
 // An event has a general room, and may have further rooms for its sales channels. Together they are a family, and share one list of
-// events. A ticket is live until it ends. A room's version increases with each change, and its sum is a digest with one hash for each
-// ticket.
+// events.
 
 // EventDeleted discards the tickets and invitations of an event's rooms, if all their events are deleted. Each room keeps its number
 // and stays closed, and its id becomes free for a new room.
@@ -78,8 +77,8 @@ func (rs *Rooms) ReuseNight(now int64, c *OpenRoom, deleted func(event uint32) b
 	rs.onWrite(c.Event)
 }
 
-// forgetNight removes a night from the live tickets that name it. A ticket that waits for no other night leaves. If such a ticket is
-// admitted it stays, because an admission is for all events of the room.
+// forgetNight removes a night from the tickets that name it and are live, which means that they have not ended. A ticket that waits for no
+// other night leaves. If such a ticket is admitted it stays, because an admission is for all events of the room.
 func (r *Room) forgetNight(now int64, night int) {
 	for n := uint32(1); n <= r.tickets; n++ {
 		set := r.wanted(n).Set()
@@ -95,7 +94,8 @@ func (r *Room) forgetNight(now int64, night int) {
 	}
 }
 
-// replaceWanted changes the nights that live ticket n wants to a subset of them.
+// replaceWanted changes the nights that live ticket n wants to a subset of them. It also replaces the ticket's hash in r.sum, the digest
+// by which replicas compare their rooms.
 func (r *Room) replaceWanted(n uint32, wanted Nights) {
 	old := r.wanted(n)
 	page, offset := r.pageForWrite(n)
@@ -115,7 +115,7 @@ func (r *Room) replaceWanted(n uint32, wanted Nights) {
 	case Waiting:
 		r.countSet(old.Set(), -1)
 		r.countSet(wanted.Set(), 1)
-	case Deferred:
+	case Deferred: // kept out of the queue, because its buyer's network has too many tickets
 		r.deferred.sets.add(old.Set(), -1)
 		r.deferred.sets.add(wanted.Set(), 1)
 	}

@@ -51,8 +51,8 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 		return Joined{}
 	}
 
-	// In a channel's room, the code must first be used in the general room. A room that takes no entrants leaves the code unused, and
-	// can only return a ticket that the invitee has already.
+	// The code is stored in the general room, so a channel's room must have it marked as used there before the invitee joins. If this room
+	// takes no new buyers, the code stays unused, and join can only return a ticket that the invitee has already.
 	if r.channel != "" {
 		if !r.TakesEntrants() || r.rooms.roomForWrite(r.generalNo).useInvitation(now, invitee.ID, invitee.Holder, invitee.Code) {
 			return r.join(&invitee.Entrant, nil, all, onSale, invitedRules)
@@ -72,9 +72,9 @@ func (r *Room) joinInvited(now int64, invitee *Invitee, all, onSale uint64) Join
 	return joined
 }
 
-// useInvitation marks a code of the general room r as used by a holder who waits elsewhere: in a channel's room, or on a waiting list.
-// It reports whether the code is now used. An invitation must record the ticket for which it was used, so the holder gets a ticket in
-// r, and gives it up at once.
+// useInvitation marks a code of the general room r as used by a holder who waits elsewhere: in a channel's room, or on a waiting list. It
+// reports whether the code is now used. An invitation must record the ticket for which it was used, so the holder gets a ticket in r, and
+// gives it up at once. An unknown code, a code that is used already, and a room without ticket numbers left change nothing.
 func (r *Room) useInvitation(now int64, entrant [16]byte, holder, code string) bool {
 	if info, known := r.Invitation(code); !known || info.Holder != "" || r.tickets >= maxTickets {
 		return info.Holder != ""

@@ -7,9 +7,7 @@ import "math/bits"
 // priority queue): its slot plus 1. The outline says about how many tickets still wait below each ordinal. It divides a lane into
 // runs, within which the waiting tickets are taken to be evenly spread, and its size grows with the logarithm of the queue's length.
 //
-// A ticket's rank counts the waiting tickets of its own lane up to itself, and its position counts those of all lanes. The first slots
-// of a lane are reserved for the draw, which puts the buyers who came before the opening in random order. A night is one of the room's
-// events, and its front is the lowest ordinal that still waits for it.
+// A ticket's rank counts the waiting tickets of its own lane up to itself, and its position counts those of all lanes.
 
 // Outline returns the outline of the room's queue at now. last is the zero value, or an earlier outline of this room from any replica.
 func (r *Room) Outline(now int64, last Outline) Outline {
@@ -29,7 +27,8 @@ func (r *Room) Outline(now int64, last Outline) Outline {
 			cutter.cut(cutPoint{}, cutter.pointAt(l.slots))
 		}
 
-		// No ticket ever gains a night or returns to the queue, so the search for the fronts continues from the last outline's.
+		// Each of the room's events (nights) has a front: the lowest ordinal that still waits for it. No ticket ever gains a night or
+		// returns to the queue, so the search for the fronts continues from the last outline's.
 		fronts := make([]uint32, len(r.events))
 		if lastIsEarlier && i < len(last.Lanes) {
 			copy(fronts, last.Lanes[i].Fronts)
@@ -87,8 +86,8 @@ func (c *runCutter) pointAt(slot uint32) cutPoint {
 	l := &c.room.lanes[c.lane]
 	before := l.rank(slot)
 
-	// Buyers who left during the draw have no slots yet, so rank still counts them as waiting. Subtract them as if they had the
-	// draw's last slots.
+	// A lane's first slots are reserved for the draw, which puts the buyers who came before the opening in random order. Buyers who left
+	// during the draw have no slots yet, so rank still counts them as waiting. Subtract them as if they had the draw's last slots.
 	if firstVacant := l.drawSlots - l.leftUndrawn; slot > firstVacant {
 		before -= min(slot-firstVacant, l.leftUndrawn)
 	}

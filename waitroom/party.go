@@ -18,7 +18,8 @@ func (rs *Rooms) RefuseParty(event uint32, holder []byte, code string) (seats ui
 		return 0, nil
 	}
 
-	// In a room for invited buyers, the party needs a used invitation or a usable code.
+	// In a room for invited buyers, the party needs a used invitation or a usable code. An unused code, which has no holder yet, adds its
+	// places to those that the holder's earlier invitations allow.
 	allowed, invited := r.invited.byHolder[string(holder)]
 	switch {
 	case !r.cfg.Invited || code == "" && invited: // no code is needed

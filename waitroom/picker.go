@@ -2,13 +2,10 @@ package waitroom
 
 import "math/bits"
 
-// This file finds the next queue ticket to admit. A room has several lanes (the general queue and priority queues), whose tickets wait
-// at numbered slots. Each lane proposes its first ticket that wants an event with seats left, and the lane that is due first wins.
+// This file finds the next queue ticket to admit. A room has several lanes (the general queue and priority queues), whose tickets wait at
+// numbered slots. Each lane proposes its first ticket that wants an event with seats left, and the lane that is due first wins.
 //
-// The lanes take turns by a virtual clock: the general lane, lane 0, is due at the next tick, and a priority lane is due according to
-// its ratio. The draw gives the first slots of each lane to the buyers who came before the opening, in random order, and may still be
-// running. A lane has a bit for each slot whose ticket waits, and a summary for each block of slots: a superset of the events that are
-// wanted there.
+// The first slots of each lane go to the buyers who came before the opening, in the random order of a draw, which may still be running.
 
 // picker returns the tickets to admit, one after the other. It is valid only while the same events have seats left.
 type picker struct {
@@ -36,7 +33,9 @@ func (r *Room) pick(left uint64) *picker {
 // next returns the lane and slot of the ticket that is due first, which the caller must then admit or end. It returns false if nobody
 // is left, or if the draw has yet to fill the slot that is due first: nobody may overtake that slot's ticket.
 func (p *picker) next() (lane uint8, slot uint32, ok bool) {
-	// Find the lane that is due first. The strict comparison gives a tie to the lower lane.
+	// Find the lane that is due first on the room's virtual clock. The general lane, lane 0, is due at the next tick, and a priority lane
+	// according to its ratio of admissions. The strict comparison gives a tie to the lower lane. A lane competes even if the draw has yet
+	// to reveal its candidate, and if that lane wins, ok stays false.
 	best := uint64(0)
 	haveBest := false
 	for i := range p.room.lanes {
@@ -102,8 +101,9 @@ func (p *picker) stillDrawing(i int) bool {
 	return p.room.phase == Drawing && l.filled < l.drawSlots
 }
 
-// firstWaiting returns the lowest of the slots from…stop-1 whose ticket waits for one of the events in left. It returns false if
-// there is none. It updates the table's summaries of blocks, so only commands may call it.
+// firstWaiting returns the lowest of the slots from…stop-1 whose ticket waits for one of the events in left. It returns false if there is
+// none. table.waitBits has a bit for each slot whose ticket waits. table.blockNights has a summary for each block of slots: a superset of
+// the events that are wanted there. The search narrows those summaries, so only commands, and no reads, may call it.
 func (r *Room) firstWaiting(table *slotTable, from, stop uint32, left uint64) (slot uint32, ok bool) {
 	everyEventHasSeats := left == r.allNights()
 	for from < stop {

@@ -12,10 +12,8 @@ import (
 // room, and a trailer with the digest, which is a hash of the whole state. The frame.Reader keeps its first error in Err, and returns
 // zeros afterwards, so the code checks Err only before it relies on what it has read.
 //
-// A room's head holds its settings and counters, and its records are its queue tickets, admissions and invitations. A mark names the
-// network of a buyer without an account. The archive keeps finished rooms out of memory, each as a compressed block. The draw orders
-// the buyers who came before the opening, its entrants: it first scans the tickets to list the entrants, and then draws a slot in the
-// queue for each.
+// A room's head holds its settings and counters, and its records are its queue tickets, admissions and invitations. A finished room
+// may be evicted from memory to the archive, which keeps it as a compressed block.
 
 // Restore reads a snapshot, and nothing after it. It verifies every frame's checksum and order, every number's range, the digest and
 // every invariant. It returns either the rooms that were frozen, or an error that wraps ErrBadSnapshot and says where the fault is.
@@ -134,7 +132,8 @@ func (rs *Rooms) read(f *frame.Reader, no uint32) (*Room, frame.Kind) {
 	return r, kind
 }
 
-// holdsRecords reports whether a frame of this kind holds tickets, marks, admissions or invitations of the current room.
+// holdsRecords reports whether a frame of this kind holds tickets, marks, admissions or invitations of the current room. A mark names the
+// network of a ticket's buyer, if that buyer has no account.
 func holdsRecords(kind frame.Kind) bool {
 	return kind == frameTickets || kind == frameMarks || kind == frameActive || kind == frameInvitations
 }
@@ -263,7 +262,8 @@ func (h *head) valid() bool {
 	return identityOK && stateOK && paceOK && h.cfg.valid() && h.drawIsValid()
 }
 
-// drawIsValid reports whether the progress of the draw fits the room's phase and its number of tickets.
+// drawIsValid reports whether the progress of the draw fits the room's phase and its number of tickets. The draw orders the entrants, the
+// buyers who came before the opening. It first scans the tickets to list the entrants, and then draws a slot in the queue for each.
 func (h *head) drawIsValid() bool {
 	countsOK := h.entrants <= h.tickets && h.scanned <= h.tickets && h.listed <= min(h.entrants, h.scanned) && h.drawn <= h.listed
 	listedBeforeDrawn := h.drawn == 0 || h.listed == h.entrants

@@ -9,11 +9,10 @@ import (
 // the current frame, and records its first error in the frame.Reader. Equal rooms must have equal snapshots, and an optional list is
 // written only if it has content, so an empty one is an error.
 //
-// A frame is one checksummed piece of the snapshot. A ticket waits at a slot of a lane, one of the room's queues, and wants some of
-// the room's events, its nights. An admission is a ticket's permission to claim seats, and its offer is a hold that the room made for
-// it. r.rooms.gen is the current generation of copy-on-write pages, to which all restored pages belong.
+// A frame is one checksummed piece of the snapshot.
 
-// readTickets reads one page of tickets.
+// readTickets reads one page of tickets. A ticket waits at a slot of a lane, one of the room's queues, and wants some of the room's
+// events, its nights. Pages are copied on write, and a restored page belongs to the current generation, r.rooms.gen.
 func (r *Room) readTickets(f *frame.Reader) {
 	// Pages come in order, and all but the last are full.
 	pageNo := f.U32()
@@ -103,7 +102,7 @@ func (r *Room) readRequests(f *frame.Reader, page *ticketPage, used uint32) {
 	}
 }
 
-// readMarks reads the networks of the guests in the page of tickets that was read last.
+// readMarks reads the marks for the page of tickets that was read last. A mark names the network of a guest, a buyer without an account.
 func (r *Room) readMarks(f *frame.Reader) {
 	last := len(r.pages) - 1
 	pastTickets := r.active.byTicket.Len() > 0 || r.cfg.Invited // a frame of admissions or invitations was read
@@ -122,7 +121,7 @@ func (r *Room) readMarks(f *frame.Reader) {
 	}
 }
 
-// readActive reads a frame of admissions.
+// readActive reads a frame of admissions. An admission is a ticket's permission to claim seats during a shopping session.
 func (r *Room) readActive(f *frame.Reader) {
 	// Frames come in order, and all but the last are full.
 	frameNo := f.U32()
@@ -156,7 +155,8 @@ func (r *Room) readActive(f *frame.Reader) {
 		}
 	}
 
-	// Two optional lists follow, with an element for each admission: the offers, and the extras.
+	// Two optional lists follow, with an element for each admission. An offer is the result of the buyer's request for seats. The extras
+	// are the fields that later releases added to an admission.
 	if r.takesRequests {
 		for _, ticket := range tickets {
 			r.active.change(r.rooms.gen, ticket, func(a *admissionRecord) { a.offer.read(f) })

@@ -7,8 +7,9 @@ import "slices"
 // the buyer leaves, or when a booking leaves it without an active hold.
 //
 // A ticket is Admitted before the first use, and InShop after it. A pending offer is a hold that the room made for the buyer, who has
-// not accepted it yet. Deadlines are kept in a heap, in which an entry becomes outdated when its admission ends or gets a new
-// deadline. noteWrite tells the Raft leader, which drives expiry, that a room's next deadline may have changed.
+// not accepted it yet.
+//
+// noteWrite tells the Raft leader, which drives expiry, that a room's next deadline may have changed.
 
 // Enter checks an admission for an event, and returns when its session ends, in unix ms. The first call begins the session.
 // Errors: ErrUnknownRoom, ErrUnknownTicket, ErrOtherEvent, ErrNotAdmitted, ErrLapsed, ErrSessionOver.
@@ -129,8 +130,9 @@ type Admission struct {
 // InSession reports whether the session has begun, and has not ended at now.
 func (a *Admission) InSession(now int64) bool { return a.State == InShop && a.Deadline > now }
 
-// expire ends at most limit admissions whose deadlines have passed. Outdated deadlines do not count against limit, because a replica
-// that was restored from a snapshot has none.
+// expire ends at most limit admissions whose deadlines have passed. The heap of deadlines keeps an outdated entry when an admission ends
+// or gets a new deadline. Such entries do not count against limit, because a replica that was restored from a snapshot has none, and must
+// end the same admissions.
 func (r *Room) expire(now int64, limit int) {
 	for ; limit > 0; limit-- {
 		admission := r.active.firstOverdue(now)

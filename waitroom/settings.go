@@ -119,7 +119,6 @@ type Set struct {
 	Pace         uint32 // admissions per minute to aim at for now, 1…NewPerMinute; only with Config.Auto
 	State        State
 	Reason       string // human-readable; only with Paused or Closed
-	// SetNewKey needs no value: a new key signs tokens, and the one before stays valid.
 
 	Announce bool   // whether Message replaces the room's message; Mask may then be 0
 	Message  string // shown to everybody who waits; empty to remove the message
@@ -131,7 +130,7 @@ const (
 	SetNewPerMinute
 	SetState // and Reason
 	SetPace
-	SetNewKey
+	SetNewKey // has no field in Set: a new key signs admission tokens, and the previous key stays valid
 )
 
 var (

@@ -6,9 +6,7 @@ import "math"
 // and admitting buyers. The rooms have no clock. The leader asks when work is due, and then writes an Admit command to the log, which
 // makes every replica take the same step. Times are in unix ms.
 //
-// A draw puts the buyers who came before the opening in random order. It is done in pieces of bounded size, one in each step. A
-// waiting buyer may make a request for seats, and the hold that the admission then makes is an offer. The pace is a room's rate of
-// admissions. A deferred ticket is kept out of the queue because its buyer's network has too many tickets, until it is promoted.
+// A draw puts the buyers who came before the opening in random order. It is done in pieces of bounded size, one in each step.
 
 // Step does the work that is due in all rooms. In each room it ends at most limit admissions, does one piece of a draw, and admits at
 // most limit tickets. more reports whether further work is due at once.
@@ -18,8 +16,8 @@ func (rs *Rooms) Step(now int64, limit int) (admitted uint32, more bool) {
 	return rs.step(now, limit, concurrentDraws)
 }
 
-// StepShared is a Step whose total work is bounded, however many rooms there are. The rooms with a draw share one piece, the rooms
-// with requests share the budget for offers, and the rooms that are due share roomsInStep times the limit.
+// StepShared is a Step whose total work is bounded, however many rooms there are. The rooms with a draw share one piece. The rooms whose
+// buyers have requested seats share the budget for holding those seats. The rooms that are due share roomsInStep times the limit.
 func (rs *Rooms) StepShared(now int64, limit int) (admitted uint32, more bool) {
 	rs.DropOutdated(now, onlyRoomsWithRequests)
 
@@ -59,7 +57,9 @@ func (rs *Rooms) step(now int64, limit int, draws uint32) (admitted uint32, more
 			continue
 		}
 
-		// Before admitting, make space by ending expired admissions, and fill the queue from the draw and the deferred tickets.
+		// Before admitting, make space by ending expired admissions, and fill the queue from the draw and the deferred tickets. Those were
+		// kept out because their buyers' networks had too many tickets. They are promoted into the queue if that bound is lifted, or if
+		// the room has nobody else to admit.
 		r.noteWrite()
 		r.openIfDue(now)
 		r.expire(now, limit)
@@ -98,8 +98,8 @@ func (rs *Rooms) Due(now int64) bool {
 	return false
 }
 
-// NextDue returns a time before which Due stays false if no command comes. While a room waits only for its pace, that time is now.
-// Read-only.
+// NextDue returns a time before which Due stays false if no command comes. While a room waits only for its pace (its rate of
+// admissions), that time is now. Read-only.
 func (rs *Rooms) NextDue(now int64) int64 {
 	next := int64(math.MaxInt64)
 	for r := range rs.inMemory() {
@@ -130,7 +130,7 @@ func (r *Room) due(now int64) bool {
 	if mustOpen || r.phase == Drawing || r.active.dueBy(now) {
 		return true
 	}
-	searchIsInterrupted := r.search.ticket != 0
+	searchIsInterrupted := r.search.ticket != 0 // the search for a buyer's requested seats ran out of budget
 	return searchIsInterrupted || r.boundIsLifted(now) || r.mayAdmit(now)
 }
 

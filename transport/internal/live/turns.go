@@ -68,8 +68,9 @@ func (h *hub) sendTurns() {
 	}
 }
 
-// sendBacklog brings a follower to the hub's version, in one write with the frames that have waited for its turn. It reports
-// whether there was anything to send.
+// sendBacklog brings a follower to the hub's version, in one write with the frames that have waited for its turn. It reports whether there
+// was anything to send. The hub's version is that of the newest seats that it knows. The delta is marked as deferred, which queues it
+// without waking the connection's writer, and flushDeferred then wakes the writer once for all frames.
 func (h *hub) sendBacklog(s *seatSub, when urgency) bool {
 	behind := s.version != h.version
 	if behind {
@@ -110,7 +111,7 @@ type lane struct {
 // canAffordTurn reports whether the bucket has room for one more turn.
 func (l *lane) canAffordTurn() bool { return l.debt+1 <= float64(l.queue.Len()) }
 
-// follower holds the fields of a seatSub that say where it stands in the turns.
+// follower is embedded in seatSub, and holds the fields that say where it stands in the turns.
 type follower struct {
 	inLane   *list.Element // nil until the client has its first seat map
 	version  uint64        // the version up to which the client has been sent the seats

@@ -17,7 +17,8 @@ import (
 )
 
 // This file turns an HTTP request into a running websocket, on the request's goroutine. A websocket counts against two limits:
-// the number that its caller may have, and the server's slots. Every path that fails gives back what it has taken.
+// the number that its caller may have, and the number that the server may have in all. A slot is the right to one of the server's
+// websockets. Every path that fails gives back what it has taken.
 
 // Open upgrades a request to a websocket if allow accepts its origin. The request's context carries the caller. Open returns as
 // soon as the websocket runs, so that net/http can free the request's buffers.
@@ -97,8 +98,8 @@ func (l *Server) upgrade(w http.ResponseWriter, r *http.Request, protocol string
 		return refused
 	}
 
-	// Give the connection what it needs of the request. The caller goes into ctx and not into life, which would keep it in
-	// memory after the client has authenticated as somebody else.
+	// Give the connection what it needs of the request. c.life is a context that lasts as long as the connection, and c.ctx adds the
+	// current caller to it. The client may later authenticate as somebody else, and c.life would keep the first caller in memory.
 	c := newConn(l.ctx, l, ws, protocol == ProtocolBin)
 	c.ctx = engine.WithCaller(c.life, engine.CallerFrom(r.Context()))
 	c.opened = calls.Inherited(r.Header)

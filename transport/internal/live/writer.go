@@ -167,7 +167,8 @@ func (c *conn) takeTurn() {
 	}
 }
 
-// endWriter closes the socket, which ends the reader too.
+// endWriter closes the socket, which ends the reader too. The reader, which handles the client's frames, may be waiting in the server's
+// poller for the socket to become readable, and is woken there.
 func (c *conn) endWriter() {
 	defer c.server.running.Done()
 	const noCode = 0    // no close frame is sent any more
@@ -229,8 +230,8 @@ func (c *conn) next() (msg *message, more bool) {
 	return msg, len(c.queue) > 0
 }
 
-// framesSent deducts sent bytes from the queue's size. If the queue is empty, it asks the hubs for a snapshot for each
-// subscription that lost frames.
+// framesSent deducts sent bytes from the queue's size. A subscription to seats that lost frames needs a whole seat map (a snapshot) again.
+// Once the queue is empty, framesSent asks for it from the hub, the goroutine that serves the event's subscribers.
 func (c *conn) framesSent(size int) {
 	var needSnapshots []*seatSub
 	c.mu.Lock()

@@ -17,7 +17,8 @@ import (
 // This file builds the HTTP handlers of the operations listener: read for a request that returns JSON, list for a paged list, and
 // write for a change, which is audited.
 
-// OperatorHeader must be set, to any value, in each request that changes something. transport.OperatorHeader gives the reason.
+// OperatorHeader must be set, to any value, in each request that changes something. A browser does not let a page of another origin add a
+// header without the server's consent, so such a page cannot make changes.
 const OperatorHeader = "Usher-Operator"
 
 // CheckHeader returns an error if a request that changes something lacks OperatorHeader.
@@ -47,8 +48,8 @@ func read(timeout time.Duration, do func(ctx context.Context, r *http.Request) (
 // fail sends an error as a problem document. For a write, the document also gives the outcome: whether the change was applied. done
 // says that the engine's method had succeeded, and only the response has failed.
 //
-// The client sees the status from problemOf, but the outcome is derived from the error's original status. A change of the cluster
-// has many steps, so an error without a code of its own must count as internal there.
+// problemOf shows an internal error to the operator as a refusal. The outcome must not say that nothing was applied, however, because
+// a change of the cluster may have failed halfway. So the outcome is derived from the error's original status, that of problem.Of.
 func fail(w http.ResponseWriter, r *http.Request, done bool, err error) {
 	problemOf(err).Write(w, dispatch.Outcome(r.Method, done, problem.Of(err).Status, err))
 }

@@ -92,7 +92,8 @@ func onDemand(root string, queries map[string]string) api.Plugin {
 			return ""
 		}
 
-		// An import that retries a failed load has a query of its own, which is kept only if the URL has a version.
+		// A browser remembers that a module failed to load, so the sources retry with a query that makes the URL new. That query is kept
+		// only beside a version. The npm package has no versions, and its imports stay plain file names.
 		name, retry, _ := strings.Cut(filepath.Base(i.Path), "?")
 		if filepath.Base(i.ResolveDir) == "texts" {
 			return root + "texts/" + name
