@@ -18,7 +18,7 @@ import (
 // of the connection or the account, which concerns all messages. It also removes addresses and passwords from replies, since errors
 // are logged.
 
-// The reply codes for what is rejected before a server sees it.
+// The SMTP reply codes that the mailer itself gives to a message which it rejects without asking a server.
 const (
 	codeBadAddress = 553
 	codeFailed     = 554
@@ -40,8 +40,9 @@ var (
 	// sessionCodes are about the connection (RFC 5321) or the login (RFC 4954), whichever command gets them.
 	sessionCodes = []int{421, 432, 454, 530, 534, 535, 538}
 
-	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data.
-	// Each pattern begins the reply, or has a space or a colon, so an echoed recipient cannot match it and stop everybody's mail.
+	// accountFault matches replies about the sender or the account, which many servers delay until RCPT TO or the end of the data. Such a
+	// fault stops all mail, and replies often quote the recipient. So no pattern may match within an address: each is anchored at the
+	// reply's start, or contains a space or a colon.
 	accountFault = regexp.MustCompile(`(?i)^[45]\.(1\.[78]|7\.(8|57|60)|2\.252|4\.5) |relay limit exceeded|not authorized to perform|` +
 		`relay(ing)? (access )?(is )?(denied|not (permitted|allowed))|(unable|not (permitted|allowed)) to relay|` +
 		`authentication (is )?required|(sender address|client host|helo command) rejected|sender verify failed|` +
@@ -61,8 +62,8 @@ func (c *connection) explain(ctx context.Context, at step, err error, to string)
 	_, garbled := errors.AsType[textproto.ProtocolError](err)
 	switch {
 	case replied && (at == stepRecipient || at == stepData) && isAboutMessage(reply):
-		// The reply blames the recipient only if it responds to RCPT TO. After the data, Microsoft 365 uses the same codes for the
-		// sender's mailbox.
+		// A rejection is explained if it clearly blames the recipient's address or mailbox. That needs a reply to RCPT TO, because after
+		// the data Microsoft 365 uses the same codes for the sender's mailbox.
 		explained := at == stepRecipient && recipientFault.MatchString(reply.Msg)
 		return &mail.RejectedError{Code: reply.Code, Reason: c.redact(reply.Msg, to), Unexplained: !explained}
 	case replied:

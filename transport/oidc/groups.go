@@ -17,7 +17,9 @@ import (
 // This file turns what an OpenID Connect provider says about a person, its claims, into their name and role in the console. The
 // operator maps the provider's groups to roles.
 //
-// The subject is the provider's permanent id for a person. A provider may mark an e-mail address as verified, as unverified, or not at
+// The subject is the provider's permanent id for a person.
+//
+// A provider may mark an e-mail address as verified, as unverified, or not at
 // all: marksEmail(true) and marksEmail(false) test for the first two.
 
 // personOf returns the person whom the claims describe, with the strongest role among their groups, for the venues of all groups
@@ -192,7 +194,9 @@ func (p *Provider) groupsOf(c claims) (own []Group, _ error) {
 		return nil, fmt.Errorf("has no claim %q from the identity provider: ask an admin to give you a group or role there, or to check which claim has them", claim)
 	}
 
-	// Match each configured group. If the groups claim is "email", the name of a group is one person's address.
+	// Match each configured group. If the groups claim is "email", the name of a group is one person's address, and checkEmail demands
+	// that the provider has verified it. With any other claim, a group that is named like the person's address still must not match if
+	// that address is marked as unverified.
 	why := errors.New("is in no group that may use the console: ask an admin to add you to one")
 	if claim == "email" {
 		if err := p.checkEmail(c); err != nil {

@@ -15,8 +15,10 @@ import (
 
 // This file offers some of the operator's requests on the public API, to admins. dispatch.Define builds a route from a method, a
 // path, the permission that it needs (access.Govern is an admin's), a further check of the caller, and three functions: one decodes
-// the request, one does the work, and one encodes the result. If makes a route conditional. Long marks a route that streams, and
-// Costly one that takes much CPU.
+// the request, one does the work, and one encodes the result.
+//
+// Three methods qualify a route. Route.If makes it conditional, Route.Long marks a route that streams, and Route.Costly one that
+// takes much CPU.
 
 // Routes returns the operations that admins also have under /v1/admin, for a back office. Whatever changes the cluster itself is
 // left out, so that it takes more than a stolen key. checkup runs the go-live checks, and may be nil. trustsCallers says that
@@ -55,7 +57,8 @@ func forAdmins[In, Out any](method, path string, read func(*dispatch.Request) In
 	return dispatch.Define(method, "/v1/admin"+path, access.Govern, notForBuyers, read, call, dispatch.OK)
 }
 
-// notForBuyers rejects a buyer whom a proxy has authenticated. A server that trusts its callers would take them for an admin.
+// notForBuyers rejects a request that has no key (Identity), but names a buyer (Holder), as after a proxy has authenticated that buyer. A
+// server that trusts callers without a key would otherwise take the buyer for an admin.
 func notForBuyers[In any](r *dispatch.Request, _ In) error {
 	if r.Caller.Identity == nil && (r.Caller.Holder != "" || len(r.Header.Values(dispatch.HolderHeader)) > 0) {
 		return &problem.Problem{Kind: problem.Forbidden, Detail: "this is for admins, and the request is a buyer's"}
@@ -97,7 +100,7 @@ func readPage[Query engine.PaymentQuery | engine.FailedMessageQuery](c *dispatch
 func readEndPayment(c *dispatch.Request) engine.EndPaymentRequest {
 	c.IdempotencyKey() // checked, but not used: a retry changes nothing
 	end := endPaymentIn(c.Body())
-	c.Because(end.Reason)
+	c.Because(end.Reason) // for the audit log
 	return end
 }
 

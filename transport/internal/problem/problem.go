@@ -63,7 +63,8 @@ func Of(err error) *Problem {
 		return chartProblem(bad)
 	}
 
-	// A fault of this node is shown without its details. Whatever its cause, such as the node's removal, another node can respond.
+	// A fault of this node, such as a failed disk, is shown without its details. It always counts as halted, which is retryable, because
+	// another node can respond.
 	if fault, ok := errors.AsType[redacted](err); ok {
 		return &Problem{Kind: halted, Detail: fault.Redacted(), Cause: err}
 	}
@@ -72,7 +73,7 @@ func Of(err error) *Problem {
 	for i := range kinds {
 		if errors.Is(err, kinds[i].err) {
 			p = withExtra(&Problem{Kind: kinds[i].Kind, Detail: Trimmed(err), Cause: err})
-			// An error that is remembered under the idempotency key would be the response to every retry.
+			// If the engine has stored the error under the request's idempotency key, every retry would get the same error again.
 			p.Retryable = p.Retryable && !errors.Is(err, engine.ErrRemembered)
 			if errors.Is(err, guest.ErrNetworkLimit) {
 				p.RetryAfter = networkRetry

@@ -56,7 +56,7 @@ func EventSpec(body *Fields) engine.EventSpec {
 		spec.Limits = readLimits(body.Object("limits"))
 	}
 
-	// named reads an object that maps names of the sender's choice to objects.
+	// The helper named reads an object whose field names the sender chooses, here the names of the sales channels.
 	spec.Channels = named(body, "channels", readChannel)
 	if body.Has("waiting_room") {
 		spec.WaitingRoom = readRoom(body.Object("waiting_room"))
@@ -110,6 +110,7 @@ func readChannel(body *Fields) engine.Channel {
 	return channel
 }
 
+// readRoom reads the settings of a waiting room. A standalone room only queues buyers, for a shop that keeps its own inventory.
 func readRoom(body *Fields) *engine.WaitingRoom {
 	standalone := body.Flag("standalone", false)
 
@@ -144,7 +145,8 @@ func readRoom(body *Fields) *engine.WaitingRoom {
 	return room
 }
 
-// readTiers reads the ratio of each tier, such as "3:1". The engine checks the ratios.
+// readTiers reads the tiers, a waiting room's priority queues. Each has a ratio, such as "3:1" for three admissions from the general queue
+// to one from the tier. The engine checks the ratios.
 func readTiers(body *Fields) map[string]string {
 	tiers := map[string]string{}
 	for _, name := range body.Names() {

@@ -34,8 +34,8 @@ func EventPatch(body *Fields) EventDocument {
 	return patch
 }
 
-// Apply applies the patch d to an event's settings. Only the settings that the patch names are decoded and checked again, because an
-// application may have given the event more than a request can.
+// Apply applies the patch d to an event's settings. Only the settings that the patch names are decoded and checked again. An
+// application that embeds the engine may have given the other settings values that a request's limits would reject.
 func (d EventDocument) Apply(spec *engine.EventSpec) error {
 	if err := d.checkChannels(); err != nil {
 		return err
@@ -56,7 +56,8 @@ func (d EventDocument) Apply(spec *engine.EventSpec) error {
 		}
 	}
 
-	// Merge the patch into that body, and decode it.
+	// Merge the patch into that body, with its voucher codes in the event's spelling (withCodesOf), and decode the result. The reader
+	// records the first error, which Done returns.
 	body := ReadObject(EventDocument(merge(toCheck, d.withCodesOf(spec))).Text())
 	decoded := EventSpec(body)
 	if err := body.Done(); err != nil {

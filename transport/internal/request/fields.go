@@ -115,7 +115,7 @@ func (f *Fields) Free() {
 	}
 }
 
-// keep returns a piece of the text for the caller to keep.
+// keep returns a piece of the body's text that may be handed to the caller: a copy, unless Share has been called.
 func (f *Fields) keep(piece string) string {
 	if f.doc.shared {
 		return piece
@@ -140,8 +140,8 @@ func wellFormed(text []byte) error {
 	return problem.BadField("body", "is not valid JSON")
 }
 
-// split finds the members of the object that begins at text[at]. It returns the position after the object, or scan.Malformed if it
-// has not read that far.
+// split finds the members of the object that begins at text[at]. It returns the position after the object, or scan.Malformed if an
+// error has stopped it before the object's end.
 func (f *Fields) split(text string, at int) int {
 	if c := scan.ByteAt(text, at); c != '{' {
 		f.fail(f.path(), "must be an object, not "+jsonread.Kind(c))

@@ -133,9 +133,9 @@ func (c *Cache) drop(e *Entry) {
 // minCompressedSize is the size in bytes below which compressing costs more than it saves: about one packet.
 const minCompressedSize = 1400
 
-// in returns the response in a content encoding such as gzip, or uncompressed for "". A long body is compressed when it is first
-// asked for, and any other body only when it is asked for again: while an event changes faster than it is read, compressing its map
-// for a single reader would be most of the cost of serving them.
+// in returns the response in a content encoding such as gzip, or uncompressed for "". A long body is compressed at the first request. Any
+// other body is compressed only at the second: the seat map of a busy event may be outdated before anybody else asks for it, and
+// compressing it for one client would cost more than the rest of the response.
 func (e *Entry) in(coding string) *Form {
 	i := codingIndex(coding)
 	if i < 0 || len(e.plain.Body) < minCompressedSize {

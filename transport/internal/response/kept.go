@@ -31,9 +31,10 @@ type Wanted struct {
 	Head func(http.Header, State)
 }
 
-// Answer returns the response to a request for want, and the Stale of the resource's state, which is not in the response's headers.
-// coding is a content encoding that the client accepts, or "". ifNoneMatch is the client's header of that name: a client that has
-// the current state gets a 304, and nothing is read or compressed. awaitCPU is called before a long body is rendered.
+// Answer returns the response to a request for want. Its second result is State.Stale, the time since this node last heard from a leader,
+// which the cached headers do not contain. coding is a content encoding that the client accepts, or "". ifNoneMatch is the client's header
+// of that name: a client that has the current state gets a 304, and nothing is read or compressed. awaitCPU is called before a long body
+// is rendered, and may delay or refuse that work.
 func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneMatch []string, awaitCPU func() error) (*Form, time.Duration, error) {
 	now, err := want.Now(ctx)
 	if err != nil {
@@ -60,7 +61,7 @@ func (c *Cache) Answer(ctx context.Context, want *Wanted, coding string, ifNoneM
 			return nil, 0, err
 		}
 	}
-	return entry.to(coding, ifNoneMatch), now.Stale, nil
+	return entry.to(coding, ifNoneMatch), now.Stale, nil // to picks a 304, or the body in the client's encoding
 }
 
 // State identifies the version of a resource that a cached response shows. Within one Name a higher Version is newer.

@@ -20,7 +20,7 @@ type Requests struct {
 // Asked is a decoded GET request.
 type Asked struct {
 	Want   *Wanted
-	Coding string // the best one that the client accepts
+	Coding string // the best content encoding that the client accepts, such as gzip
 }
 
 // maxRequests bounds the requests in memory. Each event has a few, times the kinds of browsers.
@@ -44,8 +44,8 @@ func (q *Requests) Keep(k Key, asked *Asked) {
 	q.by[k] = asked
 }
 
-// Key is everything in a GET request that its response depends on, except If-None-Match. Path is unescaped, so only Pattern
-// tells "a%2Fb" from "a/b".
+// Key is everything in a GET request that its response depends on, except If-None-Match. Pattern is the route that has matched. Path is
+// unescaped, so only Pattern tells "a%2Fb" from "a/b".
 type Key struct{ Pattern, Path, Query, Accept, AcceptEncoding string }
 
 // maxKey bounds a Key, in bytes. A browser's key is about a quarter of that.

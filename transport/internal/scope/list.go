@@ -77,8 +77,9 @@ func Feed(ctx context.Context, read func(context.Context, engine.FeedQuery) (eng
 		unfiltered := len(page.Items)
 		page.Items = slices.DeleteFunc(slices.Clone(page.Items), func(it engine.FeedItem) bool { return !it.InScope(q.Scope) })
 
-		// Return the page if it has items for the caller, or if the feed had nothing to offer at all. An empty page with More set is
-		// skipped, because it can result from anybody's change that a later change has replaced.
+		// Return the page if it has items for the caller. Also return an empty page that ends the feed, if no earlier page lost items to
+		// the filter: that is the engine's own result. An empty page with More set is skipped. The feed leaves out a change that a later
+		// change has replaced, so such a page may stem from other callers' bookings.
 		dropped = dropped || unfiltered > 0
 		nothingToSkip := !dropped && !page.More
 		if len(page.Items) > 0 || nothingToSkip {

@@ -1,4 +1,4 @@
-// Package scope limits a caller to its own objects: a buyer to its holds and bookings, and a key of some venues to their
+// Package scope limits a caller to its own objects: a buyer to its holds and bookings, and an API key for some venues to their
 // events. Everything else looks as if it did not exist. A caller without an identity has no such limit.
 //
 // Every route names a scope check. This file has the usual ones, which examine the route's path. A route whose subject is in
@@ -12,6 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/dispatch"
 )
 
+// A holder is the buyer who owns a hold or a booking. A request acts for a holder if it names one (Caller.Holder), even if its
+// credentials have no limits.
+//
 // Each check has the signature that a route needs: it gets the request and the route's decoded input, of type In, which these checks
 // ignore. A name in braces, such as {event_id}, is a wildcard of the route's path.
 
@@ -29,7 +32,8 @@ func Venue[In any](r *dispatch.Request, _ In) error {
 	return CheckVenues(r.Caller.Identity, r.Path("venue_id"))
 }
 
-// Chart rejects a {chart_id} that cannot be the caller's. The engine decides about one that may also be another venue's.
+// Chart checks {chart_id}. A key for some venues may manage only the charts whose id is such a venue's id, or begins with that id and a
+// dot. If the id could also belong to another venue, the engine decides.
 func Chart[In any](r *dispatch.Request, _ In) error { return checkChart(r) }
 
 func checkChart(r *dispatch.Request) error {

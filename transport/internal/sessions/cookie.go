@@ -18,13 +18,13 @@ import (
 
 // This file stores the session of a member of staff in their browser, and decides which requests may use it.
 //
-// A session's secret is in a cookie that scripts cannot read. The cookie counts only for a request that names the session in a
-// header, since the buyers' page has the same origin, and only for a request from the origin that signed in. The cookie's name
-// includes the session's ID too: cookies ignore ports, and two servers on one host would otherwise overwrite each other's.
+// A session has an ID and a secret. The secret is in a cookie that scripts cannot read. A request may use the cookie only if it comes from
+// the origin that signed in, and also gives the session's ID in a header. Without that header, the buyers' page, which has the same origin
+// as the console, would act with the rights of staff.
 //
-// A sibling host name can set a cookie of that name, but gains nothing: only the secret of the named session counts. The __Host-
-// prefix is not used for it, because that would send the secret to every path of the host, such as those of an application that
-// embeds Usher.
+// The cookie's name includes the ID, because cookies ignore ports, and two servers on one host would otherwise overwrite each other's. The
+// name has no __Host- prefix, which would send the secret to every path of the host, such as those of an application that embeds Usher. So
+// a sibling host name can set a cookie of that name, but gains nothing: only the named session's secret counts.
 
 // Header names the session of a request. It is not among the headers that CORS allows.
 const Header = "Usher-Session"
@@ -71,7 +71,8 @@ func Secret(h request.Header, id string) (string, error) {
 	return secret, nil
 }
 
-// isSecretOf reports whether a secret can be that of this session. Package access finds the session "ses_ID" by "uss_ID_…".
+// isSecretOf reports whether a secret has the form of this session's secret: for the session "ses_ID", it begins with "uss_ID_". Package
+// access finds a session by its secret alone, so this check is what ties the secret to the session that the request names.
 func isSecretOf(id, secret string) bool {
 	return access.IsSessionID(id) && strings.HasPrefix(secret, "uss_"+strings.TrimPrefix(id, "ses_")+"_")
 }

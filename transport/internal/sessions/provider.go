@@ -32,7 +32,8 @@ func (b browser) attemptCookie(state string) string {
 	return attemptPrefix + state
 }
 
-// attemptOf derives an attempt from a secret in the browser's cookie, so no node needs to remember it.
+// attemptOf derives the random values of an attempt (OAuth's state, nonce and PKCE verifier) from a secret in the browser's cookie, so no
+// node needs to remember them. The provider sends the browser back to pagePath, the console's sign-in screen.
 func (b browser) attemptOf(secret string) identity.Attempt {
 	derive := func(purpose string) string {
 		sum := sha256.Sum256([]byte(purpose + "\x00" + secret))
@@ -62,8 +63,8 @@ func (s *Service) begin(ctx context.Context, b browser) (redirect, error) {
 	return redirect{address}, nil
 }
 
-// identify completes an attempt. It checks that the state which the provider sent back belongs to the secret in this browser's
-// cookie, and then exchanges the code for the person.
+// identify completes an attempt. It checks that the state which the provider sent back belongs to the secret in this browser's cookie, and
+// then exchanges the code for the person. r embeds the browser, which supplies the headers and the methods for the attempt.
 func (s *Service) identify(ctx context.Context, r signInRequest) (access.Person, error) {
 	if s.Provider == nil {
 		return access.Person{}, errNoProvider

@@ -79,7 +79,8 @@ func (s *Service) AdminRoutes(consoleAt func(*dispatch.Request) string) []dispat
 // URLOf returns the origin and base path at which a request has reached the main listener.
 func (s *Service) URLOf(c *dispatch.Request) string { return s.originOf(c) + c.BasePath() }
 
-// originOf returns the origin at which a request has reached the main listener.
+// originOf returns the origin at which a request has reached the main listener. It believes the Origin header only if the request comes
+// from one of this server's own pages (checkOwnPage).
 func (s *Service) originOf(c *dispatch.Request) string {
 	if origin := header(c.Header, "Origin"); isOrigin(origin) && checkOwnPage(c) == nil {
 		return origin
@@ -108,7 +109,8 @@ func isOrigin(text string) bool {
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != "" && text == u.Scheme+"://"+u.Host && len(text) <= maxOrigin
 }
 
-// IsURL reports whether text is an origin, with or without a base path. The console's own path is a likely error, and is rejected.
+// IsURL reports whether text is an origin, with or without a base path. It rejects the base path /console, which people are likely to
+// include by accident, and which links add themselves.
 func IsURL(text string) bool {
 	u, err := url.Parse(text)
 	return err == nil && proxy.ValidBasePath(u.Path) && u.Path != "/console" && isOrigin(strings.TrimSuffix(text, u.Path))

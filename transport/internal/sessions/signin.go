@@ -24,6 +24,8 @@ const removeCookie = 0
 // BrowserRoutes returns the routes for signing in and out. A server that waits for its first key serves them too, so that an admin
 // with a link can create that key in the console.
 func (s *Service) BrowserRoutes() []dispatch.Route {
+	// Anybody may call these routes. ifAvailable makes a route fail if the server has no sessions, because an application
+	// authenticates its callers. begin starts a sign-in at the identity provider.
 	routes := []dispatch.Route{
 		dispatch.Define("GET", signInPath, access.See, scope.None, dispatch.ReadNothing, s.options, dispatch.OK),
 		dispatch.Define("POST", signInPath, access.See, scope.None, s.readSignIn, ifAvailable(s, s.signIn), signedIn),
@@ -58,7 +60,8 @@ func (s *Service) options(context.Context, dispatch.None) (o options, err error)
 	return o, err
 }
 
-// signInRequest holds one of three credentials: a one-time link's token, an API key, or an identity provider's code and state.
+// signInRequest holds one of three credentials: a one-time link's token, an API key, or an identity provider's code and state. The
+// embedded browser describes the sender: it has the request's origin and headers, and sets cookies on the response.
 type signInRequest struct {
 	browser
 	link, key   string
@@ -97,7 +100,7 @@ func (s *Service) signIn(ctx context.Context, r signInRequest) (access.Session, 
 	}
 	s.Access.End(entry, http.StatusCreated, "/v1/sessions/"+started.SessionID)
 
-	// Replace the browser's earlier session, and remove the cookie of the sign-in attempt.
+	// Replace the browser's earlier session, and remove the cookie that tied a sign-in at an identity provider to this browser.
 	_ = s.signOut(ctx, r.browser) // if that fails, the earlier session ends by itself
 	if r.state != "" {
 		r.setCookie(r.attemptCookie(r.state), "", removeCookie)

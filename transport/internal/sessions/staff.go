@@ -14,8 +14,9 @@ import (
 // This file serves the staff list, which admins manage: the people who may sign in to the console, each with a role and optionally
 // limited to some venues. It also lets a member of staff ask for a sign-in link by mail.
 
-// staffRoutes returns the routes that list, add, change and remove members of staff. They need an admin's permission, access.Govern.
-// Each names a function that decodes the request, one that does the work, and one that encodes the result.
+// staffRoutes returns the routes that list, add, change and remove members of staff. They need an admin's permission, access.Govern. Each
+// names a function that decodes the request, one that does the work, and one that encodes the result. ifAvailable makes a route fail if
+// the server has no sessions, because an application authenticates its callers.
 func (s *Service) staffRoutes() []dispatch.Route {
 	const all, one = "/v1/staff", "/v1/staff/{staff_id}"
 	list := func(ctx context.Context, _ dispatch.None) ([]access.Staff, error) { return s.Access.Staff(ctx) }
@@ -64,7 +65,8 @@ func readStaffID(c *dispatch.Request) string {
 	return c.Path("staff_id")
 }
 
-// readLinkByMail takes no origin from the request: the mailer's configuration says where a link leads.
+// readLinkByMail decodes a request for a sign-in link by mail, and rejects it if it comes from a page of another origin. The request
+// cannot choose where the link leads: the mailer's configuration says that.
 func (s *Service) readLinkByMail(c *dispatch.Request) access.LinkByMail {
 	c.Reject(checkOwnPage(c))
 	body := c.Body()

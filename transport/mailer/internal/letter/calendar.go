@@ -12,8 +12,7 @@ import (
 )
 
 // This file writes the calendar attachment of a message about an order. Each event gets an entry, except in a span, such as a hotel
-// stay, whose events (nights) share one entry. A run is a sequence of consecutive nights, and a pass is one code for the same seat
-// on several nights.
+// stay, whose events (nights) share one entry. A span can have gaps, so the entry lists runs: sequences of consecutive nights.
 
 // Calendar returns the iCalendar file (RFC 5545) for a message about an order, or "". organizer is an e-mail address.
 //
@@ -67,8 +66,9 @@ func entriesOf(o *mail.Order) (all []calendarEntry) {
 		return all
 	}
 
-	// The nights that the passes admit to form runs. A night with separate tickets need not be adjacent to those, so it is a run
-	// of its own. If no night is left, one event stands for the order, so that the entry can be cancelled.
+	// A pass is one code for the same seat on several nights, and runsOf groups the nights that the order's passes admit to. A night with
+	// separate tickets need not be adjacent to those, so it is a run of its own. If no night is left, one event stands for the order, so
+	// that the entry can be cancelled.
 	runs := runsOf(o, isOnPass)
 	for _, ev := range o.Events {
 		if admits(&ev) && !isOnPass(&ev) {

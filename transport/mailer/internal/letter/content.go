@@ -64,7 +64,9 @@ type eventCard struct {
 	Held              []string // places without a QR code of their own
 }
 
-// writer fills in the content of one message.
+// writer fills in the content of one message. The embedded content has the fields that the methods set, such as w.Notices. The embedded
+// locale has w.texts, and the methods that format values, such as w.fill, which puts values into a sentence, and w.isolate, which protects
+// a value in right-to-left text.
 type writer struct {
 	content
 	locale

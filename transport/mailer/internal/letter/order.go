@@ -13,7 +13,10 @@ import (
 
 // This file writes the messages about an order: its tickets, and later its changes and cancellations. An order may cover several
 // events, its nights. A pass is one QR code for the same seat on several nights, and a span is consecutive nights, such as a hotel
-// stay. A message shows a card for each night that it has news about. w.texts holds the sentences in the reader's language.
+// stay. A message shows a card, which is a box with an event and its tickets, for each night that it has news about.
+//
+// w.texts holds the sentences in the recipient's language, and w.fill puts values into such a sentence. Line cleans text that
+// somebody else has entered. w.ticketsLeft is the number of further QR codes that the message has room for.
 
 // ticketCard is one ticket or pass as the message shows it.
 type ticketCard struct {
@@ -60,7 +63,7 @@ func (w *writer) order(whole *mail.Order) error {
 
 	// Add the cards: first the passes, and then each night.
 	if o.IsSpan {
-		return w.stay(o, codes)
+		return w.stay(o, codes) // a span has its own layout, with one card for all its nights
 	}
 	var err error
 	if len(o.Passes) > 0 {
@@ -259,7 +262,8 @@ var hasWord = regexp.MustCompile(`\pL{4}`)
 // saysItsKind matches the name of a table or a box that needs no label, such as "Box A".
 var saysItsKind = regexp.MustCompile(`\pL{3}`)
 
-// place describes a ticket's seat or area, such as "Stalls · Row 5 · Seat 12".
+// place describes a ticket's seat or area, such as "Stalls · Row 5 · Seat 12". w.facts joins values with that dot, and w.isolate keeps a
+// value from disturbing right-to-left text around it.
 func (w *writer) place(t *mail.Ticket) string {
 	if t.Area != "" && w.isSpan { // the area is a type of room, or a class
 		return w.facts(Line(t.Area))

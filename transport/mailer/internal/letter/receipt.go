@@ -10,7 +10,7 @@ import (
 
 // This file presents the money of an order in a message to its buyer: a summary of the amounts, and notices about refunds. The
 // engine has computed every amount, and an amount is nil if it does not apply. w.texts holds the sentences in the reader's language. An
-// order may cover several events, its nights.
+// order may cover several events, its nights. w.fill puts values into a sentence, and w.isolate protects one in right-to-left text.
 
 // receipt lists what was paid, what comes back, and what remains.
 func (w *writer) receipt(o *mail.Order) {
@@ -96,6 +96,8 @@ func (w *writer) refundOutlook(o *mail.Order) string {
 	if w.msg.Kind == mail.OrderCancelled && o.Amount != nil && o.Refunded == nil && o.Owed == nil && o.ChargedBack == nil {
 		return w.texts.AskForRefund
 	}
+
+	// For a cancelled event, Refundable says that the buyer still has money to get back, and Refunds that it is returned automatically.
 	unrefunded := slices.DeleteFunc(cancelledEvents(o), func(ev mail.Event) bool { return !ev.Refundable })
 	if w.msg.Kind != mail.EventCancelled || len(unrefunded) == 0 {
 		return ""
