@@ -14,8 +14,7 @@ import (
 // an offer. The room knows only a hash of the buyer's id, so the hold is pending, with a placeholder as its holder, until the buyer
 // accepts it.
 //
-// The buyer's turn is an admission, and its first use begins a session, the time in which the buyer may shop. To settle an offer is
-// to tell the room that it is no longer pending, with a miss, the reason, if the buyer did not get the seats.
+// The buyer's turn is an admission, and its first use begins a session, the time in which the buyer may shop.
 
 // Accept is a command that gives an offered hold to its holder, and begins the holder's session in the waiting room. It is
 // idempotent.
@@ -60,7 +59,9 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 		return err
 	}
 
-	// Hand the hold over. This fails if the holder has got other seats since the offer, and would now exceed the limit.
+	// Hand the hold over. This fails if the holder has got other seats since the offer, and would now exceed the limit. Either way,
+	// SettleOffer tells the room that the offer is no longer pending. Its second argument, the "miss", is the reason why the buyer
+	// did not get the seats.
 	g.State.EndExpired(now, c.Event)
 	if err := g.State.Accept(now, c.Event, c.Hold, c.Holder, &out.Outcome); err != nil {
 		g.State.Apply(now, &shard.Release{Event: c.Event, Hold: c.Hold}, new(shard.Result))
@@ -77,7 +78,7 @@ func (g *Group) accept(now int64, c *Accept, out *shard.Result) error {
 const noExtension = 0
 
 // acceptWithClaim accepts a buyer's pending offer because the buyer claims further seats, so that the limits count both holds. The
-// envelope holds that claim, in either of its two forms.
+// envelope holds that claim, as a shard.Hold or a shard.Claim.
 func (g *Group) acceptWithClaim(now int64, e *Envelope, offer waitroom.Offer) {
 	c := Accept{Event: offer.Event, Hold: offer.Hold}
 	if hold, ok := e.Cmd.(*shard.Hold); ok {

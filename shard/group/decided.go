@@ -34,8 +34,9 @@ func (g *Group) Decided(now int64, e *Envelope, out *shard.Result) bool {
 			return !mayReconsider(e, out.Err)
 		}
 
-		// The first claim with an admission starts the buyer's session in the waiting room, even if the claim loses. Such an
-		// admission is not settled yet, and its claim must be logged.
+		// Settled reports whether presenting the admission would leave the waiting room unchanged. The first claim with an admission
+		// does change the room, even if the claim loses: it starts the buyer's session, the time in which the buyer may shop. Such a
+		// claim must be logged. A settled admission either lets the seats decide, or has ended and rejects the claim.
 		if e.HasAdmission() {
 			for item := range e.ClaimedItems() {
 				out.Event = e.ClaimedEvent(item)

@@ -1,7 +1,7 @@
-// Package group is the state machine of a shard group: the seats of its events (package shard), their waiting rooms (package
-// waitroom) and the box office (package boxoffice). One log drives all three, so that one command can check an admission, claim
-// seats and fix their price. This package has the rules that join them. Like them it is deterministic, and has no clock,
-// goroutine or I/O.
+// Package group is the state machine of a shard group, which is a set of events that share one Raft log. It has three components:
+// the seats of the events (package shard), their waiting rooms (package waitroom) and the box office (package boxoffice). The log
+// drives all three, so that one command can check a waiting room's admission, claim seats and fix their price. This package has the
+// rules that join the components. Like them it is deterministic, and has no clock, goroutine or I/O.
 //
 // Begin reading at [Group.Apply].
 package group

@@ -16,10 +16,11 @@ import (
 // only by a hash, the entrant, so the hold has a placeholder as its holder until the buyer accepts it (accept.go). The room's side
 // is in waitroom/offer.go.
 //
-// A Turn holds one buyer's request, and the events to try. Its Channel is set if the buyer waits for seats that are kept for a
-// group such as a fan club. Its Mark identifies the IP network of a guest, a buyer without an account.
+// A Turn holds one buyer's request, and the events to try. Its Channel is set if the buyer waits for seats that are kept for certain
+// buyers, such as a fan club. Its Mark identifies the IP network of a guest, a buyer without an account.
 
-// seller implements waitroom.Seller with the seats and the box office of a group.
+// seller implements waitroom.Seller with the seats and the box office of a Raft group. The embedded view provides the field state,
+// which holds the seats, and the methods Over (an event's sale has ended) and Held (a hold is still active).
 type seller struct {
 	seatsView
 	office *boxoffice.Office
@@ -70,8 +71,8 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 		s.state.EndExpired(now, attempt.Event)
 	}
 
-	// The event must be on sale to this buyer, and must take requests. Only the start of the sale is of interest, which does not
-	// depend on byLine, the queue that the buyer came from.
+	// The event must be on sale to this buyer, and must take requests. ReachOf tells whether the sale has begun for the buyer's
+	// channel. Its argument byLine, which says whether the buyer came from the channel's own queue, does not affect that result.
 	const byLine = false
 	event := s.state.Event(attempt.Event)
 	rules := event.HoldLimits().Offers
@@ -81,7 +82,7 @@ func (s seller) offerAt(now int64, turn *waitroom.Turn, attempt *boxoffice.Queue
 		return waitroom.MissNotOnSale
 	}
 
-	// The request must keep to the limits of the buyer, and to the share of a guest's network.
+	// The request must keep to the buyer's limits, in this event and in its tour. The guests of one IP network also share a limit.
 	if !withinLimits(event, rules, turn) || !s.withinTour(attempt.Event, turn) {
 		return waitroom.MissLimit
 	}

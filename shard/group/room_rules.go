@@ -24,20 +24,21 @@ func (g *Group) followRoom(room uint32) {
 	}
 	info := g.Rooms.Room(room).Info(g.Now())
 	if info.Channel != "" {
-		return // only an event's general room has rules, not the room of a presale's channel
+		return // only an event's general room has rules, not the room for a presale's buyers
 	}
 
 	rules := inventory.RoomRules{Tour: info.Config.PerHolder != 0}
 	if info.Config.Guarantee {
 		rules.Promises = &promises{rooms: g.Rooms, room: room, entrant: entrantOf(waitroom.NewEntrantKey(info.Secret))}
-		g.indexHolders(room, allHolders)
+		g.indexHolders(room, allHolders) // lets the events count seats by entrant
 	}
 	for _, event := range info.Events {
 		g.State.FollowRoom(event, rules)
 	}
 }
 
-// tours implements shard.Tours, through which the seats ask for the limit of a tour.
+// tours implements shard.Tours, through which the seats ask for the limit of a tour. The embedded office provides the method
+// IsCancelled.
 type tours struct {
 	*boxoffice.Office
 	rooms *waitroom.Rooms
@@ -81,7 +82,8 @@ func (p *promises) NoteTaken(holder []byte, places int) {
 	p.rooms.NoteTaken(p.room, p.entrant(holder), places)
 }
 
-// stock implements waitroom.Stock, through which a room asks how many places it can guarantee.
+// stock implements waitroom.Stock, through which a room asks how many places it can guarantee. The embedded view provides the field
+// state, which holds the seats, and the method Over, which reports whether an event's sale has ended.
 type stock struct{ seatsView }
 
 // Places returns an event's free places on general sale, and its own limit per holder. Both are 0 once its sale is over.

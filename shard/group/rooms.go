@@ -25,7 +25,7 @@ func (g *Group) applyToRooms(now int64, c waitroom.Command, out *Result) {
 			return
 		}
 		out.Event = open.Event
-		g.Rooms.ReuseNight(now, open, g.State.Deleted)
+		g.Rooms.ReuseNight(now, open, g.State.Deleted) // in a room with many events, the new event may replace a deleted event
 		defer g.followEvent(now, open.Event)
 	}
 
@@ -65,7 +65,7 @@ func (g *Group) deleteEvent(now int64, c *boxoffice.DeleteEvent, out *shard.Resu
 	if isNew(out) {
 		g.Rooms.EventDeleted(now, out.Event, g.State.Deleted)
 		g.updateOpening(now, out.Event)
-		g.Rooms.FollowChannels(now, out.Event)
+		g.Rooms.FollowChannels(now, out.Event) // moves the openings of the presales' rooms
 	}
 }
 
@@ -104,9 +104,10 @@ func (g *Group) followEvent(now int64, event uint32) {
 	for _, presale := range g.State.Event(event).Presales() {
 		g.Rooms.Apply(now, &waitroom.OpenChannel{Event: event, Channel: presale.Channel})
 	}
-	g.Rooms.FollowChannels(now, event)
+	g.Rooms.FollowChannels(now, event) // moves the openings of the presales' rooms
 
-	// The event, in turn, follows the rules of its rooms.
+	// The event, in turn, follows the rules of its rooms, such as a shared limit per holder. Family lists the general room and the
+	// presales' rooms. keepIndexed completes the index by which a room finds the seats that a buyer already has.
 	for _, room := range g.Rooms.Family(event) {
 		g.followRoom(room)
 		g.keepIndexed(room)

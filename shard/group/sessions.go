@@ -5,8 +5,8 @@ import "github.com/usherhq/usher/shard"
 // A buyer whom a waiting room has admitted shops in a session, which begins with their first claim and finishes when all its holds
 // are booked. This file checks the session before a claim, and tells the room about the holds and bookings that follow.
 //
-// A bundle is a reservation over several events, which may be in different Raft groups. Each event's hold is one part of it, and
-// the group of its first event decides whether it is booked. A checkout is the payment that turns a hold into a booking.
+// A bundle is a reservation over several events. A "group" is a set of events that share one Raft log, and a bundle may span several
+// groups. Each event's hold is one part of the bundle, and the group of its first event decides whether it is booked.
 
 // enter begins the session of a claim's admission, or checks that the session is valid, for each event of the claim. If it
 // returns false, out holds the rejection, and the claim must not be applied.
@@ -51,6 +51,8 @@ func (g *Group) applyToSeats(now int64, c shard.Command, out *shard.Result) {
 		return
 	}
 
+	// Three commands can book a hold. Settle and Resolve also succeed for a hold that is booked already, so the state before the
+	// command tells whether the booking is new.
 	switch c := c.(type) {
 	case *shard.Book: // books a hold directly
 		g.State.Apply(now, c, out)
@@ -82,8 +84,8 @@ func (g *Group) partIsOpen(t shard.Txn) bool {
 	return ok && (b.State == shard.BundleOpen || b.State == shard.BundleHeld)
 }
 
-// mayStillSell reports whether a checkout has not led to a booking, but still may. Even an expired or declined checkout can, if its
-// payment arrives late.
+// mayStillSell reports whether a checkout, the payment for a hold, has not led to a booking, but still may. Even an expired or
+// declined checkout can, if its payment arrives late.
 func (g *Group) mayStillSell(number uint32) bool {
 	checkout, known := g.State.Checkout(number)
 	if !known {
