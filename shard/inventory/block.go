@@ -6,8 +6,8 @@ import "slices"
 // a channel, whose buyers know a key. In both cases its status is Blocked. A block or allotment may have an end time, at which a
 // sweep puts the seat on general sale.
 //
-// Channels are numbered from 1, and 0 means no channel. The log has only the hash of a channel's key. An ended channel has a name
-// but no key. Blocking does not change a seat's Owner, the last hold that got it.
+// Channels are numbered from 1, and 0 means no channel. The log has only the hash of a channel's key. Blocking does not change a
+// seat's Owner, the last hold that got it.
 
 // RefuseBlock returns why seats cannot be blocked, unblocked or allotted, or nil. It adds held and booked seats to
 // out as conflicts.
@@ -56,7 +56,7 @@ func (e *Event) changeStatus(seats []uint32, from, to Status, reason string) (ch
 	return changed
 }
 
-// CanAllot reports whether Allot can use this channel name and this hash of a key.
+// CanAllot reports whether Allot can use this channel name and this hash of a key. No other channel may have the same key.
 func (e *Event) CanAllot(name []byte, hash [16]byte) bool {
 	no := e.channelNamed(string(name))
 	keyOwner := e.channelOf(hash)
@@ -96,12 +96,12 @@ func (e *Event) endBlocks(now int64) {
 			e.endBlock(seat)
 		}
 	}
-	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now })
+	e.endLots(func(lot *Lot) bool { return orNever(lot.Until) <= now }) // a lot is a batch of blocked or allotted places
 	e.nextEnd = min(next, e.lots.NextEnd())
 }
 
-// endBlock puts a seat on general sale. If a channel's seat is held or booked, it moves to an ended channel of the same name, so
-// that it keeps its price and goes on general sale when it is freed.
+// endBlock puts a seat on general sale. If a channel's seat is held or booked, it moves to an "ended" channel, which has the same
+// name but no key. The seat thus keeps the channel's price, and goes on general sale when it is freed.
 func (e *Event) endBlock(seat uint32) {
 	e.setReason(seat, "")
 	if e.Status(seat) == Blocked {

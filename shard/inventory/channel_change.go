@@ -60,7 +60,7 @@ func (e *Event) RefuseChannels(changes ChannelChanges, out *Outcome) error {
 		}
 		for seat := range change.Seats.All() {
 			if !e.offers(seat) {
-				return ErrUnknownSeat
+				return ErrUnknownSeat // a change of the chart has removed the seat
 			}
 			if e.isTaken(seat) && e.Channel(seat) != change.Name {
 				out.Conflicts = append(out.Conflicts, Conflict{Seat: seat, Status: e.Status(seat)})
@@ -102,7 +102,8 @@ func (e *Event) keysDifferAfter(changes ChannelChanges) bool {
 	return len(distinct) == len(keys)
 }
 
-// hasNumbersFor reports whether there is a number for each new channel, and for each ended channel that the changes may create.
+// hasNumbersFor reports whether there is a number for each new channel, and for each ended channel that the changes may create. The
+// counts of seats are indexed by a channel's number, which is its index in e.channels plus 1.
 func (e *Event) hasNumbersFor(changes ChannelChanges) bool {
 	seats := e.channelCounts()
 	spare := MaxChannels
@@ -173,7 +174,7 @@ func (e *Event) giveUp(change *ChannelChange) {
 	if change.End {
 		endedNo = no
 		e.putChannel(no, channel{name: change.Name})
-		e.endLots(func(lot *Lot) bool { return lot.Channel == change.Name })
+		e.endLots(func(lot *Lot) bool { return lot.Channel == change.Name }) // puts the channel's standing places on general sale
 	}
 
 	// A free seat goes on general sale at once, and a held or booked seat moves to the ended channel.

@@ -13,8 +13,7 @@ import (
 // the event maintains step by step, and compares the two. The model tests call Check after every command.
 //
 // Holds are stored in pages, and pages in blocks. Each of these, like the event, has a due time, before which it needs no sweep for
-// expired holds. A list of seats may end with area codes, which stand for places in standing areas. A channel is a set of seats for
-// buyers who know its key; channels are numbered from 1.
+// expired holds. Such a block of pages has nothing to do with the block that takes a seat off sale.
 
 // Check verifies every invariant and returns an error about the first one that is broken. It reads all of the event.
 func (e *Event) Check() error {
@@ -177,8 +176,8 @@ func (c *checker) bookings() error {
 	return nil
 }
 
-// claimSeat notes that a hold, or its booking, lists a seat or an area code. A seat must not be listed twice, and must have that
-// hold as its owner and the given status.
+// claimSeat notes that a hold, or its booking, lists a seat or an area code, which stands for a quantity of places in a standing
+// area. A seat must not be listed twice, and must have that hold as its owner and the given status.
 func (c *checker) claimSeat(seat, hold uint32, status Status) error {
 	if areaNo, quantity, isArea := SplitCode(seat); isArea {
 		if status == Held {
@@ -249,8 +248,9 @@ func (c *checker) seats() error {
 	return c.versions(versions)
 }
 
-// channelFitsStatus reports whether a seat of this channel, or with 0 of no channel, may have a status. A channel's seat is never
-// available, and an ended channel has only held and booked seats.
+// channelFitsStatus reports whether a seat of this channel may have a status. A channel is a set of seats for buyers who know its
+// key. Channels are numbered from 1, and 0 means none. A channel's free seats are blocked, and so never available. A channel that
+// has ended has only held and booked seats.
 func (e *Event) channelFitsStatus(channelNo uint8, status Status) bool {
 	switch {
 	case channelNo == 0:
@@ -279,7 +279,9 @@ func (c *checker) versions(all []uint64) error {
 	return nil
 }
 
-// keys checks the idempotency table: its bounds, the order of its records, its counts by buyer and network, and its index.
+// keys checks the table of idempotency keys: its bounds, the order of its records, its counts by buyer and by IP network, and its
+// index. The table is a queue in pages. head is the number of its oldest record, next is the number for its next record, and base is
+// the number of its first page.
 func (c *checker) keys() error {
 	keys := &c.e.keys
 	if keys.head > keys.next || keys.base != keys.head/keysInPage || keys.next-keys.head > c.e.maxKeyRecords() {
@@ -334,8 +336,8 @@ func (c *checker) reasons() error {
 	return nil
 }
 
-// ends checks the end times of blocks. Only a seat that is blocked or was ever held may have an end time, and a sweep must be due
-// by the earliest.
+// ends checks the times at which blocked seats return to sale. Only a seat that is blocked or was ever held may have such a time,
+// and a sweep must be due by the earliest. e.offers reports whether the current chart has the seat.
 func (c *checker) ends() error {
 	e := c.e
 	next := e.lots.NextEnd()

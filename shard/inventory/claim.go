@@ -10,15 +10,15 @@ import (
 // available seats, or named seats with substitutes for any that are gone. RefuseItem is the cheap, read-only check, and ChooseItem
 // runs the search. Neither takes any seat: Event.Grant does that afterwards.
 //
-// A channel is a set of seats for buyers who know its key, and a presale lets that key open seats before the general sale. Orphans
-// are single free seats that a claim would leave behind.
+// A list of seats may end with area codes, each of which stands for a quantity of standing places.
 //
-// A list of seats may end with area codes, each of which stands for a quantity of standing places. terms.Reach says which seats the
-// claim may have: those of the general sale, of its channel, or both. scratch is working memory, and caches a finder, which ranks
-// an event's free seats.
+// scratch is working memory for searches. It caches finders, each of which ranks an event's free seats. scratch.account keeps that
+// cache within its limit after a search.
 
 // ChooseItem returns the seats that an item gets, or the reason why it gets none. If together is not nil, it lists seats that the
-// caller has already found, and no search is run. The result is valid until scratch is next used for this event.
+// caller has already found, and no search is run. Otherwise Best asks for the best available seats, and IfGone says whether named
+// seats that are gone refuse the item (GoneRefuse) or may be replaced. The result is valid until scratch is next used for this
+// event.
 //
 // The caller has ended expired holds if [Event.MustSweepFirstFor] asks for that.
 func (e *Event) ChooseItem(now int64, item *Item, terms *Terms, together []uint32, scratch *Scratch, out *Outcome) (seats []uint32, err error) {
@@ -54,7 +54,8 @@ func (e *Event) RefuseItem(now int64, item *Item, terms *Terms, scratch *Scratch
 		return e.refuseWanted(now, item, terms, nil, out)
 	}
 
-	// A search is bound to fail if too few seats are left, or if earlier searches show that none fit.
+	// A search is bound to fail if fewer seats are available than it must choose, or if earlier searches have exhausted the seats
+	// that fit.
 	if terms.Channel == 0 && e.counts.Available < item.chosen() {
 		return e.refuseSoldOut(now, item, out)
 	}
@@ -64,8 +65,9 @@ func (e *Event) RefuseItem(now int64, item *Item, terms *Terms, scratch *Scratch
 	return nil
 }
 
-// CheckItem checks everything that does not depend on which seats are free. It also records in terms which seats the claim may
-// have, for [Terms.Reach].
+// CheckItem checks everything that does not depend on which seats are free. It also records in terms which seats the claim may have,
+// for [Terms.Reach]: those of the general sale, those of a channel, or both. A channel is a set of seats for buyers who know its
+// key, and item.Channel is the hash of that key.
 func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 	if len(item.Seats) > 0 {
 		if err := e.CheckSeats(item.Seats, seating.MaxSeatsPerHold); err != nil {
@@ -73,8 +75,9 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 		}
 	}
 
-	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats. But a presale decides from when
-	// its key works, and whether the key opens all seats or only those of its channel.
+	// A buyer who was admitted from a channel's own queue (ByLine) gets only that channel's seats. A presale overrides this: it
+	// decides from when the channel's key works, and whether the key opens all seats or only the channel's. terms.early waives the
+	// start of the sale. A change of a subscriber's hold for the next season (terms.renewal) is not limited to the channel.
 	terms.channelOnly = terms.ByLine
 	if e.limits.Presales != nil && item.Channel != [16]byte{} {
 		reach, begun := e.ReachOf(now, item.Channel, terms.ByLine)
@@ -108,8 +111,8 @@ func (e *Event) CheckItem(now int64, item *Item, terms *Terms) error {
 	return nil
 }
 
-// MustSweepFirstFor reports whether the result for an item depends on the whole event, as a search does. The caller must then end
-// all expired holds of the event first.
+// MustSweepFirstFor reports whether the result for an item depends on the whole event. A search does, and so does a rule against
+// orphans, the single free seats that a claim would leave behind. The caller must then end all expired holds of the event first.
 func (e *Event) MustSweepFirstFor(item *Item) bool {
 	return item.searches() || item.Orphans != seating.OrphansAllow || e.MustSweepFirst(item.Seats)
 }

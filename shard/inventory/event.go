@@ -47,11 +47,11 @@ type Event struct {
 	lastBooking uint32 // the number of the newest booking; numbers start at 1
 	due         int64  // nothing expires or can be forgotten before this time
 	renewalsDue int64  // no season renewal expires before this time; 0 means never
-	sum         uint64 // the sum of the hashes of all seats, areas, channels, holds, bookings, keys and reasons; see Digest
+	sum         uint64 // the sum of the hashes of all seats, areas, channels, holds, bookings, idempotency keys and reasons; see Digest
 
 	// These fields are the contents. clone copies the slices, the map and the lots, but not the pages.
 	areas        []area    // standing areas, numbered as in the plan
-	channels     []channel // sets of seats for buyers with a key; channel n is at index n-1
+	channels     []channel // sets of seats for buyers with an access key; channel n is at index n-1
 	seatPages    []*seatPage
 	holdBlocks   []*holdBlock
 	bookingPages []*bookingPage
@@ -67,7 +67,7 @@ type Event struct {
 	holders      *holderCounts               // what each holder has, held plus booked; nil without Rules.PerHolder
 	allotted     *[MaxChannels + 1]allotment // the seats of each channel; may be nil if no seat has a channel
 	buyerSeats   tally                       // the seats and places that each buyer holds, by holderID
-	networkSeats tally                       // the seats and places that the guests of each network hold
+	networkSeats tally                       // the seats and places that buyers without an account hold, by IP network
 
 	// These fields tell the event's group about changes; see watch.go.
 	ended          endedHolds                  // ended holds that the group has yet to handle; empty between commands
@@ -103,8 +103,8 @@ func (s *Spec) Valid() bool {
 	return validID && validSaleEnd && len(s.Meta) <= MaxMetaLen && s.TokenBase <= MaxToken/2
 }
 
-// New returns event number no of a group, with all its seats available, for writing in generation gen. plan is the plan whose hash
-// is spec.Plan, or nil.
+// New returns a new event with all its seats available, for writing in generation gen. no is the event's number in its group, the
+// set of events that share one Raft log. plan is the plan whose hash is spec.Plan, or nil.
 func New(spec *Spec, no, seats uint32, plan *seating.Plan, now int64, gen uint64) *Event {
 	e := &Event{
 		gen:     gen,
@@ -196,7 +196,7 @@ func (e *Event) ID() string { return e.id }
 // Chart returns the identity of the event's chart.
 func (e *Event) Chart() [32]byte { return e.chart }
 
-// Epoch returns the event's epoch, which changes when the event is restored from a backup.
+// Epoch returns the event's epoch, which changes when the event is restored from a backup or gets another chart.
 func (e *Event) Epoch() [16]byte { return e.epoch }
 
 // Secret returns the key that makes the IDs of the event's holds and bookings unguessable.

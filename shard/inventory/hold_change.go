@@ -16,8 +16,8 @@ func (e *Event) SetExpiry(n uint32, until int64) {
 	e.sum -= page.sum(slot, n)
 	page.expires[slot] = until
 	e.sum += page.sum(slot, n)
-	e.lowerDue(n, until)
-	e.noteRenewal(page, slot)
+	e.lowerDue(n, until)      // makes sure that a sweep for expired holds is due by then
+	e.noteRenewal(page, slot) // the event tracks the expiry of subscribers' renewals separately
 }
 
 // SetPaying notes whether a checkout is paying the hold.
@@ -54,7 +54,8 @@ func (e *Event) Accept(now int64, n uint32, terms *Terms, out *Outcome) error {
 	e.SetHoldHolder(n, terms.Holder)
 	e.setFlag(n, HoldPending, false)
 
-	// Give the holder the usual time to pay, within the event's limit on the life of a hold.
+	// Give the holder the usual time to pay, within the event's limit on the life of a hold. The stricter default limit for a
+	// buyer's own extensions does not apply. The expiry never moves to an earlier time.
 	if rules := e.limits.Offers; rules != nil {
 		until := now + msPerSecond*int64(rules.HoldSeconds)
 		if !IsLong(hold.Expires - hold.HeldAt) { // a long hold, such as a ballot's offer, is exempt from that limit

@@ -9,12 +9,11 @@ import (
 // This file changes the seats of a hold. The seats of a stored hold are fixed, so the hold is replaced by a new one with the same
 // holder and expiry. RefuseReplacement or RefuseShrink checks the change, and ReplaceIn makes it.
 //
-// A rule refuses only what the change makes worse. So a hold can still be replaced to get a voucher after a limit was lowered. A
-// channel is a set of seats for buyers who know its key, and orphans are single free seats that a hold leaves behind.
+// A rule refuses only what the change makes worse. For example, a hold that exceeds a limit which was lowered after its grant can
+// still be replaced, as long as it does not grow.
 //
-// A list of seats may end with area codes, each of which stands for a quantity of standing places, and e.lots counts the places
-// that are kept for channels. beyond(a, b) returns what list a has and list b lacks. A hold's mark identifies the IP network of a
-// buyer without an account.
+// A list of seats may end with area codes, each of which stands for a quantity of standing places. beyond(a, b) returns what list a
+// has and list b lacks.
 
 // RefuseReplacement returns why hold n, which is held, cannot be replaced by a hold of the item's seats, or nil. The caller has
 // ended expired holds.
@@ -22,8 +21,9 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 	hold, _ := e.Hold(n)
 	held := hold.Seats()
 
-	// The sale must be open to the holder, unless terms.early waives that. A hold from a presale needs no key if it adds no seats.
-	// A renewal, which keeps a subscriber's seats for the next season, needs neither an open sale nor an admission.
+	// The sale must be open to the holder, unless terms.early waives that. A presale opens the sale early for buyers who know a key,
+	// and a hold from a presale needs no key if it adds no seats. A renewal, which keeps a subscriber's seats for the next season,
+	// needs neither an open sale nor a waiting room's admission.
 	if e.limits.Presales != nil && e.CheckSeats(item.Seats, seating.MaxSeatsPerHold) == nil {
 		terms.early = len(beyond(item.Seats, held)) == 0
 	}
@@ -46,7 +46,8 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return err
 	}
 
-	// The new hold must not have seats or places of two channels.
+	// The new hold must not have seats or places of two channels. A channel is a set of seats and places for buyers who know its
+	// key; the number 0 means no channel.
 	kept, _ := Without(held, dropped)
 	keptChannel := e.ChannelIn(kept)
 	addedChannel := e.ChannelIn(added)
@@ -57,7 +58,8 @@ func (e *Event) RefuseReplacement(now int64, n uint32, item *Item, terms *Terms,
 		return ErrTwoChannels
 	}
 
-	// The rules of a claim apply: whole tables, the holder's limits, places that a waiting room has promised, and orphans.
+	// The rules of a claim apply: whole tables, the holder's limits, places that a waiting room has promised, and orphans, which are
+	// single free seats that a hold leaves behind. Against the promises, only the net gain from the general sale counts.
 	if err := e.refuseSplitWhole(item.Seats, out); err != nil {
 		return err
 	}
@@ -98,8 +100,8 @@ func (e *Event) RefuseShrink(n uint32, kept []uint32, allowOrphans bool, out *Ou
 }
 
 // ReplaceIn releases hold n, and grants its holder the item's seats in a new hold, whose number it writes to out. The new hold has
-// the old hold's time of grant, expiry, flags and mark, so it gains no time. Seats that are in both holds are never free in
-// between.
+// the old hold's time of grant and expiry, so it gains no time. It also has the old hold's flags and its mark, which identifies the
+// IP network of a buyer without an account. Seats that are in both holds are never free in between.
 //
 // RefuseReplacement or RefuseShrink must have accepted the change. buyer says whether a buyer asks for it. bundle is the number of
 // the reservation over several events that the new hold belongs to, or 0.
@@ -140,7 +142,8 @@ func (e *Event) ReplaceIn(now int64, n uint32, item *Item, buyer bool, bundle ui
 	}
 	e.Grant(old.HeldAt, seats, &terms, bundle, out)
 
-	// The new hold inherits the standing places that came from a channel. It returns what it has dropped, and takes what it has added.
+	// e.lots counts the standing places that are kept for channels, and which hold has them. The new hold inherits such places from
+	// the old hold. It returns what it has dropped, and takes what it has added.
 	if e.lots.Any() {
 		e.lots.Move(n, out.Number)
 		e.returnToChannel(out.Number, old.Seats, seats)
