@@ -67,6 +67,9 @@ func (s *Server) identified(h handler) handler {
 		source := s.mirrors.Upstream
 		caller := engine.CallerFrom(r.Context())
 		client := s.callers.clientOf(r.Header, r.Host, caller.Address)
+
+		// A client without credentials needs no verification, unless an application on the upstream authenticates callers itself
+		// (OwnAuth).
 		if client.Authorization != "" || source.Policy().OwnAuth {
 			caller, err = source.Identify(r.Context(), client)
 			if err != nil {
@@ -74,7 +77,7 @@ func (s *Server) identified(h handler) handler {
 			}
 		}
 
-		// The caller's name carries the description, for the calls that are later forwarded from this websocket.
+		// Store the encoded link.Client in the caller's Name, where the calls that are later forwarded from this websocket find it.
 		client.Socket = true
 		caller.Name = client.Encode()
 		return h(w, r.WithContext(engine.WithCaller(r.Context(), caller)))
@@ -90,8 +93,9 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 		callers.gateway = func(context.Context) error { return errNoGateway }
 	}
 
-	// A gateway that serves further gateways takes the waiting rooms from its mirrors, and forwards a request to catch up to its own
-	// upstream.
+	// A gateway that serves further gateways takes the waiting rooms (Lines) from its mirrors. CatchUp must wait until this server
+	// shows all acknowledged writes. So the gateway asks its own upstream to catch up, and Invalidate then makes later reads show what
+	// that upstream has.
 	config := relay.Config{Pipeline: s.pipeline, Live: s.live, Callers: callers, Backend: b, Tick: s.limits.Tick, Drain: s.limits.Drain, Log: s.log}
 	if mirrors := s.mirrors; mirrors != nil {
 		config.Lines = mirrors.Lines
@@ -101,6 +105,7 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 			return err
 		}
 	} else if cfg.Callers == nil && cfg.Engine == View(b.Core) {
+		// Batches lets a node serve several relayed calls together.
 		config.Batches = s.api // only with Usher's own authentication and an unwrapped engine
 	}
 	return relay.New(config)
@@ -108,7 +113,8 @@ func (s *Server) newRelay(cfg *Config, b *backend.Backend) *relay.Server {
 
 var errNoGateway = &problem.Problem{Kind: problem.Forbidden, Detail: "only a gateway may relay calls: give it a key from usher key create --role gateway"}
 
-// openLink serves a gateway's request for a link.
+// openLink serves a gateway's request for a link. The gateway's permission is checked now, and can be checked again while the link is
+// open, so the check's context does not end with the request.
 func (s *Server) openLink(w http.ResponseWriter, r *http.Request) error {
 	ctx := engine.WithCaller(context.Background(), engine.CallerFrom(r.Context()))
 	switch err := s.callers.gateway(ctx); {

@@ -27,8 +27,7 @@ import (
 // Two cases recur. If an application authenticates callers itself (Config.Callers, here c.check), the client's HTTP request is rebuilt
 // for it. And if this server is a gateway too (c.upstream is set), it forwards the question to its own upstream.
 //
-// A link is the long-lived connection over which a gateway sends most calls. A holder is the buyer for whom a call acts. A caller
-// without an Identity has full access.
+// A link is the long-lived connection over which a gateway sends most calls. A caller without an Identity has full access.
 
 // relayedCallers authenticates gateways and their clients. It implements [relay.Callers].
 type relayedCallers struct{ *callers }
@@ -81,7 +80,8 @@ func (c relayedCallers) ofRequest(r *http.Request) (context.Context, error) {
 		return engine.WithCaller(r.Context(), engine.Caller{Address: caller.Address}), err
 	}
 
-	// Authenticate the client. The route must see what an application's check has changed in the request.
+	// Authenticate the client. asSent is nil unless an application checks callers. That check may change the headers or replace the
+	// body of asSent, and the route must see these changes.
 	asSent := c.requestOf(r.Context(), &client, func() *http.Request { return r })
 	caller, err = c.ofClient(r.Context(), &client, asSent)
 	if asSent != nil {
@@ -124,8 +124,8 @@ func (c relayedCallers) OfSocket(ctx context.Context, encoded string) (engine.Ca
 	asSent := c.requestOf(ctx, &client, socketRequest)
 	caller, err := c.ofClient(ctx, &client, asSent)
 
-	// An application's check can limit a websocket to one holder by setting a header. Subscriptions that are relayed have no headers, so
-	// the caller has to carry that holder.
+	// An application's check can limit a websocket to one holder, the buyer for whom it acts, by setting a header. Subscriptions that
+	// are relayed have no headers, so the caller has to carry that holder.
 	if asSent != nil && caller.Holder == "" {
 		caller.Holder = holderIn(asSent.Header)
 	}
@@ -172,7 +172,8 @@ func adoptHeader(h http.Header, client *link.Client, checked *http.Request) http
 		return h
 	}
 
-	// Remove the client's headers first, since the check may have deleted some. The gateway's own reads have no client headers.
+	// Remove the headers that the gateway has forwarded from the client (link.Travels), since the check may have deleted some of them.
+	// client.Header is nil if the gateway makes the call on its own behalf.
 	if client.Header != nil {
 		maps.DeleteFunc(h, func(name string, _ []string) bool { return link.Travels(name) })
 	}
@@ -189,8 +190,8 @@ func (c relayedCallers) ofClient(ctx context.Context, client *link.Client, asSen
 	}
 	caller.Address = client.Address
 
-	// A gateway keeps the description in the caller's name, to forward it. A node limits a page of a foreign origin to the venues that
-	// allow that origin.
+	// If this server is a gateway too, it keeps the client's description in the caller's Name, to forward it later. Otherwise, a web
+	// page whose origin the gateway does not trust (client.Foreign) is limited to the venues that allow that origin.
 	if c.upstream != nil {
 		caller.Name = client.Encode()
 	} else if err == nil && client.Foreign {
@@ -208,8 +209,9 @@ func (c relayedCallers) Policy(ctx context.Context, r link.PolicyRequest) (link.
 		return c.upstream.PolicyFor(ctx, r)
 	}
 
-	// A lineage is the history of a cluster's restores from backup. The gateway sends the lineages that it knows. If one of them shows
-	// that a restored cluster has replaced this cluster, the engine stops selling, and the policy reports that.
+	// A lineage is the history of a cluster's restores from backup. The gateway sends the lineages that it knows, and Meet compares
+	// them with this cluster's. If one of them shows that a restored cluster has replaced this cluster, the engine stops selling, and
+	// the policy reports that.
 	var lineage engine.Lineage
 	if c.backend.Core != nil {
 		lineage = c.backend.Core.Meet(r.Restored[:min(len(r.Restored), link.MaxRestored)]...)

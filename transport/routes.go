@@ -17,8 +17,10 @@ import (
 // This file puts together what the server serves: the API's routes from package api, batches, websockets, the buyers' page, the console
 // and the documentation.
 //
-// A node is a server with an engine. A gateway has none, and forwards calls to an upstream server over a connection called a link. The
-// console is the web application for staff. Each route names the permission that it needs, such as access.See or access.Ask.
+// A node is a server with an engine. A gateway has none, and forwards calls to an upstream server over a connection called a link.
+//
+// Each route names the permission that it needs. Everybody has access.See. Callers without a key also have access.Ask, but callers
+// with an invalid key do not.
 
 // addRoutes gives the pipeline the routes of the API, and those for websockets, batches and gateways.
 func (s *Server) addRoutes(page, console http.Handler) {
@@ -30,13 +32,15 @@ func (s *Server) addRoutes(page, console http.Handler) {
 		routes = api.Table()
 	}
 
-	// Unless Config.NoCalls forbids it, calls can also arrive in batches, and over the link that a gateway opens.
+	// Unless Config.NoCalls forbids it, calls can also arrive in batches, and over the link that a gateway opens. On a gateway,
+	// s.identified has the upstream verify the caller before a link or a websocket is opened.
 	if s.calls != nil {
 		routes = append(slices.Clip(routes), s.calls.BatchRoute())
 		s.pipeline.Add(takeover(link.Path, access.Ask, s.identified(s.openLink)))
 	}
 
-	// A gateway forwards these routes to its upstream. The routes for the console's sessions exist only on a node.
+	// A gateway forwards these routes to its upstream. The routes for the console's sessions exist only on a node. A gateway forwards
+	// a batch without reading it, so the node refuses the calls to these routes (NodeOnly) in such a batch.
 	if isGateway {
 		routes = s.forwarder().Routes(routes)
 	} else {
@@ -81,7 +85,8 @@ const livePath = "/v1/live"
 // handler serves a request itself. If it returns an error, it has written nothing, and that error becomes the response.
 type handler func(w http.ResponseWriter, r *http.Request) error
 
-// takeover makes a public route whose handler gets the connection. The request's context has the caller.
+// takeover makes a public route whose handler writes the response itself, or takes the connection over for a websocket. The request's
+// context has the caller. Long marks the route as one that can stream.
 func takeover(pattern string, permission access.Right, h handler) dispatch.Route {
 	return dispatch.Public(pattern, permission, func(c *dispatch.Request) (dispatch.Response, error) {
 		return dispatch.Response{Stream: h}, nil

@@ -159,7 +159,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	s.authenticate = s.callers.authenticate
 	onSockets := socketCallers{s.callers, limiter}
 
-	// Create the pipeline, and the API whose routes it serves.
+	// Create the pipeline, and the API whose routes it serves. The pipeline calls Subject to check that what a path names exists for
+	// the caller, and Served after each response. onSockets.still returns an error once a caller's credentials are no longer valid.
 	s.pipeline = dispatch.New(dispatch.Config{
 		Backend: b, Latency: dispatch.NewLatency(), Limiter: limiter, Budget: budget, Closed: s.callers.isClosed, Subject: scope.Subject,
 		Observer: observe.New(s.log, cfg.SlowRequest, cfg.TracerProvider), Served: s.noteWrite,
@@ -172,10 +173,13 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 		VersionWait: s.limits.VersionWait,
 	})
 
-	// Create the other ways into the pipeline: batches, websockets, and the links of gateways.
+	// Create the other ways into the pipeline: batches, websockets, and the links of gateways. onSockets.resumed counts the calls
+	// without a key that arrive in a batch or a websocket frame.
 	if !cfg.NoCalls {
 		s.calls = &calls.Server{Pipeline: s.pipeline, API: s.api, Resumed: onSockets.resumed}
 	}
+
+	// The websockets recover from panics only if an application has wrapped the engine in code of its own.
 	wrapperGuard := s.guard
 	if s.mirrors != nil || cfg.Engine == View(b.Core) {
 		wrapperGuard = nil // there is no application's wrapper, and Usher's own panics should be noticed
@@ -194,7 +198,8 @@ func (s *Server) assemble(cfg *Config, b *backend.Backend) error {
 	s.relay = s.newRelay(cfg, b)
 	s.addRoutes(cfg.Page, cfg.Console)
 
-	// Create the handlers of the two listeners.
+	// Create the handlers of the two listeners. A gateway also points its authentication, its allowed origins and its relayed
+	// subscriptions (Tunnels) at its upstream.
 	operators := ops.New(b, s.log, s.stopping)
 	s.public = http.HandlerFunc(s.serveHTTP)
 	if s.mirrors != nil {

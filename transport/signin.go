@@ -19,8 +19,7 @@ import (
 )
 
 // Staff sign in to the console, the back office, and then have a session. This file configures sessions, and authenticates the
-// requests that name one. In the methods of callers, access manages the API keys, check is Config.Callers, trust is
-// Config.TrustCallers, and closed is Config.ClosedWithoutKeys.
+// requests that name one.
 
 // SessionHeader names the session whose cookie authenticates a request. Without it, the cookie is ignored.
 const SessionHeader = sessions.Header // "Usher-Session"
@@ -59,7 +58,8 @@ func newSessions(cfg *Config, c *callers, limiter *limits.Limiter) *sessions.Ser
 	return s
 }
 
-// hasSessions reports whether staff can sign in. That needs Usher's own authentication.
+// hasSessions reports whether staff can sign in. That needs Usher's own authentication: the engine manages API keys (c.access), and
+// the application has not set Config.Callers (c.check).
 func (c *callers) hasSessions() bool { return c.access != nil && c.check == nil }
 
 // inSession returns the caller of a request that names a session, without an address. A session is honored even while the server has
@@ -84,6 +84,9 @@ func (c *callers) keylessMay() (string, error) {
 	case c.access == nil:
 		return sessions.Everything, nil
 	}
+
+	// The result depends on whether a key exists, which is unknown while the engine is starting. c.closed is Config.ClosedWithoutKeys,
+	// and c.trust is Config.TrustCallers.
 	keysUnknownErr := c.knowsKeys()
 	switch hasKeys, err := c.access.HasKeys(); {
 	case keysUnknownErr != nil || err != nil:
@@ -96,7 +99,8 @@ func (c *callers) keylessMay() (string, error) {
 	return sessions.OnlyPublic, nil
 }
 
-// consoleBeside guesses the console's origin for a request to the operations listener; "" if Serve is not running.
+// consoleBeside guesses the console's origin, for a sign-in link that is requested on the operators' listener. The console is on the
+// main listener. If that listens on all addresses, the request's host name is used. The result is "" if Serve is not running.
 func (s *Server) consoleBeside(r *dispatch.Request) string {
 	main := s.addresses.main.Load()
 	if main == nil {

@@ -19,9 +19,8 @@ import (
 // verifies Usher's own keys and tokens. c.trust is Config.TrustCallers, which leaves callers without a key trusted even after keys
 // exist.
 
-// socketCallers authenticates the callers of websockets; it implements live.Callers. A websocket can outlast its caller's token, so the
-// caller is checked again and again, and can send a new token. A caller without an Identity is trusted with everything. A confined caller
-// is on a web page whose origin only some venues allow, and may act only at those venues.
+// socketCallers authenticates the callers of websockets; it implements live.Callers. A websocket can outlast its caller's token, so
+// the caller is checked again and again, and can send a new token. A caller without an Identity is trusted with everything.
 type socketCallers struct {
 	*callers
 	limiter *limits.Limiter
@@ -39,6 +38,8 @@ func (c socketCallers) Opened(r *http.Request) func(context.Context, string) (en
 	}
 	recognize := c.recognizer(r)
 	origin := r.Header.Get("Origin")
+
+	// A web page whose origin only some venues allow is confined: its caller may act only at those venues, whichever token it sends.
 	if c.origins.trusts(r.Header, r.Host) {
 		return recognize
 	}
@@ -75,8 +76,10 @@ func (c socketCallers) recognizer(r *http.Request) func(context.Context, string)
 		address, _ = proxy.ClientAddr(r, c.proxies)
 	}
 
-	// An opener that has an identity but no key may have been restricted by a middleware. That restriction must also apply if a later
-	// token gives full access. If no token can, the opener is not kept, which saves memory for each websocket.
+	// The opener is the caller who has opened the websocket. If the opener has an identity but no key, an application's middleware may
+	// have restricted it to a buyer or a visitor. A later token must not lift that restriction, so narrowed applies it again whenever
+	// a token results in full access. That result is possible only if mayTrust is true; otherwise the opener is not kept, which saves
+	// memory for each websocket.
 	var restricted *engine.Caller
 	if identity := opener.Identity; identity != nil && identity.KeyID == "" && c.mayTrust() {
 		restricted = new(opener)
@@ -118,7 +121,7 @@ func (c socketCallers) still(ctx context.Context) error {
 
 // checkIdentity returns an error if a caller who was authenticated earlier would now be rejected.
 func (c socketCallers) checkIdentity(ctx context.Context, identity *access.Identity) error {
-	// The venues of a confined caller must still allow its page.
+	// identity.Page is the origin of a confined caller's web page. The caller's venues must still allow that origin.
 	if identity != nil && identity.Page != "" {
 		if err := c.origins.stillAllow(identity); err != nil {
 			return err

@@ -55,7 +55,10 @@ const (
 
 // fields describes how each field is recognized. Name and Words are its headers, and a header in Weak counts only if no other column
 // has the field. Fits confirms a header by the column's first cell. EvenEmpty accepts a column without any text, and Money lets a
-// currency follow the header, as in price_usd. Twice says what happens if several columns have the field.
+// currency follow the header, as in price_usd.
+//
+// Twice says what happens if several columns have the field. With Agree, the import stops if they differ in a line. With Prefer, the
+// most certain column that has text counts. With Join, all columns count, and with Add they do if the user has mapped them all.
 var fields = [columns]spreadsheet.Field{
 	colOrder: {Name: "order_reference", Twice: spreadsheet.Prefer, EvenEmpty: true, Words: "order, order id, order no, order number, order code, order ref, booking, booking id, booking no, " +
 		"booking number, booking ref, booking reference, reference, reservation number, confirmation number, confirmation code, Bestellung, Bestellnummer, Bestell-Nr, Auftragsnummer, " +
@@ -119,7 +122,9 @@ func isName(cell string) bool {
 	return strings.ContainsFunc(cell, unicode.IsLetter) && (len(w) == 1 || !spreadsheet.Yes[w] && !spreadsheet.No[w])
 }
 
-// layout tells package spreadsheet how to read a file of bookings. Harmless lists headers that only look like a risk.
+// layout tells package spreadsheet how to read a file of bookings. The header is a row that names the order's column and at least one
+// other field. Keys are the fields that tell a line of data from a row of totals. Metadata keeps the unrecognized columns, and
+// Harmless lists headers that only look like a risk.
 var layout = &spreadsheet.Layout{
 	Fields:   fields[:],
 	IsHeader: func(has []bool, n int) bool { return has[colOrder] && n >= 2 },
@@ -174,6 +179,8 @@ var risks = []spreadsheet.Risk{
 		Could:   "say whether a ticket is valid", Fields: "status",
 	},
 	{ // A state may be part of an address, where OK is Oklahoma.
+
+		// The column is a risk only if some cells are valid statuses and others are not. Two-letter cells never count as statuses.
 		Header: header(`\b(state|zustand|etat|estado)\b`),
 		Matters: func(cell, first string) bool {
 			return (len(cell) > 2 && valid[spreadsheet.Word(cell)]) != (len(first) > 2 && valid[spreadsheet.Word(first)])

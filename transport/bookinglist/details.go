@@ -48,7 +48,9 @@ func (r *reader) name(row spreadsheet.Row) string {
 	isBuyerColumn := func(field int) bool { return r.Has(field) && r.Columns[r.At(field)].Weak }
 	onlySplitNameIsAttendees := first+last != "" && isBuyerColumn(colName) && !isBuyerColumn(colFirstName)
 
-	// Choose between the full name and the split name. If only first names have a column, the column "name" may hold last names.
+	// Use the split name if there is no full name, or if the full name is only the buyer's. Otherwise the column "name" is taken for
+	// the complete name if last names have their own column, if the first name is only the buyer's, or if the name already contains
+	// the first name.
 	containsFirst := strings.HasPrefix(name, first+" ") || strings.HasSuffix(name, " "+first)
 	switch {
 	case name == "" || onlySplitNameIsAttendees:
@@ -103,7 +105,8 @@ type keptColumn struct {
 	key string // its key in the metadata
 }
 
-// findKept finds the columns that become metadata: those without a field, statuses, and event titles.
+// findKept finds the columns that become metadata: those without a field, statuses, and event titles. column.Extra marks a column
+// without a field. A column of events holds titles unless its first cell is an event's ID.
 func (r *reader) findKept() {
 	used := map[string]int{}
 	for at, column := range r.Columns {

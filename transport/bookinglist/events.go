@@ -114,8 +114,8 @@ func (r *reader) matchEvents(names []string) error {
 		return nil
 	}
 
-	// A performance is the chosen event if its date does not rule that out, and it is either the file's only performance or the only
-	// unmatched performance at the event's time.
+	// Match the remaining performances with the chosen event. A performance whose date differs from the event's, or cannot be read, is
+	// never matched. Any other is matched if it is the file's only performance, or the only unmatched one at the event's time.
 	chosen, err := r.event(r.o.EventID)
 	if err != nil {
 		return err
@@ -150,6 +150,8 @@ func (r *reader) matchEvents(names []string) error {
 // eventNamed returns the id of a performance's event, or Skip, if the user's mapping or the file gives it. Otherwise it returns "". If
 // the file names an event other than the chosen event, eventNamed warns and sets p.elsewhere.
 func (r *reader) eventNamed(name string, p *performance) string {
+	// r.eventIDs is the user's mapping. Its key may be the performance's whole name, its date with or without the time, or one of its
+	// cells.
 	day, _, _ := strings.Cut(p.date, " ")
 	for _, text := range slices.Concat([]string{name, p.date, day}, p.cells) {
 		if id := r.eventIDs[spreadsheet.Key(text)]; id != "" {
@@ -184,8 +186,9 @@ func (r *reader) compareDate(p *performance, e *event) verdict {
 		return undecided
 	}
 
-	// Examine the cells from the last, which is the date if the file has one. Any other cell, such as a title, may contain a date too. A
-	// time of day without a date can rule the event out at once, but accepts it only if no other cell decides.
+	// Examine the cells from the last, which is p.date if the file gives a date or a time. A full date decides at once. A time of day
+	// without a date can rule the event out at once, but accepts it only if no other cell decides, and is skipped if the event has no
+	// time. Any other cell, such as a title, decides if it is a date or contains one.
 	byClock := undecided
 	for _, text := range slices.Backward(p.cells) {
 		switch {

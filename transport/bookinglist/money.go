@@ -54,7 +54,8 @@ type charge struct {
 
 // readCharge reads the amounts of a line.
 func (r *reader) readCharge(row spreadsheet.Row, c *charge) error {
-	// Add up the cells of each money field. All amounts of a line must be in one currency.
+	// Add up the cells of each money field. All amounts of a line must be in one currency. known collects the clues to that currency,
+	// from the line, the column's header, the user's choice and the event.
 	var sums [columns]int64
 	var has [columns]bool
 	known := r.currenciesOf(row)
@@ -102,7 +103,8 @@ func (r *reader) readBookingFee(row spreadsheet.Row, c *charge) (err error) {
 		return nil
 	}
 
-	// The column price shows which unit is used. For a free ticket it cannot, and the kind of file decides: CSV has no sheet name.
+	// Find out whether the fee is in minor units. It is if the cell of the column "price" equals c.price, which is in minor units. A
+	// price of 0 is the same in both units, so the kind of file then decides: a file without a sheet name is CSV.
 	minor := r.Sheet.Sheet == ""
 	if c.price > 0 {
 		minor = row.Cell(slices.Index(r.Header.Cells, "price")) == strconv.FormatInt(c.price, 10)
@@ -124,7 +126,7 @@ func (r *reader) settle() {
 	r.takeTotalsFromOtherSheet()
 	r.checkRefunds(forLines)
 
-	// Settle each booking. A total that belongs to a line takes the place of that line's price.
+	// Settle each booking. A total that belongs to a line replaces that line's price.
 	for _, o := range r.orders {
 		if forLines {
 			for i := range o.charges {

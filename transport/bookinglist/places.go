@@ -16,8 +16,7 @@ import (
 // programme, which admits nobody. It then adds the tickets to the line's booking. Where the file leaves a doubt, the user is asked.
 //
 // A place is room for one person. A placeIndex lists the seats and areas of an event's chart. Where an area's id is expected, two
-// special values may stand: Extra for a product without a ticket, and Skip for a line that is left out. r.products is the user's
-// mapping from a product to such a value, and r.seated holds the products that have a seat on some line. The col constants are the
+// special values may stand: Extra for a product without a ticket, and Skip for a line that is left out. The col constants are the
 // meanings that a column can have.
 
 // goods is what a line sells: seats, places in an area, or an extra.
@@ -32,6 +31,7 @@ var errAsked = errors.New("asked")
 
 // goodsOf returns what a line sells. places lists the seats and areas of the line's event.
 func (r *reader) goodsOf(row spreadsheet.Row, places *placeIndex) (g goods, err error) {
+	// r.products is the user's mapping from a product's name to an area, Extra or Skip.
 	if r.products[spreadsheet.Key(r.Text(row, colProduct))] == Skip {
 		return goods{area: Skip}, nil
 	}
@@ -120,7 +120,8 @@ var (
 	standing = regexp.MustCompile(`^(general admission|ga|standing( room| area| ticket| only)?|stehplatz|stehplatze|debout|de pie)$`)
 )
 
-// areaOf returns the area of a line without a seat, or Extra.
+// areaOf returns the area of a line without a seat, or Extra. If the area is in doubt, the user is asked. But a product that has seats
+// on other lines, or a line that names nothing in a chart without areas, is reported as lacking its seat.
 func (r *reader) areaOf(row spreadsheet.Row, places *placeIndex) (string, error) {
 	product, section := r.Text(row, colProduct), r.Text(row, colSection)
 	name := cmp.Or(r.Text(row, colArea), section, product)
@@ -169,7 +170,9 @@ func (r *reader) findArea(places *placeIndex, area, section, product string) str
 		return id
 	}
 
-	// Otherwise go by the product's name, the user's default area, or the chart's only area.
+	// Otherwise go by the product's name, the user's default area (r.o.AreaID), or the chart's only area. A product can be an extra
+	// only if the line names no location, and no line gives that product a seat (r.seated). The chart's only area is taken if the line
+	// says something like "standing", or if the line names nothing and the chart has no seats.
 	onlyUnseatedProduct := location == "" && !r.seated[product]
 	switch {
 	case area != "" && !places.known: // without a chart, the name is taken for an id

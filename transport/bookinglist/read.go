@@ -97,7 +97,8 @@ func describe(s *spreadsheet.Sheet) *List {
 	return list
 }
 
-// A reader holds the state of reading one sheet.
+// A reader holds the state of reading one sheet. The embedded Sheet supplies the lines and the messages: r.Text returns a line's cell
+// for a field, r.Has and r.At find a field's column, and r.Others lists the workbook's other sheets.
 type reader struct {
 	*spreadsheet.Sheet
 	o                            *Options
@@ -217,7 +218,8 @@ func (r *reader) tooLong() error {
 // placeFields are the fields that say what a line sells.
 var placeFields = []int{colSeat, colNumber, colArea, colProduct, colQuantity}
 
-// checkHeader reports whether the lines can be read.
+// checkHeader reports whether the lines can be read. It also asks about invalid options and about other sheets that list tickets, and
+// finds the columns for metadata and their currencies.
 func (r *reader) checkHeader() bool {
 	line := r.Header.Number
 	for _, status := range slices.Sorted(maps.Keys(r.o.Statuses)) {
@@ -352,6 +354,8 @@ func (r *reader) addLine(row spreadsheet.Row, o *order, lineCharge *charge) erro
 	}
 	switch {
 	case sold.area == Extra:
+		// Remember a product that was taken for an Extra only because of its name. If the booking ends up without a ticket, read asks
+		// about that product.
 		if product := r.Text(row, colProduct); b.extra == "" && r.products[spreadsheet.Key(product)] == "" && extras.MatchString(spreadsheet.Phrase(product)) {
 			b.extra = strings.Clone(product)
 		}

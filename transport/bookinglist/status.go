@@ -100,13 +100,16 @@ func (r *reader) verdictOn(field, at int, text string) verdict {
 
 // judge decides whether a text in column at leaves the line valid. It returns accepted, ruledOut, or undecided for an unknown text.
 func (r *reader) judge(field, at int, text string) verdict {
-	// In a void column, a blank, a yes or a date decides before the user's mapping does. That mapping applies to all columns, but
-	// "1" may mean active in a status column and cancelled in a void column.
+	// In a void column, a blank cell means valid, and a yes or a date means cancelled. These rules come before the user's mapping,
+	// because that mapping applies to all columns, and "1" may mean active in a status column but cancelled in a void column.
 	if field == colVoid && spreadsheet.IsBlank(text) {
 		return accepted
 	} else if field == colVoid && (spreadsheet.Yes[spreadsheet.Word(text)] || r.isDate(text)) {
 		return ruledOut
 	}
+
+	// Then the user's mapping decides, and then the known words. An amount means cancelled only in a column that the user has mapped
+	// as void; elsewhere it may be a partial refund.
 	switch mapped := r.statuses[spreadsheet.Key(text)]; {
 	case mapped == Import:
 		return accepted

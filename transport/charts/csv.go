@@ -56,7 +56,8 @@ func readTable(ctx context.Context, data []byte, o Options, as *ReadAs) (*draft,
 		return nil, &chart.BadChart{Problems: in.problems}
 	}
 
-	// Finish the chart, and report the warnings that were collected.
+	// Finish the chart: sort what is out of order, remove inconsistent floors, move the views (pictures of what a seat sees) that all
+	// seats share to their row or section, and add the display names. Then report the warnings that were collected.
 	in.order()
 	in.settleFloors()
 	shareViews(in.chart)
@@ -135,15 +136,19 @@ type markColumn struct {
 // read adds the lines below the header to the chart. It stops early if the chart gets too large or has too many problems.
 func (in *sheetReader) read() {
 	for row := range in.table.Below() {
+		// A list of seats such as 1,3,5 may have been split at its commas. A Flaw says why the line could not be split into cells.
 		row = in.rejoined(row)
 		switch {
 		case row.Flaw != "":
 			in.addProblem(row.Number, "%s", row.Flaw)
 		case in.hasOtherWidth(row), in.table.Skips(row), in.isNoSeat(row), in.hasLongLabel(row), in.area(row):
-			// The first of these calls that returned true has dealt with the line.
+			// The first of these calls that returned true has dealt with the line. In order, they handle a wrong number of cells,
+			// a line that the sheet skips, a heading or remark, a label that is too long, and a standing area.
 		default:
 			in.line(row)
 		}
+
+		// excess describes the limit that has been exceeded, or is "" if there is none.
 		excess := in.size.excess(in.chart)
 		if len(in.problems) >= jsonread.MaxProblems {
 			excess = fmt.Sprintf("the rest of the file was not read: it has %d problems up to here", jsonread.MaxProblems)

@@ -23,7 +23,8 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 	g.pairs()
 	g.marks()
 
-	// Find the columns for the seat's number and row. The row column is not needed if seat numbers such as A12 name the row.
+	// Find the columns for the seat's number and row. A row column that was only guessed is dropped again if seat numbers such as A12
+	// name the row, and the column either repeats that row or holds a database key, such as row_id.
 	number := g.best(colNumber)
 	row := g.best(colRow)
 	if row >= 0 && number >= 0 && !g.isRecognized(colRow) {
@@ -32,7 +33,8 @@ func guessColumns(t *spreadsheet.Sheet) map[string]string {
 		}
 	}
 
-	// Find the end of a range of seats, the category, and further columns that name the section.
+	// Find the end of a range of seats, the category, and further columns that name the section. In a sheet whose row and seat were
+	// recognized, a column of seat types (colKind) can serve as the category, so no category is guessed.
 	g.best(colLast)
 	if !g.complete || !t.Has(colKind) {
 		g.best(colCategory)
@@ -152,7 +154,8 @@ var usualPairs = [][2]map[string]bool{
 	{spreadsheet.WordSet("seat number, seat no, seat num, seat nr"), spreadsheet.WordSet("seat label, seat name")},
 }
 
-// pairs ignores the second column of each of usualPairs, where the user would otherwise be asked to choose.
+// pairs ignores the second column of each of usualPairs, where the user would otherwise be asked to choose. g.Questions holds such a
+// question under the header of the later column.
 func (g *columnGuess) pairs() {
 	find := func(words map[string]bool) int {
 		return slices.IndexFunc(g.Columns, func(c spreadsheet.Column) bool {
@@ -193,7 +196,10 @@ func (g *columnGuess) locations(row, number int) {
 	}
 	before := len(used)
 
-	// Take the unused columns whose headers clearly name a further level of the section.
+	// Take the unused columns whose headers clearly name a further level of the section. A header is clear if its noun always means a
+	// section, is not in use yet, and is not a database key beside another section column. If row and seat were recognized without
+	// guessing (g.complete), a clear header is not enough: the sheet must have no section column, and the column must have several
+	// values.
 	spare := slices.DeleteFunc(g.candidates(colSection, colFloor), func(at int) bool { return slices.Contains(used, at) })
 	var doubtful []int
 	for _, at := range spare[:min(len(spare), maxLocations)] {

@@ -83,10 +83,14 @@ func hasContent(cell string) bool {
 func (in *sheetReader) numberOf(row spreadsheet.Row) string {
 	cell := in.cell(row, colNumber)
 
-	// Only a longer text that stands alone in the first column can be a heading, and only if the user lets cells be interpreted.
+	// Only a longer text that stands alone in the first column can be a heading, and only if the user has not turned Options.Split
+	// off.
 	if len(cell) < 4 || in.at[colNumber] > 0 || filledCells(row) > 1 || isFalse(in.options.Split) {
 		return cell
 	}
+
+	// The text is a heading or remark if it is a word for a section followed by a name, has no digit, or has a colon as in "Note: 2
+	// aisles".
 	word, _, _ := strings.Cut(cell, " ")
 	m, _ := layout.Meaning(word)
 	namesSection := (m.Field == colSection || m.Field == colFloor) && strings.Count(cell, " ") == 1 // Block 2
@@ -109,8 +113,9 @@ func (in *sheetReader) rejoined(row spreadsheet.Row) spreadsheet.Row {
 	return row
 }
 
-// isNoSeat reports whether a line has text but no seat: a heading, a remark or units. A heading either becomes the current section, or
-// is remembered until the next seat shows whether it can be skipped.
+// isNoSeat reports whether a line has text but no seat: a heading, a remark or units. If the sheet names its sections in headings
+// (in.underHeading), a heading becomes the current section. Other such lines are remembered until the next seat, where underHeadings
+// decides whether they can be skipped.
 func (in *sheetReader) isNoSeat(row spreadsheet.Row) bool {
 	id := in.cell(row, colSeatID)
 	number := in.numberOf(row)

@@ -129,7 +129,8 @@ func orders(all []sequence) [][]int {
 		proven = proven || sortedAsText[i] && !s.monotone()
 	}
 
-	// Sort the sequences that are scattered over the file without a deliberate order, and the sequences that were sorted as text.
+	// Sort the sequences that were sorted as text, and those that are scattered over the file without a deliberate order. An order
+	// counts as deliberate if odd and even numbers are on separate sides, or if three or more names count down.
 	found := make([][]int, len(all))
 	for i, s := range all {
 		if s.fixed || slices.IsSortedFunc(s.names, compareNatural) {

@@ -32,7 +32,9 @@ func (in *sheetReader) numbers(row spreadsheet.Row, cell string) []string {
 		return nil
 	}
 
-	// Parse the cell. If it is not read as ranges, it is the label of one seat, which may deserve a warning.
+	// Parse the cell. With a column for the last seat, the two numbers must form a range. Without one, the cell is the label of one
+	// seat if it is not a range, or if expandsRanges finds that this sheet writes row 5, seat 12 as 5-12. Such a label gets a warning
+	// if it looks like several seats.
 	if last != "" {
 		cell += "-" + last
 	}
@@ -285,6 +287,8 @@ func prefixOfRange(id, first, last string) (string, bool) {
 // checkNumbers notes a problem if the table has only one number for each row, in a column such as "Seats" or beside a
 // count. Such a number says how many seats there are, not which.
 func (in *sheetReader) checkNumbers() {
+	// The suspect is the count column if some single seats have a count above 1. Otherwise it is the number column, but only if its
+	// header is Weak, which means ambiguous.
 	at := in.at[colNumber]
 	if in.at[colCount] >= 0 && in.counts > 0 {
 		at = in.at[colCount]

@@ -105,6 +105,9 @@ func (in *sheetReader) findRows() {
 		in.rowInNumber = in.choose("split", in.options.Split, other != "" || 2*withRow >= all, cmp.Or(example, other))
 	}
 	in.sectionInNumber = in.sectionInNumber && in.rowInNumber
+
+	// Cells that should name a row but never do are a problem. So are seat numbers that repeat within a section when the cells are not
+	// split, unless the user has chosen that, or headings name the sections, which countDistinct cannot tell apart.
 	switch line := in.table.Header.Number; {
 	case in.rowInNumber && withRow == 0:
 		in.addProblem(line, "%s, and seats such as %s do not name their row as A12 does", missing(colRow), spreadsheet.Quote(other))

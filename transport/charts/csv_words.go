@@ -71,7 +71,9 @@ var weakWords = [columns]string{
 	colCategory: "price, class, tier name, Preis, Klasse, prix, classe, precio, clase",
 }
 
-// layout is how package spreadsheet reads a chart.
+// layout is how package spreadsheet reads a chart. Keys and Group tell lines of seats from lines of totals: a line with a category is
+// data, unless it has no seat number, in which case it may still be a total. A Risk is an unrecognized column that must not be ignored
+// silently: it applies if the header matches Header and a cell satisfies Matters, and Could tells the user what the column may mean.
 var layout = &spreadsheet.Layout{
 	Fields: fields(),
 	// A header needs a section, row or category, and a second field other than the view. "no" and "x" also occur as data.
@@ -104,6 +106,8 @@ func unsold(header string, matters func(cell, first string) bool) spreadsheet.Ri
 	}
 }
 
+// fields describes each meaning to package spreadsheet. With Join, several columns may have the meaning, and all of them count.
+// EvenEmpty accepts a column without any text.
 func fields() []spreadsheet.Field {
 	all := make([]spreadsheet.Field, colCategoryShown+1)
 	for c := range columns {

@@ -15,8 +15,6 @@ import (
 // A drawing never makes an import fail, because the seats can be sold without it. One that cannot be kept is left out, with a warning.
 //
 // A drawing is a shape, text or picture on the seat map. A path, such as zones[0].areas[2], locates an object in the JSON document.
-// The second half of this file reads such objects "aside": with jsonread.Reader.Aside, which puts the reader back afterwards and
-// returns the problems instead of rejecting the document.
 
 // A canvas collects the drawings of one document. The zero value is empty.
 type canvas struct {
@@ -127,7 +125,8 @@ type drawingSource struct {
 
 func (s drawingSource) from() drawingSource { return s }
 
-// readAside reads the next value into an object, without moving the reader or making the document invalid.
+// readAside reads the next value into an object, without moving the reader or making the document invalid. It uses Reader.Aside, which
+// runs a function, puts the reader back where it was, and returns the function's problems instead of rejecting the document.
 func readAside[T any](r *jsonread.Reader, fields []jsonread.Field[T], into *T) drawingSource {
 	s := drawingSource{path: r.Where()}
 	if problems := r.Aside(func() { jsonread.Object(r, fields, into) }); len(problems) > 0 {
@@ -143,12 +142,15 @@ type drawnList[T any] struct {
 	drawingSource
 }
 
-// readDrawnList reads the next value as a drawnList. readElement must not advance the reader: see readAside.
+// readDrawnList reads the next value as a drawnList. It reads the list inside Reader.Aside, so that a malformed list does not reject
+// the document, and then steps past the list with Skip. readElement must not advance the reader, and so should use readAside.
 func readDrawnList[T any](r *jsonread.Reader, readElement func(*jsonread.Reader) T) drawnList[T] {
 	l := drawnList[T]{drawingSource: drawingSource{path: r.Where()}}
 	problems := r.Aside(func() {
 		jsonread.List(r, func(r *jsonread.Reader, _ *struct{}) {
-			// Count has a problem only once the document has too many drawings.
+			// Count adds this element to the document's number of drawings, and reports a problem if that number exceeds the limit.
+			// The inner Aside catches that problem, so that the element is only counted as excess. Neither branch moves the reader, so
+			// Skip then steps past the element.
 			if over := r.Aside(func() { r.Count("drawings", chart.MaxDrawings) }); len(over) > 0 {
 				l.excess++
 			} else {

@@ -51,6 +51,8 @@ const noErrors = "none"
 
 // writeOut expands the x-errors of all operations into responses.
 func (all problems) writeOut(own *yaml.Node) error {
+	// member returns the value of a key in a mapping. The outer loop visits the paths, and the inner loop visits each path's
+	// operations.
 	paths := member(own, "paths")
 	if paths == nil {
 		return nil
@@ -101,7 +103,9 @@ func (all problems) respond(write bool, operation *yaml.Node, codes []listed) er
 		}
 	}
 
-	// Group the codes by status: those that the operation lists, and those that every such operation can return.
+	// Group the codes by status: those that the operation lists, and those that every such operation can return. A code appears under
+	// its usual status, the one in errors.yaml, if it is common or is listed without a status. An entry with a status of its own adds
+	// the code under that status too.
 	byStatus := map[int][]string{}
 	for _, p := range all {
 		hasUsualStatus := all.common(p.Value.Of, write, member(operation, "requestBody") != nil)

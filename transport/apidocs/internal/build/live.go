@@ -38,7 +38,8 @@ type message struct {
 	}
 }
 
-// livePage returns the websocket page, with a section per operation and a subsection per message.
+// livePage returns the websocket page, with a section per operation and a subsection per message. A book writes all pages of the API
+// reference, and b.schemaURLs has the schemas that the pages of the HTTP API describe.
 func (b *book) livePage(live *yaml.Node) (string, error) {
 	var description channels
 	if err := live.Decode(&description); err != nil {
@@ -95,7 +96,8 @@ func (d *channels) list(out *strings.Builder) {
 	}
 }
 
-// member returns the field that distinguishes this frame from others.
+// member returns the field that distinguishes this frame from others, which is its first field other than id. For a frame without such
+// a field it returns "binary".
 func (m message) member() string {
 	if m.Payload != nil {
 		for _, p := range m.Payload.Properties {

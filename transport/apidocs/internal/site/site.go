@@ -105,7 +105,8 @@ func New(markdown fs.FS, described map[string][]byte) *Site {
 	}
 	s.missing = s.html(view{Groups: groups, Page: &page{Title: "Page not found", Body: "<h1>Page not found</h1><p>Use the search, or browse the list of pages.</p>"}})
 	maps.Copy(s.files, made)
-	// These come last, so that links to them have no version: people copy these URLs into their tools.
+	// The API descriptions are added only after the pages are laid out. s.html appends a version to each link to a file in s.files,
+	// and the descriptions' URLs must stay plain, because people copy them into their tools.
 	for name, data := range described {
 		s.files[name] = content.NewFile(name, data)
 		s.files[name].Shared = true
@@ -154,6 +155,7 @@ func (v view) Expands(g *group) bool {
 	return g == v.Groups[max(own, 0)]
 }
 
+// html lays out a page. It appends each file's version to the links to that file, so that browsers can cache the files.
 func (s *Site) html(v view) []byte {
 	var out bytes.Buffer
 	if err := layout.ExecuteTemplate(&out, "page.html", v); err != nil {
@@ -165,6 +167,9 @@ func (s *Site) html(v view) []byte {
 // ServeHTTP serves a page or a file, redirects an old address, or responds with a 404 page that has the navigation.
 func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	content.Secure(w.Header(), content.SecurityPolicy, content.NoPopups)
+
+	// The base path is the prefix under which a proxy or an application has mounted the server. Below and LinksBelow put it in front
+	// of a page's links.
 	base := proxy.BasePath(r)
 	if f, ok := s.files[r.URL.Path]; ok {
 		f.Below(base).ServeHTTP(w, r)
