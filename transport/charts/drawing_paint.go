@@ -58,8 +58,11 @@ func (c *canvas) paint(path, css string) paint {
 	return paint{hex, chart.Round(alpha)}
 }
 
-// shape adds a rect, an ellipse or a polygon with its label, a text drawing that may be empty. A drawing is always filled, so of a
-// transparent shape only the border remains, as a line.
+// shape adds a rect, an ellipse or a polygon with its label, a text drawing that may be empty. The canvasItem embeds the chart.Drawing,
+// and also has its layer and its path in the imported document.
+//
+// A chart always fills such a drawing. A transparent shape is therefore replaced by a closed line along its border or, if it has no
+// border either, is left out.
 func (c *canvas) shape(it canvasItem, fill, stroke paint, label chart.Drawing) {
 	if stroke.alpha > 0 {
 		it.Stroke = stroke.hex

@@ -11,14 +11,15 @@ import (
 // This file converts the shapes of a pretix seating plan into a chart's drawings, and recognizes stages and tables among them. pretix
 // calls these shapes "areas". They are only pictures, unlike Usher's standing areas.
 //
-// A zone is a section of a pretix plan, and a drawingFrame is the offset of its coordinates in the chart. A canvas collects the
-// drawings, and notes with lose those that it cannot keep. The plan is read with readPretixShapes, and drawn with canvas.Areas.
+// A zone is a section of a pretix plan. readPretixShapes reads the shapes of a zone, and canvas.Areas converts them. The canvas collects
+// the chart's drawings, and its method lose records a warning about a shape that cannot be drawn.
 
 // A pretixShape is a drawing in a pretix plan, which pretix calls an area (src/pretix/static/seating/seating-plan.schema.json in
 // pretix/pretix). Its position is the top left corner of a rectangle, the centre of a circle or an ellipse, and the origin of a
 // polygon's points and of its text. It rotates about that position.
 type pretixShape struct {
-	drawingSource
+	drawingSource // has path, the shape's location in the document, for warnings
+
 	shape, fill, stroke string
 	position            chart.Point
 	rotation            float64
@@ -61,13 +62,16 @@ type pretixShapes struct{ drawnList[*pretixShape] }
 func readPretixShapes(r *jsonread.Reader) pretixShapes {
 	return pretixShapes{readDrawnList(r, func(r *jsonread.Reader) *pretixShape {
 		a := new(pretixShape)
+
+		// readAside fills in a. A malformed shape does not make the plan invalid: its problem is only recorded in the result.
 		a.drawingSource = readAside(r, pretixShapeFields, a)
 		return a
 	})}
 }
 
-// Labelled returns the positions of the texts that match, even in areas that cannot be drawn. They become focal points. It ignores
-// rotation on purpose: moving a focal point would change the hash of a chart that is imported again.
+// Labelled returns the positions of the texts that match, even in areas that cannot be drawn. They become focal points, which the
+// audience faces. f moves the zone's coordinates to those of the chart. Labelled ignores rotation on purpose: moving a focal point would
+// change the hash of a chart that is imported again.
 func (l pretixShapes) Labelled(f drawingFrame, match func(text string) bool) (points []chart.Point) {
 	for _, a := range l.items {
 		p := f.transform(chart.Point{X: a.position.X + a.textAt.X, Y: a.position.Y + a.textAt.Y})
@@ -133,7 +137,7 @@ func (c *canvas) area(source *pretixShape, frame drawingFrame, isStage func(stri
 // drawnRows finds the rows of a chart that stand around a shape. pretix has no tables: people draw a shape, and the chairs as a row.
 type drawnRows struct {
 	chart *chart.Chart
-	at    map[[2]int]drawingOwner // by the cell of a grid that the middle of the row is in
+	at    map[[2]int]drawingOwner // each row's section and index, by the grid cell that contains the middle of the row
 }
 
 const (

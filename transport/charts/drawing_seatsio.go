@@ -17,7 +17,8 @@ import (
 // A seatsioShape is the appearance of anything in a seats.io chart: a shape, text, icon, picture, table, booth, section or general
 // admission area. seats.io publishes no schema. The fields are those of its sample charts, and those that its designer writes.
 type seatsioShape struct {
-	drawingSource
+	drawingSource // has path, the object's location in the document, and flaw, the first problem in reading the object
+
 	kind                     string // "rectangle", "circle", "polygon"; of a table "round", "rectangular"
 	centre                   chart.Point
 	width, height            float64
@@ -89,7 +90,9 @@ var backgroundFields = []jsonread.Field[seatsioShape]{
 // readSeatsioShape returns the appearance of the table, booth, section or area that comes next. It does not move the reader.
 func readSeatsioShape(r *jsonread.Reader) *seatsioShape { return shapeReader(seatsioShapeFields)(r) }
 
-// shapeReader returns a function that reads these fields of the next object, and leaves the reader in front of that object.
+// shapeReader returns a function that reads these fields of the next object. It only looks ahead (readAside): the reader stays in front
+// of the object, so that the caller can read the same object again for its seats. A malformed value becomes the shape's flaw, and does
+// not make the chart invalid.
 func shapeReader(fields []jsonread.Field[seatsioShape]) func(*jsonread.Reader) *seatsioShape {
 	return func(r *jsonread.Reader) *seatsioShape {
 		o := new(seatsioShape)
@@ -113,7 +116,7 @@ func sceneryFields[T any](scenery func(*T) *sceneryObjects) []jsonread.Field[T] 
 		jsonread.May("imageObjects", func(r *jsonread.Reader, t *T) { scenery(t).images = readDrawnList(r, readSeatsioShape) }),
 		jsonread.May("backgroundImage", func(r *jsonread.Reader, t *T) {
 			scenery(t).background = shapeReader(backgroundFields)(r)
-			r.Skip()
+			r.Skip() // move past the object, which shapeReader has only looked at
 		}),
 	}
 }
@@ -245,7 +248,8 @@ func (c *canvas) icon(o *seatsioShape, d chart.Drawing, f drawingFrame, colour s
 	c.add(canvasItem{Drawing: d, layer: signsLayer, path: o.path})
 }
 
-// Owned adds the shape of a table, a booth or a standing area. o may be nil.
+// Owned adds the shape of a table, a booth or a standing area. owner gives the indexes of the row or area in the chart that the shape
+// depicts. If o is nil, nothing is added.
 func (c *canvas) Owned(o *seatsioShape, f drawingFrame, role chart.Role, owner drawingOwner) {
 	if o == nil {
 		return
@@ -290,7 +294,8 @@ func (c *canvas) SeatlessSection(o *seatsioShape, f drawingFrame, label string) 
 	}
 }
 
-// Zones writes the name of each zone above the sections that are in it. names maps a zone's key to its name.
+// Zones writes the name of each zone, which in seats.io is a named set of sections, above those sections. names maps a zone's key to its
+// name.
 func (c *canvas) Zones(names map[string]string, sections []*seatsioShape, f drawingFrame) {
 	var keys []string
 	var all []chart.Point

@@ -162,6 +162,9 @@ func (a alphabet) ascii(text string) string {
 			written = spelling(r)
 			a[r] = written
 		}
+
+		// Append the transliteration. A space in it becomes "_" only between two letters or digits. An "_" that replaces another
+		// character is dropped if the output already ends with one.
 		for _, c := range []byte(written) {
 			switch {
 			case c == ' ':

@@ -83,23 +83,25 @@ func readChart(ctx context.Context, data []byte, o Options, as *ReadAs) (*Readin
 		return nil, err
 	}
 	if format == "pretix" || format == "seatsio" {
+		// These formats allow seats and areas without a category, so create a category for them.
 		d.fillCategories()
 	}
 
-	// Turn the draft into a valid chart with a layout. ctx is checked between the steps.
+	// Turn the draft into a valid chart in which every seat has coordinates. The chart is validated again after the layout, and the last
+	// step sorts each row into physical order. ctx is checked between the steps.
 	read := &Reading{Chart: d.chart, Format: format}
 	for _, step := range []func() error{ // a step that does not take ctx needs about a second for the largest chart
 		func() error { return checkSize(d.chart) },
-		func() error { d.safeIDs(); return nil },
+		func() error { d.safeIDs(); return nil }, // replaces invalid ids with valid ids
 		func() error {
 			if format == "pretix" || isTable(format) {
-				d.markByCategory()
+				d.markByCategory() // for example, marks the seats of a category "Wheelchair" as accessible
 			}
 			return d.check()
 		},
 		func() error { d.present(); return nil },
 		func() error { read.Warnings = d.allWarnings(); return nil },
-		func() error { d.chart.Layout(); return nil },
+		func() error { d.chart.Layout(); return nil },          // gives coordinates to seats that have none
 		func() error { return d.chart.ValidateNaming(d.name) }, // the layout of a very wide chart exceeds the largest coordinates
 		func() error { return d.chart.ArrangeContext(ctx) },    // last, because d.name needs the seats in the document's order
 	} {

@@ -61,12 +61,15 @@ func (in *sheetReader) readAs() ReadAs {
 	return as
 }
 
-// fieldOf returns what the column with index at was used for. It returns "" if the user must say.
+// fieldOf returns the field, such as "section", that the column with index at was read as. That can differ from the field that its header
+// suggests, because the sheetReader has chosen among the columns. fieldOf returns "" for a disputed column, which is one that the import
+// has asked the user about.
 func (in *sheetReader) fieldOf(at int) string {
 	t := in.table
 	switch field := t.Columns[at].Field; {
 	case slices.Contains(in.disputed, t.Columns[at].Header):
 		return ""
+	// Several columns can name the section together. The column from which the floors are read does not count here.
 	case slices.Contains(in.sectionAt, at) && at != in.floors.at:
 		return columnNames[colSection]
 	case at == in.at[colCategory]:
@@ -86,7 +89,7 @@ func previewFieldOf(t *spreadsheet.Sheet, at int) string {
 	return fieldName(t, at)
 }
 
-// fieldName returns the name of a column's field, as Options.Columns spells it.
+// fieldName returns the field that package spreadsheet has given a column (Sheet.Use), as Options.Columns spells it.
 func fieldName(t *spreadsheet.Sheet, at int) string { return strings.ReplaceAll(t.Use(at), " ", "_") }
 
 // shortened returns the first 200 characters of a cell, which are enough to recognize it.

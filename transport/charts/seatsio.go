@@ -159,7 +159,8 @@ var (
 	}
 )
 
-// sioMarks returns the fields of a seat's marks that Usher does not have.
+// sioMarks returns the JSON fields for those flags of a seat that Usher has no equivalent for. The names of the flags that are set are
+// collected in sioSeat.marks, for a warning.
 func sioMarks(names ...string) (fields []jsonread.Field[sioSeat]) {
 	for _, name := range names {
 		fields = append(fields, jsonread.May(name, func(r *jsonread.Reader, s *sioSeat) {
@@ -172,6 +173,7 @@ func sioMarks(names ...string) (fields []jsonread.Field[sioSeat]) {
 }
 
 var (
+	// These functions each read one object. counted makes the document invalid if it has more such objects than the limit.
 	readSioCategory = counted("categories", maxCategories, sioCategoryFields)
 	readSioZone     = counted("zones", maxSections, sioZoneFields)
 	readSioSeat     = counted("seats", chart.MaxSeats, sioSeatFields)
@@ -197,6 +199,7 @@ func readSioFurniture(r *jsonread.Reader, kind chart.RowKind) []sioRow {
 
 // readIfText reads a string that only affects display. A value of the wrong type is ignored, and does not reject the chart.
 func readIfText(r *jsonread.Reader) (text string) {
+	// Aside reads the value on trial: it puts the reader back, and keeps no problems. Skip then moves past the value.
 	r.Aside(func() { text = readText(r) })
 	r.Skip()
 	return text

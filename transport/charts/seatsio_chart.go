@@ -68,10 +68,10 @@ func readSeatsio(data []byte) (*draft, error) {
 type sioBuilder struct {
 	chart      *chart.Chart
 	from       *origin                // where in the document each element came from, for messages
-	categories map[string]sioCategory // by key
-	sections   map[string]int         // by floor, path and label, so that two sections with the same label stay two
+	categories map[string]sioCategory // by the categoryKey with which the document refers to them
+	sections   map[string]int         // indexes in chart.Sections, by sioContext.key, which keeps equal labels apart
 	labels     []string               // of the sections
-	zoneNames  map[string]string      // by key
+	zoneNames  map[string]string      // by the id of the zone in the document
 	canvas     canvas                 // collects the drawings
 	rows       rowCollectors          // for each section; they join rows that the document draws in pieces
 	left       leftOut                // warnings about fields that Usher ignores
@@ -120,7 +120,7 @@ func newSioBuilder(doc *sioChart) *sioBuilder {
 	return b
 }
 
-// zones draws the names of the zones of a floor.
+// zones draws the names of a floor's zones. In seats.io, a zone is a named set of sections.
 func (b *sioBuilder) zones(floor *sioSub, at sioContext) {
 	var sections []*seatsioShape
 	for i := range floor.sections {
@@ -281,8 +281,9 @@ func (b *sioBuilder) addRow(at sioContext, look *seatsioShape, row chart.Row, fr
 	b.canvas.Owned(look, at.frame(), chart.RoleTable, drawingOwner{Section: i, Row: j})
 }
 
-// tellSectionsApart adds the label to the name of each section that is displayed like another, and then the floor if
-// that is not enough: each floor may have a section "Main". Buyers see the floor anyway, so it is not part of the display name.
+// tellSectionsApart makes the names of sections unique. Where several sections have the same name, it appends their seats.io labels. If
+// names are still equal, as when each floor has a section "Main", it appends the floors too. Buyers see the floor anyway, so the name
+// without the floor becomes the display name.
 func (b *sioBuilder) tellSectionsApart() {
 	b.addToEqualNames(func(i int) string { return b.labels[i] })
 	before := slices.Clone(b.chart.Sections)

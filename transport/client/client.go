@@ -125,15 +125,16 @@ func (c *Client) send(ctx context.Context, k *call, options []Option) (*http.Res
 			return response, nil
 		}
 
-		// Work out whether the write may have been applied. If an earlier attempt may have been, a rejection proves otherwise only
-		// if the server got as far as checking the idempotency key.
+		// Add the call's idempotency key to the error, and work out whether the write may have been applied. Suppose that an earlier
+		// attempt is in doubt, and this attempt was turned away by a proxy or before the server checked the idempotency key. This
+		// rejection then says nothing about the earlier attempt, so the outcome stays unknown.
 		failure = failure.of(k)
 		if inDoubt && failure.Outcome == ProblemOutcomeNotApplied && failure.turnedAway() {
 			failure.Outcome = ProblemOutcomeUnknown
 		}
 		inDoubt = failure.Outcome == ProblemOutcomeUnknown
 
-		// Retry only if that cannot apply a write twice, and may have another result.
+		// Retry only if that cannot apply a write twice, and may have another result. k.keyed means that the call has an idempotency key.
 		safe := k.method == http.MethodGet || k.keyed || failure.Outcome == ProblemOutcomeNotApplied
 		helps := failure.Retryable || inDoubt && failure.Status != http.StatusUnauthorized
 		buyerDecides := failure.Code == "payment_failed" || failure.Code == "payment_in_progress"

@@ -1,8 +1,5 @@
 // Package engineapi is plumbing: it declares the interfaces through which a server calls its engine, for package transport
 // and the packages below it. Applications use their aliases, such as transport.Engine.
-//
-// A hub is the server's component that sends one event's changes to its websockets. Heat is the measure of how contested an event's
-// seats are. A gateway is a server without an engine, which serves reads from mirrors of a node's state.
 package engineapi
 
 import (
@@ -67,8 +64,8 @@ type Engine interface {
 	Backup(ctx context.Context, w io.Writer) error
 }
 
-// Reader is the part of an [Engine] that a gateway has too, in its mirrors: what hubs, the route for seats, the page and probes read.
-// For its methods, see [engine.Engine].
+// Reader holds the methods of an [Engine] that serve public reads, websockets and health probes. It is separate because a gateway, which
+// is a server without an engine, implements these methods from its copies of a node's state. For the methods, see [engine.Engine].
 type Reader interface {
 	Event(ctx context.Context, eventID string) (engine.Event, error)
 	Events(ctx context.Context, f engine.EventFilter) (engine.EventPage, error)
@@ -90,7 +87,8 @@ type Reader interface {
 	Status() []engine.GroupStatus
 }
 
-// Watcher signals that an event has changed. The hub then reads the changes.
+// Watcher signals that an event has changed. Its user is the event's hub, the component of a server that reads the changes and sends them
+// to the event's websockets.
 type Watcher interface {
 	// Signal returns a channel that gets a value after each change of the event. Several changes may share one value.
 	Signal() <-chan struct{}
@@ -98,7 +96,8 @@ type Watcher interface {
 	Close()
 }
 
-// HeatViewer is a client that is viewing an event; see [engine.HeatViewer]. Only the connection's reader calls it.
+// HeatViewer reports where on an event's seat map one client is looking; see [engine.HeatViewer]. That is an input of the event's heat,
+// the measure of how contested its seats are. Only the goroutine that reads the client's connection calls it.
 type HeatViewer interface {
 	Look(at engine.Sight) error
 	Focus() engine.HeatFocus
