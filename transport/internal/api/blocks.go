@@ -16,6 +16,11 @@ import (
 // a presale. A buyer who knows the channel's key can ask what the channel offers.
 
 // blockRoutes returns the routes for seats that are not on general sale.
+//
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
+// CPU. If omits a route that the engine does not support. ForRenewalLinks also admits the limited token in the link for renewing a season
+// ticket.
 func (a *API) blockRoutes() []Route {
 	return []Route{
 		dispatch.Define("POST", "/v1/events/{event_id}/seats", access.Run, scope.Event, readBlock, a.Engine.Block, dispatch.OK),
@@ -90,6 +95,7 @@ func (a *API) channelAccess(ctx context.Context, r engine.ChannelRequest) (found
 // tryChannelKey runs a read that takes a channel key. It applies the same bot check and limit on wrong keys as joins and claims do,
 // so that the read is not a cheaper way to guess keys.
 func (a *API) tryChannelKey(ctx context.Context, eventID, key string, read func() error) error {
+	// a.People is the bot protection. anyBotCheck makes it challenge the caller if either holds or joins require a challenge.
 	if key != "" {
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), engine.CallerFrom(ctx).Holder, eventID); err != nil {
 			return err

@@ -79,8 +79,9 @@ func bookingOfHold(ctx context.Context, b *backend.Backend, holdID string) (engi
 	return b.BookingOfHold(ctx, holdID)
 }
 
-// bookReader returns the decoder of POST /v1/bookings. The decoder has the request recorded in the audit log if its payment method
-// takes the caller's word that the money was paid. trusts reports whether a method does so; if it is nil, only "external" does.
+// bookReader returns the decoder of POST /v1/bookings. With some payment methods, Usher collects no money itself, and believes the caller
+// that the buyer has paid. The decoder marks such a request for the audit log. trusts reports whether a method is of that kind; if trusts
+// is nil, only the method "external" is.
 func bookReader(trusts func(method string) bool) func(*Request) bookRequest {
 	if trusts == nil {
 		trusts = func(method string) bool { return method == "external" }
@@ -196,7 +197,8 @@ func bookReply(b booked) Response {
 	}
 }
 
-// readBookingID decodes a read of one booking. If the request names a holder, only that holder's booking is found.
+// readBookingID decodes a read of one booking. If the request names a holder, the buyer who owns a hold or a booking, ActFor restricts
+// the read to that holder's bookings. Consistency applies the query's ?consistency= to the read.
 func readBookingID(c *Request) string {
 	c.ActFor(c.Query().Text("holder_id"))
 	c.Consistency()

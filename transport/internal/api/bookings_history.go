@@ -34,14 +34,17 @@ func (a *API) bookingHistory(ctx context.Context, bookingID string) (history.His
 	if err != nil || a.Backend.Keys == nil || len(h.Items) == 0 {
 		return h, err
 	}
+
+	// Backend.Keys holds the audit log, which returns the newest entries first.
 	log, err := a.Backend.Keys.Audit(ctx, access.AuditQuery{About: h.BookingID, Since: h.Items[0].At.Add(-clockSkew), Limit: maxActions})
 	slices.Reverse(log.Items)
 	h.Items = attribute(h.Items, actionsOn(h.BookingID, log.Items))
 	return h, err
 }
 
-// readHistoryID returns the booking's ID. It rejects a request in which a proxy names a buyer, because a server that trusts its
-// callers would otherwise take that buyer for staff.
+// readHistoryID returns the booking's ID. It rejects a request in which a proxy names a buyer, because a server that trusts its callers
+// would otherwise take that buyer for staff. ActFor("") sets c.Caller.Holder to the buyer whom the request's header or token names, if
+// there is one.
 func readHistoryID(c *Request) string {
 	if c.ActFor("") && c.Caller.Holder != "" {
 		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "a history is for staff, but " + dispatch.HolderHeader + " names a buyer"})
@@ -52,8 +55,9 @@ func readHistoryID(c *Request) string {
 // auditedCall says what a route does to a booking.
 type auditedCall struct {
 	itemTypes []history.Type // the history items that the call can produce
-	// fallbackType is the item to add if the engine's history has none, because no money has moved or a later change has replaced
-	// it. It is empty if such a call has changed nothing.
+	// fallbackType is the type of the item to add if a successful call matches no item of the engine's history. That happens if the call
+	// has moved no money, or if a later change has replaced its item. If fallbackType is empty, an unmatched call is known to have
+	// changed nothing, and gets no item.
 	fallbackType history.Type
 }
 

@@ -28,7 +28,8 @@ func CallerShown(ctx context.Context) any {
 		ExpiresAt: utcOrZero(identity.Expires), SessionID: identity.SessionID(), Permissions: identity.Permissions(),
 	}
 
-	// The link for renewing a season ticket shows no booking, and a session shows its own ID instead of a key's.
+	// The token in a link for renewing a season ticket does not show its booking ID. A caller who has signed in, and so has a session, is
+	// shown the session's ID instead of an API key's.
 	if identity.IsRenewalLink() {
 		shown.BookingID = ""
 	}

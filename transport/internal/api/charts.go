@@ -15,6 +15,11 @@ import (
 // This file defines the routes for charts, the seat maps of venues, and serves their reads. A stored chart is identified by the
 // SHA-256 of its canonical bytes. Uploads are served in charts_upload.go.
 
+// chartRoutes returns the routes for charts.
+//
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
+// CPU. Long allows a long upload or download.
 func (a *API) chartRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Backend.DeleteChart)
 	return []Route{

@@ -37,14 +37,16 @@ func readClaim(c *Request) engine.HoldRequest {
 	// Decode the body and the headers. The claim's strings end with the request, so they may point into the body's text.
 	body := c.Body()
 	body.Share()
+
+	// c.Claimant returns the holder, the buyer for whom the seats are claimed, from the body, the token or a header.
 	claim := request.Reservation(body, c.Claimant)
 	claim.IdempotencyKey = c.IdempotencyKey()
 	claim.AdmissionToken = admissionToken(c)
 
 	auditStaffClaim(c, &claim)
 
-	// A buyer's token can carry privileges: a tier, which applies unless the claim names one, and access to channels such as a presale.
-	// A trusted caller has no identity, and so no such token.
+	// A buyer's token can carry privileges: a tier of the waiting room, which applies unless the claim names one, and access to channels,
+	// which are seats reserved for some buyers, as in a presale. A trusted caller, who needs no credentials, has no identity.
 	if identity := c.Caller.Identity; identity != nil {
 		claim.Tier = scope.Tier(identity, claim.Tier)
 		claim.Channels = identity.Channels

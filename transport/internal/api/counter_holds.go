@@ -53,7 +53,8 @@ func readCounterQuote(c *Request) engine.QuoteRequest {
 // maxWaivedFees is how many fees an event can have.
 const maxWaivedFees = 20
 
-// readWaivedFees returns the names as a sorted set, so that their order does not matter to a retry.
+// readWaivedFees returns the names of the fees that are not to be charged, and adds them to the request's entry in the audit log. The
+// names are sorted and unique, so that a retry which lists them in another order counts as the same request.
 func readWaivedFees(c *Request) []string {
 	body := c.Body()
 	if !body.Has("waive_fees") {
@@ -65,7 +66,8 @@ func readWaivedFees(c *Request) []string {
 	return names
 }
 
-// counterChangeReply gives the new hold a Location, by which the audit log links it to the old one and its waivers.
+// counterChangeReply responds to a change of a hold. A change replaces the hold with a new hold that has another ID. The audit log
+// records the response's Location, and so connects the new hold to the old hold and to the fees that were waived for it.
 func counterChangeReply(h engine.Hold) Response {
 	res := holdReply(h)
 	res.Location = ClaimPath + "/" + h.HoldID

@@ -18,7 +18,12 @@ import (
 // This file defines the routes that are used at the door: a booking's signed tickets and their QR codes, the lists of attendees, and
 // check-ins, which record that a ticket was scanned. A pass is one code for the same seat on several nights.
 
-// doorRoutes returns the routes for signed tickets and check-ins.
+// doorRoutes returns the routes for signed tickets and check-ins, or none if the engine lacks the methods for them. Backend.Guests lists
+// an event's attendees.
+//
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
+// CPU. Long allows a long upload or download. ForOrderLinks also admits the limited token in the link to a buyer's order.
 func (a *API) doorRoutes() []Route {
 	if a.Backend.SignedTickets == nil || a.Backend.TicketByText == nil || a.Backend.CheckinByID == nil || a.Backend.Guests == nil {
 		return nil

@@ -64,6 +64,9 @@ func readDraftSave(c *Request, drafts *draft.Service) draft.Save {
 	save := draft.Save{ChartID: c.Path("chart_id"), IdempotencyKey: c.IdempotencyKey()}
 	c.Deny(scope.Chart(c, save))
 	c.Reject(request.CheckContentType(c.Header, "application/json"))
+
+	// Only a few large uploads are parsed at once. For such a body, UploadJSON first calls the function, so that the request does not
+	// occupy one of those slots while it waits until drafts can be written.
 	text, ok := c.UploadJSON(maxDraft, draftTimeout, func(ctx context.Context) error { return drafts.AwaitWritable(ctx, save.ChartID) })
 	if !ok {
 		return save

@@ -21,6 +21,12 @@ import (
 // cancellation and a move can be dry runs, which respond with what would happen and change nothing. The cached reads of events are
 // in events_read.go.
 
+// eventRoutes returns the routes for events.
+//
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
+// CPU. If omits a route that the engine does not support. currentForKnownCallers keeps responses to callers with credentials from being
+// served stale by shared caches.
 func (a *API) eventRoutes() []Route {
 	remove := dispatch.WithoutResult(a.Backend.DeleteEvent)
 	return []Route{
@@ -74,7 +80,9 @@ func readChange(c *Request) engine.EventChange {
 	r.IfVersion = uint32(body.OptionalInteger("if_version", 1, math.MaxUint32))
 	r.Override = readOverride(c, body.Flag("override", false))
 	patch := request.EventPatch(body)
-	r.Fingerprint = string(patch.Text()) // stands for the function Change when a retry is compared
+
+	// The engine compares a retry with the original request. It cannot compare the function Change, so it compares the patch's text.
+	r.Fingerprint = string(patch.Text())
 	r.Vouchers = patch.VoucherCodes()
 
 	// The engine calls Change with the current settings. It calls it again if they change before the write, and not at all for a
@@ -98,7 +106,8 @@ type dryRunnable[T any] struct {
 	dryRun  bool
 }
 
-// readDryRun reports whether a request is a dry run, which the audit log leaves out.
+// readDryRun reports whether a request is a dry run. A dry run is left out of the audit log and, as a costly request, waits for its turn
+// at a CPU.
 func readDryRun(c *Request, body *request.Fields) bool {
 	dryRun := body.Flag("dry_run", false)
 	if dryRun {
@@ -179,8 +188,8 @@ func readCancellation(c *Request) dryRunnable[engine.EventCancellation] {
 	dryRun := readDryRun(c, body)
 	r.Reason = body.Text("reason")
 	r.KeepBookings = !body.Flag("refund", true)
-	c.IdempotencyKey() // any is accepted, because a retry changes nothing
-	c.Because(r.Reason)
+	c.IdempotencyKey()  // any is accepted, because a retry changes nothing
+	c.Because(r.Reason) // for the audit log
 	return dryRunnable[engine.EventCancellation]{r, dryRun}
 }
 

@@ -18,9 +18,8 @@ import (
 // response.Wanted, whose Now returns the resource's current state, whose Read renders the body if the cache has none for that state,
 // and whose Head sets the ETag and other headers.
 //
-// The default consistency level, engine.Stale, reads this node's replica, and only such responses may be shared by caches. An
-// event's Audience is empty if all callers see the same settings, and otherwise names the callers who see this form of them. Its
-// epoch changes when a backup is restored.
+// The default consistency level, engine.Stale, reads this node's replica. Only such responses may be kept by shared caches, such as a
+// CDN.
 
 // wantEvents reads a request for a page of events, by date.
 func (a *API) wantEvents(c *Request) *response.Wanted {
@@ -89,7 +88,9 @@ func pageState(page *engine.EventPage, own bool) (state response.State) {
 	return state
 }
 
-// stateOf returns the state by which an event's response is cached.
+// stateOf returns the state by which an event's response is cached. Staff and some buyers see more of an event's settings than the public
+// does. Audience then names the callers who get this form of the event, and the response is private. Uniform means that no caller at all
+// gets another form.
 func stateOf(e *engine.Event) response.State {
 	return response.State{Name: settingsTag(e), Version: e.Version, Private: e.Audience != "", Uniform: e.Uniform}
 }
@@ -97,7 +98,7 @@ func stateOf(e *engine.Event) response.State {
 // settingsTag returns the piece of an event's ETag that covers everything except its seats. The event's other fields follow from the
 // fields that are used here.
 func settingsTag(e *engine.Event) string {
-	tag := e.Epoch
+	tag := e.Epoch // changes when a backup is restored, after which version numbers can repeat
 	if e.SettingsVersion > 1 {
 		tag += "." + response.Itoa(uint64(e.SettingsVersion))
 	}
@@ -183,8 +184,8 @@ func (a *API) wantEvent(c *Request) *response.Wanted {
 // cdnCaching is the header of RFC 9213, in its canonical form.
 const cdnCaching = "Cdn-Cache-Control"
 
-// shareBriefly lets shared caches keep a response for a second, for callers without credentials. Cloudflare raises max-age to four
-// hours by default, but passes Cache-Control on as it is if it has a header of its own:
+// shareBriefly lets shared caches keep a response for a second, for callers without credentials. The header cdnCaching is for Cloudflare,
+// which without it would raise the max-age in Cache-Control to four hours:
 // https://developers.cloudflare.com/cache/concepts/cdn-cache-control/
 func shareBriefly(h http.Header) {
 	h.Set("Cache-Control", "max-age=0, s-maxage=1") // with "public", gateways would give their copies to staff

@@ -29,6 +29,7 @@ func (a *API) feedRoutes() []Route {
 // readFeedQuery decodes a request for a page of the feed. It rejects a request that acts for one holder, because the feed shows
 // all holders. With the flag news, the feed also has notifications that are not about bookings.
 func readFeedQuery(c *Request) listRequest[engine.FeedQuery] {
+	// ActFor("") sets c.Caller.Holder to the buyer (holder) whom the request's header or token names, if there is one.
 	if c.ActFor("") && c.Caller.Holder != "" {
 		c.Reject(&problem.Problem{Kind: problem.Forbidden, Detail: "the list has the bookings of all holders, but " + dispatch.HolderHeader + " names one"})
 	}
@@ -81,7 +82,8 @@ func (a *API) getFeed(ctx context.Context, r listRequest[engine.FeedQuery]) (Res
 	}}, nil
 }
 
-// feed asks the engine for a page. When the server stops, waiting callers get engine.ErrClosed.
+// feed asks the engine for a page, through scope.Feed, which limits the page to what the caller may see. When the server stops, waiting
+// callers get engine.ErrClosed.
 func (a *API) feed(ctx context.Context, query engine.FeedQuery) (engine.FeedPage, error) {
 	if query.Wait == 0 {
 		return scope.Feed(ctx, a.Engine.Feed, query)

@@ -46,7 +46,8 @@ func readGuest(c *Request) guest.Request {
 	}
 }
 
-// guestToken issues a guest's token. A request that confirms a mailed code counts as a guess, unless it succeeds or is malformed.
+// guestToken issues a guest's token. A mailed code is short enough to be guessed, so a request that presents one (r.Confirms) counts
+// against the caller's limit on guesses, unless it succeeds or is malformed.
 func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, error) {
 	if !r.Confirms() {
 		return a.Backend.GuestToken(ctx, r)
@@ -57,8 +58,9 @@ func (a *API) guestToken(ctx context.Context, r guest.Request) (guest.Token, err
 	}
 	t, err := a.Backend.GuestToken(ctx, r)
 
-	// The guess was counted in advance. Every error except a malformed request keeps it counted, because any error can reveal that the
-	// code was wrong. For example, only a wrong code makes the node catch up with the leader, which fails without a quorum.
+	// Limiter.Code has counted the guess in advance. Every error except a malformed request keeps it counted, because even an unrelated
+	// error can reveal that the code was wrong. For example, the node catches up with the leader only after a wrong code, so an error
+	// about a missing quorum shows that the code was wrong.
 	_, malformed := errors.AsType[*engine.InvalidError](err)
 	if err == nil || malformed {
 		refund()
@@ -78,7 +80,8 @@ func readGuestCode(c *Request) guest.CodeRequest {
 // sendGuestCode mails a confirmation code. The engine calls Permit, which applies the bot check and the limit on mails.
 func (a *API) sendGuestCode(ctx context.Context, r guest.CodeRequest) (guest.Challenge, error) {
 	r.Permit = func() error {
-		// The bot check is bound to the mailbox instead of a holder, so each recipient costs the caller a solved challenge.
+		// a.People is the bot protection. Its challenge is bound to the recipient's mailbox, so the caller must solve a new challenge for
+		// each address.
 		if err := a.People.Check(ctx, a.anyBotCheck(ctx), mail.Mailbox(r.Email), r.EventID); err != nil {
 			return err
 		}

@@ -25,7 +25,8 @@ const maxFileTickets = 120_000
 
 // bookingFile is a request with a file of bookings as its body.
 type bookingFile struct {
-	*bookinglist.List
+	*bookinglist.List // the bookings in the file, with the problems and warnings from reading it
+
 	dryRun   bool
 	override bool
 }
@@ -102,6 +103,8 @@ func (a *API) importFile(ctx context.Context, file bookingFile) (*importedFile, 
 		Unread:   len(file.Problems),
 		Items:    make([]importedRow, 0, len(file.Bookings)),
 	}
+
+	// Grouped holds the problems of the rows that could not be read, with similar problems merged.
 	for _, group := range file.Grouped {
 		out.Problems = append(out.Problems, chart.Problem{Where: group.Where, Problem: group.Problem})
 	}

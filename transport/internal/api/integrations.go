@@ -12,8 +12,9 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes with which a venue connects its own systems: webhooks, which are messages from Usher to a shop, and
-// origins, which are the sites of its pages. A dead letter is a webhook message that could not be delivered.
+// This file defines the routes with which a venue connects its own systems. Webhooks are messages from Usher to the venue's shop. A
+// message that could not be delivered is kept as a dead letter, which can be retried or dropped. Origins are the websites whose pages may
+// call the API for the venue.
 
 // integrationRoutes returns the routes for a venue's own webhooks and origins. Reading them takes the same permission as
 // changing them, because URLs often contain tokens.
@@ -52,7 +53,10 @@ func readWebhookDeletion(c *Request) integration.Ref {
 	return webhookRef(c)
 }
 
-// webhookPatch holds the settings that a request gives. A field is nil if the request does not give it.
+// webhookPatch holds the settings of a webhook that a request gives. A field is nil if the request does not give it.
+//
+// news also sends notifications about events, and imported also sends bookings that were imported from another system. A booking for
+// events at several venues is sent only if otherVenues lists all of those venues besides the webhook's own.
 type webhookPatch struct {
 	integration.Ref
 	url            *string

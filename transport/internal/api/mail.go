@@ -14,6 +14,11 @@ import (
 // This file defines the routes for the mail that Usher sends to buyers: its status and failures, sending it again, and the request
 // of a buyer who wants the links to their orders.
 
+// mailRoutes returns the routes for mail.
+//
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
+// CPU. If omits a route that the engine does not support.
 func (a *API) mailRoutes() []Route {
 	b := a.Backend
 	return []Route{
@@ -53,7 +58,8 @@ func readResend(c *Request) mail.Resend {
 }
 
 func readOrderSearch(c *Request) mail.OrderSearch {
-	c.SubjectFound = true // anybody may ask about any venue, whatever the scope of their token
+	// Skip the usual check that the venue in the path exists and is in the caller's scope: anybody may ask about any venue.
+	c.SubjectFound = true
 	body := c.Body()
 	c.IdempotencyKey() // checked, but not used: nothing is stored
 	return mail.OrderSearch{VenueID: c.Path("venue_id"), Email: body.Text("email"), Language: body.TextOrEmpty("language")}

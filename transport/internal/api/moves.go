@@ -45,8 +45,8 @@ func moveInScope(c *Request, r engine.MoveRequest) error {
 	return cmp.Or(scope.Booking(c, r), scope.CheckFilter(c.Caller.Identity, r.EventID), scope.CheckFilter(c.Caller.Identity, r.Through))
 }
 
-// unaudited wraps the decoder of a change for use by its preview, which is left out of the audit log even if the change would
-// override a rule.
+// unaudited wraps the decoder of a change for use by its preview. A preview changes nothing, so it must stay out of the audit log. The
+// decoder can mark the request for that log, as it does for an override of a rule, so the mark is removed after it has run.
 func unaudited[In any](read func(*Request) In) func(*Request) In {
 	return func(c *Request) In {
 		defer c.SkipAudit()
@@ -60,7 +60,7 @@ func readMove(c *Request) engine.MoveRequest {
 	body := c.Body()
 	move := engine.MoveRequest{BookingID: c.Path("booking_id"), IdempotencyKey: c.IdempotencyKey()}
 	move.EventID = body.OptionalText("event_id")
-	move.EventIDs = readNights(body)
+	move.EventIDs = readNights(body) // limits the move to some events of a booking for several events
 	move.Through = body.OptionalText("through")
 	move.Seats, move.TicketTypes = readTexts(body, "seats", (*request.Fields).Text), readTexts(body, "ticket_types", (*request.Fields).TextOrEmpty)
 	move.Override = readOverride(c, body.Flag("override", false))
@@ -83,7 +83,7 @@ func readMove(c *Request) engine.MoveRequest {
 		move.PaymentOptions = body.Raw("payment")
 		move.PaymentMethod = body.Inner("payment", move.PaymentOptions).Text("method")
 	}
-	c.ActFor(holder)
+	c.ActFor(holder) // if the request names a buyer, only that buyer's booking can be moved
 	return move
 }
 

@@ -15,9 +15,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes for packages. A package is a set of events, its nights, that are sold together with the same seat at
-// one price, such as a season ticket. Its seat map combines the maps of all its nights. A span is the same for consecutive nights,
-// such as a hotel stay, and shares that code. A visitor is a caller without credentials.
+// This file defines the routes for packages. A package is a set of events, its nights, that are sold together with the same seat at one
+// price, such as a season ticket. Its seat map combines the maps of all its nights.
 
 const packagePath = "/v1/events/{event_id}/packages/{name}"
 
@@ -34,7 +33,8 @@ func (a *API) packageRoutes() []Route {
 	}
 }
 
-// shareWithVisitors lets caches keep only a visitor's response. Credentials can show more nights, packages and ticket types.
+// shareWithVisitors lets shared caches keep a response only if it is for a visitor, a caller without credentials, at the default
+// consistency level (engine.Stale). Callers with credentials may see more nights, packages and ticket types.
 func shareWithVisitors(c *Request, res Response) (Response, error) {
 	identity := c.Caller.Identity // nil for a trusted caller
 	isVisitor := identity != nil && identity.Role == access.Nobody
@@ -64,8 +64,8 @@ func (a *API) wantPackageSeats(c *Request) *response.Wanted {
 	})
 }
 
-// nightsReader reads the seat map of a package or a span, as the caller in ctx. With versionOnly it leaves out the seats, which is
-// cheap.
+// nightsReader reads the combined seat map of several nights, as the caller in ctx. The nights are those of a package or of a span, which
+// is a sequence of consecutive events such as a hotel stay. With versionOnly it leaves out the seats, which is cheap.
 type nightsReader func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error)
 
 // The values of a nightsReader's argument versionOnly.

@@ -39,7 +39,8 @@ func (a *API) queueRoutes() []Route {
 	}
 }
 
-// ticketPosition is the response about a queue ticket: its state and its position in line.
+// ticketPosition is the response about a queue ticket. The embedded engine.Place has the ticket itself, its state and position, and New,
+// which says that this request has created the ticket.
 type ticketPosition struct {
 	engine.Place
 	returnURL string // where to send the buyer once admitted; "" if the request names none
@@ -80,6 +81,8 @@ func readJoin(c *Request) joinRequest {
 	}
 	join.Email = body.TextOrEmpty("email")
 	join.Language = body.TextOrEmpty("language")
+
+	// The language matters only if the buyer can be mailed. For a buyer without an account, it defaults to the browser's language.
 	if identity := c.Caller.Identity; join.Email != "" || identity != nil && identity.Email != "" {
 		join.Language = guestLanguage(c, join.Language)
 	}
@@ -129,11 +132,14 @@ func (a *API) checkJoin(ctx context.Context, r *joinRequest) (err error) {
 	if err := a.checkReturn(ctx, r.EventID, r.returnURL); err != nil {
 		return err
 	}
+
+	// A shop's backend may join on behalf of a visitor of its site. The limits and the bot check then apply to the visitor's IP address.
 	if r.VisitorAddress.IsValid() {
 		ctx = asVisitor(ctx, r.HolderID, r.VisitorAddress)
 	}
 
-	// A join that requests seats or tries a channel key must not evade the bot check of claims, so that check applies to it too.
+	// a.People, the bot protection, can be enabled for joins and for holds separately. A join that requests seats or tries a channel key
+	// must not evade the check of holds, so anyBotCheck selects whichever of the two is enabled.
 	action := botcheck.Join
 	if r.Request != nil || r.ChannelKey != "" {
 		action = a.anyBotCheck(ctx)

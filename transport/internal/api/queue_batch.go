@@ -45,7 +45,7 @@ func (a *API) JoinAll(ctx context.Context, eventID string, all []*Request, respo
 	callers := make([]context.Context, 0, len(all))
 	joins := make([]engine.JoinRequest, 0, len(all))
 
-	// Decode and check each request, and collect the joins that may go ahead.
+	// Decode and check each request, and collect the joins that may go ahead. Reaches reports whether the caller may access the event.
 	public := a.isPublicHere(ctx, eventID)
 	for i, c := range all {
 		if c == nil {

@@ -17,7 +17,8 @@ func (a *API) checkReturn(ctx context.Context, eventID, returnURL string) error 
 	if returnURL == "" {
 		return nil
 	}
-	// The allowed URLs rarely change, so read this node's replica first. Only a rejection needs a fresh read from the leader.
+	// The allowed URLs rarely change, so read this node's replica first: engine.Stale and the levels below it do not need the leader.
+	// Only a rejection needs a fresh read from the leader.
 	level := min(engine.ConsistencyFrom(ctx), engine.Stale)
 	event, err := a.Backend.Event(engine.WithConsistency(ctx, level), eventID)
 	if err == nil && !event.WaitingRoom.AllowsReturn(returnURL) {

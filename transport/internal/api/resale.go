@@ -41,8 +41,8 @@ func readTakeBack(c *Request) engine.ResaleRequest {
 	if id := q.Text("ticket_id"); id != "" {
 		r.TicketIDs = []string{id}
 	}
-	r.Override = readOverride(c, q.Flag("override"))
-	c.ActFor(q.Text("holder_id"))
+	r.Override = readOverride(c, q.Flag("override")) // staff may override the event's rules, which the audit log records
+	c.ActFor(q.Text("holder_id"))                    // if the request names a buyer, the booking must be that buyer's
 	r.IdempotencyKey = c.IdempotencyKey()
 	return r
 }

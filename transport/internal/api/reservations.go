@@ -18,7 +18,10 @@ import (
 // them. It also serves quotes, which price a claim without making it, and the counter's variants of these routes, for staff who sell
 // in person. The claim itself is in claims.go, and the decoders for the counter are in counter_holds.go.
 //
-// A fencing token is a number that increases with each grant of a seat, and so exposes a stale holder.
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. Costly makes a request wait for its turn at a
+// CPU. If omits a route that the engine does not support. ForRenewalLinks also admits the limited token in the link for renewing a season
+// ticket.
 
 func (a *API) reservationRoutes() []Route {
 	const path = "/v1/reservations/{hold_id}"
@@ -38,7 +41,8 @@ func (a *API) reservationRoutes() []Route {
 	}
 }
 
-// readHoldQuery decodes a request for a page of one holder's holds.
+// readHoldQuery decodes a request for a page of the holds of one holder (buyer). ActFor sets c.Caller.Holder from the query, the token or
+// a header, and returns false if they disagree.
 func readHoldQuery(c *Request) engine.HoldQuery {
 	q := c.Query()
 	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {
@@ -125,6 +129,8 @@ func quoteInScope(c *Request, r engine.QuoteRequest) error {
 // quote prices a claim. It applies a claim's bot check and limit on guesses, so that a quote is not a cheaper way to try vouchers
 // and keys.
 func (a *API) quote(ctx context.Context, r engine.QuoteRequest) (q engine.Quote, err error) {
+	// NeedsAdmission is true if the quote reveals more than the public prices: whether a code is right, or which seats are best. a.People
+	// is the bot protection.
 	if r.NeedsAdmission() {
 		if err := a.People.Check(ctx, botcheck.Hold, r.HolderID, r.EventID); err != nil {
 			return q, err
@@ -173,7 +179,10 @@ func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hol
 	if err == nil {
 		err = a.People.Check(ctx, botcheck.Hold, h.HolderID, h.EventID)
 	}
-	if err == nil && h.IsOffer() { // a change of an offer sends the shop a message, so it counts against the limit of joins
+
+	// An offer is a hold that a waiting list has made for a buyer. Changing it sends the shop a message, so the change is
+	// rate-limited, by the limit on joining a queue.
+	if err == nil && h.IsOffer() {
 		err = a.Limiter.Join(engine.CallerFrom(ctx))
 	}
 	if err != nil {
@@ -194,6 +203,8 @@ func (a *API) changeHold(ctx context.Context, r engine.HoldChange) (h engine.Hol
 	return h, err
 }
 
+// readExtend decodes the extension of a hold, which needs the hold's fencing token. That is a number that increases with each grant of a
+// seat, and so exposes a holder who has lost the seat. A hold for several events has a token for each.
 func readExtend(c *Request) engine.ExtendRequest {
 	body := c.Body()
 	r := engine.ExtendRequest{HoldID: c.Path("hold_id"), IdempotencyKey: c.IdempotencyKey()}

@@ -15,9 +15,8 @@ import (
 	"github.com/usherhq/usher/transport/internal/scope"
 )
 
-// This file defines the routes of an event's waiting room as a whole. Staff read and change its settings, and follow the sale.
-// Everybody may read its progress and its draw, the verifiable lottery that orders the buyers who came before the opening (the
-// entrants). A waiting room has a general line, and may have a line for each channel.
+// This file defines the routes of an event's waiting room as a whole. Staff read and change its settings, and follow the sale. Everybody
+// may read its progress and its draw, the verifiable lottery that orders the buyers who came before the opening (the entrants).
 
 // roomRoutes returns the routes of an event's waiting room and of its sale's figures, for operators, and of its draw and progress, for everybody.
 func (a *API) roomRoutes() []Route {
@@ -55,14 +54,15 @@ func readHealthReport(c *Request) engine.HealthReport {
 	}
 }
 
-// readLine reads a request about one line of a waiting room, and returns the event's id.
+// readLine decodes a request about one line (queue) of a waiting room, and returns the event's ID. A room has a general line, and may
+// have another for each channel, such as a presale.
 func readLine(c *Request) string {
 	c.Consistency()
 	return readLineOnly(c)
 }
 
-// readLineOnly is for a request about one line that takes no ?consistency=. It selects the line that ?line= names, in the
-// request's context, and returns the event's ID.
+// readLineOnly is like readLine, for a request that takes no ?consistency=. c.Line puts the line that ?line= names into the request's
+// context, where the engine finds it.
 func readLineOnly(c *Request) string {
 	c.Line()
 	return c.Path("event_id")
@@ -117,7 +117,7 @@ func readRoomChange(c *Request) roomChange {
 	if body.Has("message") {
 		change.Message = new(body.TextOrEmpty("message"))
 	}
-	c.Because(auditReason(change))
+	c.Because(auditReason(change)) // sets the reason in the audit log
 	return roomChange{c.Path("event_id"), change}
 }
 

@@ -27,6 +27,7 @@ func New(c Config) *API {
 		all = slices.Concat(a.coreRoutes(), a.boxOfficeRoutes(), a.adminRoutes())
 	}
 	for _, route := range all {
+		// Keep the routes that the engine supports. guardUnpublished keeps responses about unpublished events out of shared caches.
 		if route.Served() {
 			a.routes = append(a.routes, a.guardUnpublished(route))
 		}
@@ -62,7 +63,8 @@ func (a *API) adminRoutes() []Route {
 // Routes returns the routes under /v1 that the engine supports, except those for websockets and batches.
 func (a *API) Routes() []Route { return a.routes }
 
-// Table returns the routes of a node with Usher's own engine, for [dispatch.Route.Relayed]. They cannot be called.
+// Table returns the routes of a node with Usher's own engine. A gateway uses the list to learn which requests to forward to nodes; see
+// [dispatch.Route.Relayed]. The routes are built on an engine that was never opened, so their handlers must not be called.
 func Table() []Route {
 	b := backend.Resolve(backend.View(new(engine.Engine)), false)
 	b.Integrations = new(integration.Service) // an engine that is not open has none

@@ -35,6 +35,8 @@ func (a *API) seriesRoutes() []Route {
 	return []Route{
 		dispatch.Define("GET", path, access.See, scope.None, readCalendarQuery, a.Backend.Calendar, dispatch.OK).Costly().Then(shareCalendar).If(a.Backend.Calendar != nil),
 		change("PATCH", "", access.Make, readSeriesSettings),
+
+		// With ShiftUntil, the end of the block is given for the event in the path, and moves with the start of each night.
 		change("POST", "/seats", access.Run, func(c *Request, r *seriesChange) {
 			r.ShiftUntil = c.Query().Flag("shift_until")
 			r.Block = new(readBlock(c))
@@ -62,7 +64,8 @@ func readCalendarQuery(c *Request) engine.CalendarQuery {
 	return r
 }
 
-// shareCalendar lets caches keep the calendar that all callers get.
+// shareCalendar lets shared caches keep a calendar for a second, unless it includes unpublished events, asks for more than the default
+// consistency (engine.Stale), or is for a caller with credentials.
 func shareCalendar(c *Request, res Response) (Response, error) {
 	if c.URL.Query().Has("unpublished") || engine.ConsistencyFrom(c.Context()) != engine.Stale {
 		return private(res), nil

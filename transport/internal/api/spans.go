@@ -14,6 +14,8 @@ import (
 // This file serves the availability and the seat map of a span: consecutive events that are sold together with the same seat, such
 // as the nights of a hotel stay. A request names the first event in its path, and the last in the parameter "through".
 
+// spanRoutes returns the route for a span's availability. shareWithVisitors lets shared caches keep the responses to callers without
+// credentials.
 func (a *API) spanRoutes() []Route {
 	const path = "/v1/events/{event_id}/series/availability"
 	return []Route{
@@ -43,6 +45,9 @@ func (a *API) wantSpanSeats(c *Request, req *seatsRequest) *response.Wanted {
 	want := a.wantNightsSeats(req, fmt.Sprintf("span %q %q", req.eventID, req.through), func(ctx context.Context, versionOnly bool) (*engine.SeatMap, error) {
 		return a.Backend.Spans().Seats(ctx, engine.SpanSeatsQuery{EventID: req.eventID, Through: req.through, VersionOnly: versionOnly})
 	})
-	want.Long = true // a series has more spans than the cache can keep, so each caller pays for what is rendered
+
+	// There are more possible spans than the cache can keep, so many requests need rendering. Long makes such a request wait for its
+	// turn at a CPU.
+	want.Long = true
 	return want
 }

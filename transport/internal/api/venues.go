@@ -32,7 +32,8 @@ func (a *API) venueRoutes() []Route {
 	}
 }
 
-// wantProfile reads a request for a profile, which is cached like an event.
+// wantProfile describes a venue's profile to the response cache. A profile has the same caching headers as an event (eventsWanted). At
+// the default consistency level, engine.Stale, shareBriefly also lets shared caches keep it for a second.
 func (a *API) wantProfile(c *Request) *response.Wanted {
 	id := dispatch.ReadID("venue_id")(c)
 	level := engine.ConsistencyFrom(c.Context())

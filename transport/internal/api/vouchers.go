@@ -48,6 +48,8 @@ func (a *API) listVouchers(ctx context.Context, r listRequest[engine.VoucherQuer
 	}), nil
 }
 
+// voucherList is a decoded upload of vouchers. It has the EventID, the vouchers (Items), the idempotency key (Key), and a description of
+// how the file was read (Reading and Warnings). Its method Explain adds the location in the file to an error about one voucher.
 type voucherList = codeListUpload[engine.CodedVoucher]
 
 // newVouchers is a request that adds a list of vouchers.
@@ -121,7 +123,7 @@ func (a *API) previewVouchers(ctx context.Context, r newVouchers) (out addedVouc
 		out.Warnings, err = a.Backend.PreviewVouchers(ctx, engine.VoucherAddition{EventID: r.EventID, List: r.Items})
 	}
 	out.Warnings = response.NeverNull(append(out.Warnings, r.Warnings...))
-	out.Made = []engine.CodedVoucher{}
+	out.Made = []engine.CodedVoucher{} // the vouchers with generated codes, of which a dry run has none
 	out.Reading = r.Reading
 	out.Read = len(r.Items)
 	out.Preview = r.Items[:min(len(r.Items), maxPreview)]

@@ -15,6 +15,11 @@ import (
 // This file defines the routes for waiting lists. A buyer who finds no seats adds an entry for their party. When seats become free,
 // the entry gets an offer, which is a hold for the buyer.
 
+// waitlistRoutes returns no routes if the engine has no waiting lists.
+//
+// The arguments of dispatch.Define after the path are: the permission, the check that the caller may access what the request names (its
+// scope), the decoder of the request, the call to make, and the builder of the response. If omits a route that the engine does not
+// support.
 func (a *API) waitlistRoutes() []Route {
 	if a.Backend.WaitlistEntry == nil {
 		return nil
@@ -96,7 +101,8 @@ func (a *API) changeEntry(ctx context.Context, r engine.EntryChange) (engine.Wai
 	return a.guessOffer(ctx, &r.OfferTickets, func() (engine.WaitlistEntry, error) { return a.Backend.ChangeWaitlistEntry(ctx, r) })
 }
 
-// guessOffer applies a claim's limit on wrong vouchers to a call with these tickets, which may be nil.
+// guessOffer runs call, and counts it against the caller's limit on guessed codes if the voucher in t turns out to be wrong. t may be
+// nil.
 func (a *API) guessOffer(ctx context.Context, t *engine.OfferTickets, call func() (engine.WaitlistEntry, error)) (w engine.WaitlistEntry, err error) {
 	const noChannelKey = ""
 	voucher := ""
@@ -140,6 +146,8 @@ func readWaitlistQuery(c *Request) engine.WaitlistQuery {
 	return r
 }
 
+// readEntryQuery decodes a request for the entries of one holder (buyer) at one event. ActFor sets c.Caller.Holder from the query, the
+// token or a header, and returns false if they disagree.
 func readEntryQuery(c *Request) engine.EntryQuery {
 	q := c.Query()
 	if c.ActFor(q.Text("holder_id")) && c.Caller.Holder == "" {
