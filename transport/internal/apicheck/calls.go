@@ -46,10 +46,12 @@ func (c *Checker) Call(sent, got []byte) (accepted bool, err error) {
 	header := http.Header{"Content-Type": {"application/json"}}
 	if !accepted {
 		header.Set("Content-Type", problemType)
+
+		// The error http_only rejects a call that works only over HTTP. No route describes that error, so it is not checked further.
 		var p struct{ Code string }
 		if json.Unmarshal(response.Body, &p) == nil && p.Code == "http_only" {
-			c.see("#/components/examples/http_only")
-			return false, nil // the route itself never returns this error
+			c.see("#/components/examples/http_only") // record that this error code has occurred in a test
+			return false, nil
 		}
 	}
 	for name, value := range response.Headers {

@@ -18,10 +18,12 @@ import (
 	"github.com/usherhq/usher/transport/apidocs"
 )
 
-// This file checks HTTP exchanges against the OpenAPI document. A call is a method with a path pattern. Parameters named "at" are
-// JSON pointers into the document, and see marks a pointer as having occurred, for Unseen.
+// This file checks HTTP exchanges against the OpenAPI document. A call is a method with a path pattern.
 
 // Checker checks HTTP requests and their responses.
+//
+// It embeds the OpenAPI document, whose elements are addressed by JSON pointers. Variables named at hold such pointers, and below extends
+// one. The method at returns the element at a pointer, and see records that the element has occurred, for Unseen.
 type Checker struct {
 	*description
 	calls *http.ServeMux // finds the call of a request; its handlers are not called

@@ -14,6 +14,7 @@ import (
 // Live checks the text frames of websockets against the AsyncAPI document, and records which messages have occurred. Each websocket
 // is followed by a Socket.
 type Live struct {
+	// The document is addressed by JSON pointers, which below extends and resolve follows. see records that an element has occurred.
 	*description
 	fromClient, fromServer []string // pointers of the messages that clients and the server send
 }

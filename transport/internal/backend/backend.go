@@ -31,8 +31,8 @@ type Backend struct {
 	// and Limited are set.
 	Settings func(ctx context.Context, eventID string, known engine.EventRevision) (Settings, error)
 
-	// The next three are faster or stricter forms of Hold, Chart and Ready. They are not taken from Core, because that would
-	// bypass a wrapper's own Hold, Chart or Ready.
+	// HoldAsync, FindChart and Voting are faster or stricter forms of Hold, Chart and Ready. HoldAsync and FindChart are not taken from
+	// Core, because that would bypass a wrapper's own Hold or Chart. Without a Voting of the wrapper's own, its Ready is asked first.
 
 	// HoldAsync is nil if the engine decides claims only one by one.
 	HoldAsync func(ctx context.Context, rs []engine.HoldRequest, done func(i int, r engine.HoldResult))
@@ -55,10 +55,12 @@ type (
 	voter      interface{ Voting() error }
 )
 
-// Resolve finds the engine behind e, and all methods that routes may call.
+// Resolve finds the engine behind e, and all methods that routes may call. e may be a wrapper: an application's type that forwards to
+// Usher's engine and overrides some of its methods. The wrapper may lack the engine's newer methods, which are then called on the engine
+// directly.
 //
-// ownAuth means that the application authenticates callers itself. Its wrapper may then be what restricts them, so the
-// engine behind it is used only if the wrapper hands it over, with a method Unwrap.
+// ownAuth means that the application authenticates callers itself. Its wrapper may then be what restricts them, so the engine behind it
+// is used only if the wrapper hands it over, with a method Unwrap.
 func Resolve(e Engine, ownAuth bool) *Backend {
 	b := &Backend{Reader: e, Engine: e}
 
@@ -75,7 +77,8 @@ func Resolve(e Engine, ownAuth bool) *Backend {
 		}
 	}
 
-	// Collect the methods, the API keys and the integrations. Where the wrapper has its own, they take precedence.
+	// Collect the methods, the API keys and the integrations. Where the wrapper has its own, they take precedence. Access, a field of
+	// Optional, returns the API keys. If it is nil, remember the engines, so that CheckKeys can find API keys that would go unchecked.
 	b.bindMethods(e)
 	if b.Access != nil {
 		b.Keys = b.Access()

@@ -29,14 +29,17 @@ func unwrap(e Engine) []*engine.Engine {
 	return s.found
 }
 
-// Engines returns the engines that are served, as far as they can be found. Unlike Core, they are not for routes to call.
+// Engines returns the engines that are served, as far as they can be found. That is Core if Resolve has identified a single engine that
+// routes may call. Otherwise it is the engines that Resolve has found behind the wrapper, which routes must not call.
 func (b *Backend) Engines() []*engine.Engine {
 	if b.Core != nil {
 		return []*engine.Engine{b.Core}
 	}
 	s := search{found: b.candidateCores}
 	if len(s.found) == 0 {
-		s.probe(b.Engine) // with Config.Callers, a wrapper's fields may be changing
+		// Resolve does not search a wrapper if the application authenticates callers itself (Config.Callers). The wrapper's fields may
+		// be changing by now, so only probe is safe.
+		s.probe(b.Engine)
 	}
 	return s.found
 }

@@ -9,8 +9,9 @@ import (
 // View creates an [Engine] from an [engine.Engine].
 func View(e *engine.Engine) Engine { return view{e} }
 
-// view converts the engine's watchers, viewers, heat frames and lines to this package's interfaces. The engine's methods return
-// concrete types, so it does not implement Engine by itself. All other methods are the engine's own.
+// view adapts Usher's engine to the interface Engine. Four of the engine's methods return concrete types where Engine requires
+// interfaces, so view overrides them to convert their results. Watch signals an event's changes, HeatViewer and HeatFrames measure how
+// contested its seats are, and Line returns a queue of its waiting room. All other methods are the engine's own.
 type view struct{ *engine.Engine }
 
 func (v view) Watch(ctx context.Context, eventID string, from engine.Cursor) (Watcher, error) {

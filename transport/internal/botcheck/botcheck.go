@@ -6,7 +6,7 @@
 //	verifier  a service that the operator names, such as Turnstile
 //	verdict   what that service's response means
 //
-// A solution is valid for one holder and one event, on all nodes, because it is signed with an event secret that they
+// A solution is valid for one holder (buyer) and one event, on all nodes, because it is signed with an event secret that they
 // share. Nothing has to be stored about it.
 package botcheck
 
@@ -128,7 +128,8 @@ func With(ctx context.Context, solution string, response http.Header) context.Co
 	return context.WithValue(ctx, exchangeKey{}, &exchange{solution, response})
 }
 
-// InContext reports whether ctx comes from With. In a batch, only the claims without a solution of their own inherit the batch's.
+// InContext reports whether ctx already has a solution from With. That is the case for a call inside a batch if the batch's own request
+// has sent a solution.
 func InContext(ctx context.Context) bool { return ctx.Value(exchangeKey{}) != nil }
 
 // Asks reports whether the caller must solve a challenge for this action. A shop's server, which has a key, need not.

@@ -30,11 +30,14 @@ var mismatches = []string{
 	"bad-request", "missing-remoteip", "invalid-remoteip",
 }
 
-// fault returns an error if the service could not judge the token. proven means that the service has accepted an earlier token
-// with the same secret. A mismatch is then blamed on the token, so that a bot cannot switch the service off for everybody.
+// fault returns an error if the service could not judge the token. The caller then stops using the service for a while. There are three
+// such cases: a success that comes with an error code, as from a service that accepts everybody once its quota is used up; an outage; and
+// a mismatch, unless proven is true.
+//
+// proven means that the service has accepted an earlier token with the same secret. A mismatch is then blamed on the token, so that a bot
+// cannot switch the service off for everybody.
 func (v *verdict) fault(proven bool) error {
 	for _, code := range v.Errors {
-		// A success with an error is a service that lets everybody pass, for example beyond its quota.
 		misconfigured := !proven && slices.Contains(mismatches, code)
 		if *v.Success || slices.Contains(outages, code) || misconfigured {
 			return fmt.Errorf("it says %.100q", code)

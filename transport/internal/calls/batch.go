@@ -49,7 +49,7 @@ func (s *Server) readBatch(r *dispatch.Request) *batch {
 type batch struct {
 	server    *Server
 	texts     []string // the JSON of each call
-	inherited []string // the batch's holder header, which its calls inherit
+	inherited []string // the batch's header that names a buyer, for whom its calls then act
 	relayed   bool     // it has come through a gateway
 	request   *dispatch.Request
 	memory    *limits.Grant // the caller's memory for the calls in flight and the responses; nil if there are only claims
@@ -137,7 +137,10 @@ func (b *batch) do(ctx context.Context, c *Call) Frame {
 	}
 	c.relayed = b.relayed
 	frame := b.server.Do(ctx, c, nil)
-	if counted := frame.Counted(); counted != nil { // nil for a small response
+
+	// Counted returns the bytes of a large response, which count against the caller's memory. It returns nil for a small response, whose
+	// memory runBatch has already reserved.
+	if counted := frame.Counted(); counted != nil {
 		// Only a read's response may be replaced by the error. A write has had its effect, so its response is kept.
 		if err := b.keep(frame.Len(), counted); err != nil && c.Method == http.MethodGet {
 			return b.server.Refuse(c, err)

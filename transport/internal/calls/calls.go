@@ -39,8 +39,10 @@ type Server struct {
 	NodeOnly []dispatch.Route
 }
 
-// Do serves a call, which takes as long as the same HTTP request. backlog may be nil. It returns a channel while the client is behind
-// with reading earlier responses, and a read then waits until that channel is closed.
+// Do serves a call, and takes as long as the same HTTP request.
+//
+// backlog, which may be nil, keeps responses from piling up for a slow client. While the client has not read its earlier responses,
+// backlog returns a channel, and a call that reads data waits until that channel is closed.
 func (s *Server) Do(ctx context.Context, c *Call, backlog func() <-chan struct{}) Frame {
 	return s.do(ctx, c, backlog, nil)
 }
@@ -74,7 +76,8 @@ func (s *Server) Refuse(c *Call, err error) Frame {
 	return x.frame
 }
 
-// Inherited returns the holder header of the request that opened a websocket or a batch. Its calls act for that holder.
+// Inherited returns the header of the request that opened a websocket or a batch which names a holder (buyer). All calls in that
+// websocket or batch act for this holder.
 func Inherited(opened request.Header) []string {
 	return slices.Clone(opened.Values(dispatch.HolderHeader))
 }

@@ -49,6 +49,7 @@ func (x *exchange) Authenticate() (context.Context, error) {
 	return x.ctx, nil
 }
 
+// OpenBody, SetReadDeadline and Breaker have nothing to do, because a call has no connection of its own to read from.
 func (*exchange) OpenBody(int64) (io.Reader, int64) { return http.NoBody, 0 }
 
 func (*exchange) SetReadDeadline(time.Time) {}
@@ -65,7 +66,7 @@ func (x *exchange) CanStream() error {
 func (x *exchange) Send() error {
 	res := &x.Response
 	h := http.Header{}
-	res.MoveBelow(x.base)
+	res.MoveBelow(x.base) // puts the base path before the response's links
 	x.CopyHeaders(h)
 	if media, _, _ := strings.Cut(cmp.Or(res.Type, h.Get("Content-Type")), ";"); media != "" && media != response.TypeJSON && media != problem.Type {
 		return &problem.Problem{Kind: problem.OnlyHTTP, Detail: "the response is " + media + ", not JSON: make this call over HTTP"}

@@ -60,14 +60,16 @@ func (r *Request) Uses(privilege string) {
 	}
 }
 
-// AuditDetails adds fields of the body to the request's entry in the audit log, as query parameters of its action, where searches
-// find them. Such an entry is retained as a change, whatever [Request.Uses] says.
+// AuditDetails adds fields of the body to the request's entry in the audit log, as query parameters of its action, where searches find
+// them. The log retains routine uses of a privilege separately from changes, so that they do not push changes out. An entry with details
+// counts as a change, even if [Request.Uses] was called.
 func (r *Request) AuditDetails(fields url.Values) { r.audit.details = fields.Encode() }
 
 // Audited reports whether a decoded request must be recorded in the audit log.
 func (r *Request) Audited() bool { return r.audit.enabled }
 
-// needsOperator reports whether a write that needs this permission can be made only by operators.
+// needsOperator reports whether a write that needs this permission can be made only by operators. Signed is not such a permission: it is
+// for the webhooks of payment providers, which authenticate themselves by a signature.
 func needsOperator(permission access.Right) bool {
 	return permission != Signed && !access.Buyer.May(permission)
 }

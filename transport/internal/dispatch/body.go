@@ -17,9 +17,6 @@ import (
 
 // This file reads the bytes of a request's body. It reserves their memory in the budget, of which each caller has a share, so that
 // no caller can exhaust the server with large or slow bodies. A body that costs little reserves nothing.
-//
-// A request's turn is its permission to use a CPU for costly work, and an upload slot is its permission to parse a large file. The
-// adapter is the transport that the request has arrived by, such as HTTP or a websocket.
 
 // readBody reads a body of at most limit bytes. The body must arrive within the timeout, and may not pause for longer than
 // [request.BodyTimeout]. A body whose declared length is too large is not read at all.
@@ -28,7 +25,7 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 	if max(declared, int64(len(r.Text))) > limit {
 		return nil, request.TooLarge(limit)
 	}
-	if r.Text != "" { // the adapter has read the body already
+	if r.Text != "" { // the body is already in memory, as for a call in a batch or on a websocket
 		return []byte(r.Text), r.reserve(r.bodyCost(len(r.Text)))
 	}
 
@@ -38,7 +35,9 @@ func (r *Request) readBody(limit int64, timeout time.Duration) ([]byte, error) {
 	if capacity < 0 { // no length was declared
 		capacity = usualBody
 	}
-	if r.Multiplexed && !r.upload { // over HTTP/2, even a small body is counted once its client has stalled
+
+	// One HTTP/2 connection can keep many requests open. There, even a small body counts against the budget once its client stalls.
+	if r.Multiplexed && !r.upload {
 		defer r.countIfStalled(capacity)()
 	}
 	body := make([]byte, 0, capacity+1) // the extra byte shows whether the body goes on
@@ -154,7 +153,8 @@ func (r *Request) UploadJSON(limit int64, timeout time.Duration, ready func(cont
 	return body, r.input.err == nil
 }
 
-// takeUploadSlot waits for an upload slot, and then for a turn on a CPU.
+// takeUploadSlot waits for an upload slot, the permission to parse a large file. It then waits for a turn, the permission to use a CPU
+// for costly work. r.Party identifies the caller, whose share of the slots is limited.
 func (r *Request) takeUploadSlot() (err error) {
 	r.costlyWrite = true
 	wait := r.Times.Begin(timing.Queue)

@@ -85,7 +85,8 @@ func (k Kind[T]) Read(ctx context.Context, data []byte, o spreadsheet.Options) (
 	return l, err
 }
 
-// A question names the import option that answers it, and a key such as a column's header. Either may be absent.
+// Sheet.Ask records a question for the user. Its second argument names the import option that answers the question, such as "column", and
+// its third says what the option applies to, such as a column's header. These constants stand for neither.
 const noOption, noKey = "", ""
 
 // readSheet reads a list from a spreadsheet. Whatever is unclear or invalid becomes a question for the user, and the error lists
@@ -131,7 +132,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 	if finish != nil {
 		l.Guessed = finish()
 	}
-	sheet.Finish()
+	sheet.Finish() // adds the warnings about skipped rows, such as totals
 	sheet.Discard()
 	l.Warnings = sheet.Warnings
 	l.location = func(i int) string { return sheet.Location(lines[i]) }
@@ -140,7 +141,7 @@ func (k Kind[T]) readSheet(ctx context.Context, data []byte, o spreadsheet.Optio
 
 func readLine[T any](s *spreadsheet.Sheet, row spreadsheet.Row, read Line[T]) (item T, _ error) {
 	switch code := s.Text(row, colCode); {
-	case row.Flaw != "":
+	case row.Flaw != "": // the row could not be parsed
 		return item, errors.New(row.Flaw)
 	case code == "":
 		return item, errors.New("the code is missing")

@@ -47,8 +47,11 @@ const colSeats = 1
 // invitationHeader is the header row of exported invitations.
 var invitationHeader = []string{"code", "seats", "holder_id", "holder_seats"}
 
-// invitationLayout lists, for each field, the headers that name it (Words), and those that count only if no other column does
-// (Weak). Its preset ignores the extra columns of Usher's own export.
+// invitationLayout lists, for each field, the headers that name it (Words), and those that count only if no other column does (Weak).
+// EvenEmpty accepts a code column without any text, and Keys says that the code tells a row of data from a row of totals.
+//
+// The preset ignores the extra columns of Usher's own export. Harmless exempts a header from the Risks, and Ragged makes surplus cells in
+// a row a warning instead of an error.
 var invitationLayout = &spreadsheet.Layout{
 	Fields: []spreadsheet.Field{
 		colCode: {Name: "code", EvenEmpty: true, Words: "invitation, invitation code, invite code, access code, presale code, Einladungscode, Zugangscode, code d'invitation, code d'accès, código, código de acceso"},

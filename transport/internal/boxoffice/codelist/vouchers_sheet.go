@@ -64,6 +64,7 @@ var voucherLayout = &spreadsheet.Layout{
 
 // A voucherReader reads the lines of one sheet.
 type voucherReader struct {
+	// The sheet provides At, the index of a field's column, Text, a row's cell for a field, and Report, which adds warnings.
 	*spreadsheet.Sheet
 	defaults   VoucherDefaults
 	amounts    spreadsheet.Amounts
@@ -148,9 +149,10 @@ func (r *voucherReader) validUntil(row spreadsheet.Row) (string, error) {
 		return r.defaults.ValidUntil, nil
 	}
 
-	// Write no more than the cell says. Without a zone, the engine applies the venue's zone.
+	// Choose the format that is exactly as precise as the cell: with a zone, with seconds, with a time of day, or only the date. The
+	// result is still in venueZone if the cell names no zone, and the engine then applies the venue's real zone.
 	switch t, err := r.dates.Read(text, venueZone); {
-	case errors.Is(err, spreadsheet.ErrOtherZone): // the engine checks that it is the venue's
+	case errors.Is(err, spreadsheet.ErrOtherZone): // an abbreviation such as CET, which the engine checks against the venue's zone
 		return t.Format(time.DateTime + " MST"), nil
 	case err != nil:
 		return "", err

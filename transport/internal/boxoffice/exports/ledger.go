@@ -11,7 +11,8 @@ import (
 // This file exports ledgers. A booking's ledger lists its payments, refunds and other movements of money as entries, and has their
 // totals.
 
-// totalColumns names the cells that the function totals returns.
+// totalColumns names the cells that the function totals returns. owed is the refunds that the shop or an earlier system has yet to pay
+// out, and kept is the money that was paid for cancelled tickets and not refunded.
 var totalColumns = []string{"paid", "refunded", "charged_back", "net", "owed", "kept"}
 
 func totals(l *ledger.Ledger) (cells []any) {
@@ -21,7 +22,8 @@ func totals(l *ledger.Ledger) (cells []any) {
 	return cells
 }
 
-// transferred returns the cell for the money that exchanges have moved into a ledger. The cell is empty if l is nil.
+// transferred returns the cell for the money that has moved into a ledger because tickets were exchanged for another event. The cell is
+// empty if l is nil.
 func transferred(l *ledger.Ledger) any {
 	if l == nil {
 		return nil

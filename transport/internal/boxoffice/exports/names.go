@@ -37,8 +37,9 @@ func NewNames(ctx context.Context, e *backend.Backend) *Names {
 	return n
 }
 
-// waiting returns the context for reading a booking. A booking for several events can span Raft groups, whose replicas on this
-// node may lag. A read with n.ctx would then fail, whereas a read with this context waits.
+// waiting returns the context for reading a booking. A booking for several events can be stored in several Raft logs, and this node may
+// not have applied all of them yet. A read with n.ctx (engine.Local) would then fail, whereas engine.Stale waits briefly for the node to
+// catch up.
 func (n *Names) waiting() context.Context { return engine.WithConsistency(n.ctx, engine.Stale) }
 
 // found reports whether a lookup succeeded, and records its error. An unknown event or booking does not abort the export.

@@ -61,8 +61,11 @@ func (a *Amounts) Learn(row Row, column int, currencies Currencies) {
 	}
 }
 
-// markFor returns the decimal mark of an ambiguous number such as 1.200, given the separator in it. It returns 0 if the user must
-// choose.
+// markFor returns the decimal mark of an ambiguous number such as 1.200, given the separator in it. The result is the separator itself if
+// the number means 1.2, the other mark if it means 1200, and 0 if the user must choose.
+//
+// The evidence is tried from the strongest: a currency whose prices have no decimals, the file's unambiguous amounts, a currency with
+// three decimals, and last the convention of the currency's country. The euro has no single convention.
 func (s style) markFor(separator byte, currency string) byte {
 	decimals := payment.Decimals(currency)
 	hasWholePrices := decimals == 0 || strings.Contains(pricedWithoutDecimals, currency)
@@ -140,6 +143,7 @@ func (a *Amounts) read(line int, text string, isNumber bool, currencies Currenci
 		return payment.Money{}, tooPrecise(text, code)
 	case excess > 0:
 		a.rounded.Add(line, fmt.Sprintf("the amount %s was rounded to %v", Quote(text), m))
+	// Warn if the decimal mark was guessed, or if a currency other than the event's was assumed.
 	case guessed || assumed && code != currencies.Event:
 		a.guessed.Add(line, fmt.Sprintf("the amount %s was read as %v", Quote(text), m))
 	}

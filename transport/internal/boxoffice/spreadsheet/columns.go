@@ -7,13 +7,14 @@ import (
 	"strings"
 )
 
-// This file decides which column of a sheet holds which field, such as the seat or the price. The Layout gives each header a
-// Meaning: a field, and a rank that is lower if the header is more certain. The rank is negative if the column is mapped, which
-// means that the user or a preset has named its field. If several columns claim one field, settle chooses among them. A column
-// that no field takes is an extra (columns_extra.go). Whatever cannot be decided becomes a question for the user (Sheet.Ask),
-// which stops the import.
+// This file decides which column of a sheet holds which field, such as the seat or the price. The Layout gives each header a Meaning, and
+// if several columns then claim one field, settle chooses among them. Whatever cannot be decided becomes a question for the user
+// (Sheet.Ask), which stops the import.
 
 // newSheet gives a table's columns their meanings. mapped is the user's mapping from headers to fields.
+//
+// A Meaning has a Field, which is negative if the header names none, and a rank, which is lower if the header is more certain. The rank
+// is negative if the column is mapped: the user, or a preset for a known system's export, has named its field.
 func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 	s := &Sheet{Table: t, layout: l, columnsOf: make([][]int, len(l.Fields)), asked: map[[2]string]bool{}}
 	if t.Header.Number == 0 {
@@ -50,7 +51,8 @@ func newSheet(t *Table, l *Layout, mapped map[string]string) *Sheet {
 
 // A Column is one column of a sheet.
 type Column struct {
-	Meaning
+	Meaning // has Field, rank, and Weak, which says that the header counts only if no other column has the field
+
 	Header string // "column F" if it has none
 	First  string // its first cell with text; empty if there is none
 	Extra  bool   // it has text that no field takes, or takes only where a better column is empty

@@ -29,6 +29,9 @@ func (s *Sheet) checkExtras() {
 		isKnown := column.Field == harmless || s.layout.harmless[Word(column.Header)] || column.Field >= 0 && !column.Weak
 		for i := range s.layout.Risks {
 			r := &s.layout.Risks[i]
+
+			// A risk without a pattern applies to every extra column. A risk with a pattern spares known headers and survey questions.
+			// Either kind is dropped if the sheet has one of the fields in Unless, which settle the matter.
 			headerMatches := r.Header == nil || !isKnown && !isSurvey && r.Header.MatchString(phrase)
 			if headerMatches && !s.Has(r.Unless...) {
 				suspects = append(suspects, suspect{at, r})
@@ -54,6 +57,9 @@ func (s *Sheet) checkExtras() {
 			if cell == "" || !candidate.risk.Matters(cell, column.First) {
 				return false
 			}
+
+			// A risk with advice in Warn only causes a warning. Any other risk causes a question, which suggests the risk's Fields if it
+			// has any. Could says what the column might do.
 			if candidate.risk.Warn != "" {
 				s.Warn(row.Number, "column %s has %s, and could %s. %s", Quote(column.Header), Quote(cell), candidate.risk.Could, candidate.risk.Warn)
 				return true
@@ -70,6 +76,8 @@ func (s *Sheet) checkExtras() {
 	s.warnOfExtras()
 }
 
+// warnOfExtras adds one warning that lists the extra columns, except those that the user has mapped. A column without a header is listed
+// only if the layout keeps extra columns as metadata.
 func (s *Sheet) warnOfExtras() {
 	var extras []string
 	for at, c := range s.Columns {

@@ -16,9 +16,10 @@ type Layout struct {
 	Fields []Field // a field is known by its index
 	// IsHeader reports whether a row can be the header. has[f] says whether the row names field f, and n is how many it names.
 	IsHeader func(has []bool, n int) bool
-	// Keys are the fields that identify a line, which is a row with data. They distinguish lines from rows with totals.
+	// Keys are the fields that identify a row with data, such as the seat or the code. They distinguish such rows from rows with totals.
 	Keys []int
-	// Group, if set, reports whether a row has a count in place of a single item. Such a row may be a total even if it has a key.
+	// Group, if set, reports whether a row stands for a number of items instead of a single item. Such a row may be a total even if one
+	// of the Keys has text.
 	Group    func(s *Sheet, row Row) bool
 	Harmless string // headers of extra columns that only look like a Risk
 	Risks    []Risk
@@ -62,7 +63,7 @@ const (
 
 // A Risk describes extra columns that may change what is imported. Such a column stops the import until the user maps it.
 type Risk struct {
-	Header  *regexp.Regexp                // matches the Phrase of the header; nil matches any column, also harmless ones
+	Header  *regexp.Regexp                // matches the header's words in lower case (Phrase); nil matches any column
 	Matters func(cell, first string) bool // whether a cell with text is a reason to stop; first is the column's first
 	Unless  []int                         // fields that settle the matter, if the file has one of them
 	Could   string                        // completes "the column could …"
@@ -193,7 +194,8 @@ func (l *Layout) Targets() []string {
 	return append(names, Ignore)
 }
 
-// meanings returns the meaning of each cell of a header. mapped is the user's mapping, with keys as Key returns them.
+// meanings returns the meaning of each cell of a header. mapped is the user's mapping from headers to fields. Its headers have been
+// normalized by the function Key, which ignores only case, spaces and underscores, and is unrelated to Layout.Keys.
 func (l *Layout) meanings(header []string, mapped map[string]string) []Meaning {
 	keys := make([]string, len(header))
 	for i, cell := range header {

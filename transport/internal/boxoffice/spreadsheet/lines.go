@@ -10,7 +10,7 @@ import (
 )
 
 // This file separates a sheet's lines, which are the rows with data, from the other rows that people put below a header: rules of
-// dashes, repeated headers, totals, and remarks at the end. A key is a field that identifies a line, such as the seat.
+// dashes, repeated headers, totals, and remarks at the end.
 
 // Below returns all rows below the header.
 func (s *Sheet) Below() iter.Seq[Row] {
@@ -95,6 +95,9 @@ func (s *Sheet) Skips(row Row) bool {
 		moved := func(columns []int) bool {
 			return slices.ContainsFunc(columns, func(at int) bool { return row.Cell(at) != s.Header.Cell(at) })
 		}
+
+		// s.asked records the questions by the import option that answers them. No option answers this question, so Ask would repeat it
+		// for each page of a report.
 		alreadyAsked := s.asked[[2]string{noOption, noKey}]
 		if slices.ContainsFunc(s.columnsOf, moved) && !alreadyAsked {
 			s.Ask(row.Number, noOption, noKey, "is a header with other columns than that in %s: put each list into a file of its own", s.Location(s.Header.Number))
@@ -127,8 +130,10 @@ func (s *Sheet) isHeader(row Row) bool {
 	return missing == 0
 }
 
-// isTotal reports whether a row is a total. If the row has a key, the label of a total must stand in the first key's column. If it
-// has no key, or the layout's Group says that it holds a count, the label may be in any cell.
+// isTotal reports whether a row is a total. The layout's Keys are the fields that identify a line, such as the seat. A row with text in
+// one of them is normally data, and is a total only if the first of those fields holds a label such as "Total".
+//
+// The label may be in any cell if those fields are all empty, or if the layout's Group reports that the row counts several items.
 func (s *Sheet) isTotal(row Row) bool {
 	if s.layout.Group == nil || !s.layout.Group(s, row) {
 		for rank, field := range s.layout.Keys {

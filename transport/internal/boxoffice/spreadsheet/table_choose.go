@@ -67,8 +67,11 @@ func readWorkbook(data []byte, o tableOptions, b *budget) (*Table, error) {
 	return t, err
 }
 
-// choose returns the first sheet that has a header. With tableOptions.Compare it also reads the remaining visible sheets, and
-// returns the sheet whose header names the most columns. If no sheet has a header, it returns the first sheet.
+// choose returns the first sheet that has a header. With tableOptions.Compare it also reads the remaining visible sheets, and returns the
+// sheet whose header names the most columns. If no sheet has a header, it returns the first sheet.
+//
+// o.Header returns how many known columns a row names. findHeader uses it to set a table's Header, whose Number stays 0 if no row names
+// any.
 func choose(sheets []unreadSheet, o tableOptions) (*Table, error) {
 	var first *Table
 	var found []*Table

@@ -99,7 +99,8 @@ func (g *grid) cover(m merged) error {
 	return g.cost.shared.take(1)
 }
 
-// finish copies the text of merged cells to all rows that they cover, but only in their first column. So a heading
+// finish stores the last row, and resolves merged cells. A file has the text of a merged cell only in its top left cell. finish copies
+// that text down into each covered row, so that every row is complete. It does not copy text to the right, so a heading that is merged
 // across the table stays one cell.
 func (g *grid) finish() error {
 	if err := g.end(1); err != nil || len(g.merged) == 0 {

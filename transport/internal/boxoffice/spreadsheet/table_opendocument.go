@@ -41,7 +41,7 @@ func (d *document) element(tokens *decoder, start xml.StartElement) error {
 		g := &grid{cost: d.cost, date1904: d.date1904}
 		d.grid = g
 		d.sheets = append(d.sheets, unreadSheet{name: attribute(start, "name"), read: func() (*grid, error) { return g, g.finish() }})
-		return d.cost.sheets.take(1)
+		return d.cost.sheets.take(1) // fails if the file has too many sheets
 	case "table-row":
 		if d.grid == nil {
 			return errors.New("a row is outside of all sheets")
@@ -51,7 +51,8 @@ func (d *document) element(tokens *decoder, start xml.StartElement) error {
 	return nil
 }
 
-// row reads one row element, which may stand for several equal rows. Likewise, one cell element may stand for several equal cells.
+// row reads one row element into the grid, between the grid's begin and end. The element may stand for several equal rows. Likewise, one
+// cell element may stand for several equal cells.
 func (d *document) row(tokens *decoder, e xml.StartElement) error {
 	g := d.grid
 	times := repeated(e, "number-rows-repeated")

@@ -11,8 +11,8 @@ import (
 // for each row, a "c" element for each cell, and "mergeCell" elements. In a cell, the attribute r is its reference, such as B7, t
 // its type, and s its style.
 type sheet struct {
-	*workbook
-	grid
+	*workbook // reads the archive's XML files (eachElement), and formats stored values (show)
+	grid      // collects the cells: begin starts a row, put sets a cell, cover records a merged cell, and finish ends the sheet
 }
 
 // read reads the sheet in an entry of the archive.
