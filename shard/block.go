@@ -12,9 +12,8 @@ import (
 // This file defines the commands that take seats off general sale. Blocked seats are sold to nobody. Allotted seats belong to a
 // channel, and are sold only to buyers who know the channel's key, as in a presale.
 //
-// A standing area has no seats, only a number of places. An area code packs an area and a number of its places into one uint32, and
-// a lot is the places of an area that are blocked or allotted together. The field Key of a command is its idempotency key, and has
-// nothing to do with a channel's key. The Fields method of a command both encodes and decodes it.
+// In each command, the field Key is the idempotency key, and has nothing to do with a channel's key. The Fields method of a command
+// both encodes and decodes it.
 
 // noChannel is the channel name that stands for no channel.
 const noChannel = ""
@@ -44,7 +43,7 @@ func (c *Block) Fields(f *fields.Fields) {
 // apply blocks or unblocks the seats; out.Count is how many of them changed. Held or booked seats are
 // conflicts, and then nothing changes.
 func (c *Block) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
 	if !ok {
 		return
 	}
@@ -62,11 +61,11 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 	}
 
 	// Change the seats, which expired holds may still occupy, and remember the result for retries.
-	e = s.own(c.Event)
+	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
 	s.endExpiredOn(e, now, c.Seats)
 	if c.Unblock {
 		out.Count = e.Unblock(c.Seats)
-		e.NoteFreed()
+		e.NoteFreed() // tells the box office that seats are on sale again
 	} else {
 		out.Count = e.Block(c.Seats, c.Reason)
 	}
@@ -75,7 +74,7 @@ func (c *Block) apply(s *State, now int64, out *Result) {
 }
 
 // refuseOffSale returns inventory.ErrPromised if the seats must stay on general sale, because a waiting room has guaranteed tickets
-// to the buyers that it admitted.
+// to the buyers that it admitted. GeneralAmong counts how many of the seats are on general sale now.
 func (s *State) refuseOffSale(now int64, e *inventory.Event, seats []uint32, out *Result) error {
 	if !e.Guarantees(now) {
 		return nil
@@ -136,6 +135,9 @@ func (c *Allot) apply(s *State, now int64, out *Result) {
 }
 
 // Restrict extends Block and Allot: it also takes places of standing areas and an end time, and can leave a channel's key as it is.
+//
+// A standing area has no seats, only a number of places. An area code packs an area and a number of its places into one uint32. A
+// lot is the places of an area that are blocked or allotted together.
 type Restrict struct {
 	Event   uint32
 	Seats   []uint32 // strictly ascending, at most MaxBlockSeats
@@ -190,7 +192,7 @@ func (c *Restrict) apply(s *State, now int64, out *Result) {
 
 	// Check the request against the current seats, after ending the holds that have expired.
 	e = s.endAllExpired(now, e)
-	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
+	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel)) // the hash of the channel's new key, or else of its present key
 	version := e.Version()
 	out.Err = c.refuse(e, now, hash, out)
 	out.Version = version
@@ -248,8 +250,8 @@ func (c *Restrict) refuse(e *inventory.Event, now int64, hash [16]byte, out *Res
 	return e.RefusePromised(now, nil, leaving, &out.Outcome)
 }
 
-// Preview sets out as applying the command would, and reports whether the command would change anything, even just a reason.
-// Read-only.
+// Preview is a dry run: it writes to out what applying the command would. It reports whether the command would change anything, even
+// if only the reason for which a seat is blocked. Read-only.
 func (c *Restrict) Preview(e *inventory.Event, now int64, out *Result) (changes bool) {
 	hash := cmp.Or(c.Hash, e.KeyOf(c.Label.Channel))
 	version := e.Version()

@@ -11,10 +11,10 @@ import (
 // This file defines the commands that turn a hold into a booking, and that cancel a booking. Sales that involve a payment provider
 // go through Pay and Settle instead of Book, and have a checkout, the record of their payment.
 //
-// A bundle is a reservation over several events, with one hold or booking record in each; callers see only its first record. The
-// feed is the list of changed bookings that webhooks read. The Fields method of a command both encodes and decodes it.
+// The field Key of a command is its idempotency key. The Fields method of a command both encodes and decodes it.
 
-// Book sells a hold's seats to its holder.
+// Book sells a hold's seats to its holder. If the hold is the first of a bundle, a reservation with one hold in each of several
+// events, Book sells the whole bundle. Each hold then gets a booking record, but callers see only the first record.
 type Book struct {
 	Event    uint32
 	Hold     uint32
@@ -59,11 +59,11 @@ func (c *Book) Fields(f *fields.Fields) {
 
 // apply turns the hold into a booking.
 func (c *Book) apply(s *State, now int64, out *Result) {
-	e, ok := s.startOrReplay(now, c.Event, &c.Key, out)
+	e, ok := s.startOrReplay(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
 	if !ok {
 		return
 	}
-	out.Err = s.refusePaymentKey(e, &c.Key)
+	out.Err = s.refusePaymentKey(e, &c.Key) // fails if the event has no room for the idempotency key
 	if out.Err != nil {
 		return
 	}
@@ -72,7 +72,8 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// The hold must be active, its token must match, and no payment for it may be in progress.
+	// The hold must be active, its fencing token must match, and no payment for it may be in progress. The token may be omitted
+	// unless the hold is a lease.
 	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() {
 		out.Err = inventory.ErrTokenRequired
 		return
@@ -87,8 +88,9 @@ func (c *Book) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// Sell the hold and the rest of its bundle, and publish the booking in the feed.
-	e = s.own(c.Event)
+	// Sell the hold and the rest of its bundle, and publish the booking in the feed, the list of changed bookings that webhooks
+	// read.
+	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
 	n := s.sell(now, e, c.Hold, c.sale())
 	s.sellRest(now, e, c)
 	s.noteChangeAll(now, e, n, inventory.ChangeBooked, nil)
@@ -147,7 +149,7 @@ func (c *Cancel) apply(s *State, now int64, out *Result) {
 	} else {
 		s.cancelWithBundle(now, e, c.Booking, inventory.ChangeCancelled)
 	}
-	e.AnswerBooking(c.Booking, &out.Outcome)
+	e.AnswerBooking(c.Booking, &out.Outcome) // writes the booking to the result
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 

@@ -39,8 +39,9 @@ func (s *State) ScanBookings(scan *BookingScan, buf []uint32) []uint32 {
 	return buf
 }
 
-// BookingIsShown reports whether booking record n is shown to callers: it is not an extra payment, and either has no bundle, or is
-// the first record of a bundle that this group decides.
+// BookingIsShown reports whether booking record n is shown to callers. An extra payment is never shown. A record of a bundle is
+// shown only if it is the bundle's first record. A bundle whose events are in several Raft groups is shown only by the group of its
+// first event.
 func (s *State) BookingIsShown(event, n uint32) bool {
 	e := s.Event(event)
 	return e != nil && n > 0 && n <= e.Bookings() && s.bookingIsShown(e, n)

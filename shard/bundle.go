@@ -19,7 +19,8 @@ import (
 // noBundle stands for a bundle's number where a hold belongs to no bundle. Bundles are numbered from 1.
 const noBundle = 0
 
-// BundleState is the state of a bundle.
+// BundleState is the state of a bundle. A bundle over several groups begins as BundleOpen, while each group claims its seats. It
+// becomes BundleHeld if all succeed, and BundleEnded otherwise. A bundle within one group begins as BundleHeld.
 type BundleState uint8
 
 // The states of a bundle. Numbers are in logs and snapshots: they never change.
@@ -31,7 +32,7 @@ const (
 	BundleCancelled BundleState = 5
 )
 
-// Part is one hold of a bundle.
+// Part is one hold of a bundle. A booked bundle may be "split", which means that its parts can be changed independently.
 type Part struct {
 	Group   uint16   // the Raft group of the event; 0 for this group
 	End     NightEnd // only in a split bundle: why the booking no longer has tickets for this event
@@ -71,8 +72,8 @@ type bundle struct {
 type bundles struct {
 	bundleTable
 	busy  map[uint32]struct{} // numbers of the bundles that are open or have groups to notify; derived
-	keys  map[[16]byte]uint32 // open bundles that this group decides, by the hash of their key; derived
-	index map[Txn]uint32      // numbers of the bundles that another group decides, by their identity in that group; derived
+	keys  map[[16]byte]uint32 // open bundles that this group decides, by the hash of their idempotency key; derived
+	index map[Txn]uint32      // numbers of the bundles that another group decides, by that group and their number there; derived
 }
 
 type bundleTable = table.Table[bundle, *bundle]

@@ -17,7 +17,8 @@ import (
 //  3. The home group logs Decide, which commits only while the bundle is open.
 //  4. Resolve notifies the other groups of the result, and Ack records in the home group that they know it.
 //
-// A node that finds an old undecided bundle asks the home group with Decide.
+// If the node that runs these steps fails, the bundle stays undecided. Another node then finds the old bundle, and sends Decide to
+// the home group, which aborts the bundle once its Wait is over, or else reports its state.
 //
 // Until the decision, a bundle is "open" and its holds do not expire. In a bundle or a Txn, the group number 0 means this group.
 // The Fields method of each command both encodes and decodes it, and its apply method runs it on every replica.
@@ -51,11 +52,11 @@ func (c *Begin) Fields(f *fields.Fields) {
 
 // apply opens a bundle and returns its number. A retry with its key returns the same bundle, or that bundle's result.
 func (c *Begin) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
 	if !ok {
 		return
 	}
-	key := e.FollowLink(now, c.Key) // a retry may know the request under another key; this is the original key
+	key := e.FollowLink(now, c.Key) // the first attempt's idempotency key, if the retry's key is an alias of it
 	if !c.valid() {
 		out.Err = inventory.ErrBadRequest
 		return
@@ -181,7 +182,7 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	}
 	home := c.Parts[0]
 	e := s.own(home.Event)
-	if err := e.RefuseKey(&r.key); err != nil {
+	if err := e.RefuseKey(&r.key); err != nil { // the event must have room for the idempotency key
 		return err
 	}
 
@@ -201,7 +202,7 @@ func (s *State) commit(now int64, c *Decide, r bundle, out *Result) error {
 	}
 	s.moveExpiry(e, home.Hold, until)
 	out.Event = home.Event
-	e.AnswerHold(home.Hold, until, &out.Outcome)
+	e.AnswerHold(home.Hold, until, &out.Outcome) // writes the first hold to the result
 	e.Remember(now, &key, &out.Outcome)
 	return nil
 }
@@ -324,8 +325,8 @@ func (c *Ack) Fields(f *fields.Fields) {
 	fields.Fixed8(f, &c.State)
 }
 
-// ReplayTxn reports whether a claim that belongs to a bundle needs no work, because it was already granted or comes too late. It
-// then writes the claim's result to out.
+// ReplayTxn handles a Claim of step 2 that needs no work, because it was already granted or its bundle is no longer active. It then
+// writes the claim's result to out, and returns true. It returns false if the claim has no Txn, or has yet to be decided.
 func (s *State) ReplayTxn(c *Claim, out *Result) bool {
 	if c.Txn == (Txn{}) {
 		return false

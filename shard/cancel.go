@@ -13,10 +13,10 @@ import (
 // checkout (the record of its payment), and the leader then sends it. The journal records the reason for each refund, and any money
 // that the organizer keeps. A bundle is a booking over several events, or nights, with one booking record in each.
 //
-// An extra payment is a booking record that only holds the money paid for changing another booking. An area code packs a standing
-// area and a number of its places into one uint32, so that it fits in a list of seats.
+// The field Key of a command is its idempotency key. The Fields method of a command both encodes and decodes it.
 
-// CancelSeats cancels a booking, or some of its seats, and refunds some of the money.
+// CancelSeats cancels a booking, or some of its seats, and refunds some of the money. Its list of seats may contain area codes, each
+// of which packs a standing area and a number of its places into one uint32.
 type CancelSeats struct {
 	Event   uint32
 	Booking uint32
@@ -68,7 +68,7 @@ func (c *CancelSeats) Fields(f *fields.Fields) {
 // events) only as a whole. Cancelling a whole booking is idempotent. out.Number is the booking; out.Checkout is the state of
 // the checkout that refunds the money, or 0 if there is none.
 func (c *CancelSeats) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
 	if !ok {
 		if out.Replayed {
 			out.Checkout = s.checkoutStateOf(c)
@@ -87,7 +87,7 @@ func (c *CancelSeats) apply(s *State, now int64, out *Result) {
 		return
 	}
 	if e.Booking(c.Booking).State == inventory.BookingBooked {
-		s.beginFeed()
+		s.beginFeed() // starts the feed of booking changes, unless it has begun
 		s.cancelSeats(now, c, left)
 	}
 
@@ -140,7 +140,8 @@ func (s *State) seatsKept(e *inventory.Event, c *CancelSeats) ([]uint32, error) 
 	}
 
 	// Only some seats are cancelled. The booking must be of one event and have these seats, and its money must cover the refund,
-	// unless another system took the money.
+	// unless another system took the money. RefusePositional rejects a booking whose tickets the box office stores individually,
+	// because a list of seats does not say which of those tickets are meant.
 	r := e.Booking(c.Booking)
 	if r.Bundle != 0 || c.Refund < 0 {
 		return nil, inventory.ErrBadRequest
@@ -173,6 +174,9 @@ func (s *State) cancelAndRefund(now int64, e *inventory.Event, n uint32) {
 	if b.State != inventory.BookingBooked {
 		return
 	}
+
+	// Record n may be an extra payment: a booking record that only holds the money paid for changing another booking, paidFor. If
+	// that booking stays booked, it is the change that is being undone.
 	why := RefundForCancellation
 	if paidFor := s.PaidFor(e.No(), n); paidFor != 0 && e.Booking(paidFor).State == inventory.BookingBooked {
 		why = RefundForMove // the change that it paid for was not made
@@ -199,8 +203,12 @@ func (s *State) cancelPayment(now int64, e *inventory.Event, n uint32, why Refun
 		return
 	}
 
-	// Void the payment if it is not yet captured, and otherwise refund it. money and number become the state of the booking's money
-	// and the number of its checkout, which addRefund may have to create anew.
+	// There are three cases. A payment that is not yet captured is voided, which is called unwinding its checkout. For a captured
+	// payment, addRefund queues a refund of what is left. If nothing is left, the money counts as returned, unless an earlier refund
+	// is still in progress.
+	//
+	// money and number become the state of the booking's money and the number of its checkout. A finished checkout is eventually
+	// forgotten, so addRefund may have to create a new one.
 	money := inventory.MoneyReturning
 	number := b.Checkout
 	if r := s.checkouts.Get(b.Checkout); r != nil && r.state == CheckoutBooked { // not yet captured, so the payment is voided

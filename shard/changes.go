@@ -30,8 +30,9 @@ func (m *changeLog) add(n uint32) {
 	m.ring[m.count%changesKept] = n
 }
 
-// restart sets the count far above any earlier count, after a restore. The digest's bits make the count differ, nearly always, from
-// the count of another state with the same time.
+// restart is called after a snapshot was restored. Jobs may still remember a count of the old state, which must not be taken for a
+// count of the new one. So the count restarts at the time in ms shifted left by 16 bits, far above any earlier count. The low bits
+// come from the digest, the hash of the state, so that two states with the same time nearly always get different counts.
 func (m *changeLog) restart(now int64, digest uint64) {
 	m.count = uint64(now)<<16 | digest&0xffff
 	m.from = m.count

@@ -50,7 +50,7 @@ func (c *checker) about(event uint32, check func() error) error {
 }
 
 // check runs all checks. checkEvents must follow the checks that may defer work to it, and checkFeed needs the positions that
-// checkEvents collects.
+// checkEvents collects. checkEndings verifies the records of payments that operators have ended by hand.
 func (c *checker) check() error {
 	steps := []func() error{c.checkIDs, c.checkBundles, c.checkCheckouts, c.checkDisputes, c.checkEndings, c.checkEvents, c.checkFeed}
 	for _, step := range steps {
@@ -80,13 +80,13 @@ func (c *checker) checkIDs() error {
 			return err
 		}
 	}
-	return c.scratch.Check(c.events)
+	return c.scratch.Check(c.events) // verifies the caches of the search for seats
 }
 
 // checkEvent verifies one event by itself: its entry in the index of IDs, its chart, its own invariants, and its seating plan.
 func (s *State) checkEvent(no uint32, e *inventory.Event) error {
 	if e.Deleted() {
-		return s.checkTombstone(e)
+		return s.checkTombstone(e) // a deleted event must be empty
 	}
 	if at, ok := s.byID[e.ID()]; !ok || at != e.No() || e.No() != no {
 		return fmt.Errorf("event %d has number %d, and its id %q is indexed as event %d (found: %v)", no, e.No(), e.ID(), at, ok)
@@ -103,7 +103,8 @@ func (s *State) checkEvent(no uint32, e *inventory.Event) error {
 	return nil
 }
 
-// checkEvents verifies what the holds and bookings of each event refer to.
+// checkEvents verifies what the holds and bookings of each event refer to: their bundles (checkLinks), their checkouts
+// (checkPaying), and their positions in the feed (checkPositions).
 func (c *checker) checkEvents() error {
 	for no := range uint32(len(c.events)) {
 		if c.skips(no) {

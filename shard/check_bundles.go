@@ -39,7 +39,9 @@ func (c *checker) checkBundles() error {
 	return nil
 }
 
-// checkBundle verifies that bundle n is in the right indexes, and that its list of parts is well-formed.
+// checkBundle verifies that bundle n is in the right indexes, and that its list of parts is well-formed. A bundle is "busy" while it
+// is open, or while another group has yet to acknowledge its state. If another group is the home, r.at is the bundle's number in
+// that group.
 func (s *State) checkBundle(n uint32, r *bundle) error {
 	if _, busy := s.bundles.busy[n]; busy != r.busy() {
 		return fmt.Errorf("it is wrongly listed or not listed as busy (listed: %v)", busy)
@@ -69,7 +71,8 @@ func (s *State) checkBundle(n uint32, r *bundle) error {
 	return nil
 }
 
-// checkParts verifies the holds that a bundle has in this group.
+// checkParts verifies the holds that a bundle has in this group. c.about runs each check at once, or, for an event that was evicted
+// to disk, when that event has been loaded.
 func (c *checker) checkParts(n uint32, r *bundle) error {
 	for k, p := range r.parts {
 		if p.Group != 0 {

@@ -24,7 +24,9 @@ func (c *checker) checkCheckouts() error {
 	newest := make(map[holdRef]uint32) // the newest checkout of each hold so far
 	var failures failureIndex
 
-	// Check each checkout and its links to the other attempts for the same hold, and recompute the indexes along the way.
+	// Check each checkout, and recompute the indexes along the way. c.about runs a check at once, or, for an event that was evicted
+	// to disk, when that event has been loaded. stored.tries links the checkouts of one hold into a list, in the order of the
+	// attempts.
 	for n, r := range stored.All() {
 		failures.count(r, 1)
 		err := c.about(r.event, func() error {
@@ -106,7 +108,9 @@ func (s *State) checkCheckout(n uint32, r *checkout) error {
 
 // problem describes what is wrong with a checkout of event e. It returns "" if all values are in range.
 func (r *checkout) problem(e *inventory.Event) string {
-	// r.pending holds what a sale needs. A declined checkout keeps the prices of a bundle there, because it may still be paid late.
+	// r.pending holds what is needed to sell the seats once the payment succeeds. So it is set while the provider has not responded,
+	// even if the hold has expired meanwhile (CheckoutLapsed). A declined checkout keeps the prices of a bundle there, because it
+	// may still be paid late.
 	declinedWithPrices := r.state == CheckoutDeclined && r.pending != nil && len(r.pending.parts) > 0
 	isPending := r.state == CheckoutPaying || r.state == CheckoutLapsed || declinedWithPrices
 	sold := r.state == CheckoutBooked || r.state == CheckoutCaptured || r.state == CheckoutRefunding || r.state == CheckoutUncollected
@@ -129,11 +133,11 @@ func (r *checkout) problem(e *inventory.Event) string {
 		return fmt.Sprintf("of %d, %d was refunded, %d is being refunded, and %d will be", r.amount, r.returned, r.refunding, r.next)
 	case (r.refunding > 0) != (r.state == CheckoutRefunding) || r.next > 0 && !mayQueueRefund:
 		return fmt.Sprintf("%d is being refunded, then %d, but it is in state %d", r.refunding, r.next, r.state)
-	case r.taken && r.state != CheckoutUnwinding:
+	case r.taken && r.state != CheckoutUnwinding: // only an unwanted payment, which "unwinds", is marked as taken
 		return fmt.Sprintf("its captured money must be refunded, but it is in state %d", r.state)
 	case r.refused && r.state != CheckoutUnwinding && r.state != CheckoutRefunding:
 		return fmt.Sprintf("its refund is refused, but it is in state %d", r.state)
-	case isPending != (r.pending != nil) && !r.isKeptDecline():
+	case isPending != (r.pending != nil) && !r.isKeptDecline(): // a decline that kept its hold may keep its idempotency key there
 		return fmt.Sprintf("its payment is pending: %v, but it is in state %d", r.pending != nil, r.state)
 	case sold && r.booking == 0 || isPending && r.booking != 0:
 		return fmt.Sprintf("it has booking %d, but is in state %d", r.booking, r.state)
@@ -179,7 +183,7 @@ func (c *checker) checkPaying(e *inventory.Event) error {
 	}
 	for n := uint32(1); n <= e.Bookings(); n++ {
 		b := e.Booking(n)
-		if r := c.checkouts.Get(b.Checkout); r != nil && c.skips(r.event) {
+		if r := c.checkouts.Get(b.Checkout); r != nil && c.skips(r.event) { // this run leaves out evicted events
 			continue
 		}
 		if err := c.checkMoney(e, n, b); err != nil {
@@ -212,7 +216,9 @@ func (s *State) checkMoney(e *inventory.Event, n uint32, b *inventory.Booking) e
 		return fmt.Errorf("its checkout %d belongs to booking %d of event %d", b.Checkout, r.booking, r.event)
 	}
 
-	// The states of the money and of the booking must fit the state of the checkout.
+	// The states of the money and of the booking must fit the state of the checkout. A booking may be booked only if its checkout is
+	// in bookedStates. Before TicketsVersion, a cancellation refunded everything, so a booking whose money was reserved or captured,
+	// with no refund in progress, also had to be booked.
 	if !slices.Contains(moneyStates[r.state], b.Money) {
 		return fmt.Errorf("its money is in state %d, but its checkout in state %d", b.Money, r.state)
 	}

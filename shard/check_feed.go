@@ -13,7 +13,8 @@ import (
 // Bookings have positions only once the feed has "begun". feed.order is an index of the positions of the bookings in memory; the
 // other bookings belong to archived events, which were evicted to disk. The error messages call a position a "place".
 
-// checkPositions verifies that every booking of an event has its own position in the feed.
+// checkPositions verifies that every booking of an event has its own position in the feed. It collects the positions in c.positions,
+// to detect a position that is used twice.
 func (c *checker) checkPositions(e *inventory.Event) error {
 	f := &c.feed
 	for n := uint32(1); n <= e.Bookings(); n++ {
@@ -43,8 +44,9 @@ func (c *checker) checkFeed() error {
 		return err
 	}
 
-	// A dead letter, which is a change that a subscriber has rejected, must still be the newest change of its subject. CheckLive has
-	// not seen the archived bookings, so it accepts any position that may belong to them.
+	// A dead letter is a change that a subscriber has rejected. No later change of the same booking or notification may exist, so
+	// its position must be among those collected. CheckLive, the variant of Check that skips the archive, has not collected the
+	// positions of archived bookings. It therefore accepts any position up to the highest of those.
 	skipsArchive := c.deferred == nil
 	isNewest := func(seq uint64) bool { return c.positions.has(seq) || skipsArchive && seq <= c.archive.last }
 	for i, sub := range f.subscribers {

@@ -196,7 +196,8 @@ func (r *checkout) usesKey() bool {
 	return r.pending != nil && !r.pending.key.IsZero() && r.state != CheckoutFailed
 }
 
-// isKeptDecline reports whether the payment was declined, and its hold has stayed held.
+// isKeptDecline reports whether the payment was declined, and its hold has stayed held. A decline normally releases the hold. But a
+// season subscriber's renewal must survive a declined card, so its checkout ends as CheckoutFailed instead.
 func (r *checkout) isKeptDecline() bool {
 	return r.state == CheckoutFailed && strings.HasPrefix(r.reason, KeptDecline)
 }

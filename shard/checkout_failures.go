@@ -30,7 +30,8 @@ type eventMinute struct {
 // failureIndex counts the stored checkouts that have failed, by event and by the minute in which they ended. It has no zero entries.
 type failureIndex map[eventMinute]Failures
 
-// count adds a checkout to the index with by = 1, or takes it out with -1, if it has failed.
+// count adds a checkout to the index if by is 1, and takes it out if by is -1. It ignores a checkout that has not failed. A decline
+// that left its hold in place is stored as CheckoutFailed; isKeptDecline recognizes it, so that it still counts as declined.
 func (x *failureIndex) count(r *checkout, by int) {
 	if r.state != CheckoutDeclined && r.state != CheckoutFailed && r.state != CheckoutUncollected {
 		return

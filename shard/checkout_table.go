@@ -21,7 +21,7 @@ type holdRef struct{ event, hold uint32 }
 type checkouts struct {
 	checkoutTable
 	busy       int                      // how many checkouts are busy; derived
-	keys       map[[16]byte]uint32      // checkouts that are paying or have expired, by the hash of their key; derived
+	keys       map[[16]byte]uint32      // checkouts that are paying or have expired, by the hash of their idempotency key; derived
 	index      map[holdRef]uint32       // the newest stored checkout of each hold; derived
 	tries      map[uint32]adjacentTries // the links of each checkout whose hold has several checkouts; derived
 	failures   failureIndex             // counts the failed checkouts by event and minute; derived
@@ -75,7 +75,8 @@ func (s *State) putCheckout(n uint32, r checkout) {
 	stored := table.Put(&s.checkouts.checkoutTable, n, r, s.gen)
 	s.checkouts.indexState(n, stored)
 
-	// Tell the leader's jobs and the box office about the change.
+	// Log the change for the leader's jobs, which call the provider. If the checkout pays for a change of a booking, the box office
+	// follows it, and is told too.
 	s.changes.add(n)
 	if s.extra.followed[n] {
 		s.extra.changed = append(s.extra.changed, n)
@@ -130,8 +131,8 @@ func (t *checkouts) setAdjacent(n uint32, links adjacentTries) {
 	t.tries[n] = links
 }
 
-// unindex removes a forgotten checkout from the indexes. It needs no scan, because a cancelled event's
-// checkouts are all forgotten within a few commands.
+// unindex removes a forgotten checkout from the indexes. The links in tries let it do so without a scan. That matters when an event
+// is cancelled, because all of the event's checkouts are then forgotten within a few commands.
 func (t *checkouts) unindex(n uint32, r *checkout) {
 	links := t.tries[n]
 	hold := holdRef{r.event, r.hold}

@@ -12,12 +12,11 @@ import (
 // reject it beforehand if it has already lost. claim_choose.go picks the seats.
 //
 // A bundle ties the holds of several events together, and each hold is a "part" of it. If the events are in several Raft groups,
-// each group gets a claim of its own, and the group of the first event, the home group, then decides whether the holds stay. A tour
-// is a set of events that share one limit per holder. A channel is an allotment of seats for buyers who know its key. To "sweep" an
-// event is to end its expired holds, which otherwise stay in the state for a while.
+// each group gets a claim of its own, and the group of the first event, the home group, then decides whether the holds stay.
 
 // Claim is the general command that asks for seats. [Hold] is its fast path, for exactly the named seats of one event; both result
-// in holds. Only a Claim can search for seats, use a channel's key, require versions, or cover several events of this group.
+// in holds. Only a Claim can search for seats, ask for the seats of a channel (an allotment for buyers who know its key, as in a
+// presale), require versions, or cover several events of this group.
 //
 // A claim has one item for each event. It grants all items or none, and ties several holds together as a bundle. With Any, the items
 // are alternatives instead, and the first that can be granted wins.
@@ -131,7 +130,8 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// End the expired holds first wherever they could affect the decision.
+	// Expired holds stay in the state until a "sweep" ends them. Sweep first wherever they could affect the decision: for a buyer's
+	// limit on held seats, and for an item that depends on the whole event, as a search does.
 	for i := range c.Items {
 		if e := s.at(c.Items[i].Event); c.Buyer || e.MustSweepFirstFor(&c.Items[i]) {
 			s.endAllExpired(now, e)
@@ -144,10 +144,10 @@ func (c *Claim) apply(s *State, now int64, out *Result) {
 	s.picks = s.picks[:0]
 	s.chooseSeats(now, c, out)
 	if out.Err != nil {
-		s.markUndecided(c, out)
+		s.markUndecided(c, out) // flags the taken seats that may be free again in a moment
 		return
 	}
-	if out.Err = home.RefuseKey(&c.Key); out.Err != nil {
+	if out.Err = home.RefuseKey(&c.Key); out.Err != nil { // the event must have room for the idempotency key
 		return
 	}
 	s.grantAll(now, c, out)
@@ -169,7 +169,8 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		return true
 	}
 
-	// Leave to the log the claims that cannot be judged item by item, or without a write.
+	// Leave to the log the claims that cannot be judged item by item, or that need a sweep first, which is a write. That includes a
+	// sweep of the event's tour, the set of events with which it shares one limit per holder.
 	if c.Txn != (Txn{}) || c.Same || len(c.Items) > 1 && c.Any {
 		return false
 	}
@@ -183,13 +184,15 @@ func (s *State) RefuseClaim(now int64, c *Claim, out *Result) bool {
 		}
 	}
 
-	// Check the items in the order in which apply would, so that the refusal is the same.
+	// Check the items in the order in which apply would, so that the refusal is the same. RefuseItem makes only some of apply's
+	// checks. If MayRefuseLater says that one of the remaining checks could fail, that error would come before the tour's limit and
+	// before the errors of later items, so only the log can decide.
 	for i := range c.Items {
 		e := s.at(c.Items[i].Event)
 		item := &c.Items[i]
 		terms := c.terms(item)
 		firstConflict := len(out.Conflicts)
-		terms.MaxSeats = s.allowed(e, c.Holder)
+		terms.MaxSeats = s.allowed(e, c.Holder) // the holder's own limit, if a waiting room has set one
 		err := e.RefuseItem(now, item, &terms, &s.scratch, &out.Outcome)
 		if err == nil && e.InTour(now) && !e.MayRefuseLater(item) {
 			err = s.refuseItemInTour(c, i, &out.Outcome)

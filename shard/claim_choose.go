@@ -7,10 +7,7 @@ import (
 
 // This file chooses the seats for a Claim, without granting them. A claim has one item for each event, and an item names its seats
 // or asks for the best available. Normally every item must succeed. With Claim.Any the items are alternatives, and with Claim.Same
-// all events must give the same seats.
-//
-// A plan is the geometry of a seat map, which searches use. An orphan policy says whether a choice may leave single free seats. A
-// tour is a set of events that share one limit per holder. A conflict is a seat that an item could not get.
+// all events must give the same seats. The result lists the seats that an item could not get as its conflicts.
 
 // chooseSeats finds the seats for the claim's items and stores them in s.picks, or sets out.Err.
 func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
@@ -33,8 +30,10 @@ func (s *State) chooseSeats(now int64, c *Claim, out *Result) {
 		firstConflict := len(out.Conflicts)
 		item := &c.Items[i]
 		terms := c.terms(item)
-		terms.MaxSeats = s.allowed(s.at(item.Event), c.Holder)
+		terms.MaxSeats = s.allowed(s.at(item.Event), c.Holder) // the holder's own limit, if a waiting room has set one
 		seats, err := s.at(item.Event).ChooseItem(now, item, &terms, together, &s.scratch, &out.Outcome)
+
+		// The events of a tour share one limit per holder, which a single event cannot check.
 		if err == nil && s.at(item.Event).InTour(now) {
 			err = s.refuseItemInTour(c, i, &out.Outcome)
 		}
@@ -80,8 +79,9 @@ func markItem(list []inventory.Conflict, i int) {
 	}
 }
 
-// findSameSeats finds the best seats that are free on every item's event. All events must share one plan. The search applies the
-// strictest orphan policy of any event or item; chooseSeats then lets each event check the result.
+// findSameSeats finds the best seats that are free on every item's event. All events must share one plan, the geometry of their seat
+// map. An orphan policy says whether a choice may leave single free seats. The search applies the strictest policy of any event or
+// item; chooseSeats then lets each event check the result.
 func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error) {
 	first := s.at(c.Items[0].Event)
 	policy := seating.OrphansAllow
@@ -101,7 +101,7 @@ func (s *State) findSameSeats(now int64, c *Claim, out *Result) ([]uint32, error
 		}
 		policy = max(policy, e.Rules().Orphans, item.Orphans)
 		if i == 0 {
-			s.freeOnAll = e.FreeIn(s.freeOnAll, terms.Reach())
+			s.freeOnAll = e.FreeIn(s.freeOnAll, terms.Reach()) // the free seats that the item may have, given its sales channel
 		} else {
 			s.freeOnOne = e.FreeIn(s.freeOnOne, terms.Reach())
 			s.freeOnAll.And(s.freeOnOne)

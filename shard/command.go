@@ -15,7 +15,8 @@ import (
 // version that introduced it (Since). Fields lists its fields, for both encoding and decoding. apply runs it on every replica. Tick
 // and Checksum are the simplest examples. The directory, which is the Raft group that tracks nodes and events, shares them.
 
-// Command is a command that changes seats, bundles, checkouts or the feed. Package opcode says how to write one.
+// Command is a command that changes seats, bundles (reservations over several events), checkouts (payments) or the feed (the list of
+// changed bookings that webhooks read). Package opcode says how to write one.
 type Command interface {
 	opcode.Command
 	// apply overwrites out. It checks everything before it changes anything.
@@ -60,10 +61,12 @@ type Result struct {
 	Checkout CheckoutState
 }
 
-// Count has a different meaning for each command. Callers read it through the methods below, which say for which commands.
+// The field Count of a Result has a different meaning for each command. The methods below name these meanings, and each says for
+// which commands or errors it is valid.
 
-// Changed returns how many things a command changed: seats and places for Block, Allot and Restrict, holds for Expire, dead letters for SetAside,
-// invitations for waitroom.Invite. It is 1 or 0 for EndPayment, and for the commands of the directory that can be retried.
+// Changed returns how many things a command changed: seats and places for Block, Allot and Restrict, holds for Expire, and
+// invitations for waitroom.Invite. For SetAside it counts dead letters, the changes that a webhook keeps rejecting. It is 1 or 0 for
+// EndPayment, and for the commands of the directory that can be retried.
 func (r *Result) Changed() int { return int(r.Count) }
 
 // GrantedItem returns the index of the item that a Claim with Any was granted.
@@ -83,6 +86,7 @@ func (r *Result) HoldLife() int { return int(r.Count) }
 func (r *Result) Declined() bool { return r.Count == 1 }
 
 // PendingMove returns the number of the move that waits for its payment after a boxoffice.MoveBooking, or 0 if the move is complete.
+// A move gives a booking other seats.
 func (r *Result) PendingMove() uint32 { return r.Count }
 
 // Reset makes r the empty result of a command at the time now. It keeps the memory of Conflicts.

@@ -117,7 +117,7 @@ func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *
 		return
 	}
 
-	// Update or append the dead letter.
+	// Update the dead letter if a retry of it was rejected too, and otherwise append a new one.
 	next := aside{seq: c.Seq, at: now, status: c.Status}
 	switch {
 	case isListed:
@@ -130,7 +130,7 @@ func (s *State) addDeadLetter(now int64, c *SetAside, subscriberIndex int, out *
 	}
 	s.feed.subscribers = slices.Clone(s.feed.subscribers)
 	s.feed.subscribers[subscriberIndex].aside = list
-	s.changes.add(feedChanged)
+	s.changes.add(feedChanged) // lets the leader's jobs notice the change
 	out.Count = 1
 }
 
@@ -139,7 +139,7 @@ func (s *State) amendDeadLetters(subscriberIndex int, c *SetAside) (n uint32) {
 	var list []aside
 	for _, a := range s.feed.subscribers[subscriberIndex].aside {
 		selected := c.Seq == 0 || c.Seq == a.seq
-		if selected && (c.Step == AsideDrop || !a.retry) {
+		if selected && (c.Step == AsideDrop || !a.retry) { // a letter that already awaits a retry is not counted again
 			n++
 			a.retry = true
 			if c.Step == AsideDrop {

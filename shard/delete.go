@@ -9,9 +9,11 @@ import (
 
 // This file deletes an event's seats and holds. The command is boxoffice.DeleteEvent, which also deletes the box office's records.
 //
-// A deleted event leaves a tombstone: an empty event under the same number. Its ID may be used again, so retries need more than the
-// ID to find the tombstone. A retried creation finds it by the event's secret, which CreateEvent carries. A retried deletion finds
-// it by the "placement", a value in the deleting command, which the tombstone stores in its Epoch field.
+// A deleted event leaves a tombstone: an empty event under the same number. A later event may use the same ID, so a retried command
+// cannot find the tombstone by the ID alone. Each tombstone is therefore indexed twice:
+//
+//   - by the event's secret, which a retried CreateEvent carries;
+//   - by the "placement", a value that the deleting command and its retries carry. The tombstone stores it in its Epoch field.
 
 var (
 	// ErrEventInUse means that an event cannot be deleted. The error that wraps it says why.
@@ -79,7 +81,8 @@ func (s *State) RefuseDeletion(now int64, event uint32) error {
 		return nil
 	}
 
-	// Records of money must not lose their event: manually ended payments, disputes, and checkouts that are still kept.
+	// Records of money must not lose their event. They are the endings (payments that an operator has ended by hand), the disputes
+	// (chargebacks), and the checkouts (attempts to pay) that are still kept.
 	for _, r := range s.endings.All() {
 		if r.event == event {
 			return ErrHasEndings
@@ -111,10 +114,10 @@ func (s *State) DeleteEvent(now int64, event uint32, placement [16]byte, meta []
 	tombstone := s.own(event).Tombstone(now, placement, meta)
 	s.events[event] = tombstone
 	delete(s.byID, tombstone.ID())
-	delete(s.archive.watched, event)
+	delete(s.archive.watched, event) // the box office no longer waits for its seats to be freed
 	s.indexTombstone(tombstone)
-	s.scratch.Forget(event)
-	s.Notify(now, event, inventory.NewsEventDeleted, 0)
+	s.scratch.Forget(event)                             // drops the cached searches for its seats
+	s.Notify(now, event, inventory.NewsEventDeleted, 0) // tells webhooks
 }
 
 // DropCharts removes the charts and plans with these sums, which no event may need.

@@ -15,8 +15,11 @@ func (s *State) Digest() uint64 {
 	return s.disputes.Mix(mixVersion(h, s.version, s.removals))
 }
 
-// digest hashes what a State and a Frozen have in common, except for the cluster version and the disputes. An event that was
-// evicted to disk is nil in events, and its hash is in archived.
+// digest hashes what a State has in common with a Frozen, its copy for a snapshot, except for the cluster version and the disputes.
+// That is the charts, the events, three tables of records, and the feed of booking changes. The tables hold the bundles
+// (reservations over several events), the checkouts (payments), and the endings (payments that operators have ended by hand).
+//
+// An event that was evicted to disk is nil in events, and its hash is in archived.
 func digest(now int64, charts []*Chart, events []*inventory.Event, archived []*archivedEvent, bundles *bundleTable, checkouts *checkoutTable, endings *endingTable, f *feed) uint64 {
 	h := frame.Mix(uint64(now), uint64(len(events)))
 	for _, chart := range charts {

@@ -11,8 +11,7 @@ import (
 // the organizer has won or lost it.
 //
 // A checkout is the record of one payment. It makes its refunds one at a time: refunding is the current amount, next waits behind
-// it, and returned is the total of the completed refunds. It "unwinds" if the whole payment is unwanted. An extra payment is a
-// booking record that only holds the money paid for changing another booking.
+// it, and returned is the total of the completed refunds. It "unwinds" if the whole payment is unwanted.
 
 // RecordDispute records a chargeback, or its outcome.
 //
@@ -38,10 +37,11 @@ func (c *RecordDispute) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// apply is idempotent. out.Count is 1 if the dispute's status has changed, and out.Number is the booking that callers see, or 0.
-// The error is ErrPaymentOpen while the payment may still get a booking.
+// apply records the report, and is idempotent. The command's fields Payment, Booking, ID and Status come from the embedded
+// dispute.Report. out.Count is 1 if the dispute's status has changed, and out.Number is the booking that callers see, or 0. The
+// error is ErrPaymentOpen while the payment may still get a booking.
 func (c *RecordDispute) apply(s *State, now int64, out *Result) {
-	s.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) {
+	s.Once(now, c.Event, &c.Key, out, func(e *inventory.Event) { // runs the function unless the idempotency key has a result
 		if out.Err = c.refuse(s, e); out.Err != nil {
 			return
 		}
@@ -52,7 +52,9 @@ func (c *RecordDispute) apply(s *State, now int64, out *Result) {
 			return
 		}
 
-		// Create or update the dispute. If it now covers less than before, the difference must be refunded after all.
+		// Create or update the dispute. record.Covered is the amount of refunds that the dispute has replaced so far, and
+		// record.Lost is what the buyer keeps according to the new report. If the buyer now keeps less, the difference must be
+		// refunded after all.
 		s.beginFeed()
 		if isNew {
 			record.OpenedAt = now
@@ -112,7 +114,8 @@ func (s *State) hasPayment(p dispute.Payment) bool {
 	return p.Booking <= e.Bookings() && p.Hold <= e.LastHold()
 }
 
-// shownBooking returns the booking that a payment is for, or 0 if there is none. For an extra payment, that is the changed booking.
+// shownBooking returns the booking that a payment is for, or 0 if there is none. The payment may be an extra payment, a booking
+// record that only holds the money paid for changing another booking. shownBooking then returns that other booking.
 func (s *State) shownBooking(p dispute.Payment) uint32 {
 	if paidFor := s.PaidFor(p.Event, p.Booking); paidFor != 0 {
 		return paidFor

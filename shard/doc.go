@@ -1,6 +1,9 @@
-// Package shard is the deterministic state machine of one group. It holds the group's events, the bundles of
-// holds over several events, the checkouts, the feed of bookings, and their snapshots.
-// The package is internal to Usher: its exported names may change at any time.
+// Package shard is the deterministic state machine of one group: the events that share one Raft log. The package is internal to
+// Usher: its exported names may change at any time.
+//
+// Besides its events, a group's state has three main kinds of records. A bundle ties together the holds of one reservation over
+// several events. A checkout is the record of one attempt to pay for a hold. The feed lists the bookings in the order of their last
+// change, for readers such as webhooks.
 //
 // A command and a time go in, a result comes out. The package has no clock, goroutine, random source, logger
 // or I/O, and no result depends on the order of a map. Replicas that apply the same commands at the same
@@ -17,15 +20,14 @@
 //	dispute    the chargebacks of a group's payments
 //	apikey     the revoked API keys, whose commands a group rejects
 //	opcode     the registry of commands; package fields encodes them
-//	network    the marks of guests, and the share of their network
+//	network    limits what the guests (buyers without an account) of one IP network may take
 //	table      records in copy-on-write pages; package frame writes them to snapshots
 //	spelling   matches differently spelled names, for searches
 //	ballast    lowers the cost of garbage collection in tests
 //
-// Bundles and checkouts belong to the group, because a bundle ties holds of several events together. Both are
-// stored in pages of 64 records. The feed lists bookings in the order of their last change. [State.Freeze]
-// raises the generation and shares the pages with the frozen copy; a writer copies a page of an older
-// generation first.
+// Bundles and checkouts belong to the group, because a bundle ties holds of several events together. Both are stored in pages of 64
+// records. A snapshot shares these pages instead of copying them: [State.Freeze] raises a counter, the generation, and a writer
+// copies a page of an older generation before it changes that page.
 //
 // # Invariants
 //
@@ -37,8 +39,9 @@
 //	every booking has its own position in the feed, once the feed has begun
 //	digest == digest recomputed from scratch
 //
-// A bundle's holds in this group expire at the same time. While the bundle is undecided, or if another group decides it, they
-// do not expire at all.
+// A bundle may span several groups. The group of its first event then decides whether the holds stay, and when they end. A bundle's
+// holds in this group expire at the same time. While the bundle is undecided, or if another group decides it, they do not expire at
+// all.
 //
 // # Concurrency
 //

@@ -10,9 +10,10 @@ import (
 // This file lets an operator end a checkout (the record of a payment) whose refund or void the payment provider does not complete.
 // Each such intervention leaves an "ending": an audit record of who ended which payment, and why.
 //
-// A checkout has "lapsed" if its hold expired before the provider responded, and "unwinds" while its whole payment must be voided
-// or refunded. It makes its refunds one at a time, so the total of its completed refunds, returned, also identifies the current
-// refund.
+// An operator can end a checkout in three states. In CheckoutLapsed, the hold expired before the provider responded. In
+// CheckoutUnwinding, the whole payment is unwanted, and must be voided or refunded. In CheckoutRefunding, a refund is in progress.
+//
+// A checkout makes its refunds one at a time, so the total of its completed refunds, returned, also identifies the current refund.
 
 // EndPayment records an operator's statement that the money of a checkout was handled without its provider:
 // it was returned in another way, or written off. Usher then stops asking the provider. No seat changes.
@@ -51,7 +52,7 @@ func (c *EndPayment) apply(s *State, now int64, out *Result) {
 		return
 	case r.wantsMoney(), r.endedAs() == ReportRefunded && s.disputes.Totals(r.disputeKey()).Withholds():
 		out.Err = ErrMoneyWanted
-	case r.endedAs() != 0 && r.returned == c.Step:
+	case r.endedAs() != 0 && r.returned == c.Step: // the void or refund that the operator saw is still outstanding
 		s.endPayment(now, c, *r)
 		out.Count = 1
 	}
@@ -64,7 +65,7 @@ func (c *EndPayment) valid() bool {
 
 // endPayment ends the checkout's current refund or void. r is a copy of the checkout from before the change.
 func (s *State) endPayment(now int64, c *EndPayment, r checkout) {
-	// Advance the checkout as if the provider had sent the report.
+	// Advance the checkout as if the provider had sent the report. The table effects has the function for each state and report.
 	report := Settle{Checkout: c.Checkout, Word: r.endedAs(), Step: c.Step}
 	was := s.describe(c.Checkout, &r)
 	applyEffect := effects[r.state][report.Word]

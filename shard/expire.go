@@ -10,14 +10,14 @@ import (
 // This file ends expired holds, which is called a sweep, and forgets old records. The state has no clock, so a hold stays in it
 // after its expiry until some command ends it. Something is "due" once the time for such work has come.
 //
-// A renewal is a long hold for a season subscriber. A bundle ties together the holds of several events, and a checkout is the
-// record of a payment. Both kinds of records are stored in pages, and forgotten a page at a time. An archived event has been
-// evicted to disk.
+// The old records are bundles, which tie together the holds of several events, and checkouts, the records of payments. Both are
+// stored in pages, and forgotten a page at a time.
 
 // Expire ends expired holds and forgets old records. Limit bounds its work: each hold and each page of records counts as 1. Expire
 // also puts blocked or allotted seats back on sale when their time has come. The leader proposes it when NextDue has passed.
 //
-// Claims do not wait for Expire. They end the expired holds that are in their way, except for renewals.
+// Claims do not wait for Expire. They end the expired holds that are in their way, except for renewals, the long holds that keep the
+// seats of season subscribers.
 type Expire struct{ Limit uint32 }
 
 // ExpireLimit is the Limit that leaders propose. Even with the largest holds, one command then frees only about a million seats.
@@ -42,9 +42,9 @@ func (c *Expire) apply(s *State, now int64, out *Result) {
 			out.More = true
 			return
 		}
-		e := s.own(uint32(no))
+		e := s.own(uint32(no)) // the event for writing, copied if a snapshot shares it
 		left -= e.Sweep(now, left, &out.Outcome)
-		s.endDependents(now, e)
+		s.endDependents(now, e) // updates the payments and bundles of the ended holds
 		left -= s.endRenewals(now, e, left, out)
 	}
 
@@ -67,8 +67,8 @@ func (s *State) NextDue() int64 {
 	return due
 }
 
-// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist. Nothing is due in an archived
-// event.
+// EventDue returns a time before which nothing expires or is forgotten in event no, which must exist. Nothing is due in an event
+// that was evicted to disk.
 func (s *State) EventDue(no uint32) int64 {
 	if e := s.events[no]; e != nil {
 		return min(e.Due(), e.RenewalsDue())

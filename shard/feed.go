@@ -35,8 +35,9 @@ type feedPosition struct {
 	event, booking uint32
 }
 
-// beginFeed starts the feed, and gives the existing bookings their positions. Commands from releases without a feed never call it, so
-// their logs still produce the same states.
+// beginFeed starts the feed, unless it has begun, and gives the existing bookings their positions. The feed starts late because
+// early releases had none. Only commands that were added since call beginFeed, so a replay of an old log still produces the same
+// state.
 func (s *State) beginFeed() {
 	if s.feed.begun {
 		return

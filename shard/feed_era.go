@@ -7,7 +7,10 @@ import "github.com/usherhq/usher/shard/frame"
 // new "era" of the feed, and a change is identified by its era together with its Seq.
 
 // FeedEra returns the feed's current era. If it differs from the era that a reader saw before, changes that the reader has seen may
-// be missing. Before the feed has begun, the era is derived from the salts that restores have given the events.
+// be missing.
+//
+// The feed stores an era only once it has begun, which happens at the first command that needs it. Until then the era is a hash of
+// the events' salts, values that each restore replaces, so that the era changes with a restore all the same.
 func (s *State) FeedEra() uint64 {
 	if s.feed.begun {
 		return s.feed.era
@@ -33,7 +36,8 @@ type PastEra struct {
 // PastEras returns the eras of the feed before FeedEra.
 func (s *State) PastEras() *PastEra { return s.feed.past }
 
-// EraOf returns the era in which the change seq was made. current is the feed's era.
+// EraOf returns the era in which the change seq was made: the oldest era whose last change is not before seq. If seq is later than
+// all past eras, EraOf returns current, the feed's present era.
 func (p *PastEra) EraOf(seq, current uint64) uint64 {
 	for ; p != nil && seq <= p.last; p = p.older {
 		current = p.era

@@ -49,8 +49,9 @@ func (c *KeyFeed) apply(s *State, now int64, out *Result) {
 	}
 }
 
-// changeTime returns the timestamp for a change of a booking or notification whose previous change was at before. If the feed has
-// a key, readers do not see Seq, so the timestamps of one subject must strictly increase.
+// changeTime returns the timestamp for a change of a booking or notification whose previous change was at before. If the feed has a
+// key, readers do not see Seq, and can order the changes of one booking only by their timestamps. So each timestamp must be later
+// than the previous one, even within the same millisecond.
 func (f *feed) changeTime(now, before int64) int64 {
 	if f.key.IsZero() {
 		return now

@@ -57,7 +57,8 @@ func (c *Hold) Fields(f *fields.Fields) {
 	keyField(f, &c.Key)
 }
 
-// markField encodes or decodes the mark of a claim, if its flags say that it has one.
+// markField encodes or decodes the mark of a claim, if its flags say that it has one. A mark identifies the IP network of a guest, a
+// buyer without an account.
 func markField(f *fields.Fields, marked, buyer bool, m *network.Mark) {
 	if marked {
 		fields.Fixed32(f, m)
@@ -125,9 +126,9 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	}
 	var t inventory.Terms
 	c.fillTerms(&t)
-	t.MaxSeats = s.allowed(e, c.Holder)
+	t.MaxSeats = s.allowed(e, c.Holder) // the holder's own limit, if a waiting room has set one
 	if out.Err = e.Refuse(now, c.Seats, &t, &c.Key, &s.scratch, &out.Outcome); out.Err != nil {
-		s.markUndecided(nil, out)
+		s.markUndecided(nil, out) // flags the taken seats that may be free again in a moment
 		return
 	}
 	if e.InTour(now) {
@@ -137,11 +138,11 @@ func (c *Hold) apply(s *State, now int64, out *Result) {
 	}
 
 	// Grant the seats, which expired holds may still occupy, and remember the result for retries.
-	e = s.own(c.Event)
+	e = s.own(c.Event) // the event for writing, copied if a snapshot shares it
 	if e.Due() <= now {
 		s.endExpiredOn(e, now, c.Seats)
 	}
-	t.TTL = e.HoldLife().Cut(t.TTL)
+	t.TTL = e.HoldLife().Cut(t.TTL) // no longer than the event's maximum lifetime of holds
 	e.Grant(now, c.Seats, &t, noBundle, &out.Outcome)
 	e.Remember(now, &c.Key, &out.Outcome)
 }
@@ -186,6 +187,6 @@ func (s *State) RefuseHold(now int64, c *Hold, out *Result) bool {
 func (s *State) endExpiredOn(e *inventory.Event, now int64, seats []uint32) {
 	e.EndExpiredOn(now, seats)
 	if e.HasEnded() {
-		s.endDependents(now, e)
+		s.endDependents(now, e) // updates the payments and bundles of the ended holds
 	}
 }

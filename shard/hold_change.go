@@ -61,7 +61,7 @@ func (c *Extend) MinVersion() uint32 { return holdVersion(nil, c.TTL, notBuyer) 
 // it is ErrStaleFencingToken if one of the seats has been granted again. With ErrNotExtendable, out.Expires is when the hold
 // expires, and out.Count its maximum lifetime in seconds.
 func (c *Extend) apply(s *State, now int64, out *Result) {
-	e, ok := s.startCommand(now, c.Event, &c.Key, out)
+	e, ok := s.startCommand(now, c.Event, &c.Key, out) // false after an error, or after replaying the result for a retry
 	if !ok {
 		return
 	}
@@ -86,7 +86,7 @@ func (c *Extend) apply(s *State, now int64, out *Result) {
 	}
 	e = s.own(c.Event)
 	s.moveExpiry(e, c.Hold, out.Expires)
-	e.AnswerHold(c.Hold, out.Expires, &out.Outcome)
+	e.AnswerHold(c.Hold, out.Expires, &out.Outcome) // writes the hold to the result
 	e.Remember(now, &c.Key, &out.Outcome)
 }
 
@@ -99,7 +99,12 @@ func (c *Extend) Repeated(out *Result) {
 	}
 }
 
-// expiry returns the new expiry of a hold that expires at current, and can be extended until limit. Limits never shorten a hold.
+// expiry returns the new expiry of a hold that expires at current, and can be extended until limit.
+//
+// A long hold, which a buyer cannot ask for, gets what is wanted. Any other extension is cut to the limit, and for a buyer also to
+// BuyerTTL. It fails if the hold has already reached the limit. These limits never shorten a hold, but a caller may ask for an
+// earlier expiry. Such a request is ignored only if a buyer makes it for a hold that lasts beyond the limit, because the buyer could
+// not extend the hold again.
 func (c *Extend) expiry(now, current, limit int64) (int64, error) {
 	wanted := now + c.TTL
 	buyer := c.BuyerTTL != 0
@@ -149,6 +154,8 @@ func (c *Release) Fields(f *fields.Fields) {
 func (c *Release) apply(s *State, now int64, out *Result) {
 	key := &c.Key
 	e, ok := s.startCommand(now, c.Event, key, out)
+
+	// A release must succeed even if the buyer, or a guest's network, has no room left for idempotency keys.
 	if key.Buyer() != 0 && (errors.Is(out.Err, inventory.ErrIdempotencyFull) || out.Err == network.ErrKeys) {
 		key = &inventory.Key{} // release without a key: others wait for the seats, and a second release does no harm
 		e, ok = s.startCommand(now, c.Event, key, out)
@@ -180,7 +187,7 @@ func (c *Release) apply(s *State, now int64, out *Result) {
 			end = inventory.HoldExpired
 		}
 		e.EndHold(now, c.Hold, end)
-		s.endDependents(now, e)
+		s.endDependents(now, e) // updates the payments and bundles of the ended holds
 	} else if key.Mark() != 0 { // the key is a guest's
 		key = &inventory.Key{} // a guest could otherwise fill the table by releasing one hold again and again
 	}

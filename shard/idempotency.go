@@ -137,7 +137,10 @@ func (c *Reject) apply(s *State, now int64, out *Result) {
 
 // ApplyRetried runs a command that may have been applied before under the hash former. k points to the command's key, and apply
 // applies the command. If the state knows the request under another key, *k is replaced by that key, so that apply replays the
-// result. If the command takes effect now, a link from former to its key is stored for an attempt that is still on its way.
+// result.
+//
+// If the command takes effect now, the unauthenticated attempt may still be on its way. So the event stores a link, which makes the
+// hash former an alias of the command's key. FollowLink later leads that attempt to the stored result.
 func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [16]byte, out *Result, apply func()) {
 	sent := *k
 	*k = s.KnownKey(now, event, sent, &former)
@@ -147,9 +150,9 @@ func (s *State) ApplyRetried(now int64, event uint32, k *inventory.Key, former [
 	}
 }
 
-// KnownKey returns the idempotency key under which the state knows a command. That is k, the key that k is linked to, or the key
-// with the hash former if the same command came before with that hash. A different command with the hash former does not count. If
-// the state knows none of them, KnownKey returns k. former may be nil. Read-only.
+// KnownKey returns the idempotency key under which the state knows a command. It first replaces k by the key that k is linked to, if
+// there is one. If the state knows nothing under that key, but has the same command under the hash former, KnownKey returns the key
+// with that hash instead. A different command with the hash former does not count. former may be nil. Read-only.
 func (s *State) KnownKey(now int64, event uint32, k inventory.Key, former *[16]byte) inventory.Key {
 	e := s.Event(event)
 	if e == nil {

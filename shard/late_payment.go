@@ -24,7 +24,7 @@ func (s *State) sellLate(t *transition) {
 	}
 	t.checkout.late = true
 	if hold == 0 {
-		t.notePayment()
+		t.notePayment() // records the payment's ID, and whether the money was captured
 		t.checkout.unwind(why)
 		s.putCheckout(t.number, t.checkout)
 		return
@@ -35,7 +35,7 @@ func (s *State) sellLate(t *transition) {
 
 // awaitSeats records the payment, and leaves it to the checkout's driver to reserve the seats again.
 func (s *State) awaitSeats(t *transition) {
-	t.checkout.state = CheckoutLapsed // the checkout may have been declined
+	t.checkout.state = CheckoutLapsed // the state of a checkout whose hold has ended; it may have been CheckoutDeclined
 	t.checkout.endedAt = 0
 	t.checkout.payment = string(t.settle.Payment)
 	if t.checkout.pending == nil {
@@ -50,7 +50,7 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	e := s.at(t.checkout.event)
 	h, ok := e.Hold(t.checkout.hold)
 	switch {
-	case !t.matches():
+	case !t.matches(): // the amount or the currency is not the one that was asked for
 		return 0, t.mismatch()
 	case !ok:
 		return 0, "paid long after the hold had ended"
@@ -62,7 +62,7 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	seats := slices.Clone(h.Seats())
 	again := inventory.Terms{TTL: inventory.MinTTL, Holder: bytes.Clone(h.Holder()), Lease: h.Lease(), Channel: t.checkout.channel}
 	again.MaxSeats = s.allowed(e, again.Holder)
-	if e.MustSweepFirst(seats) {
+	if e.MustSweepFirst(seats) { // expired holds could affect the decision
 		e = s.endAllExpired(t.now, e)
 	}
 
@@ -72,7 +72,7 @@ func (s *State) grantAgain(t *transition) (hold uint32, why string) {
 	if err := e.RefuseAgain(t.now, seats, &again); err != nil && (!forChange || e.HoldsUsedUp()) {
 		return 0, whyNotGranted[err]
 	}
-	if s.refuseSeatsInTour(e.No(), again.Holder, seats, new(inventory.Outcome)) != nil {
+	if s.refuseSeatsInTour(e.No(), again.Holder, seats, new(inventory.Outcome)) != nil { // the limit per holder that several events share
 		return 0, whyNotGranted[inventory.ErrLimitExceeded]
 	}
 	if s.office.VoucherIsGone(e.No(), t.checkout.hold) {

@@ -13,8 +13,8 @@ import (
 // names), which are about an event or about an entry of its waiting list. Like a booking, each such subject has one position in the
 // feed: the position of its newest notification.
 //
-// Subscribers, such as webhooks, read the feed. A dead letter is an entry that a subscriber has rejected; it is dropped when its
-// entry is superseded. The digest is the hash by which replicas compare their states. Fields marked "derived" are not in snapshots.
+// Subscribers, such as webhooks, read the feed. An entry that a subscriber has rejected is kept for it as a dead letter, until a
+// newer entry supersedes it.
 
 // maxNotifications is the maximum number of subjects in a snapshot, counting events and entries of waiting lists.
 const maxNotifications = 64 << 20
@@ -24,7 +24,7 @@ type subject struct{ event, about uint32 }
 
 func subjectOf(f *inventory.FeedEntry) subject { return subject{f.Event, f.About} }
 
-// notifications stores the feed's notifications.
+// notifications stores the feed's notifications. Fields marked "derived" are not in snapshots.
 type notifications struct {
 	// list is ascending by Seq. Superseded notifications stay until they are the majority. Snapshots share the list, so it only
 	// grows or is replaced.
@@ -42,15 +42,15 @@ func (s *State) Notify(now int64, event uint32, kind inventory.ChangeKind, about
 	s.feed.seq++
 	entry := inventory.FeedEntry{Seq: s.feed.seq, Kind: kind, At: now, Event: event, About: about}
 	if was := s.feed.notifications.newest[subjectOf(&entry)]; was != 0 {
-		entry.At = s.feed.changeTime(now, s.feed.notifications.at(was).At)
+		entry.At = s.feed.changeTime(now, s.feed.notifications.at(was).At) // keeps the times of one subject in order
 		s.feed.dropDeadLetter(was)
 	}
 	s.feed.notifications.add(entry)
 	s.changes.add(feedChanged)
 }
 
-// ForgetOffers removes all notifications about an event's waiting list and waiting room from the feed. The event must have a
-// notification of its own.
+// ForgetOffers removes all notifications about an event's waiting list and waiting room from the feed, and keeps those about the
+// event itself. The event must have such a notification of its own.
 func (s *State) ForgetOffers(event uint32) {
 	all := &s.feed.notifications
 	kept := make([]inventory.FeedEntry, 0, len(all.list))
@@ -92,8 +92,8 @@ func (w *notifications) add(entry inventory.FeedEntry) {
 	w.sum += notificationSum(&entry)
 }
 
-// notificationSum returns a notification's contribution to the digest. Contributions are added up, so that one can be subtracted
-// again.
+// notificationSum returns a notification's contribution to the digest, the hash by which replicas compare their states.
+// Contributions are added up, so that one can be subtracted again.
 func notificationSum(f *inventory.FeedEntry) uint64 {
 	return frame.Mix(frame.Mix(f.Seq^frame.K2, uint64(f.At)<<8|uint64(f.Kind)), uint64(f.Event)<<32|uint64(f.About))
 }

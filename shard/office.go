@@ -21,7 +21,8 @@ type Office interface {
 	PaymentsOf(event, booking uint32) []uint32
 	// IsUnspent reports whether an extra payment without seats of its own is for an exchange that was not made, or not yet.
 	IsUnspent(event, booking, extra uint32) bool
-	// RefusePositional returns an error if a booking's tickets cannot be changed by naming places alone.
+	// RefusePositional returns an error if the box office stores a booking's tickets individually, so that a list of seats and
+	// standing places does not identify them.
 	RefusePositional(event, booking uint32) error
 	// Resells reports whether a booking has seats for resale that are still unsold.
 	Resells(event, booking uint32) bool

@@ -13,7 +13,8 @@ import "github.com/usherhq/usher/shard/inventory"
 func (s *State) NoteChange(now int64, event, booking uint32, kind inventory.ChangeKind, change func(*inventory.Booking)) {
 	s.beginFeed()
 
-	// Readers of the feed see only a bundle's first record, so a change that leaves the record as it is gets published there.
+	// Readers of the feed see only a bundle's first record. So if there is no record to modify, and this group has the first record,
+	// the change is published under that record. Cluster versions before TicketsVersion did not do this.
 	if r := s.bundles.Get(s.at(event).Booking(booking).Bundle); r != nil && r.home == 0 && change == nil && s.Version() >= TicketsVersion {
 		event, booking = r.parts[0].Event, r.parts[0].Booking
 	}
@@ -31,9 +32,9 @@ func (s *State) Trim(now int64, c *CancelSeats) {
 func (s *State) GiveBack(now int64, event, booking uint32, seats, left []uint32) {
 	s.beginFeed()
 	e := s.own(event)
-	e.Vacate(booking, seats)
+	e.Vacate(booking, seats) // frees the seats
 	e.KeepSeats(booking, left)
-	s.NoteSeats(now, event, booking, inventory.ChangeResale)
+	s.NoteSeats(now, event, booking, inventory.ChangeResale) // publishes the change in the feed
 }
 
 // TakeBack undoes a GiveBack for some of its seats, which must not be held or booked. The booking gets a new hold,

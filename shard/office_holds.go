@@ -20,7 +20,7 @@ func (s *State) Offer(now int64, item inventory.Item, holder []byte, ttl int64, 
 		out.Err = inventory.ErrLimitExceeded // a waiting list skips the party, whichever limit it has reached
 	}
 	if out.Err == nil && claim.Buyer {
-		s.own(item.Event).MarkOffer(out.Number)
+		s.own(item.Event).MarkOffer(out.Number) // keeps the buyer from extending the hold
 	}
 }
 
@@ -37,8 +37,8 @@ func (s *State) OfferAgain(now int64, event, offer uint32) uint32 {
 	return out.Number
 }
 
-// Accept gives a hold that is marked inventory.HoldPending to a holder, if the holder's limits allow that. The caller has ended
-// expired holds.
+// Accept gives a hold that still waits to be accepted (inventory.HoldPending) to a holder, if the holder's limits allow that. The
+// caller has ended expired holds.
 func (s *State) Accept(now int64, event, hold uint32, holder []byte, out *inventory.Outcome) error {
 	e := s.own(event)
 	h, _ := e.Hold(hold)
@@ -59,9 +59,9 @@ func (s *State) RefuseMore(event uint32, holder []byte, more uint32, out *invent
 // Read-only.
 func (s *State) RefuseReplacement(now int64, hold uint32, item *inventory.Item, terms *inventory.Terms, out *Result) error {
 	e := s.at(item.Event)
-	terms.MaxSeats = s.allowed(e, terms.Holder)
+	terms.MaxSeats = s.allowed(e, terms.Holder) // the holder's own limit, if a waiting room has set one
 	err := e.RefuseReplacement(now, hold, item, terms, &out.Outcome)
-	s.markUndecided(nil, out)
+	s.markUndecided(nil, out) // flags the taken seats that may be free again in a moment
 	return err
 }
 
@@ -94,7 +94,7 @@ func (s *State) ReleaseNextUnless(now int64, event, after uint32, stays func(inv
 		}
 		if !stays(h) {
 			e.EndHold(now, n, inventory.HoldReleased)
-			s.endDependents(now, e)
+			s.endDependents(now, e) // updates the payments and bundles of the ended holds
 		}
 		return n
 	}

@@ -93,7 +93,8 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 		return
 	}
 
-	// A retry may know the request under another key. Continue with the original key, on a copy of the command.
+	// A caller who has authenticated between two attempts sends a different idempotency key with each, and the event links the two
+	// keys. Continue with the key that has the result, on a copy of the command.
 	if key := e.FollowLink(now, c.Key); key != c.Key {
 		linked := *c
 		c = &linked
@@ -112,7 +113,7 @@ func (c *Pay) apply(s *State, now int64, out *Result) {
 	}
 
 	// Create the checkout, and keep the hold alive while it is being paid.
-	s.beginFeed()
+	s.beginFeed() // starts the feed of booking changes, unless it has begun
 	e = s.own(c.Event)
 	h, _ := e.Hold(c.Hold)
 	created := c.record(now, h.Expires())
@@ -145,7 +146,7 @@ func (c *Pay) valid() bool {
 // checkPayable returns an error if the hold cannot be paid. If the same request is already paying it,
 // checkPayable fills out and sets out.Replayed.
 func (s *State) checkPayable(now int64, e *inventory.Event, c *Pay, out *Result) error {
-	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() {
+	if h, ok := e.Hold(c.Hold); ok && c.Token == 0 && h.Lease() { // a lease is a hold whose fencing token must be shown
 		return inventory.ErrTokenRequired
 	}
 	if err := s.checkUsable(now, e, c.Hold, c.Token, out); err != nil {
@@ -276,8 +277,9 @@ func (s *State) updateUnpaidCheckouts(now int64, e *inventory.Event) {
 	}
 }
 
-// replayKeptDecline reports whether c retries its hold's latest payment, which was declined while the hold was kept. It then writes
-// that checkout to out. Otherwise a client that has missed the response would ask the bank again with every retry.
+// replayKeptDecline reports whether c retries its hold's latest payment, and that payment was a "kept decline": the provider
+// declined it, but the hold stayed, as a season subscriber's renewal does. It then writes that checkout to out. Without this replay,
+// a client that has missed the response would ask the bank again with every retry.
 func (s *State) replayKeptDecline(e *inventory.Event, c *Pay, out *Result) bool {
 	n := s.checkouts.index[holdRef{e.No(), c.Hold}]
 	r := s.checkouts.Get(n)

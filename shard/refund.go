@@ -7,15 +7,17 @@ import "github.com/usherhq/usher/shard/inventory"
 // refunding is the current amount, next waits behind it, and returned is the total of the completed refunds. A checkout is
 // forgotten soon after its capture, and is rebuilt from the booking if a refund needs it.
 //
-// The journal records the reason for each refund, and any money that the organizer keeps. A bundle is a booking over several
-// events, or nights, with one booking record in each. MoneyElsewhere marks an imported booking, whose money another system took.
-// Amounts are in minor units of the currency.
+// The journal records the reason for each refund, and any money that the organizer keeps. A bundle is a booking over several events,
+// or nights, with one booking record in each. Amounts are in minor units of the currency.
 
-// addRefund queues a refund of amount on the booking's checkout, behind any refund in progress, and returns the checkout's number.
-// It returns false if the amount is 0, or if another system has taken the money and so has to refund it.
+// addRefund records a refund of amount in the journal, queues it on the checkout of booking record n, behind any refund in progress,
+// and returns the checkout's number. It queues nothing, and returns false, if the amount is 0 or the booking is imported
+// (MoneyElsewhere): another system took that money, and so has to refund it.
 func (s *State) addRefund(now int64, e *inventory.Event, n uint32, amount int64, why RefundReason, night uint8) (number uint32, ok bool) {
+	// The other system may have taken less than the tickets are worth here, so the refund is capped. A refund of money that the
+	// organizer had kept (RefundOfKept) is exempt, because refundable does not count kept money.
 	elsewhere := e.Booking(n).Money == inventory.MoneyElsewhere
-	if elsewhere && why != RefundOfKept { // the other system may have taken less than the tickets are worth here
+	if elsewhere && why != RefundOfKept {
 		amount = min(amount, s.refundable(e, n))
 	}
 	s.record(now, e, JournalEntry{Payment: n, Kind: JournalRefund, Reason: why, Night: night, Amount: amount})
@@ -61,7 +63,7 @@ func (s *State) Refunding(b *inventory.Booking) int64 {
 	switch r := s.checkouts.Get(b.Checkout); {
 	case r == nil:
 		return 0
-	case r.state == CheckoutUnwinding:
+	case r.state == CheckoutUnwinding: // the whole payment is unwanted, and is being returned
 		return r.amount - r.returned
 	default:
 		return r.refunding + r.next

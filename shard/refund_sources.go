@@ -31,6 +31,7 @@ func (s *State) Refund(now int64, event, booking uint32, amount int64, why Refun
 // goes first, because the buyer already has it back. Otherwise the night's own payments are used from the newest to the sale, and
 // then those of other nights. Read-only.
 func (s *State) SourcesOfRefund(night Night, amount int64) (payments []uint32, shares []int64) {
+	// Both lists are oldest first, and own begins with the sale. After the reversal, own comes first and ends with the sale.
 	own, others := s.paymentsFor(night)
 	payments = append(others, own...)
 	slices.Reverse(payments)

@@ -12,8 +12,8 @@ import (
 // or gets its webhooks, and logs each outcome as a Settle command. The table effects then picks a function by the checkout's state
 // and the provider's report; most of these functions are in settle_effects.go.
 //
-// A checkout has "lapsed" if its hold expired before the provider responded. It "unwinds" when its money is unwanted, and must be
-// voided or refunded.
+// A checkout is in the state CheckoutLapsed if its hold expired before the provider responded. It "unwinds" when its money is
+// unwanted, and must be voided or refunded.
 
 // Report is what a provider reports about a payment.
 type Report uint8
@@ -51,7 +51,7 @@ type Settle struct {
 	// as CheckoutLapsed.
 	Anew uint32
 	Gone bool
-	Key  inventory.Key // of the provider's webhook, so that each delivery counts once; zero for other reports
+	Key  inventory.Key // the idempotency key of the provider's webhook; zero for other reports
 }
 
 var opSettle = opcode.Define[Settle](opcode.Op{Number: 29, Since: 4})
@@ -184,7 +184,7 @@ func (s *State) applyReport(now int64, c *Settle) {
 	if r := s.checkouts.Get(c.Checkout); r.state == CheckoutPaying && r.until <= now {
 		e := s.own(r.event)
 		e.EndHold(now, r.hold, inventory.HoldExpired)
-		s.endDependents(now, e)
+		s.endDependents(now, e) // updates the checkout, and any holds that were reserved together with this one
 	}
 	t := &s.checkouts.transition
 	*t = transition{now: now, number: c.Checkout, checkout: *s.checkouts.Get(c.Checkout), settle: c}

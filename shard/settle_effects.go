@@ -19,7 +19,7 @@ import (
 
 // sellPaid books the seats of a hold that was paid, or refunds the payment if the amount is wrong.
 func (s *State) sellPaid(t *transition) {
-	if !t.matches() {
+	if !t.matches() { // the amount or the currency is not the one that was asked for
 		t.notePayment()
 		t.checkout.unwind(t.mismatch())
 		s.putCheckout(t.number, t.checkout)
@@ -75,7 +75,8 @@ func (s *State) bookPaid(t *transition, hold uint32) {
 	e.Remember(t.now, &key, &answer) // also if the idempotency table is full: paid seats are never refused
 }
 
-// bookingFees returns the fees for the booking as a whole, or 0. Pay.Parts lists them after the prices of the bundle's holds.
+// bookingFees returns the fees for the booking as a whole, or 0. c.Parts lists the price of each hold of a bundle. If there are such
+// fees, they follow as one more element, so the list is then longer than the bundle by one.
 func (s *State) bookingFees(e *inventory.Event, c *Book) int64 {
 	if last := len(c.Parts) - 1; last > 1 {
 		h, _ := e.Hold(c.Hold)
@@ -215,8 +216,8 @@ func (s *State) finishVoided(t *transition) {
 	s.setMoney(t, inventory.ChangeRefunded, func(b *inventory.Booking) { b.Money = inventory.MoneyReturned })
 }
 
-// finishUnpaid ends an expired checkout, unless money has arrived since. The report is then outdated, and the leader is trying to
-// reserve the seats again.
+// finishUnpaid ends a checkout whose hold has expired, after the provider has reported a decline or a failure. If the checkout has a
+// payment ID, money has arrived and the leader is trying to reserve the seats again. The report is then outdated, and is ignored.
 func (s *State) finishUnpaid(t *transition) {
 	if t.checkout.payment == "" {
 		s.finishVoided(t)
@@ -242,7 +243,8 @@ func (s *State) returnUnwanted(t *transition) {
 	s.setMoney(t, inventory.ChangeCancelled, func(b *inventory.Booking) { b.Money = inventory.MoneyReturning })
 }
 
-// finishRefunded ends a checkout whose money was refunded completely.
+// finishRefunded ends a checkout whose money was refunded completely. The amount that chargebacks have already returned to the buyer
+// (Covered) does not count as refunded.
 func (s *State) finishRefunded(t *transition) {
 	t.checkout.returned = max(t.checkout.returned, t.checkout.amount-s.disputes.Totals(t.checkout.disputeKey()).Covered)
 	t.checkout.finish(t.now, CheckoutRefunded)
@@ -250,8 +252,9 @@ func (s *State) finishRefunded(t *transition) {
 	s.setRefunded(t, inventory.MoneyReturned)
 }
 
-// noteRefund records a finished refund and starts the next one, if any. It ignores reports about earlier
-// refunds.
+// noteRefund records a finished refund and starts the next one, if any. It ignores reports about earlier refunds. After the last
+// refund, the checkout ends as CheckoutRefunded if its booking is cancelled and the organizer keeps nothing. Otherwise it returns to
+// CheckoutCaptured, from which further refunds can start.
 func (s *State) noteRefund(t *transition) {
 	r := &t.checkout
 	if t.settle.Step != r.returned {

@@ -9,8 +9,9 @@ import "github.com/usherhq/usher/shard/frame"
 // A snapshot is a sequence of checksummed records called frames. A frame.Reader keeps its first error in Err, and f.Done checks
 // that the current frame was read to its end.
 
-// write writes the feed's frame. It includes the number of checkouts ever created, as the newest may be
-// forgotten.
+// write writes the feed's frame. The frame has room only for the first MaxSubscribers subscribers; writeKey writes any others. It
+// also holds the number of checkouts (payments) ever created. That number cannot be derived from the stored checkouts, because the
+// newest may have been forgotten.
 func (s *feed) write(f *frame.Writer, checkouts uint32) {
 	f.Begin(frameFeed)
 	f.U64(s.seq)

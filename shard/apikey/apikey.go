@@ -1,9 +1,10 @@
 // Package apikey lets a group's log reject the commands of revoked API keys.
 //
-// A node authenticates callers from its own replica of the directory, the Raft group that stores the keys. That replica is out
-// of date if the node was paused or cut off.
-// So a command names its caller's key, and a revocation is acknowledged only after every group has logged it. Whichever node a
-// later call reaches, its command follows the revocation in the group's log.
+// A cluster has several Raft logs, called groups. A node authenticates callers from its own replica of the directory, the group that
+// stores the keys. That replica is out of date if the node was paused or cut off, and may then accept a revoked key.
+//
+// So a command names its caller's key, and a revocation is acknowledged only after every group has logged it. Whichever node a later
+// call reaches, its command follows the revocation in the group's log, and is rejected there.
 package apikey
 
 import (

@@ -16,11 +16,11 @@ import (
 // its file follows. Reads load the file from there, and the first command that changes it brings it back into memory. So no result
 // or digest depends on what is archived.
 //
-// A file has a header, with the event's earlier settings and its cancellation. Its digest is the hash by which replicas compare it.
 // Eviction has three steps, so that the disk is written without the group's lock: EvictableFiles, Eviction.Store and Evict. o.seats
 // is the seat inventory, which evicts the event itself first.
 
-// archivedFile is what stays in memory of an archived file. It never changes.
+// archivedFile is what stays in memory of an archived file. It never changes. The header of a file holds the event's earlier
+// settings and its cancellation.
 type archivedFile struct {
 	fileSummary
 	stored frame.Stored // the whole file
@@ -30,11 +30,11 @@ type archivedFile struct {
 
 // fileSummary holds enough of a file to answer the queries that visit all events.
 type fileSummary struct {
-	digest       uint64
+	digest       uint64 // the hash by which replicas compare the file
 	version      uint32 // of the settings
 	vouchers     uint32 // the number of entries in the voucher list
 	cancelled    bool
-	hasExtras    bool // some of the event's booking records are extra payments
+	hasExtras    bool // some of the event's booking records only hold a payment for changing another booking
 	hasParties   bool // its waiting list has records
 	linked       bool // the event has bookings over several events, which a cache must load together; not stored in snapshots
 	*rareSummary      // noRareSummary for most files
@@ -80,7 +80,7 @@ func (o *Office) load(event uint32, a *archivedFile) *file {
 
 // headerOf returns the header of an event's file. For an archived file, it reads only the header.
 func (o *Office) headerOf(event uint32) *header {
-	archived := o.slot(event).archived
+	archived := o.slot(event).archived // an event's slot holds either its file or its archivedFile
 	if archived == nil {
 		return &o.read(event).header
 	}
@@ -196,8 +196,8 @@ func (l *Eviction) Store(to frame.Archive) error {
 	return nil
 }
 
-// Evict removes stored files from memory, except for those that have changed since EvictableFiles returned them. It returns how many
-// it removed.
+// Evict removes stored files from memory, and returns how many it removed. It skips a file that Store has failed to write, a file
+// that has changed since EvictableFiles returned it, and a file whose event is back in memory.
 func (o *Office) Evict(list []Eviction) (done int) {
 	for _, eviction := range list {
 		if f := o.slot(eviction.was.event).file; f != nil && eviction.into.stored != nil && f.digest() == eviction.was.digest && o.seats.Archived(f.event) {

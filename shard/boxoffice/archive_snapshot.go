@@ -117,7 +117,9 @@ func (o *Office) readEvicted(r *frame.Reader) frame.Kind {
 	return r.Read()
 }
 
-// hasStaleUses reports whether an event has changed since the uses of series vouchers in its file were listed.
+// hasStaleUses reports whether the summary's list of voucher uses may be out of date. Some vouchers count their uses over a whole
+// series of events, so the summary lists this event's uses, together with the event's digest (its hash) at that time. Another digest
+// means that the event has changed since.
 func (o *Office) hasStaleUses(event uint32, a *archivedFile) bool {
 	return a.inSeries != nil && a.inSeries.digest != o.seats.DigestOf(event)
 }

@@ -80,7 +80,7 @@ func (c *CancelEvent) MinVersion() uint32 {
 
 // apply cancels the event. A retry is not an error: the first reason stays, and Refund may be added.
 func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
-	e := o.find(c.Event, out)
+	e := o.find(c.Event, out) // nil, with the error in out, if there is no such event
 	if e == nil {
 		return
 	}
@@ -104,7 +104,7 @@ func (c *CancelEvent) apply(o *Office, now int64, out *shard.Result) {
 	f.setCancellation(progress)
 	if isFirst {
 		o.seats.EndSale(now, c.Event)
-		o.publishEnded(now, c.Event, inventory.NewsEventCancelled)
+		o.publishEnded(now, c.Event, inventory.NewsEventCancelled) // notifies webhooks
 		o.changed = append(o.changed, c.Event)
 	}
 
@@ -192,8 +192,9 @@ func (f *file) cancelToo(booking uint32) {
 	}
 }
 
-// callOffSales refunds the nights that were sold after their event's cancellation, even if the cancellation left earlier bookings in
-// place. All nights of the sales must have been recorded.
+// callOffSales calls off the nights that were sold after their event's cancellation, even if the cancellation left earlier bookings
+// in place. callOff cancels and refunds one night, and leaves the booking its other nights. All nights of the sales must have been
+// recorded.
 func (o *Office) callOffSales(now int64, sales []shard.Sale) {
 	for _, s := range sales {
 		if KeepsOtherNights(o.read(s.Event).header.cancellation.Series, new(o.seats.BundleOf(s.Event, s.Booking))) {
