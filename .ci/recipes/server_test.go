@@ -159,7 +159,7 @@ func TestMailSetup(t *testing.T) {
 	m.resolve(m.address, "smtp.example.com tickets.example.com")
 	m.write("mail.password", "secret\n")
 	m.serve(recipe(t, "docs/operations/mail.md", "Set it up", 1)[0])
-	m.run("! usher doctor", "smtp.example.com")
+	m.run("! usher doctor", "Mail cannot be sent now", m.address+":465", "Links in mail lead to https://tickets.example.com")
 }
 
 func TestOrganizers(t *testing.T) {
