@@ -9,6 +9,10 @@ import (
 	"strings"
 )
 
+// This file implements forward auth: a reverse proxy serves the site, and asks the gate whether each request may proceed. A request for a
+// guarded path needs a permit, the signed cookie of a visitor whom the waiting room has admitted. turnAway sends other visitors to the
+// queue.
+
 // Each kind of proxy has its own paths and headers. A proxy overwrites only the headers that it knows, so with one path for all, a
 // visitor could describe another request in the headers of another proxy.
 const (
@@ -49,6 +53,8 @@ func (g *Gate) serveAuth(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// serveNginx serves both of nginx's calls about a request. nginxCheckPath responds only with 200 or 401. After a 401, nginx fetches
+// nginxReplyPath, whose response goes to the visitor.
 func (g *Gate) serveNginx(w http.ResponseWriter, r *http.Request) {
 	if r.ContentLength != 0 {
 		w.Header().Set("Connection", "close") // auth_request announces the body but sends none, and net/http must not wait for it
@@ -87,7 +93,8 @@ func describedRequest(r *http.Request, method, target string) *http.Request {
 	return original
 }
 
-// authorize reports whether a request may reach the site. A path of Config.Done ends the turn at once.
+// authorize reports whether a request may reach the site. A path of Config.Done, such as an order confirmation, ends the visitor's turn at
+// once, because the gate does not see whether the site's response is a success.
 func (g *Gate) authorize(w http.ResponseWriter, r *http.Request) bool {
 	kind := g.paths.classify(r.URL)
 	p := g.permitOf(r)

@@ -13,11 +13,14 @@ import (
 	"time"
 )
 
+// This file defines the gate's two cookies. The visitor cookie identifies a browser while it waits. The permit cookie proves that the
+// waiting room has admitted the browser, and is signed so that the gate can check it without calling Usher.
+
 const (
 	visitorCookie = "usher_visitor"
 	permitCookie  = "usher_pass"
 
-	// visitorLifetime covers a long wait in a lobby. Each entry renews it.
+	// visitorLifetime covers a long wait before a room opens. The cookie is renewed whenever the gate tries to get the visitor admitted.
 	visitorLifetime = 7 * 24 * time.Hour
 )
 
@@ -43,7 +46,8 @@ func visitorOf(r *http.Request) visitor {
 	return visitor(id)
 }
 
-// holder returns the visitor's name at Usher, as a holder and as a session. It is a hash, so that Usher's logs do not reveal the cookie.
+// holder returns the id under which the visitor joins Usher's queue. The same id binds the admission to this browser. It is a hash, so
+// that Usher's logs do not reveal the cookie.
 func (v visitor) holder() string {
 	return "gate-" + encoding.EncodeToString(sign([]byte(v), "holder")[:18])
 }
@@ -52,12 +56,13 @@ func (v visitor) set(w http.ResponseWriter, r *http.Request) {
 	setCookie(w, r, visitorCookie, string(v), "/", visitorLifetime)
 }
 
-// permit is the content of an admitted visitor's cookie: all that any gate needs to renew or end the session. It never changes, because
-// forward auth cannot set a cookie on a request that it allows.
+// permit is the content of an admitted visitor's cookie: all that any gate needs to renew or end the visitor's session at Usher. Usher
+// keeps a session only for a short time, the lease, unless a gate renews it. A permit never changes, because a gate that only advises a
+// proxy (forward auth) cannot set a cookie on a request that it allows.
 type permit struct {
-	Ticket  string    `json:"-"` // "" for a provisional permit, which is given while Usher is unavailable
-	Token   string    `json:"t"`
-	Session string    `json:"s"`
+	Ticket  string    `json:"-"` // the queue ticket; "" for a provisional permit, which is given while Usher is unavailable
+	Token   string    `json:"t"` // the admission token
+	Session string    `json:"s"` // the id of the browser to which the admission is bound
 	Lease   time.Time `json:"l"` // the end of the first lease
 	Ends    time.Time `json:"e"` // the latest end of the session
 
@@ -84,6 +89,8 @@ func (g *Gate) permitOf(r *http.Request) *permit {
 		return nil
 	}
 	ticket, rest, _ := strings.Cut(cookie, ".")
+
+	// A cookie that this gate has seen before needs no verification of its signature.
 	known := g.sessions.permitOf(ticket)
 	if known != nil && hmac.Equal([]byte(known.cookie), []byte(cookie)) {
 		return known

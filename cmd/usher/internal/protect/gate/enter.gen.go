@@ -11,32 +11,48 @@ import (
 	"time"
 )
 
-// The marks in an entrance's query.
+// This file takes a visitor of the guarded site through the waiting room. An admitted visitor gets a permit, a signed cookie that lets
+// their requests reach the site.
+//
+// A visitor without a permit is redirected to the entrance: the gate's own URL /.usher/enter, which also carries the target, the path and
+// query that the visitor asked for. There the gate joins the queue for the visitor, under a holder id that it derives from a cookie. If
+// the turn comes at once, the visitor gets a permit and returns to the target. Otherwise they wait on Usher's queue page, which sends them
+// back to the entrance with an admission token.
+
+// Flags in the query of the entrance's URL.
 const (
-	cookieSent = "new"   // the redirect has set the visitor's cookie, so a client that comes without it keeps no cookies
-	asGuest    = "guest" // the queue page has joined by itself, so the admission is not that of the gate's holder
+	// cookieSent says that the redirect to the entrance has set the visitor's cookie. A client that comes without it rejects cookies.
+	cookieSent = "new"
+
+	// asGuest says that the queue page, instead of the gate, has joined the queue. The admission then belongs to a guest (a buyer without
+	// an account), and not to the holder id that the gate uses for the visitor.
+	asGuest = "guest"
 )
 
 const (
-	// A room admits only one second's worth of its pace at once. The rest of a small burst waits in the gate for up to shortWait.
+	// A room spreads its admissions over time, so a small burst of visitors must wait briefly even if the room has space. The gate delays
+	// their responses for up to shortWait, which spares them the queue page.
 	shortWait    = 3 * time.Second
 	pollInterval = 250 * time.Millisecond
-	maxPolling   = 256
-	nearPosition = 100
-	// A line that stands still for this long waits for visitors to leave, and not for the pace.
+	maxPolling   = 256 // the most visitors who wait in the gate at once
+	nearPosition = 100 // visitors further back go straight to the queue page
+	// If the line has not moved for this long, the room is presumably full, and the gate stops waiting.
 	standstill = 1250 * time.Millisecond
 
-	// A provisional permit lasts for provisionalLease, and then as long as the outage, up to provisionalSession.
+	// With Config.FailOpen, visitors get a provisional permit while Usher is unavailable. It lasts for provisionalLease, and then as long
+	// as the outage, up to provisionalSession.
 	provisionalLease   = time.Minute
 	provisionalSession = time.Hour
 
-	maxToken = 1024
+	maxToken = 1024 // bytes of an admission token
 )
 
 // turnAway responds to a request that needs a permit and has none. It does not call Usher, so a client without cookies takes no position.
 func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	v := visitorOf(r)
-	// The form of a known visitor is redirected too, so that it is not lost after a long pause if the room has space.
+	// Only a request for a page (a navigation) can follow a redirect to the queue, so requireAdmission gives any other a 401. A submitted
+	// form, which is no read (GET or HEAD), is redirected only if the visitor has a cookie already. The form then survives a long pause if
+	// the room has space.
 	if !isNavigation(r) || !isRead(r) && v == "" {
 		requireAdmission(w, r)
 		return
@@ -52,7 +68,8 @@ func (g *Gate) turnAway(w http.ResponseWriter, r *http.Request) {
 	redirect(w, r, originOf(r)+entrance+"&"+cookieSent)
 }
 
-// enter serves an entrance. Visitors come here before the queue, and again at their turn.
+// enter serves an entrance. Visitors come here before the queue, and again at their turn. It sends a visitor with a valid permit on to the
+// target, and makes sure that any other visitor has a cookie before they join the queue.
 func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	target := enteredTarget(r)
 	v := visitorOf(r)
@@ -71,21 +88,27 @@ func (g *Gate) enter(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// enterVisitor tries to get a permit for a visitor who has a cookie. It then sends them to the target, to the queue page, or to a notice
+// that explains a failure.
 func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, target string) {
 	destination := originOf(r) + target
 	returnURL := entranceTo(w, r, target)
+
+	// A queue page on another origin needs an absolute URL to return to.
 	if !strings.HasPrefix(g.config.QueueURL, "/") {
 		returnURL = originOf(r) + returnURL
 	}
 	p, ticket, err := g.takeTurn(r, v, returnURL)
+
+	// If another browser has used this visitor's admission, joining under the same holder id would return that admission again, so the
+	// visitor gets a new id. A guest's token may come from somebody else's link, and is no reason to change the id.
 	if codeOf(err) == "admission_in_use" && !r.URL.Query().Has(asGuest) {
-		// Another browser has taken this visitor's own turn, and only a new holder gets a new position. A guest's link may be anybody's.
 		v = newVisitor()
 	}
 	v.set(w, r)
 
 	switch {
-	case p != nil:
+	case p != nil: // the visitor is admitted
 		g.issue(w, r, p)
 		g.sessions.add(p)
 		redirect(w, r, destination)
@@ -94,9 +117,9 @@ func (g *Gate) enterVisitor(w http.ResponseWriter, r *http.Request, v visitor, t
 		redirect(w, r, destination)
 	case !isRead(r): // a form's body would not survive the queue
 		requireAdmission(w, r)
-	case err == nil:
+	case err == nil: // the visitor has a queue ticket, and must wait
 		redirect(w, r, g.queuePage(returnURL)+"#ticket="+url.QueryEscape(ticket))
-	case needsPage(err):
+	case needsPage(err): // joining needs a check, an invitation or a confirmation, which only the queue page can ask for
 		redirect(w, r, g.queuePage(returnURL+"&"+asGuest))
 	default:
 		noticeOf(err).write(w, destination)
@@ -112,7 +135,8 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 	ctx := r.Context()
 	holder := v.holder()
 
-	// A visitor who returns from the queue page has a token. If it is outdated or another visitor's, they join like anybody else.
+	// A visitor who returns from the queue page has an admission token. Starting a session binds the admission to this browser. Unless the
+	// token is a guest's, Usher also checks that it belongs to the visitor's holder id.
 	query := r.URL.Query()
 	token := query.Get("usher_token")
 	if token != "" && len(token) <= maxToken {
@@ -121,6 +145,9 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 			claim.Holder = holder
 		}
 		p, err = g.sessions.start(ctx, claim)
+
+		// isOver means that Usher has refused the token permanently, for example as outdated or as another visitor's. The visitor then
+		// joins like anybody else. The exception is a guest's token that another browser uses: the visitor is told so.
 		if !isOver(err) || query.Has(asGuest) && codeOf(err) == "admission_in_use" {
 			return p, "", err
 		}
@@ -145,7 +172,7 @@ func (g *Gate) takeTurn(r *http.Request, v visitor, returnURL string) (p *permit
 	return p, "", err
 }
 
-// awaitTurn polls a position whose turn is near, and returns its latest state.
+// awaitTurn polls a queue ticket whose turn is near, and returns its latest state. It does not wait if maxPolling visitors wait already.
 func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 	select {
 	case g.polling <- struct{}{}:
@@ -174,8 +201,8 @@ func (g *Gate) awaitTurn(ctx context.Context, at position) position {
 	return at
 }
 
-// isNear reports whether the turn may come within shortWait. That includes a deferred ticket, which has no position, and is
-// admitted soon if nobody else waits.
+// isNear reports whether the turn may come within shortWait. That includes Position 0: a ticket that is kept out of the line because its
+// network has too many tickets. Such a ticket is admitted soon if nobody else waits.
 func (p position) isNear() bool {
 	return p.State == "waiting" && p.Phase == "line" && !p.Paused && p.Position <= nearPosition
 }

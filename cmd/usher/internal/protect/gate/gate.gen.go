@@ -87,6 +87,9 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			g.serveOwn(w, r)
 			return
 		}
+
+		// The path says whether the request needs a permit (guarded), ends the visitor's turn (done), and is timed for the reports by
+		// which the room adapts its rate of admissions (measured). A visitor whose turn has just ended may still read a done path.
 		kind := g.paths.classify(r.URL)
 		p := g.permitOf(r)
 		lastPage := kind.done && isRead(r) && g.isJustDone(p) // as after a redirect from /thanks to /thanks/
@@ -100,6 +103,7 @@ func (g *Gate) Wrap(site http.Handler) http.Handler {
 			return
 		}
 
+		// Both the timing and the end of a turn need to know when the site begins its response, and with which status.
 		observed := &observedResponse{ResponseWriter: w}
 		if kind.done {
 			observed.onSuccess = func() { g.Done(w, r) }
@@ -128,7 +132,8 @@ func (g *Gate) isJustDone(p *permit) bool {
 	return p != nil && time.Since(g.sessions.doneAt(p.Ticket)) < doneGrace
 }
 
-// admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active.
+// admits reports whether a request's permit, which may be nil, is valid, and notes that its visitor is active. A provisional permit was
+// given during an outage of Usher. It is valid for a short time, its Lease, and then only while the outage lasts.
 func (g *Gate) admits(r *http.Request, p *permit) bool {
 	now := time.Now()
 	switch {
@@ -141,6 +146,7 @@ func (g *Gate) admits(r *http.Request, p *permit) bool {
 	}
 }
 
+// serveOwn serves the paths below Prefix. The flag asGuest says that the queue page, and not the gate, has joined the queue.
 func (g *Gate) serveOwn(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case isBelow(r.URL.Path, enterPath):

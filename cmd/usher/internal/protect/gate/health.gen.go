@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// This file counts the guarded site's slow and failed responses, and reports them to Usher. A waiting room with an automatic pace (its
+// rate of admissions) then lets fewer visitors in while the site struggles. A visitor is identified by their queue ticket.
+
 const reportInterval = 2 * time.Second
 
 // counts is a report of the site's health. Slow includes the requests that have failed.
@@ -111,6 +114,8 @@ func (h *health) capWorstVisitor() {
 			h.worst = ticket
 		}
 	}
+
+	// The limit is the second highest count. If nobody else was slow, a visitor who was also the worst last time counts for nothing.
 	limit := 0
 	if h.worst != previous {
 		limit = 1 // a quiet site may be slow for a different visitor in each report

@@ -8,17 +8,19 @@ import (
 	"net/http"
 )
 
-// observedResponse notices when the site begins its response.
+// observedResponse notices when the guarded site begins its response. The gate then stops timing the request, and may end the visitor's
+// turn in the waiting room.
 type observedResponse struct {
 	http.ResponseWriter
-	probe     *probe // nil: the request is not measured
+	probe     *probe // times the request; nil if it is not measured
 	onSuccess func() // unless nil, it runs before a status below 400 is written
 	begun     bool
 }
 
 func (o *observedResponse) serve(site http.Handler, r *http.Request) {
 	if o.probe != nil && r.Body != nil && r.ContentLength != 0 {
-		// net/http inspects the body of its own request, and removes the files of only that request's form.
+		// The upload wrapper stops the probe's clock while the site waits for the body. It goes into a copy of the request, because
+		// net/http inspects the original's body. The parsed form is copied back, so that net/http removes its temporary files.
 		original := r
 		r = r.WithContext(r.Context())
 		r.Body = upload{r.Body, o.probe}

@@ -17,7 +17,8 @@ type paths struct {
 	except, done, longPoll []string
 }
 
-// pathKind says what the gate does with the requests for a path.
+// pathKind says what the gate does with the requests for a path. A guarded path is only for visitors whom the waiting room has admitted.
+// The response times of a measured path are reported to the room. A done path ends the visitor's turn.
 type pathKind struct{ guarded, measured, done bool }
 
 func newPaths(c Config) paths {
@@ -45,6 +46,8 @@ func (p *paths) classify(u *url.URL) pathKind {
 	if u.RawQuery == "" && slices.Contains(wellKnownFiles, u.Path) {
 		return pathKind{}
 	}
+
+	// The longer of the matching guard and the matching exception decides, and the guard wins a tie.
 	guard := longestMatch(p.guard, foldCase(u.Path), mayBeBelow)
 	guarded := guard >= 0 && guard >= longestMatch(p.except, u.Path, isBelow)
 	return pathKind{

@@ -11,13 +11,17 @@ import (
 	"time"
 )
 
+// This file tracks the visitors whom the waiting room has admitted. Each has a session at Usher, and a permit: a signed cookie that
+// names their queue ticket. A lease is the time for which Usher keeps a session without hearing of its visitor. A visitor is done
+// when the site has ended their turn, as after a purchase, and the gate then reports their departure.
+//
 // Usher ends a session whose lease is not renewed. Each gate renews the leases of the visitors that it sees, so gates need not know of
 // each other, and the places of a gate that dies become free.
 
 const (
 	flushInterval = 500 * time.Millisecond
 	flushWorkers  = 64
-	// renewalMargin is the fraction of a lease that is for getting the renewal to Usher.
+	// renewalMargin is the time that a lease allows for getting the renewal to Usher.
 	renewalMargin = 2 * time.Second
 	// doneGrace is how long the last page of a visitor who is done can load its images and scripts.
 	doneGrace = 10 * time.Second
@@ -129,7 +133,9 @@ func (all *sessions) remove(s *session) {
 	delete(all.due, s)
 }
 
-// admits reports whether the session of a genuine permit continues, and notes that its visitor is active.
+// admits reports whether the session of a genuine permit continues, and notes that its visitor is active. It calls Usher only if the lease
+// seems to have run out. If that call fails, only a visitor who is new to this gate is let in, since they may have been active at another
+// gate.
 func (all *sessions) admits(r *http.Request, p *permit, now time.Time) bool {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -142,7 +148,7 @@ func (all *sessions) admits(r *http.Request, p *permit, now time.Time) bool {
 	}
 
 	switch {
-	case !s.doneAt.IsZero():
+	case !s.doneAt.IsZero(): // the last page may still load its resources, but no further page may be opened
 		return now.Sub(s.doneAt) < doneGrace && isRead(r) && !isNavigation(r)
 	case s.over:
 		return false
@@ -219,7 +225,7 @@ func (all *sessions) update(ctx context.Context, s *session) bool {
 	close(s.updating)
 	s.updating = nil
 	switch {
-	case isOver(err) || leaving && err == nil:
+	case isOver(err) || leaving && err == nil: // Usher has refused the session permanently, or has accepted the departure
 		s.over = true
 		delete(all.due, s)
 	case err != nil:

@@ -11,6 +11,9 @@ import (
 	"time"
 )
 
+// This file carries a visitor's URL through the waiting room, so that they return to it at their turn. The queue page sends them back
+// to a return_url, which is the gate's entrance.
+//
 // A target is the path and query that a visitor has asked for, byte for byte. The gate stores none. A short target travels in the query
 // of the entrance, which is the address at which the visitor enters. A long one would exceed the 500 bytes of a return_url, and travels in
 // cookies. Their path is that of their own entrance, so tabs do not overwrite each other, and no other request carries them.
@@ -59,6 +62,8 @@ func entranceTo(w http.ResponseWriter, r *http.Request, target string) string {
 	return path + "?to="
 }
 
+// longEntrance returns the path of a long target's entrance. It ends in a hash of the target, which shows whether the cookies are
+// complete.
 func longEntrance(target string) string {
 	return enterPath + "/" + encoding.EncodeToString(sign(nil, target)[:9])
 }

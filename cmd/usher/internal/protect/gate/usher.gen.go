@@ -17,6 +17,10 @@ import (
 	"time"
 )
 
+// This file is the gate's client for Usher's HTTP API. The gate joins the queue for a visitor, who gets a queue ticket, and an admission
+// token at their turn. Verifying the token begins a session, which Usher keeps for a short time, the lease, unless the token is verified
+// again.
+
 const (
 	maxConnections = 512
 	maxResponse    = 1 << 20
@@ -60,7 +64,8 @@ type refusal struct {
 
 func (r *refusal) Error() string { return fmt.Sprintf("%d %s: %s", r.Status, r.Code, r.Detail) }
 
-// isOutage excludes the limits of one visitor or network. Otherwise a flood would open a gate that fails open.
+// isOutage reports whether the response means that Usher has failed or is overloaded. A 429 for one visitor or network does not count.
+// Otherwise a flood of joins would open a gate with Config.FailOpen, which lets everybody in during an outage.
 func (r *refusal) isOutage() bool {
 	limit, _, _ := strings.Cut(r.Detail, ":")
 	ofVisitor := r.Code == "network_limit" || limit == "holder-joins" || limit == "address-joins"
@@ -88,6 +93,7 @@ func needsPage(err error) bool {
 	return code == "check_required" || code == "invitation_required" || code == "confirmation_required"
 }
 
+// position is the state of a queue ticket. Token is empty until the ticket is admitted.
 type position struct {
 	Ticket   string `json:"ticket"`
 	State    string `json:"state"`
@@ -97,8 +103,8 @@ type position struct {
 	Token    string `json:"admission_token"`
 }
 
-// join sends the return URL although the gate does not need the redirect. So a wrong return_urls shows with the first visitor, and not
-// with the first rush.
+// join puts a visitor into the queue. It sends returnURL only so that Usher checks it against the event's return_urls. A wrong setting
+// then shows with the first visitor, and not with the first rush.
 func (u *usher) join(ctx context.Context, holder string, from netip.Addr, returnURL string) (p position, err error) {
 	body := map[string]any{"holder_id": holder, "visitor_address": from, "return_url": returnURL}
 	err = u.call(ctx, http.MethodPost, u.eventPath()+"/queue", body, &p)
