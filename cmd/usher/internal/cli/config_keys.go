@@ -109,13 +109,14 @@ func suggestKeys(flags []*kong.Flag, key string) (meant []string) {
 	var related []string
 	for _, f := range flags {
 		name := letters(f.Name)
+		nameContainsKey := len(key) >= 3 && strings.Contains(name, key) // a shorter key would match too many names
 		switch d := editDistance(name, key); {
 		case d < least:
 			meant = []string{f.Name}
 			least = d
 		case d == least:
 			meant = append(meant, f.Name)
-		case len(key) >= 3 && strings.Contains(name, key), strings.HasPrefix(key, name):
+		case nameContainsKey || strings.HasPrefix(key, name):
 			related = append(related, f.Name)
 		}
 	}

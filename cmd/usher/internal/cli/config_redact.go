@@ -117,16 +117,27 @@ func redactURL(text string, secretPath bool) string {
 // redactQuery removes all parameters but the harmless ones. It also removes a harmless parameter whose value is a URL with a
 // secret.
 func redactQuery(query string) string {
-	const pathIsPublic = false
 	parameters := strings.Split(query, "&")
 	for i, p := range parameters {
-		name, escaped, _ := strings.Cut(p, "=")
-		value, err := url.QueryUnescape(escaped)
-
-		// letters returns the name in lower case and without separators.
-		if err != nil || !slices.Contains(harmlessParameters, letters(name)) || redactURL(value, pathIsPublic) != value {
+		if !isHarmlessParameter(p) {
 			parameters[i] = redacted
 		}
 	}
 	return strings.Join(slices.Compact(parameters), "&")
+}
+
+// isHarmlessParameter reports whether a query parameter of the form NAME=VALUE may be shown.
+func isHarmlessParameter(parameter string) bool {
+	name, escaped, _ := strings.Cut(parameter, "=")
+	if !slices.Contains(harmlessParameters, letters(name)) { // letters lowers the case and drops separators
+		return false
+	}
+	value, err := url.QueryUnescape(escaped)
+	if err != nil {
+		return false
+	}
+
+	// The value may itself be a URL, as an endpoint is. It is harmless if there is nothing to remove from it.
+	const secretPath = false
+	return redactURL(value, secretPath) == value
 }

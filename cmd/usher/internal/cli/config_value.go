@@ -150,21 +150,9 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 		return on, nil
 	}
 
-	// Decode into a scratch value of the flag's type, so that an error is found now, and can name its line in the file.
-	valueType := plainType(flag)
-	target := reflect.New(valueType).Elem()
-	if flag.Target.Kind() == reflect.Pointer {
-		target = reflect.New(flag.Target.Type()).Elem()
-		target.Set(reflect.New(valueType))
-	}
-	for _, text := range texts {
-		if valueType == reflect.TypeFor[int]() && leadingZero.MatchString(text) {
-			return nil, errors.New("want a whole number without a leading zero")
-		}
-		scan := kong.ScanFromTokens(kong.Token{Type: kong.FlagValueToken, Value: text})
-		if err := flag.Mapper.Decode(&kong.DecodeContext{Value: flag.Value, Scan: scan}, target); err != nil {
-			return nil, wanted(valueType, text, err)
-		}
+	target, err := decodeToScratch(texts, flag)
+	if err != nil {
+		return nil, err
 	}
 
 	// kong decodes a single value again from its text. A list is handed over as its items.
@@ -185,6 +173,26 @@ func decodeValue(texts []string, flag *kong.Flag) (any, error) {
 		list = append(list, item.Interface())
 	}
 	return list, nil
+}
+
+// decodeToScratch decodes texts into a new value of the flag's type, and leaves the flag itself unchanged. An error is thus found while
+// the file is being read, and can name its line.
+func decodeToScratch(texts []string, flag *kong.Flag) (reflect.Value, error) {
+	valueType := plainType(flag)
+	target := reflect.New(flag.Target.Type()).Elem()
+	if target.Kind() == reflect.Pointer { // the decoder needs a value to point to
+		target.Set(reflect.New(valueType))
+	}
+	for _, text := range texts {
+		if valueType == reflect.TypeFor[int]() && leadingZero.MatchString(text) {
+			return reflect.Value{}, errors.New("want a whole number without a leading zero")
+		}
+		scan := kong.ScanFromTokens(kong.Token{Type: kong.FlagValueToken, Value: text})
+		if err := flag.Mapper.Decode(&kong.DecodeContext{Value: flag.Value, Scan: scan}, target); err != nil {
+			return reflect.Value{}, wanted(valueType, text, err)
+		}
+	}
+	return target, nil
 }
 
 // plainType returns a flag's type. An optional flag is a pointer, which is nil if the flag is not given, and plainType then

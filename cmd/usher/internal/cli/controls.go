@@ -16,7 +16,10 @@ import (
 
 // isControl reports whether a character can command a terminal, or change the direction of text.
 func isControl(r rune) bool {
-	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.Is(unicode.Bidi_Control, r)
+	if r <= unicode.MaxLatin1 { // Latin-1 has all the control codes, and none of the characters that change the direction
+		return unicode.IsControl(r)
+	}
+	return unicode.Is(unicode.Bidi_Control, r)
 }
 
 // replaceControl maps each control character except newline and tab to U+FFFD, so that untrusted text is safe to print.
@@ -51,6 +54,7 @@ func (t *Term) copyJSON(from io.RuneReader) error {
 			return to.Flush()
 		case err != nil:
 			_ = to.Flush() // t.Out remembers its error
+			return err
 		case r == '\r': // dropped
 		case replaceControl(r) != r:
 			_, err = fmt.Fprintf(to, `\u%04x`, r)

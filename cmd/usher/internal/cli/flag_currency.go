@@ -24,13 +24,15 @@ func (currency InCurrency) Amount(text string) string {
 		return text
 	}
 
-	// Read the text as the spreadsheet importer does, which knows local notations and takes a default currency. Use that result
-	// only if ParseAmount would refuse the text, or would read another currency.
+	// Read the text as the spreadsheet importer does, which knows local notations and takes a default currency.
 	inCurrency, err := bookinglist.ParseAmount(text, currency())
-	if err == nil && (problem != "" || inCurrency.Currency != asTyped.Currency) {
-		return inCurrency.String()
+	if err != nil {
+		return text
 	}
-	return text
+	if problem == "" && inCurrency.Currency == asTyped.Currency { // ParseAmount already reads the text in the right currency
+		return text
+	}
+	return inCurrency.String()
 }
 
 // Prices splits the values of --price into single prices of the form CATEGORY=AMOUNT, and adds the currency code to each amount.

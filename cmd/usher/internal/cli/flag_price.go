@@ -40,41 +40,52 @@ var (
 	currencySigns = strings.NewReplacer("€", "EUR", "£", "GBP")
 )
 
+// lettersAndSpace is trimmed from an amount to leave its number.
+const lettersAndSpace = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz "
+
 // ParseAmount reads an amount with its currency before or after it. The result is in minor units. If the text is invalid or
 // ambiguous, problem says what to write instead.
 func ParseAmount(text string) (m engine.Money, problem string) {
 	// Split the text into the number and the letters around it.
 	typed := text
 	text = strings.Join(strings.Fields(currencySigns.Replace(text)), " ")
-	digits := strings.Trim(text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
+	digits := strings.Trim(text, lettersAndSpace)
 	before, behind, _ := strings.Cut(text, digits)
 	code := strings.TrimSpace(before + behind)
 	groups := numberForm.FindStringSubmatch(digits)
 
+	// Unless the text is a simple number with a known currency, try the spreadsheet importer's parser, which knows local notations.
 	if groups == nil || !payment.IsCurrency(strings.ToUpper(code)) {
-		// The text is not a simple number with a currency code. Try the spreadsheet importer's parser, which knows local
-		// notations. Do not trust its result for ¥, which may be yen or yuan, or for a whole number directly before letters, which
-		// may be meant as minor units.
 		local, err := bookinglist.ParseAmount(typed, "")
+
+		// That parser would guess in two cases: ¥ may be yen or yuan, and a whole number directly before letters may be in minor units.
 		yenOrYuan := strings.ContainsAny(typed, "¥￥")
-		maybeMinorUnits := code != "" && strings.HasSuffix(text, digits+code) && !strings.ContainsAny(digits, ".,")
+		isWhole := !strings.ContainsAny(digits, ".,")
+		lettersFollowDirectly := code != "" && strings.HasSuffix(text, digits+code)
+		maybeMinorUnits := isWhole && lettersFollowDirectly
 		if err == nil && !yenOrYuan && !maybeMinorUnits {
 			return local, ""
 		}
 	}
+
+	// What is left must be a simple number with a code of three letters.
 	if groups == nil || !currencyForm.MatchString(code) {
 		return m, "want an amount and its currency, e.g. 25.00EUR, with no more decimals than the currency has"
 	}
+	inMinorUnits := before == "" && behind == code // the code follows the number without a space
+	return simpleAmount(groups, strings.ToUpper(code), inMinorUnits)
+}
 
-	// Refuse what is ambiguous, and convert a number with decimals to minor units. Three forms are refused: a whole number such as "25
-	// EUR", which may mean euros or cents; more decimals than the currency has; and a comma before three digits, which may separate
-	// thousands.
-	m.Currency = strings.ToUpper(code)
-	decimals := payment.Decimals(m.Currency)
+// simpleAmount converts a number to minor units of a currency. groups is the number's match of numberForm, and inMinorUnits says that a
+// whole number is in minor units already. Three forms are refused: a whole number such as "25 EUR", which may mean euros or cents; more
+// decimals than the currency has; and a comma before three digits, which may separate thousands.
+func simpleAmount(groups []string, currency string, inMinorUnits bool) (m engine.Money, problem string) {
+	m.Currency = currency
+	decimals := payment.Decimals(currency)
+	digits := groups[0]
 	integer := groups[1]
 	decimalMark := groups[2]
 	fraction := groups[3]
-	inMinorUnits := before == "" && behind == code // the code follows the number without a space
 	switch {
 	case decimalMark == "" && decimals > 0 && !inMinorUnits:
 		whole := digits + "." + strings.Repeat("0", decimals)
@@ -98,7 +109,7 @@ func ParseAmount(text string) (m engine.Money, problem string) {
 // means 45.00 EUR, and would sell for 0.45. It returns "" if there is no doubt.
 func DoubtfulPrice(text string) string {
 	category, price, err := ParsePrice(text)
-	digits := strings.TrimRight(text[strings.LastIndexByte(text, '=')+1:], "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz ")
+	digits := strings.TrimRight(text[strings.LastIndexByte(text, '=')+1:], lettersAndSpace)
 	if err != nil || price.Amount == 0 || strings.ContainsAny(digits, ".,") {
 		return ""
 	}

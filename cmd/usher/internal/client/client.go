@@ -63,7 +63,7 @@ func At(flag, addr, example string) (*API, error) {
 		full = scheme + "://" + net.JoinHostPort(cmp.Or(host, "127.0.0.1"), port)
 	}
 	u, err := url.Parse(full)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
+	if err != nil || !isHTTPAddress(u) {
 		return nil, fmt.Errorf("%s %q: want an address such as %s", flag, WithoutUser(addr), example)
 	}
 	// The address may have been copied from a browser, so drop a trailing slash, the query and the fragment.
@@ -71,6 +71,12 @@ func At(flag, addr, example string) (*API, error) {
 	u.RawQuery = ""
 	u.Fragment = ""
 	return &API{Base: u, client: &http.Client{Timeout: apiTimeout}, hint: wrongServer, header: http.Header{}}, nil
+}
+
+// isHTTPAddress reports whether u is an HTTP or HTTPS URL with a host.
+func isHTTPAddress(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	return isHTTP && u.Host != ""
 }
 
 // Name returns the server's address for messages.
@@ -218,8 +224,9 @@ func (a *API) Open(ctx context.Context, path, mediaType string) (io.ReadCloser, 
 		return nil, fmt.Errorf("no response from %s: %w", a.Name(), UnwrapURL(err))
 	}
 	kind, _, _ := mime.ParseMediaType(res.Header.Get("Content-Type"))
+	isWantedKind := mediaType == "" || kind == mediaType
 	switch {
-	case res.StatusCode == http.StatusOK && (kind == mediaType || mediaType == ""):
+	case res.StatusCode == http.StatusOK && isWantedKind:
 		return res.Body, nil
 	case kind == "application/problem+json":
 		err = a.explained(ProblemIn(res))

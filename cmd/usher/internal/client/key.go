@@ -95,7 +95,10 @@ func (r *refusal) Unwrap() error { return r.Problem }
 // explained adds advice to an authentication or authorization error. It returns other errors unchanged.
 func (a *API) explained(err error) error {
 	var p *Problem
-	if !errors.As(err, &p) || p.Code != "unauthenticated" && p.Code != "forbidden" {
+	if !errors.As(err, &p) {
+		return err
+	}
+	if p.Code != "unauthenticated" && p.Code != "forbidden" {
 		return err
 	}
 

@@ -150,8 +150,10 @@ func InCurrencyOf(ctx context.Context, server Target, path string) cli.InCurrenc
 			engine.PriceSettings
 		}
 
-		// If the request fails, the currency is still empty.
-		if _, err := Send(ctx, server, Get(path), &resource); err != nil || resource.Amount.Currency != "" {
+		if _, err := Send(ctx, server, Get(path), &resource); err != nil {
+			return resource.Amount.Currency // empty, unless the response was decoded in part
+		}
+		if isBooking := resource.Amount.Currency != ""; isBooking {
 			return resource.Amount.Currency
 		}
 		return (&engine.Event{Prices: resource.Prices, PriceSettings: resource.PriceSettings}).Currency()

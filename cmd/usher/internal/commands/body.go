@@ -17,7 +17,8 @@ type object = map[string]any
 func addGiven(body, flags object) object {
 	for name, value := range flags {
 		v := reflect.ValueOf(value)
-		isEmptyList := (v.Kind() == reflect.Slice || v.Kind() == reflect.Map) && v.Len() == 0
+		isList := v.Kind() == reflect.Slice || v.Kind() == reflect.Map
+		isEmptyList := isList && v.Len() == 0
 		if !v.IsZero() && !isEmptyList {
 			body[name] = value
 		}

@@ -226,15 +226,16 @@ func (c *bookingsImportCmd) send(ctx context.Context, t *cli.Term, server *clien
 		result := &response.Items[i]
 		result.Where = batch[i].Where
 		counts[result.Status]++
-		if c.Override && result.Warning != "" && !c.JSON {
-			t.Warn([]chart.Problem{{Where: result.Where, Problem: result.Warning}})
-		}
-		switch {
-		case c.JSON:
+		if c.JSON {
 			if err := t.JSON(result); err != nil {
 				return err
 			}
-		case result.Error != nil:
+			continue
+		}
+		if c.Override && result.Warning != "" {
+			t.Warn([]chart.Problem{{Where: result.Where, Problem: result.Warning}})
+		}
+		if result.Error != nil {
 			rejected.Add(unclear.Question{Where: result.Where, Problem: "order " + result.OrderReference + ": " + result.Error.Detail})
 		}
 	}

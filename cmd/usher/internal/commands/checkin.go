@@ -41,24 +41,30 @@ type checkinScanCmd struct {
 
 // Run reads tickets until the input ends. A ticket that is refused is not an error of the command.
 func (c *checkinScanCmd) Run(ctx context.Context, t *cli.Term) error {
-	// Choose how tickets are checked: by the server, or from the offline directory.
-	checkIn, err := c.online()
-	if c.Offline != "" {
-		var scanner *offlineScanner
-		scanner, err = openScanner(c.Offline)
+	if c.Offline == "" {
+		checkIn, err := c.online()
 		if err != nil {
-			return fmt.Errorf("--offline: %w", err)
+			return err
 		}
-		defer scanner.Close()
-		checkIn = func(_ context.Context, text string) (*engine.Checkin, error) {
-			return scanner.CheckIn(text, c.Door, c.Exit)
-		}
-	}
-	if err != nil {
-		return err
+		return scanInput(ctx, t, checkIn)
 	}
 
-	// Print a verdict for each line. Decoded converts input that Windows has encoded as UTF-16.
+	scanner, err := openScanner(c.Offline)
+	if err != nil {
+		return fmt.Errorf("--offline: %w", err)
+	}
+	defer scanner.Close()
+	return scanInput(ctx, t, func(_ context.Context, text string) (*engine.Checkin, error) {
+		return scanner.CheckIn(text, c.Door, c.Exit)
+	})
+}
+
+// A checkInFunc checks in the ticket whose text was scanned.
+type checkInFunc func(ctx context.Context, text string) (*engine.Checkin, error)
+
+// scanInput calls checkIn for each line of the input, and prints the verdict.
+func scanInput(ctx context.Context, t *cli.Term, checkIn checkInFunc) error {
+	// Decoded converts input that Windows has encoded as UTF-16.
 	lines := bufio.NewScanner(system.Decoded(t.In))
 	for lines.Scan() && ctx.Err() == nil {
 		text := strings.TrimSpace(lines.Text())
@@ -99,7 +105,7 @@ func refusesOnlyTicket(status int) bool {
 func withCheckin(line, id string) string { return strings.TrimSpace(line + "  " + id) }
 
 // online returns a function that checks a ticket in at the server. A request whose response is lost is retried with its idempotency key.
-func (c *checkinScanCmd) online() (func(context.Context, string) (*engine.Checkin, error), error) {
+func (c *checkinScanCmd) online() (checkInFunc, error) {
 	server, err := c.API()
 	if err != nil {
 		return nil, err
@@ -167,22 +173,29 @@ func (c *checkinSendCmd) Run(ctx context.Context, t *cli.Term) error {
 	for _, scan := range scans {
 		key := sha256.Sum256([]byte(scan.At.Format(time.RFC3339Nano) + scan.Door + scan.Ticket))
 		accepted, err := postCheckin(ctx, server.Keyed(hex.EncodeToString(key[:])), checkinBody{Ticket: scan.Ticket, Door: scan.Door, Scanned: scan.At, Exit: scan.Exit})
-		var problem *client.Problem
-
-		// A scan that the server refuses is printed, and any other error stops the upload. An accepted scan is printed only if the
-		// server has checked in another ticket than scan.Listed, which is the ticket in the door's downloaded list. The ticket was
-		// then replaced after the download. Scans by older releases have no Listed.
-		if errors.As(err, &problem) && (problem.Status == http.StatusConflict || problem.Status == http.StatusUnprocessableEntity) {
+		if problem, ok := errors.AsType[*client.Problem](err); ok && refusesUploadedScan(problem.Status) {
 			refused++
 			t.Line("%s  %s  %s", cli.Time(local(scan.At)), cmp.Or(placeOf(&scan.Listed), scan.Ticket), problem.Detail)
-		} else if err != nil {
+			continue
+		}
+		if err != nil {
 			return err
-		} else if scan.Listed.TicketID != "" && scan.Listed.TicketID != accepted.TicketID {
+		}
+
+		// scan.Listed is the ticket in the door's downloaded list, and is empty in scans by older releases. If the server has checked in
+		// another ticket, the listed one was replaced after the download.
+		wasReplaced := scan.Listed.TicketID != "" && scan.Listed.TicketID != accepted.TicketID
+		if wasReplaced {
 			t.Line("%s  %s  was replaced, and the scan counts for %s", cli.Time(local(scan.At)), placeOf(&scan.Listed), placeOf(&accepted.Ticket))
 		}
 	}
 	t.Printf("%s sent, %d of them refused\n", cli.Counted(len(scans), "scan"), refused)
 	return nil
+}
+
+// refusesUploadedScan reports whether the HTTP status of an error is about one scan, so that the upload can go on with the next.
+func refusesUploadedScan(status int) bool {
+	return status == http.StatusConflict || status == http.StatusUnprocessableEntity
 }
 
 type checkinUndoCmd struct {

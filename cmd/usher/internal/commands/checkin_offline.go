@@ -119,7 +119,7 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 		return nil, &refusedScanError{"the ticket is genuine, but its sale was lost when a backup was restored: send the guest to the box office"}
 	case entry == nil:
 		return nil, &refusedScanError{"the ticket is not in the list: it was cancelled or moved, or sold after the list was made"}
-	case !exit && entry.CheckedInAt != nil && entry.LeftAt == nil:
+	case !exit && isInside(entry):
 		where := ""
 		if entry.Door != "" {
 			where = " at " + entry.Door
@@ -139,6 +139,9 @@ func (s *offlineScanner) admit(text, door string, exit bool) (*engine.Guest, err
 	s.enter(entry, scan)
 	return entry, nil
 }
+
+// isInside reports whether a ticket's holder has checked in, and has not left since.
+func isInside(entry *engine.Guest) bool { return entry.CheckedInAt != nil && entry.LeftAt == nil }
 
 // idIn returns the ticket id in a scanned JWT, after verifying its signature. Every JWT has dots, so text without a dot is taken
 // for an id that somebody has typed.

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"strings"
@@ -42,27 +43,39 @@ func (c *EraseCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	var erasure engine.Erasure
 	raw, err := client.Send(ctx, target, request, &erasure)
-
-	// With --wait, poll until the erasure is done.
-	if err == nil && c.Wait && erasure.Status != engine.ErasureDone {
-		t.Notef("waiting for erasure %s, which continues if you stop this command", erasure.ErasureID)
-	}
-	for err == nil && c.Wait && erasure.Status != engine.ErasureDone {
-		if !cli.Sleep(ctx, erasureProgressEvery) {
-			return ctx.Err()
-		}
-		request = client.Get(erasurePath(erasure.ErasureID))
-		erasure = engine.Erasure{}
-		raw, err = client.Send(ctx, c.ServerFlag, request, &erasure)
-	}
 	if err != nil {
 		return err
+	}
+
+	// With --wait, poll until the erasure is done.
+	if c.Wait && erasure.Status != engine.ErasureDone {
+		t.Notef("waiting for erasure %s, which continues if you stop this command", erasure.ErasureID)
+		raw, err = c.pollUntilDone(ctx, &erasure)
+		if err != nil {
+			return err
+		}
 	}
 	if c.JSON {
 		return t.RawJSON(raw)
 	}
 	printErasure(t, &erasure)
 	return nil
+}
+
+// pollUntilDone overwrites erasure with its current state until it is done. It returns the JSON of the last response.
+func (c *EraseCmd) pollUntilDone(ctx context.Context, erasure *engine.Erasure) (json.RawMessage, error) {
+	for cli.Sleep(ctx, erasureProgressEvery) {
+		request := client.Get(erasurePath(erasure.ErasureID))
+		*erasure = engine.Erasure{} // a response leaves out the fields that have become empty
+		raw, err := client.Send(ctx, c.ServerFlag, request, erasure)
+		if err != nil {
+			return nil, err
+		}
+		if erasure.Status == engine.ErasureDone {
+			return raw, nil
+		}
+	}
+	return nil, ctx.Err()
 }
 
 var erasureStates = map[engine.ErasureStatus]string{

@@ -76,22 +76,23 @@ func (c *eventCopyCmd) Run(ctx context.Context, t *cli.Term) error {
 		}
 		var created engine.Event
 		raw, err := c.send(ctx, next, body, &created)
-		switch {
-		case err == nil && (created.Status == engine.EventCancelled || slotOf(&created) != next.slot()):
-			skipped++ // an earlier run has created the event, and it was cancelled or postponed since
-		case err == nil:
-			warnings = withNewWarnings(warnings, created.Warnings)
-			if err := c.print(t, &created, raw); err != nil {
-				return err
-			}
-
-		// Another event already has the copy's id. The copy is skipped, unless that would leave a gap in a new series. It leaves no
-		// gap in three cases: the slot is occupied, and checkSeriesOf has accepted the occupant; no whole series is being copied; or
-		// the other event belongs to the copy's series.
-		case hasCode(err, "event_exists") && (exists || !c.WholeSeries || c.seriesHasIDOf(ctx, next)):
+		if hasCode(err, "event_exists") && c.canSkip(ctx, next, exists) {
 			t.Notef("skipped %s: %v", next.slot(), err)
-		default:
+			continue
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", next.slot(), err)
+		}
+
+		// If an earlier run has created the copy, the response is that event, which may have been cancelled or postponed since.
+		wasPostponed := slotOf(&created) != next.slot()
+		if created.Status == engine.EventCancelled || wasPostponed {
+			skipped++
+			continue
+		}
+		warnings = withNewWarnings(warnings, created.Warnings)
+		if err := c.print(t, &created, raw); err != nil {
+			return err
 		}
 	}
 	if skipped > 0 {
@@ -157,12 +158,19 @@ func (c *eventCopyCmd) checkSeriesOf(copies []plannedCopy, existing map[string]*
 	return nil
 }
 
-// seriesHasIDOf reports whether the event that already has the copy's id belongs to the copy's series. Such an event is an earlier
-// copy that was cancelled or postponed since.
-func (c *eventCopyCmd) seriesHasIDOf(ctx context.Context, next plannedCopy) bool {
-	var earlier engine.Event
+// canSkip reports whether a copy whose id another event already has can be skipped without leaving a gap in a new series. slotTaken says
+// whether an event takes place in the copy's slot.
+func (c *eventCopyCmd) canSkip(ctx context.Context, next plannedCopy, slotTaken bool) bool {
+	if !c.WholeSeries { // no new series is being made
+		return true
+	}
+	if slotTaken { // checkSeriesOf has found that the event in the slot belongs to the copy's series
+		return true
+	}
 
-	// A slot has the form of an event's id, so it is also the id that the copy would get.
+	// The event with the id was cancelled or postponed. If it belongs to the copy's series, it is an earlier copy. A slot has the form of
+	// an event's id, so it is also the id that the copy would get.
+	var earlier engine.Event
 	err := c.ReadEvent(ctx, next.slot(), &earlier)
 	return err == nil && earlier.Series == next.series
 }

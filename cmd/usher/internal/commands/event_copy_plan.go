@@ -208,9 +208,18 @@ func parseTimeRange(text string) (first, last, step int, ok bool) {
 	}
 	first, firstOK := parseTimeOfDay(groups[1])
 	last, lastOK := parseTimeOfDay(groups[2])
-	every, err := time.ParseDuration(strings.Replace(groups[3], "min", "m", 1))
-	wholeMinutes := err == nil && every > 0 && every%time.Minute == 0
-	return first, last, int(every / time.Minute), firstOK && lastOK && first <= last && wholeMinutes
+	step, stepOK := parseMinutes(groups[3])
+	allParsed := firstOK && lastOK && stepOK
+	return first, last, step, allParsed && first <= last
+}
+
+// parseMinutes reads a duration such as 15m, 15min or 1h, which must be a positive and whole number of minutes.
+func parseMinutes(text string) (minutes int, ok bool) {
+	d, err := time.ParseDuration(strings.Replace(text, "min", "m", 1))
+	if err != nil {
+		return 0, false
+	}
+	return int(d / time.Minute), d > 0 && d%time.Minute == 0
 }
 
 // timeOfDayForm matches 9, 9:30, 09.30, 9h30, 0930 and 9:30pm.

@@ -31,11 +31,14 @@ type eventCreateCmd struct {
 	client.ServerChange
 }
 
-// Validate demands --chart-id. kong, the command-line library, calls it after parsing. No chart is needed with --room-standalone
-// (c.Standalone), and the JSON of --settings may name the chart instead. If --venue-id is missing too, the error is left to kong's
-// check of the required flags.
+// Validate demands --chart-id. kong, the command-line library, calls it after parsing.
 func (c *eventCreateCmd) Validate() error {
-	if c.ChartID == "" && c.VenueID != "" && !c.Standalone && c.Settings == "" {
+	switch {
+	case c.VenueID == "": // kong's own check of the required flags reports the error
+		return nil
+	case c.Standalone: // --room-standalone needs no chart
+		return nil
+	case c.ChartID == "" && c.Settings == "": // the JSON of --settings may name the chart instead
 		return errors.New("missing flags: --chart-id=ID")
 	}
 	return nil

@@ -29,10 +29,12 @@ type eventInviteCmd struct {
 
 // Validate checks the flags. kong calls it after parsing.
 func (c *eventInviteCmd) Validate() error {
+	hasFile := c.File != ""
+	hasCount := c.Count != 0
 	switch {
-	case (c.File == "") == (c.Count == 0):
+	case hasFile == hasCount: // both or neither
 		return errors.New("give either a file with codes, or --count for new ones")
-	case c.Out != "" && c.Count == 0:
+	case c.Out != "" && !hasCount:
 		return errors.New("--out is for new codes, and needs --count")
 	case c.Count < 0 || c.Count > engine.MaxInvitations:
 		return fmt.Errorf("--count %d: want 1 to %d", c.Count, engine.MaxInvitations)
@@ -125,20 +127,12 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 			return err
 		}
 		if made == 0 {
-			_ = out.Write([]string{"code", "seats"}) // out.Error reports a failure below
+			_ = out.Write([]string{"code", "seats"}) // writeInvitations reports a failure
 		}
-		for _, invitation := range got.Made {
-			seats := ""
-			if invitation.Seats > 0 {
-				seats = strconv.Itoa(invitation.Seats)
-			}
-			_ = out.Write([]string{invitation.Code, seats})
+		if err := writeInvitations(out, &got); err != nil {
+			return err
 		}
 		made += len(got.Made)
-		out.Flush()
-		if out.Error() != nil {
-			return out.Error()
-		}
 		if len(got.Made) == 0 {
 			return server.Unexpected("no codes")
 		}
@@ -147,6 +141,19 @@ func (c *eventInviteCmd) makeCodes(ctx context.Context, t *cli.Term, server *cli
 		t.Printf("%s added, and written to %s\n", cli.Counted(made, "invitation"), c.Out)
 	}
 	return nil
+}
+
+// writeInvitations writes a row for each code that the server has generated, and flushes out.
+func writeInvitations(out *csv.Writer, got *invited) error {
+	for _, invitation := range got.Made {
+		seats := ""
+		if invitation.Seats > 0 {
+			seats = strconv.Itoa(invitation.Seats)
+		}
+		_ = out.Write([]string{invitation.Code, seats}) // out remembers the error
+	}
+	out.Flush()
+	return out.Error()
 }
 
 // checkInvitationLimit fails if --count would exceed the waiting room's limit of invitations, before any code is generated.

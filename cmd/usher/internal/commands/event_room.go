@@ -143,7 +143,9 @@ type eventRoomCmd struct {
 
 // Validate checks the flags. kong calls it after parsing.
 func (c *eventRoomCmd) Validate() error {
-	if c.PerMinute == nil && c.MaxActive == nil && c.State == nil && c.Message == nil && !c.WithdrawMessage {
+	changesAdmissions := c.PerMinute != nil || c.MaxActive != nil || c.State != nil
+	changesMessage := c.Message != nil || c.WithdrawMessage
+	if !changesAdmissions && !changesMessage {
 		return errors.New("give --per-minute, --max-active, --state, --message or --withdraw-message; usher event onsale shows the waiting room")
 	}
 	return nil

@@ -94,11 +94,14 @@ func (f *settingFlags) addSettings(body object, eventDate string) error {
 
 // addRelativeOffsale adds --offsale-before or --offsale-after.
 func (f *settingFlags) addRelativeOffsale(body object) error {
+	hasBefore := f.OffsaleBefore != nil
+	hasAfter := f.OffsaleAfter != nil
+	hasBoth := hasBefore && hasAfter
 	switch {
-	case f.OffsaleBefore == nil && f.OffsaleAfter == nil: // nothing to add
-	case f.OffsaleAt != "" || f.OffsaleBefore != nil && f.OffsaleAfter != nil:
+	case !hasBefore && !hasAfter: // nothing to add
+	case hasBoth || f.OffsaleAt != "":
 		return errors.New("a sale has one end: give only one of --offsale-at, --offsale-before and --offsale-after")
-	case f.OffsaleBefore != nil:
+	case hasBefore:
 		body["offsale_before_seconds"] = f.OffsaleBefore.Seconds()
 	default:
 		body["offsale_before_seconds"] = -f.OffsaleAfter.Seconds() // the API expresses "after" as a negative "before"
@@ -155,9 +158,16 @@ func parsePrices(texts []string) (map[string]engine.Money, error) {
 
 // parseSettings reads the value of --settings, which may be empty.
 func parseSettings(text string) (object, error) {
-	all := object{}
-	if text != "" && (!json.Valid([]byte(text)) || client.Decode([]byte(text), &all) != nil || all == nil) {
-		return nil, errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
+	if text == "" {
+		return object{}, nil
+	}
+	notAnObject := errors.New(`--settings: want a JSON object such as {"keep_after_decline":true}`)
+	if !json.Valid([]byte(text)) { // Decode alone would ignore any text after the object
+		return nil, notAnObject
+	}
+	var all object // stays nil if the JSON is null
+	if err := client.Decode([]byte(text), &all); err != nil || all == nil {
+		return nil, notAnObject
 	}
 	return all, nil
 }

@@ -96,14 +96,18 @@ type addVouchersCmd struct {
 
 // Validate checks the flags. kong calls it after parsing.
 func (c *addVouchersCmd) Validate() error {
+	hasFile := c.File != ""
+	hasCount := c.Count != 0
+	hasDiscount := c.Percent != 0 || c.Amount != ""
+	dryRunOfOneEvent := c.DryRun && !c.several() // several reports whether the flags select nights
 	switch {
-	case (c.File == "") == (c.Count == 0):
+	case hasFile == hasCount: // both or neither
 		return errors.New("give either a file with codes, or --count for new ones")
 	case c.Count < 0 || c.Count > codesAtOnce:
 		return fmt.Errorf("--count %d: want 1 to %d", c.Count, codesAtOnce)
-	case c.Count > 0 && c.DryRun && !c.several():
+	case hasCount && dryRunOfOneEvent:
 		return errors.New("--dry-run is for a file")
-	case c.Count > 0 && c.Percent == 0 && c.Amount == "":
+	case hasCount && !hasDiscount:
 		return errors.New("--count needs --percent or --amount")
 	}
 	return nil
@@ -217,7 +221,9 @@ type withdrawVouchersCmd struct {
 
 // Validate checks the flags. kong calls it after parsing.
 func (c *withdrawVouchersCmd) Validate() error {
-	if (c.File == "") == (len(c.Codes) == 0) {
+	hasFile := c.File != ""
+	hasCodes := len(c.Codes) > 0
+	if hasFile == hasCodes { // both or neither
 		return errors.New("give either codes, or --file")
 	}
 	return nil

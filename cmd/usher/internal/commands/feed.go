@@ -177,5 +177,8 @@ func worthRetrying(err error) bool {
 		return false
 	}
 	var p *client.Problem
-	return !errors.As(err, &p) || p.Retryable || p.Status >= 500
+	if !errors.As(err, &p) { // the server has not refused: the connection may have failed
+		return true
+	}
+	return p.Retryable || p.Status >= 500
 }

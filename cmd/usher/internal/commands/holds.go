@@ -200,15 +200,18 @@ func printBill(t *cli.Term, p *engine.Price, amount engine.Money) {
 		}
 		rows = append(rows, []string{"fee " + f.Name, charged})
 	}
-	total := [][]string{{"to pay", amount.String()}}
+	var includedTaxes [][]string
 	for _, r := range cmp.Or(p.Tax, &tax.Breakdown{}).Rates {
-		if charged := inCurrency(r.Amount, amount.Currency); r.Included {
-			total = append(total, []string{"incl. " + taxLabel(r.Key), charged})
+		charged := inCurrency(r.Amount, amount.Currency)
+		if r.Included {
+			includedTaxes = append(includedTaxes, []string{"incl. " + taxLabel(r.Key), charged})
 		} else {
 			rows = append(rows, []string{"plus " + taxLabel(r.Key), charged})
 		}
 	}
-	for _, line := range cli.Align(append(rows, total...)) {
+	rows = append(rows, []string{"to pay", amount.String()})
+	rows = append(rows, includedTaxes...)
+	for _, line := range cli.Align(rows) {
 		t.Line("  %s", line)
 	}
 }

@@ -61,19 +61,19 @@ func (c *holdsChangeCmd) request() (object, error) {
 		return nil, err
 	}
 	types, err := cli.Counts(c.TicketType, "--ticket-type TYPE=N, e.g. child=1")
+	typesAreForArea := len(types) > 0 && c.Best == 0 // with --best, --ticket-type applies to the best seats
 	switch {
 	case err != nil:
 		return nil, err
 	case c.Category != "" && c.Best == 0:
 		return nil, errors.New("--category needs --best")
-	case len(types) > 0 && len(areas) != 1 && c.Best == 0:
+	case typesAreForArea && len(areas) != 1:
 		return nil, errors.New("--ticket-type needs exactly one --area, or --best: give a seat its type as SEAT=TYPE")
 	case c.NoSeats && len(c.Seats) > 0:
 		return nil, errors.New("name seats or give --no-seats, not both")
 	}
 
-	// Lists are appended to an empty slice, so that an empty list is encoded as [] and not as null. --ticket-type applies to the
-	// best seats if there are any, and otherwise to the one area.
+	// Lists are appended to an empty slice, so that an empty list is encoded as [] and not as null.
 	body := object{}
 	if len(c.Seats) > 0 || c.NoSeats {
 		body["seats"] = append([]seatRequest{}, seatRequests(c.Seats)...)
@@ -81,7 +81,7 @@ func (c *holdsChangeCmd) request() (object, error) {
 	if c.Best != 0 {
 		body["best"] = bestRequest{c.Best, c.Category, types}
 	}
-	if len(types) > 0 && c.Best == 0 {
+	if typesAreForArea {
 		body["areas"] = []object{{"area_id": areas[0].AreaID, "quantity": areas[0].Quantity, "ticket_types": types}}
 	} else if len(areas) > 0 || c.NoAreas {
 		body["areas"] = append([]engine.AreaRequest{}, areas...)
@@ -115,47 +115,78 @@ func (c *holdsChangeCmd) keepTypes(body object, hold *pricedHold) error {
 		return nil
 	}
 
-	// Find out whether the request removes anything. The loop below adds the areas whose quantity falls.
-	dropsAllAreas := c.NoAreas && len(hold.Areas) > 0
-	dropsSomeAreas := len(areas) > 0 && len(areas) < len(hold.Areas)
-	dropsSeats := body["seats"] != nil && len(c.Seats) < len(hold.SeatIDs)
-	shrinks := dropsAllAreas || dropsSomeAreas || dropsSeats
-
-	// For each area, count the held places by ticket type, up to the new quantity. The type "" is the base price.
+	// Work out which ticket types stay in each area that the request names.
 	var typedAreas []object
+	shrinksAnArea := false
 	for _, wanted := range areas {
-		countByType := map[string]int{}
-		held := 0
-		for _, place := range hold.Breakdown.Places {
-			if place.AreaID == wanted.AreaID {
-				countByType[place.TicketType] = min(countByType[place.TicketType]+1, wanted.Quantity)
-				held++
-			}
-		}
-		shrinks = shrinks || wanted.Quantity < held
-		switch {
-		case wanted.Quantity > held: // the request adds places
+		held := typesInArea(hold, wanted.AreaID)
+		if wanted.Quantity > len(held) { // the request adds places
 			return nil
-		case wanted.Quantity < held && countByType[""] == wanted.Quantity: // there are enough places at the base price, so keep only those
-			clear(countByType)
-		case wanted.Quantity < held && len(countByType) > 1:
-			return fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", wanted.AreaID)
 		}
-		area := object{"area_id": wanted.AreaID, "quantity": wanted.Quantity}
-		delete(countByType, "")
-		if len(countByType) > 0 {
-			area["ticket_types"] = countByType
+		if wanted.Quantity < len(held) {
+			shrinksAnArea = true
+		}
+		area, err := areaWithTypes(wanted, held)
+		if err != nil {
+			return err
 		}
 		typedAreas = append(typedAreas, area)
 	}
 
+	// Leave the request alone if it removes nothing.
+	dropsAllAreas := c.NoAreas && len(hold.Areas) > 0
+	dropsSomeAreas := len(areas) > 0 && len(areas) < len(hold.Areas)
+	dropsStandingPlaces := shrinksAnArea || dropsAllAreas || dropsSomeAreas
+	dropsSeats := body["seats"] != nil && len(c.Seats) < len(hold.SeatIDs)
+	if !dropsStandingPlaces && !dropsSeats {
+		return nil
+	}
+
 	// Name the areas with their types. Name the seats by id alone, which keeps their types.
-	if shrinks && len(typedAreas) > 0 {
+	if len(typedAreas) > 0 {
 		body["areas"] = typedAreas
 	}
-	if shrinks && len(c.Seats) > 0 {
+	if len(c.Seats) > 0 {
 		delete(body, "seats")
 		body["seat_ids"] = c.Seats
 	}
 	return nil
+}
+
+// basePrice is the ticket type of a place that has none.
+const basePrice = ""
+
+// typesInArea returns the ticket type of each place that a hold has in a standing area.
+func typesInArea(hold *pricedHold, areaID string) (types []string) {
+	for _, place := range hold.Breakdown.Places {
+		if place.AreaID == areaID {
+			types = append(types, place.TicketType)
+		}
+	}
+	return types
+}
+
+// areaWithTypes returns the request's entry for an area that shrinks or keeps its size, with the ticket types of the places that stay.
+// held has the type of each place that the hold has there now.
+func areaWithTypes(wanted engine.AreaRequest, held []string) (object, error) {
+	area := object{"area_id": wanted.AreaID, "quantity": wanted.Quantity}
+
+	// Count the held places by type, up to the new quantity.
+	countByType := map[string]int{}
+	for _, ticketType := range held {
+		countByType[ticketType] = min(countByType[ticketType]+1, wanted.Quantity)
+	}
+	if wanted.Quantity < len(held) {
+		if countByType[basePrice] == wanted.Quantity { // there are enough places at the base price, so keep only those
+			return area, nil
+		}
+		if len(countByType) > 1 {
+			return nil, fmt.Errorf("%s has tickets of several types: say with --ticket-type which of them stay", wanted.AreaID)
+		}
+	}
+	delete(countByType, basePrice) // places that are not listed get the base price
+	if len(countByType) > 0 {
+		area["ticket_types"] = countByType
+	}
+	return area, nil
 }

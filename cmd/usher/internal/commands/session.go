@@ -38,10 +38,11 @@ type signInLink struct {
 
 // Run prints only the link on standard output, so that it can be passed to a browser.
 func (c *ConsoleCmd) Run(ctx context.Context, t *cli.Term) error {
+	lengthInRange := c.SessionLength >= time.Second && c.SessionLength <= access.MaxSessionLength
 	switch {
 	case c.ValidFor < time.Second || c.ValidFor > access.MaxLinkValidity:
 		return fmt.Errorf("--valid-for %v: want 1s to 24h", c.ValidFor)
-	case c.SessionLength != 0 && (c.SessionLength < time.Second || c.SessionLength > access.MaxSessionLength):
+	case c.SessionLength != 0 && !lengthInRange: // 0 stands for the server's default
 		return fmt.Errorf("--session-length %v: want 1s to 720h", c.SessionLength)
 	}
 	body := struct {

@@ -55,13 +55,14 @@ func stretchesOf(b *engine.Booking) (all []stretch) {
 	}
 
 	// Walk through the nights by date. A night extends the current stretch if it directly follows a night with the same places.
-	// Only an exchange, which replaces a night by another event, can leave a gap in the dates.
 	previous := ""
 	for _, id := range slices.Sorted(maps.Keys(places)) {
 		followsSamePlaces := previous != "" && !ended[previous] && places[id] == places[previous]
 		switch {
 		case ended[id]: // an ended night belongs to no stretch
-		case !followsSamePlaces || exchanged && !isDayAfter(previous, id):
+		case !followsSamePlaces:
+			all = append(all, stretch{first: id, last: id, places: places[id]})
+		case exchanged && !isDayAfter(previous, id): // only an exchange, which replaces a night by another event, can leave a gap
 			all = append(all, stretch{first: id, last: id, places: places[id]})
 		default:
 			all[len(all)-1].last = id
@@ -89,7 +90,9 @@ func eventsAndPlaces(b *engine.Booking) (events, places string) {
 			stretchPlaces = append(stretchPlaces, s.places)
 		}
 	}
-	return cmp.Or(strings.Join(spans, "; "), b.EventID), cmp.Or(strings.Join(slices.Compact(stretchPlaces), "; "), placesText(b.SeatIDs, b.Areas))
+	events = cmp.Or(strings.Join(spans, "; "), b.EventID)
+	places = cmp.Or(strings.Join(slices.Compact(stretchPlaces), "; "), placesText(b.SeatIDs, b.Areas))
+	return events, places
 }
 
 // printStay prints a line for each stretch of a span, with its places, their price, the attendees' names and the first check-in.

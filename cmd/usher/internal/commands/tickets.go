@@ -46,20 +46,7 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 		return err
 	}
 
-	// List the passes first, in the form of tickets. A pass without a package belongs to a span, and is printed instead of the span's
-	// tickets. The pass of a package is printed in addition to its tickets.
-	var all []engine.SignedTicket
-	spans := make(map[string]string) // the events of each pass of a span, by its id
-	for _, p := range list.Passes {
-		if p.Package == "" {
-			spans[p.PassID] = passSpanText(p.EventIDs)
-			list.Items = slices.DeleteFunc(list.Items, func(ticket engine.SignedTicket) bool { return slices.Contains(p.TicketIDs, ticket.TicketID) })
-		}
-		all = append(all, engine.SignedTicket{Signed: p.Signed, Ticket: engine.Ticket{
-			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, TicketType: p.TicketType, Name: p.Name,
-		}})
-	}
-	all = append(all, list.Items...)
+	all, spans := withPasses(list.Items, list.Passes)
 
 	// Print each entry, with its events if they differ, and save its code as a picture if --out is set.
 	severalNights := slices.ContainsFunc(all, func(other engine.SignedTicket) bool { return other.EventID != all[0].EventID })
@@ -83,6 +70,22 @@ func (c *ticketsShowCmd) Run(ctx context.Context, t *cli.Term) error {
 		t.Printf("%s\n", path)
 	}
 	return nil
+}
+
+// withPasses returns the passes in the form of tickets, followed by the tickets. The pass of a span replaces the span's tickets, while
+// the pass of a package is listed in addition to its tickets. spans maps the id of each span's pass to a description of its events.
+func withPasses(tickets []engine.SignedTicket, passes []engine.Pass) (all []engine.SignedTicket, spans map[string]string) {
+	spans = make(map[string]string)
+	for _, p := range passes {
+		if isSpan := p.Package == ""; isSpan {
+			spans[p.PassID] = passSpanText(p.EventIDs)
+			tickets = slices.DeleteFunc(tickets, func(ticket engine.SignedTicket) bool { return slices.Contains(p.TicketIDs, ticket.TicketID) })
+		}
+		all = append(all, engine.SignedTicket{Signed: p.Signed, Ticket: engine.Ticket{
+			TicketID: p.PassID, SeatID: p.SeatID, AreaID: p.AreaID, Section: p.Section, Row: p.Row, Number: p.Number, TicketType: p.TicketType, Name: p.Name,
+		}})
+	}
+	return append(all, tickets...), spans
 }
 
 // saveTicketFile writes a response to a file. An incomplete file is removed.

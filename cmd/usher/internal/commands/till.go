@@ -130,25 +130,30 @@ func findCount(counts []till.Count, method, currency string) int {
 // counts parses --cash, --card and --float. A float belongs to the cash count in the same currency.
 func (c *tillCloseCmd) counts() ([]till.Count, error) {
 	counts := []till.Count{}
-
-	// The floats come last, so that the cash counts to which they belong already exist.
 	for _, flag := range []struct {
-		name  string
-		texts []string
-	}{{"cash", c.Cash}, {"card", c.Card}, {"float", c.Float}} {
+		method string // also the name of the flag
+		texts  []string
+	}{{"cash", c.Cash}, {"card", c.Card}} {
 		for _, text := range flag.texts {
 			amount, problem := cli.ParseAmount(text)
-			switch drawer := findCount(counts, "cash", amount.Currency); {
-			case problem != "":
-				return nil, fmt.Errorf("--%s %q: %s", flag.name, text, problem)
-			case flag.name != "float":
-				counts = append(counts, till.Count{Method: flag.name, Currency: amount.Currency, Counted: amount.Amount})
-			case drawer < 0:
-				return nil, fmt.Errorf("--float %q needs --cash in %s", text, amount.Currency)
-			default:
-				counts[drawer].Float = amount.Amount
+			if problem != "" {
+				return nil, fmt.Errorf("--%s %q: %s", flag.method, text, problem)
 			}
+			counts = append(counts, till.Count{Method: flag.method, Currency: amount.Currency, Counted: amount.Amount})
 		}
+	}
+
+	// Add each float to its cash count.
+	for _, text := range c.Float {
+		amount, problem := cli.ParseAmount(text)
+		if problem != "" {
+			return nil, fmt.Errorf("--float %q: %s", text, problem)
+		}
+		drawer := findCount(counts, "cash", amount.Currency)
+		if drawer < 0 {
+			return nil, fmt.Errorf("--float %q needs --cash in %s", text, amount.Currency)
+		}
+		counts[drawer].Float = amount.Amount
 	}
 	return counts, nil
 }
