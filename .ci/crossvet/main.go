@@ -106,14 +106,14 @@ func check(dir, platform, tags string, patterns []string) (findings []string, co
 
 	// Run vet's analyzers only on code that compiles.
 	if len(findings) == 0 {
-		findings, err = analyze(roots, own)
+		findings, err = analyze(roots)
 	}
 	slices.Sort(findings)
 	return slices.Compact(findings), count, err
 }
 
 // analyze returns vet's diagnostics. Like go vet, it takes a package with its tests in place of the package alone.
-func analyze(roots []*packages.Package, own string) (findings []string, err error) {
+func analyze(roots []*packages.Package) (findings []string, err error) {
 	ids := map[string]bool{}
 	for _, p := range roots {
 		ids[p.ID] = true

@@ -83,7 +83,8 @@ func isPair(assignment *ast.AssignStmt) bool {
 	first, second := assignment.Rhs[0], assignment.Rhs[1]
 	// An exchange, such as `a, b = b, a+b`, could not be split without a third variable.
 	isExchange := assignment.Tok == token.ASSIGN && mentions(second, assignment.Lhs[0]) && mentions(first, assignment.Lhs[1])
-	return isExchange || source(first) != "" && source(first) == source(second)
+	haveOneSource := source(first) != "" && source(first) == source(second)
+	return isExchange || haveOneSource
 }
 
 // source returns, as text, what a value is taken from: p for `p.X`, s for `s[:i]` or `s[i]`, and len for `len(a)`. It returns ""

@@ -44,49 +44,78 @@ var moduleLine = regexp.MustCompile(`(?m)^module (\S+)`)
 //
 // It reads the source, because go test -list would link every test binary, and would miss a file whose build tag no step uses.
 func declaredTests(root string, tags []string, everywhere bool) (tests []string, err error) {
-	source := build.Default
-	source.BuildTags = tags
-	importPaths := map[string]string{} // by directory
-	err = filepath.WalkDir(root, func(file string, entry fs.DirEntry, err error) error {
+	finder := testFinder{root: root, everywhere: everywhere, build: build.Default, importPaths: map[string]string{}}
+	finder.build.BuildTags = tags
+	err = filepath.WalkDir(root, func(name string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
-		dir := filepath.Dir(file)
-		name := entry.Name()
-
-		// Work out each directory's import path, and skip the directories that the go command would not test.
 		if entry.IsDir() {
-			importPaths[file] = path.Join(importPaths[dir], name)
-			goMod, _ := os.ReadFile(filepath.Join(file, "go.mod")) // most directories have none
-			if m := moduleLine.FindSubmatch(goMod); m != nil {
-				importPaths[file] = string(m[1])
-			}
-			outsideModule := file != root && (goMod != nil || name[0] == '.')
-			if name == "testdata" || name == "node_modules" || name == ".git" || outsideModule && !everywhere {
-				return fs.SkipDir
-			}
-			return nil
+			return finder.enterDir(name, entry.Name())
 		}
-
-		// Collect the tests of each test file that the build tags select.
-		if !strings.HasSuffix(name, "_test.go") {
-			return nil
-		}
-		if built, err := source.MatchFile(dir, name); err != nil || !built && !everywhere {
-			return err
-		}
-		names, err := testsOf(file)
-		for _, test := range names {
-			tests = append(tests, importPaths[dir]+" "+test)
-		}
-		return err
+		return finder.addFile(name)
 	})
-	slices.Sort(tests)
-	return tests, err
+	slices.Sort(finder.tests)
+	return finder.tests, err
+}
+
+// testFinder collects tests during the walk of declaredTests.
+type testFinder struct {
+	root        string
+	everywhere  bool
+	build       build.Context     // selects files by their build tags
+	importPaths map[string]string // by directory
+	tests       []string
+}
+
+// enterDir records the import path of dir, whose last element is name. It returns fs.SkipDir if the tests in dir are not wanted.
+func (f *testFinder) enterDir(dir, name string) error {
+	f.importPaths[dir] = path.Join(f.importPaths[filepath.Dir(dir)], name)
+	goMod, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
+	if m := moduleLine.FindSubmatch(goMod); m != nil {
+		f.importPaths[dir] = string(m[1])
+	}
+
+	if name == "testdata" || name == "node_modules" || name == ".git" {
+		return fs.SkipDir
+	}
+	if f.everywhere || dir == f.root {
+		return nil
+	}
+	// Like go test ./..., skip nested modules and hidden directories.
+	if goMod != nil || strings.HasPrefix(name, ".") {
+		return fs.SkipDir
+	}
+	return nil
+}
+
+// addFile collects the tests of a file, if it is a test file that is wanted.
+func (f *testFinder) addFile(file string) error {
+	if !strings.HasSuffix(file, "_test.go") {
+		return nil
+	}
+	dir := filepath.Dir(file)
+	built, err := f.build.MatchFile(dir, filepath.Base(file))
+	if err != nil {
+		return err
+	}
+	if !built && !f.everywhere {
+		return nil
+	}
+	names, err := testsOf(file)
+	for _, test := range names {
+		f.tests = append(f.tests, f.importPaths[dir]+" "+test)
+	}
+	return err
 }
 
 // testName matches the names that go test accepts: Test or Fuzz, not followed by a lower-case letter.
 var testName = regexp.MustCompile(`^(Test|Fuzz)($|\P{Ll})`)
+
+// isTest reports whether fn is a test or a fuzz target.
+func isTest(fn *ast.FuncDecl) bool {
+	return fn.Recv == nil && testName.MatchString(fn.Name.Name) && fn.Name.Name != "TestMain"
+}
 
 // testsOf returns the functions of a file that go test runs: tests, fuzz targets, and examples with an output.
 func testsOf(file string) (names []string, err error) {
@@ -95,7 +124,7 @@ func testsOf(file string) (names []string, err error) {
 		return nil, err
 	}
 	for _, decl := range f.Decls {
-		if fn, ok := decl.(*ast.FuncDecl); ok && fn.Recv == nil && testName.MatchString(fn.Name.Name) && fn.Name.Name != "TestMain" {
+		if fn, ok := decl.(*ast.FuncDecl); ok && isTest(fn) {
 			names = append(names, fn.Name.Name)
 		}
 	}

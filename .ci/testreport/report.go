@@ -134,7 +134,8 @@ func (p *pkg) noteRace(line string) {
 // noteTimeout collects the start of the goroutine dump after a timeout. go test may attribute the dump to a test that has passed.
 func (p *pkg) noteTimeout(line string) {
 	const most = 64 << 10 // bytes
-	if n := p.timeout.Len(); n < most && (n > 0 || strings.HasPrefix(line, "panic: test timed out")) {
+	hasBegun := p.timeout.Len() > 0 || strings.HasPrefix(line, "panic: test timed out")
+	if hasBegun && p.timeout.Len() < most {
 		p.timeout.WriteString(line)
 	}
 }

@@ -17,16 +17,20 @@ import (
 // checkout returns the root of Usher's source tree. It searches upwards from the working directory for Usher's go.mod.
 func checkout() (string, error) {
 	dir, err := os.Getwd()
-	for ; err == nil; dir = filepath.Dir(dir) {
+	if err != nil {
+		return "", err
+	}
+	for {
 		mod, _ := os.ReadFile(filepath.Join(dir, "go.mod"))
 		if bytes.HasPrefix(mod, []byte("module github.com/usherhq/usher\n")) {
 			return dir, nil
 		}
-		if dir == filepath.Dir(dir) {
-			err = errors.New("this is not a checkout of Usher: name the binary with --usher")
+		parent := filepath.Dir(dir)
+		if parent == dir {
+			return "", errors.New("this is not a checkout of Usher: name the binary with --usher")
 		}
+		dir = parent
 	}
-	return "", err
 }
 
 // build compiles usher from the source tree at root into the file to. It downloads nothing.

@@ -5,7 +5,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/cmd/compare/internal/report"
@@ -26,24 +25,9 @@ const (
 func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	text = r.heading(strings.Join(r.Against, " and "))
 	for i, binary := range r.Against {
-		var rows [][]string
-		for _, b := range benchmarks {
-			for _, m := range b.metrics {
-				ours, theirs, ratios := r.pairs(b, m, binary)
-				ratio := report.NewSpread(ratios).Text(" ×")
-				isBaseline := i == 0
-				switch judged := isBaseline && m.judged; {
-				case judged && len(ratios) == 0:
-					losses = errors.Join(losses, fmt.Errorf("%s was not measured", m.name))
-				case judged && isLoss(ratios):
-					losses = errors.Join(losses, fmt.Errorf("%s has risen to %s", m.name, ratio))
-					ratio += ", a loss"
-				}
-				if len(ratios) > 0 {
-					rows = append(rows, []string{m.name, report.NewSpread(ours).Text(m.unit), report.NewSpread(theirs).Text(m.unit), ratio})
-				}
-			}
-		}
+		isBaseline := i == 0
+		rows, err := r.rowsAgainst(binary, isBaseline, benchmarks)
+		losses = errors.Join(losses, err)
 		if rows != nil {
 			text += report.Table([]string{"work", "this binary", binary, "ratio"}, rows) + "\n"
 		}
@@ -54,6 +38,30 @@ func (r *results) judge(benchmarks []benchmark) (text string, losses error) {
 	return text, losses
 }
 
+// rowsAgainst returns a table row for each metric that was measured with both this binary and an older one. It looks for losses only
+// if the older binary is the baseline.
+func (r *results) rowsAgainst(binary string, isBaseline bool, benchmarks []benchmark) (rows [][]string, losses error) {
+	for _, b := range benchmarks {
+		for _, m := range b.metrics {
+			judged := isBaseline && m.judged
+			ours, theirs, ratios := r.pairs(b, m, binary)
+			if len(ratios) == 0 {
+				if judged {
+					losses = errors.Join(losses, fmt.Errorf("%s was not measured", m.name))
+				}
+				continue
+			}
+			ratio := report.NewSpread(ratios).Text(" ×")
+			if judged && isLoss(ratios) {
+				losses = errors.Join(losses, fmt.Errorf("%s has risen to %s", m.name, ratio))
+				ratio += ", a loss"
+			}
+			rows = append(rows, []string{m.name, report.NewSpread(ours).Text(m.unit), report.NewSpread(theirs).Text(m.unit), ratio})
+		}
+	}
+	return rows, losses
+}
+
 // isLoss reports whether the ratios of new to old costs show a regression. Their median must be above the tolerance, and the new
 // binary must be worse in at least four fifths of the pairs, so that a few noisy runs cannot cause a loss.
 func isLoss(ratios []float64) bool {
@@ -61,8 +69,13 @@ func isLoss(ratios []float64) bool {
 		return false
 	}
 	beyondTolerance := report.NewSpread(ratios).Median > tolerance
-	ascending := slices.Sorted(slices.Values(ratios))
-	mostPairsWorse := ascending[len(ratios)/5] > 1 // the lowest ratio after the best fifth
+	notWorse := 0
+	for _, ratio := range ratios {
+		if ratio <= 1 {
+			notWorse++
+		}
+	}
+	mostPairsWorse := notWorse <= len(ratios)/5
 	return beyondTolerance && mostPairsWorse
 }
 

@@ -161,7 +161,8 @@ func crowdBenchmark(id string, size size, tls bool) benchmark {
 		for _, tier := range []string{"gateway", "nodes"} {
 			// During the phase "live maps", the nodes only process claims. The more CPU the gateway takes from them, the more
 			// claims they pack into a log entry, and the cheaper they seem. That number is therefore not judged.
-			judged := p.judged && (p.phase != "live maps" || tier != "nodes")
+			misleading := p.phase == "live maps" && tier == "nodes"
+			judged := p.judged && !misleading
 			b.metrics = append(b.metrics, metric{p.work + tlsLabel + ": " + tier, p.unit, cost(p.phase + ", " + tier), judged})
 		}
 	}

@@ -132,8 +132,8 @@ func (r *results) compared(p *plan) (table [][]string) {
 		}
 		ourText := ours.Text(row.value.unit()) + r.memoryText(row, row.usher)
 		work := row.work
-		if bytes := r.spread(row.usher, memory); row.maxBytes > 0 {
-			ourText += ", " + bytes.Text(" bytes a ticket")
+		if measuresTickets := row.maxBytes > 0; measuresTickets {
+			ourText += ", " + r.spread(row.usher, memory).Text(" bytes a ticket")
 		}
 		for _, rival := range row.rivals {
 			theirs, ratios := r.against(row, rival)
@@ -143,7 +143,7 @@ func (r *results) compared(p *plan) (table [][]string) {
 			theirText := rival.name + ": " + theirs.Text(row.value.unit()) + r.memoryText(row, rival.load)
 			table = append(table, []string{work, ourText, theirText, ratios.Text(" ×"), rival.verdict(row, ratios.Median)})
 
-			// Only the first rival's row names the work and the metric.
+			// Later rivals leave the first two cells empty, so that the work and Usher's result appear only once.
 			work = ""
 			ourText = ""
 		}
@@ -158,7 +158,8 @@ func (r *results) against(row row, o rival) (theirs, ratios report.Spread) {
 		ours := row.value.of(round[row.usher.Name])
 		other := o.figure(row, round)
 		if ours > 0 && other > 0 {
-			figures, quotients = append(figures, other), append(quotients, ours/other)
+			figures = append(figures, other)
+			quotients = append(quotients, ours/other)
 		}
 	}
 	return report.NewSpread(figures), report.NewSpread(quotients)
@@ -238,8 +239,8 @@ func (r *results) writeOut(dir, text string, p *plan) error {
 			return err
 		}
 	}
-	for id, p := range r.pictures(p) {
-		if err := p.WriteSVG(filepath.Join(dir, id+".svg")); err != nil {
+	for id, picture := range r.pictures(p) {
+		if err := picture.WriteSVG(filepath.Join(dir, id+".svg")); err != nil {
 			return err
 		}
 	}

@@ -66,8 +66,10 @@ func tripRows() []row {
 // latencyPicture returns a plot of Usher and Valkey at 1,000 to 32,000 offered claims a second, until both fall behind. ofUsher
 // and ofRedis choose the colours of the curves.
 func latencyPicture() picture {
-	offers := func(name string, system int, at func(rate int) *load.Load) curve {
-		return series(name, system, func(thousands int) *load.Load { return at(1000 * thousands) }, 1, 2, 4, 8, 16, 32)
+	// offers returns one system's curve, whose x counts thousands of claims a second.
+	offers := func(name string, colour int, loadAt func(rate int) *load.Load) curve {
+		loadAtThousands := func(x int) *load.Load { return loadAt(1000 * x) }
+		return series(name, colour, loadAtThousands, 1, 2, 4, 8, 16, 32)
 	}
 	return picture{
 		id: "latency", title: "Real claims that arrive at random, timed from when each was due", work: "claims", x: "thousands of claims offered a second",

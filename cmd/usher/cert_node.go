@@ -125,10 +125,13 @@ func (c *certNodeCmd) issueOrKeep(ca *peertls.CA, cert *issuedCert, caFile strin
 	force := c.Force
 	if cert.Kept {
 		err := c.keep(cert, caFile)
-		expiresSoon := err == nil && time.Until(cert.NotAfter) < min(renewBefore, lifetime/3)
-		mustRenew := expiresSoon || errors.Is(err, peertls.ErrExpired)
-		if !mustRenew {
-			return err // nil if the existing certificate is good
+		switch {
+		case errors.Is(err, peertls.ErrExpired):
+			// An expired certificate is renewed below.
+		case err != nil:
+			return err
+		case time.Until(cert.NotAfter) >= min(renewBefore, lifetime/3):
+			return nil // it stays valid for long enough
 		}
 		cert.Kept = false
 		force = true

@@ -175,7 +175,9 @@ func (c *gatewayCmd) upstreams(log *slog.Logger) (urls []string, err error) {
 		name := api.Name()
 		u := api.Base
 		local := isLocal(net.JoinHostPort(u.Hostname(), u.Port()))
-		isSelf := u.Host == c.Listen || local && c.Listen == ":"+u.Port()
+		listensEverywhereOnPort := c.Listen == ":"+u.Port()
+		reachesSelfByLoopback := local && listensEverywhereOnPort
+		isSelf := u.Host == c.Listen || reachesSelfByLoopback
 		switch {
 		case u.User != nil:
 			return nil, fmt.Errorf("--upstream %s has a user or a password: a gateway authenticates with --key-file", name)

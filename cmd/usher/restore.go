@@ -48,20 +48,14 @@ func (c *restoreCmd) Validate() error {
 func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	heap.SetSlack(heap.OfflineSlack) // tunes the garbage collector for a command that loads all data
 
-	// Check the flags. Without --file, the source is a continuous backup. With --file, a continuous backup is read only for
-	// --erasures-from, so --identity-file and --allow-partial are useless without that flag.
-	hasUnusedStoreFlags := len(c.ErasuresFrom) == 0 && (c.IdentityFile != "" || c.AllowPartial)
-	switch {
-	case !c.Verify && c.Data == "":
+	if !c.Verify && c.Data == "" {
 		return errors.New("give --data DIR to restore the backup, or --verify to check it")
-	case c.File == "":
-		return c.fromStore(ctx, t, nil) // without a backup file
-	case c.Verify && c.Data != "":
-		return errors.New("--verify only reads the backup: leave out --data")
-	case !c.At.IsZero() || hasUnusedStoreFlags:
-		return errors.New("--at, --identity-file and --allow-partial need --from: a backup file has one moment, and is not encrypted")
-	case c.File == "-" && c.IdentityFile == "-":
-		return errors.New("only one of --file and --identity-file can read standard input")
+	}
+	if c.File == "" {
+		return c.fromStore(ctx, t, nil) // the source is the continuous backup of --from
+	}
+	if err := c.checkFlagsForFile(); err != nil {
+		return err
 	}
 
 	// Restore or verify the file. With --erasures-from, later erasures of personal data are read from continuous backups.
@@ -96,6 +90,22 @@ func (c *restoreCmd) Run(ctx context.Context, t *cli.Term) error {
 	}
 	printTotals(t, rep.Groups)
 	advice.print(t)
+	return nil
+}
+
+// checkFlagsForFile refuses the flags that make no sense together with --file.
+func (c *restoreCmd) checkFlagsForFile() error {
+	// With --file, a continuous backup is read only for --erasures-from, so without that flag the other store flags have no use.
+	hasStoreFlags := c.IdentityFile != "" || c.AllowPartial
+	hasUnusedStoreFlags := hasStoreFlags && len(c.ErasuresFrom) == 0
+	switch {
+	case c.Verify && c.Data != "":
+		return errors.New("--verify only reads the backup: leave out --data")
+	case !c.At.IsZero() || hasUnusedStoreFlags:
+		return errors.New("--at, --identity-file and --allow-partial need --from: a backup file has one moment, and is not encrypted")
+	case c.File == "-" && c.IdentityFile == "-":
+		return errors.New("only one of --file and --identity-file can read standard input")
+	}
 	return nil
 }
 

@@ -97,24 +97,30 @@ func (c *storeFlags) source(ctx context.Context, from string, stdin io.Reader) (
 		}
 	}
 
-	// Read the private key, which the encryption tool age calls an identity. system.Decoded converts a file that Windows has written
-	// as UTF-16.
-	switch c.IdentityFile {
-	case "":
-	case "-":
-		source.Decrypt, err = agecrypt.Decrypter(system.Decoded(stdin))
-	default:
-		var f *os.File
-		f, err = os.Open(c.IdentityFile)
-		if err == nil {
-			defer f.Close()
-			source.Decrypt, err = agecrypt.Decrypter(system.Decoded(f))
-		}
-	}
-	if err != nil {
+	if err := c.readIdentity(&source, stdin); err != nil {
 		return source, fmt.Errorf("--identity-file: %w", err)
 	}
 	return source, nil
+}
+
+// readIdentity sets source.Decrypt from the private key in --identity-file, if that flag is given. The encryption tool age calls such
+// a key an identity.
+func (c *storeFlags) readIdentity(source *engine.BackupSource, stdin io.Reader) (err error) {
+	if c.IdentityFile == "" {
+		return nil
+	}
+	identity := stdin
+	if c.IdentityFile != "-" {
+		f, err := os.Open(c.IdentityFile)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		identity = f
+	}
+	// system.Decoded converts a file that Windows has written as UTF-16.
+	source.Decrypt, err = agecrypt.Decrypter(system.Decoded(identity))
+	return err
 }
 
 // openStore opens the object store at a URL. A local directory must already exist.

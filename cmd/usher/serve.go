@@ -38,22 +38,32 @@ type serveCmd struct {
 	server.PeopleFlags  `group:"Bot protection"`
 	server.SignInFlags  `group:"Signing in to the console"`
 
-	public bool // other machines can reach the API, and are not trusted; set by checkTrust
+	public bool // other machines can reach the API, and are not trusted; set by checkAPIAddress
 }
 
 // Run serves until ctx ends or the engine has to stop. A removal from the cluster is no failure: an operator has asked for it, and a
 // supervisor must not restart the node.
 func (c *serveCmd) Run(ctx context.Context, t *cli.Term) error {
 	log := c.Logger(t.Err)
-	err := inspect.CheckRemoved(c.Data) // first, because a removed node may have lost its ports and certificates
-	if !errors.Is(err, engine.ErrNodeRemoved) {
-		err = c.serve(ctx, t, log)
+
+	// Look for an earlier removal before anything else, because a removed node may have lost its ports and certificates.
+	if err := inspect.CheckRemoved(c.Data); errors.Is(err, engine.ErrNodeRemoved) {
+		warnRemoved(log, err)
+		return nil
 	}
-	if !errors.Is(err, engine.ErrNodeRemoved) {
-		return err
+
+	// The node may also be removed while it serves.
+	err := c.serve(ctx, t, log)
+	if errors.Is(err, engine.ErrNodeRemoved) {
+		warnRemoved(log, err)
+		return nil
 	}
-	log.Warn("usher: this node stays down. To join again, start it with an empty data directory, and with a new --node-id or --replace-lost", "why", err)
-	return nil
+	return err
+}
+
+// warnRemoved tells the operator how a removed node can join again.
+func warnRemoved(log *slog.Logger, why error) {
+	log.Warn("usher: this node stays down. To join again, start it with an empty data directory, and with a new --node-id or --replace-lost", "why", why)
 }
 
 // serve opens the ports and the data directory, and serves until ctx ends or the engine stops.
@@ -201,26 +211,36 @@ func explainFirstKey(ctx context.Context, t *cli.Term, node *server.Node) {
 	t.Printf("usher: closed until there is a key: on this machine, run usher key create --name ops --role admin --admin %s\n", server.URLOf(node.Operators))
 }
 
-// checkTrust refuses an API address that other machines can reach without HTTPS, because callers' keys could be read in transit.
-// CheckPublic, from the embedded SiteFlags, makes that test. If such an address has HTTPS, checkTrust sets c.public, and the node then
-// rejects all requests until an API key exists. With --trust-callers it only warns, since callers then send no secrets.
+// checkAPIAddress refuses an API address that other machines can reach without HTTPS, because callers' keys could be read in transit.
+// With --trust-callers it only warns, since callers then send no secrets. flag names the address in errors, and logKey in the log.
+func (c *serveCmd) checkAPIAddress(log *slog.Logger, flag, logKey, addr string) error {
+	local, err := server.IsLoopback(addr)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", flag, err)
+	case local:
+		return nil
+	case c.TrustCallers:
+		log.Warn("whoever reaches the API can act for any holder, and so release and cancel what belongs to others", logKey, addr)
+		return nil
+	}
+
+	// CheckPublic, from the embedded SiteFlags, fails unless the listener has HTTPS.
+	if err := c.CheckPublic(flag, addr); err != nil {
+		return err
+	}
+	c.public = true // the node will reject all requests until an API key exists
+	return nil
+}
+
+// checkTrust checks who can reach the API and the operations listener.
 func (c *serveCmd) checkTrust(log *slog.Logger) error {
-	for _, api := range []struct{ flag, name, addr string }{{"--listen", "listen", c.Listen}, {"--api-listen", "api_listen", c.APIListen}} {
-		if api.addr == "" && api.flag != "--listen" {
-			continue
-		}
-		local, err := server.IsLoopback(api.addr)
-		switch {
-		case err != nil:
-			return fmt.Errorf("%s: %w", api.flag, err)
-		case local:
-		case !c.TrustCallers:
-			if err := c.CheckPublic(api.flag, api.addr); err != nil {
-				return err
-			}
-			c.public = true
-		default:
-			log.Warn("whoever reaches the API can act for any holder, and so release and cancel what belongs to others", api.name, api.addr)
+	if err := c.checkAPIAddress(log, "--listen", "listen", c.Listen); err != nil {
+		return err
+	}
+	if c.APIListen != "" {
+		if err := c.checkAPIAddress(log, "--api-listen", "api_listen", c.APIListen); err != nil {
+			return err
 		}
 	}
 

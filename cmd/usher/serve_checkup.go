@@ -72,6 +72,9 @@ func isHTTPS(url string) bool { return strings.HasPrefix(strings.ToLower(url), "
 
 // isLocal reports whether a listener's address is loopback, empty or "off".
 func isLocal(addr string) bool {
+	if addr == "" || addr == "off" {
+		return true
+	}
 	local, err := server.IsLoopback(addr)
-	return addr == "" || addr == "off" || err == nil && local
+	return err == nil && local
 }

@@ -73,7 +73,8 @@ func guessMeant(k *kong.Kong, command *kong.Node, word string) string {
 	// No command was recognized. Suggest the commands whose second word this is.
 	var all []string
 	for _, leaf := range k.Model.Leaves(visibleOnly) {
-		if _, second, _ := strings.Cut(strings.TrimPrefix(leaf.Path(), "usher "), " "); second == word {
+		subcommands := strings.TrimPrefix(leaf.Path(), "usher ") // such as "chart import"
+		if _, second, _ := strings.Cut(subcommands, " "); second == word {
 			all = append(all, leaf.FullPath())
 		}
 	}

@@ -95,12 +95,18 @@ func (b *Buyer) Next(h *Habits, rng *rand.Rand, last Outcome) (Step, time.Durati
 	if h.Tries > 0 && int(b.Refusals) >= h.Tries {
 		return Leave, 0
 	}
-	if last == NoRoom && b.Party > 1 && h.Shrinks > 0 && rng.Float64() < h.Shrinks {
+	if last == NoRoom && b.Party > 1 && h.drawShrinking(rng) {
 		b.Party--
 	}
 	return Claim, h.Retrying.draw(rng)
 }
 
+// drawShrinking draws whether a party goes on with one person less. It does not use rng if parties never shrink.
+func (h *Habits) drawShrinking(rng *rand.Rand) bool {
+	return h.Shrinks > 0 && rng.Float64() < h.Shrinks
+}
+
+// drawIntent draws what a buyer will do with a hold. It does not use rng if all buyers pay.
 func (h *Habits) drawIntent(rng *rand.Rand) Step {
 	if h.Releases+h.Abandons > 0 {
 		switch x := rng.Float64(); {

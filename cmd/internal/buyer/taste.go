@@ -39,21 +39,14 @@ var categoryPull = map[string]float64{"premium": 3, "side": 1.6, "corner": 1.2, 
 // NewSectionTaste weighs the sections of a chart by their size and category.
 func NewSectionTaste(x *chart.Index) *SectionTaste {
 	t := &SectionTaste{}
-	for i := 0; i < x.Len(); {
-		name := x.Section(uint32(i))
-		_, end, ok := x.SectionRange(name)
+	for first := uint32(0); int(first) < x.Len(); {
+		_, end, ok := x.SectionRange(x.Section(first))
 		if !ok {
 			break
 		}
-		size := int(end) - i
-		pull := max(categoryPull[x.Category(uint32(i))], 0.5) // an unknown category has a pull of 0.5
-		s := likedSection{weight: float64(size) * pull}
-		for i < int(end) {
-			_, to := x.RowRange(uint32(i))
-			s.rows = append(s.rows, Row{i, int(to)})
-			i = int(to)
-		}
-		t.sections = append(t.sections, s)
+		pull := max(categoryPull[x.Category(first)], 0.5) // an unknown category has a pull of 0.5
+		t.sections = append(t.sections, likedSection{weight: float64(end-first) * pull, rows: rowsBetween(x, first, end)})
+		first = end
 	}
 
 	// Some sections are simply better known. Scale each weight by a factor between 0.5 and 2, which is the same in every run.
@@ -63,6 +56,16 @@ func NewSectionTaste(x *chart.Index) *SectionTaste {
 		t.sum += t.sections[i].weight
 	}
 	return t
+}
+
+// rowsBetween returns the rows that the seats from first up to end form, in the chart's order.
+func rowsBetween(x *chart.Index, first, end uint32) (rows []Row) {
+	for first < end {
+		_, rowEnd := x.RowRange(first)
+		rows = append(rows, Row{int(first), int(rowEnd)})
+		first = rowEnd
+	}
+	return rows
 }
 
 // section draws a section. The one in fashion is drawn more often.
@@ -112,12 +115,7 @@ const ZipfShift = 20
 
 // NewRowTaste ranks the rows of a chart.
 func NewRowTaste(x *chart.Index) RowTaste {
-	t := RowTaste{RankOf: make([]uint16, x.Len())}
-	for at := uint32(0); int(at) < x.Len(); {
-		_, to := x.RowRange(at)
-		t.Rows = append(t.Rows, Row{int(at), int(to)})
-		at = to
-	}
+	t := RowTaste{Rows: rowsBetween(x, 0, uint32(x.Len())), RankOf: make([]uint16, x.Len())}
 
 	// Rank the rows by the distance of their middle seat from the focal point. An attractive category shortens the distance.
 	var focus chart.Point
@@ -184,7 +182,8 @@ func ChooseAnywhere(rng *rand.Rand, x *chart.Index, m Map, party int) (seats []i
 	const draws = 16
 	for i := 0; i < draws && seats == nil; i++ {
 		from, to := x.RowRange(uint32(rng.IntN(x.Len())))
-		seats = m.firstFree(Row{int(from) + rng.IntN(int(to-from)), int(to)}, party)
+		start := int(from) + rng.IntN(int(to-from)) // the search begins at a random seat of the row
+		seats = m.firstFree(Row{start, int(to)}, party)
 	}
 	return seats
 }

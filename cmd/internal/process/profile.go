@@ -56,8 +56,11 @@ func saveProfile(c *net.TCPConn, file string) error {
 	}
 	defer res.Body.Close()
 	profile, err := io.ReadAll(res.Body)
-	if err != nil || res.StatusCode != http.StatusOK {
-		return cmp.Or(err, fmt.Errorf("%s: %s: %.200s", file, res.Status, profile))
+	if err != nil {
+		return err
+	}
+	if res.StatusCode != http.StatusOK {
+		return fmt.Errorf("%s: %s: %.200s", file, res.Status, profile)
 	}
 	return os.WriteFile(file, profile, 0o644)
 }

@@ -54,7 +54,11 @@ func chownUnprivileged(dir string) error {
 
 func isInMemory(dir string) bool {
 	var fs unix.Statfs_t
-	return unix.Statfs(dir, &fs) == nil && (uint32(fs.Type) == unix.TMPFS_MAGIC || uint32(fs.Type) == unix.RAMFS_MAGIC)
+	if err := unix.Statfs(dir, &fs); err != nil {
+		return false
+	}
+	kind := uint32(fs.Type)
+	return kind == unix.TMPFS_MAGIC || kind == unix.RAMFS_MAGIC
 }
 
 // cpuTime returns the CPU time that a process has used. It reads the process's CPU clock, which counts nanoseconds, whereas /proc

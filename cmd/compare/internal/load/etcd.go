@@ -32,42 +32,51 @@ func EtcdClaims(name string, nodes, callers int) *Load {
 	}
 }
 
-// etcd starts a cluster, and measures claims against it for d.
-func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Duration) (f Figures, err error) {
+// startEtcd starts the nodes of a cluster, and returns the URLs at which they serve clients. It does not wait until they are ready.
+func startEtcd(ctx context.Context, lab *process.Lab, nodes int) (clientURLs []string, _ error) {
 	// Give each node a URL for clients and a URL for its peers.
-	var clients, peers, members []string
+	var peerURLs, members []string
 	for i := range nodes {
 		clientPort, err := lab.Port()
 		if err != nil {
-			return Figures{}, err
+			return nil, err
 		}
 		peerPort, err := lab.Port()
 		if err != nil {
-			return Figures{}, err
+			return nil, err
 		}
-		clients = append(clients, fmt.Sprintf("http://127.0.0.1:%d", clientPort))
-		peers = append(peers, fmt.Sprintf("http://127.0.0.1:%d", peerPort))
-		members = append(members, fmt.Sprintf("n%d=%s", i, peers[i]))
+		clientURLs = append(clientURLs, fmt.Sprintf("http://127.0.0.1:%d", clientPort))
+		peerURLs = append(peerURLs, fmt.Sprintf("http://127.0.0.1:%d", peerPort))
+		members = append(members, fmt.Sprintf("n%d=%s", i, peerURLs[i]))
 	}
 	for i := range nodes {
 		dir, err := lab.Folder("etcd")
 		if err != nil {
-			return Figures{}, err
+			return nil, err
 		}
 		// A node responds only once its peers are up, so do not wait for it here.
 		_, err = lab.Start(ctx, process.Options{Name: fmt.Sprint("etcd-", i)}, "etcd", "--name", fmt.Sprint("n", i), "--data-dir", dir,
-			"--listen-client-urls", clients[i], "--advertise-client-urls", clients[i],
-			"--listen-peer-urls", peers[i], "--initial-advertise-peer-urls", peers[i],
+			"--listen-client-urls", clientURLs[i], "--advertise-client-urls", clientURLs[i],
+			"--listen-peer-urls", peerURLs[i], "--initial-advertise-peer-urls", peerURLs[i],
 			"--initial-cluster", strings.Join(members, ","), "--logger", "zap", "--log-level", "error")
 		if err != nil {
-			return Figures{}, err
+			return nil, err
 		}
+	}
+	return clientURLs, nil
+}
+
+// etcd starts a cluster, and measures claims against it for d.
+func etcd(ctx context.Context, lab *process.Lab, nodes, callers int, d time.Duration) (Figures, error) {
+	clientURLs, err := startEtcd(ctx, lab, nodes)
+	if err != nil {
+		return Figures{}, err
 	}
 
 	// Spread the connections over the nodes, and wait until each connection can write.
 	c := etcdCallers{clients: make([]*clientv3.Client, min(callers, etcdConnections))}
 	for i := range c.clients {
-		endpoint := clients[i%nodes]
+		endpoint := clientURLs[i%nodes]
 		c.clients[i], err = clientv3.New(clientv3.Config{Endpoints: []string{endpoint}, Logger: zap.NewNop(), Context: ctx})
 		if err != nil {
 			return Figures{}, err

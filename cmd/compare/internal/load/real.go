@@ -140,7 +140,8 @@ func (r Real) claims(event int) []claim {
 		const scramble = 0x9e3779b97f4a7c15 // odd, so that each buyer gets a distinct token that looks random
 		claims[i] = claim{event: event, quantity: 2, admission: fmt.Sprintf("%032x", uint64(buyerNumber)*scramble)}
 		claims[i].holder, claims[i].key = buyer.Names(buyerNumber)
-		if seat := pairs.Seat(i); !r.Best {
+		if !r.Best {
+			seat := pairs.Seat(i)
 			claims[i].seats = []int{seat, seat + 1}
 		}
 	}
@@ -155,9 +156,7 @@ func (r Real) audit(claims []claim, responses []response, free []int) error {
 		switch {
 		case got.refused != "":
 			return fmt.Errorf("the claim of %s was refused: %s", c.holder, got.refused)
-		case len(got.seats) != c.quantity,
-			!sideBySide(got.seats),
-			c.seats != nil && !slices.Equal(c.seats, got.seats):
+		case !c.isSatisfiedBy(got.seats):
 			return fmt.Errorf("%s got the wrong seats: %v", c.holder, got.seats)
 		}
 		seen = append(seen, got.seats...)
@@ -172,6 +171,14 @@ func (r Real) audit(claims []claim, responses []response, free []int) error {
 		return fmt.Errorf("%d of %d seats are free or have a holder", len(seen), r.Seats)
 	}
 	return nil
+}
+
+// isSatisfiedBy reports whether seats are what the claim asked for: the right number side by side, and the named ones if it named any.
+func (c *claim) isSatisfiedBy(seats []int) bool {
+	if len(seats) != c.quantity || !sideBySide(seats) {
+		return false
+	}
+	return c.seats == nil || slices.Equal(c.seats, seats)
 }
 
 // sideBySide reports whether the seats are consecutive and in one row.

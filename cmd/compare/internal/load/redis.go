@@ -8,6 +8,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -124,14 +125,13 @@ func parseRedis(out []byte) (Figures, error) {
 	if err != nil || len(lines) != 2 {
 		return Figures{}, fmt.Errorf("redis-benchmark, version 6.2 or later, prints a table of two lines; this one printed %q", out)
 	}
-	var f Figures
+	names, values := lines[0], lines[1]
 
 	// Copy three columns, which are found by their names, into f.
+	var f Figures
 	for name, to := range map[string]*float64{"rps": &f.PerSecond, "p50_latency_ms": &f.P50, "p99_latency_ms": &f.P99} {
-		for i, column := range lines[0] {
-			if column == name {
-				*to, err = strconv.ParseFloat(lines[1][i], 64)
-			}
+		if column := slices.Index(names, name); column >= 0 {
+			*to, err = strconv.ParseFloat(values[column], 64)
 		}
 		if err != nil || *to <= 0 {
 			return Figures{}, fmt.Errorf("redis-benchmark printed no %s: %q", name, out)

@@ -24,7 +24,11 @@ func send[Claim, Response any](
 	var wg sync.WaitGroup
 	for conn := range connections {
 		wg.Go(func() {
-			for start := time.Now(); start.Before(deadline) && errs[conn] == nil; start = time.Now() {
+			for errs[conn] == nil {
+				start := time.Now()
+				if !start.Before(deadline) {
+					return
+				}
 				end := int(next.Add(int64(batch))) // reserves a batch for this connection
 				from := end - batch
 				if from >= len(claims) {

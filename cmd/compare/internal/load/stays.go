@@ -119,7 +119,8 @@ func (s Stays) stays(seed uint64) (stays []stay) {
 	// a random night of that stay to its last night, so the room can go to only one of the two.
 	for _, wanted := range possible[:len(possible)*4/5] {
 		stays = append(stays, wanted)
-		if len(stays)%rivalEvery == rivalEvery-1 {
+		nextIsRival := (len(stays)+1)%rivalEvery == 0
+		if nextIsRival {
 			rival := wanted
 			rival.first += random.IntN(wanted.last - wanted.first + 1)
 			stays = append(stays, rival)
@@ -147,8 +148,7 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 			continue
 		}
 		exists := room >= 0 && room < s.Rooms
-		accepted := wanted.room == noRoom || wanted.room == room
-		if !exists || !accepted {
+		if !exists || !wanted.accepts(room) {
 			return fmt.Errorf("%s got the wrong room: %d", wanted.holder, room)
 		}
 		for night := wanted.first; night <= wanted.last; night++ {
@@ -179,13 +179,22 @@ func (s Stays) audit(stays []stay, rooms []int, taken []roomNight) error {
 // fits reports whether a room that the stay accepts is free on all its nights.
 func (s Stays) fits(wanted stay, occupants map[roomNight]string) bool {
 	for room := range s.Rooms {
-		free := wanted.room == noRoom || wanted.room == room
-		for night := wanted.first; free && night <= wanted.last; night++ {
-			free = occupants[roomNight{room, night}] == ""
-		}
-		if free {
+		if wanted.accepts(room) && wanted.findsFree(room, occupants) {
 			return true
 		}
 	}
 	return false
+}
+
+// accepts reports whether the stay names this room, or names none.
+func (s stay) accepts(room int) bool { return s.room == noRoom || s.room == room }
+
+// findsFree reports whether the room has no occupant on any night of the stay.
+func (s stay) findsFree(room int, occupants map[roomNight]string) bool {
+	for night := s.first; night <= s.last; night++ {
+		if occupants[roomNight{room, night}] != "" {
+			return false
+		}
+	}
+	return true
 }

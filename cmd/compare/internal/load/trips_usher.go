@@ -46,7 +46,8 @@ func (t RoundTrips) Usher(name string, c Cluster) *Load {
 		claims := t.claims(d)
 		if c.Delay > 0 {
 			// Each claim takes at least the delay, so further buyers would be admitted in vain.
-			claims = claims[:min(len(claims), t.Clients*(warmUp+int(d/c.Delay)))]
+			mostPerClient := warmUp + int(d/c.Delay)
+			claims = claims[:min(len(claims), t.Clients*mostPerClient)]
 		}
 		if err := sale.open(ctx, lab, claims); err != nil {
 			return Figures{}, err
@@ -190,21 +191,9 @@ func (u *usherSale) free(ctx context.Context, node int) (free []int, _ error) {
 
 // readHold reads the HTTP response to a claim, and returns the seats of the hold. Any other response is returned as a refusal.
 func readHold(in *bufio.Reader) (got response, _ error) {
-	// Read the head up to its empty line, for the status and the size of the body.
-	created := false
-	size := 0
-	for {
-		line, err := in.ReadSlice('\n')
-		if err != nil {
-			return response{}, err
-		}
-		if len(line) == len("\r\n") {
-			break
-		}
-		created = created || bytes.HasPrefix(line, []byte("HTTP/1.1 201"))
-		if value, ok := bytes.CutPrefix(line, []byte("Content-Length:")); ok {
-			size, _ = strconv.Atoi(string(bytes.TrimSpace(value))) // without a size, the response has no seats
-		}
+	created, size, err := readHead(in)
+	if err != nil {
+		return response{}, err
 	}
 
 	// Pick the seat ids out of the body, without parsing the JSON.
@@ -220,6 +209,25 @@ func readHold(in *bufio.Reader) (got response, _ error) {
 		got.seats = append(got.seats, seat)
 	}
 	return got, nil
+}
+
+// readHead reads the head of an HTTP response up to its empty line. It returns whether the status is 201, and the size of the body.
+func readHead(in *bufio.Reader) (created bool, size int, _ error) {
+	for {
+		line, err := in.ReadSlice('\n')
+		if err != nil {
+			return false, 0, err
+		}
+		if len(line) == len("\r\n") {
+			return created, size, nil
+		}
+		if bytes.HasPrefix(line, []byte("HTTP/1.1 201")) {
+			created = true
+		}
+		if value, ok := bytes.CutPrefix(line, []byte("Content-Length:")); ok {
+			size, _ = strconv.Atoi(string(bytes.TrimSpace(value))) // without a size, the response has no seats
+		}
+	}
 }
 
 // between returns the text from the first start to the next end. It is empty if there is no start.

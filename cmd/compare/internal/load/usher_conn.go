@@ -139,7 +139,7 @@ func (c *usherConn) postBatch(path string, n int, write bodyWriter, read respons
 	if err != nil {
 		return err
 	}
-	answers := bytes.Split(c.response.Bytes(), answerStart)[1:]
+	answers := bytes.Split(c.response.Bytes(), answerStart)[1:] // the first piece is the opening of the list
 	if len(answers) != n {
 		return fmt.Errorf("a batch got %d: %.300s", status, &c.response)
 	}
@@ -183,7 +183,8 @@ func readAnswer(answer []byte, n int, read responseReader) error {
 	statusText, body, _ := bytes.Cut(rest, []byte(","))
 	id, idErr := strconv.Atoi(string(idText))
 	status, statusErr := strconv.Atoi(string(statusText))
-	if idErr != nil || statusErr != nil || id < 0 || id >= n {
+	knownID := idErr == nil && 0 <= id && id < n
+	if !knownID || statusErr != nil {
 		return fmt.Errorf("not a response: %.300s", answer)
 	}
 	return read(id, status, body)

@@ -86,8 +86,9 @@ func findLeader(ctx context.Context, nodes process.Tier) (leader *process.Proces
 		if !known || oneLeadsBoth {
 			return fmt.Errorf("the leaders are not spread: %s", text)
 		}
-		for _, leader = range nodes {
-			if groups[1].Leader == leader.Name {
+		for _, node := range nodes {
+			if node.Name == groups[1].Leader {
+				leader = node
 				return nil
 			}
 		}

@@ -85,7 +85,8 @@ func (p Picture) WriteSVG(path string) error {
 		c.FillText(style(titleSize, text.XLeft), vg.Point{X: c.Min.X, Y: c.Max.Y - titleSize}, p.Title)
 		p.legend(draw.Crop(c, 0, 0, 0, -titleSize-gap))
 		c.FillText(style(labelSize, text.XCenter), vg.Point{X: c.Center().X, Y: c.Min.Y}, p.X)
-		charts := draw.Crop(c, 0, 0, labelSize+gap/2, -titleSize-labelSize-3*gap)
+		const footer, header = labelSize + gap/2, titleSize + labelSize + 3*gap
+		charts := draw.Crop(c, 0, 0, footer, -header)
 		for i, panel := range panels {
 			panel.Draw(draw.Tiles{Rows: 1, Cols: len(panels), PadX: 2 * gap}.At(charts, i, 0))
 		}

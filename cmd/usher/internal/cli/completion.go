@@ -109,11 +109,11 @@ func (p *completionPosition) consume(word string) {
 		p.pendingFlag = nil
 	case word == "--":
 		p.flagsEnd = true
-	case p.isFlag(word) && word != "-":
+	case p.isFlag(word) && word != "-": // a lone dash is an argument
 		if flag := p.flag(word); flag != nil && !flag.IsBool() {
 			p.pendingFlag = flag
 		}
-	case child >= 0 && p.arguments == 0:
+	case child >= 0 && p.arguments == 0: // a subcommand cannot follow an argument
 		p.command = p.command.Children[child]
 	default:
 		p.arguments++
@@ -136,10 +136,12 @@ func (p *completionPosition) flag(word string) *kong.Flag {
 
 // offerFlags adds the flags that begin with typed and are not hidden.
 func (p *completionPosition) offerFlags(c *Candidates, typed string) {
-	for _, flag := range slices.Concat(p.command.AllFlags(true)...) {
-		if !p.flagsEnd {
-			c.offer(typed, "--"+flag.Name, flag.Help)
-		}
+	if p.flagsEnd {
+		return
+	}
+	const withoutHidden = true
+	for _, flag := range slices.Concat(p.command.AllFlags(withoutHidden)...) {
+		c.offer(typed, "--"+flag.Name, flag.Help)
 	}
 }
 

@@ -140,8 +140,8 @@ func (c *Config) add(p yamlPair, dir string) (err error) {
 	return nil
 }
 
-// resolve gives kong the file's value for a flag. kong would prefer that value to an environment variable, so resolve returns nil
-// if the flag is overridden.
+// resolve gives kong the file's value for a flag. kong would prefer that value to an environment variable, so resolve relies on
+// inFile, whose value is nil if the flag is overridden.
 func (c *Config) resolve(_ *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
 	return c.inFile(flag).value, nil
 }
@@ -157,14 +157,20 @@ func (c *Config) inFile(flag *kong.Flag) configEntry {
 // overridden reports whether the command line or the environment sets this flag, or another flag that excludes it. The second case
 // lets a flag on the command line replace a conflicting choice in the file. onCommandLine returns nil for a flag that was not typed.
 func (c *Config) overridden(flag *kong.Flag) bool {
-	return slices.ContainsFunc(c.ctx.Flags(), func(other *kong.Flag) bool {
-		// Two flags exclude each other if their xor tags share a name.
-		excludes := slices.ContainsFunc(other.Xor, func(group string) bool { return slices.Contains(flag.Xor, group) })
-		if other != flag && !excludes {
-			return false
+	for _, other := range c.ctx.Flags() {
+		if other != flag && !excludeEachOther(other, flag) {
+			continue
 		}
-		return c.onCommandLine(other) != nil || variableOf(other) != ""
-	})
+		if c.onCommandLine(other) != nil || variableOf(other) != "" {
+			return true
+		}
+	}
+	return false
+}
+
+// excludeEachOther reports whether two flags must not be used together, which is so if their xor tags share a name.
+func excludeEachOther(a, b *kong.Flag) bool {
+	return slices.ContainsFunc(a.Xor, func(group string) bool { return slices.Contains(b.Xor, group) })
 }
 
 // variableOf returns the name of the variable that sets a flag, or "". For kong, an empty variable is a value too.

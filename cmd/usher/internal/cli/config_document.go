@@ -98,7 +98,7 @@ func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 		switch {
 		case !utf8.ValidString(l):
 			return nil, i + 1, errors.New("the line is not UTF-8: save the file with that encoding")
-		case strings.ContainsFunc(l, func(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\r' }):
+		case strings.ContainsFunc(l, isForbiddenControl):
 			return nil, i + 1, errors.New("the line has a control character")
 		}
 	}
@@ -107,23 +107,34 @@ func parseYAML(raw []byte) (pairs []yamlPair, line int, err error) {
 	if json.Valid(text) {
 		text = jsonString.ReplaceAllFunc(text, requote)
 	}
+	return decodePairs(text, lines)
+}
 
-	// Decode all documents in the file. Only one may have content.
+// isForbiddenControl reports whether r is a control character that a line of the file must not contain.
+func isForbiddenControl(r rune) bool { return unicode.IsControl(r) && r != '\t' && r != '\r' }
+
+// decodePairs decodes all YAML documents in text, of which only one may have content, and returns its pairs. lines are the lines of the
+// file, for explaining a syntax error.
+func decodePairs(text []byte, lines []string) (pairs []yamlPair, line int, _ error) {
 	var top *yaml.Node
-	for in := yaml.NewDecoder(bytes.NewReader(text)); ; {
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	for {
 		var doc yaml.Node
-		switch err := in.Decode(&doc); {
-		case err == io.EOF:
+		err := decoder.Decode(&doc)
+		if err == io.EOF {
 			return pairsOf(top)
-		case err != nil:
+		}
+		if err != nil {
 			line, err = explainSyntax(err, lines)
 			return nil, line, err
-		case isNull(doc.Content[0]): // only comments, or a --- at the end
-		case top != nil:
-			return nil, doc.Line, errors.New("a second document begins here: want only one, so remove the ---")
-		default:
-			top = doc.Content[0]
 		}
+		if isNull(doc.Content[0]) {
+			continue // the document has only comments, or follows a --- at the end
+		}
+		if top != nil {
+			return nil, doc.Line, errors.New("a second document begins here: want only one, so remove the ---")
+		}
+		top = doc.Content[0]
 	}
 }
 

@@ -78,10 +78,12 @@ func (c *Config) onCommandLine(flag *kong.Flag) (texts []string) {
 			continue
 		}
 		before := c.ctx.Path[i-1].Remainder()
-		used := before[:max(1, len(before)-len(step.Remainder()))]
-		text := used[len(used)-1]
-		if len(used) == 1 { // --flag=value, as opposed to --flag value
-			_, text, _ = strings.Cut(text, "=")
+		consumed := len(before) - len(step.Remainder())
+		var text string
+		if consumed > 1 {
+			text = before[consumed-1] // the form --flag value
+		} else {
+			_, text, _ = strings.Cut(before[0], "=") // the form --flag=value, or a flag without a value
 		}
 		texts = append(texts, text)
 	}
@@ -131,7 +133,8 @@ func (c *Config) Show(w io.Writer) error {
 		}
 		// Add the source as a comment. For a list with items, the comment goes behind the key.
 		// OnScreen replaces any control characters in the file's name.
-		if comment := OnScreen(s.source); len(value.Content) > 0 {
+		comment := OnScreen(s.source)
+		if hasItems := len(value.Content) > 0; hasItems {
 			key.LineComment = comment
 		} else {
 			value.LineComment = comment
@@ -168,10 +171,11 @@ func (s setting) node() (*yaml.Node, error) {
 
 	// Encode a list as a list, a boolean or a number as it is, and anything else as a string.
 	n := new(yaml.Node)
+	unquotedTypes := []reflect.Type{reflect.TypeFor[bool](), reflect.TypeFor[int](), reflect.TypeFor[float64]()}
 	switch kind := plainType(s.flag); {
 	case s.flag.IsSlice():
 		return n, n.Encode(shown)
-	case slices.Contains([]reflect.Type{reflect.TypeFor[bool](), reflect.TypeFor[int](), reflect.TypeFor[float64]()}, kind):
+	case slices.Contains(unquotedTypes, kind):
 		return &yaml.Node{Kind: yaml.ScalarNode, Value: shown[0]}, nil
 	}
 	return n, n.Encode(shown[0]) // in quotes if another reader of YAML would take it for a number or a boolean
@@ -200,25 +204,42 @@ func (c *Config) Explain(err error) error {
 	if c.ctx == nil {
 		return err
 	}
-	text := err.Error()
-	named := flagInText.FindAllString(err.Error(), -1)
-	var sources []string
-	for _, s := range c.settings() {
+	settings := c.settings()
+	text := withoutSecrets(err.Error(), settings)
+	if c.file != "" {
+		text += sourcesOfNamedFlags(err.Error(), settings)
+	}
+	return explainedError{text, err}
+}
+
+// withoutSecrets removes the settings' secrets from a message, in which a value may appear as it is or quoted.
+func withoutSecrets(message string, settings []setting) string {
+	for _, s := range settings {
 		for _, value := range s.texts {
 			if shown := redact(s.flag, value); shown != value {
-				text = strings.NewReplacer(value, shown, strconv.Quote(value), strconv.Quote(shown)).Replace(text)
+				message = strings.NewReplacer(value, shown, strconv.Quote(value), strconv.Quote(shown)).Replace(message)
 			}
 		}
+	}
+	return message
+}
+
+// sourcesOfNamedFlags returns a remark to append to a message, or "". It says where in the environment or the file the flags that the
+// message names were set.
+func sourcesOfNamedFlags(message string, settings []setting) string {
+	named := flagInText.FindAllString(message, -1)
+	var sources []string
+	for _, s := range settings {
 		flag := "--" + s.flag.Name
-		setElsewhere := s.source != flag && s.source != byDefault // in the environment or the file
-		if c.file != "" && slices.Contains(named, flag) && setElsewhere {
+		setElsewhere := s.source != flag && s.source != byDefault
+		if setElsewhere && slices.Contains(named, flag) {
 			sources = append(sources, s.flag.Name+" is set in "+s.source)
 		}
 	}
-	if sources != nil {
-		text += " (" + strings.Join(sources, ", ") + ")"
+	if sources == nil {
+		return ""
 	}
-	return explainedError{text, err}
+	return " (" + strings.Join(sources, ", ") + ")"
 }
 
 type explainedError struct {
