@@ -88,18 +88,21 @@ func (c *venueSetCmd) Run(ctx context.Context, t *cli.Term) error {
 
 // applyTo copies the given flags other than --logo, and reports whether there are any.
 func (c *venueSetCmd) applyTo(p *venue.Profile) (given bool) {
-	given = len(c.Address) > 0
-	if given {
+	if len(c.Address) > 0 {
 		p.Address = strings.Join(c.Address, "\n")
+		given = true
 	}
-
-	// Each key points to a field of the profile, and its value is the flag for that field, or nil if the flag is not given.
-	for field, flag := range map[*string]*string{&p.Name: c.Name, &p.ContactEmail: c.ContactEmail, &p.TermsURL: c.TermsURL, &p.PrivacyURL: c.PrivacyURL, &p.Language: c.Language} {
+	set := func(field, flag *string) {
 		if flag != nil {
 			*field = *flag
 			given = true
 		}
 	}
+	set(&p.Name, c.Name)
+	set(&p.ContactEmail, c.ContactEmail)
+	set(&p.TermsURL, c.TermsURL)
+	set(&p.PrivacyURL, c.PrivacyURL)
+	set(&p.Language, c.Language)
 	return given
 }
 

@@ -47,9 +47,9 @@ func (c *venueQuotaCmd) Run(ctx context.Context, t *cli.Term) error {
 		quota.Charts: c.Charts, quota.ChartBytes: c.ChartBytes, quota.Deletions: c.Deletions,
 	} {
 		switch n, err := strconv.ParseInt(text, 10, 64); {
-		case text == "":
+		case text == "": // the flag is not given
 		case text == "default":
-			body[name] = nil
+			body[name] = nil // null restores the default
 		case err != nil:
 			return fmt.Errorf("the quota %s: %q is neither a number nor the word default", name, text)
 		default:

@@ -116,7 +116,9 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
 		return err
 	}
 	if c.Server == "" {
-		if c.Draw == "" || c.Entrants == "" || c.Event+c.Line != "" {
+		hasBothFiles := c.Draw != "" && c.Entrants != ""
+		hasServerFlags := c.Event != "" || c.Line != ""
+		if !hasBothFiles || hasServerFlags {
 			return errors.New("give --draw and --entrants, or --server and --event")
 		}
 		return nil
@@ -131,8 +133,10 @@ func (c *VerifyDrawCmd) locate(ctx context.Context) (err error) {
 	}
 
 	// Each line (queue) of a waiting room has its own draw. lineQuery returns the URL query that selects a line, and line.On appends
-	// that query to a path. Resolving a channel's name needs a permission that buyers lack, so they give the line's id instead. The
-	// error is therefore ignored: lineQuery still returns a query that treats --line as an id.
+	// that query to a path.
+	//
+	// lineQuery fails for buyers, who may not look up a presale by the name of its sales channel. It then still returns a query, which
+	// treats --line as the line's id. That is what buyers give, so the error is ignored.
 	line, _ := lineQuery(ctx, server, c.Event, c.Line)
 	room := client.EventPath(c.Event) + "/room/"
 	c.Draw, c.Entrants = line.On(room+"draw"), line.On(room+"entrants")

@@ -65,7 +65,8 @@ func followHeap(ctx context.Context) {
 	tick := time.NewTicker(gcInterval)
 	defer tick.Stop()
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	for percent := gcPercent; ; {
+	percent := gcPercent
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -73,7 +74,8 @@ func followHeap(ctx context.Context) {
 		}
 		metrics.Read(live)
 		// SetGCPercent stops all goroutines for a moment, so small changes are skipped.
-		if want := growth(live[0].Value.Uint64(), *slack.Load()); differsMuch(want, percent) {
+		want := growth(live[0].Value.Uint64(), *slack.Load())
+		if differsMuch(want, percent) {
 			percent = want
 			debug.SetGCPercent(percent)
 		}

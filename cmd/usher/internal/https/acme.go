@@ -88,10 +88,13 @@ func OpenACME(a Authority, log *slog.Logger) (*ACME, error) {
 	// Use the stored certificates that are still valid. One file holds both the certificate and its key.
 	for _, domain := range domains {
 		m.byDomain[domain] = &issued{}
-		if text, err := cache.Get(context.Background(), domain); err == nil {
-			if pair, err := parsePair(domain, text, domain, text); err == nil && isValidAt(pair.Leaf, time.Now()) {
-				m.byDomain[domain].cert.Store(pair)
-			}
+		text, err := cache.Get(context.Background(), domain)
+		if err != nil {
+			continue
+		}
+		pair, err := parsePair(domain, text, domain, text) // the domain is the file's name
+		if err == nil && isValidAt(pair.Leaf, time.Now()) {
+			m.byDomain[domain].cert.Store(pair)
 		}
 	}
 	return m, nil
@@ -108,12 +111,14 @@ func (a *Authority) domains() (all []string, err error) {
 			name = u.Host
 		}
 		name, err := idna.Lookup.ToASCII(strings.TrimSuffix(name, "."))
+		isDomain := err == nil && net.ParseIP(name) == nil && strings.Contains(name, ".")
+		isPrivate := slices.ContainsFunc(privateNames, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 		switch {
 		case strings.Contains(given, "*"):
 			return nil, fmt.Errorf("--acme-domain %q: wildcards need a DNS challenge: name each domain, or get the certificate with another tool and use --tls-cert", given)
-		case net.ParseIP(name) != nil || err != nil || !strings.Contains(name, "."):
+		case !isDomain:
 			return nil, fmt.Errorf("--acme-domain %q is not a domain such as shop.example.com", given)
-		case a.Directory == "" && slices.ContainsFunc(privateNames, func(end string) bool { return strings.HasSuffix(name, end) }):
+		case isPrivate && a.Directory == "":
 			return nil, fmt.Errorf("--acme-domain %q: no public authority issues certificates for that: give --acme-directory for your own, or --tls-cert", given)
 		case !slices.Contains(all, name):
 			all = append(all, name)

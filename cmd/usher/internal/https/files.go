@@ -121,18 +121,22 @@ func (f *Files) poll(now time.Time) {
 		f.last = found
 		return
 	}
-	// The content is stable. If it is readable and differs from the certificate in use, switch to it. Any error is kept for Run's
-	// warning.
+
+	// The content is stable. Any error is kept for Run's warning.
 	if err == nil && text != f.used {
-		// Never replace a valid certificate by one that is expired or not yet valid.
-		if !isValidAt(pair.Leaf, now) && isValidAt(f.InUse(), now) {
-			err = fmt.Errorf("--tls-cert: %s: %s", f.cert, fault(pair, now))
-		} else {
-			f.use(text, pair)
-			f.log.Info("usher: a new HTTPS certificate is in use", "certificate", nameOf(pair.Leaf), "not_after", pair.Leaf.NotAfter.UTC(), "file", f.cert)
-		}
+		err = f.replace(text, pair, now)
 	}
 	f.problem = err
+}
+
+// replace switches to a changed certificate. It refuses to replace a valid certificate by one that is expired or not yet valid.
+func (f *Files) replace(text string, pair *tls.Certificate, now time.Time) error {
+	if !isValidAt(pair.Leaf, now) && isValidAt(f.InUse(), now) {
+		return fmt.Errorf("--tls-cert: %s: %s", f.cert, fault(pair, now))
+	}
+	f.use(text, pair)
+	f.log.Info("usher: a new HTTPS certificate is in use", "certificate", nameOf(pair.Leaf), "not_after", pair.Leaf.NotAfter.UTC(), "file", f.cert)
+	return nil
 }
 
 // isValidAt reports whether now is within a certificate's validity period.

@@ -177,11 +177,17 @@ func fault(pair *tls.Certificate, now time.Time) string {
 		return "it is not valid before " + c.NotBefore.UTC().Format(time.RFC3339)
 	case len(c.DNSNames)+len(c.IPAddresses) == 0:
 		return "it names no host: its subject does not count"
-	case len(c.ExtKeyUsage) > 0 && !slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageServerAuth) && !slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageAny):
+	case !allowsServerUse(c):
 		return "it is not for servers"
 	case len(pair.Certificate) == 1 && len(c.IssuingCertificateURL) > 0:
 		// Authorities that sign with their root have no such URL.
 		return fmt.Sprintf("the chain is missing: append the certificate of its issuer, %q. Many authorities call that file fullchain.pem", c.Issuer)
 	}
 	return ""
+}
+
+// allowsServerUse reports whether a certificate may identify a server. One that lists no usages may be used for anything.
+func allowsServerUse(c *x509.Certificate) bool {
+	usages := c.ExtKeyUsage
+	return len(usages) == 0 || slices.Contains(usages, x509.ExtKeyUsageServerAuth) || slices.Contains(usages, x509.ExtKeyUsageAny)
 }

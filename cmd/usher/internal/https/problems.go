@@ -14,7 +14,7 @@ import (
 // does not report why a challenge or a renewal has failed.
 type problemRecorder struct {
 	next  *http.Transport
-	until context.Context // cancels all requests when it ends, because autocert's own run for minutes
+	until context.Context // cancels all requests when it ends, because autocert's own timeouts are minutes long
 
 	mu   sync.Mutex
 	last string

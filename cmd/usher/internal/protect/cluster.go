@@ -46,15 +46,19 @@ func (c *Cmd) useCluster(ctx context.Context, config *gate.Config) error {
 		// Test the key with an empty health report, which needs the same permission as the gate's other calls.
 		_, err = client.Send(ctx, c.ServerFlag, client.Post(client.EventPath(c.Event)+"/room/health", map[string]int{"requests": 0, "slow": 0}), nil)
 	}
-	// A 4xx response other than 429 means that the cluster has rejected the event or the key. Any other error counts as an outage.
-	problem, refused := errors.AsType[*client.Problem](err)
-	if refused && problem.Status < 500 && problem.Status != http.StatusTooManyRequests {
+	if isRejection(err) {
 		return err
 	}
 	if err != nil {
 		config.Logger.Warn("usher: the cluster is unavailable; starting without it", "error", err)
 	}
 	return nil
+}
+
+// isRejection reports whether err is a 4xx response other than 429. Any other error counts as an outage.
+func isRejection(err error) bool {
+	problem, ok := errors.AsType[*client.Problem](err)
+	return ok && problem.Status < 500 && problem.Status != http.StatusTooManyRequests
 }
 
 // checkEvent returns an error if the event's waiting room cannot serve a gate. The room must be standalone, which means that the event

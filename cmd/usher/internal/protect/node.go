@@ -143,7 +143,8 @@ func (n *node) key(ctx context.Context, file string, wanted access.NewKey) (stri
 	if err == nil {
 		_, err = n.Engine.Access().Recognise(ctx, secret)
 	}
-	if !errors.Is(err, os.ErrNotExist) && !errors.Is(err, access.ErrUnauthenticated) {
+	needsNewKey := errors.Is(err, os.ErrNotExist) || errors.Is(err, access.ErrUnauthenticated)
+	if !needsNewKey {
 		return secret, err
 	}
 	created, err := n.Engine.Access().Create(ctx, wanted)
@@ -173,7 +174,8 @@ func (n *node) changeRoom(ctx context.Context) error {
 			return fmt.Errorf("--max-active, --per-minute: %w", err)
 		}
 	}
-	if f.Session != 0 && (f.Session < time.Second || f.Session > 24*time.Hour) {
+	sessionInRange := f.Session >= time.Second && f.Session <= 24*time.Hour
+	if f.Session != 0 && !sessionInRange {
 		return fmt.Errorf("--session %v: want 1s to 24h", f.Session)
 	}
 	if f.Pace == "" && f.Session == 0 {

@@ -75,13 +75,22 @@ func (c *Cmd) Validate() error {
 	if c.Idle == 0 || c.Slow == 0 { // the gate would take 0 for its default
 		return errors.New("--idle and --slow cannot be turned off with 0: give a long time, such as 1h")
 	}
-	// --server and --key-file without --event suggest that the operator meant a cluster and forgot the event. With --data, the
-	// embedded node is clearly wanted, and both values may just come from environment variables that are exported for other commands.
-	namesCluster := c.Data == "" && (c.Server != client.DefaultServer || c.KeyFile != "")
-	if c.Event == "" && (namesCluster || c.QueueURL != "") {
+	if c.Event == "" && c.meansCluster() {
 		return errors.New("--server, --key-file and --queue-url need --event; for an embedded node, give --data")
 	}
 	return nil
+}
+
+// meansCluster reports whether flags other than --event suggest that the operator wants a cluster instead of the embedded node.
+func (c *Cmd) meansCluster() bool {
+	if c.QueueURL != "" {
+		return true
+	}
+	if c.Data != "" {
+		// The embedded node is clearly wanted. --server and --key-file may come from environment variables meant for other commands.
+		return false
+	}
+	return c.Server != client.DefaultServer || c.KeyFile != ""
 }
 
 // Run serves until ctx ends, or the embedded node has to stop.

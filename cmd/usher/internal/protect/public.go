@@ -65,10 +65,11 @@ func withQueue(next, node http.Handler, g *gate.Gate) http.Handler {
 	}
 	public := http.NewServeMux()
 	for _, route := range publicRoutes {
-		public.HandleFunc(strings.Replace(route, " ", " "+queuePath, 1), asVisitor)
+		method, path, _ := strings.Cut(route, " ")
+		public.HandleFunc(method+" "+queuePath+path, asVisitor)
 	}
 
-	// The mux would clean the paths of the site, so it gets only those of the queue.
+	// Only the queue's requests go through the mux, because it would redirect any of the site's paths that contain // or a dot segment.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, queuePath) {
 			public.ServeHTTP(w, r)

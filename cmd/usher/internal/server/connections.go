@@ -39,13 +39,17 @@ func boundConnections(log *slog.Logger, l transport.Limits) transport.Limits {
 	return l
 }
 
-// limitsWithin derives three limits from the operating system's limit on open files. OpenFiles bounds all sockets, and leaves a
-// reserve for the node's own files. Connections bounds the websockets. The server makes room by closing idle HTTP connections but
-// never websockets, so websockets get at most 7/8 of the sockets. AddressSockets bounds the websockets of one IP address, and by
-// default is at most half of Connections.
+// limitsWithin derives three limits from the operating system's limit on open files.
 func limitsWithin(files int, l transport.Limits) transport.Limits {
+	// OpenFiles bounds all sockets, and leaves a reserve for the node's own files.
 	l.OpenFiles = files - min(files/2, filesKept)
-	l.Connections = min(cmp.Or(l.Connections, transport.DefaultLimits().Connections), l.OpenFiles-l.OpenFiles/8)
+
+	// Connections bounds the websockets. The server makes room by closing idle HTTP connections but never websockets, so websockets
+	// get at most 7/8 of the sockets.
+	wanted := cmp.Or(l.Connections, transport.DefaultLimits().Connections)
+	l.Connections = min(wanted, l.OpenFiles-l.OpenFiles/8)
+
+	// AddressSockets bounds the websockets of one IP address. Unless it is set, one address gets at most half of all websockets.
 	if l.Callers.AddressSockets == 0 && l.Connections/2 < addressSockets {
 		l.Callers.AddressSockets = l.Connections / 2
 	}

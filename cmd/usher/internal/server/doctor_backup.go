@@ -44,7 +44,7 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 
 	// Prepare the sentences that the findings share. The lag is rounded up to a tenth of a second, so that 0.0 means that nothing is
 	// missing. Operators wait for that value before they leave a region.
-	behind := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(backup.Lag.Seconds()*10)/10)
+	status := fmt.Sprintf("The continuous backup is %.1f s behind.", math.Ceil(backup.Lag.Seconds()*10)/10)
 	cause := ""
 	if backup.Error != "" {
 		cause = " It fails: " + backup.Error
@@ -53,7 +53,7 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	const findCause = "The log of the node that shipped has the cause. Make sure that nothing else changes or deletes objects there."
 	gaps := backup.Gaps()
 	if len(gaps) > 0 {
-		behind += " It has gaps, which cannot be restored: " + listGaps(gaps) + "."
+		status += " It has gaps, which cannot be restored: " + listGaps(gaps) + "."
 	}
 
 	// Report the most serious problem.
@@ -61,17 +61,17 @@ func checkContinuousBackup(id string, f *nodeFacts) transport.Finding {
 	case backup.Conflict:
 		return mustDo(id, "Nothing is backed up: --backup-to has the backup of another cluster, such as the one that this was restored from.", "Start every node with an empty location in --backup-to, such as a new prefix.")
 	case !backup.Restorable && backup.Error != "":
-		return mustDo(id, "No complete continuous backup is known. "+behind+cause, repair)
+		return mustDo(id, "No complete continuous backup is known. "+status+cause, repair)
 	case !backup.Restorable && len(gaps) > 0:
-		return mustDo(id, behind, "Wait until the new snapshots are uploaded. "+findCause)
+		return mustDo(id, status, "Wait until the new snapshots are uploaded. "+findCause)
 	case !backup.Restorable:
-		return shouldDo(id, "The first continuous backup is not complete yet. "+behind, "Wait until the snapshots are uploaded, and run usher doctor again.")
+		return shouldDo(id, "The first continuous backup is not complete yet. "+status, "Wait until the snapshots are uploaded, and run usher doctor again.")
 	case backup.Lag > backupLag, backup.Error != "":
-		return shouldDo(id, behind+" What was sold in that time would be lost with the disks."+cause, repair)
+		return shouldDo(id, status+" What was sold in that time would be lost with the disks."+cause, repair)
 	case len(gaps) > 0:
-		return shouldDo(id, fmt.Sprintf("%s All other moments since %s can be.", behind, when(backup.Oldest)), findCause+" A gap is listed until the retention time has passed.")
+		return shouldDo(id, fmt.Sprintf("%s All other moments since %s can be.", status, when(backup.Oldest)), findCause+" A gap is listed until the retention time has passed.")
 	}
-	return checkPassed(id, fmt.Sprintf("%s Any moment since %s can be restored.", behind, when(backup.Oldest)))
+	return checkPassed(id, fmt.Sprintf("%s Any moment since %s can be restored.", status, when(backup.Oldest)))
 }
 
 // listGaps formats the gaps, rounded outwards to seconds, so that each printed time is valid for usher restore --at.

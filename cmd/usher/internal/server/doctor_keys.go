@@ -68,8 +68,7 @@ func checkTrustedCallers(f *nodeFacts) transport.Finding {
 	return mustDo(id, fmt.Sprintf("--trust-callers is on: callers without a key may do everything. None came to this node since %s.", when(f.Started)), off+".")
 }
 
-// checkEndingKeys warns of keys that expire soon and have no replacement, which is an active key of the same name and role that
-// lasts longer.
+// checkEndingKeys warns of keys that expire soon and have no replacement.
 func checkEndingKeys(f *nodeFacts) transport.Finding {
 	const id = "ending_keys"
 	active := f.active()
@@ -78,10 +77,8 @@ func checkEndingKeys(f *nodeFacts) transport.Finding {
 	}
 	var ending []access.Key
 	for _, key := range active {
-		replaced := slices.ContainsFunc(active, func(other access.Key) bool {
-			return other.Name == key.Name && other.Role == key.Role && (other.ExpiresAt.IsZero() || other.ExpiresAt.After(key.ExpiresAt))
-		})
-		if !key.ExpiresAt.IsZero() && key.ExpiresAt.Sub(f.Now) <= endsSoon && !replaced {
+		expiresSoon := !key.ExpiresAt.IsZero() && key.ExpiresAt.Sub(f.Now) <= endsSoon
+		if expiresSoon && !hasReplacement(key, active) {
 			ending = append(ending, key)
 		}
 	}
@@ -91,6 +88,15 @@ func checkEndingKeys(f *nodeFacts) transport.Finding {
 			fmt.Sprintf("usher key create --name %q --role %s --expires %s, with the same --venue, and deploy it wherever the old one is used", key.Name, key.Role, key.ExpiresAt.AddDate(1, 0, 0).Format(time.DateOnly)))
 	}
 	return checkPassed(id, "No key expires within 14 days without a replacement.")
+}
+
+// hasReplacement reports whether an active key has the same name and role as an expiring key, and lasts longer.
+func hasReplacement(key access.Key, active []access.Key) bool {
+	return slices.ContainsFunc(active, func(other access.Key) bool {
+		samePurpose := other.Name == key.Name && other.Role == key.Role
+		lastsLonger := other.ExpiresAt.IsZero() || other.ExpiresAt.After(key.ExpiresAt)
+		return samePurpose && lastsLonger
+	})
 }
 
 func checkEndlessKeys(f *nodeFacts) transport.Finding {

@@ -38,13 +38,14 @@ func checkCluster(f *nodeFacts) transport.Finding {
 	}
 	nodes := f.voters()
 	notReady := slices.DeleteFunc(slices.Clone(nodes), func(n engine.ClusterNode) bool { return n.Health == "ready" })
+	tooFewVoters := f.Cluster.Voters < 3 // the setting --voters: how many of the nodes vote in each Raft group
 	switch {
 	case len(notReady) > 0:
 		return shouldDo(id, fmt.Sprintf("Node %s is not ready: %s.", notReady[0].NodeID, notReady[0].Health), "usher cluster status")
 	case len(nodes) == 1:
 		return shouldDo(id, "There is one node. While it is down nothing is sold, and its disk has the only copy of everything since the last backup.",
 			addNodes+" This node keeps its data: run it with --raft-listen, and let the others --join it.")
-	case len(nodes) == 2 || f.Cluster.Voters < 3: // even with enough nodes, each Raft group may have only one voter
+	case len(nodes) == 2 || tooFewVoters:
 		return shouldDo(id, "If one node fails, events are not sold until it is back.", addNodes)
 	}
 	return checkPassed(id, fmt.Sprintf("There are %d voting nodes, and all are ready.", len(nodes)))
@@ -85,9 +86,10 @@ func checkZones(f *nodeFacts) transport.Finding {
 	for _, g := range f.Cluster.Groups {
 		votes := map[string]int{}
 		for _, voter := range g.Voters {
-			votes[zoneOf[voter]]++
-			if 2*votes[zoneOf[voter]] > len(g.Voters) {
-				return shouldDo(id, fmt.Sprintf("A majority of the voters of group %d is in zone %s. If that fails, the group has no leader, and its events are not sold.", g.Group, zoneOf[voter]), "Put the nodes into three zones.")
+			zone := zoneOf[voter]
+			votes[zone]++
+			if 2*votes[zone] > len(g.Voters) {
+				return shouldDo(id, fmt.Sprintf("A majority of the voters of group %d is in zone %s. If that fails, the group has no leader, and its events are not sold.", g.Group, zone), "Put the nodes into three zones.")
 			}
 		}
 	}

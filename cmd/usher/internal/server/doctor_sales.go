@@ -21,7 +21,8 @@ import (
 // without such a problem are listed under the empty warning.
 func (n *Doctor) saleWarnings(ctx context.Context, now time.Time) (map[guest.Warning][]string, error) {
 	found := map[guest.Warning][]string{}
-	for filter := (engine.EventFilter{Status: engine.EventOpen}); ; {
+	filter := engine.EventFilter{Status: engine.EventOpen}
+	for {
 		page, err := n.Engine.Events(ctx, filter)
 		if err != nil {
 			return nil, err
@@ -55,9 +56,10 @@ func checkOnlineSales(f *nodeFacts) transport.Finding {
 	case len(events) > 0:
 		return shouldDo(id, fmt.Sprintf("Nobody can buy these events online, since they have no guest checkout and their venue has no shop key: %s.", namedEvents(events)),
 			"usher event change "+events[0]+" --guest-checkout")
-	case len(f.Sales) == 0 || len(f.Keys) == 0 || f.TrustCallers:
-		// Either nothing is on sale, or API keys are not enforced yet. In both cases, the absence of warnings proves nothing.
-		return noFinding
+	case len(f.Sales) == 0:
+		return noFinding // nothing is on sale
+	case len(f.Keys) == 0 || f.TrustCallers:
+		return noFinding // API keys are not enforced yet, so the absence of warnings proves nothing
 	}
 	return checkPassed(id, "Every event on sale has guest checkout, or a shop key for its venue.")
 }

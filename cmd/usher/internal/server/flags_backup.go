@@ -10,6 +10,7 @@ import (
 
 	"github.com/usherhq/usher/cmd/usher/internal/cli"
 	"github.com/usherhq/usher/engine"
+	"github.com/usherhq/usher/engine/objectstore"
 	"github.com/usherhq/usher/engine/objectstore/agecrypt"
 	"github.com/usherhq/usher/engine/objectstore/storeurl"
 )
@@ -32,17 +33,11 @@ func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.Continuo
 		}
 		return nil, nil
 	}
-	b := &engine.ContinuousBackup{}
-	at, err := storeurl.Parse(f.BackupTo)
-	if err == nil && at.Dir != "" && isInside(at.Dir, data) {
-		err = errors.New("the backup must not be inside the data directory, with which it would be lost")
-	}
-	if err == nil {
-		b.Store, err = at.Open(ctx)
-	}
+	store, err := f.openStore(ctx, data)
 	if err != nil {
 		return nil, fmt.Errorf("--backup-to: %w", err)
 	}
+	b := &engine.ContinuousBackup{Store: store}
 	if len(keys) > 0 {
 		b.Encrypt, err = agecrypt.Encrypter(keys...)
 		if err != nil {
@@ -58,6 +53,18 @@ func (f *BackupFlags) Backup(ctx context.Context, data string) (*engine.Continuo
 		return nil, err
 	}
 	return b, nil
+}
+
+// openStore opens the location that --backup-to names. data is the node's data directory.
+func (f *BackupFlags) openStore(ctx context.Context, data string) (objectstore.Store, error) {
+	at, err := storeurl.Parse(f.BackupTo)
+	if err != nil {
+		return nil, err
+	}
+	if at.Dir != "" && isInside(at.Dir, data) {
+		return nil, errors.New("the backup must not be inside the data directory, with which it would be lost")
+	}
+	return at.Open(ctx)
 }
 
 // BackupDir returns the directory of a file:// backup, or "".

@@ -58,7 +58,8 @@ func InFlags(err error) error {
 	if !errors.As(err, &invalid) || FlagOf[invalid.Field] == "" {
 		return err
 	}
-	return &flagError{strings.Replace(err.Error(), invalid.Error(), FlagOf[invalid.Field]+": "+invalid.Problem, 1), err}
+	withFlag := FlagOf[invalid.Field] + ": " + invalid.Problem
+	return &flagError{strings.Replace(err.Error(), invalid.Error(), withFlag, 1), err}
 }
 
 // flagError is an error whose text names flags.

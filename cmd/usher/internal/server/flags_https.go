@@ -65,11 +65,7 @@ func networks(flag string, values []string, whyNotAll string) (all []netip.Prefi
 		if text == "" {
 			continue
 		}
-		p, err := netip.ParsePrefix(text)
-		if addr, addrErr := netip.ParseAddr(text); addrErr == nil {
-			addr = addr.Unmap().WithZone("")
-			p, err = addr.Prefix(addr.BitLen())
-		}
+		p, err := parseNetwork(text)
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("%s %q: want an address or a network such as 10.0.0.0/8", flag, given)
@@ -79,4 +75,14 @@ func networks(flag string, values []string, whyNotAll string) (all []netip.Prefi
 		all = append(all, p.Masked())
 	}
 	return all, nil
+}
+
+// parseNetwork parses a network such as 10.0.0.0/8. A single address becomes the network that contains only that address.
+func parseNetwork(text string) (netip.Prefix, error) {
+	addr, err := netip.ParseAddr(text)
+	if err != nil {
+		return netip.ParsePrefix(text)
+	}
+	addr = addr.Unmap().WithZone("")
+	return addr.Prefix(addr.BitLen())
 }

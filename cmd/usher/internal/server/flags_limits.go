@@ -17,14 +17,8 @@ type LimitFlags struct {
 func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 	for _, given := range f.Limit {
 		name, value, _ := strings.Cut(given, "=")
-		value = strings.TrimSpace(value)
-		off := strings.EqualFold(value, "off")
-		n, err := strconv.Atoi(value)
-		if off {
-			n = -1 // a negative limit is turned off
-			err = nil
-		}
-		if err != nil || n == 0 || n < 0 && !off {
+		n, ok := parseLimit(strings.TrimSpace(value))
+		if !ok {
 			return l, fmt.Errorf("--limit %s: want a name and a number above 0, such as holder-calls=50, or holder-calls=off", given)
 		}
 		if err := l.Set(strings.ToLower(strings.TrimSpace(name)), n); err != nil {
@@ -32,6 +26,15 @@ func (f *LimitFlags) Limits() (l transport.CallerLimits, err error) {
 		}
 	}
 	return l, nil
+}
+
+// parseLimit parses a number above 0, or "off". For "off" it returns -1, because a negative limit is turned off.
+func parseLimit(value string) (n int, ok bool) {
+	if strings.EqualFold(value, "off") {
+		return -1, true
+	}
+	n, err := strconv.Atoi(value)
+	return n, err == nil && n > 0
 }
 
 // LimitsOff returns the names of the limits that are turned off. Call it after [LimitFlags.Limits] has validated the flags.

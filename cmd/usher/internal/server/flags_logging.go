@@ -4,6 +4,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/usherhq/usher/raftfsm/telemetry"
@@ -32,8 +33,8 @@ func (f *LogFlags) Logger(w io.Writer) *slog.Logger {
 // LogsJSON reports whether a command line asks for logs as JSON. It reads the arguments before they
 // are parsed, so that errors in them are written as JSON too. inFile is the format in the configuration file, as far as it is known.
 func LogsJSON(args []string, inFile string) bool {
-	hasLogFlags := len(args) > 0 && (args[0] == "serve" || args[0] == "gateway" || args[0] == "protect")
-	if !hasLogFlags {
+	commandsThatLog := []string{"serve", "gateway", "protect"}
+	if len(args) == 0 || !slices.Contains(commandsThatLog, args[0]) {
 		return false
 	}
 

@@ -71,15 +71,21 @@ func (f *MailFlags) Mailing(secrets *Secrets, domains []string, consoleURL strin
 			return nil, err
 		}
 	}
+	if err := checkMailConfig(c); err != nil {
+		return nil, err
+	}
+	return &Mail{Limits: limits, config: c}, nil
+}
 
-	// Validate the configuration by creating a mailer that is thrown away. The placeholder URL goes only into the local copy.
-	m := &Mail{Limits: limits, config: c}
-	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost") // the node's own address is known only once it listens
+// checkMailConfig validates a configuration by creating a mailer that is thrown away. Errors name the flags.
+func checkMailConfig(c mailer.Config) error {
+	// The last default for PublicURL is the node's own address, which is known only once it listens. A placeholder stands in for it.
+	c.PublicURL = cmp.Or(c.PublicURL, "http://localhost")
 	_, err := mailer.New(c)
 	if invalid, ok := errors.AsType[*mailer.ConfigError](err); ok {
-		return nil, fmt.Errorf("%s: %s", mailFlags[invalid.Field], invalid.Reason)
+		return fmt.Errorf("%s: %s", mailFlags[invalid.Field], invalid.Reason)
 	}
-	return m, err
+	return err
 }
 
 // Open creates the sender, and for a file:// URL its directory. It does not connect, because a mail server that is down must not

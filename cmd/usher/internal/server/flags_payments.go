@@ -283,12 +283,15 @@ func hookSecrets(path string, urls []string, secrets *Secrets) ([]signed.Secret,
 	const flag = "--hook-secret-file"
 	lines, err := secrets.read(flag, path, oldAndNewSecret, func(lines []string, e *engine.Engine) error {
 		all, err := webhookSecrets(flag, path, lines)
+		if err != nil {
+			return err
+		}
 		for _, u := range urls {
-			if err == nil {
-				err = e.ReplaceHookSecrets(u, all...)
+			if err := e.ReplaceHookSecrets(u, all...); err != nil {
+				return err
 			}
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return nil, err

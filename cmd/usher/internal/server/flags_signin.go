@@ -41,10 +41,7 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	if s.URL == "" && len(domains) > 0 && !f.NoConsole {
 		s.URL = "https://" + domains[0]
 	}
-	// --console-url must be an origin: http:// or https://, and a host with nothing after it.
-	host, isHTTP := strings.CutPrefix(strings.Replace(s.URL, "https://", "http://", 1), "http://")
-	isOrigin := isHTTP && host != "" && !strings.ContainsAny(host, "/?#")
-	if f.ConsoleURL != "" && !isOrigin {
+	if f.ConsoleURL != "" && !isOrigin(s.URL) {
 		return s, fmt.Errorf("--console-url %s: want an address without a path, such as https://office.example.com", f.ConsoleURL)
 	}
 
@@ -58,6 +55,15 @@ func (f *SignInFlags) SignIn(secrets *Secrets, domains []string) (s transport.Si
 	}
 	s.Provider, err = f.provider(secrets)
 	return s, err
+}
+
+// isOrigin reports whether an address consists of http:// or https://, and a host with nothing after it.
+func isOrigin(address string) bool {
+	scheme, host, _ := strings.Cut(address, "://")
+	if scheme != "http" && scheme != "https" {
+		return false
+	}
+	return host != "" && !strings.ContainsAny(host, "/?#")
 }
 
 func (f *SignInFlags) provider(secrets *Secrets) (identity.Provider, error) {

@@ -58,7 +58,8 @@ func (f *TraceFlags) ratio() (float64, error) {
 	if percent {
 		ratio /= 100
 	}
-	if err != nil || !(ratio >= 0 && ratio <= 1) {
+	inRange := ratio >= 0 && ratio <= 1 // false for NaN
+	if err != nil || !inRange {
 		return 0, fmt.Errorf("--trace-sample %q: want a share from 0 to 1, such as 0.05, or a percentage, such as 5%%", f.TraceSample)
 	}
 	return ratio, nil
@@ -96,10 +97,16 @@ func collectorFromEnv() (string, error) {
 		return "", nil
 	case strings.EqualFold(protocol, "grpc"):
 		return "", errors.New(name + " is for the protocol grpc, but Usher sends OTLP over HTTP")
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil:
+	case err != nil || !isCollectorURL(u):
 		return "", errors.New(name + ": want a URL without credentials, such as http://localhost:4318")
 	case name == base:
 		return u.JoinPath(tracesPath).String(), nil
 	}
 	return env(name), nil
+}
+
+// isCollectorURL reports whether u is an http or https URL with a host and without credentials.
+func isCollectorURL(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	return isHTTP && u.Host != "" && u.User == nil
 }

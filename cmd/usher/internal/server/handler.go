@@ -100,13 +100,15 @@ func shedIdle(server *http.Server, many int) {
 		if state == http.StateNew {
 			open++
 		} else {
-			open--
+			open-- // closed, or hijacked for a websocket
 		}
-		shouldStart := !shedding && open >= many
-		shouldStop := shedding && open < many/2
-		if shouldStart || shouldStop {
-			shedding = !shedding
-			server.SetKeepAlivesEnabled(!shedding)
+		switch {
+		case !shedding && open >= many:
+			shedding = true
+			server.SetKeepAlivesEnabled(false)
+		case shedding && open < many/2:
+			shedding = false
+			server.SetKeepAlivesEnabled(true)
 		}
 	}
 }

@@ -58,6 +58,7 @@ func (n *Node) start(ctx context.Context, cfg engine.Config) (*engine.Engine, er
 	}
 	e, err := engine.Start(ctx, cfg)
 	if stopErr := temporary.close(); stopErr != nil {
+		// The node cannot serve without its listeners, so an engine that has started is closed again.
 		if err == nil {
 			err = e.Close()
 		}

@@ -102,8 +102,12 @@ func (s *Secrets) poll(f *flagFile, e *engine.Engine) {
 			s.warnIfOpen(f, mode)
 		}
 	}
+	s.reportProblem(f, e, err)
+}
 
-	// Log and show a problem when it appears, changes or ends.
+// reportProblem logs a file's problem, and shows it as a warning of e, when it appears, changes or ends. err is nil if the file can
+// be used.
+func (s *Secrets) reportProblem(f *flagFile, e *engine.Engine, err error) {
 	problem := ""
 	if err != nil {
 		problem = err.Error()

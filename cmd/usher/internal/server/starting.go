@@ -64,7 +64,9 @@ func (l *starting) close() error {
 	// flight.
 	for i, s := range l.servers {
 		l.lent[i].giveBack()
-		if err := <-l.done; err != nil && !errors.Is(err, errGivenBack) && !errors.Is(err, http.ErrServerClosed) {
+		err := <-l.done
+		stoppedAsAsked := errors.Is(err, errGivenBack) || errors.Is(err, http.ErrServerClosed)
+		if err != nil && !stoppedAsAsked {
 			errs = append(errs, err)
 		}
 		errs = append(errs, s.Shutdown(ctx))

@@ -177,19 +177,26 @@ func (c *APICmd) measure(ctx context.Context, e *engine.Engine) (rep *apiReport,
 			case "websocket":
 				rep.Websocket, err = load.run(ctx, c.Duration, c.websockets(), socketCaller{c.InFlight})
 			}
-			if err != nil || load.Err() != nil { // the report has the error of a call
+			if err != nil {
 				return err
+			}
+			if load.Err() != nil {
+				break // a client's call has failed, which the report will show
 			}
 		}
 		return nil
 	})
-
-	// For plain claims over HTTP, also measure an empty handler as a baseline.
-	if rep.HTTP != nil && err == nil && !c.Real && load.tls == nil {
-		rep.HTTP.Limit, err = load.httpLimit(ctx, min(c.Duration, time.Second), c.Clients)
-	}
 	if err != nil {
 		return nil, err
+	}
+
+	// For plain claims over HTTP without TLS, also measure an empty handler as a baseline.
+	wantsBaseline := rep.HTTP != nil && !c.Real && load.tls == nil
+	if wantsBaseline {
+		rep.HTTP.Limit, err = load.httpLimit(ctx, min(c.Duration, time.Second), c.Clients)
+		if err != nil {
+			return nil, err
+		}
 	}
 
 	// Compare what the clients were granted with the engine's seat maps.

@@ -35,9 +35,9 @@ func (l *apiLoad) httpLimit(ctx context.Context, d time.Duration, clients int) (
 	go func() { served <- server.Serve(listener) }()
 
 	// Run the usual clients against it. dry tells them not to record their claims as granted.
-	alone := &apiLoad{stage: l.stage, address: listener.Addr().String(), dry: true}
-	speed, _ := alone.run(ctx, d, clients, httpCaller{}) // run returns an error only from admitting buyers, and there are none
-	err = errors.Join(alone.Err(), server.Close())
+	baseline := &apiLoad{stage: l.stage, address: listener.Addr().String(), dry: true}
+	speed, _ := baseline.run(ctx, d, clients, httpCaller{}) // run returns an error only from admitting buyers, and there are none
+	err = errors.Join(baseline.Err(), server.Close())
 	<-served
 	return speed.ClaimsPerSecond, err
 }

@@ -48,37 +48,18 @@ type apiCaller interface {
 	call(l *apiLoad, c net.Conn, w worker) error
 }
 
-// run measures one way of calling for d, with the given number of clients. Plain claims (l.sale is nil) need a single run of the
-// workers. Real claims need one run for each wave of buyers, until the runs together have taken d.
-func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (_ *apiSpeed, err error) {
+// run measures one way of calling for d, with the given number of clients.
+func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way apiCaller) (*apiSpeed, error) {
 	l.load = &load{}
 	work := func(ctx context.Context, w worker) error { return l.client(ctx, d, way, w) }
+	runWorkers := func(limit time.Duration) { l.Run(ctx, clients, limit, work) }
 	if l.sale == nil {
+		// Plain claims need a single run of the workers.
 		l.Take(int(l.claims)) // skips the seats that earlier ways have sold
-		l.Run(ctx, clients, d, work)
+		runWorkers(d)
 		l.soldOut = l.SoldOut(l.load)
-	}
-
-	// Real buyers come in waves. Only their claims are timed: admitting them and checking their seats are not.
-	_, buyersCallDirectly := way.(httpCaller)
-	for l.sale != nil && l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
-		l.soldOut = l.sale.isFull()
-		if l.soldOut {
-			break
-		}
-		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = l.sale.nextWave(ctx, buyersCallDirectly) })
-		if err != nil {
-			return nil, err
-		}
-		l.Run(ctx, clients, d-l.Elapsed, work)
-
-		// The time may have run out within the wave, so check only the buyers whose numbers were handed out. Rewind returns how many
-		// those are, and resets the counter for the next wave.
-		handedOut := l.Rewind()
-		served := l.wave[:min(handedOut, len(l.wave))]
-		if l.Err() == nil {
-			pprof.Do(ctx, pprof.Labels("phase", "admit"), func(context.Context) { l.Fail(l.sale.record(served)) })
-		}
+	} else if err := l.runWaves(ctx, d, way, runWorkers); err != nil {
+		return nil, err
 	}
 
 	// Add the results to the sums over all ways.
@@ -88,18 +69,46 @@ func (l *apiLoad) run(ctx context.Context, d time.Duration, clients int, way api
 	return &apiSpeed{ClaimsPerSecond: t.WinsPerSecond, Latency: t.Won, CPUPerClaim: microsEach(l.CPU, t.Wins), Claims: t.Wins, Duration: t.Seconds}, nil
 }
 
+// runWaves calls runWorkers for one wave of real buyers after the other, until the runs together have taken d. Only the claims are
+// timed: admitting the buyers and checking their seats are not.
+func (l *apiLoad) runWaves(ctx context.Context, d time.Duration, way apiCaller, runWorkers func(limit time.Duration)) (err error) {
+	_, buyersCallDirectly := way.(httpCaller)
+	for l.Elapsed < d && l.Err() == nil && ctx.Err() == nil {
+		l.soldOut = l.sale.isFull()
+		if l.soldOut {
+			break
+		}
+		pprof.Do(ctx, pprof.Labels("phase", "admit"), func(ctx context.Context) { l.wave, err = l.sale.nextWave(ctx, buyersCallDirectly) })
+		if err != nil {
+			return err
+		}
+		runWorkers(d - l.Elapsed)
+
+		// The time may have run out within the wave, so check only the buyers whose numbers were handed out. Rewind returns how many
+		// those are, and resets the counter for the next wave.
+		handedOut := l.Rewind()
+		served := l.wave[:min(handedOut, len(l.wave))]
+		if l.Err() == nil {
+			pprof.Do(ctx, pprof.Labels("phase", "admit"), func(context.Context) { l.Fail(l.sale.record(served)) })
+		}
+	}
+	return nil
+}
+
 // client opens one connection after another, until the run ends. Only the mode with a new TLS handshake for each claim needs more
 // than one.
-func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w worker) (err error) {
+func (l *apiLoad) client(ctx context.Context, d time.Duration, way apiCaller, w worker) error {
 	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("phase", "client")))
 	secure := l.tls.Clone()
 	if l.resume {
 		secure.ClientSessionCache = tls.NewLRUClientSessionCache(1)
 	}
-	for first := true; err == nil && (first || l.Running()); first = false {
-		err = l.connect(ctx, d, secure, func(c net.Conn) error { return way.call(l, c, w) })
+	for {
+		err := l.connect(ctx, d, secure, func(c net.Conn) error { return way.call(l, c, w) })
+		if err != nil || !l.Running() {
+			return err
+		}
 	}
-	return err
 }
 
 // connect opens a connection for use. The TLS handshake is part of its first write, and so of that claim's latency.

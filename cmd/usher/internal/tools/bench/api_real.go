@@ -74,7 +74,9 @@ func (s *apiSale) record(buyers []apiBuyer) error {
 
 		// For best available, the expected pair is the first granted seat and its neighbour, unless that seat ends its row.
 		want := b.seats
-		if first, ok := s.Index.Find(got[0]); ok && s.best && (first+1)%buyer.RowSeats != 0 {
+		first, onChart := s.Index.Find(got[0])
+		endsRow := (first+1)%buyer.RowSeats == 0
+		if s.best && onChart && !endsRow {
 			want = s.SeatIDs[first:min(int(first)+2, len(s.SeatIDs))]
 		}
 		if len(got) != 2 || !slices.Equal(got, want) {

@@ -20,11 +20,16 @@ const captureTime = 60 * time.Second
 // awaitCaptures waits until want checkouts are captured in the log, at most for captureTime. It
 // returns the engine's own count of captured checkouts. The audit counts them again.
 func awaitCaptures(ctx context.Context, reg prometheus.Gatherer, want int64) (int64, error) {
-	for until := time.Now().Add(captureTime); ; time.Sleep(10 * time.Millisecond) {
+	until := time.Now().Add(captureTime)
+	for {
 		n, err := capturedOf(reg)
-		if err != nil || n >= want || ctx.Err() != nil || time.Now().After(until) {
+		if err != nil || n >= want {
 			return n, err
 		}
+		if ctx.Err() != nil || time.Now().After(until) {
+			return n, nil // the audit reports the missing captures
+		}
+		time.Sleep(10 * time.Millisecond)
 	}
 }
 
@@ -100,10 +105,17 @@ func (a *moneyAudit) booking(b *engine.Booking) {
 	}
 	p, paid := a.charges[b.HoldID]
 	delete(a.charges, b.HoldID)
-	sameAmount := b.Amount != nil && p.Amount.Amount == b.Amount.Amount && p.Amount.Currency == b.Amount.Currency
-	if !paid || b.Status != engine.BookingBooked || p.ID != b.PaymentID || !sameAmount {
+	if !paid || !paysFor(p, b) {
 		a.WrongMoney++
 	}
+}
+
+// paysFor reports whether b is booked, and p is its payment with exactly its amount.
+func paysFor(p payment.Payment, b *engine.Booking) bool {
+	if b.Status != engine.BookingBooked || b.Amount == nil {
+		return false
+	}
+	return p.ID == b.PaymentID && p.Amount.Amount == b.Amount.Amount && p.Amount.Currency == b.Amount.Currency
 }
 
 // countUnbooked counts the charges for which there is no booking.

@@ -131,18 +131,7 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 	}
 	stocks := l.newStocks(l.Events[len(l.Events)-l.Series:])
 	for l.Err() == nil {
-		// Divide the free seats of each stock among random parties.
-		var wave []realBuyer
-		stockOf := map[*engine.BestRequest]*stock{}
-		for _, s := range stocks {
-			for left := s.free; left > 0 && s.largest > 0; {
-				size := min(int(sellOutHabits.New(rng).Party), s.largest, left)
-				b := l.sale.party(s.event, size, s.category)
-				wave = append(wave, b)
-				stockOf[b.best] = s
-				left -= size
-			}
-		}
+		wave, stockOf := l.partiesFor(stocks, rng)
 		if len(wave) == 0 {
 			break
 		}
@@ -164,6 +153,22 @@ func (l *realLoad) sellOut(ctx context.Context, rng *rand.Rand) error {
 		l.unsold += s.free
 	}
 	return nil
+}
+
+// partiesFor divides the free seats of each stock among random parties. stockOf maps each party's request to its stock, so that the
+// stock can still be found after the wave is shuffled.
+func (l *realLoad) partiesFor(stocks []*stock, rng *rand.Rand) (wave []realBuyer, stockOf map[*engine.BestRequest]*stock) {
+	stockOf = map[*engine.BestRequest]*stock{}
+	for _, s := range stocks {
+		for left := s.free; left > 0 && s.largest > 0; {
+			size := min(int(sellOutHabits.New(rng).Party), s.largest, left)
+			b := l.sale.party(s.event, size, s.category)
+			wave = append(wave, b)
+			stockOf[b.best] = s
+			left -= size
+		}
+	}
+	return wave, stockOf
 }
 
 // sell admits the buyers, measures their claims for at most d, and records the seats in the ledger. Afterwards l.wave holds only

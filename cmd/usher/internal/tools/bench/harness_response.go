@@ -37,8 +37,12 @@ func (r *Response) Read(in *bufio.Reader) error {
 		if err != nil {
 			return err
 		}
-		chunked = chunked || string(line) == "Transfer-Encoding: chunked\r\n"
-		r.Last = r.Last || string(line) == "Connection: close\r\n"
+		switch string(line) {
+		case "Transfer-Encoding: chunked\r\n":
+			chunked = true
+		case "Connection: close\r\n":
+			r.Last = true
+		}
 		if n, ok := bytes.CutPrefix(line, []byte("Content-Length: ")); ok {
 			length, err = strconv.ParseUint(string(bytes.TrimSpace(n)), 10, 31)
 			if err != nil {

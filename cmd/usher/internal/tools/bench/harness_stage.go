@@ -96,13 +96,14 @@ func (s *stage) create(ctx context.Context, i int) error {
 func (s *stage) Seat(n int) (e *Event, seat int) {
 	seats := len(s.SeatIDs)
 
-	// Claims fill one batch of s.Series events after the other. Within a batch, they go to the events in turn.
-	soldOut := n / (s.Series * seats) * s.Series // events that the claims before n have filled
-	if i := soldOut + n%s.Series; i < len(s.Events) {
-		nthInEvent := n / s.Series % seats
-		return s.Events[i], nthInEvent * s.stride % seats
+	// The claims fill one batch of s.Series events after the other. Within a batch, they go to the events in turn.
+	batch := n / (s.Series * seats)
+	event := batch*s.Series + n%s.Series
+	if event >= len(s.Events) {
+		return nil, 0
 	}
-	return nil, 0
+	nthInEvent := n / s.Series % seats
+	return s.Events[event], nthInEvent * s.stride % seats
 }
 
 // SoldOut reports whether a run has asked for more seats than there are. The load runs the clients, and counts the numbers that they

@@ -71,7 +71,8 @@ func (l *leaseLoad) client(ctx context.Context, w worker) *leaseClient {
 // work claims seats until no attempts are left.
 func (c *leaseClient) work() {
 	c.now = time.Since(c.start)
-	for size := max(attemptsTaken, c.cmd.Batch); c.Running(); {
+	size := max(attemptsTaken, c.cmd.Batch)
+	for c.Running() {
 		// Reserve some of the run's attempts, and make them one call at a time.
 		reservedBefore := c.Take(size)
 		n := min(size, int(c.cmd.Attempts)-reservedBefore)
@@ -171,7 +172,7 @@ func (c *leaseClient) granted(now time.Duration, seat int, h *engine.Hold) {
 	lease := scheduledCall{holdID: h.HoldID, leaseRecord: leaseRecord{
 		token: h.FencingToken, held: h.HeldAt.UnixMilli(), end: h.ExpiresAt.UnixMilli(), seat: uint32(seat), learnedAt: micros(now),
 	}}
-	lease.late = c.rng.IntN(oneIn) == 0
+	lease.late = c.rng.IntN(oneIn) == 0 // the holder will come back after the lease has ended
 	switch c.rng.IntN(oneIn) {
 	case 0:
 		c.schedule.add(lease, (*leaseClient).release, now+c.withinLease())
@@ -219,6 +220,7 @@ func (c *leaseClient) release(lease scheduledCall) {
 	} else if h, err := c.Engine.HoldByID(c.ctx, lease.holdID); err != nil {
 		c.Fail(err)
 	} else {
+		// The lease ended when the hold says so, but not before the log time that this client had seen when it asked for the release.
 		lease.end = leaseEnd(lease.end, seen, h.ExpiresAt.UnixMilli())
 		if h.Status == engine.HoldReleased {
 			lease.releaseAskedAt = asked

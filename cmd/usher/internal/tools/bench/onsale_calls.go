@@ -92,33 +92,40 @@ func (s *onsale) call(ctx context.Context, call *engineCall) (err error) {
 	case offerCall:
 		call.position, call.hold, err = readOffer(ctx, e, s.line, call.ticket)
 	case enterCall:
-		var position engine.Place
-		position, err = s.line.Place(ctx, call.ticket)
-		if err != nil {
-			return err
-		}
-		if position.AdmissionToken == "" {
-			return engine.ErrAdmissionExpired
-		}
-		call.position = position
-
-		// An admission that has made a hold begins with accepting it. Any other begins with presenting its token.
-		if position.HoldID != "" {
-			call.hold, err = e.AcceptHold(ctx, engine.AcceptRequest{HoldID: position.HoldID, HolderID: FanName(call.who[0])})
-			return err
-		}
-		_, err = e.VerifyAdmission(ctx, engine.VerifyRequest{EventID: position.EventID, HolderID: FanName(call.who[0]), Token: position.AdmissionToken, Start: true})
+		err = s.enter(ctx, call)
 	case claimCall:
 		call.hold, err = e.Hold(ctx, call.req)
 	case bookCall:
 		_, err = e.Book(ctx, engine.BookRequest{HoldID: call.hold.HoldID, FencingToken: call.hold.FencingToken, PaymentMethod: "sandbox", PaymentOptions: sandboxPayment})
 	case releaseCall:
-		if err = e.Release(ctx, engine.ReleaseRequest{HoldID: call.hold.HoldID, FencingToken: call.hold.FencingToken}); err == nil && s.line != nil {
+		err = e.Release(ctx, engine.ReleaseRequest{HoldID: call.hold.HoldID, FencingToken: call.hold.FencingToken})
+		if err == nil && s.line != nil {
 			err = s.leave(ctx, call.ticket)
 		}
 	case leaveCall:
 		err = s.leave(ctx, call.ticket)
 	}
+	return err
+}
+
+// enter makes an enterCall: it reads a person's admission, and begins to use it.
+func (s *onsale) enter(ctx context.Context, call *engineCall) error {
+	position, err := s.line.Place(ctx, call.ticket)
+	if err != nil {
+		return err
+	}
+	if position.AdmissionToken == "" {
+		return engine.ErrAdmissionExpired
+	}
+	call.position = position
+
+	// A person with an offer begins by accepting it. Any other begins by presenting the admission's token.
+	holder := FanName(call.who[0])
+	if position.HoldID != "" {
+		call.hold, err = s.engine.AcceptHold(ctx, engine.AcceptRequest{HoldID: position.HoldID, HolderID: holder})
+		return err
+	}
+	_, err = s.engine.VerifyAdmission(ctx, engine.VerifyRequest{EventID: position.EventID, HolderID: holder, Token: position.AdmissionToken, Start: true})
 	return err
 }
 

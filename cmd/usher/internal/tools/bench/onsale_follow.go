@@ -15,7 +15,7 @@ import (
 // who is a person's index in s.fans, and a ticket is the number under which the waiting room knows the person. s.line is the
 // engine's handle on the waiting room, and nil in a sale without one. Capitalized fields of s are counters for the report.
 
-// runDue runs the simulated people's steps that are due. now is in milliseconds since the opening.
+// runDue runs the steps that are due. A step is one scheduled action of one person, such as arriving or giving up.
 func (s *onsale) runDue(now int64) error {
 	var needETA []fanStep // these steps share one view of the waiting room
 	for {
@@ -136,8 +136,10 @@ func (s *onsale) joined(call *engineCall, now int64) {
 		if call.positions[i].State == engine.QueueLobby && !s.drawn {
 			person.state = fanInLobby
 			// lobbyLeaves is the share of people who leave in a minute. A negative time is before the opening.
-			if at := now + exponential(s.rng, int64(float64(minute)/lobbyLeaves)); at < 0 {
-				s.schedule.add(at, who, toGiveUp)
+			meanStay := int64(float64(minute) / lobbyLeaves)
+			leavesAt := now + exponential(s.rng, meanStay)
+			if leavesAt < 0 {
+				s.schedule.add(leavesAt, who, toGiveUp)
 			}
 			continue
 		}
@@ -186,14 +188,8 @@ func (s *onsale) quit(who uint32, person *fan) {
 // pollRoom handles new admissions, and checks the room's limits.
 func (s *onsale) pollRoom(now int64) error {
 	return s.line.View(func(v engine.LineView) {
-		// Once the draw is done, everybody in the lobby learns their position.
 		if !s.drawn && v.Drawn() {
-			s.drawn = true
-			for who := range s.fans {
-				if person := &s.fans[who]; person.state == fanInLobby {
-					s.placed(uint32(who), person, now)
-				}
-			}
+			s.endLobby(now)
 		}
 
 		// Track how full the shop gets.
@@ -206,13 +202,27 @@ func (s *onsale) pollRoom(now int64) error {
 			if int(ticket) >= len(s.fanByTicket) || started {
 				return
 			}
-			// A person may be admitted before the response to their join is here: the next poll finds them.
 			who := s.fanByTicket[ticket]
-			if person := &s.fans[who]; person.ticket == ticket && (person.state == fanWaits || person.state == fanInLobby) {
-				s.recordAdmission(who, person, deadline-firstUseSeconds*second, now)
+			person := &s.fans[who]
+			if person.ticket != ticket {
+				return // the response to this person's join has not arrived yet, so a later poll will find them
+			}
+			if person.state == fanWaits || person.state == fanInLobby {
+				admittedAt := deadline - firstUseSeconds*second
+				s.recordAdmission(who, person, admittedAt, now)
 			}
 		})
 	})
+}
+
+// endLobby notes that the draw is done, and lets everybody in the lobby learn their position.
+func (s *onsale) endLobby(now int64) {
+	s.drawn = true
+	for who := range s.fans {
+		if person := &s.fans[who]; person.state == fanInLobby {
+			s.placed(uint32(who), person, now)
+		}
+	}
 }
 
 // recordAdmission records that a person was admitted, and how good their estimate was. at is the engine's time of the admission, in
