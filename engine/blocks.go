@@ -87,18 +87,31 @@ func (r *BlockRequest) check() error {
 	return cmp.Or(input.CheckPrintable("reason", r.Reason, inventory.MaxReasonLen), r.checkChannel())
 }
 
-// checkChannel validates the channel and its key. With Unblock, Channel and Until only select which standing places go back on sale,
-// so a request without Areas must not set them. A ChannelKey is never allowed with Unblock.
+// checkChannel validates the channel and its key.
 func (r *BlockRequest) checkChannel() error {
-	switch {
-	case r.Unblock && (r.ChannelKey != "" || r.Channel != "" && len(r.Areas) == 0):
-		return input.Invalid("channel", "cannot be combined with unblock: seats that are unblocked are on sale to everyone")
-	case r.Unblock && r.Until != "" && len(r.Areas) == 0:
-		return input.Invalid("until", "cannot be combined with unblock, which takes effect at once")
-	case r.ChannelKey != "":
+	if r.Unblock {
+		if err := r.checkUnblock(); err != nil {
+			return err
+		}
+	}
+	if r.ChannelKey != "" {
 		return cmp.Or(input.CheckID("channel", r.Channel), settings.CheckChannelKey("channel_key", r.ChannelKey))
 	}
 	return input.CheckOptionalID("channel", r.Channel)
+}
+
+// checkUnblock rejects the fields that have no meaning together with Unblock. A ChannelKey never has one. Channel and Until only
+// select which standing places go back on sale, so they need Areas.
+func (r *BlockRequest) checkUnblock() error {
+	onlySeats := len(r.Areas) == 0
+	needlessChannel := onlySeats && r.Channel != ""
+	switch {
+	case r.ChannelKey != "" || needlessChannel:
+		return input.Invalid("channel", "cannot be combined with unblock: seats that are unblocked are on sale to everyone")
+	case onlySeats && r.Until != "":
+		return input.Invalid("until", "cannot be combined with unblock, which takes effect at once")
+	}
+	return nil
 }
 
 // fields returns the values by which a retry is told from another request with the same idempotency key.
@@ -152,9 +165,11 @@ func blockCommand(r *BlockRequest, ref *catalog.Event, key inventory.Key) (comma
 		return nil, err
 	}
 	restrict.Key = key
-	needsRestrict := restrict.Override || len(restrict.Places) > 0 || restrict.Label.Until != 0 || r.Channel != "" && r.ChannelKey == ""
+	hasStandingPlaces := len(restrict.Places) > 0
+	hasEnd := restrict.Label.Until != 0
+	channelWithoutKey := r.Channel != "" && r.ChannelKey == ""
 	switch {
-	case needsRestrict:
+	case restrict.Override, hasStandingPlaces, hasEnd, channelWithoutKey:
 		return restrict, nil
 	case r.Channel == "":
 		return &shard.Block{Event: ref.No, Seats: restrict.Seats, Unblock: r.Unblock, Reason: []byte(r.Reason), Key: key}, nil
@@ -180,7 +195,6 @@ func blockEnd(r *BlockRequest, ref *catalog.Event) (int64, error) {
 // blockRejected converts a rejection by the log to an error that names the invalid field. It returns nil for all other rejections,
 // to which commit then gives their usual errors.
 func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error {
-	until, _ := blockEnd(r, ref) // Building the command has already validated r.Until.
 	switch {
 	case errors.Is(res.Err, inventory.ErrUnknownChannel):
 		return input.Invalid("channel_key", "is required, since the event has no channel %s yet", r.Channel)
@@ -188,8 +202,11 @@ func blockRejected(r *BlockRequest, ref *catalog.Event, res *shard.Result) error
 		return input.Invalid("areas", "the event already has the maximum of %d blocks of standing places", inventory.MaxLots)
 	case !errors.Is(res.Err, inventory.ErrBadRequest):
 		return nil
+	}
 
-	// The log does not say why a request is bad, so the remaining cases infer the reason.
+	// The log does not say why a request is bad, so infer the reason.
+	until, _ := blockEnd(r, ref) // Building the command has already validated r.Until.
+	switch {
 	case until != 0 && until <= res.Now:
 		return input.Invalid("until", "%q is not in the future", r.Until)
 	case r.Channel != "":

@@ -51,24 +51,12 @@ func (a *attempt) setOrder(ctx context.Context, details *billing.OrderDetails) e
 
 // checkOrder rejects a buyer's order that lacks something which one of the hold's events asks for at checkout. Other callers may
 // leave anything out.
-func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.BundleInfo) (err error) {
+func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.BundleInfo) error {
 	if buyerOf(identityFrom(ctx)) == "" {
 		return nil
 	}
 
-	// Find the events whose requirements apply. A package of nights is one purchase, with the checkout of its first night.
-	parts := []records.Part{{Event: a.ref, Seats: seats}}
-	if len(bundle.Parts) > 0 {
-		parts, err = records.Parts(ctx, a.ref, bundle)
-	}
-	if len(parts) > 1 {
-		err = txn.Local(ctx, a.ref, func(v txn.View) error {
-			if v.Office.PriceTerms(v.No, a.cmd.Hold).Package != nil {
-				parts = parts[:1]
-			}
-			return nil
-		})
-	}
+	parts, err := a.partsToCheck(ctx, seats, bundle)
 	if err != nil {
 		return err
 	}
@@ -81,6 +69,26 @@ func (a *attempt) checkOrder(ctx context.Context, seats []uint32, bundle *shard.
 		}
 	}
 	return nil
+}
+
+// partsToCheck returns the events whose requirements apply to the order, each with the hold's seats there.
+func (a *attempt) partsToCheck(ctx context.Context, seats []uint32, bundle *shard.BundleInfo) ([]records.Part, error) {
+	if len(bundle.Parts) == 0 {
+		return []records.Part{{Event: a.ref, Seats: seats}}, nil
+	}
+	parts, err := records.Parts(ctx, a.ref, bundle)
+	if len(parts) <= 1 {
+		return parts, err
+	}
+
+	// A package of nights, such as a season ticket, is one purchase. Only the requirements of its first night apply.
+	err = txn.Local(ctx, a.ref, func(v txn.View) error {
+		if v.Office.PriceTerms(v.No, a.cmd.Hold).Package != nil {
+			parts = parts[:1]
+		}
+		return nil
+	})
+	return parts, err
 }
 
 // setAmount writes the hold's price to the command. For a bundle, it also writes each part's share.

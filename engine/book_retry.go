@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -25,31 +24,45 @@ func (e *instance) bookedBefore(ctx context.Context, r *BookRequest, rejection e
 		return Booking{}, rejection
 	}
 
-	// Find the booking of the hold, once an earlier request with this payment has ended.
-	ref, hold, err := e.find(ctx, catalog.HoldID(r.HoldID))
-	if err == nil && prepaid {
-		err = e.awaitPrepaid(ctx, ref, hold, &paid)
+	ref, number, sold, err := e.settledBooking(ctx, r.HoldID, &paid)
+	if replicas.IsRejection(err) { // There is no booking that the caller may see.
+		return Booking{}, rejection
 	}
-	var number uint32
-	var sold Booking
-	if err == nil {
-		const asSold = true
-		number, sold, err = readBookingOfHold(ctx, ref, hold, asSold)
+	if err != nil {
+		return Booking{}, err
 	}
 
-	// Compare the booking's payment with the request's. A booking without prices counts as an amount of zero.
-	soldFor := *cmp.Or(sold.Amount, new(Money))
+	// Compare the booking's payment with the request's.
+	var soldFor Money // A booking without prices counts as an amount of zero.
+	if sold.Amount != nil {
+		soldFor = *sold.Amount
+	}
 	switch {
-	case replicas.IsRejection(err): // There is no booking that the caller may see.
-		return Booking{}, rejection
-	case err != nil:
-		return Booking{}, err
 	case paid.Matches(sold.PaymentMethod, sold.PaymentID, soldFor):
 		return e.replayBooking(ctx, ref, number)
 	case errors.Is(rejection, ErrAlreadyBooked), errors.Is(rejection, ErrUnknownHold): // Another payment has bought the hold.
 		return Booking{}, &AlreadyBookedError{BookingID: sold.BookingID, remembered: errors.Is(rejection, ErrRemembered)}
 	}
 	return Booking{}, rejection
+}
+
+// settledBooking returns the booking of a hold as it was sold, with its event and its number there. If the payment is prepaid, it first
+// waits until earlier requests with that payment have ended.
+func (e *instance) settledBooking(
+	ctx context.Context, holdID string, paid *checkout.Receipt,
+) (ref *catalog.Event, number uint32, sold Booking, err error) {
+	ref, hold, err := e.find(ctx, catalog.HoldID(holdID))
+	if err != nil {
+		return nil, 0, Booking{}, err
+	}
+	if prepaid := paid.Reference != ""; prepaid {
+		if err := e.awaitPrepaid(ctx, ref, hold, paid); err != nil {
+			return nil, 0, Booking{}, err
+		}
+	}
+	const asSold = true
+	number, sold, err = readBookingOfHold(ctx, ref, hold, asSold)
+	return ref, number, sold, err
 }
 
 // awaitPrepaid waits until this replica has the outcome of every earlier request that pays a hold with this payment.

@@ -42,23 +42,8 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 		return e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, res))
 	}
 
-	// op.NumberedFields builds the fingerprint, which tells a retry from another request, from the seats' numbers in the booking's
-	// first event. That fails for a seat that the first event lacks. If all events of the booking are in one series, another night may
-	// have the seat, so the fingerprint uses the seats' ids, in op.Fields, instead. For any other booking the request fails: with
-	// RefuseBooking's error if the booking does not allow this kind of change, and otherwise with the lookup's error.
-	if numbered := op.NumberedFields; numbered != nil {
-		op.NumberedFields = func(ref *catalog.Event) ([]string, error) {
-			fields, lookupErr := numbered(ref)
-			if lookupErr == nil {
-				return fields, nil
-			}
-			return op.Fields, txn.WithNights(ctx, ref, change.Booking, nil, func(v txn.View) error {
-				if billing.ExtentOf(v, change.Booking) == billing.OneSeries {
-					return nil
-				}
-				return cmp.Or(bookings.RefuseBooking(v, change), lookupErr)
-			})
-		}
+	if op.NumberedFields != nil {
+		op.NumberedFields = withFallbackToIDs(ctx, change, op.NumberedFields, op.Fields)
 	}
 
 	// Each attempt plans the change anew.
@@ -73,49 +58,75 @@ func changeTickets[T any](ctx context.Context, e *instance, change *bookings.Cha
 	return commit(ctx, ifRevision(ctx, op, change.Booking, change.IfRevision))
 }
 
+// withFallbackToIDs wraps byNumber, which returns the fields of a change's fingerprint: the hash that tells a retry from another
+// request. byNumber looks up the seats' numbers in the booking's first event, and so fails for a seat that only a later night has.
+// The wrapper then returns byID, the same fields with the seats' ids.
+func withFallbackToIDs(
+	ctx context.Context, change *bookings.Change, byNumber func(*catalog.Event) ([]string, error), byID []string,
+) func(*catalog.Event) ([]string, error) {
+	return func(ref *catalog.Event) ([]string, error) {
+		fields, lookupErr := byNumber(ref)
+		if lookupErr == nil {
+			return fields, nil
+		}
+		return byID, txn.WithNights(ctx, ref, change.Booking, nil, func(v txn.View) error {
+			if billing.ExtentOf(v, change.Booking) == billing.OneSeries {
+				return nil
+			}
+
+			// Only a booking within one series can fall back. Any other fails, with the reason if it does not allow this kind of change.
+			return cmp.Or(bookings.RefuseBooking(v, change), lookupErr)
+		})
+	}
+}
+
 // planChange returns the command for a change, once it is known that its payment can be made.
 func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *bookings.Change, key inventory.Key) (command.Command, error) {
 	change.Mixed = !e.replicas.Supports(raftfsm.Version16)       // the cluster has nodes of an earlier release
 	change.Version18 = e.replicas.Supports(shard.OriginsVersion) // All nodes support cluster version 18.
 
-	// Plan the change. If it costs money but names no payment method, also call plan.Refuse, which predicts whether the log would
-	// reject the change anyway.
-	var rejected shard.Result
+	// Plan the change. If a payment is missing, also let plan.Refuse predict whether the log would reject the change anyway.
 	var plan *bookings.PlannedChange
+	var predicted shard.Result
+	namesMethod := len(change.Payment.Method) > 0
 	err := change.WithNights(ctx, ref, func(v txn.View) (err error) {
 		ref = v.Event
 		plan, err = planIn(v, change, key)
-		if err == nil && plan.Payment.Amount > 0 && len(change.Payment.Method) == 0 {
-			rejected = plan.Refuse(v)
+		if err != nil {
+			return err
 		}
-		return err
+		if plan.Payment.Amount > 0 && !namesMethod {
+			predicted = plan.Refuse(v)
+		}
+		return nil
 	})
+	if err == bookings.ErrWholeBooking { // The change cancels every ticket.
+		return e.cancelWhole(ctx, ref, change, key)
+	}
+	if err != nil {
+		return nil, err
+	}
 
 	// A change of single nights needs a cluster version that knows it.
-	if err == nil && plan.Nights != nil {
-		if err = e.replicas.AwaitVersion(ctx, shard.SeasonsVersion, "changes of single nights"); err == nil {
-			err = e.replicas.Upgrade(ctx, ref.Group)
+	if plan.Nights != nil {
+		if err := e.replicas.AwaitVersion(ctx, shard.SeasonsVersion, "changes of single nights"); err != nil {
+			return nil, err
+		}
+		if err := e.replicas.Upgrade(ctx, ref.Group); err != nil {
+			return nil, err
 		}
 	}
 
-	// Return early unless the change is valid, costs money and names a payment method.
+	// Deal with a change that costs nothing, and with one whose payment is missing.
 	switch {
-	case err == bookings.ErrWholeBooking: // The change cancels every ticket.
-		return e.cancelWhole(ctx, ref, change, key)
-	case err != nil:
-		return nil, err
 	case plan.Payment.Amount == 0:
-		// Nothing is due. Reject money that the caller has collected all the same, because no ledger would record it.
-		paid := e.payments.Collected(identityFrom(ctx), string(change.Payment.Method), change.Payment.Options)
-		if paid.Amount != 0 {
-			return nil, &PaymentFailedError{
-				Reason: fmt.Sprintf("%v was paid, but nothing is due", paid), Amount: &payment.AmountError{Paid: paid, Due: Money{Currency: paid.Currency}},
-			}
+		if err := e.refuseNeedlessPayment(ctx, change); err != nil {
+			return nil, err
 		}
 		return plan.Command, nil
-	case rejected.Err != nil: // taken seats are a more useful error than the missing payment
-		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, &rejected))
-	case len(change.Payment.Method) == 0:
+	case predicted.Err != nil: // Taken seats are a more useful error than the missing payment.
+		return nil, e.nameAddedNightsInTheWay(ctx, ref, change, changeRejection(ctx, ref, &predicted))
+	case !namesMethod:
 		return nil, &PaymentRequiredError{Money{Amount: plan.Payment.Amount, Currency: string(plan.Payment.Currency[:])}}
 	}
 
@@ -124,6 +135,18 @@ func (e *instance) planChange(ctx context.Context, ref *catalog.Event, change *b
 		return nil, err
 	}
 	return plan.Command, e.refuseReusedPayment(ctx, ref, change)
+}
+
+// refuseNeedlessPayment rejects money that the caller has collected for a change that costs nothing, because no ledger would record it.
+func (e *instance) refuseNeedlessPayment(ctx context.Context, change *bookings.Change) error {
+	paid := e.payments.Collected(identityFrom(ctx), string(change.Payment.Method), change.Payment.Options)
+	if paid.Amount == 0 {
+		return nil
+	}
+	return &PaymentFailedError{
+		Reason: fmt.Sprintf("%v was paid, but nothing is due", paid),
+		Amount: &payment.AmountError{Paid: paid, Due: Money{Currency: paid.Currency}},
+	}
 }
 
 // previewChange plans a change of tickets without committing it, and returns what it would cost or refund. If the log would reject

@@ -88,18 +88,9 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 	// Wait for each group's replica at most once, however many bookings are read.
 	ctx = replicas.OneRead(ctx)
 
-	// The scan calls read for each record that it finds. A record may be one event's part of a larger booking, so read loads the whole
-	// booking, and checks it against the query again. txn.Fresh first waits until the replica is as recent as the caller's consistency
-	// level requires, and txn.AsIs does not wait.
+	// The scan calls read for each record that it finds. read loads the whole booking, and checks it against the query again.
 	read := func(record records.Ref) (b Booking, ok bool, err error) {
-		whole, err := records.WholeBooking(ctx, record)
-		if err == nil {
-			reader := txn.AsIs // The scan has already waited until the record's group is up to date.
-			if whole.Event.Group != record.Event.Group {
-				reader = txn.Fresh
-			}
-			b, err = readBooking(ctx, whole.Event, whole.Number, reader, currentState)
-		}
+		b, err = readBookingOfRecord(ctx, record)
 		if errors.Is(err, ErrUnknownBooking) {
 			return b, false, nil // the first event's group has lost it, or does not know it yet
 		}
@@ -124,6 +115,20 @@ func (eng *Engine) Bookings(ctx context.Context, q BookingQuery) (BookingPage, e
 	return BookingPage(page), nil
 }
 
+// readBookingOfRecord returns the whole booking to which a record belongs. The scan has already waited until this node's replica of
+// the record's group is as recent as the caller requires.
+func readBookingOfRecord(ctx context.Context, record records.Ref) (Booking, error) {
+	whole, err := records.WholeBooking(ctx, record)
+	if err != nil {
+		return Booking{}, err
+	}
+	reader := txn.AsIs // Do not wait again.
+	if whole.Event.Group != record.Event.Group {
+		reader = txn.Fresh // The booking begins in another group, so wait for that replica too.
+	}
+	return readBooking(ctx, whole.Event, whole.Number, reader, currentState)
+}
+
 // bookingBytes and ticketBytes estimate the memory that a Booking and each of its tickets take.
 const bookingBytes, ticketBytes = 1 << 10, 400
 
@@ -138,17 +143,8 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	if err := cmp.Or(input.PageLimit(&q.Limit), input.OneOf("status", q.Status, BookingBooked, BookingCancelled)); err != nil {
 		return out, err
 	}
-	hasCodeOrDetails := q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != ""
-	if q.SeatID != "" && (q.EventID == "" || hasCodeOrDetails) {
-		return out, input.Invalid("seat_id", "requires event_id, and cannot be combined with code, order_reference, email, name or metadata")
-	}
-	switch {
-	case len(q.Search) > maxSearch:
-		return out, input.Invalid("q", "must be at most %d bytes", maxSearch)
-	case q.searches() && (q.SeatID != "" || hasCodeOrDetails):
-		return out, input.Invalid("q", "and sort can be combined only with event_id, holder_id, status and owed")
-	case !q.searches() && q.EventID == "" && q.HolderID == "" && !hasCodeOrDetails:
-		return out, input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
+	if err := q.checkFilters(); err != nil {
+		return out, err
 	}
 
 	// Normalize what the caller has typed.
@@ -185,6 +181,33 @@ func (q *BookingQuery) check() (out records.BookingQuery, err error) {
 	return out, err
 }
 
+// checkFilters rejects fields that cannot be combined, a search text that is too long, and a query that selects too much.
+func (q *BookingQuery) checkFilters() error {
+	hasCodeOrDetails := q.Code+q.OrderReference+q.Email+q.Name+q.Metadata != ""
+	if q.SeatID != "" {
+		if q.EventID == "" || hasCodeOrDetails {
+			return input.Invalid("seat_id", "requires event_id, and cannot be combined with code, order_reference, email, name or metadata")
+		}
+	}
+
+	// A search may cover all bookings.
+	if q.searches() {
+		switch {
+		case len(q.Search) > maxSearch:
+			return input.Invalid("q", "must be at most %d bytes", maxSearch)
+		case q.SeatID != "" || hasCodeOrDetails:
+			return input.Invalid("q", "and sort can be combined only with event_id, holder_id, status and owed")
+		}
+		return nil
+	}
+
+	// Any other query must narrow them down.
+	if q.EventID == "" && q.HolderID == "" && !hasCodeOrDetails {
+		return input.Invalid("event_id", "is required, unless the query has holder_id, code, order_reference, email, name or metadata")
+	}
+	return nil
+}
+
 var bookingStates = map[BookingStatus]inventory.BookingState{BookingBooked: inventory.BookingBooked, BookingCancelled: inventory.BookingCancelled}
 
 // selects checks the whole booking against the query. The scan has seen only one record, and the booking may have been cancelled
@@ -194,7 +217,8 @@ func (q *BookingQuery) selects(b *Booking) bool {
 		return false
 	}
 	statusMatches := q.Status == "" || b.Status == q.Status
-	owedMatches := !q.Owed || b.Ledger != nil && b.Ledger.Owed > 0
+	owesRefunds := b.Ledger != nil && b.Ledger.Owed > 0
+	owedMatches := !q.Owed || owesRefunds
 	eventMatches := q.EventID == "" || b.EventID == q.EventID ||
 		slices.ContainsFunc(b.Items, func(it HoldItem) bool { return it.EventID == q.EventID })
 	return statusMatches && owedMatches && eventMatches

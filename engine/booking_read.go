@@ -112,11 +112,14 @@ func bookingAfter(ctx context.Context, n uint32) func(*catalog.Event, *shard.Res
 func setVersion(b *Booking, first uint64) {
 	b.Version = first
 	i := slices.IndexFunc(b.Items, func(it HoldItem) bool { return it.EventID == b.EventID })
+	if i < 0 { // The booking has a single event.
+		return
+	}
 
-	// The first item is normally the event of the first record. A stay is sorted by date, so its first item may be a night that
-	// was added later.
-	mayBeOtherEvent := i > 0 || i == 0 && b.Through != ""
-	if mayBeOtherEvent {
+	// The first item is the event of the first record, except in a stay. A stay is sorted by date, so its first item may be a night
+	// that was added later.
+	isStay := b.Through != ""
+	if i > 0 || isStay {
 		b.Version = b.Items[i].Version
 	}
 }
@@ -145,10 +148,11 @@ func setMoney(b *Booking, s *account.Statement) {
 func addDisputes(b *Booking, ref *catalog.Event, n uint32, all []dispute.Record) {
 	for _, r := range all {
 		b.Disputes = append(b.Disputes, checkout.DescribeDispute(ref, n, &r))
+		inProgress := b.PaymentStatus == PaymentDisputed || b.PaymentStatus == PaymentRefunding // A lost dispute does not hide these.
 		switch {
 		case r.Status == dispute.Open:
 			b.PaymentStatus = PaymentDisputed
-		case r.Status == dispute.Lost && b.PaymentStatus != PaymentDisputed && b.PaymentStatus != PaymentRefunding:
+		case r.Status == dispute.Lost && !inProgress:
 			b.PaymentStatus = PaymentChargedBack
 		}
 	}

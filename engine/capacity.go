@@ -62,12 +62,23 @@ func (eng *Engine) Capacity(ctx context.Context) (c Capacity, _ error) {
 	}
 	caller := identityFrom(ctx)
 	for event := range past {
-		// A standalone waiting room is an event without a chart. Offsale is the end of the sale in unix ms, or 0 if it has none.
-		isStandalone := !slices.ContainsFunc(event.Charts, func(u directory.ChartUse) bool { return u.ChartID != "" })
-		stillOnSale := event.Active && (event.Offsale == 0 || event.Offsale > now.UnixMilli())
-		if !event.Halted && stillOnSale && !isStandalone && caller.IsStaffOf(event.ID) {
+		if isStillSelling(event, now) && caller.IsStaffOf(event.ID) {
 			c.NeverEnding = append(c.NeverEnding, event.ID)
 		}
 	}
 	return c, nil
+}
+
+// isStillSelling reports whether an event has a chart, and its sale has not ended at now. It is false for an event of a halted group.
+func isStillSelling(event *catalog.Listing, now time.Time) bool {
+	if event.Halted || !event.Active {
+		return false
+	}
+	hasChart := slices.ContainsFunc(event.Charts, func(u directory.ChartUse) bool { return u.ChartID != "" })
+	if !hasChart { // The event is a standalone waiting room.
+		return false
+	}
+
+	// Offsale is the end of the sale in unix ms, or 0 if it has none.
+	return event.Offsale == 0 || event.Offsale > now.UnixMilli()
 }

@@ -55,22 +55,8 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	if err != nil {
 		return info, false, err
 	}
-	// An older node rejects fields that it does not know, and could not sell the chart.
-	for _, feature := range []struct {
-		used    bool
-		version uint32
-		name    string
-	}{
-		{cmd.Conditional, raftfsm.Version16, "conditional uploads of charts"},
-		{c.HasWhole(), raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"},
-		{len(c.Views) > 0 || len(c.Floors()) > 0, raftfsm.FloorsVersion, "charts with floors or views"},
-		{c.HasPresentation(), raftfsm.Version16, "charts with drawings or display names"},
-	} {
-		if feature.used {
-			if err := e.replicas.AwaitVersion(ctx, feature.version, feature.name); err != nil {
-				return info, false, err
-			}
-		}
+	if err := e.awaitChartFeatures(ctx, c, cmd.Conditional); err != nil {
+		return info, false, err
 	}
 
 	// Check that the caller may store the chart, and store it. CheckPage rejects a call from a web page unless the caller's venues own
@@ -86,6 +72,28 @@ func (eng *Engine) PutChart(ctx context.Context, chartID string, c *chart.Chart)
 	cmd.Dated = e.replicas.Supports(raftfsm.Version16) // Older nodes cannot record when a version was stored.
 	created, err = e.charts.Put(ctx, cmd, uint32(c.Seats()), canonical)
 	return chartInfo(chartID, c, sum), created, catalog.ForeignChart(err)
+}
+
+// awaitChartFeatures waits until all nodes support what an upload uses. An older node rejects fields that it does not know, and could
+// not sell the chart.
+func (e *instance) awaitChartFeatures(ctx context.Context, c *chart.Chart, conditional bool) error {
+	for _, feature := range []struct {
+		used    bool
+		version uint32
+		name    string
+	}{
+		{conditional, raftfsm.Version16, "conditional uploads of charts"},
+		{c.HasWhole(), raftfsm.BoxOfficeVersion, "charts with tables that are sold whole"},
+		{len(c.Views) > 0 || len(c.Floors()) > 0, raftfsm.FloorsVersion, "charts with floors or views"},
+		{c.HasPresentation(), raftfsm.Version16, "charts with drawings or display names"},
+	} {
+		if feature.used {
+			if err := e.replicas.AwaitVersion(ctx, feature.version, feature.name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // NoChart is the condition for an id that must not have a chart yet.

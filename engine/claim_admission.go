@@ -55,55 +55,72 @@ type claimAdmission struct {
 }
 
 // admit checks the claim's admission token for an event, if the event sells only to admitted buyers or the claim asks for ModeQueue.
-// Staff at the counter are exempt. For all others, the application's Config.Admission decides if it is set, and otherwise the event's
-// waiting room. admit does not begin the session: the log does, when it decides the claim.
-func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) (err error) {
+// It does not begin the session: the log does, when it decides the claim.
+func (c *claim) admit(ctx context.Context, ref *catalog.Event, r *HoldRequest) error {
 	if !ref.Gated && c.mode != ModeQueue { // An event is gated if it sells only to admitted buyers.
 		return nil
 	}
-
-	admission := claimAdmission{ok: true, shown: true}
-	token := r.AdmissionToken
-	custom := c.e.cfg.Admission // It replaces the built-in waiting rooms, unless it is nil.
-	switch {
-	case r.AtCounter && c.isBatched():
-		err = errMustWait // The permissions of staff are checked only on the unbatched path.
-	case r.AtCounter && identityFrom(ctx).May(access.Run):
-		// Staff at the counter need no token.
-		admission.shown = false
-		if r.Override && ref.Settings.Guarantees() {
-			c.override = true
+	admission, err := c.decideAdmission(ctx, ref, r)
+	if err != nil {
+		if !c.willRunAgain(r, err) { // Otherwise the metrics would count the rejection twice.
+			c.e.metrics.Admission(err)
 		}
-	case token == "":
-		err = fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
-	case c.isBatched() && (custom != nil || ref.Room.Load() == nil):
-		err = errMustWait // Calling the application, or loading the room, may block.
-	case custom != nil:
-		if !c.approved { // An earlier attempt of this claim may have used the token already.
-			err = custom.Admitted(ctx, ref.ID, c.holder, token)
-		}
-	case ref.Settings.WaitingRoom == nil:
-		admission, err = c.readAtAddedRoom(ctx, ref, r)
-	default:
-		admission, err = c.readAdmission(ctx, ref, r)
+		return err
 	}
 
 	// A claim keeps the admission of the first waiting room among its events.
-	if err == nil {
-		if c.admission.room == nil {
-			c.admission = admission
+	if c.admission.room == nil {
+		c.admission = admission
+	}
+	return nil
+}
+
+// decideAdmission returns the claim's admission to an event, or why it has none. Staff at the counter need no token. For all others,
+// the application's Config.Admission decides if it is set, and otherwise the event's waiting room.
+func (c *claim) decideAdmission(ctx context.Context, ref *catalog.Event, r *HoldRequest) (_ claimAdmission, err error) {
+	if r.AtCounter && c.isBatched() {
+		return claimAdmission{}, errMustWait // The permissions of staff are checked only on the unbatched path.
+	}
+	if r.AtCounter && identityFrom(ctx).May(access.Run) {
+		if r.Override && ref.Settings.Guarantees() { // Staff may take places that the waiting room has promised to others.
+			c.override = true
 		}
-		return nil
+		return claimAdmission{ok: true}, nil
+	}
+	if r.AdmissionToken == "" {
+		return claimAdmission{}, fmt.Errorf("%w: %s", ErrAdmissionRequired, ref.ID)
 	}
 
-	// Count the rejection in the metrics, unless the claim will be run again on its own, and be counted then. That happens after
-	// errMustWait, and to a batched claim that is for several nights (c.pkg) or may be a retry.
-	mayBeRetry := token != "" && r.IdempotencyKey != ""
-	checkedAgain := err == errMustWait || c.isBatched() && (c.pkg != nil || mayBeRetry)
-	if !checkedAgain {
-		c.e.metrics.Admission(err)
+	if custom := c.e.cfg.Admission; custom != nil {
+		if c.isBatched() {
+			return claimAdmission{}, errMustWait // Calling the application may block.
+		}
+		if !c.approved { // Do not ask again if an earlier attempt of this claim was admitted, because that may have used the token up.
+			err = custom.Admitted(ctx, ref.ID, c.holder, r.AdmissionToken)
+		}
+		return claimAdmission{ok: true, shown: true}, err
 	}
-	return err
+
+	switch {
+	case c.isBatched() && ref.Room.Load() == nil:
+		return claimAdmission{}, errMustWait // Loading the room may block.
+	case ref.Settings.WaitingRoom == nil:
+		return c.readAtAddedRoom(ctx, ref, r)
+	}
+	return c.readAdmission(ctx, ref, r)
+}
+
+// willRunAgain reports whether a claim whose admission has failed with err will be run again on its own.
+func (c *claim) willRunAgain(r *HoldRequest, err error) bool {
+	if err == errMustWait {
+		return true
+	}
+	if !c.isBatched() {
+		return false
+	}
+	forSeveralNights := c.pkg != nil
+	mayBeRetry := r.AdmissionToken != "" && r.IdempotencyKey != ""
+	return forSeveralNights || mayBeRetry
 }
 
 // readAtAddedRoom checks a token for an event that has no waiting room as far as this node knows. The room may just have been added,
@@ -195,7 +212,8 @@ func (a *claimAdmission) forGroup(group int) waitroom.TicketRef {
 // covers reports whether the claim counts as admitted in a group. A waiting room's admission does not count in other groups,
 // because an event there may have a room of its own that this node does not know of yet.
 func (a *claimAdmission) covers(group int) bool {
-	return a.ok && (a.room == nil || a.room.Group == group)
+	validHere := a.room == nil || a.room.Group == group
+	return a.ok && validHere
 }
 
 // line returns the name of the channel whose line has admitted the holder. It is empty for the general line, and without a room.

@@ -119,7 +119,8 @@ func (c *claim) replayAnyItem(ctx context.Context, h *Hold) (found bool, _ error
 	for round := range anyOfRounds {
 		for i := range c.parts {
 			request := c.requestOfTry(round, i)
-			if !request.Recall(&res) || res.Err == ErrRemembered {
+			hasResult := request.Recall(&res)
+			if !hasResult || res.Err == ErrRemembered { // The try has not been made, or is closed.
 				continue
 			}
 			if res.Err != nil {

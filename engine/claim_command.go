@@ -57,6 +57,9 @@ func (c *claim) generalCommand(group int) *shard.Claim {
 
 // fitsCompactCommand reports whether the claim simply names seats or places of one event.
 func (c *claim) fitsCompactCommand() bool {
+	if len(c.parts) != 1 {
+		return false
+	}
 	item := &c.parts[0].item
 
 	// The claim neither searches for the best seats, nor settles for others if its seats are gone.
@@ -68,7 +71,7 @@ func (c *claim) fitsCompactCommand() bool {
 	// It presents no presale's key, and staff do not override a waiting room's promises with it.
 	publicSale := item.Channel == [16]byte{} && !c.override
 
-	return len(c.parts) == 1 && exactSeats && unconditional && publicSale
+	return exactSeats && unconditional && publicSale
 }
 
 // claimOf returns the general command for some of the claim's items, which must all be in the given group. The command has no

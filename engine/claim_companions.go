@@ -29,8 +29,9 @@ func (c *claim) pairCompanions(ctx context.Context, ref *catalog.Event, it *inve
 	}
 
 	// The seats are named. Reject the item if it has more companion seats without a wheelchair space than the old hold had.
+	const noAccessibleSeats = 0 // loneCompanions has already taken them into account.
 	added := loneCompanions(ref, it.Seats) - loneCompanions(ref, replaced)
-	return checkCompanions(ref, 0, added)
+	return checkCompanions(ref, noAccessibleSeats, added)
 }
 
 // ErrCompanionAlone means that an event with PairCompanions was asked for a companion seat without an accessible one.

@@ -65,7 +65,11 @@ func (r *HoldRequest) namesOnlySeats(mode Mode) bool {
 	if !plainMode || !onlySeats {
 		return false
 	}
-	unconditional := r.Expected == nil && r.IfVersion == nil && r.Orphans == "" && (r.Accept == "" || r.Accept == AcceptExact)
-	ordinarySale := r.ChannelKey == "" && len(r.Tickets) == 0 && r.Voucher == "" && r.TTL <= longestHold
+	noVersions := r.Expected == nil && r.IfVersion == nil
+	noSubstitutes := r.Accept == "" || r.Accept == AcceptExact
+	unconditional := noVersions && noSubstitutes && r.Orphans == ""
+
+	noDiscounts := len(r.Tickets) == 0 && r.Voucher == ""
+	ordinarySale := noDiscounts && r.ChannelKey == "" && r.TTL <= longestHold
 	return unconditional && ordinarySale
 }

@@ -86,7 +86,7 @@ func (r *HoldRequest) shape() (nights, party int, named bool) {
 		party = max(party, countSeats(it.SeatIDs, it.Areas, it.Best))
 		named = named && it.Best == nil
 	}
-	if r.AnyOf {
+	if r.AnyOf { // The items are alternatives, of which only one is held.
 		return 1, party, named
 	}
 	return len(r.Items), party, named

@@ -150,19 +150,29 @@ func (b *itemBuilder) versions(it *inventory.Item) error {
 		it.IfSince = true
 	}
 
-	// A claim with versions, or in the optimistic mode, must take exactly the named seats: it can neither search nor substitute.
+	// A caller that chooses the optimistic mode, and sends no versions, must ask for exactly the named seats.
 	hasVersions := b.in.Expected != nil || it.IfSince
-	choseOptimistic := b.mode == ModeOptimistic && !b.routed
-	switch {
-	case choseOptimistic && !hasVersions && b.accept != "" && b.accept != AcceptExact:
-		return b.invalid("accept", "must be exact in mode optimistic")
-	case hasVersions && (it.Best != nil || it.IfGone == inventory.GoneReplace):
-		return b.invalid("expected", "cannot be combined with best or with substitutes")
-	case b.in.Expected == nil:
+	if !hasVersions {
+		choseOptimistic := b.mode == ModeOptimistic && !b.routed
+		acceptsOthers := b.accept != "" && b.accept != AcceptExact
+		if choseOptimistic && acceptsOthers {
+			return b.invalid("accept", "must be exact in mode optimistic")
+		}
 		return nil
 	}
 
-	// Expected must list each seat once. Its versions are stored in the order of the item's seats.
+	// Versions apply to the named seats, so a claim with versions can neither search nor substitute.
+	if it.Best != nil || it.IfGone == inventory.GoneReplace {
+		return b.invalid("expected", "cannot be combined with best or with substitutes")
+	}
+	if b.in.Expected == nil {
+		return nil
+	}
+	return b.seatVersions(it)
+}
+
+// seatVersions stores the versions from Expected in the order of the item's seats. Expected must list each seat once.
+func (b *itemBuilder) seatVersions(it *inventory.Item) error {
 	it.Versions = make([]uint64, len(it.Seats))
 	seats := len(it.Seats) - len(b.in.Areas)
 	if len(b.in.Expected) != seats || len(b.in.Areas) > 0 {

@@ -37,7 +37,8 @@ func (c *claim) findNights(ctx context.Context, r *HoldRequest) (err error) {
 
 	// The request may be a retry. The log looks for the idempotency key only at the claim's first night, so this node must search
 	// in two cases: a package's first night changes as its nights pass, and after an error the claim will not reach the log.
-	if !c.key.IsZero() && (r.Package != "" || err != nil) {
+	logMayMissKey := r.Package != "" || err != nil
+	if !c.key.IsZero() && logMayMissKey {
 		keyed, keyedErr := c.findKeyedNight(ctx, r)
 		if keyedErr != nil {
 			return keyedErr
@@ -193,7 +194,11 @@ func checkInPackage(p *catalog.Package, r *HoldRequest, people int) error {
 // seats if it can, since nobody can then take them first. That also requires terms that can be completed before the seats are known
 // (canPriceBest). Otherwise this node searches, and does so again if another claim takes the seats first.
 func (c *claim) runNights(ctx context.Context, r *HoldRequest, h *Hold) error {
-	if r.Best == nil || c.sameSeats && c.canPriceBest(r.Best) {
+	if r.Best == nil { // The request names its seats.
+		return c.claimNights(ctx, h)
+	}
+	logCanSearch := c.sameSeats && c.canPriceBest(r.Best)
+	if logCanSearch {
 		return c.claimNights(ctx, h)
 	}
 	_, err := retrySearch(r.Best, func() (struct{}, error) {

@@ -36,7 +36,10 @@ func (c *claim) findKeyedNight(ctx context.Context, r *HoldRequest) (*catalog.Ev
 		var res shard.Result
 		for _, id := range ids {
 			night, exists := state.Find(id)
-			if exists && !state.Archived(night) && state.Replay(now, night, &c.key, &res) { // An evicted event has no keys.
+			if !exists || state.Archived(night) { // An event that was evicted from memory has no keys.
+				continue
+			}
+			if state.Replay(now, night, &c.key, &res) {
 				keyed = night
 				found = true
 				return

@@ -108,10 +108,11 @@ func saleOver(ref *catalog.Event, now int64) error {
 	// If this replica knows of neither reason, it is behind the leader, and must catch up. Offsale is the end of the sale, and
 	// cancellation.At the time of the cancellation. Each is 0 if there is none.
 	hasEnded := ref.Offsale != 0 && ref.Offsale <= now
-	if err == nil && cancellation.At == 0 && !hasEnded {
+	knowsReason := hasEnded || cancellation.At != 0
+	if err == nil && !knowsReason {
 		ctx, cancel := context.WithTimeout(context.Background(), replicas.StaleWait)
 		defer cancel()
-		newer, behind := ref.Catalog.Current(ctx, ref)
+		newer, behind := ref.Catalog.Current(ctx, ref) // behind is the error if the replica cannot catch up in time.
 		if behind != nil {
 			return replicas.NotApplied(behind)
 		}

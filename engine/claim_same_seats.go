@@ -107,10 +107,14 @@ func (c *claim) haveOnePlan() bool {
 	_ = txn.Group(c.e.replicas, c.group(), func(s *shard.State) {
 		var plan *seating.Plan
 		for i := range c.parts {
-			if ev := s.Event(c.parts[i].ref.No); ev != nil {
-				samePlan = samePlan && (plan == nil || ev.Plan() == plan)
-				plan = ev.Plan()
+			ev := s.Event(c.parts[i].ref.No)
+			if ev == nil {
+				continue
 			}
+			if plan != nil && ev.Plan() != plan {
+				samePlan = false
+			}
+			plan = ev.Plan()
 		}
 	})
 	return samePlan

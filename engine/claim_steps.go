@@ -41,7 +41,8 @@ func (c *claim) prepareCommon(ctx context.Context, r *HoldRequest) error {
 	}
 
 	// Reject the fields that are invalid for every event.
-	if len(r.Items) == 0 && (r.AnyOf || r.SameSeats) {
+	needsItems := r.AnyOf || r.SameSeats
+	if needsItems && len(r.Items) == 0 {
 		return input.Invalid("items", "are required with any_of and same_seats")
 	}
 	if err := input.CheckClaimant(c.holder); err != nil {

@@ -120,8 +120,10 @@ func (c *claim) setCounterFees(ctx context.Context, part *claimPart, r *HoldRequ
 
 	// Each waived fee must exist in at least one event of the claim.
 	for _, name := range r.WaiveFees {
-		known := slices.ContainsFunc(c.parts, func(p claimPart) bool { return hasFee(p.ref, name) })
-		if problem, ok := errors.AsType[*pricing.Problem](part.ref.Prices.CheckFee("", name)); ok && !known {
+		if slices.ContainsFunc(c.parts, func(p claimPart) bool { return hasFee(p.ref, name) }) {
+			continue
+		}
+		if problem, ok := errors.AsType[*pricing.Problem](part.ref.Prices.CheckFee("", name)); ok { // CheckFee words the error.
 			return input.Invalid("waive_fees", "%s", problem.What)
 		}
 	}

@@ -142,12 +142,14 @@ func (b *termsBuilder) alreadyHeld(t *TicketRequest, areaIndex int, resolved *bo
 	spare := 0
 	for _, held := range b.oldBill.Places {
 		samePlace := held.SeatID == t.SeatID && held.AreaID == areaID
-		if held.TicketType == t.Type && (samePlace || b.anyPlace) {
+		placeMatches := samePlace || b.anyPlace
+		if placeMatches && held.TicketType == t.Type {
 			spare++
 		}
 	}
 	for _, other := range b.terms.Types {
-		if (other.Seat == resolved.Seat || b.anyPlace) && other.Name == resolved.Name {
+		placeMatches := other.Seat == resolved.Seat || b.anyPlace
+		if placeMatches && other.Name == resolved.Name {
 			spare -= int(other.Count)
 		}
 	}
@@ -186,7 +188,9 @@ func (b *termsBuilder) invalid(field, format string, args ...any) error {
 // areaOf returns the index in in.Areas of the area that the ticket is for, or -1 if there is none. If the item consists of a single
 // area, the ticket need not name it.
 func (t *TicketRequest) areaOf(in *ItemRequest) int {
-	if t.AreaID == "" && t.SeatID == "" && in.Best == nil && len(in.SeatIDs) == 0 && len(in.Areas) == 1 {
+	namesNoPlace := t.AreaID == "" && t.SeatID == ""
+	onlyOneArea := len(in.Areas) == 1 && len(in.SeatIDs) == 0 && in.Best == nil
+	if namesNoPlace && onlyOneArea {
 		return 0
 	}
 	return slices.IndexFunc(in.Areas, func(a AreaRequest) bool { return a.AreaID == t.AreaID })

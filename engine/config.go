@@ -166,10 +166,13 @@ func (c *Config) fill() error {
 	if c.Cluster == nil {
 		return nil
 	}
-	if err := c.Cluster.check(); err != nil || c.Replicas <= 1 {
+	if err := c.Cluster.check(); err != nil {
 		return err
 	}
-	return input.Invalid("Replicas", "cannot be more than 1 for a node of a cluster")
+	if c.Replicas > 1 {
+		return input.Invalid("Replicas", "cannot be more than 1 for a node of a cluster")
+	}
+	return nil
 }
 
 func (c *Config) checkDir() error {

@@ -1,7 +1,9 @@
 package engine
 
 import (
+	"cmp"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -58,6 +60,7 @@ type Cluster struct {
 // PeerTLS names PEM files. They are read again when they change.
 type PeerTLS struct{ CertFile, KeyFile, CAFile string }
 
+// check returns an error for the first setting that is invalid.
 func (c *Cluster) check() error {
 	switch {
 	case c.NodeID != "" && !chart.IsID(c.NodeID):
@@ -66,36 +69,66 @@ func (c *Cluster) check() error {
 		return input.Invalid("Cluster.Listen", "is required: other nodes connect to it")
 	case c.Zone != "" && !chart.IsID(c.Zone):
 		return input.CheckID("Cluster.Zone", c.Zone)
-	case c.Voters != 0 && c.Voters != 1 && c.Voters != 3 && c.Voters != 5:
+	case !slices.Contains([]int{0, 1, 3, 5}, c.Voters):
 		return input.Invalid("Cluster.Voters", "%d is not 1, 3 or 5", c.Voters)
 	case c.ReadReplica && c.BootstrapExpect > 0 && len(c.Join) == 0:
 		return input.Invalid("Cluster.Join", "is required: a read replica cannot bootstrap a cluster")
-	case c.Insecure && c.TLS != (PeerTLS{}):
-		return input.Invalid("Cluster.Insecure", "cannot be combined with certificates")
-	case !c.Insecure && (c.TLS.CertFile == "" || c.TLS.KeyFile == "" || c.TLS.CAFile == ""):
-		return input.Invalid("Cluster.TLS", "needs a certificate, a key and a CA; on loopback, Insecure is possible instead")
-	case c.ReplaceAfter < 0:
+	}
+	if err := c.checkTLS(); err != nil {
+		return err
+	}
+	if c.ReplaceAfter < 0 {
 		return input.Invalid("Cluster.ReplaceAfter", "%v is negative", c.ReplaceAfter)
 	}
+	return cmp.Or(c.checkAdvertise(), c.checkJoin())
+}
 
-	// The advertised address must be one that other nodes can dial. Without one, Listen is advertised, so it cannot be a wildcard.
+// checkTLS requires either Insecure or all three PEM files.
+func (c *Cluster) checkTLS() error {
+	hasAnyFile := c.TLS != PeerTLS{}
+	hasAllFiles := c.TLS.CertFile != "" && c.TLS.KeyFile != "" && c.TLS.CAFile != ""
+	switch {
+	case c.Insecure && hasAnyFile:
+		return input.Invalid("Cluster.Insecure", "cannot be combined with certificates")
+	case !c.Insecure && !hasAllFiles:
+		return input.Invalid("Cluster.TLS", "needs a certificate, a key and a CA; on loopback, Insecure is possible instead")
+	}
+	return nil
+}
+
+// checkAdvertise requires that the node advertises an address which other nodes can dial.
+func (c *Cluster) checkAdvertise() error {
 	if c.Advertise != "" {
-		host, port, err := net.SplitHostPort(c.Advertise)
-		if err != nil || host == "" || port == "" || port == "0" {
+		if port, ok := portOfPeer(c.Advertise); !ok || port == "0" {
 			return input.Invalid("Cluster.Advertise", "%q is not a HOST:PORT that other nodes can reach", c.Advertise)
 		}
-	} else if c.Listener == nil && !c.Insecure {
-		host, _, err := net.SplitHostPort(c.Listen)
-		isWildcard := err == nil && (host == "" || net.ParseIP(host).IsUnspecified())
-		if isWildcard {
-			return input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", c.Listen)
-		}
+		return nil
+	}
+	if c.Listener != nil || c.Insecure { // A Listener replaces Listen, and Insecure is allowed only on loopback anyway.
+		return nil
 	}
 
+	// Listen is advertised, so its host cannot be a wildcard.
+	host, _, err := net.SplitHostPort(c.Listen)
+	isWildcard := host == "" || net.ParseIP(host).IsUnspecified()
+	if err == nil && isWildcard {
+		return input.Invalid("Cluster.Advertise", "is required, because other nodes cannot reach %s", c.Listen)
+	}
+	return nil
+}
+
+// checkJoin requires a host and a port in each address of Join.
+func (c *Cluster) checkJoin() error {
 	for _, addr := range c.Join {
-		if host, port, err := net.SplitHostPort(addr); err != nil || host == "" || port == "" {
+		if _, ok := portOfPeer(addr); !ok {
 			return input.Invalid("Cluster.Join", "%q is not HOST:PORT", addr)
 		}
 	}
 	return nil
+}
+
+// portOfPeer returns the port of a node's address. ok is false unless the address has both a host and a port.
+func portOfPeer(addr string) (port string, ok bool) {
+	host, port, err := net.SplitHostPort(addr)
+	return port, err == nil && host != "" && port != ""
 }

@@ -94,7 +94,9 @@ const maxDoorName = 64 // characters
 var _ [boxoffice.MaxDoor - maxDoorName*utf8.UTFMax]struct{} // compiles only if the longest name fits into a command
 
 func checkDoor(name string) error {
-	if utf8.RuneCountInString(name) > maxDoorName || !utf8.ValidString(name) || strings.ContainsFunc(name, func(c rune) bool { return !input.AllowedInNames(c) }) {
+	isForbidden := func(c rune) bool { return !input.AllowedInNames(c) }
+	printable := utf8.ValidString(name) && !strings.ContainsFunc(name, isForbidden)
+	if !printable || utf8.RuneCountInString(name) > maxDoorName {
 		return input.Invalid("door", "must have at most %d printable characters", maxDoorName)
 	}
 	return nil
@@ -157,8 +159,8 @@ func (e *instance) checkIn(ctx context.Context, ref *catalog.Event, r *CheckinRe
 			return txn.Local(ctx, ref, func(v txn.View) error { return tickets.Explain(v, cmd.Ticket, res.Err) })
 		},
 		ReadBack: func(ref *catalog.Event, res *shard.Result) (Checkin, error) {
-			if res.Count != 0 { // Count is the number of the conflicting check-in here
-				other, err := localCheckin(ctx, ref, res.Count)
+			if conflicting := res.Count; conflicting != 0 { // The log reports the number of the conflicting check-in in Count.
+				other, err := localCheckin(ctx, ref, conflicting)
 				other.CheckedInAt = ref.Settings.Local(other.CheckedInAt)
 				duplicate = &CheckedInError{other}
 				return Checkin{}, err

@@ -53,8 +53,11 @@ func run(repository, noticesFile, sbomFile string) error {
 	}
 
 	// Write the results. The bill of materials lists only the assets, because scanners find the Go modules in the binary.
-	if err := os.WriteFile(noticesFile, notices(all), 0o644); err != nil || sbomFile == "" {
+	if err := os.WriteFile(noticesFile, notices(all), 0o644); err != nil {
 		return err
+	}
+	if sbomFile == "" {
+		return nil
 	}
 	sbom, err := cycloneDX(assets)
 	if err != nil {

@@ -140,10 +140,13 @@ func (c *component) addDocuments(root, dir string) error {
 		return err
 	}
 	for _, e := range entries {
-		list := &c.licenses
-		if !e.IsDir() && noticeFile.MatchString(e.Name()) {
+		var list *[]document
+		switch {
+		case !e.IsDir() && noticeFile.MatchString(e.Name()):
 			list = &c.notices
-		} else if !isLicense(e) {
+		case isLicense(e):
+			list = &c.licenses
+		default:
 			continue
 		}
 		path := filepath.Join(dir, e.Name())

@@ -112,8 +112,11 @@ type storedBooking struct {
 // has reports whether the booking matches an acknowledged sale: it has the sale's hold and all its seats, or was changed on purpose
 // since.
 func (b *storedBooking) has(s sale) bool {
-	missing := slices.ContainsFunc(s.seatIDs, func(id string) bool { return !slices.Contains(b.seatIDs, id) })
-	return b.changed || b.holdID == s.holdID && !missing
+	if b.changed {
+		return true
+	}
+	lacksSeat := slices.ContainsFunc(s.seatIDs, func(id string) bool { return !slices.Contains(b.seatIDs, id) })
+	return b.holdID == s.holdID && !lacksSeat
 }
 
 // readBookings returns the event's bookings from the memory of one node, by their ids.
@@ -142,7 +145,7 @@ func (r *Rush) readBookings(node *cluster.Endpoint, sales []sale) (map[string]*s
 		query.After = page.Next
 	}
 
-	// A booking may have other seats, or another hold, only if its history says why.
+	// A booking that does not match its sale is excused if its history shows a change on purpose. Look that up, and set changed.
 	for _, s := range sales {
 		if b := stored[s.bookingID]; b != nil && !b.has(s) {
 			past, err := node.Engine.BookingHistory(ctx, s.bookingID)
@@ -245,6 +248,8 @@ func (r *Rush) readChecksums(replicas []ReplicaAudit) (map[int]engine.StateCheck
 		if _, err := node.Engine.SeatVersion(engine.WithConsistency(node.Reachable, engine.Linearizable), r.EventID); err != nil {
 			return nil, err
 		}
+
+		// Fetch the node's status again, because the one in node is from before that read.
 		checksum := r.cfg.Cluster.Status(r.Group)[i].Replica.Checksum
 		if checksum == nil {
 			return nil, fmt.Errorf("%w: %s has no checksum yet", engine.ErrStarting, node.ID)

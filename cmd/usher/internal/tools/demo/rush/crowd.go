@@ -15,10 +15,10 @@ import (
 // before the sale opens. wake schedules a person's next step, which person.go carries out.
 
 const (
-	// arrivalSteps is the number of batches in which the crowd arrives. arrivalsTake is the share of the lobby's time over which
+	// arrivalBatches is the number of batches in which the crowd arrives. arrivalsTake is the share of the lobby's time over which
 	// they are spread.
-	arrivalSteps = 80
-	arrivalsTake = 0.8
+	arrivalBatches = 80
+	arrivalsTake   = 0.8
 	// requestShare is the share of people who say in the lobby which seats they want.
 	requestShare = 0.25
 	// admissionsEvery is how often people learn that it is their turn.
@@ -31,10 +31,12 @@ const (
 func (r *Rush) bringCrowd(ctx context.Context) error {
 	rng := newRand()
 	waiting := map[uint32]*person{} // by the number of the queue ticket
-	pause := time.Duration(arrivalsTake * float64(r.cfg.Lobby) / arrivalSteps)
+	pause := time.Duration(arrivalsTake * float64(r.cfg.Lobby) / arrivalBatches)
 	begun := time.Now()
-	for step := range arrivalSteps {
-		people := newPeople(rng, step*r.cfg.People/arrivalSteps, (step+1)*r.cfg.People/arrivalSteps)
+	for batch := range arrivalBatches {
+		from := batch * r.cfg.People / arrivalBatches
+		to := (batch + 1) * r.cfg.People / arrivalBatches
+		people := newPeople(rng, from, to)
 		if r.cfg.WaitingRoom {
 			if err := r.join(ctx, rng, people, waiting); err != nil {
 				return err
@@ -42,7 +44,8 @@ func (r *Rush) bringCrowd(ctx context.Context) error {
 		} else {
 			r.awaitOpening(ctx, rng, people)
 		}
-		if !cli.Sleep(ctx, time.Until(begun.Add(time.Duration(step+1)*pause))) {
+		nextBatchAt := begun.Add(time.Duration(batch+1) * pause)
+		if !cli.Sleep(ctx, time.Until(nextBatchAt)) {
 			return nil
 		}
 	}

@@ -56,12 +56,12 @@ const enter = buyer.Leave + 1
 // The embedded Buyer provides Party, the number of seats that the person wants, and Intent, what they will do with a hold.
 type person struct {
 	buyer.Buyer
-	no     uint32
-	ticket uint32 // the number of the queue ticket
-	step   buyer.Step
-	dueAt  time.Time // of the step
-	token  string    // of the admission
-	seats  []string  // chosen for the next claim
+	no     uint32     // the number of the person in the crowd
+	ticket uint32     // the number of the queue ticket
+	step   buyer.Step // what the person does next
+	dueAt  time.Time  // of the step
+	token  string     // of the admission
+	seats  []string   // chosen for the next claim
 	holdID string
 }
 
@@ -218,7 +218,11 @@ func (r *Rush) requestOf(rng *rand.Rand, p *person) engine.HoldRequest {
 	} else {
 		request.SeatIDs = p.seats
 	}
-	if seats := r.Seats(); float64(seats.free()) < lastSeats*float64(seats.Total) {
+
+	// Nobody gives up one of the last seats, so that the rush ends soon.
+	seats := r.Seats()
+	nearlySoldOut := float64(seats.free()) < lastSeats*float64(seats.Total)
+	if nearlySoldOut {
 		p.Intent = buyer.Pay
 	}
 	if p.Intent == buyer.Abandon {

@@ -42,13 +42,15 @@ func (r *Rush) Plant() error {
 	if r.record.planted {
 		return nil
 	}
-	for _, double := range slices.Backward(r.record.sales) { // the latest sale is the least likely to have been cancelled
-		if len(double.seatIDs) > 0 {
-			double.seatIDs = double.seatIDs[:1]
-			r.record.sales = append(r.record.sales, double, sale{bookingID: "planted", holdID: "planted"})
-			r.record.planted = true
-			return nil
+	for _, genuine := range slices.Backward(r.record.sales) { // the latest sale is the least likely to have been cancelled
+		if len(genuine.seatIDs) == 0 {
+			continue
 		}
+		soldTwice := sale{bookingID: genuine.bookingID, holdID: genuine.holdID, seatIDs: genuine.seatIDs[:1]}
+		lost := sale{bookingID: "planted", holdID: "planted"}
+		r.record.sales = append(r.record.sales, soldTwice, lost)
+		r.record.planted = true
+		return nil
 	}
 	return errors.New("no seat has been sold yet")
 }

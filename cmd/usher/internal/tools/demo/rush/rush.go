@@ -211,7 +211,9 @@ func (r *Rush) EndSale(ctx context.Context) error {
 
 // isOffSale reports whether a call has failed because staff have ended the sale, or have cancelled or deleted the event.
 func isOffSale(err error) bool {
-	return errors.Is(err, engine.ErrNotOnSale) || errors.Is(err, engine.ErrEventCancelled) || errors.Is(err, engine.ErrUnknownEvent) || errors.Is(err, engine.ErrRoomClosed)
+	saleEnded := errors.Is(err, engine.ErrNotOnSale) || errors.Is(err, engine.ErrRoomClosed)
+	eventGone := errors.Is(err, engine.ErrEventCancelled) || errors.Is(err, engine.ErrUnknownEvent)
+	return saleEnded || eventGone
 }
 
 // Inside returns how many people are in the shop of a rush without a waiting room.
