@@ -144,8 +144,10 @@ func (acc *Access) RecogniseSession(ctx context.Context, secret string) (*Identi
 	if !a.isLive(s) {
 		return nil, ErrSessionEnded
 	}
+
+	// Using a session that was started with an API key counts as a use of that key, and updates the key's LastUsedAt.
 	if k, err := a.existingKey(s.KeyID); err == nil && !s.Link {
-		_ = a.use(k) // updates the key's LastUsedAt. The key is valid, since a session ends no later than its key
+		_ = a.use(k) // the key is valid, since a session ends no later than its key
 	}
 	return &Identity{Role: Role(s.Role), KeyID: s.ID, Name: s.Name, Venues: s.Venues, Organizer: organizerOf(s.Venues), Expires: timeOf(s.Expires)}, nil
 }
@@ -180,9 +182,9 @@ func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*dire
 	}
 	sum := sha256.Sum256([]byte(secret))
 
-	// An engine without a cluster has nobody to catch up with, once it has read its own log.
+	// An engine without a cluster has nobody to catch up with, once it has read its own log. KnowsKeys returns nil from then on.
 	caughtUp := a.replicas.Alone() && a.KnowsKeys() == nil
-	for ; ; caughtUp = true {
+	for {
 		s, err := a.session(sessionPrefix + id)
 		if s != nil && subtle.ConstantTimeCompare(sum[:], s.Secret[:]) == 1 {
 			return s, nil
@@ -193,5 +195,6 @@ func (a *service) sessionWith(ctx context.Context, prefix, secret string) (*dire
 		if err := a.catchUp(ctx); err != nil {
 			return nil, err
 		}
+		caughtUp = true
 	}
 }

@@ -60,13 +60,17 @@ func (acc *Access) CreateLink(ctx context.Context, request NewLink) (Link, error
 		return Link{}, err
 	}
 
-	// Tie the link to the key or the member of staff behind its maker, so that it ends with them.
+	// Tie the link to the API key behind its maker, so that it ends with that key.
 	session.KeyID, err = a.keyBehind(request.By)
 	if err != nil {
 		return Link{}, err
 	}
-	if maker, _ := a.session(request.By.SessionID()); maker != nil && maker.Link { // if the directory cannot be read, the write below fails too
-		session.Subject = cmp.Or(maker.Subject, session.Subject) // otherwise an admin could make a link that outlasts their own removal
+
+	// A maker who signed in with a link may be on the staff list. The new link then takes their Subject, so that an admin cannot make
+	// a link that outlasts their own removal.
+	maker, _ := a.session(request.By.SessionID()) // if the directory cannot be read, the write below fails too
+	if maker != nil && maker.Link {
+		session.Subject = cmp.Or(maker.Subject, session.Subject)
 	}
 	token := makeLink(session, request.Length)
 	if err := a.putSession(ctx, session, cmp.Or(request.Validity, DefaultLinkValidity)); err != nil {
@@ -85,7 +89,10 @@ func makeLink(s *directory.Session, length time.Duration) (token string) {
 }
 
 func checkLength(field string, length, limit time.Duration) error {
-	if length != 0 && (length < time.Second || length > limit) {
+	if length == 0 { // the default applies
+		return nil
+	}
+	if length < time.Second || length > limit {
 		return &FieldError{field, fmt.Sprintf("must be from 1 to %.0f seconds", limit.Seconds())}
 	}
 	return nil
@@ -99,7 +106,7 @@ func (a *service) keyBehind(i *Identity) (string, error) {
 	if i.SessionID() == "" {
 		return i.KeyID, nil
 	}
-	s, err := a.session(i.KeyID)
+	s, err := a.session(i.KeyID) // for a caller with a session, KeyID holds the session's id
 	if s == nil {
 		return "", cmp.Or(err, ErrSessionEnded)
 	}

@@ -160,19 +160,17 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 	idPrefixOfKey := fmt.Sprintf("stf_%.8x", input.Fingerprint(request.By.Scope(), "add staff", key))
 	person.ID = fmt.Sprintf("%s%.4x", idPrefixOfKey, input.Fingerprint(append(staffFields(person), key)...))
 
-	// Add the person, unless an earlier request with this idempotency key has done so. An id with the same prefix and another ending
-	// comes from a different request with that idempotency key.
+	// Add the person, unless an earlier request with this idempotency key has done so.
 	state, err := a.latestStaff(ctx)
-	switch earlier := state.find(func(person *directory.Staff) bool { return strings.HasPrefix(person.ID, idPrefixOfKey) }); {
+	earlier := state.find(func(p *directory.Staff) bool { return strings.HasPrefix(p.ID, idPrefixOfKey) })
+	switch {
 	case err != nil: // returned below
-	case earlier != nil && earlier.ID != person.ID:
-		err = inventory.ErrIdempotencyMismatch
-	case earlier != nil:
+	case earlier == nil:
+		err = a.putNewStaff(ctx, person)
+	case earlier.ID == person.ID: // this is a retry
 		person = earlier
-	default:
-		if err = a.replicas.AwaitVersion(ctx, shard.GuestVersion, "staff lists"); err == nil {
-			_, err = a.propose(ctx, &directory.PutStaff{Staff: *person})
-		}
+	default: // the idempotency key was used for a different request
+		err = inventory.ErrIdempotencyMismatch
 	}
 	if err != nil && !errors.Is(err, directory.ErrConflict) { // a conflict means that a concurrent retry has added the same person
 		return Staff{}, err
@@ -183,6 +181,15 @@ func (acc *Access) AddStaff(ctx context.Context, request NewStaff) (Staff, error
 		a.sendFirstLink(ctx, person, request.SessionLength)
 	}
 	return describeStaff(person), nil
+}
+
+// putNewStaff stores a new person, once all nodes run a release that supports staff lists.
+func (a *service) putNewStaff(ctx context.Context, person *directory.Staff) error {
+	if err := a.replicas.AwaitVersion(ctx, shard.GuestVersion, "staff lists"); err != nil {
+		return err
+	}
+	_, err := a.propose(ctx, &directory.PutStaff{Staff: *person})
+	return err
 }
 
 // ChangeStaff changes a person. A new address, role or list of venues ends their sessions as [Access.RemoveStaff] does. It is
@@ -217,9 +224,14 @@ func (a *service) tryStaffChange(ctx context.Context, change StaffChange) (*dire
 		ID: old.ID, Created: old.Created, Revision: old.Revision + 1, Email: *cmp.Or(change.Email, &old.Email), Name: *cmp.Or(change.Name, &old.Name),
 		Role: *cmp.Or((*string)(change.Role), &old.Role), Venues: *cmp.Or(change.Venues, &old.Venues),
 	}
-	if err := normalizeStaff(changed); err != nil || slices.Equal(staffFields(changed), staffFields(old)) {
+	if err := normalizeStaff(changed); err != nil {
 		return old, err
 	}
+	if slices.Equal(staffFields(changed), staffFields(old)) { // there is nothing to write
+		return old, nil
+	}
+
+	// Only a new address has to be acceptable as a recipient of mail.
 	if err := input.CheckRecipient("email", changed.Email); err != nil && changed.Email != old.Email {
 		return old, err
 	}
@@ -234,7 +246,7 @@ func (acc *Access) RemoveStaff(ctx context.Context, staffID string) error {
 	state, err := a.latestStaff(ctx)
 	if state.byID(staffID) != nil {
 		_, err = a.propose(ctx, &directory.RemoveStaff{ID: staffID})
-	} else if !state.hasSessions(staffID) {
+	} else if !state.hasSessions(staffID) { // with sessions, an earlier attempt may have removed the person without revoking them
 		err = cmp.Or(err, ErrUnknownStaff)
 	}
 	if err != nil {

@@ -171,7 +171,7 @@ func (p *payload) read(c *claims) (exp, nbf time.Time, ok bool) {
 // skipUnknown skips the value of a claim that Usher does not use.
 func (p *payload) skipUnknown(name string) {
 	switch {
-	case strings.ContainsFunc(name, func(c rune) bool { return c >= 'A' && c <= 'Z' || c >= utf8.RuneSelf }):
+	case strings.ContainsFunc(name, isUpperOrNonASCII):
 		p.text = "" // encoding/json ignores case, so it may take this for a known claim
 	case p.skip("true") || p.skip("false"):
 	case p.atDigit():
@@ -181,13 +181,22 @@ func (p *payload) skipUnknown(name string) {
 	}
 }
 
+func isUpperOrNonASCII(c rune) bool {
+	isUpper := 'A' <= c && c <= 'Z'
+	return isUpper || c >= utf8.RuneSelf
+}
+
 // skip steps past spaces, and past token, a piece of JSON syntax such as "{", if that comes next.
 func (p *payload) skip(token string) (found bool) {
+	p.skipSpaces()
+	p.text, found = strings.CutPrefix(p.text, token)
+	return found
+}
+
+func (p *payload) skipSpaces() {
 	for p.text != "" && p.text[0] == ' ' {
 		p.text = p.text[1:]
 	}
-	p.text, found = strings.CutPrefix(p.text, token)
-	return found
 }
 
 // need steps past a piece of JSON syntax that must come next.
@@ -201,7 +210,7 @@ func (p *payload) need(token string) {
 func (p *payload) string() string {
 	p.need(`"`)
 	end := 0
-	for end < len(p.text) && p.text[end] >= ' ' && p.text[end] != '"' && p.text[end] != '\\' {
+	for end < len(p.text) && isPlainInString(p.text[end]) {
 		end++
 	}
 	if end == len(p.text) || p.text[end] != '"' {
@@ -212,6 +221,9 @@ func (p *payload) string() string {
 	p.text = p.text[end+1:]
 	return s
 }
+
+// isPlainInString reports whether a byte stands for itself in a JSON string: it is not a control character, a quote or a backslash.
+func isPlainInString(c byte) bool { return c >= ' ' && c != '"' && c != '\\' }
 
 // stringOr reads a string. For null it returns old, as encoding/json keeps it.
 func (p *payload) stringOr(old string) string {
@@ -248,19 +260,25 @@ func (p *payload) texts() texts {
 	return list
 }
 
-// atDigit skips spaces, and reports whether a digit follows. A byte below '0' wraps around in the subtraction.
-func (p *payload) atDigit() bool { return p.skip("") && p.text != "" && p.text[0]-'0' <= 9 }
+// atDigit skips spaces, and reports whether a digit follows.
+func (p *payload) atDigit() bool {
+	p.skipSpaces()
+	return p.text != "" && isDigit(p.text[0])
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
 // digits reads a whole number without a sign.
 func (p *payload) digits() string {
-	p.skip("")
+	p.skipSpaces()
 	end := 0
-	for end < len(p.text) && p.text[end]-'0' <= 9 {
+	for end < len(p.text) && isDigit(p.text[end]) {
 		end++
 	}
 	s := p.text[:end]
 	p.text = p.text[end:]
-	if end == 0 || end > 1 && s[0] == '0' {
+	hasLeadingZero := end > 1 && s[0] == '0' // JSON forbids that
+	if end == 0 || hasLeadingZero {
 		p.text = ""
 	}
 	return s

@@ -30,28 +30,49 @@ func (x *Index) Apart() []bool {
 	scratch := slices.Clone(gaps)
 	maxUsualGap := 2 * median(scratch)
 
-	// Compare each gap with its row's usual gap. A row that is not straight may be drawn as several strips, one behind another, and
-	// there a close seat is not always a neighbour. For such a row, locate loads the seats' coordinates into neighbours.at, and
-	// findPairs works out which seats sit beside each other, which touch then reports. maxGap is the factor 1.5.
+	// Compare each gap with its row's usual gap.
 	var neighbours neighbourhood
 	for _, row := range x.rows {
 		seats := x.chart.Sections[row.section].Rows[row.row].Seats
-		rowGaps := append(scratch[:0], gaps[row.from+1:row.to]...) // a copy, because median sorts it
-		usual := min(median(rowGaps), maxUsualGap)
-		mayHaveStrips := len(seats) > 2 && len(seats) <= longestRow && neighbours.locate(seats) && !straight(neighbours.at)
-		if mayHaveStrips {
-			neighbours.findPairs()
-		}
+		scratch = append(scratch[:0], gaps[row.from+1:row.to]...) // a copy, because median sorts it
+		usual := min(median(scratch), maxUsualGap)
+		mayHaveStrips := neighbours.loadIfBent(seats)
 		for k := 1; k < len(seats); k++ {
 			gap := gaps[int(row.from)+k]
-			far := gap > maxGap*usual && !(gap <= maxMiddleGap*usual && fromTheMiddle(seats, k))
-
-			// A seat that is close, and yet no neighbour, sits behind the other seat.
-			behind := mayHaveStrips && gap <= maxGap*neighbours.medianGap && gap > 0 && !neighbours.touch(k-1, k)
-			apart[int(row.from)+k] = far || behind
+			behind := mayHaveStrips && neighbours.sitsBehind(k, gap)
+			apart[int(row.from)+k] = behind || isWideGap(seats, k, gap, usual)
 		}
 	}
 	return apart
+}
+
+// isWideGap reports whether the gap before seat k of a row separates the seats, given the row's usual gap. maxGap is the factor 1.5.
+func isWideGap(seats []Seat, k int, gap, usual float64) bool {
+	if gap <= maxMiddleGap*usual && fromTheMiddle(seats, k) {
+		return false
+	}
+	return gap > maxGap*usual
+}
+
+// loadIfBent works out which seats of a row sit beside each other, if the row is not straight, and reports whether it did. Such a row
+// may be drawn as several strips, one behind another, and there a close seat is not always a neighbour.
+func (h *neighbourhood) loadIfBent(seats []Seat) bool {
+	if len(seats) <= 2 || len(seats) > longestRow {
+		return false
+	}
+	hasCoordinates := h.locate(seats) // loads them into h.at
+	if !hasCoordinates || straight(h.at) {
+		return false
+	}
+	h.findPairs()
+	return true
+}
+
+// sitsBehind reports whether seat k of the loaded row and the seat before it, which are gap apart, sit one behind the other. That is
+// so if they are close, and yet are not neighbours.
+func (h *neighbourhood) sitsBehind(k int, gap float64) bool {
+	isClose := gap > 0 && gap <= maxGap*h.medianGap
+	return isClose && !h.touch(k-1, k)
 }
 
 // maxMiddleGap is the largest gap between seats 1 and 2 in the middle of a row, as a multiple of the usual gap: twice, with a tolerance.
@@ -59,11 +80,13 @@ const maxMiddleGap = 2.05
 
 // distance returns the distance between two seats, or 0 if one of them has no coordinates.
 func (s *Seat) distance(t *Seat) float64 {
-	if s.X == nil || s.Y == nil || t.X == nil || t.Y == nil {
+	if !s.hasBothCoordinates() || !t.hasBothCoordinates() {
 		return 0
 	}
 	return hypot(*s.X-*t.X, *s.Y-*t.Y)
 }
+
+func (s *Seat) hasBothCoordinates() bool { return s.X != nil && s.Y != nil }
 
 // hypot is math.Hypot as amd64 computes it. On arm64, math.Hypot fuses a product and a sum, so the last bit can differ, and with it
 // whether a gap of exactly 1.5 seats is an aisle. The conversion to float64 prevents that fusion.
@@ -90,7 +113,7 @@ func median(gaps []float64) float64 {
 
 // fromTheMiddle reports whether seat k and the one before it are numbers 1 and 2 of a row that is numbered outwards from its middle: 5 3 1 | 2 4 6.
 func fromTheMiddle(seats []Seat, k int) bool {
-	number := func(k int) int {
+	number := func(k int) int { // 0 beyond the row, and for a seat whose number is not numeric
 		if k < 0 || k >= len(seats) {
 			return 0
 		}
@@ -105,5 +128,8 @@ func fromTheMiddle(seats []Seat, k int) bool {
 
 	// On each side the numbers must continue in steps of two, or the row must end. At least one side must continue.
 	before, after := number(k-2), number(k+1)
-	return (before == left+2 || k == 1) && (after == right+2 || k == len(seats)-1) && before+after > 0
+	leftFits := before == left+2 || k == 1
+	rightFits := after == right+2 || k == len(seats)-1
+	oneSideContinues := before+after > 0
+	return leftFits && rightFits && oneSideContinues
 }

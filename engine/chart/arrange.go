@@ -22,7 +22,7 @@ func (c *Chart) Arrange() { _ = c.ArrangeContext(context.Background()) }
 // ArrangeContext is like Arrange, but stops when ctx ends, and returns its error.
 func (c *Chart) ArrangeContext(ctx context.Context) error {
 	var w walk
-	longest := min(longestRow, 100_000*longestRow/max(1, c.Seats()))
+	longest := min(longestRow, 100_000*longestRow/max(1, c.Seats())) // lower in a huge chart: see longestRow
 	for i := range c.Sections {
 		for j := range c.Sections[i].Rows {
 			if seats := c.Sections[i].Rows[j].Seats; len(seats) > 2 && len(seats) <= longest {
@@ -61,8 +61,8 @@ func (w *walk) load(seats []Seat) bool {
 
 // improve looks for a better order and reports whether it found one: with fewer gaps or, in a straight row, with as many gaps and a shorter path.
 func (w *walk) improve() bool {
-	w.chain()
-	w.joinChains()
+	w.chain()      // fills w.links and w.ends
+	w.joinChains() // fills w.order
 	before, after := w.gaps(nil), w.gaps(w.order)
 	if after != before {
 		return after < before

@@ -78,14 +78,21 @@ func (w *walk) joinChains() {
 		w.order = other
 	}
 
-	// Reverse the path if it runs against the row's current order.
-	rising := 0 // steps that go forward in the current order, less those that go back
-	for k := 1; k < len(w.order); k++ {
-		rising += cmp.Compare(w.order[k], w.order[k-1])
-	}
-	if rising < 0 || rising == 0 && w.order[0] > w.order[len(w.order)-1] {
+	if runsBackwards(w.order) {
 		slices.Reverse(w.order)
 	}
+}
+
+// runsBackwards reports whether a path runs against the row's current order. The majority of its steps decides, and in a tie its ends do.
+func runsBackwards(order []int) bool {
+	rising := 0 // steps that go forward in the current order, less those that go back
+	for k := 1; k < len(order); k++ {
+		rising += cmp.Compare(order[k], order[k-1])
+	}
+	if rising != 0 {
+		return rising < 0
+	}
+	return order[0] > order[len(order)-1]
 }
 
 // farthest returns the two seats that are farthest from each other.
@@ -110,21 +117,30 @@ func (w *walk) follow(seat int, ends []int) []int {
 	for {
 		// Walk this chain to its other end, and then jump to the nearest end of a remaining chain.
 		end := w.ends[seat]
-		for before, i := noSeat, seat; i != noSeat; {
-			order = append(order, i)
-			next := w.links[i][0]
-			if next == before {
-				next = w.links[i][1]
-			}
-			before = i
-			i = next
-		}
+		order = w.appendChain(order, seat)
 		left = slices.DeleteFunc(left, func(i int) bool { return i == seat || i == end })
 		if len(left) == 0 {
 			return order
 		}
 		seat = w.next(end, left)
 	}
+}
+
+// appendChain appends the seats of one chain to order, beginning at start, which is one of its ends.
+func (w *walk) appendChain(order []int, start int) []int {
+	previous := noSeat
+	for seat := start; seat != noSeat; {
+		order = append(order, seat)
+
+		// Go on to the neighbour that the walk did not come from.
+		next := w.links[seat][0]
+		if next == previous {
+			next = w.links[seat][1]
+		}
+		previous = seat
+		seat = next
+	}
+	return order
 }
 
 // next returns the seat in left that is closest to end. Seats from which the path would turn back come last.
@@ -135,7 +151,7 @@ func (w *walk) next(end int, left []int) int {
 	for _, i := range left {
 		away := w.at[end].square(w.at[i])
 		if !bestTurnsBack && away >= bestDistance {
-			continue
+			continue // this seat cannot be better, so save the cost of turnsBack
 		}
 		back := w.turnsBack(end, i)
 		isCloser := back == bestTurnsBack && away < bestDistance

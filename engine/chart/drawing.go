@@ -80,11 +80,13 @@ var Icons = []string{
 
 // HasPresentation reports whether the chart has anything that Plain removes. Such a chart needs cluster version 16.
 func (c *Chart) HasPresentation() bool {
-	return len(c.Drawings) > 0 ||
-		slices.ContainsFunc(c.Categories, func(k Category) bool { return k.DisplayName != "" }) ||
-		slices.ContainsFunc(c.Sections, func(s Section) bool {
-			return s.DisplayName != "" || s.Unnamed || slices.ContainsFunc(s.Rows, func(r Row) bool { return r.Kind != RowOrdinary })
-		})
+	hasDisplayName := func(k Category) bool { return k.DisplayName != "" }
+	return len(c.Drawings) > 0 || slices.ContainsFunc(c.Categories, hasDisplayName) || slices.ContainsFunc(c.Sections, Section.hasPresentation)
+}
+
+func (s Section) hasPresentation() bool {
+	hasKind := func(r Row) bool { return r.Kind != RowOrdinary }
+	return s.DisplayName != "" || s.Unnamed || slices.ContainsFunc(s.Rows, hasKind)
 }
 
 // Plain returns a copy of the chart without the details that only affect its display: drawings, display names, the kinds of rows and
@@ -114,7 +116,7 @@ func (c *Chart) Plain() *Chart {
 func LongColor(color string) (long string, ok bool) {
 	hex := color
 	if !strings.HasPrefix(hex, "#") {
-		hex = hexColor(color)
+		hex = hexColor(color) // looks up a CSS name
 	}
 	if hex == "" || !isColor(hex) {
 		return color, false

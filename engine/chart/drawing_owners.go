@@ -23,7 +23,8 @@ func (c *Chart) owners() owners {
 
 // floor returns the floor of a drawing's owner. It returns false if the drawing has no owner in the chart.
 func (o owners) floor(d *Drawing) (string, bool) {
-	if s := o.sections[d.Section]; s != nil && (d.Role == RoleSection || d.Role == RoleTable) {
+	ownedBySection := d.Role == RoleSection || d.Role == RoleTable
+	if s := o.sections[d.Section]; s != nil && ownedBySection {
 		return s.Floor, true
 	}
 	if a := o.areas[d.AreaID]; a != nil && d.Role == RoleArea {

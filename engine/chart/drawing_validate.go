@@ -75,25 +75,20 @@ func (v *checker) drawing(p Place, d *Drawing) {
 	if d.X != nil && d.Y != nil {
 		v.position(p, d.X, d.Y)
 	}
-	for _, f := range [...]struct {
-		name            string
-		value, from, to float64
-	}{
-		{"width", d.Width, 0, MaxCoordinate}, {"height", d.Height, 0, MaxCoordinate}, {"rotation", d.Rotation, -360, 360},
-		{"corner_radius", d.CornerRadius, 0, MaxCoordinate}, {"stroke_width", d.StrokeWidth, 0, MaxCoordinate}, {"text_size", d.TextSize, 0, MaxCoordinate},
-	} {
-		v.between(p.of(f.name), f.value, f.from, f.to)
-	}
+	v.between(p.of("width"), d.Width, 0, MaxCoordinate)
+	v.between(p.of("height"), d.Height, 0, MaxCoordinate)
+	v.between(p.of("rotation"), d.Rotation, -360, 360)
+	v.between(p.of("corner_radius"), d.CornerRadius, 0, MaxCoordinate)
+	v.between(p.of("stroke_width"), d.StrokeWidth, 0, MaxCoordinate)
+	v.between(p.of("text_size"), d.TextSize, 0, MaxCoordinate)
 	if d.Opacity != nil {
 		v.between(p.of("opacity"), *d.Opacity, 0.01, 1)
 	}
 
-	// A colour must already be in the form that LongColor returns: "#rrggbb", in lower case.
-	for _, f := range [...]struct{ name, color string }{{"fill", d.Fill}, {"stroke", d.Stroke}, {"text_color", d.TextColor}} {
-		if long, ok := LongColor(f.color); f.color != "" && (!ok || long != f.color) {
-			v.note(p.of(f.name), "%s is not a colour of the form #rrggbb", quoteShort(f.color))
-		}
-	}
+	// Check the colours.
+	v.drawingColor(p.of("fill"), d.Fill)
+	v.drawingColor(p.of("stroke"), d.Stroke)
+	v.drawingColor(p.of("text_color"), d.TextColor)
 
 	// Check the content: points, text, icon and image.
 	v.points(p.of("points"), d)
@@ -134,6 +129,16 @@ func (v *checker) drawingFields(p Place, d *Drawing) bool {
 		}
 	}
 	return true
+}
+
+// drawingColor checks that a colour is absent, or is already in the form that LongColor returns: "#rrggbb", in lower case.
+func (v *checker) drawingColor(p Place, color string) {
+	if color == "" {
+		return
+	}
+	if long, ok := LongColor(color); !ok || long != color {
+		v.note(p, "%s is not a colour of the form #rrggbb", quoteShort(color))
+	}
 }
 
 // between checks that from ≤ value ≤ to.
@@ -206,7 +211,9 @@ func (v *checker) references(p Place, d *Drawing, r references) {
 	// The floor must exist. If the drawing stands for a section, table or area, it must not name a floor other than theirs.
 	if !r.floors[d.Floor] {
 		v.note(p.of("floor"), "%s is not the floor of any section or area", quoteShort(d.Floor))
-	} else if floor, owned := r.floor(d); owned && d.Floor != "" && d.Floor != floor {
+		return
+	}
+	if floor, owned := r.owners.floor(d); owned && d.Floor != "" && d.Floor != floor {
 		v.note(p.of("floor"), "the %s is on floor %s", d.Role, quoteShort(floor))
 	}
 }

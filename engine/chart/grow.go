@@ -152,11 +152,16 @@ func withRenamed(names []string, renamed map[string]string) []string {
 	// name, and so must A. formerly leads back along such a chain, from a new name to the name that was to be replaced by it.
 	stays := make(map[string]bool, len(names))
 	for _, name := range names {
-		// Start at a name that is not renamed, and follow the chain until no name was to become the current one.
-		keepsName := renamed[name] == ""
-		for keepsName && !stays[name] {
+		if renamed[name] != "" { // a chain starts at a name that is not renamed
+			continue
+		}
+		for !stays[name] {
 			stays[name] = true
-			name, keepsName = formerly[name]
+			blocked, found := formerly[name] // the name that was to become this one, and now cannot
+			if !found {
+				break
+			}
+			name = blocked
 		}
 	}
 	names = slices.Clone(names)
@@ -277,34 +282,41 @@ func ReadGrown(x *Index, seats []uint32, memo []byte) (*Grown, error) {
 	g.areas = g.Order
 	g.Order = nil
 
-	// Check that each number is used exactly once, by a seat of the chart or by a removed seat, and likewise for areas.
-	used := make([]bool, g.Seats)
-	matchesChart := len(seats) == x.Len() && len(g.areas) == len(x.Areas())
-	countsAddUp := len(seats)+len(g.GoneSeats) == int(g.Seats) && len(g.areas)+len(g.GoneAreas) == int(g.Areas)
-	ok := matchesChart && countsAddUp
-
-	// use marks a number as used, and clears ok if the number is out of range or was used before.
-	use := func(n uint32) {
-		ok = ok && n < uint32(len(used)) && !used[n]
-		if ok {
-			used[n] = true
-		}
-	}
-	for _, n := range seats {
-		use(n)
-	}
-	for i := range g.GoneSeats {
-		use(g.GoneSeats[i].Number)
-	}
-	used = make([]bool, g.Areas)
-	for _, n := range g.areas {
-		use(n)
-	}
-	for i := range g.GoneAreas {
-		use(g.GoneAreas[i].Number)
-	}
-	if !ok {
+	if !g.matchesChart() {
 		return nil, errors.New("chart: corrupt numbering: it does not match the chart")
 	}
 	return g, nil
+}
+
+// matchesChart reports whether every seat and area of the chart has a number, and each number belongs to exactly one item, which is
+// either in the chart or removed.
+func (g *Grown) matchesChart() bool {
+	if len(g.seats) != g.shown.Len() || len(g.areas) != len(g.shown.Areas()) {
+		return false
+	}
+	var goneSeats, goneAreas []uint32
+	for i := range g.GoneSeats {
+		goneSeats = append(goneSeats, g.GoneSeats[i].Number)
+	}
+	for i := range g.GoneAreas {
+		goneAreas = append(goneAreas, g.GoneAreas[i].Number)
+	}
+	return usesEachOnce(g.Seats, g.seats, goneSeats) && usesEachOnce(g.Areas, g.areas, goneAreas)
+}
+
+// usesEachOnce reports whether the two lists together contain each of the numbers 0 to count-1 exactly once.
+func usesEachOnce(count uint32, present, gone []uint32) bool {
+	if len(present)+len(gone) != int(count) {
+		return false
+	}
+	used := make([]bool, count)
+	for _, numbers := range [][]uint32{present, gone} {
+		for _, n := range numbers {
+			if n >= count || used[n] {
+				return false
+			}
+			used[n] = true
+		}
+	}
+	return true
 }

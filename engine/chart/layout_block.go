@@ -95,7 +95,9 @@ func slots(seats []Seat) []int {
 	allNumeric := true
 	for i := range seats {
 		n, err := strconv.Atoi(seats[i].Number)
-		allNumeric = allNumeric && err == nil && n >= 0 && n < 1<<30
+		if err != nil || n < 0 || n >= 1<<30 {
+			allNumeric = false
+		}
 		numbers[i] = n
 		dense[i] = i
 	}
@@ -106,12 +108,12 @@ func slots(seats []Seat) []int {
 	// Divide the distances between the numbers by their common step.
 	step := 0
 	for i := range numbers[1:] {
-		step = gcd(step, max(numbers[i+1]-numbers[i], numbers[i]-numbers[i+1]))
+		step = gcd(step, difference(numbers[i], numbers[i+1]))
 	}
 	columns := make([]int, len(seats))
 	first := numbers[0]
 	for i, n := range numbers {
-		columns[i] = max(n-first, first-n) / step
+		columns[i] = difference(n, first) / step
 	}
 	if columns[len(columns)-1] >= 2*len(seats)+4 { // there would be more gaps than seats
 		return dense
@@ -135,6 +137,9 @@ func direction(numbers []int) int {
 	}
 	return 0
 }
+
+// difference returns the absolute difference of two numbers.
+func difference(a, b int) int { return max(a-b, b-a) }
 
 func gcd(a, b int) int {
 	for b != 0 {

@@ -5,7 +5,8 @@ package chart
 //
 // A "block" is a section whose width and depth have been measured in seats and rows, and a "strip" is one of its rows. A "tier" is a
 // series of blocks side by side, and a "stand" holds the tiers of one side. The "front line" is the curve of the first row.
-// c.limit() is the position at which a side ends.
+// c.limit() is the position at which a side ends. A curve's field half is half the length of its straight piece, and across is the
+// same for the neighbouring sides.
 
 // drawBowl draws a stadium: four sides around a pitch, with sections side by side and tiers one behind another.
 func drawBowl(around *stadium) *plan {
@@ -70,7 +71,7 @@ func halfLength(radius float64, sides ...stand) float64 {
 		c := curve{half: half, radius: radius}
 		for _, s := range sides {
 			for _, tier := range s.tiers {
-				if c.run(tier, 0, -c.limit()+Aisle/2, Aisle) > c.limit()-Aisle/2 {
+				if !c.fits(tier, Aisle) {
 					return false
 				}
 			}
@@ -121,16 +122,23 @@ func (s *stand) arrange(c curve) {
 func (c curve) widestAisle(tier []*block) float64 {
 	// bisect finds a smallest value, so search for the amount by which the aisle is less than 3 × Aisle.
 	return 3*Aisle - bisect(Aisle, 2*Aisle, func(less float64) bool {
-		aisle := 3*Aisle - less
-		return c.run(tier, 0, -c.limit()+aisle/2, aisle) <= c.limit()-aisle/2
+		return c.fits(tier, 3*Aisle-less)
 	})
+}
+
+// fits reports whether a tier on the front line fits within the side, with this aisle between its sections and half of it at each end.
+func (c curve) fits(tier []*block, aisle float64) bool {
+	start := -c.limit() + aisle/2
+	end := c.run(tier, 0, start, aisle)
+	return end <= c.limit()-aisle/2
 }
 
 // center places a tier so that both ends of the side have the same free length. In the corners the size of a section depends on its position, so the
 // start is found by search.
 func (c curve) center(tier []*block, front, aisle float64) {
-	start := -bisect(0, c.limit(), func(left float64) bool { return c.run(tier, front, -left, aisle) <= left })
-	c.run(tier, front, start, aisle)
+	// Find the least reach for which a tier that starts at -reach ends by +reach.
+	reach := bisect(0, c.limit(), func(reach float64) bool { return c.run(tier, front, -reach, aisle) <= reach })
+	c.run(tier, front, -reach, aisle)
 }
 
 // skyline returns the distance from the front at which the blocks within from…to end, plus an aisle. It returns 0 if there are none.

@@ -111,7 +111,8 @@ func sharedName(name string) string {
 	// In "Left A" and "Left 12", the rest names the section itself, so the general rule below applies.
 	if first, rest := firstWord(name); sideways[first] {
 		rest = strings.TrimLeft(rest, "-_ ./")
-		if rest == "" || len(rest) > 2 && strings.IndexFunc(rest, func(r rune) bool { return !unicode.IsLetter(r) }) < 0 {
+		isOneWord := len(rest) > 2 && !strings.ContainsFunc(rest, func(r rune) bool { return !unicode.IsLetter(r) })
+		if rest == "" || isOneWord {
 			return rest
 		}
 	}

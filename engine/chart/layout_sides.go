@@ -65,17 +65,18 @@ func sides(sections []*Section) (around *stadium, beside []*Section) {
 // named reports whether two opposite sides have sections.
 func (around *stadium) named() bool {
 	hasSections := func(s side) bool { return len(around[s].tiers) > 0 }
-	return hasSections(north) && hasSections(south) || hasSections(east) && hasSections(west)
+	northAndSouth := hasSections(north) && hasSections(south)
+	eastAndWest := hasSections(east) && hasSections(west)
+	return northAndSouth || eastAndWest
 }
 
 // sideOf returns the side that the first word of a section's name stands for, and the rest of the name. A corner ("north-east 3") belongs to the side named first.
 func sideOf(name string) (side, string, bool) {
 	first, rest := firstWord(name)
 	at, ok := compass[first]
-	if second, tail := firstWord(rest); ok {
-		if _, corner := compass[second]; corner {
-			rest = tail
-		}
+	second, afterSecond := firstWord(rest)
+	if _, isCorner := compass[second]; ok && isCorner {
+		rest = afterSecond
 	}
 	return at, rest, ok
 }
@@ -100,22 +101,23 @@ func tierOf(tail string) string {
 	for letters < len(tail) && 'a' <= tail[letters] && tail[letters] <= 'z' {
 		letters++
 	}
-	switch stem := tail[:letters]; stem {
-	case "block", "section", "sector", "stand", "tribune", "sektor", "bloc", "secteur", "bloque":
+	word := tail[:letters]
+	isThreeDigits := len(tail) == 3 && !strings.ContainsFunc(tail, func(r rune) bool { return !unicode.IsDigit(r) })
+	switch {
+	case slices.Contains(wordsForSection, word):
 		return ""
-	default:
-		if sideways[stem] { // such a word tells sections apart that stand side by side
-			return ""
-		}
-		if letters >= 2 {
-			return stem
-		}
-	}
-	if len(tail) == 3 && strings.IndexFunc(tail, func(r rune) bool { return !unicode.IsDigit(r) }) < 0 {
+	case sideways[word]: // a word such as "left" tells sections apart that stand side by side
+		return ""
+	case len(word) >= 2:
+		return word
+	case isThreeDigits:
 		return tail[:1]
 	}
 	return ""
 }
+
+// wordsForSection lists words that merely mean "section", and so do not name a tier.
+var wordsForSection = []string{"block", "section", "sector", "stand", "tribune", "sektor", "bloc", "secteur", "bloque"}
 
 // add appends a section to a tier. The tier without a name is the front one. The others follow in the order in which they first occur.
 func (s *stand) add(tier string, b *block) {

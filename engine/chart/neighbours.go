@@ -85,25 +85,9 @@ func (h *neighbourhood) measure() {
 // addPairsOf adds the pairs of seat i. If a row is drawn as several strips, some seats are behind others. Of two seats at about a right angle as seen from i,
 // only the clearly closer one is beside i. At the corner of a horseshoe the farther one is a neighbour too: its own call of addPairsOf adds the pair.
 func (h *neighbourhood) addPairsOf(i int) {
-	const maxAround = 8 // a seat in a grid has eight others around it
+	h.collectAround(i)
 
-	// Collect the closest seats within reach, in sorted order.
-	h.around = h.around[:0]
-	reach := maxGap * h.medianGap
-	for j := range h.at {
-		if d := h.at[i].square(h.at[j]); d <= reach*reach && j != i {
-			p := pair{a: min(i, j), b: max(i, j), distance: int(math.Round(10 * math.Sqrt(d) / h.medianGap))}
-			if to := h.at[i].to(h.at[j]); math.Abs(to.Y) > math.Abs(to.X) {
-				p.slant = 1
-			}
-			if len(h.around) < maxAround || p.compare(h.around[maxAround-1]) < 0 { // sorting all is slow if many seats share a position
-				at, _ := slices.BinarySearchFunc(h.around, p, pair.compare)
-				h.around = slices.Insert(h.around[:min(len(h.around), maxAround-1)], at, p)
-			}
-		}
-	}
-
-	// Keep each of them unless a clearly closer seat lies at about a right angle to it.
+	// Keep each seat around i unless a clearly closer seat lies at about a right angle to it.
 	for _, p := range h.around {
 		// "Clearly closer" means less than 90% of the distance.
 		rulesOut := func(q pair) bool { return 10*q.distance < 9*p.distance && h.across(i, p.other(i), q.other(i)) }
@@ -111,6 +95,35 @@ func (h *neighbourhood) addPairsOf(i int) {
 			h.pairs = append(h.pairs, p)
 		}
 	}
+}
+
+// collectAround sets h.around to the pairs that seat i forms with the closest seats within reach, in sorted order.
+func (h *neighbourhood) collectAround(i int) {
+	h.around = h.around[:0]
+	reach := maxGap * h.medianGap
+	for j := range h.at {
+		if square := h.at[i].square(h.at[j]); square <= reach*reach && j != i {
+			p := pair{a: min(i, j), b: max(i, j), distance: int(math.Round(10 * math.Sqrt(square) / h.medianGap))}
+			if to := h.at[i].to(h.at[j]); math.Abs(to.Y) > math.Abs(to.X) {
+				p.slant = 1
+			}
+			h.insertAround(p)
+		}
+	}
+}
+
+// insertAround inserts a pair into the sorted list h.around, which keeps only the closest pairs. Sorting all pairs instead would be
+// slow if many seats share a position.
+func (h *neighbourhood) insertAround(p pair) {
+	const maxAround = 8 // a seat in a grid has eight others around it
+	if len(h.around) == maxAround {
+		if p.compare(h.around[maxAround-1]) >= 0 {
+			return
+		}
+		h.around = h.around[:maxAround-1] // the farthest pair makes room
+	}
+	at, _ := slices.BinarySearchFunc(h.around, p, pair.compare)
+	h.around = slices.Insert(h.around, at, p)
 }
 
 // other returns the seat of the pair that is not i.

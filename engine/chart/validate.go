@@ -201,32 +201,37 @@ func (v *checker) knownCategory(p Place, category string) {
 // maxHints limits the unknown categories that get a hint, because there may be as many as seats.
 const maxHints = 10
 
-// suggestCategory returns a hint for an unknown category: the known one that differs only in letter case or white space, or else a few of the known ones.
+// suggestCategory returns a hint for an unknown category, and caches it. Once maxHints categories have hints, others get "".
 func (v *checker) suggestCategory(category string) string {
 	if hint, cached := v.hints[category]; cached || len(v.hints) >= maxHints {
 		return hint
 	}
-	names := slices.Sorted(maps.Keys(v.categories))
-	hint := ""
-	isSimilar := func(name string) bool { return strings.EqualFold(withoutSpaces(name), withoutSpaces(category)) }
-	if i := slices.IndexFunc(names, isSimilar); i >= 0 && category != "" {
-		hint = ": write it as " + quoteShort(names[i]) + ", as in the list of categories"
-	} else if len(names) > 0 {
-		const maxListed = 5
-		var some []string
-		for _, name := range names[:min(len(names), maxListed)] {
-			some = append(some, quoteShort(name))
-		}
-		if len(names) > len(some) {
-			some = append(some, fmt.Sprintf("%d more", len(names)-len(some)))
-		}
-		hint = ", which has " + strings.Join(some, ", ")
-	}
 	if v.hints == nil {
 		v.hints = map[string]string{}
 	}
-	v.hints[category] = hint
-	return hint
+	v.hints[category] = categoryHint(category, slices.Sorted(maps.Keys(v.categories)))
+	return v.hints[category]
+}
+
+// categoryHint words the hint for an unknown category. It names the known category that differs only in letter case or white space, or
+// else lists a few of the known ones.
+func categoryHint(unknown string, known []string) string {
+	if len(known) == 0 {
+		return ""
+	}
+	isSimilar := func(name string) bool { return strings.EqualFold(withoutSpaces(name), withoutSpaces(unknown)) }
+	if i := slices.IndexFunc(known, isSimilar); i >= 0 && unknown != "" {
+		return ": write it as " + quoteShort(known[i]) + ", as in the list of categories"
+	}
+	const maxListed = 5
+	var listed []string
+	for _, name := range known[:min(len(known), maxListed)] {
+		listed = append(listed, quoteShort(name))
+	}
+	if len(known) > maxListed {
+		listed = append(listed, fmt.Sprintf("%d more", len(known)-maxListed))
+	}
+	return ", which has " + strings.Join(listed, ", ")
 }
 
 func withoutSpaces(text string) string { return strings.Join(strings.Fields(text), "") }

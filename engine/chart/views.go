@@ -41,12 +41,13 @@ func CheckView(address string) error {
 	// Browsers read a backslash as a slash and skip tabs, so they would not treat "/\host" as a path.
 	plain := utf8.ValidString(address) && !strings.ContainsFunc(address, func(r rune) bool { return r == '\\' || unicode.IsControl(r) })
 	if u, err := url.Parse(address); plain && err == nil {
-		switch {
-		case u.User != nil:
+		if u.User != nil {
 			return errors.New("contains a user name or password, which every buyer could read")
-		case (u.Scheme == "https" || u.Scheme == "http") && u.Hostname() != "":
-			return nil
-		case strings.HasPrefix(address, "/") && !strings.HasPrefix(address, "//"):
+		}
+		hasWebScheme := u.Scheme == "https" || u.Scheme == "http"
+		isAbsolute := hasWebScheme && u.Hostname() != ""
+		isPath := strings.HasPrefix(address, "/") && !strings.HasPrefix(address, "//")
+		if isAbsolute || isPath {
 			return nil
 		}
 	}

@@ -85,8 +85,11 @@ func checkPictures(pictures map[string]string) error {
 
 // parseRevision parses a revision, which is 16 hexadecimal digits. It returns 0 for an empty text.
 func parseRevision(text string) (uint64, error) {
+	if text == "" {
+		return 0, nil
+	}
 	revision, err := strconv.ParseUint(text, 16, 64)
-	if text != "" && (err != nil || len(text) != 16 || revision == 0) {
+	if err != nil || len(text) != 16 || revision == 0 {
 		return 0, input.Invalid("if_revision", "is not the revision of a draft")
 	}
 	return revision, nil

@@ -27,7 +27,9 @@ type retrying struct {
 func (l *retrying) Accept() (net.Conn, error) {
 	for backoff := 5 * time.Millisecond; ; backoff = min(2*backoff, time.Second) {
 		c, err := l.Listener.Accept()
-		if _, ok := errors.AsType[syscall.Errno](err); !ok || syserr.BadSocket(err) {
+		_, isSystemError := errors.AsType[syscall.Errno](err) // false if Accept has succeeded
+		worthRetrying := isSystemError && !syserr.BadSocket(err)
+		if !worthRetrying {
 			return c, err
 		}
 		l.failed(err)

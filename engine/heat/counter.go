@@ -64,7 +64,7 @@ func (m *Map) attempts(claims int, seats []uint32, won bool) {
 
 	// Count the claims themselves. Their counter has several copies, or stripes, so that cores rarely share a cache line. The page of
 	// the first seat picks the stripe.
-	m.claims[first>>pageBits%stripes].add(won, weight*uint32(claims))
+	m.claims[(first>>pageBits)%stripes].add(won, weight*uint32(claims))
 
 	// Count the seats in chunks: first touch each counter of the chunk, and then add to them.
 	for len(seats) > 0 {

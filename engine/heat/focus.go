@@ -48,8 +48,12 @@ func (s *Shape) Target(f Focus) (seats []uint32, section int) {
 	return f.seats, f.section - 1
 }
 
+// hasOtherShape reports whether the focus was made for a shape whose seats or sections differ from those of s.
 func (f Focus) hasOtherShape(s *Shape) bool {
-	return f.shape != nil && f.shape != s && (f.shape.seats != s.seats || !slices.Equal(f.shape.starts, s.starts))
+	if f.shape == nil || f.shape == s { // the zero Focus has no shape, and fits any
+		return false
+	}
+	return f.shape.seats != s.seats || !slices.Equal(f.shape.starts, s.starts)
 }
 
 func (f Focus) none() bool { return f.section == 0 && len(f.seats) == 0 }

@@ -91,6 +91,8 @@ func (f *Frames) choose(changed changedSeats, limit int) []Ranked {
 	if changed.count <= limit {
 		return changed.hottest
 	}
+
+	// Leave room for the sweep, and add those of its seats that are not among the hottest.
 	chosen := changed.hottest[:limit-len(changed.sweep)]
 	for _, seat := range changed.sweep {
 		if !slices.Contains(chosen, seat) {
@@ -157,7 +159,7 @@ func (f *Frames) changedSeats(m *Map, limit int) changedSeats {
 			}
 		}
 	}
-	sweep := append(after, before...)
+	sweep := append(after, before...) // the sweep wraps around at the last seat
 	return changedSeats{count, hottest.result(), sweep[:min(sweepSize, len(sweep))]}
 }
 

@@ -18,11 +18,13 @@ func NewShape(seats int, starts []uint32) (*Shape, error) {
 	if seats < 0 || int64(seats) > 1<<32 {
 		return nil, fmt.Errorf("heat: a chart cannot have %d seats", seats)
 	}
-	if seats > 0 && (len(starts) == 0 || starts[0] != 0) {
+	beginsAtZero := len(starts) > 0 && starts[0] == 0
+	if seats > 0 && !beginsAtZero {
 		return nil, fmt.Errorf("heat: the first section must begin at seat 0, but the sections begin at %v", starts)
 	}
 	for i, s := range starts {
-		if int64(s) > int64(seats) || i > 0 && s < starts[i-1] {
+		outOfOrder := i > 0 && s < starts[i-1]
+		if outOfOrder || int64(s) > int64(seats) {
 			return nil, fmt.Errorf("heat: section %d begins at seat %d: sections must be in order and within the %d seats", i, s, seats)
 		}
 	}

@@ -37,7 +37,8 @@ type top struct {
 }
 
 func (t *top) add(r Ranked) {
-	if t.full && r.Score <= t.lowest || t.n == 0 {
+	tooCold := t.full && r.Score <= t.lowest
+	if tooCold || t.n == 0 {
 		return
 	}
 	t.list = append(t.list, r)
@@ -66,7 +67,10 @@ func (m *Map) hottest(n int) []Ranked {
 	t := top{n: max(n, 0)}
 	for i := range m.pages {
 		p := m.pages[i].Load()
-		if p == nil || !p.warm && p.viewerSum == 0 {
+		if p == nil {
+			continue
+		}
+		if !p.warm && p.viewerSum == 0 { // all its scores are 0
 			continue
 		}
 		for j := range p.won {

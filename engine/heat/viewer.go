@@ -36,19 +36,24 @@ func (v *Viewer) LookAs(people int, f Focus) bool {
 		return true
 	}
 
-	// Count the new focus in the event's heat map, which open finds or creates. addViewer fails if the map was dropped meanwhile,
-	// and the loop then tries again with a new map. It also fails if memory is short, which counts as missed.
-	for m := v.heat.open(v.event, v.shape); m != nil; m = v.heat.open(v.event, v.shape) {
+	// Count the new focus in the event's heat map, which open finds or creates.
+	for {
+		m := v.heat.open(v.event, v.shape)
+		if m == nil { // too many events have maps
+			return false
+		}
 		if m.addViewer(f, people) {
 			v.countedIn = m
 			return true
 		}
-		if !m.dropped.Load() { // otherwise the map ended between the two calls, and there is a new one
-			v.heat.missed.Add(1)
-			return false
+		if m.dropped.Load() { // the map has just been dropped, so try again with a new one
+			continue
 		}
+
+		// Memory is short. The metrics count such a view as missed.
+		v.heat.missed.Add(1)
+		return false
 	}
-	return false
 }
 
 // Focus returns the viewer's current focus.

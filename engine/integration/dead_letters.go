@@ -82,13 +82,13 @@ func (svc *Service) DropDeadLetters(ctx context.Context, c Choice) (int, error) 
 	return serviceOf(svc).changeDeadLetters(ctx, c, shard.AsideDrop)
 }
 
-// changeDeadLetters retries or drops the chosen dead letters, as step says, and returns how many there were.
-func (s *service) changeDeadLetters(ctx context.Context, c Choice, step shard.AsideStep) (int, error) {
-	// Choose validates the selection, and find returns that error if there is one.
-	which, err := s.outbox.Choose(c.MessageIDs, c.All)
-	webhook, err := s.find(ctx, c.Ref, err)
+// changeDeadLetters retries or drops the chosen dead letters, and returns how many there were. action is shard.AsideRetry or
+// shard.AsideDrop.
+func (s *service) changeDeadLetters(ctx context.Context, c Choice, action shard.AsideStep) (int, error) {
+	which, invalid := s.outbox.Choose(c.MessageIDs, c.All)
+	webhook, err := s.find(ctx, c.Ref, invalid) // fails with invalid, if that is an error
 	if err != nil {
 		return 0, err
 	}
-	return s.outbox.ResendOrDrop(ctx, [][16]byte{shard.VenueSubscriber(webhook.ID)}, which, step)
+	return s.outbox.ResendOrDrop(ctx, [][16]byte{shard.VenueSubscriber(webhook.ID)}, which, action)
 }

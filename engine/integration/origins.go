@@ -120,19 +120,28 @@ func (s *service) originIndex() *originIndex {
 		return old
 	}
 
-	// The directory has changed. Keep the old map if the origins are the same, or cannot be read because the replica has halted.
+	// The directory has changed, but perhaps not its origins.
 	stored, err := s.outbox.Integrations()
 	x := &originIndex{applied: applied, from: stored.Origins}
-	if old != nil && (err != nil || slices.Equal(old.from, x.from)) {
+	switch {
+	case old == nil:
+		x.venues = venuesByOrigin(x.from)
+	case err != nil, slices.Equal(old.from, x.from): // the origins cannot be read because the replica has halted, or are the same
 		x.from, x.venues = old.from, old.venues
-	} else {
-		x.venues = map[string][]string{}
-		for _, o := range x.from {
-			for _, origin := range o.Origins {
-				x.venues[origin] = append(x.venues[origin], o.Venue)
-			}
-		}
+	default:
+		x.venues = venuesByOrigin(x.from)
 	}
 	s.origins.Store(x)
 	return x
+}
+
+// venuesByOrigin maps each origin to the venues that allow it.
+func venuesByOrigin(all []*directory.SetOrigins) map[string][]string {
+	venues := map[string][]string{}
+	for _, o := range all {
+		for _, origin := range o.Origins {
+			venues[origin] = append(venues[origin], o.Venue)
+		}
+	}
+	return venues
 }

@@ -81,9 +81,9 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 	s := serviceOf(svc)
 
 	// The webhook's id is derived from the idempotency key, so a retry finds the webhook that the first request stored.
-	request, err := requestID("create webhook", n.VenueID, n.IdempotencyKey)
+	request, invalid := requestID("create webhook", n.VenueID, n.IdempotencyKey)
 	id := [10]byte(request[:])
-	w, err := s.put(ctx, n.VenueID, id, func(w *directory.Webhook) (changed bool, err error) {
+	create := func(w *directory.Webhook) (changed bool, err error) {
 		if w.Revision == 0 { // the webhook does not exist yet
 			w.Secret = newSecret()
 			w.Created = s.outbox.Wall().UnixMilli()
@@ -95,8 +95,8 @@ func (svc *Service) CreateWebhook(ctx context.Context, n NewWebhook) (Webhook, e
 			err = inventory.ErrIdempotencyMismatch
 		}
 		return false, err
-	}, err)
-	return s.withSecret(w, err)
+	}
+	return s.withSecret(s.put(ctx, n.VenueID, id, create, invalid))
 }
 
 // ChangeWebhook calls change with a webhook's settings, and stores them unless it returns an error. If the webhook is changed
@@ -129,11 +129,11 @@ type Rotation struct {
 // RotateSecret gives a webhook a new secret. Error: ErrUnknownWebhook.
 func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, error) {
 	s := serviceOf(svc)
-	request, err := requestID("rotate secret", r.VenueID, r.IdempotencyKey)
+	request, invalid := requestID("rotate secret", r.VenueID, r.IdempotencyKey)
 	if r.Overlap < 0 || r.Overlap > MaxOverlap {
-		err = input.Invalid("overlap_seconds", "is not between 0 and %d", MaxOverlap/time.Second)
+		invalid = input.Invalid("overlap_seconds", "is not between 0 and %d", MaxOverlap/time.Second)
 	}
-	return s.withSecret(s.update(ctx, r.Ref, func(w *directory.Webhook) (bool, error) {
+	rotate := func(w *directory.Webhook) (changed bool, err error) {
 		if w.Rotation == request { // a retry of the latest rotation
 			return false, nil
 		}
@@ -146,7 +146,8 @@ func (svc *Service) RotateSecret(ctx context.Context, r Rotation) (Webhook, erro
 		w.Secret = newSecret()
 		w.Rotation = request
 		return true, nil
-	}, err))
+	}
+	return s.withSecret(s.update(ctx, r.Ref, rotate, invalid))
 }
 
 // DeleteWebhook deletes a webhook with its dead letters. A message that is being sent may still arrive. Error: ErrUnknownWebhook.
@@ -239,7 +240,7 @@ func (s *service) update(ctx context.Context, r Ref, change edit, invalid ...err
 // A write whose result was lost can conflict with itself when it is sent again. After a conflict the change may therefore have taken
 // effect, and AfterSteps marks the outcome of any later error as unknown.
 func (s *service) put(ctx context.Context, venueID string, id [10]byte, change edit, invalid ...error) (*directory.Webhook, error) {
-	for conflicts := 0; ; conflicts++ { // a write whose result was lost can conflict with itself
+	for conflicts := 0; ; conflicts++ {
 		stored, err := s.read(withLeaderRead(ctx), venueID, invalid...)
 		if err != nil {
 			return nil, replicas.AfterSteps(conflicts, err)

@@ -142,18 +142,23 @@ func (r *Reader) Keys() (keys []string) {
 	return keys
 }
 
-// eachKey calls more with each key of the next value until more returns false. It does not move the Reader.
-func (r *Reader) eachKey(more func(key string) bool) {
+// eachKey calls visit with each key of the next value until visit returns false. It does not move the Reader.
+func (r *Reader) eachKey(visit func(key string) bool) {
 	was := *r
 	defer func() { *r = was }()
-	if r.next() != '{' {
+	if r.next() != '{' { // next peeks at the first byte of the value
 		return
 	}
-	for r.at++; r.more('}'); r.Skip() {
-		if !more(r.quoted()) {
+	r.at++ // past the opening brace
+
+	// r.more steps to the object's next member, and returns false at the closing brace.
+	for r.more('}') {
+		key := r.quoted()
+		if !visit(key) {
 			return
 		}
 		r.colon()
+		r.Skip() // the member's value
 	}
 }
 

@@ -128,7 +128,8 @@ func (r *Reader) literal(want string) (string, bool) {
 		}
 		r.at = before // the string is not a number, so go back and report it below
 	}
-	if c != '-' && (c < '0' || c > '9') {
+	isDigit := '0' <= c && c <= '9'
+	if c != '-' && !isDigit {
 		r.wrong(want)
 		return "", false
 	}

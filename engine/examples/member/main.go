@@ -65,7 +65,8 @@ func run(ctx context.Context, id, dir, listen string, join []string) (err error)
 			switch {
 			case err == nil:
 				got++
-			case !errors.Is(err, engine.ErrSeatsUnavailable): // another process was faster
+			case errors.Is(err, engine.ErrSeatsUnavailable): // another process was faster
+			default:
 				return err
 			}
 		}

@@ -30,7 +30,11 @@ func ByteAt(text string, at int) byte {
 // Space skips white space.
 func Space(text string, at int) int {
 	for ; uint(at) < uint(len(text)); at++ {
-		if c := text[at]; c > ' ' || c != ' ' && c != '\n' && c != '\t' && c != '\r' {
+		c := text[at]
+		if c > ' ' { // the usual case takes only one comparison
+			break
+		}
+		if c != ' ' && c != '\n' && c != '\t' && c != '\r' {
 			break
 		}
 	}
@@ -41,8 +45,8 @@ func Space(text string, at int) int {
 func Value(text string, at, maxDepth int) int {
 	open := make([]byte, 0, 16) // the closing brackets that are due
 	for {
-		// Skip a scalar, or step into an object or array. more is true if an element comes next.
-		more := false
+		// Skip a scalar, or step into an object or array. An empty one is skipped like a scalar.
+		entered := false
 		switch c := ByteAt(text, at); c {
 		case '"':
 			at = String(text, at)
@@ -51,22 +55,19 @@ func Value(text string, at, maxDepth int) int {
 				return Malformed
 			}
 			closing := c + ('}' - '{') // ']' is as far from '[' in ASCII
-			at, more = First(text, at, closing)
-			if more {
+			at, entered = First(text, at, closing)
+			if entered {
 				open = append(open, closing)
 			}
 		default:
 			at = skipLiteral(text, at)
 		}
 
-		// A value is complete. Step out of the objects and arrays that end here, until a comma or the end of the outermost.
-		for !more {
+		// Unless a bracket has just been opened, a value is complete.
+		if !entered {
+			at, open = stepOut(text, at, open)
 			if at == Malformed || len(open) == 0 {
 				return at
-			}
-			at, more = Next(text, at, open[len(open)-1])
-			if !more {
-				open = open[:len(open)-1]
 			}
 		}
 
@@ -75,6 +76,20 @@ func Value(text string, at, maxDepth int) int {
 			at = Colon(text, String(text, at))
 		}
 	}
+}
+
+// stepOut skips the closing brackets after a value, up to and including the next comma. open holds the closing brackets that are due,
+// the innermost last. stepOut returns the position and the brackets that are still due.
+func stepOut(text string, at int, open []byte) (int, []byte) {
+	for at != Malformed && len(open) > 0 {
+		var more bool
+		at, more = Next(text, at, open[len(open)-1])
+		if more {
+			break
+		}
+		open = open[:len(open)-1]
+	}
+	return at, open
 }
 
 // First skips an opening bracket, and the closing one if nothing is between them.
@@ -128,10 +143,15 @@ func String(text string, at int) int {
 		case c != '\\': // an ordinary byte
 		case strings.IndexByte(`"\/bfnrt`, ByteAt(text, at+1)) >= 0: // an escape of one character
 			at++
-		case ByteAt(text, at+1) != 'u' || at+6 > len(text) || strings.Trim(text[at+2:at+6], "0123456789abcdefABCDEF") != "":
-			return Malformed // the only other escape is \u with four hexadecimal digits
+		case !isUnicodeEscape(text[at:]): // no other escape exists
+			return Malformed
 		}
 	}
+}
+
+// isUnicodeEscape reports whether text begins with \u and four hexadecimal digits.
+func isUnicodeEscape(text string) bool {
+	return len(text) >= 6 && text[:2] == `\u` && strings.Trim(text[2:6], "0123456789abcdefABCDEF") == ""
 }
 
 // word returns eight bytes in little-endian order. The compiler makes one load of it.
@@ -147,7 +167,10 @@ func word(s string) uint64 {
 // bit was set before.
 func specialBytes(w uint64) uint64 {
 	const each = 0x0101010101010101
-	return ((w ^ '"'*each - each) | (w ^ '\\'*each - each) | (w - ' '*each)) &^ w & (0x80 * each)
+	quotes := (w ^ ('"' * each)) - each
+	backslashes := (w ^ ('\\' * each)) - each
+	controls := w - ' '*each
+	return (quotes | backslashes | controls) &^ w & (0x80 * each)
 }
 
 // skipLiteral skips a number, true, false or null.
