@@ -130,7 +130,12 @@ func (r *onsaleReport) Print(t *cli.Term) {
 	w := tabwriter.NewWriter(t.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, "\twith the room\twithout\t")
 	for _, row := range onsaleRows {
-		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, r.With.cell(row.format, false), r.Without.cell(row.format, row.room))
+		with := r.With.cell(row.format)
+		without := "-"
+		if row.room != roomOnly {
+			without = r.Without.cell(row.format)
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t\n", row.name, with, without)
 	}
 	if err := w.Flush(); err != nil {
 		return // t.Out remembers the error
@@ -145,9 +150,9 @@ func (c *onsaleColumn) printEnd(t *cli.Term, name string) {
 	}
 }
 
-// cell formats one result of a sale. It returns "-" if the result does not apply, or if the sale was not run.
-func (c *onsaleColumn) cell(format func(*onsaleColumn) string, notApplicable bool) string {
-	if c == nil || notApplicable {
+// cell formats one result of a sale. It returns "-" if the sale was not run.
+func (c *onsaleColumn) cell(format func(*onsaleColumn) string) string {
+	if c == nil {
 		return "-"
 	}
 	return format(c)

@@ -47,8 +47,8 @@ func (s *onsale) accepted(call *engineCall, who uint32, person *fan, now int64) 
 	s.schedule.add(now+min(looking+deciding, longestDecision).Milliseconds(), who, toDecide)
 }
 
-// countRefusal counts a refused claim. A person with a request claims only if nothing fitted the request, which is counted
-// separately.
+// countRefusal counts a refused claim. A person with a request claims only if no seats fitted it, so their refusals also count as
+// RefusedNoFit. Requests exist only in the sale with a waiting room, s.line.
 func (s *onsale) countRefusal(who uint32) {
 	s.Refused++
 	if s.line != nil && s.cmd.HasRequest(int(who)) {

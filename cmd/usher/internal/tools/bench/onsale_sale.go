@@ -172,8 +172,8 @@ func (s *onsale) run(ctx context.Context) error {
 // skipToOpening steps the clock forward before the opening once all joins have returned, as nothing else happens then. It reports
 // whether it did.
 func (s *onsale) skipToOpening() bool {
-	now := s.now()
-	if now > -2*lobbyStep || s.callsInProgress > 0 || len(s.queue) > 0 {
+	tooLate := s.now() > -2*lobbyStep // the opening is less than two steps away, or has passed
+	if tooLate || s.hasCalls() {
 		return false
 	}
 	s.clock.AdvanceTo(s.clock.Monotonic() + time.Duration(lobbyStep)*time.Millisecond)
@@ -258,17 +258,22 @@ func (s *onsale) endIfOver(now int64) {
 		s.NearlySold = float64(now) / 1000
 	}
 
-	idle := len(s.schedule) == 0 && s.callsInProgress == 0 && len(s.queue) == 0 && len(s.pending) == 0
 	switch {
 	case left == 0:
 		s.SoldOut = float64(now) / 1000
 		s.Ended = "all seats are sold"
-	case idle && now > 0 && !s.hasWaiting():
+	case s.isIdle() && now > 0 && !s.hasWaiting():
 		s.Ended = "no buyers are left"
 	case now > saleEnds:
 		s.Ended = "the sale was closed"
 	}
 }
+
+// isIdle reports whether nobody has a step ahead of them, and no call is outstanding.
+func (s *onsale) isIdle() bool { return len(s.schedule) == 0 && len(s.pending) == 0 && !s.hasCalls() }
+
+// hasCalls reports whether any call of the engine waits for a caller, or is in progress.
+func (s *onsale) hasCalls() bool { return s.callsInProgress > 0 || len(s.queue) > 0 }
 
 // hasWaiting reports whether anybody still waits for an admission.
 func (s *onsale) hasWaiting() bool {

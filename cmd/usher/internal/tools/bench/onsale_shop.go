@@ -66,7 +66,7 @@ func (s *onsale) entered(call *engineCall, who uint32, person *fan, now int64) {
 	case isAdmissionEnded(call.err), isHoldEnded(call.err):
 		s.Lapsed++
 		person.state = fanGone
-		if s.rng.Float64() < rejoins {
+		if s.rng.Float64() < rejoins { // this share of the latecomers joins the waiting room again
 			person.estimate = 0
 			s.schedule.add(now+second, who, toArrive)
 		}
@@ -98,20 +98,7 @@ func (s *onsale) choose(who uint32, person *fan, now int64) {
 			continue
 		}
 
-		// Pick seats on the map, or else ask for the best available.
-		call := &engineCall{what: claimCall, who: []uint32{who}, night: night}
-		call.req = engine.HoldRequest{EventID: s.events[night], HolderID: FanName(who), AdmissionToken: s.tokens[who]}
-		var seats []int
-		if m := s.maps[night]; m != nil && s.rng.Float64() < picksOnMap {
-			seats = buyer.ChooseAnywhere(s.rng, s.index, m.Packed, int(person.Party))
-		}
-		if seats != nil {
-			call.req.SeatIDs = buyer.SeatIDs(s.index, seats)
-		} else {
-			call.req.Best = &engine.BestRequest{Quantity: int(person.Party), Apart: person.Refusals > 0}
-		}
-		s.Attempts++
-		s.send(call)
+		s.sendClaim(who, person, night)
 		return
 	}
 
@@ -122,6 +109,23 @@ func (s *onsale) choose(who uint32, person *fan, now int64) {
 	}
 	s.NoSeats++
 	s.advance(who, person, buyer.Done, now)
+}
+
+// sendClaim claims seats for a person's party in one night. The person picks them on the map, or else asks for the best available.
+func (s *onsale) sendClaim(who uint32, person *fan, night int) {
+	call := &engineCall{what: claimCall, who: []uint32{who}, night: night}
+	call.req = engine.HoldRequest{EventID: s.events[night], HolderID: FanName(who), AdmissionToken: s.tokens[who]}
+	var seats []int
+	if m := s.maps[night]; m != nil && s.rng.Float64() < picksOnMap {
+		seats = buyer.ChooseAnywhere(s.rng, s.index, m.Packed, int(person.Party))
+	}
+	if seats != nil {
+		call.req.SeatIDs = buyer.SeatIDs(s.index, seats)
+	} else {
+		call.req.Best = &engine.BestRequest{Quantity: int(person.Party), Apart: person.Refusals > 0}
+	}
+	s.Attempts++
+	s.send(call)
 }
 
 // claimed handles the response to a claim.

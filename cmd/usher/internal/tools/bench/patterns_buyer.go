@@ -152,27 +152,19 @@ func (b *flashBuyer) claim() (buyer.Outcome, error) {
 	return buyer.Refused, nil
 }
 
-// pay books the seats. A lease is renewed first, and may have ended by then.
-func (b *flashBuyer) pay() (_ buyer.Outcome, err error) {
-	h := &b.hold
-	leased := b.kind.mode == engine.ModeLease
-	if leased {
-		b.think()
-		if _, err = b.Engine.Extend(context.Background(), engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}); err == nil {
-			b.think()
-		}
-	}
-	if err == nil {
-		_, err = b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
-	}
-	if leased && isHoldEnded(err) {
+// pay books the seats. A buyer whose lease has ended by then is refused, and may try again.
+func (b *flashBuyer) pay() (buyer.Outcome, error) {
+	err := b.book()
+	if b.kind.mode == engine.ModeLease && isHoldEnded(err) {
 		atomic.AddInt64(&b.visits.leasesLost, 1)
 		return buyer.Refused, nil
-	} else if err != nil {
+	}
+	if err != nil {
 		return buyer.Done, err
 	}
 
 	// Record the sale in the benchmark's ledger of grants, and count it.
+	h := &b.hold
 	b.Grant(b.event, h.SeatIDs)
 	atomic.AddInt64(&b.visits.seated, 1)
 	atomic.AddInt64(&b.visits.seats, int64(len(h.SeatIDs)))
@@ -183,6 +175,21 @@ func (b *flashBuyer) pay() (_ buyer.Outcome, err error) {
 		atomic.AddInt64(&b.visits.firstTry, 1)
 	}
 	return buyer.Done, nil
+}
+
+// book turns the hold into a booking. A buyer with a lease first thinks, renews the lease, and thinks again.
+func (b *flashBuyer) book() error {
+	h := &b.hold
+	if b.kind.mode == engine.ModeLease {
+		b.think()
+		renewal := engine.ExtendRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, TTL: leaseFor}
+		if _, err := b.Engine.Extend(context.Background(), renewal); err != nil {
+			return err
+		}
+		b.think()
+	}
+	_, err := b.Engine.Book(context.Background(), engine.BookRequest{HoldID: h.HoldID, FencingToken: h.FencingToken, PaymentMethod: "sandbox"})
+	return err
 }
 
 // anyRow accepts every row.

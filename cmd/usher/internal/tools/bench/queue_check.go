@@ -102,7 +102,8 @@ func (q *queueStage) differing(tickets []uint32) (n int64, err error) {
 		err := q.line.ViewReplica(replica, func(v engine.LineView) {
 			for i, ticket := range tickets {
 				state, position := v.At(ticket)
-				if seen := (positionSeen{state, position}); replica == 0 {
+				seen := positionSeen{state, position}
+				if replica == 0 {
 					first[i] = seen
 				} else if seen != first[i] {
 					n++

@@ -128,7 +128,7 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 				return fmt.Errorf("seat %s was allocated twice", id)
 			}
 			held[seat] = true
-			if c := q.index.Category(seat); !slices.Contains(position.Request.Categories, c) || queuePrice(c) > position.Request.MaxPrice.Amount {
+			if c := q.index.Category(seat); !acceptsCategory(position.Request, c) {
 				return fmt.Errorf("a seat of the category %q is held for the request %+v", c, position.Request)
 			}
 		}
@@ -136,13 +136,23 @@ func (q *queueStage) checkOffers(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
+// acceptsCategory reports whether a request names a category, and can afford it.
+func acceptsCategory(r *engine.SeatRequest, category string) bool {
+	return slices.Contains(r.Categories, category) && queuePrice(category) <= r.MaxPrice.Amount
+}
+
 // readOffer returns the status of queue ticket n, and the hold that its admission has made, if any. It does not accept the hold.
+// It fails if the admission has ignored a request, or has held the wrong number of seats. Fault returns an error only if its
+// condition is true.
 func readOffer(ctx context.Context, e *engine.Engine, line *engine.Line, n uint32) (position engine.Place, hold engine.Hold, err error) {
 	position, err = line.Place(ctx, n)
-	if err != nil || position.Request == nil || position.State != engine.QueueAdmitted {
+	if err != nil {
 		return position, hold, err
 	}
-	if position.HoldID == "" {
+	if position.Request == nil || position.State != engine.QueueAdmitted {
+		return position, hold, nil // no offer is due
+	}
+	if position.HoldID == "" { // NoHold must then say why no seats fitted
 		return position, hold, Fault(position.NoHold == "", "the admission of ticket %d has ignored its request", n)
 	}
 	hold, err = e.HoldByID(ctx, position.HoldID)

@@ -103,8 +103,8 @@ func (q *queueStage) call(ctx context.Context, joins []engine.JoinRequest, first
 	stride := max(people/queueSample, 1)
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	firstSampled := (stride - firstPerson%stride) % stride // an index in the batch
-	for i := firstSampled; i < len(positions); i += stride {
+	toNextMultiple := (stride - firstPerson%stride) % stride
+	for i := toNextMultiple; i < len(positions); i += stride {
 		q.sample[firstPerson+i] = strings.Clone(positions[i].Ticket) // a substring would keep the whole response in memory
 	}
 	return nil
@@ -124,7 +124,8 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	var joins []engine.JoinRequest
 	var had []string
 	for i, ticket := range q.sample {
-		joins, had = append(joins, engine.JoinRequest{HolderID: FanName(uint32(i))}), append(had, ticket)
+		joins = append(joins, engine.JoinRequest{HolderID: FanName(uint32(i))})
+		had = append(had, ticket)
 	}
 	positions, err := q.engine.JoinMany(ctx, q.event, joins)
 	if err != nil {
@@ -139,7 +140,8 @@ func (q *queueStage) joinAgain(ctx context.Context, rep *queueReport) error {
 	return nil
 }
 
-// open steps the clock to the opening, and waits until all positions are drawn and somebody is admitted.
+// open steps the clock to the opening, and waits until all positions are drawn and somebody is admitted. It records when it first
+// saw each of the two, in milliseconds; 0 means not yet.
 func (q *queueStage) open(ctx context.Context, rep *queueReport) error {
 	start := time.Now()
 	q.clock.AdvanceTo(q.clock.Monotonic() + queueLead)

@@ -61,20 +61,23 @@ func minSeats(real bool) int {
 func (s *realStage) pairs(first int, best bool) []realBuyer {
 	pairs := buyer.PairsOf(len(s.SeatIDs))
 	perEvent := pairs.Buyers()
+	buyersPerBatch := s.Series * perEvent
 	buyers := make([]realBuyer, perEvent*(len(s.Events)-first))
 	for i := range buyers {
-		// s.Series events are on sale at a time, and buyers take them in turns.
-		filled := i / (s.Series * perEvent) * s.Series // events that have all their buyers
-		event := s.Events[first+filled+i%s.Series]
+		// s.Series events are on sale at a time. Their buyers form a batch, and go to those events in turn.
+		batch := i / buyersPerBatch
+		inBatch := i % buyersPerBatch
+		event := s.Events[first+batch*s.Series+inBatch%s.Series]
 		if best {
 			const anyCategory = ""
 			buyers[i] = s.party(event, 2, anyCategory)
 			continue
 		}
-		nthInEvent := i / s.Series % perEvent
+		nthInEvent := inBatch / s.Series
 		seat := pairs.Seat(nthInEvent)
 		b := s.newBuyer(event)
-		b.seats, b.tickets[0].SeatID = s.SeatIDs[seat:seat+2], s.SeatIDs[seat]
+		b.seats = s.SeatIDs[seat : seat+2]
+		b.tickets[0].SeatID = s.SeatIDs[seat]
 		buyers[i] = b
 	}
 	return buyers

@@ -114,7 +114,8 @@ func (y *years) measurePresent(ctx context.Context, r *yearsReport) (err error) 
 	}
 	y.term.Notef("measuring the running node")
 	r.LiveMB = liveMB()
-	r.BookingKB, r.ScreeningKB = kilobytesEach(withBookings-r.PastLiveMB, r.Current), kilobytesEach(r.LiveMB-withBookings, r.Events)
+	r.BookingKB = kilobytesEach(withBookings-r.PastLiveMB, r.Current)
+	r.ScreeningKB = kilobytesEach(r.LiveMB-withBookings, r.Events)
 	r.afterCreation, err = y.measureAfterCreation(ctx)
 	if err != nil {
 		return err

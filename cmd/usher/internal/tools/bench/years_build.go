@@ -182,17 +182,19 @@ func (y *years) sellStadium(ctx context.Context, no, firstOrder, bookings int, p
 	}
 
 	// Import the bookings in batches. Each booking takes the next pair of seats.
-	for pair := 0; pair < bookings; {
+	for from := 0; from < bookings; from += importAtOnce {
 		var batch engine.ImportRequest
-		for ; pair < bookings && len(batch.Items) < importAtOnce; pair++ {
+		for pair := from; pair < min(from+importAtOnce, bookings); pair++ {
 			batch.Items = append(batch.Items, newOrder(event.EventID, firstOrder+pair, pair))
 		}
 		results, err := y.ImportBookings(ctx, batch)
-		for i := 0; err == nil && i < len(results); i++ {
-			err = results[i].Err
-		}
 		if err != nil {
 			return err
+		}
+		for _, result := range results {
+			if result.Err != nil {
+				return result.Err
+			}
 		}
 		progress(len(results))
 	}
@@ -241,12 +243,15 @@ func (y *years) sellScreenings(ctx context.Context) error {
 		return y.checkOut(ctx, newOrder(event.EventID, y.cmd.Evicted+y.cmd.Current+i, 0))
 	})
 	bar.End()
+	if err != nil {
+		return err
+	}
 
 	// With many screenings, wait until the node has unloaded the idle ones, so that its memory is measured at rest.
-	if err == nil && y.cmd.Events > 1000 && !cli.Sleep(ctx, idleAfter) {
+	if y.cmd.Events > 1000 && !cli.Sleep(ctx, idleAfter) {
 		return ctx.Err()
 	}
-	return err
+	return nil
 }
 
 // checkOut sells an order through a hold and a payment.

@@ -87,32 +87,34 @@ func (y *years) measureAfterCreation(ctx context.Context) (afterCreation, error)
 	date := y.dateIn(5)
 
 	// After each creation, make one of these two calls in turn.
-	next := []func(eventID string) error{
-		func(string) error {
-			_, err := y.Events(ctx, engine.EventFilter{From: date, Limit: 10})
-			return err
-		},
-		func(eventID string) error {
-			_, err := y.Hold(ctx, engine.HoldRequest{EventID: eventID, Best: &engine.BestRequest{Quantity: 2}, Mode: engine.ModeAuto, HolderID: "ann"})
-			return err
-		},
+	type followUp struct {
+		call  func(eventID string) error
+		times []time.Duration
 	}
+	list := &followUp{call: func(string) error {
+		_, err := y.Events(ctx, engine.EventFilter{From: date, Limit: 10})
+		return err
+	}}
+	claim := &followUp{call: func(eventID string) error {
+		_, err := y.Hold(ctx, engine.HoldRequest{EventID: eventID, Best: &engine.BestRequest{Quantity: 2}, Mode: engine.ModeAuto, HolderID: "ann"})
+		return err
+	}}
 	var creations []time.Duration
-	var calls [2][]time.Duration
-	for i := range 2 * rounds {
+	for i, next := range slices.Repeat([]*followUp{list, claim}, rounds) {
 		start := time.Now()
 		event, err := y.CreateEvent(ctx, engine.EventSpec{VenueID: "new", EventDate: date, ShowTime: timeOfDay(i), ChartID: "screen", Series: "new"})
 		if err != nil {
 			return afterCreation{}, err
 		}
 		created := time.Now()
-		if err := next[i%2](event.EventID); err != nil {
+		if err := next.call(event.EventID); err != nil {
 			return afterCreation{}, err
 		}
-		creations, calls[i%2] = append(creations, created.Sub(start)), append(calls[i%2], time.Since(created))
+		next.times = append(next.times, time.Since(created))
+		creations = append(creations, created.Sub(start))
 	}
 	median := func(all []time.Duration) float64 { return millis(slices.Sorted(slices.Values(all))[len(all)/2]) }
-	return afterCreation{median(creations), median(calls[0]), median(calls[1])}, nil
+	return afterCreation{CreateMS: median(creations), ListMS: median(list.times), AutoClaimMS: median(claim.times)}, nil
 }
 
 // claimWaits holds the longest latency of a buyer who claims continually while something else happens. The buyer's event shares a

@@ -68,13 +68,18 @@ func (c *checks) addPositions(o *outcome) {
 }
 
 // keptPosition reports whether a person kept the position that they got in the waiting room's draw. Everybody waits in one queue, and
-// leaves it only by being admitted. So a person must have paid exactly if their drawn position is at most admitted. A person who
-// fetched their position again (Rechecked) must have moved forward by admitted. Moved means that two responses disagreed about the
-// drawn position.
+// leaves it only by being admitted. admitted is the number of people who have left it so.
 func keptPosition(r personRecord, admitted int) bool {
-	paidIfAdmitted := r.Paid == (r.Drawn <= admitted)
-	movedForward := !r.Rechecked || r.Position == max(0, r.Drawn-admitted)
-	return !r.Moved && paidIfAdmitted && movedForward
+	if r.Moved { // two responses disagreed about the drawn position
+		return false
+	}
+	if hadTurn := r.Drawn <= admitted; r.Paid != hadTurn { // everybody pays when their turn comes, and nobody before
+		return false
+	}
+	if r.Rechecked { // the person fetched their position again at the end, and must have moved forward with the queue
+		return r.Position == max(0, r.Drawn-admitted)
+	}
+	return true
 }
 
 // auditSeats adds to sum the seats that were granted twice, that were granted but do not have the wanted status, and that are

@@ -97,6 +97,7 @@ func (c *Cmd) Run(ctx context.Context, t *cli.Term) error {
 }
 
 func (c *Cmd) validate() error {
+	hasGatewayFlags := c.TLS || c.GatewayBinary != ""
 	err := cmp.Or(
 		bench.InRange("--people", c.People, 1, 10_000_000),
 		bench.InRange("--connected", c.Connected, 1, min(c.People, 1_000_000)),
@@ -107,7 +108,7 @@ func (c *Cmd) validate() error {
 		bench.Fault(c.Seats%2 != 0, "--seats %d: want an even number, since everybody buys a pair", c.Seats),
 		bench.Fault(c.Nodes != 1 && c.Nodes != 3 && c.Nodes != 5, "--nodes %d: want 1, 3 or 5", c.Nodes),
 		bench.InRange("--gateways", c.Gateways, 0, 100),
-		bench.Fault(c.Gateways == 0 && (c.TLS || c.GatewayBinary != ""), "--gateways 0: --tls and --gateway-binary need a gateway"),
+		bench.Fault(c.Gateways == 0 && hasGatewayFlags, "--gateways 0: --tls and --gateway-binary need a gateway"),
 		bench.InRange("--callers", c.Callers, 1, 4096),
 		c.CheckRequests(),
 	)
@@ -129,11 +130,12 @@ func (c *Cmd) validate() error {
 		)
 	}
 
-	// The event of the scenarios onsale and scaling must not sell out. buyers is how many people are admitted in one --duration,
-	// plus two seconds for stopping. The sale runs for two such periods, and gets 30 more seconds for failovers and pauses on a busy
-	// machine. At the end, finalChanges free seats are blocked.
-	buyers := int(c.Duration.Seconds()+2) * c.Admissions
-	seats := 2*min(c.People, 2*buyers+30*c.Admissions) + finalChanges
+	// The event of the scenarios onsale and scaling must not sell out. It needs a pair of seats for everybody who may be admitted,
+	// and finalChanges more seats, which are blocked at the end.
+	const stoppingSeconds, failoverSeconds = 2, 30                       // the latter also allow for pauses on a busy machine
+	buyers := int(c.Duration.Seconds()+stoppingSeconds) * c.Admissions   // admitted in one --duration
+	mostAdmitted := min(c.People, 2*buyers+failoverSeconds*c.Admissions) // the sale lasts for --duration twice
+	seats := 2*mostAdmitted + finalChanges
 	return cmp.Or(err,
 		bench.InRange("--watchers", c.Watchers, 0, c.Connected),
 		bench.Fault(c.Seats < seats, "--seats %d: want at least %d, so that the event does not sell out", c.Seats, seats),

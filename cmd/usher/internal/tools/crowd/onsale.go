@@ -118,12 +118,15 @@ func (sale *sale) kill() (names []string) {
 // person.
 func (sale *sale) blockSeats() {
 	index := chart.NewIndex(bench.Stadium(sale.Seats))
-	healthy := func() bool { return sale.err == nil && sale.outcome.wrongMaps == 0 }
-	for seat, left := sale.Seats-1, finalChanges; seat >= 0 && left > 0 && healthy(); seat-- {
+	blocked := 0
+	for seat := sale.Seats - 1; seat >= 0 && blocked < finalChanges; seat-- {
+		if sale.err != nil || sale.outcome.wrongMaps != 0 {
+			return // the run has already failed
+		}
 		if sale.outcome.seats.Status(seat) == engine.SeatAvailable {
 			sale.request(client.Post(sale.path+"/seats", map[string]any{"action": "block", "seat_ids": []string{index.ID(uint32(seat))}}), nil)
 			sale.compareMaps(sale.connected)
-			left--
+			blocked++
 		}
 	}
 }

@@ -62,7 +62,10 @@ func (s *share) open(p *person, position int) {
 }
 
 // isAtFront reports whether the person is buying, or is among the first 1,000 in line.
-func (b *browser) isAtFront() bool { return b.isBuying() || b.position > 0 && b.position <= 1000 }
+func (b *browser) isAtFront() bool {
+	amongFirst := b.position > 0 && b.position <= 1000
+	return b.isBuying() || amongFirst
+}
 
 // reconnectDelay spreads the clients of a lost server over time, with the JavaScript client's intervals.
 func (b *browser) reconnectDelay() time.Duration {
@@ -78,11 +81,12 @@ func (b *browser) reconnectDelay() time.Duration {
 // connectAll opens the websockets. One person connects first, to detect whether the servers support batched requests.
 func (s *share) connectAll() error {
 	people := s.first(s.Connected)
-	first := min(1, len(people))
-	for _, batch := range [][]*person{people[:first], people[first:]} {
-		if err := s.each(batch, s.connect); err != nil {
-			return err
-		}
+	probes := min(1, len(people))
+	if err := s.each(people[:probes], s.connect); err != nil {
+		return err
+	}
+	if err := s.each(people[probes:], s.connect); err != nil {
+		return err
 	}
 	return s.awaitTopics(people)
 }
@@ -132,8 +136,8 @@ func (b *browser) session() error {
 	b.greet() // sends the token and the subscriptions
 	b.mu.Unlock()
 
-	// The permanently connected people stay after paying.
-	for !b.Paid || b.No < s.Connected { // only this goroutine sets Paid
+	staysAfterPaying := b.No < s.Connected
+	for !b.Paid || staysAfterPaying { // only this goroutine sets Paid
 		if err := b.receive(ws); err != nil {
 			s.record(func(t *tally) { t.Drops++ })
 			return err
@@ -196,11 +200,10 @@ func (b *browser) onReply(frame []byte) error {
 	return nil
 }
 
-// resume runs once the server has accepted the buyer token on a new connection. It counts a one-step open, which is a connection that
-// sent the token and all subscriptions in one frame. It then resends the call that was in flight when the last connection ended, if
-// any.
+// resume runs once the server has accepted the buyer token on a new connection. It resends the call that was in flight when the last
+// connection ended, if any.
 func (b *browser) resume() {
-	if !b.share.noBatch.Load() {
+	if !b.share.noBatch.Load() { // the token and all subscriptions went out in one frame
 		b.share.record(func(t *tally) { t.OneStepOpens++ })
 	}
 	if b.pending != nil {

@@ -49,12 +49,14 @@ func (s *share) enter(p *person, overWebsocket bool) error {
 func (s *share) keepClaiming(perSecond, seconds int) error {
 	start := time.Now()
 
-	// The first s.Connected people only watch, and the next s.paced have claimed in earlier calls. Take the people after them.
-	first := s.Connected + s.paced
+	// The first s.Connected people only watch, and the next s.paced have claimed in earlier calls. Now it is the turn of those after
+	// them, with the numbers in [from, to).
+	from := s.Connected + s.paced
+	to := from + perSecond*seconds
 	s.paced += perSecond * seconds
-	claimants := s.first(s.Connected + s.paced)[s.portion(first):] // this process's people, from number first on
+	claimants := s.first(to)[s.portion(from):]
 	return s.each(claimants, func(p *person) error {
-		due := time.Duration(p.No-first+1) * time.Second / time.Duration(perSecond)
+		due := time.Duration(p.No-from+1) * time.Second / time.Duration(perSecond)
 		cli.Sleep(s.ctx, due-time.Since(start))
 		return s.claim(p)
 	})

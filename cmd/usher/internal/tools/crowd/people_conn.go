@@ -127,13 +127,11 @@ func (c *httpConn) roundTrip(token string, r call) error {
 		}
 	}
 
-	// Format the request. Headers without a value are left out.
+	// Format the request.
 	c.out = fmt.Appendf(c.out[:0], "%s %s HTTP/1.1\r\nHost: localhost\r\n", r.method, r.path)
-	for _, h := range [][2]string{{"Authorization: Bearer ", token}, {"Idempotency-Key: ", r.key}, {"Admission-Token: ", r.admission}} {
-		if prefix, value := h[0], h[1]; value != "" {
-			c.out = append(append(append(c.out, prefix...), value...), "\r\n"...)
-		}
-	}
+	c.addHeader("Authorization: Bearer ", token)
+	c.addHeader("Idempotency-Key: ", r.key)
+	c.addHeader("Admission-Token: ", r.admission)
 	if r.body != "" {
 		c.out = fmt.Appendf(c.out, "Content-Type: application/json\r\nContent-Length: %d\r\n", len(r.body))
 	}
@@ -147,6 +145,15 @@ func (c *httpConn) roundTrip(token string, r call) error {
 		return err
 	}
 	return c.response.Read(c.in)
+}
+
+// addHeader appends a header to the request in c.out, unless its value is empty.
+func (c *httpConn) addHeader(prefix, value string) {
+	if value != "" {
+		c.out = append(c.out, prefix...)
+		c.out = append(c.out, value...)
+		c.out = append(c.out, "\r\n"...)
+	}
 }
 
 func (c *httpConn) open() (err error) {

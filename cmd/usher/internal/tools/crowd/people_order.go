@@ -149,8 +149,10 @@ func (t *tally) Add(o tally) {
 	t.Retries += o.Retries
 	t.Bytes += o.Bytes
 	t.WrongMaps += o.WrongMaps
-	t.Delays, t.AwayDelays = append(t.Delays, o.Delays...), append(t.AwayDelays, o.AwayDelays...)
-	t.Changes, t.Arrivals = append(t.Changes, o.Changes...), append(t.Arrivals, o.Arrivals...)
+	t.Delays = append(t.Delays, o.Delays...)
+	t.AwayDelays = append(t.AwayDelays, o.AwayDelays...)
+	t.Changes = append(t.Changes, o.Changes...)
+	t.Arrivals = append(t.Arrivals, o.Arrivals...)
 	t.Records = append(t.Records, o.Records...)
 	t.Error = cmp.Or(t.Error, o.Error)
 }

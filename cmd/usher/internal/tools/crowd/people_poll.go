@@ -88,12 +88,14 @@ func (s *share) awaitLine() error {
 
 // approach waits until the people whose turn is near, according to the progress document, have connected.
 func (s *share) approach() error {
-	// Polling removes people from the front of the list as it connects them.
+	// awaitLine polls at least once, because fill has discarded the last document. A poll connects the people whose turn is near, and
+	// removes them from the front of s.away.people.
 	before := s.away.people
 	if err := s.awaitLine(); err != nil {
 		return err
 	}
-	return s.await(before[:len(before)-len(s.away.people)], "a connection", (*browser).isConnected)
+	removed := len(before) - len(s.away.people)
+	return s.await(before[:removed], "a connection", (*browser).isConnected)
 }
 
 // keepPolling polls in the background. Polls that slow responses have delayed are not made up for.

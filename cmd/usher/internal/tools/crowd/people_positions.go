@@ -47,13 +47,7 @@ func (s *share) readTicket(c *httpConn, p *person) error {
 func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	const perChunk = 1024
 
-	// Decode the ticket's number, which counts from 1. Characters 11 to 17 of a ticket are base32 digits. Of their 35 bits, the number
-	// is the 32 bits before the last bit.
-	var digits uint64
-	for _, digit := range p.ticket[11:18] {
-		digits = digits<<5 | uint64(strings.IndexRune("0123456789abcdefghjkmnpqrstvwxyz", digit))
-	}
-	index := int(uint32(digits>>1) - 1)
+	index := int(queueTicketNumber(p.ticket) - 1)
 
 	// Fetch the chunk that has the ticket's entry, and read the position from it.
 	chunk, err := c.do("", call{method: http.MethodGet, path: fmt.Sprintf("/v1/events/%s/room/draw/%s/%d", s.EventID, drawID, index/perChunk)})
@@ -68,6 +62,16 @@ func (s *share) readChunk(c *httpConn, p *person, drawID string) error {
 	}
 	s.record(func(t *tally) { t.PositionFetches++; t.ChunkFetches++ })
 	return nil
+}
+
+// queueTicketNumber decodes the number of a queue ticket, which counts from 1.
+func queueTicketNumber(ticket string) uint32 {
+	// Characters 11 to 17 are base32 digits, which make 35 bits.
+	var bits uint64
+	for _, digit := range ticket[11:18] {
+		bits = bits<<5 | uint64(strings.IndexRune("0123456789abcdefghjkmnpqrstvwxyz", digit))
+	}
+	return uint32(bits >> 1) // the top two bits and the lowest bit are outside the number
 }
 
 // verifyPositions asks the nodes themselves for the positions of about n people, evenly spread.

@@ -53,7 +53,7 @@ func (b *browser) onAdmission(frame []byte) error {
 	// Accept the offer if there is one. Otherwise choose seats, which needs the live map.
 	b.holdID = string(field(frame, `"hold_id":`))
 	b.offered = b.holdID != ""
-	if b.offered != b.share.getsOffer(b.person) {
+	if expected := b.share.getsOffer(b.person); b.offered != expected {
 		return fmt.Errorf("%s has joined with %s, but got %s", b.holder(), b.share.joinBody(b.person), frame)
 	}
 	if b.offered {
@@ -102,7 +102,8 @@ func (b *browser) start(c call) {
 func (b *browser) onResponse(status int, body []byte) (err error) {
 	s := b.share
 	code := string(field(body, `"code":`))
-	succeeded := status == http.StatusCreated || status == http.StatusOK && b.offered // accepting an offer creates nothing
+	offerAccepted := b.offered && status == http.StatusOK // accepting an offer creates nothing
+	succeeded := status == http.StatusCreated || offerAccepted
 	switch {
 	case b.pending == nil:
 		return fmt.Errorf("%s got a response without a call: %.300s", b.holder(), body)

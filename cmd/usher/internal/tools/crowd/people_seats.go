@@ -46,7 +46,13 @@ func (m *seatMap) apply(f transport.BinFrame) error {
 	return nil
 }
 
-func (b *browser) followsSeats() bool { return b.watcher || b.isBuying() && !b.offered }
+// followsSeats reports whether the browser should be subscribed to the seat map now.
+func (b *browser) followsSeats() bool {
+	if b.watcher {
+		return true
+	}
+	return b.isBuying() && !b.offered
+}
 
 // seatsRequest returns the subscription to the seats. A browser that has a map resumes from its version.
 func (b *browser) seatsRequest() string {

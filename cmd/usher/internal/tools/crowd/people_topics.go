@@ -64,9 +64,12 @@ func (b *browser) request(requests ...string) {
 
 // prioritize asks for seat updates at normal priority while the buyer is choosing seats, and at low priority otherwise.
 func (b *browser) prioritize() {
-	low := b.admission == "" || b.holdID != "" // the person still waits, or already has seats
-	if low == b.low || !b.followsSeats() || b.share.noPriority.Load() {
+	if !b.followsSeats() || b.share.noPriority.Load() {
 		return
+	}
+	low := b.admission == "" || b.holdID != "" // the person still waits, or already has seats
+	if low == b.low {
+		return // the server already has this priority
 	}
 	b.low = low
 	level := "normal"
@@ -114,6 +117,12 @@ func (s *share) addTopics(p *person) error {
 	return s.await([]*person{p}, "the settings", func(b *browser) bool { return b.hasSettings })
 }
 
+// awaitTopics waits until each of the people has received a frame of both topics.
 func (s *share) awaitTopics(people []*person) error {
-	return s.await(people, "the settings and the holder", func(b *browser) bool { return !s.pages.Load() || b.hasSettings && b.hasHolder })
+	return s.await(people, "the settings and the holder", func(b *browser) bool {
+		if !s.pages.Load() {
+			return true // nobody subscribes to the topics yet
+		}
+		return b.hasSettings && b.hasHolder
+	})
 }

@@ -131,7 +131,10 @@ func (s *site) call(ctx context.Context, r client.Request, response any) error {
 	for start := time.Now(); ; {
 		_, err := client.Send(ctx, s.asShop(s.nodes.Alive()[0]), r, response)
 		p, ok := errors.AsType[*client.Problem](err)
-		if !ok || !p.Retryable || time.Since(start) > bench.CallTimeout || !cli.Sleep(ctx, 100*time.Millisecond) {
+		if !ok || !p.Retryable {
+			return err // nil, or an error that a retry cannot cure
+		}
+		if time.Since(start) > bench.CallTimeout || !cli.Sleep(ctx, 100*time.Millisecond) {
 			return err
 		}
 	}

@@ -51,9 +51,10 @@ func (b banner) markup() template.HTML {
 	return template.HTML(out.String())
 }
 
-// banner returns the banner for the page with this query. The engine panel appears on the page of the first show, home, and on that of
-// a rush. followed is the id of the event that the panel currently shows: the rush if there is one, and otherwise home. The tab of
-// home leads to that event. quorum is false while the cluster cannot sell.
+// banner returns the banner for the page with this query. quorum is false while the cluster cannot sell.
+//
+// The first show is called home. The engine panel appears on its page, and on that of a rush. followed is the id of the event that
+// the panel shows: the rush if there is one, and otherwise home. The tab of home links to followed.
 func (sale *onSale) banner(query url.Values, followed string, quorum bool) banner {
 	home := sale.shows[0]
 	current := cmp.Or(query.Get("event"), home.id)
@@ -72,7 +73,8 @@ func (sale *onSale) banner(query url.Values, followed string, quorum bool) banne
 		if query.Has("lang") {
 			link["lang"] = query["lang"]
 		}
-		isCurrent := s.id == current || s == home && b.Panel // a rush appears under the first show's tab
+		holdsPanel := s == home && b.Panel // a rush has no tab, and appears under that of home
+		isCurrent := s.id == current || holdsPanel
 		b.Tabs = append(b.Tabs, tab{Name: s.tab, URL: "/?" + link.Encode(), Current: isCurrent})
 		if s.id == current {
 			b.Note = s.note(sale.crowd)
@@ -100,10 +102,9 @@ func (d *demo) consoleBanner(*http.Request) template.HTML {
 
 // note says what is simulated at a show, and what a visitor can try. c is nil if there are no simulated buyers.
 func (s *show) note(c *crowd) string {
-	note := "The other buyers and all payments are simulated."
 	switch {
 	case c == nil:
-		note = "Payments are simulated."
+		return "Payments are simulated." + s.voucherHint()
 	case s.gated: // the show has a waiting room
 		return "The people in the queue and all payments are simulated. Join them."
 	case s.soldOut():
@@ -111,10 +112,15 @@ func (s *show) note(c *crowd) string {
 	case s.voucher == "":
 		return fmt.Sprintf("About %.*f simulated buyers arrive each second. Payments are simulated too.", decimals(c.currentRate()), c.currentRate())
 	}
-	if s.voucher != "" && !s.soldOut() {
-		note += fmt.Sprintf(" Try the voucher %s.", s.voucher)
+	return "The other buyers and all payments are simulated." + s.voucherHint()
+}
+
+// voucherHint returns a sentence to append to a note, or "" if there is no voucher that a visitor could use.
+func (s *show) voucherHint() string {
+	if s.voucher == "" || s.soldOut() {
+		return ""
 	}
-	return note
+	return fmt.Sprintf(" Try the voucher %s.", s.voucher)
 }
 
 // decimals returns how many decimals a rate needs.

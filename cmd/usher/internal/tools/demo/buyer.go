@@ -56,16 +56,19 @@ func (b *shopper) visit(ctx context.Context) {
 
 // takeStep carries out one step of the visit. The visit ends after any step but a claim.
 func (b *shopper) takeStep(ctx context.Context, step buyer.Step) (_ buyer.Outcome, err error) {
-	switch {
-	case step == buyer.Claim && b.offered != "":
-		return b.accept(ctx)
-	case step == buyer.Claim:
+	if step == buyer.Claim {
+		if b.offered != "" {
+			return b.accept(ctx)
+		}
 		return b.claim(ctx)
-	case b.crowd.limit.Wait(ctx) != nil:
-		// All other steps first wait for the crowd's rate limit. That fails only when the demo is ending.
-	case step == buyer.Pay:
+	}
+	if b.crowd.limit.Wait(ctx) != nil { // waiting for the crowd's rate limit fails only when the demo is ending
+		return buyer.Done, nil
+	}
+	switch step {
+	case buyer.Pay:
 		b.book(ctx, b.hold, drawCard(b.rng))
-	case step == buyer.Release:
+	case buyer.Release:
 		if err = b.crowd.engine().Release(ctx, engine.ReleaseRequest{HoldID: b.hold.HoldID, FencingToken: b.hold.FencingToken}); err == nil {
 			b.crowd.add(func(t *crowdCounts) { t.Released++ })
 		}

@@ -13,12 +13,13 @@ import (
 )
 
 // This file gives the sample stadium of usher demo its coordinates. The stands form a ring around a football pitch (chart_ring.go
-// has the geometry). Aisles cut the ring into wedges, and each wedge holds one or two blocks of seats. ring.project converts a
-// distance along one row to the distance at which the same aisle crosses another row.
+// has the geometry). Aisles cut the ring into wedges, and each wedge holds one or two blocks of seats.
 //
-// A depth, d, is the distance of a row behind the front of the stands, so the front has depth 0. front.project(length, a, b) takes
-// a length along the row at depth a, and returns the matching length at depth b. A variable named pitch is the length of the
-// football pitch, whereas chart.SeatPitch and widestPitch are distances between seats.
+// A depth, d, is the distance of a row behind the front of the stands, so the front has depth 0. Rows grow longer with their depth.
+// front.project(length, a, b) follows an aisle: it takes a length along the row at depth a, and returns the length at which the same
+// aisle crosses the row at depth b.
+//
+// A variable named pitch is the length of the football pitch, whereas chart.SeatPitch and widestPitch are distances between seats.
 
 // The stadium's price categories.
 const (
@@ -151,7 +152,7 @@ func (s stands) wedges() (all []wedge) {
 	}
 	const sectors, middle = 44, 5
 	for i := range sectors {
-		n := (middle-1+i)%sectors + 1
+		n := (middle-1+i)%sectors + 1 // the sector's number: from middle up to sectors, and then from 1
 		var w wedge
 		for _, stand := range []string{"west", "north", "east", "south"} {
 			if name := fmt.Sprint(stand, "-", n); s[name] != nil {
@@ -168,32 +169,39 @@ func (s stands) wedges() (all []wedge) {
 
 // fit returns the smallest ring that the wedges fit on, and the length of its pitch. It sets the wedges' from and to.
 func fit(wedges []wedge) (front ring, pitch float64) {
-	// arrange puts the wedges side by side, and reports whether the last one ends before the first begins.
-	arrange := func(pitch float64) bool {
-		front = ring{long: longFront * pitch, short: shortFront * pitch, radius: cornerRadius * pitch}
-		start := -wedges[0].end(front, 0) / 2
-		s := start
-		for i := range wedges {
-			w := &wedges[i]
-			w.to = w.end(front, s)
-			w.from = s
-			s = w.to
-		}
-		return s <= start+front.around(0)
-	}
-
 	// Find the shortest pitch that fits by bisection, and arrange the wedges for it.
 	small := 1000.0
 	large := 10_000.0
 	for large-small > 0.1 {
-		if middle := (small + large) / 2; arrange(middle) {
+		middle := (small + large) / 2
+		if arrangeWedges(wedges, ringAround(middle)) {
 			large = middle
 		} else {
 			small = middle
 		}
 	}
-	arrange(large)
+	front = ringAround(large)
+	arrangeWedges(wedges, front)
 	return front, large
+}
+
+// ringAround returns the front of the stands around a football pitch of the given length.
+func ringAround(pitch float64) ring {
+	return ring{long: longFront * pitch, short: shortFront * pitch, radius: cornerRadius * pitch}
+}
+
+// arrangeWedges puts the wedges side by side, with the first one centred on the start of the ring. It reports whether they fit into one
+// lap.
+func arrangeWedges(wedges []wedge, front ring) bool {
+	start := -wedges[0].end(front, 0) / 2
+	next := start
+	for i := range wedges {
+		w := &wedges[i]
+		w.from = next
+		w.to = w.end(front, next)
+		next = w.to
+	}
+	return next <= start+front.around(0)
 }
 
 // end returns where a wedge that begins at s must end, so that each of its rows has room.

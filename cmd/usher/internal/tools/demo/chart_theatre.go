@@ -3,6 +3,7 @@ package demo
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/usherhq/usher/engine/chart"
@@ -51,10 +52,9 @@ func theatreChart() *chart.Chart {
 	addStalls(c)
 
 	// Three boxes stand on each side of the stalls.
-	for i, name := range []string{"A", "B", "C", "D", "E", "F"} {
-		side := float64(i/3*2 - 1) // -1 for the left, 1 for the right
-		addBox(c, name, chart.Point{X: side * (184 + 16*float64(i%3)), Y: 44 + 56*float64(i%3)})
-	}
+	const left, right = -1, 1
+	addBoxes(c, left, "A", "B", "C")
+	addBoxes(c, right, "D", "E", "F")
 	addBalcony(c)
 	return c
 }
@@ -95,6 +95,7 @@ func arcOutline(section string, frontRadius, frontHalf, backRadius, backHalf flo
 // addStalls adds the rows in front of the stage. The first row has firstWidth seats, and each further row has one more.
 func addStalls(c *chart.Chart) {
 	const names, frontRows, firstWidth = "ABCDEFGHJKLMN", 6, 22 // theatres leave out row I, which reads like 1
+	const lastRow = len(names) - 1
 	stalls := chart.Section{Name: "stalls", DisplayName: "Stalls"}
 	for i, name := range names {
 		category := categoryFrontStalls
@@ -102,7 +103,8 @@ func addStalls(c *chart.Chart) {
 			category = categoryRearStalls
 		}
 		row := arcRow(stalls.Name, string(name), category, stallsRadius+rowSpacing*float64(i), centred(firstWidth+i, 0))
-		if last := len(row.Seats) - 1; i == 0 || i == len(names)-1 { // the rows that have no steps
+		if i == 0 || i == lastRow { // these rows have no steps, so each end gets a wheelchair place and a companion's seat
+			last := len(row.Seats) - 1
 			row.Seats[0].Accessible = true
 			row.Seats[1].Companion = true
 			row.Seats[last].Accessible = true
@@ -110,12 +112,18 @@ func addStalls(c *chart.Chart) {
 		}
 		stalls.Rows = append(stalls.Rows, row)
 	}
-	const last = len(names) - 1
 	c.Sections = append(c.Sections, stalls)
 	const frontHalf = chart.SeatPitch * (firstWidth - 1) / 2
-	backRadius := stallsRadius + rowSpacing*float64(last)
-	backHalf := chart.SeatPitch * float64(firstWidth+last-1) / 2
+	backRadius := stallsRadius + rowSpacing*float64(lastRow)
+	backHalf := chart.SeatPitch * float64(firstWidth+lastRow-1) / 2
 	c.Drawings = append(c.Drawings, arcOutline(stalls.Name, stallsRadius, frontHalf, backRadius, backHalf))
+}
+
+// addBoxes adds the boxes of one side, from the stage backwards. side is the sign of their x coordinates.
+func addBoxes(c *chart.Chart, side float64, names ...string) {
+	for i, name := range names {
+		addBox(c, name, chart.Point{X: side * (184 + 16*float64(i)), Y: 44 + 56*float64(i)})
+	}
 }
 
 // addBox adds a box of four chairs, two by two.
@@ -139,7 +147,7 @@ func addBalcony(c *chart.Chart) {
 	const wingAt = chart.SeatPitch*(middle+wing)/2 + gangway
 	balcony := chart.Section{Name: "balcony", DisplayName: "Balcony"}
 	for i, name := range names {
-		lengths := append(append(centred(wing, -wingAt), centred(middle, 0)...), centred(wing, wingAt)...)
+		lengths := slices.Concat(centred(wing, -wingAt), centred(middle, 0), centred(wing, wingAt))
 		balcony.Rows = append(balcony.Rows, arcRow(balcony.Name, string(name), categoryBalcony, balconyRadius+rowSpacing*float64(i), lengths))
 	}
 	seats := balcony.Rows[len(names)-1].Seats

@@ -174,7 +174,8 @@ func (c *crowd) maybeReturn(ctx context.Context, rng *rand.Rand, showIndex int) 
 		c.failed(ctx, err)
 		return
 	}
-	if rng.Float64() >= (soldShare(m)-returnsFrom)/returnsSpan {
+	chance := (soldShare(m) - returnsFrom) / returnsSpan // negative until returnsFrom is reached
+	if rng.Float64() >= chance {
 		return
 	}
 	id := c.takeBooking(rng, showIndex)

@@ -24,13 +24,21 @@ func isSimulated(holder string) bool { return strings.HasPrefix(holder, buyerPre
 // leaves the boxes and the wheelchair places to visitors.
 func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share float64) error {
 	rng := rand.New(rand.NewPCG(rand.Uint64(), 1))
+	sells := func(party []int) bool {
+		if share >= 1 {
+			return true
+		}
+		return rng.Float64() < share && areOrdinary(m, party)
+	}
 	var items []engine.ImportItem
 	for _, party := range freeParties(rng, m) {
-		sellsAll := share >= 1
-		if sellsAll || rng.Float64() < share && areOrdinary(m, party) {
-			name := buyerName(rng)
-			items = append(items, engine.ImportItem{EventID: m.EventID, SeatIDs: buyer.SeatIDs(m.Chart, party), HolderID: name, OrderDetails: engine.OrderDetails{OrderReference: name}})
+		if !sells(party) {
+			continue
 		}
+		name := buyerName(rng)
+		items = append(items, engine.ImportItem{
+			EventID: m.EventID, SeatIDs: buyer.SeatIDs(m.Chart, party), HolderID: name, OrderDetails: engine.OrderDetails{OrderReference: name},
+		})
 	}
 	if len(items) == 0 {
 		return nil
@@ -46,22 +54,29 @@ func presell(ctx context.Context, e *engine.Engine, m *engine.SeatMap, share flo
 
 // freeParties divides all free seats into parties who sit side by side. A row that is sold whole is one party.
 func freeParties(rng *rand.Rand, m *engine.SeatMap) (parties [][]int) {
-	for i := 0; i < m.Seats; i++ {
-		// A party ends at its random size, at the end of the row, or before a seat that is taken.
-		_, end := m.Chart.RowRange(uint32(i))
-		if !m.Chart.SoldWhole(uint32(i)) {
-			end = min(end, uint32(i+int(habits.New(rng).Party)))
+	for first := 0; first < m.Seats; {
+		party := partyFrom(rng, m, first)
+		if party == nil { // the seat is taken
+			first++
+			continue
 		}
-		var party []int
-		for ; i < int(end) && m.Status(i) == engine.SeatAvailable; i++ {
-			party = append(party, i)
-		}
-		if party != nil {
-			parties = append(parties, party)
-			i-- // seat i is not in the party, so undo the outer loop's step past it
-		}
+		parties = append(parties, party)
+		first += len(party)
 	}
 	return parties
+}
+
+// partyFrom returns the seats of one party, from first on. The party ends at its random size, at the end of the row, or before a seat
+// that is taken.
+func partyFrom(rng *rand.Rand, m *engine.SeatMap, first int) (party []int) {
+	_, end := m.Chart.RowRange(uint32(first))
+	if !m.Chart.SoldWhole(uint32(first)) {
+		end = min(end, uint32(first+int(habits.New(rng).Party)))
+	}
+	for i := first; i < int(end) && m.Status(i) == engine.SeatAvailable; i++ {
+		party = append(party, i)
+	}
+	return party
 }
 
 // areOrdinary reports whether none of the seats is in a box, a wheelchair place or a companion's.

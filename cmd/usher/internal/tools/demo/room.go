@@ -76,8 +76,10 @@ func (l *demoLine) run(ctx context.Context) {
 // join lets the people join who have come since the last call.
 func (l *demoLine) join(ctx context.Context) error {
 	// Take the whole people who are due, as far as the line has room, and keep the fraction for the next call.
-	n := min(int(l.dueToJoin), max(roomLine-len(l.names), 0))
-	l.dueToJoin -= float64(int(l.dueToJoin))
+	due := int(l.dueToJoin)
+	l.dueToJoin -= float64(due)
+	vacancies := max(roomLine-len(l.names), 0)
+	n := min(due, vacancies)
 	if n == 0 {
 		return nil
 	}

@@ -55,9 +55,10 @@ func (h *demoHall) openRun(ctx context.Context, e *engine.Engine, run *runSpec, 
 	}
 
 	// The package consists of the first show, and the nights of the other plays.
+	firstPlay := run.nights[0].name // a run begins with further nights of the first show
 	ids := []string{first.EventID}
 	for i, night := range run.nights {
-		if night.name != run.nights[0].name {
+		if night.name != firstPlay {
 			ids = append(ids, nights[i].EventID)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // This file implements usher demo --rush, which presses the panel's buttons as a visitor would. It starts a rush, which is a
-// simulated on-sale, optionally kills the leader halfway, and audits whether any sale was lost or any seat sold twice.
+// simulated on-sale, optionally kills the leader during it, and audits whether any sale was lost or any seat sold twice.
 
 const (
 	// With --failover, the leader is killed and restarted when these shares of the seats are sold.

@@ -119,8 +119,12 @@ func (h *demoHall) openNight(ctx context.Context, e *engine.Engine, entry *showS
 	first := time.Now().AddDate(0, 0, entry.days)
 	for i := range maxNights {
 		ev, err := h.nightOn(ctx, e, entry, first.AddDate(0, 0, i))
-		if err != nil || entry.soldOut() || float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total) {
+		if err != nil {
 			return ev, err
+		}
+		hasEnoughSeats := float64(ev.Seats.Available) >= freeShare*float64(ev.Seats.Total)
+		if hasEnoughSeats || entry.soldOut() { // a show that is meant to be sold out needs no free seats
+			return ev, nil
 		}
 	}
 	return engine.Event{}, fmt.Errorf("%d nights are sold out: use a new --data directory", maxNights)

@@ -89,7 +89,8 @@ func (s *soldOut) step(ctx context.Context) error {
 	}
 
 	// Refill the list. One of the waiting parties is about to get an offer.
-	for range fansWaiting - max(len(waiting)-1, 0) {
+	stillWaiting := max(len(waiting)-1, 0)
+	for range fansWaiting - stillWaiting {
 		_, err := s.engine().JoinWaitlist(ctx, engine.WaitRequest{EventID: s.event, HolderID: buyerName(s.rng), Quantity: 2})
 		if err != nil && !errors.Is(err, engine.ErrSeatsLeft) {
 			return err
@@ -148,56 +149,74 @@ func (s *soldOut) giveBack(ctx context.Context, waiting []engine.WaitlistEntry) 
 		return err
 	}
 	for i := range waiting {
-		byBooking := map[string][]string{}
-		for _, id := range s.seatsFor(m, &waiting[i]) {
-			byBooking[s.owners[id]] = append(byBooking[s.owners[id]], id)
-			delete(s.owners, id)
-		}
-		for booking, seats := range byBooking {
-			if _, err := s.engine().GiveBack(ctx, engine.ResaleRequest{BookingID: booking, SeatIDs: seats}); err != nil {
-				return err
-			}
-			s.count(func(t *crowdCounts) { t.GivenBack += int64(len(seats)) })
-		}
-		if len(byBooking) > 0 {
-			break
+		if seats := s.seatsFor(m, &waiting[i]); len(seats) > 0 {
+			return s.listForResale(ctx, seats)
 		}
 	}
 	return nil
 }
 
-// seatsFor returns seats of simulated buyers that suit a party, or nil. They are side by side, and as many as the party has
-// people. If there are no such seats, for example for a party that may sit apart, they are whole rows for Usher to choose from.
-func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
-	suits := func(i int) bool {
-		return s.owners[m.Chart.ID(uint32(i))] != "" && (party.Category == "" || party.Category == m.Chart.Category(uint32(i)))
+// listForResale gives back seats of simulated buyers, with one call for each booking.
+func (s *soldOut) listForResale(ctx context.Context, seatIDs []string) error {
+	byBooking := map[string][]string{}
+	for _, id := range seatIDs {
+		booking := s.owners[id]
+		byBooking[booking] = append(byBooking[booking], id)
+		delete(s.owners, id)
 	}
+	for booking, seats := range byBooking {
+		if _, err := s.engine().GiveBack(ctx, engine.ResaleRequest{BookingID: booking, SeatIDs: seats}); err != nil {
+			return err
+		}
+		s.count(func(t *crowdCounts) { t.GivenBack += int64(len(seats)) })
+	}
+	return nil
+}
 
+// seatsFor returns seats of simulated buyers that suit a party, or nil. They are side by side, and as many as the party has
+// people. Failing that, a party that may sit apart or needs accessible seats gets whole rows, for Usher to choose from.
+func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
 	// Try every seat, in random order, as the first of adjacent seats.
+	isUnsuitable := func(seat int) bool { return !s.suits(m, seat, party) }
 	for _, first := range s.rng.Perm(m.Seats) {
-		if seats := sideBySide(m, first, party); seats != nil && !slices.ContainsFunc(seats, func(i int) bool { return !suits(i) }) {
+		if seats := sideBySide(m, first, party); seats != nil && !slices.ContainsFunc(seats, isUnsuitable) {
 			return buyer.SeatIDs(m.Chart, seats)
 		}
 	}
-	if !party.Apart && party.Accessible == 0 {
-		return nil
+	if party.Apart || party.Accessible != 0 {
+		return s.rowsFor(m, party)
 	}
+	return nil
+}
 
-	// Collect whole rows until there are twice as many seats as people, and enough accessible ones.
+// suits reports whether a seat belongs to a simulated buyer, and is of a category that the party accepts.
+func (s *soldOut) suits(m *engine.SeatMap, seat int, party *engine.WaitlistEntry) bool {
+	if s.owners[m.Chart.ID(uint32(seat))] == "" {
+		return false
+	}
+	return party.Category == "" || party.Category == m.Chart.Category(uint32(seat))
+}
+
+// rowsFor collects the seats that suit a party, row by row, until there are twice as many as it has people, and enough accessible
+// ones. It returns nil if the whole hall has too few to seat the party.
+func (s *soldOut) rowsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []string {
 	var seats []int
 	accessible := 0
-	for i := 0; i < m.Seats && (len(seats) < 2*party.Quantity || accessible < party.Accessible); {
-		_, end := m.Chart.RowRange(uint32(i))
-		for ; i < int(end); i++ {
-			if suits(i) {
-				seats = append(seats, i)
-				if m.Chart.Seat(uint32(i)).Accessible {
-					accessible++
-				}
+	hasAtLeast := func(n int) bool { return len(seats) >= n && accessible >= party.Accessible }
+	for rowStart := 0; rowStart < m.Seats && !hasAtLeast(2*party.Quantity); {
+		_, rowEnd := m.Chart.RowRange(uint32(rowStart))
+		for seat := rowStart; seat < int(rowEnd); seat++ {
+			if !s.suits(m, seat, party) {
+				continue
+			}
+			seats = append(seats, seat)
+			if m.Chart.Seat(uint32(seat)).Accessible {
+				accessible++
 			}
 		}
+		rowStart = int(rowEnd)
 	}
-	if len(seats) < party.Quantity || accessible < party.Accessible {
+	if !hasAtLeast(party.Quantity) {
 		return nil
 	}
 	return buyer.SeatIDs(m.Chart, seats)
@@ -207,8 +226,11 @@ func (s *soldOut) seatsFor(m *engine.SeatMap, party *engine.WaitlistEntry) []str
 func sideBySide(m *engine.SeatMap, first int, party *engine.WaitlistEntry) (seats []int) {
 	from, to := m.Chart.RowRange(uint32(first))
 	whole := m.Chart.SoldWhole(uint32(first))
-	if first+party.Quantity > int(to) || whole && int(to-from) != party.Quantity {
-		return nil
+	if first+party.Quantity > int(to) {
+		return nil // the row ends too soon
+	}
+	if whole && int(to-from) != party.Quantity {
+		return nil // a row that is sold whole, such as a box, must fit the party exactly
 	}
 
 	// Count down the accessible and companion seats that the party wants. Both numbers must match exactly.

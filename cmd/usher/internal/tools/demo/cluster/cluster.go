@@ -227,8 +227,10 @@ func (c *Cluster) Status(group int) []Status {
 		if group < len(groups) { // there are none after Close
 			s.Replica = groups[group].ReplicaStatus
 		}
-		claimsLead := s.State.Connected() && s.Replica.State == "Leader"
-		if claimsLead && (leader == nil || s.Replica.Term > leader.Replica.Term) {
+		if !s.State.Connected() || s.Replica.State != "Leader" {
+			continue
+		}
+		if leader == nil || s.Replica.Term > leader.Replica.Term {
 			leader = s
 		}
 	}
